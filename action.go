@@ -41,13 +41,17 @@ import (
 // An error of the network, a time-out, a deadlock or an outage of a database, and a [Temporary] error leave it open whether
 // the action has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
 // unless a [Backoff] says otherwise. If Act gives up, the action is in doubt.
-// Any other error, and one marked [Final], is a refusal: it is recorded like a result, and Act
-// returns it as an [AppError]. If the method then returns [Retry], the action runs again with a
-// new key. No error is a refusal once ctx has ended, as it does in an errgroup: Act then gives up.
+//
+// An error that is marked [Final] or registered ([RegisterError]), and a final error of a database, is a refusal: it says that
+// nothing has happened. It is recorded like a result, and Act returns it as an [AppError]. If the method then returns [Retry], the
+// action runs again with a new key. No error is a refusal once ctx has ended, as it does in an errgroup: Act then gives up.
+//
+// After any other error, such as a plain 503, f runs again with the same key. After ten tries, or the Attempts of a [Backoff], the
+// invocation is parked with its undos, and its code never sees that error. In edition 1 such an error is a refusal ([Edition]).
 //
 // The action is in doubt once a try has ended without an answer, or an attempt that may have begun
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
-// [Retry], and [OutcomeUnknown] is true for the error.
+// [Retry], and [OutcomeUnknown] is true for the error. In edition 2 errors.Is and errors.As do not find that refusal.
 //
 // A long action calls [SaveProgress], so that its next try need not begin anew.
 //
@@ -135,7 +139,7 @@ type action struct {
 // outcome returns the recorded outcome of the action, after running f if there is none.
 func (a *action) outcome(ctx context.Context, name string, f func(context.Context) (any, error)) (*engine.Outcome, error) {
 	undo, err := a.undo.call(ctx)
-	if err = cmp.Or(err, a.app.placed(a.try.CheckLimits(a.limits))); err != nil {
+	if err = cmp.Or(err, a.app.placed(cmp.Or(a.try.CheckLimits(a.limits), a.try.CheckWaits(&a.backoff)))); err != nil {
 		return nil, err
 	}
 	ctx, scope, err := a.try.OpenAction(ctx)
@@ -174,6 +178,12 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		}
 		// Many clients report the end of their context with an error of their own, which looks like a refusal.
 		wait, open := undecidedBy(err, &a.backoff)
+		if !open && err != nil && ctx.Err() == nil && a.isUnexpected(err) {
+			if stop := a.Unexpected(ctx, &a.backoff, failureOf(err)); stop != nil {
+				return a.giveUp(ctx, stop)
+			}
+			continue
+		}
 		if !open && (err == nil || ctx.Err() == nil) {
 			return a.end(v, err)
 		}
@@ -259,6 +269,18 @@ func undecidedBy(err error, b *dispatch.Backoff) (wait time.Duration, open bool)
 		return -1, true
 	}
 	return -1, selects(b, err) || slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
+}
+
+// isUnexpected reports whether edition 2 takes an error for no refusal, since nothing declares it as one.
+func (a *action) isUnexpected(err error) bool {
+	if a.try.Edition() < engine.Edition2 {
+		return false
+	}
+	_, final := errors.AsType[*finalError](err)
+	_, fault := errors.AsType[*dispatch.ActionFault](err)
+	f := failureOf(err)
+	registered := f.Kind == engine.FailureApp && f.Code != ""
+	return !final && !fault && !registered && (sqlstate.Of(err) == "" || sqlstate.ClassOf(err) != sqlstate.Final)
 }
 
 // interruptions are errors of a connection that has ended before the answer.

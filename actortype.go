@@ -99,6 +99,9 @@ type typedMethod[A, In, Out any] func(A, context.Context, In) (Out, error)
 // thunk returns a thunk that runs the method without reflection.
 func (m typedMethod[A, In, Out]) thunk() thunk {
 	return func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
+		if err := checkUndoValue(try, i.t.app, payload, reflect.TypeFor[In]()); err != nil {
+			return i.fail(err)
+		}
 		in, err := argumentAs[In](i, try, payload)
 		if err != nil {
 			return i.fail(badPayload("decode", "argument", in, err))
@@ -124,6 +127,9 @@ func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 		return res[0].Interface(), err
 	})
 	return func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
+		if err := checkUndoValue(try, i.t.app, payload, in); err != nil {
+			return i.fail(err)
+		}
 		arg := reflect.New(in)
 		if err := i.argument(try, payload, arg.Interface()); err != nil {
 			return i.fail(badPayload("decode", "argument", arg.Elem().Interface(), err))

@@ -80,7 +80,7 @@ type Question[T any] struct {
 	q   *dispatch.Question
 	err error
 
-	decodeBatch func(*App, []byte) (T, error) // nil unless the question comes from AskBatch
+	decodeBatch func(*dispatch.Run, *Question[T], []byte) (T, error) // nil unless the question comes from AskBatch
 }
 
 // Err returns the error with which Ask has failed, or nil.

@@ -36,14 +36,16 @@ func AskBatch[T any](ctx context.Context, name string, b Batch, opts ...AskOptio
 	return &Question[[]T]{app: q.app, q: q.q, err: q.err, decodeBatch: decodeBatch[T]}
 }
 
-func decodeBatch[T any](app *App, answer []byte) (events []T, err error) {
+func decodeBatch[T any](run *dispatch.Run, q *Question[[]T], answer []byte) (events []T, err error) {
 	all, err := engine.DecodeAnswers(answer)
+	values := make([][]byte, 0, len(all))
 	for i := range all {
-		if event, misfit := resultOf[T](app, &all[i].Outcome); misfit == nil {
-			events = append(events, event)
+		if event, misfit := resultOf[T](q.app, &all[i].Outcome); misfit == nil {
+			events, values = append(events, event), append(values, all[i].Value)
 		} else {
 			err = errors.Join(err, misfit)
 		}
 	}
+	noteDecoded[T](run, q.app, q.q, values...)
 	return events, err
 }

@@ -116,3 +116,28 @@ func (q Query) withFormerNames() Query {
 	q.Status = q.Status.Current()
 	return q
 }
+
+// Checked makes a bug stop the runs of a workflow in edition 1. A run is then parked with its results
+// and undos if it panics, if a step has another input than in the record, or if a replay does not reach an effect that has
+// happened. A corrected release and a resume continue it. Without Checked a panic sends the undos, and the other two are reported.
+//
+// Deprecated: Declare edition 2 ([Edition]), which has this rule for all types.
+func Checked() TypeOption {
+	return typeFunc(func(r *registration) {
+		if !r.t.isWorkflow() {
+			r.mistake("Checked is for workflows: an actor type has ParkOnPanic")
+		}
+		r.t.rt.Checked = true
+	})
+}
+
+// ParkOnPanic parks an invocation that has undos ([Undo]) if its method panics, makes a mistake such as
+// a value that cannot be encoded ([ErrBadPayload]), or returns such an error of a callee. The undos
+// are held, and the caller gets [ErrParked]. After a corrected release, an operator resumes the
+// invocation, which finds its recorded results; a skip sends the undos. By default a panic ends the
+// invocation and sends its undos. An undo that the step has dropped, after a refusal or with [DropUndos], still counts for parking.
+//
+// Deprecated: Declare edition 2 ([Edition]), which has this rule for all types.
+func ParkOnPanic() TypeOption {
+	return typeFunc(func(r *registration) { r.t.rt.ParkOnPanic = true })
+}

@@ -1,9 +1,11 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -24,6 +26,9 @@ import (
 // see [CommitProgress]. Each call is a record, of at most 64 KiB. The timeline of a run shows the newest value.
 //
 // An action that has saved progress has had an effect. So a refusal leaves it in doubt, with its undo, its key and its progress.
+//
+// After a cancel or a time-out of the try, SaveProgress records the value and returns an error, so that the loop around it ends.
+// In edition 1 it returns nil ([Edition]).
 func SaveProgress(ctx context.Context, progress any) error {
 	return saveProgress(ctx, "SaveProgress", progress, false)
 }
@@ -34,7 +39,7 @@ func CommitProgress(ctx context.Context, progress any) error {
 }
 
 // SavedProgress returns the value that the action has saved last with [SaveProgress], or else the zero value. If the
-// value does not fit T, the invocation is parked.
+// value does not fit T, or in edition 2 would lose a member, the invocation is parked.
 func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 	a, err := runningAction(ctx, "SavedProgress")
 	if err != nil {
@@ -44,7 +49,10 @@ func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 	if saved == nil {
 		return progress, nil
 	}
-	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err != nil {
+	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil && a.try.Edition() >= engine.Edition2 {
+		err = losesMember(a.app, saved, reflect.TypeFor[T]())
+	}
+	if err != nil {
 		misfit := misuse(ErrBadMethod, fmt.Errorf("its saved progress does not fit the code: %w", err))
 		return progress, &dispatch.ActionFault{Err: a.try.Fault(a.Name(), misfit)}
 	}
@@ -64,7 +72,10 @@ func saveProgress(ctx context.Context, what string, progress any, commit bool) e
 	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
 		stall.Reset(a.backoff.ProgressTimeout)
 	}
-	return a.Save(ctx, turn, value, commit)
+	if a.try.Edition() < engine.Edition2 {
+		return a.Save(ctx, turn, value, commit)
+	}
+	return cmp.Or(a.Save(context.WithoutCancel(ctx), turn, value, commit), context.Cause(ctx))
 }
 
 // runningAction is actionOf for a function that only the code of an action may call.

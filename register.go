@@ -104,15 +104,6 @@ func PassWhileRetrying() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.PassWhileRetrying = true })
 }
 
-// ParkOnPanic parks an invocation that has undos ([Undo]) if its method panics, makes a mistake such as
-// a value that cannot be encoded ([ErrBadPayload]), or returns such an error of a callee. The undos
-// are held, and the caller gets [ErrParked]. After a corrected release, an operator resumes the
-// invocation, which finds its recorded results; a skip sends the undos. By default a panic ends the
-// invocation and sends its undos. An undo that the step has dropped, after a refusal or with [DropUndos], still counts for parking.
-func ParkOnPanic() TypeOption {
-	return typeFunc(func(r *registration) { r.t.rt.ParkOnPanic = true })
-}
-
 // ActionsOnly declares that the methods of the type, and its Activate, touch the outside world only
 // in actions ([Act]). They may compute, change cells, call, tell and ask. A call then needs one commit
 // instead of two, since the method begins before its request is committed.

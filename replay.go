@@ -6,14 +6,10 @@ import (
 	"encoding/binary"
 	"fmt"
 	"log/slog"
-	"reflect"
 	"runtime"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // runOf returns the run whose function has ctx. It is nil in an action, and outside of workflows.
@@ -96,19 +92,6 @@ func FormerStep(old, present string) TypeOption {
 	})
 }
 
-// parkIfInputLossy parks a run that a newer release has started, if In would lose a member of its input.
-func parkIfInputLossy[In any](try *dispatch.Attempt) {
-	run, t := try.Run(), reflect.TypeFor[In]()
-	if !run.FromNewer() || !hasMembers(t) {
-		return
-	}
-	if member := exactjson.LostMember(args.AsValue(try.Request().Payload), t, false); member != "" {
-		run.Park(fmt.Errorf("the newer release %s has started the run with the member %q, which %v lacks: deploy that release, or resume "+
-			"the run with --accept recorded to go on without the member", try.Request().Release, member, t))
-		run.LeaveIfResting()
-	}
-}
-
 // Replaying reports whether an earlier attempt of a [Workflow]'s run has already run this code. It is for logs and metrics,
 // and must not decide on a step.
 func Replaying(ctx context.Context) (replaying bool) {
@@ -134,36 +117,4 @@ func (h silentInReplay) WithAttrs(attrs []slog.Attr) slog.Handler {
 
 func (h silentInReplay) WithGroup(name string) slog.Handler {
 	return silentInReplay{h.Handler.WithGroup(name)}
-}
-
-// parkIfLossy parks a run, which may be nil, if T would lose a member of a recorded value. With onlyRenamed it accepts
-// that a release has removed a field, since the compiler has found all uses of that field.
-func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, onlyRenamed bool) error {
-	t := reflect.TypeFor[T]()
-	if run == nil || !hasMembers(t) || decodeStrictly(app.cfg.Codec, value, t) == nil {
-		return nil
-	}
-	member := exactjson.LostMemberExcept(value, t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })
-	if member == "" {
-		return nil
-	}
-	err := fmt.Errorf("the recorded result of %s has the member %q, which %v lacks: give the field the tag `json:%q` and resume the run, "+
-		"or resume it with --accept recorded to go on without the member", of, member, t, member)
-	run.Park(err)
-	run.LeaveIfResting()
-	return misuse(ErrBadState, err)
-}
-
-// stepResultOf is resultOf for a call or a delegate. Its type may be narrower than that of the callee, so only a
-// checked run looks for a renamed field.
-func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out T, err error) {
-	if out, is := placeholderFor[T](ctx, runOf(ctx), o); is {
-		return out, nil
-	}
-	if run := runOf(ctx); run != nil && run.Checked() && Replaying(ctx) {
-		if err := parkIfLossy[T](run, app, "a call or a delegate", o.Value, true); err != nil {
-			return out, err
-		}
-	}
-	return resultOf[T](app, o)
 }

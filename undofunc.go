@@ -38,6 +38,7 @@ func (f UndoFunc[In, Out]) Finally() *UndoOption {
 // The code gets the input of the step, its idempotency key ([UndoneID]), and its result. The result is nil if the step is in doubt, so
 // cancel the key where the provider allows that. The code runs as an action ([Act]) with the options of an action, such as a [Backoff]: it
 // is tried again after an error of the network, has a [StepID] of its own, and cannot call actors. After a refusal the undo is parked.
+// If its input or its result would lose a member, the undo goes to another release, or is parked until one joins.
 func RegisterUndo[In, Out any](app *App, name UndoFunc[In, Out], code func(ctx context.Context, in In, key string, result *Out) error, opts ...ActOption) {
 	var run typedMethod[any, In, None] = func(_ any, ctx context.Context, in In) (None, error) {
 		result, err := undoneResult[Out](ctx, app)
@@ -76,6 +77,9 @@ func undoneResult[Out any](ctx context.Context, app *App) (*Out, error) {
 	}
 	if !r.Undo.HasResult {
 		return nil, nil
+	}
+	if err := checkUndoValue(dispatch.From(ctx), app, r.Undo.Result, reflect.TypeFor[Out]()); err != nil {
+		return nil, err
 	}
 	out, err := resultOf[Out](app, &engine.Outcome{Value: unlessNone[Out](r.Undo.Result)})
 	return &out, err

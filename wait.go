@@ -80,9 +80,9 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 			r.Value, r.Err = stepResultOf[T](ctx, qs[i].app, &answers[i].Outcome)
 		} else if qs[i].decodeBatch != nil && answers[i].Failure == nil {
 			r.Name = answers[i].Name
-			r.Value, r.Err = qs[i].decodeBatch(qs[i].app, answers[i].Value)
-		} else {
-			r.setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome)
+			r.Value, r.Err = qs[i].decodeBatch(dispatch.From(ctx).Run(), qs[i], answers[i].Value)
+		} else if r.setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome); r.Err == nil {
+			noteDecoded[T](dispatch.From(ctx).Run(), qs[i].app, qs[i].q, answers[i].Value)
 		}
 	}
 	return results, nil

@@ -21,7 +21,7 @@ import (
 //			return "", err
 //		}
 //		...
-//	}, pawl.Checked())
+//	})
 //	plan, err := Trial.Start(ctx, "ann", "ann@example.org").Wait(ctx)
 //
 // Each run has an id, which is its idempotency key: while the run is open, and for 7 days after its end ([Keep]), a start
@@ -117,9 +117,9 @@ func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 }
 
 // RegisterWorkflow makes the app host a workflow, whose code is f. Call it as [Register]. Besides [Keep], it takes the
-// options of a type, such as a [Backoff], [RetryErrors], [ParkOnPanic], and [Limited] for [Workflow.Run].
+// options of a type, such as a [Backoff], [RetryErrors], and [Limited] for [Workflow.Run].
 func RegisterWorkflow[In, Out any](app *App, w Workflow[In, Out], f func(context.Context, In) (Out, error), opts ...TypeOption) {
-	code := typedMethod[any, In, Out](func(_ any, ctx context.Context, in In) (Out, error) { return runApart(ctx, f, in) }).thunk()
+	code := typedMethod[any, In, Out](func(_ any, ctx context.Context, in In) (Out, error) { return runApart(ctx, app, f, in) }).thunk()
 	host := &method{name: engine.WorkflowMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[Out]()}
 	host.thunk.Store(&code)
 	host.typed.Store(true)
@@ -133,18 +133,6 @@ func Keep(d time.Duration) TypeOption {
 			r.mistake("Keep(%v): it is for workflows, and must be positive", d)
 		}
 		r.t.rt.Keep = d
-	})
-}
-
-// Checked makes a bug stop the runs of a workflow, and is recommended for every workflow. A run is then parked with its results
-// and undos if it panics, if a step has another input than in the record, or if a replay does not reach an effect that has
-// happened. A corrected release and a resume continue it. Without Checked a panic sends the undos, and the other two are reported.
-func Checked() TypeOption {
-	return typeFunc(func(r *registration) {
-		if !r.t.isWorkflow() {
-			r.mistake("Checked is for workflows: an actor type has ParkOnPanic")
-		}
-		r.t.rt.Checked = true
 	})
 }
 
@@ -168,11 +156,12 @@ func (g *registry) addWorkflow(app *App, name string, of reflect.Type, host *met
 var errExited = errors.New("the workflow has ended its goroutine (runtime.Goexit)")
 
 // runApart runs the function of a workflow on a goroutine of its own, which a suspension ends. That is no error for hooks.
-func runApart[In, Out any](ctx context.Context, f func(context.Context, In) (Out, error), in In) (out Out, err error) {
+func runApart[In, Out any](ctx context.Context, app *App, f func(context.Context, In) (Out, error), in In) (out Out, err error) {
 	try := dispatch.From(ctx)
 	err = errExited
 	try.Run().Main(func() {
 		parkIfInputLossy[In](try)
+		noteDecoded[In](try.Run(), app, nil, try.Request().Payload)
 		out, err = f(ctx, in)
 	})
 	if try.Resting() {

@@ -1,5 +1,7 @@
 package engine
 
+import "slices"
+
 // Edition names the rules for which a program is written. In edition 1 Pawl goes on where it cannot know what is right, and reports
 // afterwards. In edition 2 it stops.
 //
@@ -14,3 +16,8 @@ const (
 
 	NewestEdition = Edition2
 )
+
+// NeedsEditions reports whether the component has code of edition 2, whose runs an engine of format 44 would treat as those of edition 1.
+func (c *Component) NeedsEditions() bool {
+	return slices.ContainsFunc(c.Types, func(t Type) bool { return t.Edition >= Edition2 })
+}

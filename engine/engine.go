@@ -50,6 +50,8 @@ type Type struct {
 	ActionsOnly bool `cbor:",omitempty"`
 	// Keep is the time for which an ended run of a workflow keeps its id and its outcome; 0 for DefaultKeep.
 	Keep time.Duration `cbor:",omitempty"`
+	// Edition is that of the code. A component with the zero Edition gets no run of edition 2.
+	Edition Edition `cbor:",omitempty"`
 }
 
 // Closed reports whether the type has no methods but those in Methods.
@@ -268,8 +270,10 @@ type Delivery struct {
 	Undos bool
 	// UndoDigests has those of a run.
 	UndoDigests []UndoDigest
-	// FromNewer is true for a run whose Request.Release hosts the workflow, and is newer than the component's.
+	// FromNewer is true for a run or an undo whose Request.Release hosts the type, and is newer than the component's.
 	FromNewer bool
+	// Edition is that of a run, or zero if the run has none above edition 1.
+	Edition Edition
 	// Paused is true if an operator has paused the actor: begin no request until
 	// Pause(false).
 	Paused bool

@@ -84,27 +84,10 @@ type DropUndos struct {
 	Except []ID // the actions, calls and delegates whose successes the code has not got
 }
 
-// Stay says why the attempt of a run is in memory and makes no step. The zero Stay says that the attempt has gone on.
+// Stay says why an attempt is in memory and makes no step. A method says only that it is stalled. The zero Stay says that the attempt has gone on.
 type Stay struct {
 	Awaits  []ID   // the questions, joins, sleeps and actions, if the run only waits
 	Stalled string // otherwise the explanation for operators
-}
-
-// Acceptance is an operator's decision about a run whose replay differs from its record.
-type Acceptance string
-
-// With both decisions the run goes on without the recorded effects that its code does not reach.
-const (
-	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
-	AcceptNew      Acceptance = "new"      // such a step runs as a new step
-)
-
-// Check returns ErrBadPayload unless a is one of the decisions, or empty.
-func (a Acceptance) Check() error {
-	if a == "" || a == AcceptRecorded || a == AcceptNew {
-		return nil
-	}
-	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q or %q, and not %q", AcceptRecorded, AcceptNew, a)}
 }
 
 // Wait is one of the things for which a run waits, apart from the next try of an action.

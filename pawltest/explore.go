@@ -52,6 +52,7 @@ func Explore(t *testing.T, scenario func(w *World), opts ...Option) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	cfg.explores = true
 	e := newExplorer(t, cfg, scenario)
 	if *replayFlag != "" {
 		e.replay(*replayFlag)

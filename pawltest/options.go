@@ -25,6 +25,7 @@ type config struct {
 	within      time.Duration
 	keep        bool // keep instances in memory after an outcome
 	rests       bool
+	explores    bool // it is that of Explore
 }
 
 func newConfig(opts []Option, short bool) (config, error) {

@@ -160,6 +160,10 @@ func (w *World) logger() *slog.Logger {
 				return slog.Attr{}
 			case dispatch.LogMistake:
 				w.Error(a.Value)
+			case dispatch.LogParkingError:
+				if w.cfg.explores { // Run lets a scenario repair such an invocation
+					w.Error(a.Value)
+				}
 			}
 			return a
 		},

@@ -99,6 +99,9 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 		}
 	}
 	l.Note = strings.TrimSpace(reachNote(out.Reach) + undosNote(out.Undos))
+	if in.Accept != "" {
+		l.Note = acceptNote(in.Accept, out.Items)
+	}
 	return l, out.Items, nil
 }
 
@@ -239,7 +242,7 @@ func (c *commands) resumeCommand() *cobra.Command {
 		},
 		many: func() v1.Many { return v1.Many{Resume: in} },
 	})
-	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for runs whose replay differs from their record: a step with another input gets the recorded result (recorded), or runs as a new step (new)")
+	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for runs whose replay differs from their record: a step with another input gets the recorded result (recorded), or runs as a new step (new); --dry-run shows the plan")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if in.Accept.Check() != nil {
 			return cli.Usagef("--accept is recorded or new")

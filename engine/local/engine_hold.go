@@ -23,6 +23,8 @@ type guarded struct {
 	members []*flow.Member
 	// joined is closed when a component has joined. The first goroutine that waits for that creates the channel.
 	joined chan struct{}
+	// resumed has the runs that a release has resumed lately.
+	resumed resumedRuns
 	// swept is closed when a sweep has ended. The first goroutine that waits for that creates the channel.
 	swept chan struct{}
 	// seen is the wall time at the clock's last look.

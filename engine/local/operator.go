@@ -254,8 +254,14 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 	if err := a.Check(); err != nil {
 		return err
 	}
+	if a != "" {
+		o.e.awaitVerdict(ctx, id)
+	}
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchWithCallers(id)
+		if byRelease := o.e.mu.resumed.take(id, o.e.set.Now()); byRelease && p == nil && err == nil {
+			return engine.Position(o.e.last.Load()), nil
+		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
 		}

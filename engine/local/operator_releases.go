@@ -55,7 +55,7 @@ func (e *Engine) retryDiffering(time.Time) (time.Duration, error) {
 	if !f.Placement.HostsChanged {
 		return never, nil
 	}
-	if f.Placement.HostsChanged = false; f.Count[flow.Parked] == 0 || len(f.Releases) == 0 {
+	if f.Placement.HostsChanged = false; f.Count[flow.Parked] == 0 {
 		return never, nil
 	}
 	var due []*flow.Pending
@@ -75,6 +75,14 @@ func (e *Engine) retryDiffering(time.Time) (time.Duration, error) {
 	return never, nil
 }
 
+// lookForFit has retryDiffering called if a release is up that has not tried p, which has just been parked. mu is held.
+func (e *Engine) lookForFit(p *flow.Pending) {
+	if f := e.mu.flow; f.MayFitNow(p) {
+		f.Placement.HostsChanged = true
+		f.Alarm()
+	}
+}
+
 func (e *Engine) resumeAsItIs(p *flow.Pending) error {
 	f := e.mu.flow
 	if !f.MayFitNow(p) { // an operator was first
@@ -87,6 +95,7 @@ func (e *Engine) resumeAsItIs(p *flow.Pending) error {
 	_, err := e.recordOp(w, func(at engine.Position) {
 		p.Timing = flow.Timing{Entered: record.Nanos(e.set.Now())}
 		f.Resume(p, stay, at)
+		e.mu.resumed.add(p.Request.ID, e.set.Now())
 	})
 	return err
 }
@@ -148,6 +157,7 @@ func (c *releaseCensus) count(p *flow.Pending) {
 	fitting := p.FittingRelease()
 	c.item(fitting).Runs++
 	for _, t := range slices.Backward(p.TriedReleases()) {
+		t.Version = t.Stated()
 		other := c.items[t.Version]
 		isUp := other != nil && other.Components > 0
 		if !t.Differs || t.Version == fitting || p.Status != flow.Parked && !isUp && !c.known.IsNewer(t.Version, fitting) {

@@ -433,23 +433,30 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 	handsOver := false
 	return s.change("park", by, func(w *record.Encoder, p *flow.Pending) error {
 		written = w
-		switch m := s.e.mu.flow.CancelOf(p); {
-		case p.Ending != nil:
-			x = new(endingOf(by, &engine.Effects{}, p.Ending, when))
-			x.Flags |= record.FlagOperator
-		case s.e.mu.flow.WriteHandOver(w, p, by, fail):
+		f := s.e.mu.flow
+		m := f.CancelOf(p)
+		cleansUp := m != nil && p.WakesForCancel()
+		switch {
+		case (p.Ending == nil || cleansUp) && f.WriteHandOver(w, p, by, fail):
 			handsOver = true
 			return nil
-		case m != nil && p.WakesForCancel():
-			x = new(endingOf(by, &engine.Effects{}, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, when))
-			x.Flags |= record.FlagStopped
-		default:
+		case p.Ending == nil && !cleansUp, cleansUp && f.NeedsCleanUp(p):
+			if cleansUp {
+				fail = beforeCleanUp(fail)
+			}
 			if p.InDoubt(parkedAfter(fail)) {
 				fail = fail.Doubted()
 			}
-			s.e.mu.flow.WriteDiffers(w, p, fail)
+			flow.WriteEdition(w, p)
+			f.WriteDiffers(w, p, fail)
 			w.Parked(by.ID, by.N, fail, when)
 			return nil
+		case p.Ending != nil:
+			x = new(endingOf(by, &engine.Effects{}, p.Ending, when))
+			x.Flags |= record.FlagOperator
+		default:
+			x = new(endingOf(by, &engine.Effects{}, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, when))
+			x.Flags |= record.FlagStopped
 		}
 		s.e.writeEnding(w, p, x, flow.Ender{Near: true, Obstacle: fail})
 		return nil
@@ -460,8 +467,16 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 		}
 		if s.e.mu.flow.ApplyProgress(written, at); !handsOver {
 			s.e.mu.flow.Park(p, by.N, fail, when, at)
+			s.e.lookForFit(p)
 		}
 	})
+}
+
+// beforeCleanUp explains why a canceled run is parked.
+func beforeCleanUp(fail *engine.Failure) *engine.Failure {
+	explained := *fail
+	explained.Message += ". The run is canceled, and waits for code that can reach its clean-up. To end it without a clean-up, and send its undos, skip it"
+	return &explained
 }
 
 // parkedAfter returns as much of an ending as InDoubt needs, for a request that is parked with a failure. Its

@@ -79,6 +79,9 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 	for i := range m.Types {
 		op.Types = append(op.Types, m.Types[i].Name)
 	}
+	if m.NeedsEditions() { // the record is refused while an older host runs
+		w.GuardEditions()
+	}
 	w.Joined(record.OpJoined, &op)
 	indexes := e.indexesWith(&m.Component)
 	flow.WriteIndexed(w, record.OpIndexed, indexes)

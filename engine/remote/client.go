@@ -221,7 +221,7 @@ func (c *Client) greet(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 		return nil, nil, nil, unavailable("%w: %w", errUnreached, err)
 	}
 	r := bufio.NewReaderSize(socket.Quick(conn), 64<<10)
-	w, err := c.hello(ctx, conn, r, token, body)
+	w, err := c.hello(ctx, conn, r, token, body, h.Member.NeedsEditions())
 	if err = c.checkOrigin(&h, w, err); err != nil {
 		_ = conn.Close()
 		return nil, nil, nil, err
@@ -260,12 +260,12 @@ func (c *Client) dialAddress(ctx context.Context) (net.Conn, error) {
 	return d.DialContext(ctx, c.network, c.addr)
 }
 
-func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, token string, body []byte) (*wire.Welcome, error) {
+func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, token string, body []byte, needsEditions bool) (*wire.Welcome, error) {
 	defer handshake.Expire(ctx, conn)()
 	if err := conn.SetDeadline(time.Now().Add(2 * helloTimeout)); err != nil {
 		return nil, unavailable("%w", err)
 	}
-	if err := c.shake(conn, token, body); err != nil {
+	if err := c.shake(conn, token, body, needsEditions); err != nil {
 		return nil, err
 	}
 	f, err := wire.Read(r, wire.BodyLimit)
@@ -297,8 +297,12 @@ func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, toke
 }
 
 // shake shakes hands with the server, and says hello.
-func (c *Client) shake(conn net.Conn, token string, hello []byte) error {
+func (c *Client) shake(conn net.Conn, token string, hello []byte, needsEditions bool) error {
 	h, err := handshake.Greet(conn, wire.Protocol, []byte(token), true)
+	if err == nil && needsEditions && h.Version() < wire.EditionsVersion {
+		return unavailable("this program is of edition 2, and hosts nothing while the keeper runs a release of Pawl without editions: " +
+			"upgrade Pawl with one release of your application, and the edition with the next")
+	}
 	if err == nil {
 		err = h.Say(hello)
 	}

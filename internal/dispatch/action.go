@@ -258,7 +258,8 @@ func (a *Action) Key() string { return a.id.String() }
 func (a *Action) Name() string { return a.name }
 
 // End records the outcome of the action's code. A failure is a refusal, which drops the undo. If
-// an earlier try may have happened, the undo stays, and End adds the cause ErrOutcomeUnknown to o.
+// an earlier try may have happened, the undo stays, and End adds the cause ErrOutcomeUnknown to o. In edition 2 it also
+// takes the type of the refusal from o.
 // A value is not waited for, so that it shares the commit of the attempt's next record.
 func (a *Action) End(o *engine.Outcome) error { return a.end(o, 0) }
 
@@ -281,8 +282,11 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	if err != nil {
 		return attempt.Fault(a.name, err)
 	}
-	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Tries: tries}
+	r, refused := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Tries: tries}, tries == 0
 	if o.Failure = c.shortened(o.Failure); o.Failure != nil && a.doubt {
+		if refused && attempt.Edition() >= engine.Edition2 {
+			o.Failure = a.noRefusal(o.Failure)
+		}
 		o.Failure, r.Doubt, r.Next = o.Failure.Doubted(), true, time.Now()
 	}
 	r.Outcome = *o

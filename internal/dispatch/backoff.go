@@ -42,11 +42,36 @@ const LogMistake = "mistake"
 
 // backoffWait returns the wait of a policy after failure n. It warns once of a maximum below the first wait.
 func (c *Component) backoffWait(b *Backoff, n int) time.Duration {
-	if b.Max > 0 && b.Max < b.First && !c.warnedOfMax.Swap(true) {
-		c.log.Warn("a retry policy contradicts itself", LogMistake,
-			fmt.Sprintf("its maximum of %v is below its first wait of %v, so each wait is %[1]v: raise the maximum, or leave it out", b.Max, b.First))
+	if why := b.contradiction(); why != "" && !c.warnedOfMax.Swap(true) {
+		c.log.Warn("a retry policy contradicts itself", LogMistake, why)
 	}
 	return b.wait(n, c.cfg.Jitter)
+}
+
+// contradiction returns "" unless the maximum of a policy, which may be nil, is below its first wait. Edition 2 refuses such a policy.
+func (b *Backoff) contradiction() string {
+	if b == nil || b.Max <= 0 || b.Max >= b.First {
+		return ""
+	}
+	return fmt.Sprintf("its maximum of %v is below its first wait of %v, so each wait is %[1]v: raise the maximum, or leave it out", b.Max, b.First)
+}
+
+// checkWaits returns ErrBadMethod if a policy of the type contradicts itself.
+func (t *Type) checkWaits() error {
+	for _, m := range t.Methods {
+		if why := cmp.Or(m.Backoff, t.Backoff).contradiction(); why != "" {
+			return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the retry policy of %s.%s contradicts itself: %s", t.Name, m.Name, why)}
+		}
+	}
+	return nil
+}
+
+// CheckWaits is that check for the policy of an action.
+func (attempt *Attempt) CheckWaits(b *Backoff) error {
+	if why := b.contradiction(); why != "" && attempt.Edition() >= engine.Edition2 {
+		return attempt.errorf(engine.ErrBadMethod, "the retry policy of an action contradicts itself: %s", why)
+	}
+	return nil
 }
 
 // Check returns ErrBadMethod for a policy that makes no sense for a method.

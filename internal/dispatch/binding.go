@@ -72,6 +72,9 @@ func (c *Config) validate() error {
 		setDefault(&t.MaxAttempts, 16)
 		if t.Edition >= engine.Edition2 {
 			t.Checked, t.ParkOnPanic = true, true
+			if err := t.checkWaits(); err != nil {
+				return err
+			}
 		}
 		if t.Methods[engine.WorkflowMethod] != nil {
 			t.ActionsOnly = true

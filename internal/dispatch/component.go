@@ -131,6 +131,7 @@ func (c *Component) Join(ctx context.Context, eng engine.Engine) error {
 		c.mu.Unlock()
 	}
 	close(c.joined)
+	c.adviseEditionAtStart()
 	c.wg.Go(c.watch)
 	c.wg.Go(c.sweeper)
 	return nil
@@ -145,7 +146,7 @@ func (c *Component) describe() []engine.Type {
 }
 
 func (t *Type) describe() engine.Type {
-	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Keep: t.Keep}
+	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Keep: t.Keep, Edition: t.Edition}
 	for name, m := range t.Methods {
 		described := engine.Method{Name: name, ReadOnly: m.ReadOnly}
 		if name != m.Name {

@@ -27,6 +27,7 @@
 //	notes.go, runcalls.go        tells; calls and reads
 //	await.go, awaitfirst.go      sleeps and questions; delegations.go has the delegates
 //	proof.go, judgement.go       a new step before the frontier waits for a rehearsal (rehearser.go)
+//	survey.go                    all differences of a replay, and the plan of --accept
 //	adoption.go, formernames.go  a release corrects an undo, or renames a step
 //	suspend.go                   when a run goes to disk
 //

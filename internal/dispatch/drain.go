@@ -186,6 +186,7 @@ func (a *Action) setActing(on bool) {
 		return
 	}
 	a.tryChanged(on)
+	a.watchTry(on)
 	g := a.attempt.progress.Load()
 	if a.acting = on; on {
 		g.acting++

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -87,8 +88,9 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	}
 	attempt.noteProgress()
 	attempt.discard()
-	f = attempt.run.markDifference(f)
-	if _, differs := f.DiffersAt(); differs && c.trace != nil { // the engine may hand the run to another release
+	f = attempt.run.markDifference(attempt.markUnreadableUndo(f))
+	// The engine may hand the run to another release, or park a canceled run.
+	if _, differs := f.DiffersAt(); c.trace != nil && attempt.run != nil && (differs || attempt.run.replay.Strict && attempt.e.canceled() != nil) {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}
@@ -104,4 +106,13 @@ func (c *Component) shortened(f *engine.Failure) *engine.Failure {
 		return f
 	}
 	return f.Shortened(briefFailure)
+}
+
+// stopToPark ends the attempt without an error that its code could handle, and parks the invocation. With a nil f the attempt
+// only rests. Component.mu is held.
+func (attempt *Attempt) stopToPark(f *engine.Failure) {
+	if g := attempt.progress.Load(); !attempt.over.Load() {
+		g.fault, g.rests = cmp.Or(g.fault, f), true
+		attempt.close(errRests)
+	}
 }

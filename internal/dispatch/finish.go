@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
@@ -55,6 +56,8 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	res := attempt.afterCancel(end)
 	res.Failure = attempt.run.explainMisfit(res.Failure)
 	attempt.run.conclude(end)
+	attempt.run.survey()
+	attempt.run.reportAbandoned(end)
 	attempt.run.noteUnwinding(end)
 	attempt.noteStandingCalls(&res)
 	spoils := end.how != returned || attempt.ahead(res.Failure)
@@ -66,7 +69,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 		}
 		return c.abandon(attempt.e)
 	case fault != nil && attempt.run != nil && attempt.e.canceled() != nil && !attempt.run.endsInCleanUp():
-		return c.park(attempt, fault) // the engine ends the run instead, and reports the fault
+		return c.park(attempt, fault) // the engine may end the run instead, and then reports the fault
 	case overruling != nil && (end.how != rests || attempt.e.canceled() == nil): // see wakesForCancel
 		return c.record(attempt, verdict{Outcome: overruling, discards: true, spoils: spoils})
 	case fault != nil && attempt.run.endsInCleanUp():
@@ -106,7 +109,11 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	if f := attempt.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
 		v.Outcome = &engine.Outcome{Failure: f}
 	}
-	if attempt.reportCleanUps(); v.discards || attempt.undosNeedResults.Load() || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
+	var inDoubt []engine.ID
+	if v.Failure == nil {
+		inDoubt = attempt.run.actionsInDoubt()
+	}
+	if attempt.reportCleanUps(); v.discards || inDoubt != nil || attempt.undosNeedResults.Load() || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
 		attempt.noteProgress()
 	}
 	if v.discards {
@@ -124,7 +131,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 		attempt.eff.Unreached = attempt.e.history.unreached()
 		c.mu.Unlock()
 	}
-	attempt.eff.Unreached = append(attempt.eff.Unreached, attempt.run.unusedDelegates()...)
+	attempt.eff.Unreached = slices.Concat(attempt.eff.Unreached, attempt.run.unusedDelegates(), inDoubt)
 	if c.poster != nil {
 		if next, over := c.post(attempt, v); over {
 			return next
@@ -268,7 +275,7 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	c.mu.Lock()
 	e.phase = parking
 	c.mu.Unlock()
-	if _, differs := f.DiffersAt(); differs && c.cfg.Version != "" {
+	if _, differs := f.DiffersAt(); differs && r.IsRun() && c.cfg.Version != "" {
 		c.log.Warn("this release cannot continue a run, which goes to another release or is parked", "actor", r.Actor, "invocation", r.ID, "cause", f.Message)
 	} else {
 		c.log.Error("invocation is parked", "actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message)

@@ -30,6 +30,15 @@ func (r *Run) recordedName(kind replay.Kind, name string) string {
 	return name
 }
 
+// noteFormerName records the former name of a new step, by which older code knows that it must not make that step. Component.mu is held.
+func (r *Run) noteFormerName(s *replay.Step) {
+	if declared := r.attempt.e.actor.typ.FormerSteps; len(declared) > 0 && s.IsNew() && s.IsNamed() {
+		for _, former := range formerSteps(declared, s.Name) {
+			r.replay.NoteFormerName(s, former)
+		}
+	}
+}
+
 // formerSteps returns the former names of a step by Type.FormerSteps.
 func formerSteps(declared map[string]string, name string) (names []string) {
 	if former, has := declared[name]; has {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -19,8 +20,10 @@ import (
 //	               and the binding has not seen a placeholder used, that difference does not depend on the new steps
 //	lentResults    each borrows the first record that the code has not reached. If the code then fits, steps were renamed
 //
-// If no pass decides, the code needs a real result. The new steps up to the first one with a result then run, and the next new step
-// is judged with that result.
+// If no pass decides, the code needs a real result. In edition 2 the replay then differs, and the third pass only improves the message.
+// In edition 1 the new steps up to the first one with a result run, and the next new step is judged with that result.
+//
+// Under a cancel no new step runs but a clean-up. The passes then decide only whether the run goes to another release first.
 type passKind uint8
 
 const (
@@ -31,34 +34,44 @@ const (
 
 // findings is what a pass has found about the new steps.
 type findings struct {
-	met          []newStep // before the frontier, in their order
-	decisive     int       // counts those up to the first placeholder for a result; 0 without one
+	met          []newStep      // before the frontier, in their order
+	metSteps     []*replay.Step // the same, with their records
+	unjudged     []newStep      // before the frontier, and no dry pass can judge them: the trail lacks their order
+	firstPlace   int            // in the trail, of the first of met
+	decisive     int            // counts those up to the first placeholder for a result; 0 without one
 	placeholders int
 	used         bool // see Run.UsesPlaceholder
 
-	fits    bool
-	misfit  *misfit // nil unless the pass has ended with a difference
-	renamed *misfit // of the pass lentResults, if it fits
-	patches []replay.UnaskedPatch
+	fits            bool
+	misfit          *misfit // nil unless the pass has ended with a difference
+	renamed         *misfit // of the pass lentResults, if it fits
+	patches         []replay.UnaskedPatch
+	renamedBack     *replay.Conflict // see replay.Run.RenamedBack
+	strict, checked bool             // as in replay.Run
 }
 
 type misfit struct {
 	Forecast
-	failure *engine.Failure
-	digest  uint64 // of an input that differs; else 0
+	failure  *engine.Failure
+	conflict *replay.Conflict // nil for an error of the code
+	digest   uint64           // of an input that differs; else 0
 }
 
 // judgement is a Forecast, with the consequences for the attempt that waits for it.
 type judgement struct {
 	Forecast
-	failure    *engine.Failure // with which the run is parked; nil unless the replay differs
+	failure    *engine.Failure  // with which the run is parked; nil unless the replay differs
+	conflict   *replay.Conflict // the reason of that failure, if it is a conflict
 	admitted   []newStep
+	admitsAll  bool     // the run is canceled, and goes on here
 	doubt      string   // for a report
 	rolledBack []string // see replay.Run.SettlePatches
 	holdsPatch bool     // see judgeKept
 }
 
-func (m *misfit) judgement() judgement { return judgement{Forecast: m.Forecast, failure: m.failure} }
+func (m *misfit) judgement() judgement {
+	return judgement{Forecast: m.Forecast, failure: m.failure, conflict: m.conflict}
+}
 
 // recursIn reports whether a pass with other placeholders has shown that the difference does not depend on them. Nobody sees a zero
 // value read, but an input that comes from a placeholder would have changed with it.
@@ -76,24 +89,30 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	if err != nil {
 		return judgement{}, err
 	}
-	newer := x.newerPatches(first)
-	if len(first.met) == 0 || saved.Mark != nil {
-		j := judgement{Forecast: first.result(), admitted: first.met}
+	canceled := saved.Mark != nil
+	if first.strict && len(first.met) == 0 && first.misfit != nil && first.misfit.conflict != nil { // the first new step may be the conflict
+		return first.misfit.judgement(), nil
+	}
+	if len(first.met) == 0 || canceled && (first.fits || !first.strict && !(first.checked && saved.Untried)) {
+		j := judgement{Forecast: first.result(), admitted: slices.Concat(first.met, first.unjudged), admitsAll: canceled}
 		if j.Kind == GoesOn {
-			for _, p := range newer {
+			for _, p := range x.newerPatches(first) {
 				j.rolledBack = append(j.rolledBack, p.Name)
 			}
 		}
 		return j, nil
 	}
-	if len(newer) > 0 {
+	if newer := x.newerPatches(first); len(newer) > 0 {
 		return lacksPatch(&newer[0], first.met[0].name), nil
+	}
+	if first.renamedBack != nil {
+		return misfitOf(first.renamedBack).judgement(), nil
 	}
 	if first.fits {
 		return x.added(first), nil
 	}
 	second := &rehearsal{}
-	if first.placeholders > 0 && first.c.types[saved.Workflow].OtherPlaceholders {
+	if first.placeholders > 0 && first.c.types[saved.Workflow].OtherPlaceholders && !canceled { // a cancel gives the code empty results
 		if second, err = pass(otherResults); err != nil {
 			return judgement{}, err
 		}
@@ -101,8 +120,7 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 			return x.added(second), nil
 		}
 	}
-	checked := first.c.types[saved.Workflow].Checked
-	if checked && (first.misfit != nil || first.placeholders > 0) {
+	if first.checked && (first.misfit != nil || first.placeholders > 0) {
 		third, err := pass(lentResults)
 		if err != nil {
 			return judgement{}, err
@@ -114,10 +132,35 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	if m := first.misfit; m != nil && (first.placeholders == 0 || m.recursIn(&second.findings)) {
 		return m.judgement(), nil
 	}
-	if p := removedPatch(first, second); p != nil && checked {
+	if p := removedPatch(first, second); p != nil && first.checked {
 		return lacksPatch(p, first.met[0].name), nil
 	}
-	return judgement{Forecast: first.result(), admitted: first.met[:cmp.Or(first.decisive, len(first.met))]}, nil
+	if first.strict || canceled {
+		return notShownToFit(first), nil
+	}
+	return judgement{Forecast: first.result(), admitted: slices.Concat(first.met[:cmp.Or(first.decisive, len(first.met))], first.unjudged)}, nil
+}
+
+// notShownToFit returns the judgement for a new step behind which no dry pass has come to all that has happened.
+func notShownToFit(h *rehearsal) judgement {
+	step := h.met[0].name
+	detail := fmt.Sprintf("the code has the new step %q before the run's present place, and without the result of that step it does not come to all that has happened", step)
+	if m := h.misfit; m != nil && m.conflict == nil {
+		firstLine, _, _ := strings.Cut(m.Detail, "\n")
+		detail = fmt.Sprintf("the code has the new step %q before the run's present place, and with an empty result of that step it fails: %s", step, firstLine)
+	}
+	return judgement{
+		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code needs the result of this new step, or no longer reaches a recorded step", Detail: detail},
+		failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s. Put an added step whose result the code needs under Patched, "+
+			"or declare the former name of a renamed step, and deploy that correction", detail)),
+	}
+}
+
+// tooManyProofs returns the judgement of edition 2 for a run that has used up mostProofs.
+func tooManyProofs(step string) judgement {
+	return judgement{Forecast: Forecast{Kind: Parks, Step: step}, failure: engine.Fail(engine.ErrBadState, fmt.Sprintf(
+		"the replay differs from the run's record: %d dry passes have each found further new steps, the last of them %q. The code must take the same "+
+			"steps in each replay. Put added steps under Patched", mostProofs, step))}
 }
 
 // newerPatches returns the patches of newer releases for which the code has not asked.
@@ -149,9 +192,13 @@ func lacksPatch(p *replay.UnaskedPatch, step string) judgement {
 	}
 }
 
-// added returns the judgement for a pass that fits. Without versions nothing tells a retired patch from a roll-back.
+// added returns the judgement for a pass that fits. Without versions nothing tells a retired patch from a roll-back, and versions
+// do not tell it from a revert.
 func (x *Rehearser) added(h *rehearsal) judgement {
-	j := judgement{Forecast: h.result(), admitted: h.met}
+	if h.strict && len(h.patches) > 0 {
+		return lacksPatch(&h.patches[0], h.met[0].name)
+	}
+	j := judgement{Forecast: h.result(), admitted: slices.Concat(h.met, h.unjudged)}
 	if i := slices.IndexFunc(h.patches, func(p replay.UnaskedPatch) bool {
 		return p.Release == "" || x.cfg.Version == "" && h.saved.Releases == nil
 	}); i >= 0 {
@@ -167,6 +214,7 @@ func misfitOf(c *replay.Conflict) *misfit {
 	m := &misfit{
 		Forecast: Forecast{Kind: Parks, Step: c.Step.CommonName(), Reason: c.Summary(), Detail: c.Difference()},
 		failure:  engine.Fail(engine.ErrBadState, c.Error()),
+		conflict: c,
 	}
 	if c.Reason == replay.InputDiffers || c.Reason == replay.SubjectDiffers {
 		m.digest = c.Input.Digest
@@ -180,11 +228,20 @@ func (h *rehearsal) examine() {
 		return
 	}
 	trail := h.run.replay
+	h.strict, h.checked = trail.Strict, trail.Checked
 	h.search.examine(trail)
+	if h.survey != nil {
+		h.survey.examine(trail)
+		return
+	}
 	if h.patches = trail.UnaskedPatches(); len(h.met) == 0 && h.kind != lentResults {
 		return
 	}
-	h.fits = h.misfit == nil && trail.Fits()
+	if h.renamedBack = trail.RenamedBack(h.metSteps); h.strict && h.kind != lentResults {
+		h.fits = h.misfit == nil && trail.ReachesAll(h.firstPlace)
+	} else {
+		h.fits = h.misfit == nil && trail.Fits()
+	}
 	if x := trail.Renames; x == nil {
 		trail.Reached(h.owned)
 	} else if h.fits && h.forecast.Kind == GoesOn && trail.Unreached() == nil && x.First != nil {

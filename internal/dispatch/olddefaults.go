@@ -7,8 +7,43 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// Two defaults are unsafe, and stay because released programs rely on them. Each logs a warning when it takes effect. The
-// warnings have no [LogMistake], since a program can have right results with either default, and its tests must keep passing.
+// Edition 1 has unsafe defaults, which stay because released programs rely on them. Each logs a warning when it takes effect. The
+// warnings have no [LogMistake], since a program can have right results with these defaults, and its tests must keep passing.
+
+// Edition returns that of the attempt's code, which decides on the errors of actions and on saved progress.
+func (attempt *Attempt) Edition() engine.Edition {
+	if attempt.read {
+		return 0
+	}
+	return attempt.e.actor.typ.Edition
+}
+
+// adviseEditionAtStart is adviseEdition for a component with a workflow or an undo function.
+func (c *Component) adviseEditionAtStart() {
+	for _, t := range c.cfg.Types {
+		if t.Methods[engine.WorkflowMethod] != nil || t.Methods[engine.UndoMethod] != nil {
+			c.adviseEdition(t)
+		}
+	}
+}
+
+// adviseEdition logs one line in the life of a component whose code is of edition 1.
+func (c *Component) adviseEdition(t *Type) {
+	if t.Edition == engine.Edition1 {
+		c.advisesEdition.Do(func() {
+			c.log.Info("this program is of edition 1, in which a release or an unexpected error can repeat a step or lose an undo: " +
+				"docs/reference/edition-1.md has the steps to edition 2")
+		})
+	}
+}
+
+// warnOfSkippedEffect warns if a run that is not checked makes a new step, although its code leaves out a recorded effect.
+func (r *Run) warnOfSkippedEffect(j *judgement) {
+	if req := r.attempt.req; j.Kind == Differs && j.doubt == "" && len(j.admitted) > 0 && !r.Checked() {
+		r.c.log.Warn("a run makes a new step although its replay differs, so a renamed step happens twice. Edition 2 parks such a run",
+			"actor", req.Actor, "invocation", req.ID, "new_step", j.admitted[0].name, "difference", j.Detail)
+	}
+}
 
 // warnOfUndoneBug warns if a panic or a mistake ends an invocation that has undos.
 func (attempt *Attempt) warnOfUndoneBug(f *engine.Failure) {
@@ -19,7 +54,7 @@ func (attempt *Attempt) warnOfUndoneBug(f *engine.Failure) {
 	hasUndos := attempt.e.d.Undos
 	attempt.c.mu.Unlock()
 	if hasUndos {
-		attempt.c.log.Warn("a bug sends the undos of an invocation. To park it instead, declare the workflow as checked, or give the type ParkOnPanic",
+		attempt.c.log.Warn("a bug sends the undos of an invocation. To park it instead, declare edition 2",
 			"actor", attempt.req.Actor, "method", attempt.req.Method, "invocation", attempt.req.ID)
 	}
 }
@@ -41,7 +76,7 @@ func (attempt *Attempt) warnOfRenewedRefusal(kept []engine.ID) {
 		}
 	}
 	if slices.ContainsFunc(final, func(id engine.ID) bool { return !slices.Contains(kept, id) }) {
-		attempt.c.log.Warn("a retry repeats a refused action that an effect has followed. If that effect was its fallback, both may happen: use a checked workflow",
+		attempt.c.log.Warn("a retry repeats a refused action that an effect has followed. If that effect was its fallback, both may happen: declare edition 2",
 			"actor", attempt.req.Actor, "method", attempt.req.Method, "invocation", attempt.req.ID)
 	}
 }

@@ -37,6 +37,10 @@ type progress struct {
 	live    int             // actions between BeginAction and Close
 	asking  int             // waits for answers
 
+	stay      *engine.Stay // what the engine is told: see stay.go. Nil while the attempt goes on
+	telling   bool         // a goroutine sends stay
+	slowTries []*Action    // see slowtries.go
+
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
 	stays      bool                    // see Stay
 	rests      bool                    // see rest.go

@@ -16,8 +16,9 @@ import (
 
 // proofs has the new steps that the rehearsals of a delivery have admitted.
 type proofs struct {
-	admitted map[newStep]bool
-	count    int
+	admitted  map[newStep]bool
+	count     int
+	admitsAll bool // see judgement.admitsAll
 	// isSettled is true if the last judgement lets the code go on, and rolledBack is then that of the judgement.
 	isSettled  bool
 	rolledBack []string
@@ -33,7 +34,7 @@ type newStep struct {
 
 const (
 	// mostProofs bounds the rehearsals of a delivery. A run needs many only if the code reads the results of as many new steps with
-	// different names. Its further new steps are not proven, or the time would grow with the square of their number.
+	// different names. Its further new steps are not proven, or the time would grow with the square of their number. In edition 2 its replay differs.
 	mostProofs = 32
 	// proofStallsAfter is the time for which rehearsed code may make no step.
 	proofStallsAfter = 30 * time.Second
@@ -47,10 +48,13 @@ func (r *Run) awaitProofs() {
 	}
 }
 
-// isProven is replay.Run.Proven. Under a cancel no new step runs but a clean-up. Component.mu is held.
+// isProven is replay.Run.Proven. Component.mu is held.
 func (r *Run) isProven(kind replay.Kind, name string) bool {
-	e := r.attempt.e
-	return e.canceled() != nil || e.proofs != nil && (e.proofs.count >= mostProofs || e.proofs.admitted[newStep{kind, name}])
+	p := r.attempt.e.proofs
+	if r.attempt.e.canceled() != nil && !r.replay.HasRecordsAhead() { // no new step runs but a clean-up
+		return true
+	}
+	return p != nil && (p.admitsAll || p.admitted[newStep{kind, name}])
 }
 
 // prove judges the new step at which the attempt of a run, which may be nil, has ended. The code has returned.
@@ -64,12 +68,17 @@ func (r *Run) prove() {
 	if j.doubt != "" {
 		_ = r.reportDoubt("patch", j.doubt) // if it is refused, so is the next attempt
 	}
+	r.warnOfSkippedEffect(&j)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[newStep]bool{}, heldPatches: map[string]bool{}})
 	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
 		e.proofs.count = mostProofs
 	}
+	if e.proofs.count >= mostProofs && j.failure == nil && r.replay.Strict && err == nil && e.canceled() == nil {
+		j = tooManyProofs(r.unprovenStep)
+	}
+	e.proofs.admitsAll = j.admitsAll || e.proofs.count >= mostProofs && !r.replay.Strict
 	if r.keptDoubt == nil {
 		e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.failure == nil, j.rolledBack
 	} else if patch := r.keptDoubt.patch; patch != "" && err == nil {
@@ -80,11 +89,24 @@ func (r *Run) prove() {
 	}
 	if j.failure != nil {
 		g := r.attempt.progress.Load()
-		g.fault, r.differsAt = cmp.Or(g.fault, j.failure), &j.Step
+		g.fault, r.differsAt, r.conflict = cmp.Or(g.fault, j.failure), &j.Step, j.conflict
 	}
 }
 
 func (r *Run) judge() (j judgement, err error) {
+	err = r.rehearse(func(ctx context.Context, x *Rehearser, saved *engine.SavedRun) (err error) {
+		if r.keptDoubt != nil {
+			j, err = x.judgeKept(ctx, saved, r.keptDoubt)
+		} else {
+			j, err = x.judge(ctx, saved, proofStallsAfter)
+		}
+		return err
+	})
+	return j, err
+}
+
+// rehearse calls passes with the record of the run, and a context that ends with the component.
+func (r *Run) rehearse(passes func(context.Context, *Rehearser, *engine.SavedRun) error) error {
 	c := r.c
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -96,28 +118,25 @@ func (r *Run) judge() (j judgement, err error) {
 		}
 	}()
 	var file []byte
-	err = c.insist(func() (err error) {
+	err := c.insist(func() (err error) {
 		file, err = c.session.Operator().Report(ctx, engine.Inquiry{Subject: engine.SubjectSaved, Invocation: r.attempt.req.ID})
 		return err
 	})
 	if err != nil {
-		return j, err
+		return err
 	}
 	saved, err := engine.ParseSavedRun(file)
 	if err != nil {
-		return j, err
+		return err
 	}
 	saved.Attempts, saved.Rests = r.attempt.n-1, r.attempt.e.d.Rests
-	if r.keptDoubt != nil {
-		return c.Rehearser(c.cfg.Types).judgeKept(ctx, saved, r.keptDoubt)
-	}
-	return c.Rehearser(c.cfg.Types).judge(ctx, saved, proofStallsAfter)
+	return passes(ctx, c.Rehearser(c.cfg.Types), saved)
 }
 
 // noteDifference is called with each reason to park a run. Component.mu is held.
 func (r *Run) noteDifference(why error) {
 	if c, ok := errors.AsType[*replay.Conflict](why); ok && r.differsAt == nil {
-		r.differsAt = new(c.Step.CommonName())
+		r.differsAt, r.conflict = new(c.Step.CommonName()), c
 	}
 	if _, ok := errors.AsType[*replay.CleanedUp](why); ok {
 		r.asksOperator = true
@@ -137,7 +156,10 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	if r.differsAt == nil || r.asksOperator {
 		return f
 	}
-	return f.Shortened(briefFailure / 2).Differing(*r.differsAt)
+	if f = f.Shortened(briefFailure / 2).Differing(*r.differsAt); r.plan != nil {
+		f = f.Planned(r.plan)
+	}
+	return f
 }
 
 // Rehearsed reports whether the attempt is a part of a rehearsal, so that nothing that it does counts.

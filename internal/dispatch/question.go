@@ -153,6 +153,8 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 func (attempt *Attempt) unrenewed() (ids []engine.ID) {
 	if attempt.run != nil {
 		ids = append(attempt.run.finalRefusals(), attempt.run.unheardJoins()...)
+	} else if attempt.Edition() >= engine.Edition2 {
+		ids = attempt.finalRefusals(rewind.Retry)
 	} else {
 		ids = attempt.finalRefusals(rewind.RetryOfBatch)
 	}

@@ -28,6 +28,7 @@ type rehearsal struct {
 	kind     passKind
 	owned    map[int]bool // see replay.Renames; the passes of a judgement share it
 	search   *keptSearch  // nil unless the pass looks for kept steps
+	survey   *survey      // nil unless the pass lists the differences
 	restarts int
 	run      *Run // nil until the attempt begins
 
@@ -44,7 +45,7 @@ type rehearsal struct {
 func (h *rehearsal) again(r *Run) *rehearsal {
 	next := &rehearsal{
 		saved: h.saved, delivery: h.delivery, calls: maps.Clone(h.calls), delegates: maps.Clone(h.delegates), stallAfter: h.stallAfter,
-		kind: h.kind, owned: h.owned, search: h.search, restarts: h.restarts + 1, added: h.added, findings: h.findings,
+		kind: h.kind, owned: h.owned, search: h.search, survey: h.survey, restarts: h.restarts + 1, added: h.added, findings: h.findings,
 	}
 	r.replay.Reached(h.owned)
 	r.cutPage()
@@ -62,6 +63,9 @@ func (h *rehearsal) begin(r *Run) {
 	}
 	if h.run = r; h.kind == lentResults {
 		r.replay.Renames = &replay.Renames{Owned: h.owned}
+	}
+	if r.replay.DemandAllEffects(); h.survey != nil {
+		r.replay.Survey()
 	}
 	if h.search != nil {
 		r.replay.Turns = func(patch string) bool { return patch == h.search.turned }
@@ -96,8 +100,10 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 	id := s.FirstID(h.saved.Origin, r.attempt.req)
 	switch {
 	case r.attempt.e.history.find(id) != nil, r.inherited != nil && r.departures()[s.Unique] != nil: // format 42 has no trail
+		h.unjudged = append(h.unjudged, newStep{kind, s.CommonName()})
 	case h.asksAnew && !s.IsNamed() && kind != replay.Read: // the name of a wait for several has the ids of its questions
 	case r.replay.Unordered() || r.inherited != nil: // the step may be the next one of a branch that is at its frontier
+		h.unjudged = append(h.unjudged, newStep{kind, s.CommonName()})
 		s.Postpone()
 		fallthrough
 	case !s.IsNamed():
@@ -108,8 +114,11 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 		if !h.beyond {
 			h.noteAdded(s)
 		}
-		if r.replay.HasRecordsAhead() {
-			h.met = append(h.met, newStep{kind, s.CommonName()})
+		if h.met == nil {
+			h.firstPlace = r.replay.Place()
+		}
+		if r.replay.HasRecordsAhead() || h.survey != nil {
+			h.met, h.metSteps = append(h.met, newStep{kind, s.CommonName()}), append(h.metSteps, s)
 		}
 		h.fill(r, s, id)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -74,6 +75,9 @@ func (h *rehearsal) standsStill(r *Run) {
 
 // arrives decides for code that will come to no further recorded step.
 func (h *rehearsal) arrives(r *Run) {
+	if h.survey != nil {
+		h.survey.concluded = true
+	}
 	h.halts(r.replay.Finish())
 	h.decideBy(Differs, cmp.Or(r.replay.Borrowed(), r.replay.Skipped()))
 	h.decide(Forecast{Kind: GoesOn})
@@ -88,8 +92,9 @@ func (h *rehearsal) fails(r *Run, kind ForecastKind, f *engine.Failure) {
 		detail = strings.TrimSpace(detail + "\n" + string(f.Detail))
 	}
 	const reason = "the code ends with an error"
-	// With only an open wait ahead, an error that is no bug may be the decision of code that no longer has that wait.
-	if s := r.replay.Unreached(); s != nil && kind == Parks && h.forecast.Kind == "" && (r.replay.CatchingUp() || isBug(f)) {
+	// With only an open wait ahead, edition 1 lets code that has replaced that wait by a step decide on an error. A clean-up is no such step.
+	replacesWait := !r.replay.Strict && !isBug(f) && slices.ContainsFunc(h.metSteps, func(s *replay.Step) bool { return !s.Entry().CleanUp })
+	if s := r.replay.Unreached(); s != nil && kind == Parks && h.forecast.Kind == "" && (r.replay.CatchingUp() || !replacesWait) {
 		h.misfit = &misfit{Forecast: Forecast{Kind: Parks, Step: h.lastOld.CommonName(), Reason: reason, Detail: detail}, failure: failedBefore(s, f)}
 	}
 	if h.placeholders > 0 {
@@ -124,6 +129,8 @@ func (h *rehearsal) finish(attempt *Attempt, end ending) *entry {
 		next = h.again(r)
 	case res.Retry != nil && early:
 		h.fails(r, Fails, failureOf(cmp.Or(res.Retry.Cause, errors.New("the workflow asks for another attempt"))))
+	case h.survey != nil && (res.Retry != nil || res.Failure != nil): // a placeholder may be the cause
+		h.decide(lacksResult)
 	case res.Retry != nil:
 		h.decide(Forecast{Kind: GoesOn})
 	case res.Failure != nil && (isBug(res.Failure) || h.saved.Parked): // any other error at the frontier is a decision of the code

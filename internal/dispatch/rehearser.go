@@ -68,9 +68,23 @@ func (x *Rehearser) Workflows() (names []string) {
 	return names
 }
 
+// Raises reports whether the next attempt of a run on this code would raise the edition of that run.
+func (x *Rehearser) Raises(saved *engine.SavedRun) bool {
+	return slices.ContainsFunc(x.cfg.Types, func(t *Type) bool {
+		return t.Name == saved.Workflow && t.Edition > max(saved.Edition, engine.Edition1)
+	})
+}
+
 // Rehearse replays a run until it only waits, or ends. The run Stalls if its code makes no step for stallAfter; 0 is for never.
 func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (Forecast, error) {
 	j, err := x.judge(ctx, saved, stallAfter)
+	if err != nil || j.Kind != Parks {
+		return j.Forecast, err
+	}
+	all, err := x.differences(ctx, saved, stallAfter)
+	if err == nil {
+		j.Detail = all.addedTo(j.Detail, append(slices.Clip(j.Added), j.Step))
+	}
 	return j.Forecast, err
 }
 

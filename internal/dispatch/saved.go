@@ -58,6 +58,7 @@ func (a *Action) noteSaved(turn int, value []byte) error {
 		a.attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Saved: value})
 	}
 	a.saved = true
+	a.watchTry(a.acting)
 	return nil
 }
 

@@ -11,20 +11,19 @@ import (
 )
 
 // The engine is told why a run is in memory and makes no step (engine.Stay): it only waits, or it is stalled. One timer of
-// the component looks for the stalled runs.
+// the component looks for the stalled runs, and for the tries of actions that make no progress (slowtries.go).
 
-// staying is the part of a Run that operators see.
+// staying is the part of a Run for the look at it.
 type staying struct {
-	stay      *engine.Stay // nil while the run goes on
-	telling   bool         // a goroutine sends stay
-	looksLeft int          // until the run is examined; 0 unless it is in stallWatch.runs
+	looksLeft int // until the run is examined; 0 unless it is in stallWatch.runs
 	warned    bool
 }
 
 // stallWatch has the runs that have changed lately. Component.mu guards it.
 type stallWatch struct {
 	runs  map[*Run]struct{}
-	timer *time.Timer // nil while none runs
+	tries map[*Action]int // the tries that run, with the looks until they are slow
+	timer *time.Timer     // nil while none runs
 }
 
 // A run is examined at the third look after its last change, which is after 60 to 90 s.
@@ -34,34 +33,42 @@ const (
 )
 
 // setStay tells the engine of a change in the background. Component.mu is held.
-func (r *Run) setStay(s *engine.Stay) {
-	if r.stay == s || !r.c.polls() {
+func (attempt *Attempt) setStay(s *engine.Stay) {
+	g := attempt.progress.Load()
+	if g.stay == s || !attempt.c.polls() {
 		return
 	}
-	if r.stay = s; !r.telling {
-		r.telling = true
-		go r.tellStay(s)
+	if g.stay = s; !g.telling {
+		g.telling = true
+		go attempt.tellStay(s)
 	}
 }
 
 // tellStay sends the changes one at a time, so that the last one counts.
-func (r *Run) tellStay(s *engine.Stay) {
+func (attempt *Attempt) tellStay(s *engine.Stay) {
+	g := attempt.progress.Load()
 	for again := true; again; {
-		_, _ = r.attempt.Session().Send(r.attempt.ref(), effectsOf(engine.Progress{Stay: cmp.Or(s, &engine.Stay{})})) // the run goes on without it
-		r.c.mu.Lock()
-		again = r.stay != s
-		s, r.telling = r.stay, again
-		r.c.mu.Unlock()
+		_, _ = attempt.Session().Send(attempt.ref(), effectsOf(engine.Progress{Stay: cmp.Or(s, &engine.Stay{})})) // the attempt goes on without it
+		attempt.c.mu.Lock()
+		again = g.stay != s
+		s, g.telling = g.stay, again
+		attempt.c.mu.Unlock()
 	}
+}
+
+// watchStalls returns the watch, whose timer runs. Component.mu is held.
+func (c *Component) watchStalls() *stallWatch {
+	w := &c.mu.stalls
+	if w.timer == nil {
+		w.runs, w.tries, w.timer = map[*Run]struct{}{}, map[*Action]int{}, time.AfterFunc(stallLookEvery, c.lookForStalls)
+	}
+	return w
 }
 
 // watchForStall is called after a change of the run. Component.mu is held.
 func (r *Run) watchForStall() {
-	if w := &r.c.mu.stalls; r.looksLeft == 0 {
-		if w.timer == nil {
-			w.runs, w.timer = map[*Run]struct{}{}, time.AfterFunc(stallLookEvery, r.c.lookForStalls)
-		}
-		w.runs[r] = struct{}{}
+	if r.looksLeft == 0 {
+		r.c.watchStalls().runs[r] = struct{}{}
 	}
 	r.looksLeft = stallLooks
 }
@@ -92,12 +99,14 @@ func (c *Component) findStalls() map[*Run]string {
 		}
 		delete(w.runs, r)
 		if why := r.stall(); why != "" {
-			if r.setStay(&engine.Stay{Stalled: why}); !r.warned {
+			if r.attempt.setStay(&engine.Stay{Stalled: why}); !r.warned {
 				r.warned, found[r] = true, why
 			}
+		} else {
+			r.attempt.showSlowTry()
 		}
 	}
-	if len(w.runs) == 0 {
+	if w.findSlowTries(); len(w.runs)+len(w.tries) == 0 {
 		*w = stallWatch{}
 	} else {
 		w.timer.Reset(stallLookEvery)
@@ -154,11 +163,12 @@ func (r *Run) endSleeps(waits []engine.ID) {
 
 // nextSleeps returns the sleeps with which a waiting run would go on next. An engine of format 43 ends these, and does not name them.
 func (r *Run) nextSleeps() (sleeps []engine.ID) {
-	if r.stay == nil {
+	stay := r.attempt.progress.Load().stay
+	if stay == nil {
 		return nil
 	}
 	var first time.Time
-	for _, id := range r.stay.Awaits {
+	for _, id := range stay.Awaits {
 		switch m := r.attempt.e.history.find(id); {
 		case m == nil || m.Next.IsZero():
 		case m.Note != engine.NoteSleep: // the run is retrying, and the operator means its tries

@@ -44,7 +44,7 @@ func (r *Run) suspendAfter() time.Duration {
 
 // watchIdleness begins the idle time anew. Component.mu is held, as for stopWatching.
 func (r *Run) watchIdleness() {
-	r.setStay(nil)
+	r.attempt.setStay(nil)
 	r.watchForStall()
 	after := replay.Grace(r.suspendAfter())
 	switch {
@@ -102,9 +102,9 @@ func (r *Run) leaveIfIdle() {
 	}
 	if where != replay.Stay {
 		r.watchForStall()
-	} else if r.stay == nil && r.onlyWaits() && !slices.ContainsFunc(attempt.progress.Load().waiters, (*Action).awaitsPermit) {
+	} else if attempt.progress.Load().stay == nil && r.onlyWaits() && !slices.ContainsFunc(attempt.progress.Load().waiters, (*Action).awaitsPermit) {
 		awaited := r.awaited()
-		r.setStay(&engine.Stay{Awaits: awaited[:min(len(awaited), mostInStay)]})
+		attempt.setStay(&engine.Stay{Awaits: awaited[:min(len(awaited), mostInStay)]})
 	}
 	saves := !r.returned && !attempt.over.Load() && r.replay.Unsaved() && r.replay.Count(replay.Working) > 0
 	r.c.mu.Unlock()

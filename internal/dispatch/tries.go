@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -51,16 +52,43 @@ func (a *Action) Failed(ctx context.Context, b *Backoff, cause *engine.Failure, 
 	return o, a.end(o, uint32(a.tries))
 }
 
-// Again records why a try of the action has failed, and waits until the next one is due. It returns
-// an error if there must be none.
-func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Duration) error {
+// unexpectedTries is the number of tries after which an unexpected error parks the invocation, unless the policy has a number. With
+// the default waits they take about 50 seconds.
+const unexpectedTries = 10
+
+// LogParkingError is the key of a log attribute with the error of an action that parks its invocation. An exploration fails on such an entry.
+const LogParkingError = "parks"
+
+// Unexpected is Failed for an error that edition 2 does not take for a refusal, and that no rule has tried again. It returns nil when the
+// next try may run. After the last try, and after a misuse of Pawl, it ends the attempt and parks the invocation. The action stays in doubt.
+func (a *Action) Unexpected(ctx context.Context, b *Backoff, cause *engine.Failure) error {
+	attempt, c := a.attempt, a.attempt.c
+	if a.Try() < cmp.Or(b.Attempts, unexpectedTries) && !isMistake(cause) {
+		return a.Again(ctx, cause, c.backoffWait(b, a.Try()-a.named))
+	}
+	cause = cause.Shortened(briefFailure / 4)
+	if err := a.recordTry(cause, 0, false); err != nil {
+		return err
+	}
+	f := &engine.Failure{Causes: []*engine.Failure{cause}, Message: fmt.Sprintf("the action %q has failed in try %d, and may have happened: %s. "+
+		"Remove the cause and resume, which tries again with the same key. If this error says that nothing has happened, declare it as a refusal",
+		a.name, a.tries, cause.Text())}
+	c.log.Warn("an action has had its last try", "actor", attempt.req.Actor, "invocation", attempt.req.ID, LogParkingError, f.Message)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	attempt.stopToPark(f.Doubted())
+	return attempt.Check()
+}
+
+// recordTry records why a try has failed, and the wait for the next one. With sleeps the record says so if the attempt only waits.
+func (a *Action) recordTry(cause *engine.Failure, wait time.Duration, sleeps bool) error {
 	a.free()
 	attempt, c, g, now := a.attempt, a.attempt.c, a.attempt.progress.Load(), time.Now()
-	a.doubt, cause = true, cause.Shortened(briefFailure)
+	a.doubt = true
 	if err := attempt.Check(); err != nil {
 		return err
 	}
-	if a.tries++; a.tries&(a.tries-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
+	if a.tries++; sleeps && a.tries&(a.tries-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
 		c.log.Warn("an action has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name,
 			"invocation", attempt.req.ID, "tries", a.tries, "last_error", cause.Text())
 	}
@@ -70,13 +98,20 @@ func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Dur
 	a.setActing(false)
 	delete(g.open, a.id)
 	attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Next: r.Next})
-	if g.live == len(g.waiters)+1 && attempt.quiet() {
+	if sleeps && g.live == len(g.waiters)+1 && attempt.quiet() {
 		progress.Idle = engine.Sleeps
 	}
 	c.mu.Unlock()
-	if err := attempt.note(progress); err != nil {
+	return attempt.note(progress)
+}
+
+// Again records why a try of the action has failed, and waits until the next one is due. It returns
+// an error if there must be none.
+func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Duration) error {
+	if err := a.recordTry(cause.Shortened(briefFailure), wait, true); err != nil {
 		return err
 	}
+	c := a.attempt.c
 	recorded := c.session.Last()
 	if err := a.sleep(ctx, false); err != nil {
 		return err

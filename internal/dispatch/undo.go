@@ -40,9 +40,10 @@ func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call, input
 		return nil, err
 	}
 	attempt.markUndos()
+	attempt.c.adviseEdition(attempt.e.actor.typ.Type)
 	return &engine.Request{
 		Frame: engine.Frame{ID: UndoID(of), Actor: attempt.run.undoTarget(&call)},
-		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels,
+		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels, Release: attempt.c.cfg.Version,
 		Undo: &engine.Undo{
 			Of: of, Finally: call.Finally, Ordered: attempt.run != nil && attempt.run.Checked(), OfTransaction: isTransaction(ctx), Since: attempt.req.Created,
 		},
@@ -206,4 +207,23 @@ func (r *Run) newestTry(first engine.ID) engine.ID {
 		return m.ID
 	}
 	return first
+}
+
+// FromNewer reports whether a newer release has recorded the undo that the attempt runs. The binding must then end the attempt with
+// ErrBadState, before any effect, if a value of the undo would lose a member.
+func (attempt *Attempt) FromNewer() bool {
+	return attempt.req.Undo != nil && attempt.run == nil && attempt.e.d.FromNewer
+}
+
+// markUnreadableUndo lets the engine offer an undo function to other releases if it has ended in that way.
+func (attempt *Attempt) markUnreadableUndo(f *engine.Failure) *engine.Failure {
+	if attempt.req.Method != engine.UndoMethod || !f.Is(engine.ErrBadState) {
+		return f
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	if g := attempt.progress.Load(); g != nil && len(g.named) > 0 {
+		return f
+	}
+	return f.Differing("")
 }

@@ -32,12 +32,15 @@ type Run struct {
 	lanes     map[string]*agentLanes // by the name of the adapter
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
-	hasRecord    bool       // an earlier attempt has left a trail
-	unproven     bool       // the attempt has ended at a new step: see proof.go
-	keptDoubt    *keptDoubt // or at this patch or step: see keptsteps.go
-	differsAt    *string    // the step at which the replay differs, or nil
-	asksOperator bool       // the run is parked for a decision that no other release would make
-	defaults     []byte     // see Describe
+	hasRecord    bool               // an earlier attempt has left a trail
+	unproven     bool               // the attempt has ended at a new step: see proof.go
+	unprovenStep string             // the name of that step
+	keptDoubt    *keptDoubt         // or at this patch or step: see keptsteps.go
+	differsAt    *string            // the step at which the replay differs, or nil
+	conflict     *replay.Conflict   // nil unless one is the reason
+	plan         *engine.AcceptPlan // see survey.go
+	asksOperator bool               // the run is parked for a decision that no other release would make
+	defaults     []byte             // see Describe
 
 	adoptions
 	waivers
@@ -90,6 +93,9 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	} else if c.rehearsal == nil {
 		r.awaitProofs()
 	}
+	if r.hasRecord {
+		r.replay.NoteUnbegun(r.isRecorded)
+	}
 	c.rehearsal.begin(r)
 	r.loadLabels()
 	r.loadWaivers()
@@ -98,6 +104,15 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	attempt.run = r
 	r.watchForStall()
 	return nil
+}
+
+// isRecorded reports whether an action, a call or a delegate of the trail may have begun. Component.mu is held.
+func (r *Run) isRecorded(s *replay.Step) bool {
+	e := r.attempt.e
+	if s.Kind == replay.Delegate {
+		return len(r.departures()[s.Unique]) > 0
+	}
+	return e.d.Cut || e.history.find(s.FirstID(0, r.attempt.req)) != nil
 }
 
 func (r *Run) loadTrail() (*replay.Run, error) {
@@ -109,9 +124,13 @@ func (r *Run) loadTrail() (*replay.Run, error) {
 		}
 		return nil
 	})
-	loaded.Checked, loaded.Version = r.attempt.e.actor.typ.Checked, r.c.cfg.Version
+	loaded.Strict = r.Edition() >= engine.Edition2
+	loaded.Checked, loaded.Version = loaded.Strict || r.attempt.e.actor.typ.Checked, r.c.cfg.Version
 	return loaded, err
 }
+
+// Edition returns that of the run, which decides on its replay. It is at least that of the code.
+func (r *Run) Edition() engine.Edition { return max(r.attempt.e.d.Edition, r.attempt.Edition()) }
 
 // cutPage lets the attempt's next record have the trail so far. The run may be nil. Component.mu is held.
 func (r *Run) cutPage() {
@@ -162,8 +181,10 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 		step := replay.Step{Kind: kind, Name: r.recordedName(kind, name)}
 		r.unproven, r.keptDoubt, err = true, &keptDoubt{step: newStep{kind, step.CommonName()}}, replay.ErrAgain
 	case errors.Is(err, replay.ErrUnproven):
-		r.unproven, err = true, replay.ErrAgain
+		r.unproven, r.unprovenStep, err = true, name, replay.ErrAgain
 	case err == nil:
+		r.replay.BeginsAt(s, time.Now)
+		r.noteFormerName(s)
 		r.c.rehearsal.meet(r, s, kind)
 		r.advance()
 		return s, nil
@@ -214,17 +235,28 @@ func withUndo(in replay.Input, undo *Call) replay.Input {
 // halt ends the attempt without an error that its code could handle. The run is parked, unless its replay has to begin again.
 // Component.mu is held.
 func (r *Run) halt(why error) {
-	g := r.attempt.progress.Load()
-	if r.attempt.over.Load() {
-		return
-	}
-	if !errors.Is(why, replay.ErrAgain) {
+	var f *engine.Failure
+	if !errors.Is(why, replay.ErrAgain) && !r.attempt.over.Load() {
 		r.c.rehearsal.halts(why)
 		r.noteDifference(why)
-		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, why.Error()))
+		f = engine.Fail(engine.ErrBadState, why.Error())
 	}
-	g.rests = true
-	r.attempt.close(errRests)
+	r.attempt.stopToPark(f)
+}
+
+// Decoded is replay.Run.Decoded for the answer to a question, or for the run's input if q is nil. If the replay differs, it ends the attempt.
+func (r *Run) Decoded(q *Question, lost []string, partial bool) {
+	var s *replay.Step
+	if q != nil {
+		s = q.step
+	}
+	r.c.mu.Lock()
+	if err := r.replay.Decoded(s, lost, partial); err != nil {
+		r.halt(err)
+	}
+	report := r.replay.TakeReport()
+	r.c.mu.Unlock()
+	_ = r.report(report) // if it is refused, so is the next step
 }
 
 // Park ends the attempt, and parks the run with its results and undos.
@@ -282,6 +314,9 @@ func (r *Run) report(conflict *replay.Conflict) error {
 		return nil
 	}
 	req := r.attempt.req
+	if conflict.Reason == replay.LosesMember { // its program may be right, so this is no LogMistake
+		return r.reportDoubt("member", conflict.Difference()+". The run has gone on without the member. Check its effects, and then skip this report. "+conflict.Advice())
+	}
 	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID,
 		"report", r.idOf("report", conflict.Step.Unique), LogMistake, conflict.Difference())
 	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run has gone on with the recorded result. Check its effects, and then skip this report. "+

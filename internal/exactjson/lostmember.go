@@ -14,22 +14,13 @@ func LostMember(value []byte, t reflect.Type, onlyRenamed bool) string {
 
 // LostMemberExcept is LostMember for the members whose names are not accepted.
 func LostMemberExcept(value []byte, t reflect.Type, onlyRenamed bool, accepted func(name string) bool) string {
-	var parts [][]byte
-	switch kind := kindOf(value); {
-	case ownUnmarshaler(t):
-	case t.Kind() == reflect.Pointer:
-		parts = [][]byte{value}
-	case kind == '[' && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array):
-		parts = elementsOf(value)
-	case kind == '{' && t.Kind() == reflect.Map:
-		o := membersOf(value)
-		for _, name := range o.names {
-			parts = append(parts, o.values[name])
-		}
-	case kind == '{' && t.Kind() == reflect.Struct:
+	if ownUnmarshaler(t) {
+		return ""
+	}
+	if kindOf(value) == '{' && t.Kind() == reflect.Struct {
 		return lostOfStruct(membersOf(value), t, onlyRenamed, accepted)
 	}
-	for _, part := range parts {
+	for _, part := range partsOf(value, t) {
 		if name := LostMemberExcept(part, t.Elem(), onlyRenamed, accepted); name != "" {
 			return name
 		}

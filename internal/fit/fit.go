@@ -66,7 +66,7 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 func (b *Build) recommendChecked() {
 	for _, name := range slices.Sorted(slices.Values(b.Unchecked)) {
 		if !b.Serving && !slices.Contains(b.Ignore, name) {
-			b.Logger.Warn("declare this workflow as checked, so that a bug or a changed step parks its runs before any harm", "workflow", name)
+			b.Logger.Warn("declare edition 2, which treats this workflow as checked: a bug or a changed step then parks its runs before any harm", "workflow", name)
 		}
 	}
 }

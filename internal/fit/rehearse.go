@@ -126,7 +126,9 @@ func (r *Release) replayAll(ctx context.Context, op engine.Operator, ids []engin
 				saved, forecast, err := r.replay(ctx, op, id)
 				mu.Lock()
 				if err == nil {
-					t.add(saved, forecast)
+					if t.add(saved, forecast); r.Code.Raises(saved) {
+						t.raised++
+					}
 				} else if !errors.Is(err, engine.ErrNotFound) { // else the run has ended meanwhile
 					fail(err)
 				}

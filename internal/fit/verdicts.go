@@ -38,6 +38,7 @@ type Verdict struct {
 type tally struct {
 	verdicts map[string]*Verdict
 	omitted  int
+	raised   int // the runs whose edition would rise
 }
 
 // mostNamed bounds the verdicts of a workflow in a summary, and the misfits.
@@ -83,6 +84,9 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 	}
 	if t.omitted > 0 {
 		lines = append(lines, "runs that are not rehearsed: "+human.Count(t.omitted))
+	}
+	if t.raised > 0 {
+		lines = append(lines, "runs that move to edition 2 when they wake, and keep its rules of replay after a roll-back: "+human.Count(t.raised))
 	}
 	r.Summary, r.Misfits = strings.Join(lines, "\n"), shortened(r.Misfits)
 	return r

@@ -41,7 +41,7 @@ func Check(ctx context.Context, s engine.Session, types map[string]*Type, ignore
 func compare(ctx context.Context, s engine.Session, types map[string]*Type, build fit.Build) (f Findings, _ error) {
 	f.Samples, build.Types = []Sample{}, slices.Collect(maps.Keys(types))
 	for name, t := range types {
-		if slices.Contains(t.Methods, engine.WorkflowMethod) && !t.Checked {
+		if slices.Contains(t.Methods, engine.WorkflowMethod) && !t.Checked && t.Edition < engine.Edition2 {
 			build.Unchecked = append(build.Unchecked, name)
 		}
 	}

@@ -2,7 +2,7 @@ package lines
 
 import "github.com/pawl-go/pawl/engine"
 
-// abilityEdition has the member edition of a type and of a run, unexpected in an acted, and the op decoded. An application without
+// abilityEdition has the member edition of a type and of a run, unexpected in an acted, and the op members. An application without
 // this ability gets no run of edition 2.
 const abilityEdition = "edition"
 
@@ -15,4 +15,22 @@ func (l *link) editionOf(d *Type) (engine.Edition, error) {
 		return max(d.Edition, engine.Edition1), nil
 	}
 	return d.Edition, nil
+}
+
+// describeEdition adds the edition to the message that begins a run. A run can come before the engine's hello, so that member also
+// tells the application of the ability.
+func (w *workflowRun) describeEdition(first *Message) {
+	if w.l.can(abilityEdition) {
+		first.Edition = w.steps.Edition()
+	}
+}
+
+// noteDecoded handles the op members.
+func (w *workflowRun) noteDecoded(m *Message) {
+	w.mu.Lock()
+	q := w.mu.questions[m.Inv]
+	w.mu.Unlock()
+	if q != nil || m.Inv == "" { // else the id is that of a question which the engine has refused
+		w.steps.Decoded(q, m.Lost, m.Renamed)
+	}
 }

@@ -107,7 +107,7 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 
 func (r *run) newAction(m *Message) (*action, error) {
 	undo, err := m.undo()
-	if err = cmp.Or(err, r.try.CheckLimits(m.limits())); err != nil {
+	if err = cmp.Or(err, r.try.CheckLimits(m.limits()), r.try.CheckWaits(new(m.Backoff.policy()))); err != nil {
 		return nil, err
 	}
 	if m.Stay {
@@ -223,7 +223,7 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 	}
 	refusal := &engine.Outcome{Failure: m.Error.failure()}
 	err := a.End(refusal)
-	if reply = done(m.N, nil, err); r.workflow != nil { // each attempt of a workflow gets the same error
+	if reply = done(m.N, nil, err); r.workflow != nil || refusal.Failure.InDoubt() && r.try.Edition() >= engine.Edition2 { // the code gets the recorded error
 		reply = done(m.N, refusal, err)
 	}
 	reply.Unknown = refusal.Failure.InDoubt()

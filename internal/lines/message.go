@@ -134,6 +134,11 @@ type RareFields struct {
 	Defaults  json.RawMessage `json:"defaults,omitempty"`  // see replay.Input
 	Stack     string          `json:"stack,omitempty"`     // stands for the place of a patched
 
+	Edition    engine.Edition `json:"edition,omitempty"`    // of a run; see abilityEdition, also for the next three
+	Unexpected bool           `json:"unexpected,omitempty"` // of an acted with Retry
+	Lost       []string       `json:"lost,omitempty"`       // of the op members: see replay.Run.Decoded
+	Renamed    bool           `json:"renamed,omitempty"`    // likewise: the type has a member that the value lacks
+
 	Type   string          `json:"type,omitempty"`
 	From   json.RawMessage `json:"from,omitempty"`
 	Below  json.RawMessage `json:"below,omitempty"`
@@ -233,6 +238,9 @@ func Decode(line []byte) (*Message, error) {
 	m := &Message{}
 	if err := json.Unmarshal(line, m); err != nil {
 		return nil, fmt.Errorf("the line %.80q is not a message: %w", line, err)
+	}
+	if m.Op == "decoded" && m.Lost != nil { // TODO remove once the SDKs send members
+		m.Op = "members"
 	}
 	m.attachMarks()
 	return m, nil

@@ -41,7 +41,14 @@ func (m *Message) limits() (uses []dispatch.Use) {
 // tryAgain takes a try that has ended without an answer. It returns the answer that lets the next one
 // run, or the error with which the action is given up.
 func (r *run) tryAgain(ctx context.Context, m *Message, a *action) *Message {
-	if last, err := a.Failed(ctx, &a.backoff, m.Error.setback(), m.wait()); last != nil || err != nil {
+	var last *engine.Outcome
+	var err error
+	if m.Unexpected {
+		err = a.Unexpected(ctx, &a.backoff, m.Error.setback())
+	} else {
+		last, err = a.Failed(ctx, &a.backoff, m.Error.setback(), m.wait())
+	}
+	if last != nil || err != nil {
 		return done(m.N, last, err)
 	}
 	if r.method.Limit == nil { // a permit must not wait for a slot

@@ -92,7 +92,7 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	m = &Message{Op: "run", Run: r.number, Inv: try.ID().String(), Step: int64(try.Step()), Try: int64(try.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
 	describeFlow(m, try.Request())
-	m.Owner = r.l.owner()
+	m.Owner, m.FromNewer = r.l.owner(), r.l.can(abilityEdition) && try.FromNewer()
 	if err := describeUndone(m, try.Request()); err != nil {
 		return nil, err
 	}

@@ -50,6 +50,7 @@ func newWorkflowRun(r *run, first *Message) *workflowRun {
 	w := &workflowRun{run: r, steps: r.try.Run(), ordered: r.l.can(abilityReplay), waits: map[int64]abandonable{}}
 	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: w.askIdle, HasDefaults: r.l.can(abilityDefaults)})
 	w.describeReplay(first)
+	w.describeEdition(first)
 	if w.stamp(first); w.ordered {
 		first.Seed = w.steps.Seed()
 		first.Waived, first.Accepts = w.steps.Waivers()
@@ -69,7 +70,7 @@ func (w *workflowRun) take(m *Message) bool {
 	switch m.Op {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
 	case "ask", "close", "reply", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
-	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result", "event":
+	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result", "event", "members":
 	case "end":
 		if w.ahead.isOpen() {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
@@ -138,6 +139,8 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 		w.steps.NeedsResult()
 	case "event":
 		w.noteEventUse(m)
+	case "members":
+		w.noteDecoded(m)
 	case "waive":
 		w.steps.Waive(m.Name)
 	case "park":

@@ -117,15 +117,15 @@ func (r *Run) hasActionsBehind(adapter string, s *Step) bool {
 func (c *Conflict) isDoubtful() bool { return c.Step.marks&misused == 0 }
 
 // settleAgentLoans is called when the code has come to all recorded runs. A run keeps its borrowed record if no other run could own
-// that record. Released programs have prompts with the time in them, so a doubt parks only a checked run under another release.
+// that record. Released programs have prompts with the time in them, so in edition 1 a doubt parks only a checked run under another release.
 // Otherwise the doubt is reported.
 func (r *Run) settleAgentLoans() error {
 	loans := slices.DeleteFunc(r.agentLoans, func(c *Conflict) bool { return !c.isDoubtful() })
 	r.agentLoans = loans
 	for _, c := range loans {
 		switch {
-		case r.accepts != 0 || !r.hasRival(c, loans):
-		case r.Checked && c.Step.release != r.Version:
+		case r.acceptsChanged(c.Step) != 0 || !r.hasRival(c, loans):
+		case r.mayHaveChanged(c.Step):
 			return c
 		default:
 			r.report = cmp.Or(r.report, c)

@@ -13,12 +13,24 @@ import (
 //	value    length, id, value the id of the step's actor, and its value, where the excerpt does not show them
 //	subject  value             the subject of a question
 //	settled  version           the code of that version has gone past the recorded patches (SettlePatches)
+//	covers   JSON              the engine.AcceptPlan of the entry accepts before it; only in a run of edition 2
+//	former   name              the name that older code has for the step
+//	decoded  flag, digests     the code has decoded the step's answer for the first time: see readings.go
+//	input    flag, digests     the same for the run's input
+//	began    time              the time of the world at which the step has begun: see worldtime.go
+//	ended    time              the same for its end
 const (
 	annotationMark    = "\x00"
 	annotationRelease = "r"
 	annotationValue   = "v"
 	annotationSubject = "s"
 	annotationSettled = "p"
+	annotationCovers  = "c"
+	annotationFormer  = "f"
+	annotationDecoded = "d"
+	annotationInput   = "i"
+	annotationBegan   = "b"
+	annotationEnded   = "e"
 )
 
 // A value is recorded whole up to wholeValue bytes, and otherwise as its outline. Once the values of a run have valueBudget bytes,
@@ -90,7 +102,19 @@ func (l *loader) readPatch(name string, n int) {
 		l.writer = body
 	case kind == annotationSettled:
 		l.settledBy = body
+	case kind == annotationCovers:
+		l.bad = l.bad || json.Unmarshal([]byte(body), &l.covers) != nil
+	case kind == annotationInput:
+		l.readReading(&l.inputReading, body)
 	case n >= len(l.steps):
+	case kind == annotationDecoded:
+		l.readReading(&l.steps[n].reading, body)
+	case kind == annotationFormer:
+		l.steps[n].formerName = body
+	case kind == annotationBegan:
+		l.steps[n].beganAt = timeIn(body)
+	case kind == annotationEnded:
+		l.steps[n].endedAt = timeIn(body)
 	case kind == annotationSubject:
 		l.steps[n].subject, l.steps[n].release = []byte(body), l.writer
 	case kind == annotationValue:

@@ -104,17 +104,23 @@ func (r *Run) isBorrowedByOther(s *Step) bool {
 // MayCorrectUndo reports whether the undo of the present code replaces that of a record. Under the release that has made the record, a
 // different undo comes from code that is not deterministic, and the recorded undo is the one that belongs to the effect.
 func (r *Run) MayCorrectUndo(s *Step) bool {
-	return s.corrects || r.accepts == AsRecorded || r.Checked && s.release != r.Version
+	return s.corrects || r.acceptsChanged(s) == AsRecorded || r.Checked && s.release != r.Version
 }
+
+// mayHaveChanged reports whether a doubt about a record parks the run. Edition 1 needs versions that show another release.
+func (r *Run) mayHaveChanged(s *Step) bool { return r.Strict || r.Checked && s.release != r.Version }
 
 // HasNewUndo reports whether the code gives a step an undo, and the step was recorded without one.
 func (s *Step) HasNewUndo() bool { return s.newUndo }
 
-// Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict. Released programs have
-// subjects with the time in them, so only a checked run under another release is parked. Otherwise the difference is reported.
+// Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict. Programs of edition 1 have
+// subjects with the time in them, so there only a checked run under another release is parked. Otherwise the difference is reported.
 func (r *Run) Subject(s *Step, subject, defaults []byte) error {
 	in := Input{Defaults: defaults}.With(subject)
-	if len(in.value) == 0 || string(in.value) == "null" || s.marks&unstable != 0 || s.begin != nil && s.subject == nil && !s.renewed {
+	if len(in.value) == 0 {
+		in.value = []byte("null")
+	}
+	if string(in.value) == "null" && (!r.Strict || s.subject == nil) || s.marks&unstable != 0 || s.begin != nil && s.subject == nil && !s.renewed {
 		return nil
 	}
 	if s.begin != nil && s.subject != nil {
@@ -122,14 +128,16 @@ func (r *Run) Subject(s *Step, subject, defaults []byte) error {
 		if d == nil {
 			return nil
 		}
-		switch r.accepts {
+		c := &Conflict{Step: s, Reason: SubjectDiffers, Input: in, member: d.String()}
+		switch r.acceptsChanged(s) {
+		case AsRecorded:
+			r.accepted = append(r.accepted, c)
 		case AsNew: // no input has this digest, so the next replay asks anew
 			r.rebind(s, Input{Digest: 1})
 			r.mark(s, reserved|waived)
 			return ErrAgain
 		case 0:
-			c := &Conflict{Step: s, Reason: SubjectDiffers, Input: in, member: d.String()}
-			if r.Checked && s.release != r.Version {
+			if r.mayHaveChanged(s) {
 				return c
 			}
 			if r.mark(s, unstable); r.report == nil {

@@ -7,11 +7,11 @@ import (
 
 // Conflict is a difference between the code and the trail, for which a run is parked or reported.
 type Conflict struct {
-	Step   *Step
+	Step   *Step // nil for LosesMember in the input of the run
 	Reason Reason
 	Input  Input  // the present input, or the present subject
 	member string // says where the two values differ, unless they differ as a whole
-	other  string // the name of the new step, for Renamed and MayBeReplaced
+	other  string // the name of the new step, for Renamed, OwnerUnknown and MayBeReplaced
 	parks  bool   // even if the run is not checked
 }
 
@@ -30,11 +30,15 @@ const (
 	OwnerUnknown   // a new action has the name of a record without an input
 	PromptDiffers  // the run of an agent has borrowed a record that another run could own
 	MayBeReplaced  // a new step comes before a step that a redo has kept, and no dry pass comes to the kept step
+	LosesMember    // see Run.Decoded
 	noDifference
 )
 
 // Difference says what differs.
 func (c *Conflict) Difference() string {
+	if c.Reason == LosesMember {
+		return c.lostMember()
+	}
 	present, recorded := cmp.Or(c.Input.Excerpt, "null"), cmp.Or(c.Step.Input.Excerpt, "null")
 	switch c.Reason {
 	case InputDiffers:
@@ -47,7 +51,7 @@ func (c *Conflict) Difference() string {
 		return fmt.Sprintf("%v is recorded with the input %s, but a step with another input has used its result", c.Step, c.Step.Input.Excerpt)
 	case OwnerUnknown:
 		return fmt.Sprintf("%v is recorded without an input, and the code has a further action with that name before the run's present place. "+
-			"Pawl takes the last of them for the new one, so one may run twice and another never", c.Step)
+			"If Pawl takes the last of them for the new one, one may run twice and another never", c.Step)
 	case PromptDiffers:
 		return fmt.Sprintf("the run of an agent with the prompt %s has no record with its agent and prompt, and another run could own the record "+
 			"with the prompt %s", present, recorded)
@@ -80,6 +84,8 @@ func (c *Conflict) Summary() string {
 		return "the code has a step with another name in its place"
 	case MayBeReplaced:
 		return "a new step may replace it"
+	case LosesMember:
+		return "a recorded value has a member that its type lacks"
 	}
 	return "the input differs"
 }
@@ -99,6 +105,10 @@ func (c *Conflict) Error() string {
 		remedy = "or redo the run from this question to ask again, or resume it with --accept recorded to let the answer count for the new subject"
 	case MayBeReplaced:
 		remedy = "or resume it with --accept new to run the new step as well. If a patch leads to the new step, --accept recorded takes the way without that patch"
+	case LosesMember:
+		remedy = "or resume it with --accept recorded to go on without the member. If the field is only renamed, let it keep its name in JSON"
+	case OwnerUnknown:
+		remedy = "or resume it with --accept new to run the last of them. " + c.Advice()
 	case Renamed:
 		remedy = "or resume it with --accept new to run the new step as well. If the step is only renamed, declare its former name. " +
 			"The id of a callee belongs to the name, and must be the same in each replay"
@@ -111,5 +121,16 @@ func (c *Conflict) Advice() string {
 	if c.Reason == OwnerUnknown {
 		return "Put such an added action under Patched, or give it another name. For future runs, give the actions their inputs, as with ActOn and TransactOn"
 	}
+	if c.Reason == LosesMember {
+		return "Let a renamed field keep its name in JSON"
+	}
 	return "An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map"
+}
+
+// NewStep returns the name of the new step that the conflict is about, or "".
+func (c *Conflict) NewStep() string { return c.other }
+
+// Missing reports whether the conflict is about a record that the code does not reach, and not about a changed one.
+func (c *Conflict) Missing() bool {
+	return c.Reason == NotReached || c.Reason == Renamed || c.Reason == MayBeReplaced
 }

@@ -12,6 +12,8 @@
 //	patches.go   the answers of Patched
 //	namesakes.go the doubt about a record without an input; agentruns.go finds the record of an agent's run
 //	frontier.go  rule 3: when a run is parked
+//	acceptance.go an operator's decision on the differences
+//	readings.go  the members of inputs and events that the code has read
 //	refusals.go  which refusals are final, and what a retry renews
 //	goback.go    a run repeats its locks before it goes on after a clean-up; traits.go has what steps declare
 //	reopen.go    what a failed child does again when its parent renews it
@@ -21,6 +23,7 @@
 //	rehearsal.go what a replay without effects asks
 //	upcoming.go  the ends that code in another process may take without a round trip
 //	trail.go     the stored form, which load.go reads; annotations.go has the entries that older releases skip
+//	worldtime.go the times that only the timeline shows
 //	input.go     the digest of an input
 //
 // The trail is stored in pages, each of which is a note (engine.NoteRead) in a record that the run makes anyway. So the

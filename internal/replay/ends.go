@@ -116,6 +116,7 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 	if !inPlace || isWait { // an added action must not change the times in the inputs of the recorded steps behind it
 		r.clock = max(r.clock, now.UnixMilli())
 	}
+	r.noteWorldTime(annotationEnded, w.step, now)
 	r.writeEnd(w)
 }
 

@@ -1,26 +1,9 @@
 package replay
 
-import "cmp"
-
-// Acceptance is an operator's decision about the conflicts of the next replay. The numbers are stored.
-type Acceptance uint8
-
-// With both decisions the run goes on without the effects that its code does not reach.
-const (
-	AsRecorded Acceptance = iota + 1 // a step with another input keeps the record that it has borrowed
-	AsNew                            // such a step is new
+import (
+	"cmp"
+	"slices"
 )
-
-// Accept adds an operator's decision to the trail. It holds until a replay comes to the frontier.
-func (r *Run) Accept(a Acceptance) {
-	if r.accepts != a {
-		r.accepts = a
-		r.write(tagAccepts, uint64(a))
-	}
-}
-
-// AcceptsRecorded reports whether an operator's decision AsRecorded holds.
-func (r *Run) AcceptsRecorded() bool { return r.accepts == AsRecorded }
 
 // tryFrontier ends the replay if no recorded end is to come. No open wait has one.
 func (r *Run) tryFrontier(code Code) error {
@@ -32,7 +15,7 @@ func (r *Run) tryFrontier(code Code) error {
 		return err
 	}
 	r.atFrontier, r.cursor = true, len(r.trail)
-	r.Accept(0)
+	r.Accept(0, nil)
 	return nil
 }
 
@@ -62,9 +45,9 @@ func (r *Run) settleEqualLoans() {
 func (r *Run) settleLoans() error {
 	for ; len(r.loans) > 0 && r.Mutant != LoansUnsettled; r.loans = r.loans[1:] {
 		switch c := r.loans[0]; {
-		case r.accepts != 0:
-			c.Step.corrects = true
-			r.rebind(c.Step, Input{})
+		case r.acceptsChanged(c.Step) != 0:
+			c.Step.corrects, r.accepted = true, append(r.accepted, c)
+			r.unbind(c.Step)
 		case c.parks || r.Checked:
 			return c
 		default:
@@ -91,17 +74,33 @@ func (r *Run) checkReached(place int) error {
 	if err := r.settleAgentLoans(); err != nil {
 		return err
 	}
+	var first *Step
 	for _, e := range r.trail[:place] {
 		switch s := e.step; {
+		case e.end == nil && !e.done && s.unbegun:
+			r.mark(s, spent)
 		case !e.isSkippedEffect():
-		case r.accepts != 0:
+		case r.acceptsMissing(s):
 			r.mark(s, waived)
+			r.accepted = append(r.accepted, &Conflict{Step: s, Reason: NotReached})
 		case r.Checked:
-			return &Conflict{Step: s, Reason: NotReached}
+			first = cmp.Or(first, s)
 		}
+	}
+	if first != nil {
+		return &Conflict{Step: first, Reason: NotReached}
 	}
 	r.forgetUnseenRefusals(place)
 	return nil
+}
+
+// NoteUnbegun finds the actions and calls that are in the trail although they have not happened, since Pawl has refused them or passed
+// over them. The engine records each of these steps before it begins. It is called before the replay.
+func (r *Run) NoteUnbegun(isRecorded func(*Step) bool) {
+	for _, s := range r.steps {
+		hasResult := slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How <= RefusedInDoubt })
+		s.unbegun = s.stands() && !hasResult && (s.Kind <= Call || s.Kind == Delegate) && !isRecorded(s)
+	}
 }
 
 // isSkippedEffect reports whether the event begins an effect that stands, and that the code has not come to.
@@ -113,7 +112,7 @@ func (e *event) isSkippedEffect() bool {
 // since an earlier attempt has got further.
 func (r *Run) Unreached() *Step {
 	for _, e := range r.trail[r.cursor:] {
-		if e.end == nil && !e.done && e.step.marks&(spent|waived) == 0 && r.accepts == 0 {
+		if e.end == nil && !e.done && e.step.marks&(spent|waived) == 0 && !r.acceptsMissing(e.step) {
 			return e.step
 		}
 	}
@@ -135,3 +134,6 @@ func (r *Run) Replaying() bool { return !r.lastWasNew && r.ahead() != nil }
 
 // Behind reports whether the replay has not come to all recorded events, also while it runs an added step.
 func (r *Run) Behind() bool { return r.catchingUp() || r.Replaying() }
+
+// AtFrontier reports whether the replay is over.
+func (r *Run) AtFrontier() bool { return r.atFrontier }

@@ -33,7 +33,7 @@ func (r *Run) Replaceable() (list []*Step) {
 		turned = turned || p.from > 0 && p.isRecent
 	}
 	for _, s := range r.kept {
-		if s.keepsEffect && (turned || r.Checked && s.release != r.Version) {
+		if s.keepsEffect && (turned || r.Checked && s.release != r.Version || r.Strict && r.Version == "") {
 			list = append(list, s)
 		}
 	}
@@ -59,10 +59,11 @@ func (r *Run) checkReplacement(kind Kind, text string) error {
 		return nil
 	}
 	steps := r.Replaceable()
-	if len(steps) > 0 && r.accepts == 0 && !r.Proven(kind, (&Step{Kind: kind, Name: text}).CommonName()) {
+	accepted := r.acceptsNew(kind, text)
+	if len(steps) > 0 && !accepted && !r.Proven(kind, (&Step{Kind: kind, Name: text}).CommonName()) {
 		return ErrMayReplace
 	}
-	for i := 0; i < len(steps) && r.accepts != 0; i++ {
+	for i := 0; i < len(steps) && accepted; i++ {
 		r.mark(steps[i], waived)
 	}
 	return nil

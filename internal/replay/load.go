@@ -11,6 +11,8 @@ import (
 type Run struct {
 	// Checked is true for a workflow that is parked at each difference from its trail.
 	Checked bool
+	// Strict is true for a run of edition 2, which is Checked too. Its replay differs wherever it is not shown to fit.
+	Strict bool
 	// Mutant is a deliberate fault, for package spec/workflow.
 	Mutant Mutant
 	// Version is that of the code; empty if it states none.
@@ -21,7 +23,6 @@ type Run struct {
 	lastDue int      // the place behind the last event that counts for catchingUp
 	clock   int64    // in Unix milliseconds
 	flags   runFlags
-	accepts Acceptance
 	patches map[string]*patch
 
 	refusals []*event // see openRefusals
@@ -34,6 +35,8 @@ type Run struct {
 	decisive      bool // see Unsaved
 	insertsBefore int  // the number of the last entry inserts
 
+	acceptance
+	readings
 	rewinds
 	annotations
 	proof
@@ -134,7 +137,7 @@ func (l *loader) readEntry() {
 	case tagReceives:
 		l.noteReceipt(l.id(), l.number() != 0)
 	case tagAccepts:
-		l.accepts = Acceptance(l.number())
+		l.accepts, l.covers = Acceptance(l.number()), nil
 	default:
 		l.rest, l.bad = nil, true
 	}

@@ -53,7 +53,7 @@ func (r *Run) writePatch(name string, from int) {
 
 // hasUnsettledPatch reports whether the code is about to go past a patch of another release without asking for it.
 func (r *Run) hasUnsettledPatch() bool {
-	if r.Version == "" || r.settledBy == r.Version || r.accepts != 0 || r.Unordered() {
+	if r.Version == "" || r.settledBy == r.Version || r.acceptsAll() || r.Unordered() {
 		return false
 	}
 	for _, p := range r.patches {

@@ -34,13 +34,13 @@ type Renames struct {
 
 func (r *Run) needsProof(kind Kind, text string) bool {
 	s := Step{Kind: kind, Name: text}
-	return r.Proven != nil && s.IsNamed() && (r.HasRecordsAhead() || r.hasUnsettledPatch()) && !r.Proven(kind, s.CommonName())
+	return r.Proven != nil && s.IsNamed() && (r.HasRecordsAhead() || r.hasUnsettledPatch()) && !r.acceptsNew(kind, text) && !r.Proven(kind, s.CommonName())
 }
 
-// HasRecordsAhead reports whether a new step would have to be proven. An operator's decision needs no proof, and the steps of an
+// HasRecordsAhead reports whether a new step would have to be proven. An operator's decision on all steps needs no proof, and the steps of an
 // unordered run come in another order in each replay.
 func (r *Run) HasRecordsAhead() bool {
-	return r.accepts == 0 && !r.Unordered() && (r.catchingUp() || r.Unreached() != nil)
+	return !r.acceptsAll() && !r.Unordered() && (r.catchingUp() || r.Unreached() != nil)
 }
 
 // CatchingUp reports whether the replay still has a recorded end or effect before it, and not only an open wait.
@@ -48,6 +48,44 @@ func (r *Run) CatchingUp() bool { return r.catchingUp() }
 
 // Fits reports whether the code has reached each recorded end and effect, with the recorded inputs. It is called at the end of a pass.
 func (r *Run) Fits() bool { return !r.catchingUp() && r.Finish() == nil }
+
+// ReachesAll is Fits for edition 2. The code has reached each recorded effect, and each answered question from a place of the trail on.
+// Other records may be missing, since a read or a sleep that happens again does no harm.
+func (r *Run) ReachesAll(from int) bool { return r.Finish() == nil && r.UnreachedAnswer(from) == nil }
+
+// UnreachedAnswer returns the first question or wait from a place of the trail on whose answer the code has not come to, or nil.
+func (r *Run) UnreachedAnswer(from int) *Step {
+	for _, e := range r.trail[from:] {
+		s := e.step
+		asks := s.Kind == Question || s.Kind == All || s.Kind == Any
+		if asks && e.end != nil && !e.done && e.end.How == Ended && !s.begin.done && s.marks&(spent|waived) == 0 && !r.acceptsMissing(s) {
+			return s
+		}
+	}
+	return nil
+}
+
+// Place returns the place in the trail to which the replay has come.
+func (r *Run) Place() int { return r.cursor }
+
+// NoteFormerName records the name that older code has for a new step.
+func (r *Run) NoteFormerName(s *Step, former string) { r.annotate(annotationFormer, former, s.number) }
+
+// RenamedBack returns a Conflict if a new step has the former name of a recorded effect that the code has not reached, and otherwise nil.
+func (r *Run) RenamedBack(added []*Step) *Conflict {
+	byFormerName := map[nameKey]*Step{}
+	for _, e := range slices.Backward(r.trail) {
+		if s := e.step; s.formerName != "" && e.isSkippedEffect() {
+			byFormerName[nameKey{s.Kind.String(), s.formerName}] = s
+		}
+	}
+	for _, s := range added {
+		if recorded := byFormerName[nameKey{s.Kind.String(), s.Name}]; recorded != nil {
+			return &Conflict{Step: recorded, Reason: Renamed, other: s.Name}
+		}
+	}
+	return nil
+}
 
 // Reached adds the records that the code has come to, to a set for Renames.Owned.
 func (r *Run) Reached(set map[int]bool) {
@@ -113,6 +151,3 @@ func (r *Run) NextDecision() *Step {
 	}
 	return nil
 }
-
-// Accepts reports whether an operator has decided on the differences of this replay.
-func (r *Run) Accepts() bool { return r.accepts != 0 }

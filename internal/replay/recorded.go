@@ -1,14 +1,16 @@
 package replay
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Recorded is a step as the trail has it.
 type Recorded struct {
 	*Step
-	// Began is the run's clock at the beginning of the step, or the time of the redo before the step if that is later.
-	// It is zero before the first end, unless the trail has the start.
+	// Began is the time at which the step has begun, within a second. It is zero before the first end, unless the trail has the start.
 	Began time.Time
-	// End is the step's last end, or nil, and Ended is the run's clock then.
+	// End is the step's last end, or nil, and Ended is the time of that end.
 	End   *End
 	Ended time.Time
 }
@@ -16,25 +18,33 @@ type Recorded struct {
 // Steps returns the steps of the trail in the order of their beginnings, without those that a redo has taken out of that
 // order. It is called before any replay.
 func (r *Run) Steps() []Recorded {
-	var clock time.Time
+	var start time.Time
 	if r.clock != 0 {
-		clock = r.Now()
+		start = r.Now()
 	}
 	list, index := make([]Recorded, 0, len(r.steps)), make([]int, len(r.steps))
 	var last *event
+	var ends []*event // so far
 	for _, e := range r.trail {
 		before := last
 		switch last = e; {
 		case e.end == nil:
-			list = append(list, Recorded{Step: e.step, Began: clock})
-			if redo := time.UnixMilli(e.time); e.time != 0 && redo.After(clock) {
-				list[len(list)-1].Began = redo
+			x := Recorded{Step: e.step, Began: start}
+			for _, end := range slices.Backward(ends) {
+				if end.number < e.number { // else a release has added that step later
+					x.Began = time.UnixMilli(end.time)
+					break
+				}
 			}
+			if t := max(e.time, e.step.beganAt); t != 0 && time.UnixMilli(t).After(x.Began) {
+				x.Began = time.UnixMilli(t)
+			}
+			list = append(list, x)
 			index[e.step.number] = len(list)
 		case !e.done && index[e.step.number] > 0:
-			clock = time.UnixMilli(e.time)
+			ends = append(ends, e)
 			x := &list[index[e.step.number]-1]
-			if x.End, x.Ended = e.end, clock; before.step == e.step && before.wait == e.wait && before.end != nil && before.end.How == Ended {
+			if x.End, x.Ended = e.end, time.UnixMilli(max(e.time, e.step.endedAt)); before.step == e.step && before.wait == e.wait && before.end != nil && before.end.How == Ended {
 				x.Ended = time.UnixMilli(before.time) // see Run.RedoneAt
 			}
 		}

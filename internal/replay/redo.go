@@ -224,10 +224,10 @@ func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
 		return nil, nil
 	}
 	switch differs := s.Input.Digest != in.Digest && s.Kind == kind && s.marks&spent == 0; {
-	case s.marks&dropped != 0, differs && r.accepts == AsNew:
+	case s.marks&dropped != 0, differs && r.acceptsChanged(s) == AsNew:
 		r.mark(s, replaced)
 		return nil, nil
-	case differs && r.accepts == 0:
+	case differs && r.acceptsChanged(s) == 0:
 		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in}
 	}
 	s.marks, s.Input, s.begin = 0, in, nil

@@ -80,3 +80,12 @@ func (s *Step) CommonName() string {
 	}
 	return s.Kind.String()
 }
+
+// WithoutResult yields the steps to which the code has come in this attempt, and whose values it has not got.
+func (r *Run) WithoutResult(yield func(*Step) bool) {
+	for _, s := range r.steps {
+		if !s.got && (s.begin == nil || s.begin.done) && !yield(s) {
+			return
+		}
+	}
+}

@@ -76,13 +76,17 @@ type Step struct {
 	lent           bool
 	got            bool // see Succeeded
 	open           bool // it counts in name.open
+	unbegun        bool // see Run.NoteUnbegun
 
-	release  string // the version of the code that has recorded the input
-	subject  []byte // of a question, or its outline; nil if none is recorded
-	corrects bool   // see MayCorrectUndo
-	renewed  bool   // this attempt has begun it again after a refusal
-	newUndo  bool   // see HasNewUndo
-	dry      bool   // see EndInPlace
+	release          string // the version of the code that has recorded the input
+	subject          []byte // of a question, or its outline; nil if none is recorded
+	corrects         bool   // see MayCorrectUndo
+	renewed          bool   // this attempt has begun it again after a refusal
+	newUndo          bool   // see HasNewUndo
+	dry              bool   // see EndInPlace
+	formerName       string // see Run.NoteFormerName
+	reading          reading
+	beganAt, endedAt int64 // see worldtime.go
 
 	run         engine.ID // see Run.StartsRun
 	keepsEffect bool      // it is loose, and known to have happened
@@ -197,21 +201,25 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 	case lent.marks&misused == 0:
 		r.mark(lent, reserved)
 		return nil, ErrAgain
-	case r.accepts == 0:
+	case r.acceptsChanged(lent) == 0:
 		return nil, &Conflict{Step: lent, Reason: OwnerCameLate}
 	default:
-		r.rebind(lent, Input{})
+		r.unbind(lent)
 	}
 	for ; len(n.records) > 0; n.records = n.records[1:] {
 		switch s := n.records[0]; {
 		case s.begin.done || s.marks&reserved != 0:
 		case s.marks&spent != 0 || s.Input.Digest == 0 || in.Digest == 0 || kind != s.Kind:
 			return r.take(s, in), nil
+		case s.unbegun && len(s.ends) == 0:
+			r.rebind(s, in)
+			return r.take(s, in), nil
 		case n.again[in.Digest] && s.marks&waived != 0 && !s.stands(): // a repeated step needs a further try, and the record is of later work
 		default:
 			c := r.compare(s, in)
-			if c.Reason != noDifference && r.accepts == AsNew && s.marks&misused == 0 {
+			if c.Reason != noDifference && r.acceptsChanged(s) == AsNew && s.marks&misused == 0 {
 				r.mark(s, reserved|waived)
+				r.accepted = append(r.accepted, &Conflict{Step: s, Reason: NotReached})
 				continue
 			}
 			c.parks = kind == ActionWithInput || s.begin.place < max(n.reached, r.waitedUntil) // out of place
@@ -234,7 +242,7 @@ func (r *Run) lend(c *Conflict) {
 // mayPark reports whether a step has borrowed a record for which the run is parked unless the owner comes. Such a step must not go
 // on before that is settled, since it would send the record's key with another input.
 func (r *Run) mayPark(s *Step) bool {
-	return s.lent && r.accepts == 0 && slices.ContainsFunc(r.loans, func(c *Conflict) bool { return c.Step == s && (c.parks || r.Checked) })
+	return s.lent && r.acceptsChanged(s) == 0 && slices.ContainsFunc(r.loans, func(c *Conflict) bool { return c.Step == s && (c.parks || r.Checked) })
 }
 
 // HasBorrowed reports whether a step has taken a record with another input since the last new step.
@@ -283,7 +291,7 @@ func oldestIn(index map[uint64][]*Step, digest uint64) (own, lent *Step) {
 func (r *Run) take(s *Step, in Input) *Step {
 	s.newUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
 	s.added = s.added || s.refusedInPlace && s.Kind <= Call && len(s.ends) == 0 // the recorded steps behind it have waited for its first try too
-	if s.begin.done = true; s.marks&spent != 0 {
+	if s.begin.done, s.unbegun = true, false; s.marks&spent != 0 {
 		s.renewed = true
 		r.rebind(s, in)
 	}
@@ -318,7 +326,9 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 			return nil, err
 		}
 	}
-	r.noteNamesakes(kind, text, in)
+	if err := r.checkNamesakes(kind, text, in); err != nil {
+		return nil, err
+	}
 	s, err := r.takeLoose(kind, text, in)
 	if err != nil {
 		return nil, err
@@ -396,6 +406,9 @@ func (r *Run) rebind(s *Step, in Input) {
 	r.writeValue(s)
 }
 
+// unbind lets a record fit every input. Its excerpt stays, for the timeline.
+func (r *Run) unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.Excerpt}) }
+
 func (s *Step) rebind(in Input, release string) {
 	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^spent, false
 }
@@ -419,5 +432,5 @@ func (s *Step) forgetEnd(n int) {
 
 // stands reports whether the step of an earlier attempt may have an effect.
 func (s *Step) stands() bool {
-	return kinds[s.Kind].effect && s.marks&spent == 0 && !slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How == Refused })
+	return kinds[s.Kind].effect && s.marks&spent == 0 && !s.unbegun && !s.PassedOver() && !slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How == Refused })
 }

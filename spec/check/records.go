@@ -284,6 +284,12 @@ func (c *Checker) park(e *trace.Event) error {
 			return err
 		}
 	}
+	if q := c.s.Request(id); q != nil && q.Decided && e.Method == workflowMethod {
+		if err := c.s.Withdraw(id); err != nil {
+			return err
+		}
+		take(c, c.decided, id)
+	}
 	if err := c.s.Park(id, valueOf(e)); err != nil {
 		return err
 	}

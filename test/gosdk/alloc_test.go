@@ -5,6 +5,9 @@
 package gosdk
 
 import (
+	"context"
+	"errors"
+	"strconv"
 	"testing"
 
 	"github.com/pawl-go/pawl"
@@ -39,4 +42,31 @@ func TestOrderAllocations(t *testing.T) {
 		t.Errorf("%v allocations an order, want <= 115", n)
 	}
 	t.Logf("%v allocations an order", n)
+}
+
+// TestRunAllocations is the same for a run of edition 2 with a struct as its input, and three actions of which one has an undo.
+func TestRunAllocations(t *testing.T) {
+	const shop pawl.Workflow[payout, string] = "shop"
+	echo := func(_ context.Context, p payout) (string, error) { return "done", nil }
+	_, ctx := openIn(t, t.TempDir(), pawl.Config{}, func(app *pawl.App) {
+		pawl.Edition(app, 2)
+		pawl.RegisterUndo(app, aRefund, func(context.Context, payout, string, *string) error { return nil })
+		pawl.RegisterWorkflow(app, shop, func(ctx context.Context, p payout) (string, error) {
+			_, reserving := pawl.ActOn(ctx, "reserve", echo, p)
+			_, charging := pawl.ActOn(ctx, "charge", echo, p, aRefund.Undo())
+			receipt, shipping := pawl.ActOn(ctx, "ship", echo, p)
+			return receipt, errors.Join(reserving, charging, shipping)
+		})
+	})
+	orders := 0
+	n := testing.AllocsPerRun(1000, func() {
+		orders++
+		if _, err := shop.Start(ctx, strconv.Itoa(orders), payout{5}).Wait(ctx); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if n > 280 {
+		t.Errorf("%v allocations a run, want <= 280", n)
+	}
+	t.Logf("%v allocations a run", n)
 }

@@ -31,7 +31,7 @@ const orders pawl.Workflow[pawl.None, string] = "order"
 
 func echo(_ context.Context, text string) (string, error) { return text, nil }
 
-// order is the workflow of bench/aged.
+// order is the workflow of bench/aged. It runs in edition 2.
 func order(ctx context.Context, _ pawl.None) (string, error) {
 	reserved, err := pawl.ActOn(ctx, "reserve", echo, "reserve")
 	if err != nil {
@@ -82,7 +82,10 @@ func (l load) check(t *testing.T) {
 	s.startKeeper(t)
 	var fleet []context.Context
 	for i := range workers {
-		fleet = append(fleet, startWorker(t, fmt.Sprint("worker-", i), func(app *pawl.App) { pawl.RegisterWorkflow(app, orders, order, pawl.Checked()) }))
+		fleet = append(fleet, startWorker(t, fmt.Sprint("worker-", i), func(app *pawl.App) {
+			pawl.Edition(app, 2)
+			pawl.RegisterWorkflow(app, orders, order)
+		}))
 	}
 	load{clients: 64, orders: 16}.place(t, fleet, "first") // from then on the workers release the actors of ended runs
 	counts := s.during(t, func() { l.place(t, fleet, "counted") })

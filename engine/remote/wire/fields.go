@@ -248,6 +248,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	optional(c, 20, &m.State, state)
 	rareList(c, 50, &m.UndoDigests)
 	c.flag(51, &m.FromNewer)
+	number(c, 52, &m.Edition)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }

@@ -27,7 +27,11 @@ import (
 )
 
 // Protocol names this protocol and its versions in the handshake.
-var Protocol = handshake.Protocol{Name: "engine", Version: 3, Oldest: 3}
+var Protocol = handshake.Protocol{Name: "engine", Version: EditionsVersion, Oldest: 3}
+
+// EditionsVersion is the first version whose server knows editions. The messages are those of version 3. Unlike the Revision,
+// the version is known before the hello, with which a server begins to deliver.
+const EditionsVersion = 4
 
 // The limits of a body, in bytes: before and after the handshake.
 const (

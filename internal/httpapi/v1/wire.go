@@ -23,10 +23,11 @@ type Invocation struct {
 	Path  string   `json:"path"`            // of the actor, encoded: right for every byte string
 	Error *Problem `json:"error,omitempty"` // once it has failed, is parked or canceled
 
-	Run     bool           `json:"run,omitempty"`     // it is the run of a workflow
-	AtSince time.Time      `json:"at_since,omitzero"` // the beginning of the first step in at
-	Differs bool           `json:"differs,omitempty"` // the run is parked since its replay differs from its record
-	Report  *report.Report `json:"report,omitempty"`  // nil unless it is a report that waits for an operator
+	Run     bool               `json:"run,omitempty"`     // it is the run of a workflow
+	AtSince time.Time          `json:"at_since,omitzero"` // the beginning of the first step in at
+	Differs bool               `json:"differs,omitempty"` // the run is parked since its replay differs from its record
+	Accept  *engine.AcceptPlan `json:"accept,omitempty"`  // what a resume with accept would do to such a run
+	Report  *report.Report     `json:"report,omitempty"`  // nil unless it is a report that waits for an operator
 
 	FormerForm      string `json:"kind"`           // deprecated: form
 	FormerComponent string `json:"host,omitempty"` // deprecated: component
@@ -38,6 +39,7 @@ func invocationOf(in *engine.Info) Invocation {
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
 		_, out.Differs = o.Failure.DiffersAt()
+		out.Accept = o.Failure.AcceptPlan()
 	}
 	if out.Run, out.AtSince = in.Request.IsRun(), in.AtSince; in.Status == engine.StatusParked {
 		out.Report = report.AsReport(in.Request)

@@ -9,7 +9,7 @@ import (
 )
 
 // mistakes is the log of a run. It keeps only the first mistake of the application that production
-// would tolerate with a warning; that mistake fails the run.
+// would tolerate with a warning, or for which it would park an action; that mistake fails the run.
 type mistakes struct{ first atomic.Pointer[string] }
 
 // Enabled implements slog.Handler.
@@ -18,7 +18,7 @@ func (*mistakes) Enabled(_ context.Context, level slog.Level) bool { return leve
 // Handle implements slog.Handler.
 func (m *mistakes) Handle(_ context.Context, r slog.Record) error {
 	for a := range r.Attrs {
-		if a.Key == dispatch.LogMistake {
+		if a.Key == dispatch.LogMistake || a.Key == dispatch.LogParkingError {
 			m.first.CompareAndSwap(nil, new(r.Message+": "+a.Value.String()))
 		}
 	}

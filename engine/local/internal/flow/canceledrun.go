@@ -9,8 +9,9 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// A cancel wakes a run wherever it waits, also if the run is parked or between two attempts, so that its code can clean up. A canceled
-// run is never parked. If its code cannot come to its end, the run ends all the same, and a report names what it leaves behind.
+// A cancel wakes a run wherever it waits, also if the run is parked or between two attempts, so that its code can clean up. If its code
+// cannot come to its end, the run may leave behind the steps that have no undo. In edition 2 it is then parked. Otherwise the run ends all
+// the same, and a report names these steps.
 
 // WakesForCancel reports whether p is a run whose code may have something to clean up.
 func (p *Pending) WakesForCancel() bool { return p.Request.IsRun() && p.hasTrail() }
@@ -25,6 +26,32 @@ func (p *Pending) AllEntries() (ids []engine.ID) {
 	return ids
 }
 
+// NeedsCleanUp reports whether a canceled run of edition 2 is parked if its code cannot go on: a step stands that has neither an undo
+// nor a declaration that it stays.
+func (f *Flow) NeedsCleanUp(p *Pending) bool {
+	if p.EditionInForce() < engine.Edition2 || !p.WakesForCancel() {
+		return false
+	}
+	entries := p.entriesByID(f.Origin)
+	for i := range p.Keeps {
+		k := &p.Keeps[i]
+		e := entries[k.ID]
+		if k.stands() && !k.final && p.undoOf(k.ID) == nil && e.Declared != rewind.Read && e.Declared != rewind.Keep && (!e.CleanUp || !k.succeeded()) {
+			return true
+		}
+	}
+	return false
+}
+
+// entriesByID describes the steps of a run.
+func (p *Pending) entriesByID(origin engine.Origin) map[engine.ID]rewind.Entry {
+	entries := map[engine.ID]rewind.Entry{}
+	for _, s := range p.Steps(origin, p.Trail()) {
+		entries[s.ID] = s.Step.Entry()
+	}
+	return entries
+}
+
 // leftByCancel returns the reports for the run p, which ends with x: of the actions without an undo that a cancel has cut off, and of
 // a clean-up that cannot run. Obstacle is Ender.Obstacle.
 func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failure) (reports []*engine.Request) {
@@ -37,10 +64,7 @@ func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failu
 		r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
 	}
 	var standing []string
-	entries := map[engine.ID]rewind.Entry{}
-	for _, s := range p.Steps(f.Origin, p.Trail()) {
-		entries[s.ID] = s.Step.Entry()
-	}
+	entries := p.entriesByID(f.Origin)
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		switch e := entries[k.ID]; {

@@ -29,6 +29,7 @@ type owed struct {
 	labels  engine.Labels // see labels.go, as for release
 	release string
 	tried   []TriedRelease // see runreleases.go
+	edition engine.Edition // see edition.go
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
@@ -178,6 +179,9 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 // there already is appended to answers.
 func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
 	f.started(f.Woken.runs[p])
+	if p.Request.IsRun() {
+		WriteEdition(w, p)
+	}
 	writeRelease(w, p)
 	for i := range g.Results {
 		r := &g.Results[i]

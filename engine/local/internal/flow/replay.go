@@ -78,7 +78,7 @@ func (f *Flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		}
 		f.ApplyJoin(x)
 		return nil
-	case record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives:
+	case record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpEditions:
 		return nil
 	case record.OpParcel, record.OpShard:
 		return f.replayShardOp(op, b)

@@ -216,6 +216,7 @@ func (p *Taken) Encode() []byte {
 	labels, release := p.labelsAndRelease()
 	w.Str(fieldLabels, string(labels))
 	w.Str(fieldRelease, release)
+	w.Uint(fieldEdition, uint64(p.Edition()))
 	for _, t := range p.TriedReleases() {
 		w.Progress(fieldTriedRelease, t.op(engine.ID{}))
 	}
@@ -331,6 +332,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().labels = engine.Labels(d.Body)
 		case fieldRelease:
 			p.owing().release = string(d.Body)
+		case fieldEdition:
+			p.owing().edition = engine.Edition(d.Num)
 		case fieldTriedRelease:
 			x, err := record.DecodeProgress(d.Body)
 			p.noteTried(x)

@@ -1,7 +1,9 @@
 package flow
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -9,10 +11,11 @@ import (
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
 // that is up. If none fits, the run is parked, and is tried again when another release joins. A barred release gets no run.
+// The same holds for an undo function that cannot read its recorded values. In edition 2, each session without a version counts as a release.
 
 // TriedRelease is a release that has had a run, other than the one that has begun it and still fits.
 type TriedRelease struct {
-	Version string
+	Version string // or the result of releaseOfSession
 	Differs bool
 	Step    string // at which the replay differs
 }
@@ -32,13 +35,56 @@ func (p *Pending) TriedReleases() []TriedRelease {
 func (p *Pending) FittingRelease() string {
 	for _, t := range slices.Backward(p.TriedReleases()) {
 		if !t.Differs {
-			return t.Version
+			return t.Stated()
 		}
 	}
 	if _, begunBy := p.labelsAndRelease(); len(p.Keeps) > 0 && !p.differsOn(begunBy) || p.Request.Release == "" {
 		return begunBy
 	}
 	return p.Request.Release
+}
+
+// sessionMark begins the name of a session that counts as a release. Such names sort by the numbers of their sessions.
+const sessionMark = "\x00"
+
+func releaseOfSession(number uint64) string { return fmt.Sprintf("%s%020d", sessionMark, number) }
+
+// Stated returns the version that the components of the release have stated.
+func (t TriedRelease) Stated() string {
+	if strings.HasPrefix(t.Version, sessionMark) {
+		return ""
+	}
+	return t.Version
+}
+
+// releaseOf returns the release as which a component counts for p.
+func (p *Pending) releaseOf(m *Member) string {
+	if m.Version == "" && p.EditionInForce() >= engine.Edition2 {
+		return releaseOfSession(m.Number)
+	}
+	return m.Version
+}
+
+// choosesRelease reports whether p goes to code that fits. The actors of such requests have no state, so they can move at any time.
+func (p *Pending) choosesRelease() bool {
+	return p.Request.IsRun() || p.Request.Method == engine.UndoMethod
+}
+
+// hasChoice reports whether the components of its type may differ for p.
+func (f *Flow) hasChoice(p *Pending) bool {
+	return p.choosesRelease() && (len(f.Releases) > 0 || p.EditionInForce() >= engine.Edition2)
+}
+
+// hasDiffered reports whether the replay of p has differed on the release of a component. A full list has forgotten older
+// sessions, which must not get the run in turns for ever.
+func (p *Pending) hasDiffered(m *Member) bool {
+	tried := p.TriedReleases()
+	if tried == nil {
+		return false
+	}
+	release := p.releaseOf(m)
+	isLater := func(t TriedRelease) bool { return t.Stated() == "" && t.Version > release }
+	return p.differsOn(release) || len(tried) > mostReleases && release != m.Version && slices.ContainsFunc(tried, isLater)
 }
 
 func (p *Pending) differsOn(version string) bool {
@@ -73,31 +119,55 @@ func writeContinuedBy(w *record.Encoder, p *Pending, begunBy string) {
 	if tried := p.TriedReleases(); tried != nil {
 		last = tried[len(tried)-1]
 	}
-	if present := (TriedRelease{Version: p.Component.Version}); last != present {
+	present := TriedRelease{Version: p.Component.Version}
+	if p.hasDiffered(p.Component) {
+		present.Version = p.releaseOf(p.Component)
+	}
+	if last != present {
 		w.Progress(record.OpWorkflow, present.op(p.Request.ID))
 	}
 }
 
-// hostsFor returns the components that may get a request. A run goes to a release on which it has differed only if no other is up.
+// hostsFor returns the components that may get a request. A run goes to a release on which it has differed only if no other is up. An undo
+// function goes to a release that is older than its record only if no other is up.
 func (f *Flow) hostsFor(p *Pending) []Hosting {
 	hosts := f.Placement.Hosts[p.Request.Actor.Type]
-	if len(f.Releases) == 0 || !p.Request.IsRun() || !slices.ContainsFunc(hosts, func(o Hosting) bool { return !f.suits(o.Member, p) }) {
+	if !f.hasChoice(p) {
 		return hosts
 	}
-	if suited := slices.DeleteFunc(slices.Clone(hosts), func(o Hosting) bool { return !f.suits(o.Member, p) }); len(suited) > 0 {
+	suited := only(hosts, func(o Hosting) bool { return f.suits(o, p) })
+	if len(suited) == 0 {
+		return only(hosts, func(o Hosting) bool { return f.admits(o, p) })
+	}
+	if p.Request.IsRun() {
 		return suited
 	}
-	return slices.DeleteFunc(slices.Clone(hosts), func(o Hosting) bool { return f.Releases.bars(o.Member.Version) })
+	if recent := only(suited, func(o Hosting) bool { return !f.Releases.IsNewer(p.Request.Release, o.Member.Version) }); len(recent) > 0 {
+		return recent
+	}
+	return suited
 }
 
-func (f *Flow) suits(m *Member, p *Pending) bool {
-	return !p.differsOn(m.Version) && !f.Releases.bars(m.Version)
+// only returns some of the hosts. It allocates nothing if that is all of them.
+func only(hosts []Hosting, keep func(Hosting) bool) []Hosting {
+	drop := func(o Hosting) bool { return !keep(o) }
+	if !slices.ContainsFunc(hosts, drop) {
+		return hosts
+	}
+	return slices.DeleteFunc(slices.Clone(hosts), drop)
 }
 
-// leaveUnsuited ends the placement of a run that is about to be delivered to a component that hostsFor leaves out. Its actor has no state.
+// admits reports whether a host may get p at all.
+func (f *Flow) admits(o Hosting, p *Pending) bool {
+	return !f.Releases.bars(o.Member.Version) && (o.Edition != 0 || p.Edition() == 0)
+}
+
+func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
+
+// leaveUnsuited ends the placement of a request that is about to be delivered to a component that hostsFor leaves out.
 func (f *Flow) leaveUnsuited(p *Pending) {
 	a := p.Actor
-	if m := a.Component; m != nil && len(f.Releases) > 0 && p.Request.IsRun() && !m.Gone && a.Line.Len() == 1 &&
+	if m := a.Component; m != nil && f.hasChoice(p) && !m.Gone && a.Line.Len() == 1 &&
 		!slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m }) {
 		f.Unplace(a)
 	}
@@ -112,35 +182,43 @@ func (f *Flow) isFromNewer(p *Pending) bool {
 // differs reports whether a component parks p for a replay that another release might continue.
 func (f *Flow) differs(p *Pending, why *engine.Failure) bool {
 	_, differs := why.DiffersAt()
-	return differs && len(f.Releases) > 0 && p.Request.IsRun() && p.Component != nil
+	return differs && f.hasChoice(p) && p.Component != nil
 }
 
 // WriteDiffers adds to the record with which a component parks p that the replay differs on its release, if that is the reason.
 func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) {
 	if step, _ := why.DiffersAt(); f.differs(p, why) {
-		w.Progress(record.OpWorkflow, TriedRelease{Version: p.Component.Version, Differs: true, Step: step}.op(p.Request.ID))
+		w.Progress(record.OpWorkflow, TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step}.op(p.Request.ID))
 	}
 }
 
 // WriteHandOver writes the record that gives such a run to another release in place of parking it. It returns false, and writes nothing,
 // unless a release is up that has not tried the run.
 func (f *Flow) WriteHandOver(w *record.Encoder, p *Pending, by engine.Attempt, why *engine.Failure) bool {
-	isUntried := func(o Hosting) bool { return o.Member.Version != p.Component.Version && f.suits(o.Member, p) }
-	if !f.differs(p, why) || p.Child != nil || !slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], isUntried) {
+	if !f.differs(p, why) || !p.Request.IsRun() || p.Child != nil || !f.hasUntriedRelease(p) {
 		return false
 	}
+	WriteEdition(w, p)
 	f.WriteDiffers(w, p, why)
 	w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: by.ID, Attempt: by.N, When: f.Now(), Workflow: record.RunsAgain})
 	return true
 }
 
+// hasUntriedRelease reports whether a release is up that has not tried p, besides that of its component.
+func (f *Flow) hasUntriedRelease(p *Pending) bool {
+	own, strict := p.releaseOf(p.Component), p.EditionInForce() >= engine.Edition2
+	return f.hasChoice(p) && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool {
+		return p.releaseOf(o.Member) != own && f.suits(o, p) && (o.Edition != 0 || !strict)
+	})
+}
+
 // MayFitNow reports whether p is parked since its replay has differed, and a release is up that has not tried it.
 func (f *Flow) MayFitNow(p *Pending) bool {
-	if p.Status != Parked || p.End == nil || len(f.Releases) == 0 || !p.Request.IsRun() {
+	if p.Status != Parked || p.End == nil || !f.hasChoice(p) {
 		return false
 	}
 	_, differs := p.End.Outcome.Failure.DiffersAt()
-	return differs && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return f.suits(o.Member, p) })
+	return differs && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return f.suits(o, p) })
 }
 
 // Unrenewed returns the entries that a resume has to keep in order to renew nothing.
@@ -153,10 +231,13 @@ func (p *Pending) Unrenewed() (stay []engine.ID) {
 	return stay
 }
 
-// lacks is Placement.lacks, and also explains a run whose hosts are all barred.
+// lacks is Placement.lacks, and also explains a run that none of its hosts may get.
 func (f *Flow) lacks(p *Pending) string {
 	typ := p.Request.Actor.Type
 	if p.Component == nil && len(f.Placement.Hosts[typ]) > 0 && len(f.hostsFor(p)) == 0 {
+		if slices.ContainsFunc(f.Placement.Hosts[typ], func(o Hosting) bool { return !f.Releases.bars(o.Member.Version) }) {
+			return typ + " in a build of Pawl that knows edition 2"
+		}
 		return typ + " in a release that is not barred"
 	}
 	return f.Placement.lacks(p)

@@ -32,6 +32,8 @@ func (p *Pending) unused(unreached []engine.ID, o *engine.Outcome) []*engine.Req
 		case sentAt(undo, o):
 		case undo != nil && k.fallback && replaced:
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
+		case k.doubt && p.Edition() >= engine.Edition2:
+			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the run has gone on without its result"))
 		default:
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),
 				"the method has run again, and has ended without reaching it"))

@@ -210,7 +210,11 @@ func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Accepta
 	if trail.Fresh() {
 		return
 	}
-	trail.Accept(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a])
+	var plan *engine.AcceptPlan // nil covers all steps
+	if a != "" && p.Edition() >= engine.Edition2 {
+		plan = cmp.Or(p.Brief(f.Now()).LastError.AcceptPlan(), &engine.AcceptPlan{})
+	}
+	trail.Accept(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a], plan)
 	if page, ok := trail.CutPage(); ok {
 		w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, &page, f.Now()))
 	}

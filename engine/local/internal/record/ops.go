@@ -49,10 +49,11 @@ const (
 	OpWorkflow  protowire.Number = 42
 	OpRuns      protowire.Number = 43
 	OpLives     protowire.Number = 44
+	OpEditions  protowire.Number = 45
 )
 
 // Newest is the highest kind of op that this version writes.
-const Newest = OpLives
+const Newest = OpEditions
 
 // Guard writes the op guard, at which a build of format 37 stops. Write it before an op with a new
 // field that a reader must not skip, since decoders ignore unknown fields, and before a new op below 37,
@@ -87,6 +88,9 @@ func (w *Encoder) GuardRuns() { w.Shut(w.Open(OpRuns)) }
 
 // GuardLives writes the op lives, at which a build of format 43 stops.
 func (w *Encoder) GuardLives() { w.Shut(w.Open(OpLives)) }
+
+// GuardEditions writes the op editions, at which a build of format 44 stops.
+func (w *Encoder) GuardEditions() { w.Shut(w.Open(OpEditions)) }
 
 // ErrBad is the error for bytes that cannot be decoded.
 var ErrBad = errors.New("not a record of ours")

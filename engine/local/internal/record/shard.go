@@ -164,7 +164,7 @@ func DecodeParcel(b []byte) (*engine.Effects, Starts, error) {
 			e.Requests = append(e.Requests, x.Request)
 		case OpShard:
 			d.Err = shard.Decode(d.Body)
-		case OpGuard, OpBooks, OpWorkflow, OpRuns, OpLives:
+		case OpGuard, OpBooks, OpWorkflow, OpRuns, OpLives, OpEditions:
 		default: // a later release has made the parcel, which waits until this shard is upgraded
 			d.Err = ErrBad
 		}

@@ -73,6 +73,9 @@ const (
 	AdoptsUndo
 )
 
+// RaisesEdition gives a run the edition in Attempt. Its record has the op editions.
+const RaisesEdition WorkflowKind = 50
+
 // StopsStart marks an op stop that stands in the record of its request.
 const StopsStart WorkflowKind = 60
 

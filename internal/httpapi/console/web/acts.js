@@ -51,7 +51,19 @@ const offered = { parked: ['resume', 'skip', 'answer', 'cancel'], retrying: ['re
 export const offerFor = statuses => ['retry', 'resume', 'skip', 'answer', 'cancel']
   .filter(verb => statuses.some(s => !isOver(s) && (offered[s] ?? ['answer', 'cancel']).includes(verb)))
 
-const Accept = () => html`
+const fates = {
+  runs: 'New, and will run',
+  changed: 'Changed',
+  abandons: 'Happened, and will be abandoned with a report',
+  unproven: 'Happened, and perhaps no longer reached',
+}
+
+/** Shows the plans of some runs whose replay differs, and asks for the decision. */
+const Accept = ({ plans }) => html`
+  <ul>${Object.entries(fates).map(([fate, words]) => {
+    const steps = [...new Set(plans.flatMap(plan => plan?.[fate] ?? []))]
+    return steps.length > 0 && html`<li>${words}: ${steps.slice(0, 20).join(', ')}${steps.length > 20 && ` and ${number(steps.length - 20)} more`}</li>`
+  })}</ul>
   <label>If the replay still differs from the record<select name="accept">
     <option value="">Park the run again</option>
     <option value="recorded">Go on with the recorded result</option>
@@ -94,7 +106,7 @@ function Confirm({ verb, words, found, filter, owed, reach, then }) {
       ${noun !== 'report' && html`<${Reach} of=${reach} />`}
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
-      ${verb === 'resume' && found.some(x => x.invocation.differs || x.invocation.error?.detail?.includes('--accept')) && html`<${Accept} />`}
+      ${verb === 'resume' && found.some(x => x.invocation.differs || x.invocation.error?.detail?.includes('--accept')) && html`<${Accept} plans=${found.map(x => x.invocation.accept)} />`}
     <//>`
 }
 

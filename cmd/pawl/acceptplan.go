@@ -1,0 +1,43 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+// acceptNote returns the plan of a resume with --accept: for each step what happens to it, and in how many of the runs.
+func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
+	changed := "has changed, and keeps its recorded result"
+	if accept == engine.AcceptNew {
+		changed = "has changed, and RUNS AGAIN without an undo of the recorded step"
+	}
+	counts := map[string]int{}
+	count := func(names []string, fate string) {
+		for _, name := range names {
+			counts[cli.Visible(name)+" "+fate]++
+		}
+	}
+	for _, run := range runs {
+		if run.Invocation != nil && run.Invocation.Accept != nil {
+			plan := run.Invocation.Accept
+			count(plan.Runs, "is new, and RUNS")
+			count(plan.Changed, changed)
+			count(plan.Abandons, "has happened, and is abandoned with a report")
+			count(plan.Unproven, "has happened, and the code may not reach it")
+		}
+	}
+	if len(counts) == 0 {
+		return ""
+	}
+	lines := []string{"the plan of --accept " + string(accept) + ", with the number of runs:"}
+	for _, line := range slices.Sorted(maps.Keys(counts)) {
+		lines = append(lines, fmt.Sprintf("  %d  %s", counts[line], line))
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,64 @@
+package engine
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+)
+
+// Acceptance is an operator's decision about a run whose replay differs from its record.
+type Acceptance string
+
+// With both decisions the run goes on without the recorded effects that its code does not reach.
+const (
+	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
+	AcceptNew      Acceptance = "new"      // such a step runs as a new step
+)
+
+// Check returns ErrBadPayload unless a is one of the decisions, or empty.
+func (a Acceptance) Check() error {
+	if a == "" || a == AcceptRecorded || a == AcceptNew {
+		return nil
+	}
+	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q or %q, and not %q", AcceptRecorded, AcceptNew, a)}
+}
+
+// AcceptPlan says what an Acceptance does to a run. It lists steps by their names, each name once. In edition 2 the Acceptance covers
+// only these steps, and any other difference parks the run again.
+type AcceptPlan struct {
+	// Runs has the new steps that will happen.
+	Runs []string `json:"runs,omitempty"`
+	// Abandons has the effects that have happened, and that the code no longer reaches. They stay, and are reported.
+	Abandons []string `json:"abandons,omitempty"`
+	// Changed has the steps whose input, subject or type has changed. The Acceptance says whether they run again.
+	Changed []string `json:"changed,omitempty"`
+	// Unproven has the effects that have happened, and that no dry pass has come to, since the code needs the result of a new step.
+	// If the code does not reach them, a run of edition 1 abandons them, and a run of edition 2 is parked again.
+	Unproven []string `json:"unproven,omitempty"`
+}
+
+// Planned returns a copy of a failure from [Failure.Differing] for which AcceptPlan returns a plan.
+func (f *Failure) Planned(plan *AcceptPlan) *Failure {
+	planned := *f
+	planned.Causes = slices.Clone(f.Causes)
+	for i, c := range f.Causes {
+		if c.Is(CodeReplayDiffers) {
+			planned.Causes[i] = new(*c)
+			planned.Causes[i].Detail, _ = json.Marshal(plan) // texts always encode
+		}
+	}
+	return &planned
+}
+
+// AcceptPlan returns nil unless f, which may be nil, has parked a run whose replay differs, and has a plan. Release 0.6 has made no plans.
+func (f *Failure) AcceptPlan() (plan *AcceptPlan) {
+	if f == nil {
+		return nil
+	}
+	for _, c := range f.Causes {
+		if c.Is(CodeReplayDiffers) && json.Unmarshal(c.Detail, &plan) == nil {
+			return plan
+		}
+	}
+	return nil
+}

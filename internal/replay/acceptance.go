@@ -1,0 +1,89 @@
+package replay
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Acceptance is an operator's decision about the conflicts of the next replay. The numbers are stored.
+type Acceptance uint8
+
+// With both decisions the run goes on without the effects that its code does not reach.
+const (
+	AsRecorded Acceptance = iota + 1 // a step with another input keeps the record that it has borrowed
+	AsNew                            // such a step is new
+)
+
+// acceptance is the part of a Run for that decision.
+type acceptance struct {
+	accepts  Acceptance
+	covers   *engine.AcceptPlan // nil if the decision covers all steps
+	accepted []*Conflict        // over which this replay has gone on
+}
+
+// Accept adds an operator's decision to the trail. It holds until a replay comes to the frontier. It covers the steps of a plan, or all
+// steps if the plan is nil.
+func (r *Run) Accept(a Acceptance, plan *engine.AcceptPlan) {
+	if r.accepts == a && r.covers == nil && plan == nil {
+		return
+	}
+	r.accepts, r.covers = a, plan
+	r.write(tagAccepts, uint64(a))
+	if plan != nil {
+		body, _ := json.Marshal(plan) // texts always encode
+		r.annotate(annotationCovers, string(body), 0)
+	}
+}
+
+// Survey makes a dry pass go on over each difference, so that Accepted lists them all.
+func (r *Run) Survey() { r.accepts, r.covers = AsRecorded, nil }
+
+// DemandAllEffects makes a dry pass judge a step that the plan has not listed. Such a step may replace an effect that the plan abandons.
+func (r *Run) DemandAllEffects() {
+	if r.covers != nil {
+		r.covers = &engine.AcceptPlan{Runs: r.covers.Runs, Changed: r.covers.Changed}
+	}
+}
+
+// Accepted returns the differences over which the replay has gone on by an operator's decision.
+func (r *Run) Accepted() []*Conflict { return r.accepted }
+
+// Accepts reports whether an operator has decided on the differences of this replay.
+func (r *Run) Accepts() bool { return r.accepts != 0 }
+
+// AcceptsRecorded reports whether an operator's decision AsRecorded holds.
+func (r *Run) AcceptsRecorded() bool { return r.accepts == AsRecorded }
+
+// acceptsAll reports whether a decision covers all steps.
+func (r *Run) acceptsAll() bool { return r.accepts != 0 && r.covers == nil }
+
+// acceptsChanged returns the decision for a record that the code has changed, or 0. Nil stands for the run's input.
+func (r *Run) acceptsChanged(s *Step) Acceptance {
+	if r.covers != nil && !slices.Contains(r.covers.Changed, s.NameInPlan()) {
+		return 0
+	}
+	return r.accepts
+}
+
+// acceptsMissing reports whether the run may go on without a recorded effect.
+func (r *Run) acceptsMissing(s *Step) bool {
+	return r.acceptsAll() || r.covers != nil && slices.Contains(r.covers.Abandons, s.NameInPlan())
+}
+
+// acceptsNew reports whether a new step may run without a proof.
+func (r *Run) acceptsNew(kind Kind, text string) bool {
+	return r.acceptsAll() || r.covers != nil && slices.Contains(r.covers.Runs, (&Step{Kind: kind, Name: text}).NameInPlan())
+}
+
+// InputInPlan stands for the run's input in an engine.AcceptPlan.
+const InputInPlan = "@input"
+
+// NameInPlan returns the name of a step in an engine.AcceptPlan. Nil stands for the run's input.
+func (s *Step) NameInPlan() string {
+	if s == nil {
+		return InputInPlan
+	}
+	return s.CommonName()
+}

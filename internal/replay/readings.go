@@ -1,0 +1,87 @@
+package replay
+
+import (
+	"encoding/binary"
+	"fmt"
+)
+
+// The input of a run and its events come from outside, and may have members that no release has ever read. So the first reading of such
+// a value records the digests of the members that it loses. A later reading that loses a further member shows a changed type.
+
+// readings is the part of a Run for that.
+type readings struct {
+	inputReading reading
+	unread       map[uint32]bool // the digests of the members, each with the name of its question
+}
+
+// reading says how the code has decoded a value for the first time. The numbers are stored.
+type reading uint8
+
+const (
+	notRead     reading = iota
+	readWhole           // the value has had each member of its type
+	readPartial         // the type has had a member that the value lacks
+)
+
+// Decoded is called when the code has decoded the answer of a question, or the run's input if s is nil. Lost has the members that
+// are not empty, and that the type lacks. Partial is true if the type has a member that the value lacks. The error is a Conflict.
+// A release of edition 1 may remove a field, so there only a renamed field parks the run.
+func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
+	first, kind, number := &r.inputReading, annotationInput, 0
+	if s != nil {
+		first, kind, number = &s.reading, annotationDecoded, s.number
+	}
+	isFirst, body := *first == notRead, make([]byte, 1, 1+4*len(lost))
+	if isFirst {
+		if *first = readWhole; partial {
+			*first = readPartial
+		}
+	}
+	for _, member := range lost {
+		digest := uint32(hash(s.NameInPlan() + "\x00" + member))
+		if r.unread[digest] {
+			continue
+		}
+		switch c := (&Conflict{Step: s, Reason: LosesMember, member: member}); {
+		case isFirst:
+		case r.acceptsChanged(s) == AsRecorded:
+			r.accepted = append(r.accepted, c)
+		case r.Strict, partial && *first == readWhole:
+			return c
+		case partial && r.report == nil: // nothing shows whether the field is renamed or removed
+			r.report = c
+		}
+		r.noteUnread(digest)
+		body = binary.LittleEndian.AppendUint32(body, digest)
+	}
+	if body[0] = byte(*first); isFirst || len(body) > 1 {
+		r.annotate(kind, string(body), number)
+	}
+	return nil
+}
+
+func (r *Run) noteUnread(digest uint32) {
+	if r.unread == nil {
+		r.unread = map[uint32]bool{}
+	}
+	r.unread[digest] = true
+}
+
+func (l *loader) readReading(first *reading, body string) {
+	if body == "" {
+		return
+	}
+	*first = reading(body[0])
+	for rest := []byte(body[1:]); len(rest) >= 4; rest = rest[4:] {
+		l.noteUnread(binary.LittleEndian.Uint32(rest))
+	}
+}
+
+// lostMember is Conflict.Difference for LosesMember.
+func (c *Conflict) lostMember() string {
+	value := "the run's input"
+	if c.Step != nil {
+		value = fmt.Sprintf("the answer to %v", c.Step)
+	}
+	return fmt.Sprintf("%s has the member %q, which the code has read before, and which its type lacks now", value, c.member)
+}

@@ -1,0 +1,369 @@
+package gosdk
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// The tests of this file deploy releases of both editions under open runs. releasedFlow explains the scripts.
+
+// inEdition returns a release of an edition. In edition 1 its workflow is checked.
+func inEdition(edition int, o *outside, script string, opts ...pawl.TypeOption) func(*pawl.App) {
+	if edition == 1 {
+		return releaseOf(o, script, opts...)
+	}
+	return func(app *pawl.App) {
+		pawl.Edition(app, edition)
+		pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, script), opts...)
+		pawl.RegisterFunc(app, func(string) *clerk { return &clerk{o} })
+	}
+}
+
+func inBothEditions(t *testing.T, scenario func(w *pawltest.World, edition int)) {
+	for edition := 1; edition <= 2; edition++ {
+		t.Run(fmt.Sprint("edition ", edition), func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) { scenario(w, edition) })
+		})
+	}
+}
+
+// askConsole decodes the answer of a component's /v1.
+func askConsole(w *pawltest.World, c *pawltest.Component, path string, into any) {
+	w.Helper()
+	answer := httptest.NewRecorder()
+	console := c.App().Console(pawl.WithLogin(func(*http.Request) (string, string) { return "ann", "operator" }))
+	console.ServeHTTP(answer, httptest.NewRequestWithContext(w.Context(), http.MethodGet, path, nil))
+	if err := json.Unmarshal(answer.Body.Bytes(), into); err != nil || answer.Code != http.StatusOK {
+		w.Fatalf("%s gives %d %s: %v", path, answer.Code, answer.Body, err)
+	}
+}
+
+// No release has a version. The run must stop before any effect, and go on by itself when the old code is back.
+func TestEdition2StopsWhatIsNotShownToFit(t *testing.T) {
+	for name, c := range map[string]struct{ old, next, before, parked, world string }{
+		"a step is added":               {old: "a:x ?go", next: "b:y a:x ?go", world: "x y"},
+		"its result is read at the end": {old: "a:x ?go", next: "a:x screen ?go", world: "x screen"},
+		"its result is read":            {old: "a:x ?go", next: "screen a:x ?go", parked: "under Patched", world: "x"},
+		"under a patch":                 {old: "a:x ?go", next: "+screen a:x ?go", world: "x"},
+		"a step is renamed":             {old: "a:x ?go", next: "b:x ?go", parked: `the new step "b"`, world: "x"},
+		"and another is removed":        {old: "m:y a:x ?go", next: "b:x ?go", parked: `no longer reached: "m", "a"`, world: "y x"},
+		"a question is added":           {old: "a:x ?go", next: "?ok a:x ?go", parked: `"ok"`, world: "x"},
+		"an answered one is renamed":    {old: "?ok ?go a:x", next: "?fine ?go a:x", before: "ok", parked: `"fine"`, world: "x"},
+		"an approved sum changes":       {old: "?pay:120 ?go a:120", next: "?pay:1200 ?go a:1200", before: "pay", parked: `subject "1200"`, world: "120"},
+		"a patch is reverted":           {old: "-fee:x ?go", next: "fee:x ?go", parked: `the patch "patch"`},
+		"an error before the open wait": {old: "a:x/-x ?go", next: "a:x/-x b:y fail ?go", parked: "it fails: no", world: "x"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			pawltest.Run(t, func(w *pawltest.World) {
+				o := &outside{}
+				old := deploy(w, "", inEdition(2, o, c.old))
+				run := aFlow.Start(w.Context(), "a", 0)
+				offerTo(w, "a", strings.Fields(c.before)...)
+				forecast := w.Rehearse(inEdition(2, o, c.next), pawl.RehearseOptions{}).Verdicts[0].Forecast
+				old.Drain()
+				next := deploy(w, "", inEdition(2, o, c.next))
+				if offerTo(w, "a", "go"); (forecast == "parks") != (c.parked != "") {
+					w.Errorf("the rehearsal has said %s", forecast)
+				}
+				if c.parked != "" {
+					wantParked(w, run, c.parked)
+					next.Drain()
+					deploy(w, "", inEdition(2, o, c.old))
+				}
+				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+				o.want(w, strings.Fields(c.world)...)
+			})
+		})
+	}
+}
+
+func TestARevertUnderANewVersionDiffers(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		v2 := deploy(w, "v2", inEdition(2, o, "-fee:x ?go"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v2.Drain()
+		deploy(w, "v3", inEdition(2, o, "fee:x ?go"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, `the release v2 has recorded the patch "patch"`)
+		o.want(w)
+	})
+}
+
+func TestTheEditionOfARunOnlyRises(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		unchecked := func(script string) func(*pawl.App) {
+			return func(app *pawl.App) { pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, script)) }
+		}
+		v1 := deploy(w, "v1", unchecked("a:x ?go"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		if got := w.Rehearse(inEdition(2, o, "a:x ?go"), pawl.RehearseOptions{}).Summary; !strings.Contains(got, "move to edition 2") {
+			w.Errorf("the rehearsal says %q", got)
+		}
+		v1.Drain()
+		v2 := deploy(w, "v2", inEdition(2, o, "b:x ?go"))
+		offerTo(w, "a", "go")
+		v2.Drain()
+		w.Crash()
+		v3 := deploy(w, "v3", unchecked("b:x ?go")) // for a run of edition 1 it would pay again
+		wantParked(w, run, `"a" has happened`)
+		v3.Drain()
+		deploy(w, "v1", unchecked("a:x ?go"))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+		o.want(w, "x")
+	})
+}
+
+func TestARollBackOverAFormerName(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		deploy(w, "v1", inEdition(edition, o, "charge:x ?go")).Drain()
+		v2 := deploy(w, "v2", inEdition(edition, o, "audit:y collect:x ?go", pawl.FormerStep("charge", "collect")))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v2.Drain()
+		deploy(w, "v1", inEdition(edition, o, "charge:x ?go"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, `the action "collect" has happened, and the code has the new step "charge"`)
+		o.want(w, "y", "x")
+	})
+}
+
+func TestAcceptHasAPlan(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		v1 := deploy(w, "v1", inEdition(edition, o, "collect:1 collect:2 m:x ?go ?end"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v1.Drain()
+		v2 := deploy(w, "v2", inEdition(edition, o, "aml:a take:1 take:2 m:z ?go ?end"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, `New steps that would run: "aml", "take" (2 times). Changed steps: "m". Steps that have happened, and are no longer reached: "collect" (2 times)`)
+		var in struct{ Accept map[string][]string }
+		if askConsole(w, v2, "/v1/invocations/"+run.ID(), &in); fmt.Sprint(in.Accept) != "map[abandons:[collect] changed:[m] runs:[aml take]]" {
+			w.Errorf("the plan is %v", in.Accept)
+		}
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
+		w.Advance(time.Hour)
+		o.want(w, "1", "2", "x", "a", "1", "2")
+		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(reports[0].Why, `"collect" (2 times)`) {
+			w.Errorf("the reports are %v", reports)
+		}
+	})
+}
+
+// No dry pass gets beyond the added step, so the plan cannot name the renamed one.
+func TestAcceptCoversOnlyItsPlan(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		v1 := deploy(w, "v1", inEdition(2, o, "collect:x ?go"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v1.Drain()
+		deploy(w, "v2", inEdition(2, o, "screen take:x ?go"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, `"screen"`)
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
+		wantParked(w, run, `the new step "take"`)
+		o.want(w, "x", "screen")
+	})
+}
+
+func TestAnAddedActionWithTheNameOfAnother(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		release := func(debts ...string) func(*pawl.App) {
+			return func(app *pawl.App) {
+				pawl.Edition(app, 2)
+				pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
+					for _, debt := range debts {
+						_, _ = o.charge(ctx, debt)
+					}
+					return "", askOrPay(ctx, o, "?go", "", "")
+				})
+			}
+		}
+		v1 := deploy(w, "v1", release("rent"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v1.Drain()
+		deploy(w, "v2", release("fee", "rent"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, "is recorded without an input")
+		o.want(w, "rent")
+	})
+}
+
+// serverFlow creates a server under the name of a step, deletes it in a clean-up, and waits. With invalid it fails before that wait.
+func serverFlow(edition int, o *outside, step string, invalid bool) func(*pawl.App) {
+	return func(app *pawl.App) {
+		pawl.Edition(app, edition)
+		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) {
+			server, err := pawl.ActOn(ctx, step, o.pay, fmt.Sprint("server", n))
+			if err != nil {
+				return "", err
+			}
+			defer func() {
+				_ = pawl.CleanUp(ctx, func(ctx context.Context) error { return askOrPay(ctx, o, "delete", "-"+server, "") })
+			}()
+			if invalid {
+				return "", fmt.Errorf("%s is invalid", server)
+			}
+			return "done", askOrPay(ctx, o, "?go", "", "")
+		}, pawl.Checked())
+	}
+}
+
+func TestAnErrorBeforeTheOpenWaitCleansNothingUp(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		v1 := deploy(w, "v1", serverFlow(edition, o, "create", false))
+		run := aFlow.Start(w.Context(), "a", 1)
+		w.Advance(time.Hour)
+		v1.Drain()
+		deploy(w, "v2", serverFlow(edition, o, "create", true))
+		offerTo(w, "a", "go")
+		wantParked(w, run, "server1 is invalid")
+		o.want(w, "server1")
+	})
+}
+
+func TestCanceledRunsGoToCodeThatFits(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		deploy(w, "v1", serverFlow(edition, o, "create", false))
+		var runs []*pawl.Future[string]
+		for n := range 6 {
+			runs = append(runs, aFlow.Start(w.Context(), fmt.Sprint(n), n))
+			w.Advance(time.Hour)
+		}
+		deploy(w, "v2", serverFlow(edition, o, "boot", false))
+		want := strings.Fields("server0 server1 server2 server3 server4 server5")
+		for n, run := range runs {
+			if want = append(want, "-"+want[n]); n%2 == 0 {
+				wantNoError(w, run.Cancel(w.Context(), "no"))
+			} else {
+				wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "no"))
+			}
+			w.Advance(time.Hour)
+		}
+		o.want(w, want...)
+		wantReports(w)
+	})
+}
+
+func TestACanceledRunWaitsForCodeThatFits(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		v1 := deploy(w, "v1", serverFlow(2, o, "create", false))
+		run := aFlow.Start(w.Context(), "a", 1)
+		w.Advance(time.Hour)
+		v1.Drain()
+		deploy(w, "v2", serverFlow(2, o, "boot", false))
+		wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "no"))
+		wantParked(w, run, "waits for code that can reach its clean-up")
+		deploy(w, "v3", serverFlow(2, o, "create", false))
+		w.Advance(time.Hour)
+		o.want(w, "server1", "-server1")
+		if in, _ := run.Status(w.Context()); in.Status != pawl.StatusCanceled {
+			w.Errorf("the run is %s: %s", in.Status, in.Why)
+		}
+	})
+}
+
+func TestAStepThatPawlHasRefusedHasNotHappened(t *testing.T) {
+	t.Setenv("PAWL_SHARDS", "1")
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		release := func(wallet string) func(*pawl.App) {
+			return func(app *pawl.App) {
+				pawl.Edition(app, edition)
+				pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, "a:x debit:"+wallet), pawl.Checked())
+				pawl.RegisterFunc(app, func(string) *oldWallet { return &oldWallet{clerk{o}} })
+			}
+		}
+		v1 := deploy(w, "v1", release("other"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		wantParked(w, run, "other_group")
+		v1.Drain()
+		deploy(w, "v2", release("a"))
+		resumeRun(w, run)
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+		o.want(w, "x", "debit")
+	})
+}
+
+func TestTheTimelineHasTheTimesOfTheWorld(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		v1 := deploy(w, "v1", inEdition(edition, o, "pay:x ?go ?end"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(30 * day)
+		v1.Drain()
+		v2 := deploy(w, "v2", inEdition(edition, o, "check:y pay:z ?go ?end"))
+		offerTo(w, "a", "go")
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
+		w.Advance(time.Hour)
+		var timeline struct {
+			Steps []struct {
+				Name         string
+				Input        any
+				Began, Ended time.Time
+			}
+		}
+		askConsole(w, v2, "/v1/invocations/"+run.ID()+"/steps", &timeline)
+		check, pay := timeline.Steps[0], timeline.Steps[1]
+		if check.Name != "check" || check.Began.Sub(pay.Ended) < 29*day || check.Ended.Before(check.Began) || !strings.Contains(fmt.Sprint(pay.Input), "x") {
+			w.Errorf("the timeline is %+v", timeline.Steps)
+		}
+	})
+}
+
+func TestAResumeAfterTheReleaseHasResumed(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		v1 := deploy(w, "v1", inEdition(edition, o, "a:x ?go"))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v1.Drain()
+		v2 := deploy(w, "v2", inEdition(edition, o, "b:x ?go"))
+		offerTo(w, "a", "go")
+		v2.Drain()
+		deploy(w, "v3", inEdition(edition, o, "a:x ?go"))
+		w.Advance(time.Minute)
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 0, "done")
+		resumeRun(w, run)
+		if err := w.Admin().Resume(w.Context(), run.ID()); err == nil {
+			w.Error("a second resume of the ended run succeeds")
+		}
+	})
+}
+
+func TestAProgramHasOneEdition(t *testing.T) {
+	for want, editions := range map[string][]int{"and not 3": {3}, "and not 0": {0}, "has one edition": {2, 1}} {
+		app, err := pawl.Open(t.Context(), "local:"+t.TempDir(), pawl.Config{App: "test"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, edition := range editions {
+			pawl.Edition(app, edition)
+		}
+		if err := app.Start(t.Context()); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "edition_test.go") {
+			t.Errorf("the editions %v give %v, want %q with the line", editions, err, want)
+		}
+		_ = app.Close()
+	}
+}
