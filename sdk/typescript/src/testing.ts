@@ -8,6 +8,7 @@ import type { Hosted } from './running/execution.js'
 import { PawlError } from './wire/errors.js'
 import { Link } from './calls/link.js'
 import { placeOf } from './running/place.js'
+import { setImmediate } from './wire/timers.js'
 import { child, type Connection } from './wire/transport.js'
 import { seconds, type Duration, type Message } from './wire/messages.js'
 

@@ -44,3 +44,22 @@ test('so has a loser that races again, or is awaited later', async () => {
     return await note
   }, ['hello', 'none'])
 })
+
+const tagged = () => receive('note').then(note => note.toUpperCase()).finally(() => {})
+
+test('an event that a loser behind then has taken is not lost', () =>
+  play(async () => {
+    await Promise.race([tagged(), sleep('first', '1h')])
+    await sleep('second', '1h')
+  }, ['none', 'hello']))
+
+test('a loser behind then that is awaited later, or races again, has used its event', async () => {
+  for (const again of [note => note, note => Promise.race([note, sleep('third', '1h')])]) {
+    await play(async () => {
+      const note = tagged()
+      await Promise.race([note, sleep('first', '1h')])
+      await sleep('second', '1h')
+      return await again(note)
+    }, ['HELLO', 'none'])
+  }
+})

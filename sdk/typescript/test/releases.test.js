@@ -108,3 +108,19 @@ test('old code does not lose a member of an input', async () => {
   await pawl.start(pawl.workflow('order').ref('1'), { size: 1, encrypted: true })
   assert.deepEqual([await settled(await deploy('v1', charging, { input: size }), 'parked', 'waiting'), ...effects], ['parked'])
 })
+
+for (const [kind, amount] of [['a default', z.number().default(0)], ['no default', z.number()], ['no value', z.number().optional()]]) {
+  test(`a renamed member of a received event, with ${kind}, parks the run in edition 1 too`, async () => {
+    const paying = schema => async () => {
+      await pawl.receive('claim', { schema })
+      await pawl.receive('go')
+      await act('pay')
+    }
+    let order = await deploy('v1', paying(z.object({ cents: z.number() })))
+    await pawl.offer(order.ref('1'), 'claim', { cents: 5 }, { orStart: undefined })
+    while (!(await order.runs())[0].at.includes('go')) await pause(10)
+    order = await deploy('v2', paying(z.object({ amount })))
+    await pawl.offer(order.ref('1'), 'go', true)
+    assert.deepEqual([await settled(order, 'done', 'parked'), ...effects], ['parked'])
+  })
+}

@@ -263,7 +263,8 @@ test('neither going to disk nor a close runs a handler or logs, and the memory o
   while (!locals[2]) await second.status()
   await pawl.close(1)
   await tick()
-  assert.deepEqual([handled, logs.map(log => log.callCount())], [[1], [0, 0]])
+  const lines = logs.flatMap(log => log.calls).filter(call => !/not all methods have ended in time/.test(call.arguments[0])) // of the engine
+  assert.deepEqual([handled, lines], [[1], []])
 })
 
 test('an offer starts its run, a closed question passes its answer on, and a late sender learns of the end', () => {

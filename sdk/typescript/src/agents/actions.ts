@@ -13,7 +13,9 @@ import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
 import { ofNetwork } from '../values/network.js'
-import { Failure, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { inEdition2 } from '../wire/edition.js'
+import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { clearImmediate, setImmediate } from '../wire/timers.js'
 import { inputOf, type Identity } from './identity.js'
 import { Journal } from './journal.js'
 import { Namesakes } from './lanes.js'
@@ -172,7 +174,7 @@ export class AgentActions {
       if (!this.parent) this.#namesakes.answered(this.#inherits || end.prompt === prompt)
       return restored(end) as T
     } catch (e) {
-      const isGivenUp = inherits(e, Failure) && !(e as Failure).code && !this.parent // instanceof also matches the recorded error of the provider
+      const isGivenUp = (inherits(e, Failure) || e instanceof InDoubt) && !(e as Failure).code && !this.parent // instanceof also matches the recorded error of the provider
       throw isGivenUp ? await this.#withMembers(name, e as Failure, last) : e
     } finally {
       this.#modelIsBusy = false
@@ -271,7 +273,8 @@ export class AgentActions {
       const lane = this.#ownLane()
       const name = `${lane.name}/${step}`
       if (this.#run.replay) return (await actOn(name, (_, key) => code(key), lane.number, ...options)) ?? needsResult(this.#run) // the lanes of a workflow share their names
-      return await (this.#actor ? act(this.#actor, name, code, ...options) : act(name, code, ...options))
+      const actor = this.#actor ?? (inEdition2() ? (this.#run.actor as unknown as Actor) : undefined)
+      return await (actor ? act(actor, name, code, ...options) : act(name, code, ...options))
     } catch (e) {
       if (!(e instanceof PawlError)) throw e
       if (e.code === 'read_only') e.message += ', or name the tool or the callback in plainTools'

@@ -3,9 +3,11 @@
 // is not changed twice, and the changes of parallel tools may be replayed in any order.
 
 import { createHash } from 'node:crypto'
-import { logOnce } from '../running/misuse.js'
 import { isData, isRecord } from '../values/data.js'
+import { inEdition2 } from '../wire/edition.js'
+import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
+import { context } from '../running/context.js'
 
 /** @internal The path, the digest of the old value, and the new value unless the member was removed. */
 export type Change = [path: unknown[], before: string, ...after: unknown[]]
@@ -34,7 +36,7 @@ function viewOf(root: unknown): View {
     const entries = path.has(value) ? undefined : membersOf(value)
     if (!entries) return { value }
     if (entries.length > room) {
-      logOnce('warn', `a context has over ${mostValues} values: a replay may lack an agent's changes`)
+      reportLoss(`a context has over ${mostValues} values: a replay may lack an agent's changes`)
       return { value }
     }
     room -= entries.length
@@ -96,7 +98,7 @@ export class Tracked {
     const changes = [...this.#unrecorded.splice(0), ...differences(this.#view!, (this.#view = viewOf(this.root)), [])]
     const odd = changes.find(change => !isData(change))
     if (!odd) return structuredClone(changes)
-    logOnce('warn', `an agent has stored a value that is not data in ${String(odd[0][0])} of its context, so a replay lacks that step's changes`)
+    reportLoss(`an agent has stored a value that is not data in ${String(odd[0][0])} of its context, so a replay lacks that step's changes`)
     return [] // the others may depend on it, as a flag does on a connection
   }
 
@@ -125,4 +127,11 @@ export class Memory {
       if (--tracked.steps === 0) this.#tracked.delete(root)
     }
   }
+}
+
+/** Edition 2 stops the run, whose replay would go on with another context. */
+function reportLoss(text: string): void {
+  const run = context.getStore()?.run
+  if (run && inEdition2()) run.complain('bad_payload', text)
+  else logOnce('warn', text)
 }

@@ -8,8 +8,10 @@ import type { Link } from '../calls/link.js'
 import type { Hosted } from '../running/execution.js'
 import { LogField } from '../running/log.js'
 import { Entries } from '../running/map.js'
+import { logLine } from '../wire/logging.js'
 import { restore } from '../wire/marks.js'
 import type { Fields } from '../wire/messages.js'
+import { setTimeout } from '../wire/timers.js'
 
 interface Sample {
   type: string
@@ -50,8 +52,8 @@ export async function warnOfMisfits(own: Link, classes: Servable[]): Promise<voi
   const ignore = process.env['PAWL_CHECK_IGNORE']?.match(/[^\s,]+/g) ?? ([] as string[])
   if (ignore.includes('*') || classes.length === 0 || own.failure) return
   const logged = misfitsOfHosted(own, classes, ignore).then(
-    misfits => misfits.forEach(text => console.warn(`pawl: ${text}`)),
-    (e: Error) => own.failure || console.warn(`pawl: cannot compare the classes with the recorded data: ${e.message}`),
+    misfits => misfits.forEach(text => logLine('warn', text)),
+    (e: Error) => own.failure || logLine('warn', `cannot compare the classes with the recorded data: ${e.message}`),
   )
   await Promise.race([logged, new Promise(resolve => setTimeout(resolve, patience).unref())])
 }

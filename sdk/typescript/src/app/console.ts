@@ -1,6 +1,7 @@
 // The web console, as a handler for Express or node:http.
 
 import { link } from '../calls/process.js'
+import { logLine } from '../wire/logging.js'
 
 /** A user of the console. The journal records the name with each of their acts. */
 export interface ConsoleUser {
@@ -50,7 +51,7 @@ export function webConsole<R extends IncomingMessage = IncomingMessage>(
       response.writeHead(answer.status, answer.headers).end(Buffer.from(answer.body, 'base64'))
     } catch (error) {
       if (next) return next(error)
-      console.error('pawl: a request for the console has failed:', error)
+      logLine('error', 'a request for the console has failed', { err: error })
       response.writeHead(500).end()
     }
   }

@@ -11,6 +11,7 @@ import { LogField } from '../running/log.js'
 import { callWorkflow } from '../running/stack.js'
 import { State } from '../running/state.js'
 import { received } from '../values/data.js'
+import { inEdition2, noteDefined } from '../wire/edition.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
 /** A class of actors, a workflow, or an undo function. */
@@ -26,13 +27,16 @@ export function typeOf(servable: Servable): Hosted {
 /** A link tells by the identity of `of` whether a name is served again, or by another class or workflow. */
 const declaredTypes = new WeakMap<Workflow | UndoFunction, Hosted>()
 
-function undoType({ name, code, options }: UndoFunction): Hosted {
+const editionOfTypes = (): number | undefined => (inEdition2() ? 2 : undefined)
+
+function undoType({ name, code, options, input: schema }: UndoFunction): Hosted {
   if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
   const method = (input: unknown) => {
     const [key, result] = [undoneId(), received('the result', context.getStore()!.run!.message.value)]
     return act(name, async () => void (await code(input, key, result)), ...options)
   }
-  return { name, of: {}, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod] }, make: () => new State(name, {}) }
+  const of = { input: schema && { [undoMethod]: schema } }
+  return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod], edition: editionOfTypes() }, make: () => new State(name, {}) }
 }
 
 function workflowType(workflow: Workflow): Hosted {
@@ -48,8 +52,8 @@ function workflowType(workflow: Workflow): Hosted {
   return {
     name,
     of,
-    checked,
-    errors: errors ?? (checked ? [] : undefined),
+    checked: checked || inEdition2(),
+    errors: errors ?? (checked || inEdition2() ? [] : undefined),
     methods: new Map([[workflowMethod, method]]),
     description: {
       methods: [workflowMethod],
@@ -59,6 +63,7 @@ function workflowType(workflow: Workflow): Hosted {
       park_on_panic: parkOnPanic,
       checked,
       former_steps: was,
+      edition: editionOfTypes(),
     },
     make: () => new State(name, {}),
   }
@@ -74,6 +79,7 @@ class Type implements Hosted {
   constructor(readonly of: ActorClass) {
     if (!(of?.prototype instanceof Actor)) throw new TypeError(`${of?.name ?? of} is not a class that extends Actor, nor the result of workflow(name, code)`)
     this.name = text('the name of an actor type', nameOf(of))
+    noteDefined(`the first use of the class ${this.name}`)
     for (let p = of.prototype; p !== Actor.prototype; p = Object.getPrototypeOf(p)) {
       for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(p))) {
         if (typeof value !== 'function' || /^(_.*|constructor|activate|deactivate)$/.test(name) || this.methods.has(name)) continue
@@ -100,6 +106,7 @@ class Type implements Hosted {
       idle: of.idle && seconds(of.idle),
       park_on_panic: of.parkOnPanic,
       actions_only: of.actionsOnly,
+      edition: editionOfTypes(),
     }
   }
 

@@ -46,7 +46,11 @@ export interface ActorClass {
   input?: Record<string, Schema>
   /** How long an unused actor stays in memory. Default: 5 minutes. */
   idle?: Duration
-  /** Parks an invocation that has undos after an unexpected exception, and holds them. By default they are sent. */
+  /**
+   * Parks an invocation that has undos after an unexpected exception, and holds them.
+   *
+   * Deprecated: declare `edition(2)`, which does that for every class.
+   */
   parkOnPanic?: boolean
   /** Declares that the methods touch the outside world only in actions. A call then needs one commit instead of two. */
   actionsOnly?: boolean

@@ -1,7 +1,7 @@
 // Batches of events.
 
 import { runningWorkflow } from '../running/context.js'
-import { parsed, validatorOf, type Schema } from '../values/shape.js'
+import { incomplete, inputShapeOf, parsed, validatorOf, type Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
 import { seconds, type Duration } from '../wire/messages.js'
 import { questionOf, type AskOptions } from './question.js'
@@ -39,9 +39,12 @@ function listOf(event: Schema): Schema {
     const first = ends.find(end => end.status === 'rejected')
     if (!first) return { value: accepted }
     const message = first.reason instanceof Error ? first.reason.message : String(first.reason)
-    throw new RejectedEvents(message, accepted, events.filter((_, i) => ends[i]!.status === 'rejected'))
+    const error = new RejectedEvents(message, accepted, events.filter((_, i) => ends[i]!.status === 'rejected'))
+    if (ends.some(end => end.status === 'rejected' && incomplete.has(end.reason))) incomplete.add(error)
+    throw error
   }
-  return { '~standard': { validate } }
+  const standard = { validate, jsonSchema: { input: () => ({ items: inputShapeOf(event) }) } }
+  return { '~standard': standard }
 }
 
 /**

@@ -6,12 +6,14 @@ import { act, actOn, isOwner, transaction, undoneId, type ActOption as Option, t
 import { startOf } from './many.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
-import { logOnce, misuse } from '../running/misuse.js'
+import { misuse } from '../running/misuse.js'
 import { autocommits, queryableOf, sourceOf, type Drizzle, type Kysely, type OrmTransaction, type Prisma } from '../running/orms.js'
 import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable, type Source } from '../running/transaction.js'
 import { data, present } from '../values/data.js'
 import { plainAnswer } from '../values/statements.js'
+import { inEdition2 } from '../wire/edition.js'
 import { ActionFault, PawlError } from '../wire/errors.js'
+import { logOnce } from '../wire/logging.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
 import { text, type Fn } from '../wire/messages.js'
 
@@ -159,9 +161,14 @@ export async function outboxCancel(tx: Queryable | OrmTransaction, run: Fn, reas
 }
 
 async function insert(tx: object, row: unknown[]): Promise<void> {
-  await queryableOf(tx).query(insertRow, row)
-  if (!autocommits(tx)) return
   const problem = 'the outbox is used outside of a transaction, so no rollback takes its row back: give it the client that has sent BEGIN, or the tx of your ORM'
+  const sql = queryableOf(tx)
+  if (inEdition2() && autocommits(tx)) {
+    await sql.query('SELECT 1') // a BEGIN that is not awaited may still be in the client's queue
+    if (autocommits(tx)) throw misuse('bad_method', problem)
+  }
+  await sql.query(insertRow, row)
+  if (!autocommits(tx)) return
   if (exploration.link) throw misuse('bad_method', problem)
   logOnce('warn', problem)
 }

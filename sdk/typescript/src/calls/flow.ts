@@ -12,6 +12,7 @@ import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
+import { inEdition2 } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
 import { Backoff } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
@@ -38,13 +39,14 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  * Does something outside of Pawl, and records the result: a later attempt of the method gets that
  * result instead. If the process dies in between, the code runs again with the same key.
  *
- * A Failure is a result too. After an error of the network or `retry`, the code runs again. Any
- * other exception is passed on and the undo stays; only a workflow records it (see its option `errors`).
+ * A Failure is a result too, and so is an exception whose class the workflow lists in `errors`. After an error of the network or
+ * `retry`, the code runs again. So it does after any other exception, and the tenth parks the invocation. In edition 1 such an
+ * exception is passed on, and the undo stays.
  * The options are an undo, a `backoff`, a `Declaration`, up to four limits, for which each try waits, and a Standard Schema of the result.
  * A result that does not fit the schema parks the invocation, also if an earlier release has recorded the result.
  *
- * After a try that may have happened, a Failure keeps the undo and the key: see `outcomeUnknown`. A result that
- * is not data parks the invocation.
+ * A refusal after a try that may have happened keeps the undo and the key, and arrives as a plain Error: see `outcomeUnknown`.
+ * A result that is not data parks the invocation.
  *
  * A cancel aborts the `signal()` of the code. A value that the code still returns is recorded. Otherwise act throws
  * a PawlError with the code `canceled`, as all later actions do.
@@ -56,7 +58,7 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  * There a workflow passes its run.
  */
 export function act<T>(owner: Owner, name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
-/** Makes an action of the workflow or method in whose async context it is called. Behind a shared queue that is another method: pass `this` first. */
+/** Makes an action of the workflow in whose async context it is called. Only edition 1 accepts this form in a method. */
 export function act<T>(name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
 export function act(...args: unknown[]): Promise<unknown> {
   return withOwner('act', args, begin)
@@ -79,9 +81,18 @@ export function actOn(...args: unknown[]): Promise<unknown> {
 /** Calls use in the context of the owner, if the arguments begin with an owner. */
 function withOwner<T>(what: string, args: unknown[], use: (bound: boolean, rest: unknown[]) => T): T {
   const first = args[0]
-  if (!isOwner(first)) return use(false, args)
+  if (!isOwner(first)) return withoutOwner(args, use)
   const code = () => use(true, args.slice(1))
   return first instanceof Actor ? inMethodOf(first, what, code) : first.enter(code)
+}
+
+/** Behind a shared queue the context may be that of another method, whose record would get the action and its undo. */
+function withoutOwner<T>(args: unknown[], use: (bound: boolean, rest: unknown[]) => T): T {
+  const { run, action } = context.getStore() ?? {}
+  if (inEdition2() && run?.actor instanceof Actor && !action) {
+    throw misuse('bad_method', `the action "${args[0]}" in ${run.name} does not name its actor: pass this first, as in act(this, name, ...)`)
+  }
+  return use(false, args)
 }
 
 const isSchema = (option: ActOption): option is Schema => !!(option as Partial<Schema> | undefined)?.['~standard']

@@ -3,6 +3,7 @@
 import { maybeRunning } from '../running/context.js'
 import { received, valueOf } from '../values/data.js'
 import { Failure, PawlError } from '../wire/errors.js'
+import { logLine } from '../wire/logging.js'
 import { restore } from '../wire/marks.js'
 import type { Fields, Fn } from '../wire/messages.js'
 import { logOf, targetOf, type LogRef } from './actor.js'
@@ -135,7 +136,7 @@ async function* events(reader: Reader): AsyncGenerator<string> {
   try {
     for (let batch; (batch = await reader.next()); ) yield batch.map(eventOf).join('') || ':\n\n'
   } catch (e) {
-    console.warn(`pawl: a stream of events ends: ${String(e)}`)
+    logLine('warn', `a stream of events ends: ${String(e)}`)
     yield `event: end\ndata: ${JSON.stringify({ code: e instanceof Failure ? e.code : '' })}\n\n`
   }
 }

@@ -5,15 +5,17 @@ import { context } from '../running/context.js'
 import { placeholder } from '../running/placeholder.js'
 import { valueOf } from '../values/data.js'
 import { suspendAfter } from '../wire/duration.js'
+import { inEdition2 } from '../wire/edition.js'
 import { errorOf, PawlError } from '../wire/errors.js'
+import { logLine, logOfEngine, logOnce } from '../wire/logging.js'
 import { mark, restored } from '../wire/marks.js'
 import { Execution, type Hosted, type Instance } from '../running/execution.js'
 import { confirmIdle } from '../running/idleness.js'
-import { logOnce } from '../running/misuse.js'
 import type { Host, Run } from '../running/run.js'
 import { schemaOf } from '../running/schemas.js'
 import { problemOf } from '../values/problem.js'
 import { parsed } from '../values/shape.js'
+import { clearTimeout, nextTick, setImmediate, setTimeout } from '../wire/timers.js'
 import type { Connection, Dial, Receiver } from '../wire/transport.js'
 import { workflowMethod, type Fields, type Fn, type Labels, type Message, type Target } from '../wire/messages.js'
 
@@ -27,7 +29,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass', 'edition', 'log'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -75,6 +77,7 @@ export class Link implements Receiver, Host {
       if (type.methods.has(workflowMethod)) this.#suspendAfter = suspendAfter()
       this.types.set(type.name, type)
     }
+    if (inEdition2()) this.need('edition')
     if (this.connection) this.#hello()
     if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')
     if (types.some(type => type.checked || type.errors)) this.need('replay')
@@ -134,7 +137,7 @@ export class Link implements Receiver, Host {
 
   #write(line: string): void {
     if (!this.connection) return
-    if (!this.#flushes) process.nextTick(this.#flush)
+    if (!this.#flushes) nextTick(this.#flush)
     this.#flushes = true
     this.#out += line
   }
@@ -177,7 +180,7 @@ export class Link implements Receiver, Host {
     return new Promise(resolve => {
       this.#checkOpen(run)
       m['run'] = run.message.run
-      process.nextTick(resolve, restored(JSON.parse(this.send(m)))) // send has queued the flush before
+      nextTick(resolve, restored(JSON.parse(this.send(m)))) // send has queued the flush before
     })
   }
 
@@ -212,6 +215,8 @@ export class Link implements Receiver, Host {
         return this.runs.get(m.run)?.interrupt(new PawlError('canceled', 'the invocation is cancelled'))
       case 'decode':
         return void this.#decode(m)
+      case 'log':
+        return logOfEngine(m)
       case 'drop':
         return this.#drop(m.obj!)
       case 'ping':
@@ -301,7 +306,7 @@ export class Link implements Receiver, Host {
     const actor = this.instances.get(obj)?.state?.object
     this.instances.delete(obj)
     if (!actor?.['deactivate']) return
-    const done = (async () => void (await (actor['deactivate'] as Fn)()))().catch(e => console.error('pawl: deactivate has thrown:', e))
+    const done = (async () => void (await (actor['deactivate'] as Fn)()))().catch(err => logLine('error', 'deactivate has thrown', { err }))
     this.#deactivating.add(done)
     void done.then(() => this.#deactivating.delete(done))
   }
@@ -319,7 +324,7 @@ export class Link implements Receiver, Host {
     if (this.#leaving) return this.#end(new PawlError('outcome_unknown', 'the connection was closed before the answer; the request may still run'))
     if (this.#refusal || why instanceof PawlError) return this.#end(this.#refusal ?? why)
     if (this.types.size + this.waits.size + this.#greetings.length === 0) return this.#end(why) // the next request makes a new link
-    if (!this.#lostAt) console.warn(`pawl: no connection to the engine (${why.message}); trying again for 5 minutes`)
+    if (!this.#lostAt) logLine('warn', `no connection to the engine (${why.message}); trying again for 5 minutes`)
     const lost = Date.now() - (this.#lostAt ??= Date.now())
     if (lost > reconnectFor) return this.#end(new PawlError('outcome_unknown', `no connection to the engine for 5 minutes: ${why.message}`))
     this.#dialAfter(Math.min(20 + lost / 4, 1000))

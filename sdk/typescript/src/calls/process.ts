@@ -1,6 +1,7 @@
 // The one link of this process.
 
 import { context } from '../running/context.js'
+import { setLogger } from '../wire/logging.js'
 import type { Options } from '../wire/messages.js'
 import { dialer } from '../wire/transport.js'
 import { Link } from './link.js'
@@ -20,9 +21,10 @@ export function link(): Link {
   return own
 }
 
-/** Says where the engine is, if `PAWL_ENGINE` does not. Call it before any other use of Pawl. */
+/** Says where the engine is, if `PAWL_ENGINE` does not, and where log lines go. Call it before any other use of Pawl. */
 export function connect(where: Options): void {
   if (own && !own.failure) throw new Error('connect comes too late: call it before serve and before the first call')
+  setLogger(where.logger)
   options = where
 }
 

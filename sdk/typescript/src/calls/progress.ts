@@ -4,12 +4,14 @@ import { context, type Try } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import { present, received } from '../values/data.js'
+import { inEdition2 } from '../wire/edition.js'
+import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 
-function runningTry(what: string): { run: Run; action: string; own: Try } {
-  const { run, action, try: own } = context.getStore()?.try?.continued ?? context.getStore() ?? {}
+function runningTry(what: string): { run: Run; action: string; own: Try; cleansUp?: true } {
+  const { run, action, try: own, cleansUp } = context.getStore()?.try?.continued ?? context.getStore() ?? {}
   if (!run || !action || !own) throw misuse('not_in_method', `${what} works only in an action: call it inside act`)
-  return { run, action, own }
+  return { run, action, own, cleansUp }
 }
 
 /** Returns the message that saves a value, and restarts the progressTimeout of the try. */
@@ -21,21 +23,41 @@ function saving(what: string, progress: unknown): [Fields, Run] {
   return [{ op: 'progress', name: action, key: own.key, turn: own.turn, value }, run]
 }
 
+/** Throws the reason if the try has been told to stop. Edition 1 only logs that. */
+function stopIfOver(what: string): void {
+  const { run, own, cleansUp } = runningTry(what)
+  const stop = [own.signal, run.signal(!cleansUp)].find(signal => signal?.aborted)
+  if (!stop) return
+  if (!inEdition2()) return logOnce('warn', `an action of ${run.name} saves progress after its try was told to stop: end its loop when signal() is aborted, or declare edition(2), in which ${what} throws`)
+  own.listens = true
+  throw stop.reason
+}
+
+/** The engine records the value of a try that is over too: it may be the id of a paid job. */
+function send(message: Fields, run: Run): void {
+  if (inEdition2() ? run.link.counts(run) : !run.over) run.link.send({ ...message, run: run.message.run })
+}
+
 /**
  * In an action: records how far it has come, as data of at most 64 KiB. Its next try has the same key, and gets the value from
  * `savedProgress`. It waits for nothing, so a crash can lose the newest values: see `commitProgress`.
  *
+ * After a cancel, a time-out of the try or a lost connection it sends the value, and then throws the reason of `signal()`, so that the
+ * loop around it ends. In edition 1 it does not throw.
+ *
  * An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
  */
 export function saveProgress(progress: unknown): void {
-  const [message, run] = saving('saveProgress', progress)
-  if (!run.over) run.link.send({ ...message, run: run.message.run })
+  send(...saving('saveProgress', progress))
+  stopIfOver('saveProgress')
 }
 
 /** Is `saveProgress`, but resolves when no crash can lose the value. */
 export async function commitProgress(progress: unknown): Promise<void> {
   const [message, run] = saving('commitProgress', progress)
-  await run.link.value(message, run)
+  if (run.over && inEdition2()) send(message, run)
+  else await run.link.value(message, run)
+  stopIfOver('commitProgress')
 }
 
 /** In an action: returns the progress that its earlier tries have saved last, or undefined. */

@@ -2,8 +2,8 @@
 // tell that its listener has lost a race. So this file wraps Promise.race and Promise.any, and the engine reports such events.
 
 import { callingWorkflow } from '../running/context.js'
-import { logOnce } from '../running/misuse.js'
 import { parts } from './question.js'
+import { logOnce } from '../wire/logging.js'
 
 /** The listeners of a wait. */
 interface Listeners {
@@ -43,6 +43,58 @@ function tellEngine(wait: object, listeners: Listeners, unused: boolean): void {
   if (run.link.can('races')) void Promise.resolve(id).then(inv => run.over || run.effect({ op: 'event', inv, used: !unused }))
 }
 
+/** A promise that `then`, `catch` or `finally` has made of a receive. Its first listener stands in for the listener that has made it. */
+interface Derived {
+  wait: object
+  hasListener: boolean
+}
+
+const derived = new WeakMap<object, Derived>()
+let counts = true // false while one listener makes several reads of a promise
+
+function listenTo(promise: object): void {
+  const own = counts ? derived.get(promise) : undefined
+  if (own?.hasListener) noteListener(own.wait)
+  else if (own) own.hasListener = true
+}
+
+function uncounted<T>(code: () => T): T {
+  const before = counts
+  counts = false
+  try {
+    return code()
+  } finally {
+    counts = before
+  }
+}
+
+const chaining = (name: 'then' | 'finally'): PropertyDescriptor => ({
+  value(this: Promise<unknown>, ...handlers: unknown[]): Promise<unknown> {
+    listenTo(this)
+    const next: Promise<unknown> = uncounted(() => Reflect.apply(Promise.prototype[name], this, handlers))
+    return counts ? derivedFrom(derived.get(this)!.wait, next) : next
+  },
+})
+
+/** An await calls no method of a native promise, but reads its constructor. A subclass would change the order in which promises settle. */
+const derivedPrototype: object = Object.create(Promise.prototype, {
+  // oxlint-disable-next-line unicorn/no-thenable -- it is the prototype of promises
+  then: chaining('then'),
+  finally: chaining('finally'),
+  constructor: {
+    get(this: object): PromiseConstructor {
+      listenTo(this)
+      return Promise
+    },
+  },
+})
+
+/** @internal Counts the listeners of a promise as those of the wait from which it is made. */
+export function derivedFrom<P extends Promise<unknown>>(wait: object, promise: P): P {
+  if (listenersOf.has(wait)) derived.set(Object.setPrototypeOf(promise, derivedPrototype), { wait, hasListener: false })
+  return promise
+}
+
 let watches = false
 
 /** @internal Wraps Promise.race and Promise.any. Their results and their timing stay as they are. */
@@ -52,9 +104,10 @@ export function watchRaces(): void {
   for (const name of ['race', 'any'] as const) {
     const native = Promise[name] as (values: unknown) => Promise<unknown>
     Reflect.set(Promise, name, function (this: unknown, values: unknown) {
-      const race = native.call(this, values)
-      if (!Array.isArray(values) || !callingWorkflow()) return race
-      const racing = values.flatMap(value => listenersOf.get(value) ?? [])
+      if (!Array.isArray(values) || !callingWorkflow()) return native.call(this, values)
+      const race = uncounted(() => native.call(this, values))
+      values.forEach(listenTo)
+      const racing = values.flatMap(value => listenersOf.get(derived.get(value)?.wait ?? value) ?? [])
       const ended = () => racing.forEach(listeners => listeners.lost++)
       if (racing.length > 0) race.then(ended, ended)
       return race

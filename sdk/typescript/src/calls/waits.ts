@@ -10,7 +10,7 @@ import { errorOf, PawlError } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
 import { moment, text, type Duration, type Fields, type Message } from '../wire/messages.js'
 import { parts, questionOf, type Answer, type AskOptions, type Part, type Question, type Result } from './question.js'
-import { countListeners, noteListener, noteValue } from './races.js'
+import { countListeners, derivedFrom, noteListener, noteValue } from './races.js'
 
 /**
  * The result of `sleep` and `receive`. It has begun already. Await it, or pass it to `all` or `any`. The engine hears of the wait
@@ -23,7 +23,7 @@ export class Wait<T> implements Promise<T> {
   // oxlint-disable-next-line unicorn/no-thenable -- it is a promise
   then<A = T, B = never>(ok?: ((value: T) => A | PromiseLike<A>) | null, failed?: ((e: any) => B | PromiseLike<B>) | null): Promise<A | B> {
     if (this.#value) noteListener(this)
-    return (this.#value ??= awaitOne<T>(this)).then(ok, failed)
+    return derivedFrom(this, (this.#value ??= awaitOne<T>(this)).then(ok, failed))
   }
 
   catch<B = never>(failed?: ((e: any) => B | PromiseLike<B>) | null): Promise<T | B> {
@@ -92,7 +92,7 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
   const run = runningWorkflow('all', 'write return onAll(questions, this.method)')
   if (!isIterable(waits)) throw new TypeError('all needs an array: write all([first, second])')
   const listed = partsOf(run, 'all', [...waits])
-  return wait(run, 'all', listed, ({ answers = [] }) => Promise.all(listed.map((part, i) => resultOf(part, answers[i]!))))
+  return wait(run, 'all', listed, ({ answers = [] }, ids) => Promise.all(listed.map((part, i) => resultOf(part, ids[i]!, answers[i]!))))
 }
 
 /**
@@ -112,7 +112,7 @@ export function any(waits: Iterable<Awaitable> | Record<string, Awaitable>): Pro
   if (typeof waits !== 'object' || !waits || parts.has(waits)) throw new TypeError('any needs an object or an array: write any({ paid, late })')
   const keys = isIterable(waits) ? undefined : Object.keys(waits)
   const listed = partsOf(run, 'any', isIterable(waits) ? [...waits] : Object.values(waits))
-  return wait(run, 'any', listed, ({ answers, first = 0 }) => resultOf(listed[first]!, answers![0]!, keys?.[first]))
+  return wait(run, 'any', listed, ({ answers, first = 0 }, ids) => resultOf(listed[first]!, ids[first]!, answers![0]!, keys?.[first]))
 }
 
 const isIterable = (value: unknown): value is Iterable<unknown> => Symbol.iterator in Object(value)
@@ -121,9 +121,9 @@ const isIterable = (value: unknown): value is Iterable<unknown> => Symbol.iterat
 export function awaitOne<T>(awaitable: object): Promise<T> {
   const run = maybeRunning('a wait') ?? parts.get(awaitable)!.run
   const listed = partsOf(run, 'a wait', [awaitable])
-  return wait(run, 'all', listed, ({ answers }) => {
+  return wait(run, 'all', listed, ({ answers }, ids) => {
     if (!answers![0]!.error) noteValue(awaitable)
-    return valueOf(listed[0]!, answers![0]!) as Promise<T>
+    return valueOf(listed[0]!, ids[0]!, answers![0]!) as Promise<T>
   })
 }
 
@@ -157,27 +157,28 @@ function partsOf(run: Run, what: string, waits: object[]): Part[] {
   })
 }
 
-function wait<T>(run: Run, member: 'all' | 'any', listed: Part[], read: (reply: Message) => Promise<T>): Promise<T> {
+function wait<T>(run: Run, member: 'all' | 'any', listed: Part[], read: (reply: Message, ids: (string | number)[]) => Promise<T>): Promise<T> {
   const where = run.link.where?.()
   return run.track('await', (async () => {
-    const reply = await run.link.request({ op: 'wait', [member]: await Promise.all(listed.map(part => part.id)), where }, run)
+    const ids = await Promise.all(listed.map(part => part.id))
+    const reply = await run.link.request({ op: 'wait', [member]: ids, where }, run)
     if (reply.error) throw errorOf(reply.error)
-    return read(reply)
+    return read(reply, ids)
   })())
 }
 
-async function valueOf(part: Part, answer: Message): Promise<unknown> {
+async function valueOf(part: Part, id: string | number, answer: Message): Promise<unknown> {
   if (answer.error) throw errorOf(answer.error)
   if (answer.guess) return placeholder(part.run, answer)
   const eventOf = (one: Message): unknown => received('the answer', restored(one).value)
-  return parsedOnce(part.run, part.validator, answer.answers?.map(eventOf) ?? eventOf(answer), part.name)
+  return parsedOnce(part.run, part.validator, answer.answers?.map(eventOf) ?? eventOf(answer), { name: part.name, id: String(id) })
 }
 
 /** An answer that does not fit its schema must not hide the others. */
-async function resultOf(part: Part, answer: Message, name = part.name): Promise<Result<unknown>> {
+async function resultOf(part: Part, id: string | number, answer: Message, name = part.name): Promise<Result<unknown>> {
   if (answer.error) return { name, error: errorOf(answer.error) }
   try {
-    return { name, value: await valueOf(part, answer) }
+    return { name, value: await valueOf(part, id, answer) }
   } catch (e) {
     if (e instanceof PawlError && e.code === 'bad_payload') return { name, error: e }
     throw e

@@ -13,18 +13,23 @@ import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import type { Schema } from '../values/shape.js'
 import type { ErrorClass } from '../values/thrown.js'
+import { noteDefined } from '../wire/edition.js'
+import { Failure, inherits, rejectMinified } from '../wire/errors.js'
 import { seconds, text, workflowMethod, type Duration, type Fn } from '../wire/messages.js'
+import { isMinified } from '../wire/minified.js'
 
 /** The options of `workflow`. */
 export interface WorkflowOptions {
   /**
    * Parks a run, with its results and undos, after an unexpected exception and at each difference between a replay and the record.
-   * The function gets the exceptions of its actions as with `errors`. Declare every new workflow checked.
+   *
+   * Deprecated: declare `edition(2)`, in which every workflow is checked.
    */
   checked?: boolean
   /**
-   * The classes of the exceptions that the function catches from its actions, besides Failures and the classes of JavaScript. An exception
-   * then has its nearest listed class, its message, its causes and its fields that are data, the first time and in a replay.
+   * The classes of the exceptions that are refusals of its actions, besides Failures, such as the card error of a payment client. The
+   * function gets such an exception with its nearest listed class, its message, its causes and its fields that are data, the first time
+   * and in a replay. One with the status 408, 429 or 5xx is no refusal. In edition 1 the list only lets exceptions keep their classes.
    */
   errors?: readonly ErrorClass[]
   /** How long an ended run keeps its id and its result. Default: 7 days. */
@@ -35,7 +40,11 @@ export interface WorkflowOptions {
   retried?: Backoff
   /** Limits the runs whose code runs. */
   limit?: Limit
-  /** Parks a run that has undos after an unexpected exception, and holds them. By default they are sent. */
+  /**
+   * Parks a run that has undos after an unexpected exception, and holds them.
+   *
+   * Deprecated: declare `edition(2)`, which does that for every workflow.
+   */
   parkOnPanic?: boolean
   /**
    * The former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and the result that it has
@@ -147,7 +156,12 @@ export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOp
   if (was !== undefined && !(was && typeof was === 'object' && Object.values(was).every(old => typeof old === 'string'))) throw mistake(`needs names as its option was: write was: { collect: 'charge' }`)
   const twin = errors?.find(c => errors.some(other => other !== c && other.name === c.name))
   if (twin) throw mistake(`has two classes with the name ${twin.name} in its option errors: catch one of them in its action, and throw a Failure`)
-  if (code) watchRaces()
+  const minified = errors?.find(c => !inherits(c.prototype, Failure) && isMinified(c, Error))
+  if (minified) rejectMinified(mistake(`lists a class that a minifier has named "${minified.name}", and the next build may rename it: build with keepNames, or catch the exception in its action, and throw a Failure`).message)
+  if (code) {
+    noteDefined(`the workflow ${name}`)
+    watchRaces()
+  }
   return new Workflow(name, code, { keep, input, retried, limit, parkOnPanic, checked, errors, was })
 }
 

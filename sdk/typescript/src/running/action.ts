@@ -2,28 +2,32 @@
 // This file makes few promises, since AsyncLocalStorage calls hooks for each of them.
 
 import { data, valueOf } from '../values/data.js'
-import { ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
-import { exceptionOf, knownClass, thrownOf } from '../values/thrown.js'
-import { ActionFault, errorOf, Failure, inDoubt, meaningOf, PawlError, Retry, rolledBackWith } from '../wire/errors.js'
+import { exceptionOf } from '../values/thrown.js'
+import { inEdition2 } from '../wire/edition.js'
+import { errorOf, Failure, InDoubt, inDoubt, inherits, meaningOf, PawlError } from '../wire/errors.js'
+import { logLine } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
-import { logOnce } from './misuse.js'
+import { endingOf, parking, passedOn, type Ending } from './ending.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
 
-/** The end of a try: the members of its `acted`, and the exception that the method gets. */
-interface Ending {
-  members: Fields
-  thrown?: [unknown]
+/** The unexpected exception of an action as it was thrown, by the error that the method has got for it. */
+export const liveExceptions = new WeakMap<object, { action: string; err: unknown }>()
+
+/** Logs the exception of an action with its own stack, which error trackers need. */
+export function logException(run: Run, action: string, err: unknown): void {
+  logLine('error', `the action "${action}" of ${run.message.to.join('/')} has thrown, in invocation ${run.message.inv}`, { ...run.details, action, err })
 }
 
 export class Action {
   readonly #where: string | undefined
   readonly begun: Error | undefined // of Places
+  #loggedKind: unknown // the class of the last exception that was logged
 
   constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy?: Backoff, readonly schema?: Schema) {
     this.#where = run.link.where?.()
@@ -34,10 +38,12 @@ export class Action {
   async perform(act: Fields): Promise<unknown> {
     const { run } = this
     if (run.stage !== 'running') throw this.#givenUp(false)
+    if (run.mistake && inEdition2()) throw run.mistake
     const { replay } = run
     const requestsIfAlone = replay?.open === 0 ? run.requests.length + 1 : undefined
     let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
     const recorded = !reply.key
+    let live: [unknown] | undefined
     while (reply.key) {
       const key = replay && reply.key
       const { members, thrown } = await this.#try(reply)
@@ -49,13 +55,22 @@ export class Action {
       }
       const reported = this.#request({ op: 'acted', key, ...members })
       reply = await (members['retry'] ? this.#nextTry(reported, false, true) : reported)
-      if (thrown && !reply.error) throw inDoubt(thrown[0], reply.unknown)
+      if (thrown && !reply.error) throw this.#withLive(inDoubt(thrown[0], reply.unknown), thrown)
+      live = thrown
     }
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
-    if (reply.error?.thrown) throw await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors), () => errorOf(reply.error!))
+    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
+    if (reply.error?.unknown && !reply.error.pawl && inEdition2() && !reply.replays) throw new InDoubt(reply.error.message)
+    if (reply.error?.thrown) throw this.#withLive(await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors), () => errorOf(reply.error!)), live)
+    if (reply.error) throw this.#withLive(errorOf(reply.error), live)
     if (reply.guess) return placeholder(run, reply)
     const value = valueOf(reply)
     return recorded && this.schema ? this.#fitting(() => parsedRecord(run, 'the result', this.schema!, value), () => value) : value
+  }
+
+  #withLive<E>(error: E, live: [unknown] | undefined): E {
+    if (live && !inherits(live[0], Failure) && error instanceof Error && !inherits(error, PawlError)) liveExceptions.set(error, { action: this.name, err: live[0] })
+    return error
   }
 
   /** Returns the result of decode. If that fails, the record does not fit the code, and the invocation is parked until an operator accepts the record. */
@@ -108,7 +123,7 @@ export class Action {
 
   async #try({ key, turn, value: saved }: Message): Promise<Ending> {
     const { run, name, policy } = this
-    if (run.onDisk) return this.#ending(this.#givenUp(false))
+    if (run.onDisk) return passedOn(run, this.#givenUp(false))
     const own: Try = { turn, key, saved, progressed: undefined, signal: undefined, listens: false }
     const once = (signal?: AbortSignal, progressed?: () => void) => {
       own.signal = signal
@@ -129,31 +144,24 @@ export class Action {
     if (--run.tries === 0) run.afterTries?.()
     checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
-    if (run.failed && own.listens) return this.#ending(this.#givenUp(true))
+    if (run.failed && own.listens) return passedOn(run, this.#givenUp(true))
+    if (run.mistake && inEdition2() && !run.inWorkflow) return parking(run.mistake)
     if (thrown) return this.#ending(meaningOf(thrown[0]))
     try {
       const what = `the result of the action "${name}"`
       return { members: { value: data(what, this.schema ? await parsedResult(run, what, this.schema, value) : value) } }
     } catch (e) {
-      return { members: { error: problemOf(e), happened: true }, thrown: [e] }
+      return parking(e)
     }
   }
 
   #ending(e: unknown): Ending {
-    if (e instanceof ActionFault) {
-      const fault = new PawlError('bad_method', e.message)
-      return { members: { error: problemOf(fault), happened: true }, thrown: [fault] }
-    }
-    const error = problemOf(inDoubt(e, false))
-    const cause = ofNetwork(e)
-    if (e instanceof Retry) return { members: { error, retry: true, after: e.after } }
-    if (cause) return { members: { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true } }
-    if (this.policy?.selects(e)) return { members: { error, retry: true } }
-    const { replay, type, name } = this.run
-    if (replay || e instanceof Failure) error.thrown = thrownOf(e, type.errors)
-    if (replay && e instanceof Error && !(e instanceof Failure) && knownClass(e, type.errors ?? []) !== e.constructor) {
-      logOnce('warn', `an action of ${name} has thrown a ${e.constructor.name}, which loses its class: to catch it with instanceof, list the class in the workflow's option errors`)
-    }
-    return { members: { error, rolled_back: rolledBackWith.has(e as object) || undefined }, thrown: [e] }
+    const { run } = this
+    const ending = endingOf(run, e, this.policy)
+    const kind: unknown = Object(e).constructor
+    if (!ending.members['unexpected'] || kind === this.#loggedKind || run.link.where || run.signal(true).aborted) return ending
+    this.#loggedKind = kind
+    logException(run, this.name, e)
+    return ending
   }
 }

@@ -2,6 +2,7 @@
 
 import { membersOf, Retry } from '../wire/errors.js'
 import { seconds, type Duration, type Fields } from '../wire/messages.js'
+import { clearTimeout, setTimeout } from '../wire/timers.js'
 
 /** How often, after which waits, and for which errors an action or a method is tried again. */
 export interface Policy {

@@ -1,8 +1,10 @@
 // The method, action and labels of the code that runs. They follow the code through every await.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { logOnce, misuse } from './misuse.js'
+import { misuse } from './misuse.js'
 import { runsOfActors, type Run } from './run.js'
+import { inEdition2 } from '../wire/edition.js'
+import { logOnce } from '../wire/logging.js'
 import { text, type Labels } from '../wire/messages.js'
 
 /** @internal One try of an action. */
@@ -48,10 +50,15 @@ export function maybeRunning(what: string): Run | undefined {
   if (c?.run?.over || c?.run?.failed) throw misuse('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
   if (c?.action && leaveAction()) return c.run
   if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
-  if (c?.run?.replay?.wokenByOthers()) {
-    logOnce('warn', `${c.run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`)
-  }
+  if (c?.run?.replay?.wokenByOthers()) reportForeignWait(c.run)
   return c?.run
+}
+
+/** Edition 2 parks the run, so the step that follows has no effect. */
+function reportForeignWait(run: Run): void {
+  const text = `${run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`
+  if (!inEdition2()) logOnce('warn', text)
+  else if (!run.waivers.passes("a promise that is not Pawl's")) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to go on as the code is`)
 }
 
 /** Counts a step that a workflow begins after its end, and reports whether the run is muted. */

@@ -1,22 +1,25 @@
 // Executes a run: activates the actor, calls the method, and sends its end.
 
+import { liveExceptions, logException } from './action.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked } from './context.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
-import { errorOf, Failure, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { errorOf, Failure, InDoubt, isRefusal, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
 import { Guard } from './guard.js'
 import { timerHook } from './idleness.js'
 import type { Limit } from './limit.js'
-import { parsedOnce } from './parsing.js'
+import { parsedOnce, parsedWhole } from './parsing.js'
 import { noteFailure } from './placeholder.js'
 import { problemOf } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { handedOver, ownLabels } from './schemas.js'
 import type { Schema } from '../values/shape.js'
 import type { State } from './state.js'
+import { logLine } from '../wire/logging.js'
 import { restored } from '../wire/marks.js'
-import type { Fields, Fn, Message } from '../wire/messages.js'
+import { undoMethod, type Fields, type Fn, type Message } from '../wire/messages.js'
+import { setImmediate } from '../wire/timers.js'
 
 /** An actor in memory. */
 export interface Instance {
@@ -103,7 +106,9 @@ export class Execution extends Run {
     const m = this.message
     const schema = this.type.of.input?.[m.method] ?? (m.answer || m.answers ? handedOver(m, name) : undefined)
     received('input', input)
-    return schema ? parsedOnce(this, schema, input).then(use) : use(input)
+    if (!schema) return use(input)
+    const needsEveryMember = m.method === undoMethod || (m.from_newer && !this.inWorkflow)
+    return (needsEveryMember ? parsedWhole(this, schema, input) : parsedOnce(this, schema, input)).then(use)
   }
 
   #invoke(input: unknown): unknown {
@@ -163,9 +168,16 @@ export class Execution extends Run {
     const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own tries
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     noteFailure(this, e)
-    if (!again && !this.over && !this.message.dry && !(e instanceof Failure) && !this.link.where) console.error(`pawl: ${this.name} has thrown, in invocation ${this.message.inv}:`, e)
+    if (!again && !this.over && !this.message.dry && !this.message.rehearsal && !this.link.where) this.#logBug(e)
     this.link.send({ op: 'end', run: this.message.run, error: problemOf(e), where: this.link.where?.(e), ...again })
     this.link.ended(this)
+  }
+
+  #logBug(err: unknown): void {
+    if (isRefusal(err) || err instanceof InDoubt) return
+    const live = liveExceptions.get(err as object)
+    if (live) logException(this, live.action, live.err)
+    else if (!(err instanceof Failure)) logLine('error', `${this.name} has thrown, in invocation ${this.message.inv} of ${this.message.to.join('/')}`, { ...this.details, err })
   }
 
   /** A parked run may have running actions. Its end waits for them, so that the next attempt does not run beside them. */

@@ -4,6 +4,7 @@ import { createHook, type HookCallbacks } from 'node:async_hooks'
 import { context } from './context.js'
 import type { Timer } from './replay.js'
 import type { Run } from './run.js'
+import { clearInterval, setImmediate, setInterval } from '../wire/timers.js'
 
 /** Gives each run the timers that its code starts outside of actions. It is enabled by the first run of a workflow. */
 export const timerHook = createHook({

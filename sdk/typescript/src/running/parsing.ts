@@ -3,8 +3,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import { data, isData, isRecord, valueOf } from '../values/data.js'
 import { defaultCause, lostMembers } from '../values/members.js'
-import { parsed, type Schema } from '../values/shape.js'
+import { incomplete, parsed, type Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
+import { reportReading } from './reading.js'
 import type { Run } from './run.js'
 
 /** The note of an accepted value. Both members are absent if the parsed value is not data. */
@@ -18,9 +19,9 @@ function noteOf(raw: unknown, value: unknown): unknown {
 }
 
 /** Returns the input of a workflow, or the answer to a question, as the schema has parsed it the first time. */
-export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unknown, question?: string): Promise<unknown> {
+export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unknown, question?: { name: string; id: string }): Promise<unknown> {
   const { replay, link } = run
-  const [what, name] = question === undefined ? ['input', 'input'] : ['the answer', `answer ${question}`]
+  const [what, name] = question === undefined ? ['input', 'input'] : ['the answer', `answer ${question.name}`]
   const present = parsed(what, schema, raw)
   if (!schema || !replay) return present
   const [end] = await Promise.allSettled([replay.validate(present)])
@@ -30,6 +31,7 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
     const remedy = 'deploy that release, or resume the run with --accept recorded to go on without the member'
     return run.park(`a newer release has started the run with input${lost}, which is not in the schema: ${remedy}`)
   }
+  if (accepted) reportReading(run, schema, raw, end, question?.id)
   const request = { op: 'note', name, value: accepted ? noteOf(raw, end.value) : undefined }
   if (question === undefined && !replay.replays) {
     if (accepted && !run.over) run.effect(request)
@@ -38,6 +40,11 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   const reply = await link.request(request, run)
   if (reply.error?.code === 'not_found') return present
   const note = valueOf(reply) as Note
+  if (!accepted) reportReading(run, schema, raw, undefined, question?.id)
+  if (!accepted && run.inEdition2 && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
+    const remedy = 'restore its name or give it a default, and resume the run. With --accept recorded the run goes on without the member'
+    return run.park(`the schema demands a member that the run has not recorded (${end.reason.message}): ${remedy}`)
+  }
   if (!note.unchanged && !('parsed' in note)) {
     if (accepted || run.waivers.passes(`the schema of ${what}`)) return accepted ? present : raw
     const remedy = 'correct the schema and resume the run, or resume it with --accept recorded to go on with the unparsed value'
@@ -45,6 +52,15 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   }
   const first = note.unchanged ? raw : note.parsed
   return accepted ? withAddedMembers(first, end.value) : first
+}
+
+/** Parses the input of an undo. If the schema drops a member, it throws the error that leaves the undo to another release. */
+export async function parsedWhole(run: Run, schema: Schema, raw: unknown): Promise<unknown> {
+  const unfit = (why: string) => new PawlError('bad_state', `the undo ${run.type.name} does not fit its step, since ${why}: deploy the release that has made the step`)
+  const value = await parsed('input', schema, raw).catch((e: Error) => Promise.reject(unfit(`its schema rejects ${e.message}`)))
+  const lost = lostMembers(raw, value).next().value
+  if (lost) throw unfit(`its schema lacks input${lost.path}`)
+  return value
 }
 
 /** A release may add a member with a default to a schema. */
@@ -57,7 +73,7 @@ function withAddedMembers(first: unknown, present: unknown): unknown {
 /** Returns the result of an action as it is recorded. A replay parses that record, so the schema must not change it again. */
 export async function parsedResult(run: Run, what: string, schema: Schema, raw: unknown): Promise<unknown> {
   const value = await parsed(what, schema, raw)
-  if (run.type.checked) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(defaultCause(name, member)) // the schema has added them
+  if (run.checked) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(defaultCause(name, member)) // the schema has added them
   if (await parsed(what, schema, value).then(again => isDeepStrictEqual(again, value), () => false)) return value
   throw new PawlError('bad_payload', `the schema for ${what} changes or refuses its own output: transform the value in the action's function`)
 }
@@ -66,7 +82,7 @@ export async function parsedResult(run: Run, what: string, schema: Schema, raw: 
 export async function parsedRecord(run: Run, what: string, schema: Schema, recorded: unknown): Promise<unknown> {
   const value = await parsed(what, schema, recorded)
   for (const { path, name, member, isRenamed } of lostMembers(recorded, value)) {
-    const counts = isRenamed || (run.type.checked && !run.waivers.has(defaultCause(name, member)))
+    const counts = isRenamed || (run.checked && !run.waivers.has(defaultCause(name, member)))
     if (counts && !run.waivers.passes(`member ${name}`)) throw new PawlError('bad_payload', `${what}${path} is not in the schema`)
   }
   return value

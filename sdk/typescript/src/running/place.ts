@@ -11,7 +11,7 @@ const ownFolder = dirname(dirname(frames(new Error())[0]?.[0] ?? ''))
 
 /** Returns the application's file and line in the stack of an error. In a bundle there is none. */
 export function placeOf(error: unknown): string | undefined {
-  const found = frames(error).find(([file]) => !file.startsWith(ownFolder.endsWith(sep) ? ownFolder : ownFolder + sep) && !/^node:|node_modules/.test(file))
+  const found = frames(error).find(([file]) => !file.startsWith(ownFolder.endsWith(sep) ? ownFolder : ownFolder + sep) && !/^node:|^native$|node_modules/.test(file))
   return found && `${relative('.', found[0])}:${found[1]}`
 }
 

@@ -2,9 +2,11 @@
 
 import type { Schema } from '../values/shape.js'
 import type { ErrorClass } from '../values/thrown.js'
+import { inEdition2 } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
+import { logOnce, type LogDetails } from '../wire/logging.js'
 import { workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
-import { logOnce, misuse } from './misuse.js'
+import { misuse } from './misuse.js'
 import { Places } from './place.js'
 import { Replay } from './replay.js'
 import { ifUnhandled } from './unhandled.js'
@@ -136,6 +138,21 @@ export abstract class Run {
     return this.inWorkflow ? `the workflow ${this.type.name}` : `${this.type.name}.${this.message.method}`
   }
 
+  /** The rules of a replay follow the run, which keeps its edition under older code. */
+  get inEdition2(): boolean {
+    return inEdition2() || (this.message.edition ?? 1) >= 2
+  }
+
+  get checked(): boolean {
+    return !!this.type.checked || (this.inWorkflow && this.inEdition2)
+  }
+
+  /** The facts of a log line about the run. */
+  get details(): LogDetails {
+    const { to, method, inv } = this.message
+    return { actor: to.join('/'), method, invocation: inv }
+  }
+
   get inWorkflow(): boolean {
     return this.message.method === workflowMethod
   }
@@ -166,9 +183,9 @@ export abstract class Run {
     this.#onStage?.forEach(f => f())
   }
 
-  /** Reports code that is probably wrong, but may be meant: an error in `explore` and in a checked workflow, and otherwise a warning. */
+  /** Reports code that is probably wrong, but may be meant: an error in edition 2, in `explore` and in a checked workflow, and otherwise a warning. */
   complain(code: string, text: string, warning = text): void {
-    if (this.link.where || (this.type.checked && !this.waivers.passes(text))) this.mistake ??= new PawlError(code, text)
+    if (this.link.where || ((this.checked || inEdition2()) && !this.waivers.passes(text))) this.mistake ??= new PawlError(code, text)
     else logOnce('warn', warning)
   }
 

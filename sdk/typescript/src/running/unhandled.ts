@@ -1,6 +1,8 @@
 // An action may fail after its method has returned. Promise.any and Promise.race handle that rejection. An async
 // callback of forEach does not, and Node would end the process.
 
+import { setImmediate } from '../wire/timers.js'
+
 const handlers = new Map<unknown, () => void>()
 
 function onUnhandled(reason: unknown): void {

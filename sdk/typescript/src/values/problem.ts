@@ -1,7 +1,7 @@
 // Exceptions as members of messages.
 
 import { inspect } from 'node:util'
-import { doubted, Failure, inherits, PawlError, rebuilt, Retry } from '../wire/errors.js'
+import { doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, rebuilt, Retry } from '../wire/errors.js'
 import type { Marked } from '../wire/marks.js'
 import type { Problem } from '../wire/messages.js'
 import { data } from './data.js'
@@ -26,6 +26,8 @@ function withAnswerOfDatabase(e: Error | string): string {
 }
 
 function describe(e: unknown): Problem {
+  if (e instanceof InDoubt) return { message: e.message } // with a stack it would be a panic
+  if (listedRefusals.has(e as object)) return { code: listedRefusals.get(e as object), message: String(e) }
   if (!inherits(e, Failure)) {
     const message = e instanceof Error || typeof e === 'string' ? withAnswerOfDatabase(e) : inspect(e)
     return { message, stack: String((e as Error | undefined)?.stack ?? message) }

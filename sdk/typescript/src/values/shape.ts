@@ -38,6 +38,19 @@ export function shapeOf(schema: AnswerSchema<unknown> | undefined): object | und
   }
 }
 
+const inputShapes = new WeakMap<Schema, object | undefined>()
+
+/** @internal Is `shapeOf`, but returns undefined for a schema that cannot write itself. */
+export function inputShapeOf(schema: Schema): object | undefined {
+  if (inputShapes.has(schema)) return inputShapes.get(schema)
+  try {
+    inputShapes.set(schema, shapeOf(schema as AnswerSchema<unknown>))
+  } catch {
+    inputShapes.set(schema, undefined)
+  }
+  return inputShapes.get(schema)
+}
+
 /** The JSON types from which zod coerces a value that JSON lacks. */
 const coerced: Record<string, string[] | undefined> = { date: ['string', 'number'], bigint: ['string', 'integer'] }
 
@@ -67,11 +80,18 @@ export function converts(schema: Schema): boolean {
   }
 }
 
+/** @internal The errors of `parsed` for values that lack a member which the schema demands. */
+export const incomplete = new WeakSet<object>()
+
+const keyOf = (part: PropertyKey | { key: PropertyKey }): PropertyKey => (typeof part === 'object' ? part.key : part)
+
 /** @internal Returns a value as its validator makes it, with defaults and transformations. */
 export async function parsed(what: string, schema: Schema | undefined, input: unknown): Promise<unknown> {
   if (!schema) return input
   const { value, issues } = (await schema['~standard'].validate(input)) as Validated
   if (!issues) return value
-  const list = issues.map(i => `${[what, ...(i.path ?? [])].map(p => String(typeof p === 'object' ? p.key : p)).join('.')}: ${i.message}`)
-  throw new PawlError('bad_payload', list.join('; '))
+  const list = issues.map(i => `${[what, ...(i.path ?? [])].map(p => String(keyOf(p))).join('.')}: ${i.message}`)
+  const error = new PawlError('bad_payload', list.join('; '))
+  if (issues.some(({ path = [] }) => path.length > 0 && path.reduce((part: any, p) => part?.[keyOf(p)], input) === undefined)) incomplete.add(error)
+  throw error
 }

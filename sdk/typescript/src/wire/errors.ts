@@ -1,13 +1,33 @@
+import { inEdition2 } from './edition.js'
+import { logOnce } from './logging.js'
 import { seconds, type Duration, type Problem } from './messages.js'
+import { isMinified } from './minified.js'
 
 type FailureClass = Function & { code?: string }
 
-const codeOf = (c: FailureClass): string => (Object.hasOwn(c, 'code') ? c.code! : c.name)
+/** @internal Refuses a program whose recorded name of an error may change with each build. Edition 1 only logs it. */
+export function rejectMinified(advice: string): void {
+  if (inEdition2()) throw new TypeError(advice)
+  logOnce('error', advice)
+}
+
+function codeOf(c: FailureClass): string {
+  if (Object.hasOwn(c, 'code')) return c.code!
+  if (isMinified(c, Failure) && !inherits(c.prototype, PawlError)) {
+    rejectMinified(`a minifier has named a class of failures "${c.name}", so a catch of the next build may miss them: ` +
+      `declare static code = 'ItsName', or static code = '${c.name}' if open runs have recorded that name`)
+  }
+  return c.name
+}
+
 export const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
 export const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
 
 /** The recorded exceptions of actions that were no Failure, whatever their class and code are now. A handler of Failure matches them too. */
 export const rebuilt = new WeakSet<object>()
+
+/** The code of each recorded exception that is a refusal, since its workflow lists its class. */
+export const listedRefusals = new WeakMap<object, string>()
 
 /** The classes that this process has thrown, by code. */
 const classes = new Map<string, Function>()
@@ -15,15 +35,16 @@ const classes = new Map<string, Function>()
 /**
  * An error that callers expect: `class SoldOut extends Failure {}`. Callers in any language catch
  * it by its class, and its fields travel with it. The code is the name of the class, or its
- * `static code`. Any other exception reaches the caller as a Failure with an empty code.
+ * `static code`, which a minified program must declare. Any other exception reaches the caller as a Failure with an empty code.
  */
 export class Failure extends Error {
   declare readonly code: string
 
   constructor(message?: string, options?: { cause?: unknown }) {
     super(message, options)
-    classes.set(codeOf(new.target), new.target)
-    Object.defineProperties(this, { code: hidden(codeOf(new.target)), name: hidden(new.target.name) })
+    const code = codeOf(new.target)
+    if (!inherits(this, PawlError)) classes.set(code, new.target)
+    Object.defineProperties(this, { code: hidden(code), name: hidden(new.target.name) })
   }
 
   /** A failure from another process becomes an instance of the class with its code. */
@@ -52,6 +73,16 @@ export abstract class Expired extends PawlError {
 
   static override [Symbol.hasInstance](e: unknown): boolean {
     return hasCode(e, 'expired')
+  }
+}
+
+/** @internal In edition 2, the error of an action that may have happened. It is no Failure, so no handler of refusals gets it. */
+export class InDoubt extends Error {
+  readonly code = ''
+
+  constructor(message: string) {
+    super(message)
+    doubted.add(this)
   }
 }
 
@@ -84,11 +115,16 @@ export const outcomeUnknown = (e: unknown): boolean =>
   doubted.has(e as object) || membersOf(e).some(member => doubted.has(member as object) || hasCode(member, 'outcome_unknown', 'fenced'))
 
 /**
- * Tells whether an action, a call or a run has refused with a Failure, so that the code may try something else, such as another card.
+ * Tells whether an action, a call or a run has refused, so that the code may try something else, such as another card. A refusal is a
+ * Failure, or an exception whose class the workflow lists in `errors`.
  * It is false for a bug, for an error of Pawl such as a cancel, and if the outcome is unknown. `instanceof Failure` also matches those.
  */
 export const isRefusal = (e: unknown): e is Failure =>
-  inherits(e, Failure) && !inherits(e, PawlError) && !rebuilt.has(e as object) && !!(e as Failure).code && !outcomeUnknown(e)
+  (listedRefusals.has(e as object) || (inherits(e, Failure) && !inherits(e, PawlError) && !rebuilt.has(e as object) && !!(e as Failure).code)) && !outcomeUnknown(e)
+
+/** @internal Reports whether an error is one of Pawl that only a change of the code ends. */
+export const isMistake = (e: unknown): boolean =>
+  hasCode(e, 'bad_payload', 'too_large', 'bad_method', 'no_method', 'read_only', 'tail_misuse', 'not_in_method', 'key_reused', 'other_group')
 
 const hasCode = (e: unknown, ...codes: string[]): boolean => inherits(e, PawlError) && codes.includes((e as PawlError).code)
 
@@ -104,12 +140,13 @@ export function membersOf(e: unknown, depth = 0): unknown[] {
 export function meaningOf(e: unknown): unknown {
   const members = membersOf(e)
   const urgent = members.find(m => hasCode(m, 'canceled')) ?? members.find(m => m instanceof Retry)
-  if (urgent || !members.every(m => inherits(m, Failure))) return urgent ?? e
+  if (urgent || !members.every(m => inherits(m, Failure) || m instanceof InDoubt || isRefusal(m))) return urgent ?? e
   return members.find(m => inherits(m, PawlError)) ?? members.find(outcomeUnknown) ?? members[0]
 }
 
 export function errorOf(p: Problem): Failure {
   if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)
+  if (p.unknown && !p.code && !p.stack && !p.thrown && inEdition2()) return new InDoubt(p.message)
   const code = p.code ?? ''
   const e = inDoubt(new Failure(p.message, p.stack ? { cause: p.stack } : undefined), p.unknown)
   if (typeof p.detail === 'object' && p.detail) Object.defineProperties(e, Object.getOwnPropertyDescriptors(p.detail))

@@ -17,15 +17,16 @@ function thisFile(): string {
 
 const file = thisFile()
 
-/** Returns the first of some files of packages that is installed. */
-export function installed(...names: string[]): string | undefined {
-  const modules = createRequire(file)
-  for (const name of names) {
-    try {
-      return modules.resolve(name)
-    } catch {
-      continue
-    }
+function resolved(name: string, from: string): string | undefined {
+  try {
+    return createRequire(from).resolve(name)
+  } catch {
+    return undefined
   }
-  return undefined
+}
+
+/** Returns the first of some files of packages that is installed. pnpm shows the dependencies of pawl only to the installed pawl, and not to a bundle. */
+export function installed(...names: string[]): string | undefined {
+  const places = [file, resolved('pawl', file) ?? file]
+  return places.flatMap(from => names.flatMap(name => resolved(name, from) ?? []))[0]
 }

@@ -1,6 +1,7 @@
 // The messages of docs/reference/protocol.md.
 
 import { seconds, type Duration } from './duration.js'
+import type { Logger } from './logging.js'
 
 export type Fields = Record<string, unknown>
 export type Fn = (...input: any[]) => unknown
@@ -64,7 +65,11 @@ export interface Message extends Target {
   guess?: boolean // a dry pass has no result for this new step
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker
-  from_newer?: boolean // a newer release has started the run
+  from_newer?: boolean // a newer release has started the run, or has recorded the undo
+  edition?: number // of a workflow's run, whatever that of the code is
+  level?: string // of a log line
+  text?: string
+  attributes?: [name: string, value: string][]
   quiet?: boolean // the value of this try needs no answer
   labels?: Labels
   can?: string[]
@@ -93,6 +98,8 @@ export interface Options {
   version?: string
   /** The URL of your PostgreSQL, whose table `pawl_outbox` the engine relays. Default: `PAWL_OUTBOX`. A `pawl serve` takes it as `--outbox` instead. */
   outbox?: string
+  /** Takes the warnings and errors of the package and of the engine. Default: `console.warn` and `console.error`. */
+  logger?: Logger
 }
 
 export { seconds, type Duration }

@@ -7,7 +7,9 @@ import type { Socket } from 'node:net'
 import { resolve, sep } from 'node:path'
 import { PawlError } from './errors.js'
 import { installed } from './home.js'
+import { logLine } from './logging.js'
 import type { Options } from './messages.js'
+import { setImmediate, setTimeout } from './timers.js'
 
 /** Loads a module of Node when it is first needed, in a module and in a CommonJS bundle alike. */
 const builtIn = createRequire(process.execPath)
@@ -48,7 +50,7 @@ export const noBinary = inStandaloneNext
 function warnOfDataInBuild(engine: string): void {
   const isURL = /^\w\w+:/.test(engine)
   if (inStandaloneNext && !isURL && resolve(engine).split(sep).includes('.next')) {
-    console.warn(`pawl: the next build deletes the data in ${resolve(engine)}: set PAWL_ENGINE to an absolute path outside of .next`)
+    logLine('warn', `the next build deletes the data in ${resolve(engine)}: set PAWL_ENGINE to an absolute path outside of .next`)
   }
 }
 
@@ -60,13 +62,23 @@ export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token 
   return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1', ...(outbox && { PAWL_OUTBOX: outbox }) }) // arguments would show a password to all users
 }
 
-/** Counts the chunks that have come from engines. The promises that one chunk settles have run before the next chunk. */
+/** Counts the turns of the event loop in which chunks have come from engines. The promises that one turn settles have run before the next. */
 export const arrivals = { count: 0 }
+
+let inTurn = false
+
+/** A stream may pass on several chunks before any promise runs, as those of Bun do. */
+function noteArrival(): void {
+  if (inTurn) return
+  inTurn = true
+  arrivals.count++
+  setImmediate(() => (inTurn = false))
+}
 
 function readLines(from: Socket, receiver: Receiver): void {
   let rest = ''
   from.setEncoding('utf8').on('data', (chunk: string) => {
-    arrivals.count++
+    noteArrival()
     let start = 0
     for (let end; (end = chunk.indexOf('\n', start)) >= 0; start = end + 1, rest = '') receiver.line(rest + chunk.slice(start, end))
     rest += chunk.slice(start)
@@ -89,7 +101,7 @@ export const child = (flags: string[], env: object = {}): Dial => receiver => {
   receiver.opened({
     write: text => to.write(text),
     end: () => to.end(),
-    hold: on => [engine, to, from].forEach(handle => (on ? handle.ref() : handle.unref())),
+    hold: on => [engine, to, from].forEach(handle => (on ? handle.ref?.() : handle.unref?.())), // in Bun the input is no socket
   })
 }
 
