@@ -1,6 +1,8 @@
 package pawl;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 
 /** One try of an action, and its progress. */
 final class ActionTry {
@@ -28,19 +30,29 @@ final class ActionTry {
     link.need("progress");
     var m = Message.of("progress").with("name", c.action()).with("key", c.own().key).with("turn", c.own().turn).with("value", Codec.loose("the progress", progress));
     c.own().progressedAt = System.nanoTime();
-    if (commits) {
-      Context.request(m, c.run()).await();
-      return;
+    Run run = c.run();
+    boolean stops = run.type().inEdition2();
+    if (commits && !(stops && Pawl.cancelled())) {
+      Context.request(m, run).await();
+    } else {
+      synchronized (link) { // so that it cannot reach the next connection
+        if (stops ? link.runs.get(run.number) == run : !run.over) link.send(m.with("run", run.number)); // it may be the id of a paid job
+      }
     }
-    synchronized (link) { // so that it cannot reach the next connection
-      if (!c.run().over) link.send(m.with("run", c.run().number));
-    }
+    if (!Pawl.cancelled()) return;
+    if (stops) throw run.over ? run.cancellation() : new CancellationException("the try of the action \"" + c.action() + "\" is canceled or has timed out");
+    Misuse.logOnce("progress " + run, "an action of " + run + " saves progress after its try was told to stop: end its loop when cancelled() is true, "
+        + "or declare @Edition(2), in which " + use + " throws");
   }
 
   static <T> Optional<T> saved(Codec codec) {
-    Json saved = running("savedProgress").own().saved;
+    var c = running("savedProgress");
+    Json saved = c.own().saved;
     try {
-      return Optional.ofNullable(saved == null ? null : codec.<T>read("its saved progress", saved));
+      T value = saved == null ? null : codec.read("its saved progress", saved);
+      List<String> lost = c.run().inEdition2() ? Readings.lost(saved, codec, value, true) : List.of();
+      if (!lost.isEmpty()) throw new IllegalStateException("its saved progress has " + lost.get(0).substring(1) + ", and its type lacks that field: restore the type");
+      return Optional.ofNullable(value);
     } catch (RuntimeException e) {
       throw new ActionFault(e.getMessage());
     }

@@ -1,5 +1,6 @@
 package pawl;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -16,6 +17,7 @@ final class Actions {
   private final Json input; // null for an action without one
   private final Codec result;
   private boolean transaction; // the code commits the key
+  private Class<?> logged; // the class of the last exception that was logged
 
   private Actions(String name, Json input, Codec result) {
     this.name = Objects.requireNonNull(name);
@@ -47,7 +49,7 @@ final class Actions {
   }
 
   private <T> T perform(Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption[] more) {
-    var begin = Message.of("act").with("name", name).with("input", input).with("undo", Target.undoOf(undo));
+    var begin = Message.of("act").with("name", name).with("input", input).with("undo", Target.undoOf(undo, input));
     if (transaction) begin.with("transaction", true);
     List<ActOption> options = Stream.concat(Stream.ofNullable(option), Stream.of(more)).toList();
     List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
@@ -86,12 +88,29 @@ final class Actions {
       Throwable e = Errors.unwrapped(thrown, null);
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
       if (strayInterrupt() || e instanceof InterruptedException && !run.interrupted) return request(acted().with(Errors.again(e)));
-      if (e instanceof Retry || policy.selects(thrown)) return request(acted(Errors.ending(e, null), e).with("retry", true));
+      if (e instanceof Retry) return request(acted(Errors.ending(e, null), e));
+      if (policy.selects(thrown)) return request(acted(Errors.ending(e, null), e).with("retry", true).with("after", HttpAnswer.retryAfter(e)));
       if (Network.caused(e)) return request(acted(Errors.again(e), e));
+      if (run.type().inEdition2() && !Pawl.isRefusal(e) && !Errors.ROLLED_BACK.contains(e)) return undeclared(e);
       throw failed(e);
     }
     Message end = acted().with("value", encode(value));
     return permit.has("quiet") ? orThrow(exchange.report(end)) : request(end);
+  }
+
+  /** Reports, in edition 2, an exception that is no refusal. The code of the method never gets it. */
+  private Message undeclared(Throwable e) {
+    if (Errors.isMistake(e)) throw unfit((PawlError) e);
+    Duration after = HttpAnswer.retryAfter(e);
+    if (after != null) return request(acted().with(Errors.again(e)).with("after", after));
+    if (logged != e.getClass() && !run.over && !run.interrupted && !(run.link instanceof ExploringLink)) log(e);
+    logged = e.getClass();
+    return request(acted().with(Errors.ending(e, null)).with("retry", true).with("unexpected", true));
+  }
+
+  /** Logs an exception with its own stack, which error trackers need. */
+  private void log(Throwable e) {
+    Log.error("the action \"" + name + "\" of " + run.actor() + " has thrown, in invocation " + run.message.text("inv"), e);
   }
 
   /** Clears and reports an interrupt that is not Pawl's. Those of a cancel and a time-out end with the code of the action. */
@@ -124,15 +143,17 @@ final class Actions {
   }
 
   private Message orThrow(Message answer) {
-    if (answer.get("error") instanceof Message problem) throw Unchecked.rethrow(Errors.inDoubt(exception(problem), problem.has("unknown")));
-    return answer;
+    if (!(answer.get("error") instanceof Message problem)) return answer;
+    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
+    if (problem.has("unknown") && !problem.has("pawl") && run.type().inEdition2() && !answer.has("replays")) throw new InDoubt(problem.text("message"));
+    throw Unchecked.rethrow(Errors.inDoubt(exception(problem), problem.has("unknown")));
   }
 
   /** Returns the exception for a recorded error. A workflow that has opted for neither Checked nor actOn may rely on catching Failure. */
   private Throwable exception(Message problem) {
     Exception plain = Errors.exception(problem, null);
     Thrown thrown = Thrown.of(problem).orElse(null);
-    if (thrown == null) return plain;
+    if (thrown == null) return Errors.forCode(plain, null);
     ClassLoader loader = run.type().of.getClassLoader();
     if (!problem.text("code").isEmpty()) {
       thrown.restoreCause(plain, loader);
@@ -169,8 +190,8 @@ final class Actions {
     boolean replayed = recorded && run.replay != null;
     try {
       T value = result.read(resultPath(), json);
-      if (replayed && value != null && json != null && json.hasParts()) {
-        for (String member : LostMembers.find(json, result.writeUncompared(resultPath(), value), run.type().isChecked)) {
+      if (replayed) {
+        for (String member : Readings.lost(json, result, value, run.isChecked())) {
           Waivers.parkUnlessWaived(run, "member " + member, resultPath() + member + " is recorded, and its type lacks that field: restore the type and resume the run");
         }
       }
@@ -192,8 +213,14 @@ final class Actions {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
     }
     Message acted = acted(Errors.ending(Errors.inDoubt(e, false), null), e);
-    boolean unknown = request(Errors.ROLLED_BACK.remove(e) ? acted.with("rolled_back", true) : acted).has("unknown");
-    throw Unchecked.rethrow(Errors.inDoubt(declarable(e), unknown));
+    try {
+      boolean unknown = request(Errors.ROLLED_BACK.remove(e) ? acted.with("rolled_back", true) : acted).has("unknown");
+      throw Unchecked.rethrow(Errors.inDoubt(declarable(e), unknown));
+    } catch (Throwable forMethod) {
+      Throwable live = e;
+      if (!(e instanceof Failure)) run.actionExceptions.put(forMethod, () -> log(live));
+      throw Unchecked.rethrow(forMethod);
+    }
   }
 
   /** Sends a request about an answer, which a method may make only inside an action. */

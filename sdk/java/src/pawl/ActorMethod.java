@@ -58,13 +58,22 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
       return new Answer<>(null, error);
     }
     Object value = input.read("input", run.get("input"));
-    if (run.has("from_newer") && value != null && run.has("input")) {
-      LostMembers.find(run.get("input"), input.writeUncompared("input", value), true).stream().findFirst().ifPresent(member -> {
-        throw Context.get().run().park("a newer release has started the run with input" + member + ", which its type lacks: "
-            + "deploy that release, or resume the run with --accept recorded to go on without the member");
-      });
-    }
+    if (owner.isWorkflow) checkInput(run, value);
+    else if (run.has("from_newer") || run.has("key") && owner.inEdition2()) Readings.requireWhole(owner.name + "." + name(), "input", Readings.lost(run.get("input"), input, value, true));
     return wrapper == Answer.class ? new Answer<>(value, null) : value;
+  }
+
+  private void checkInput(Message first, Object value) {
+    Json recorded = first.get("input");
+    if (value == null || recorded == null || !recorded.hasParts()) return;
+    Run run = Context.get().run();
+    Json known = input.writeUncompared("input", value);
+    List<String> lost = first.has("from_newer") ? LostMembers.find(recorded, known, true) : List.of();
+    if (!lost.isEmpty()) {
+      throw run.park("a newer release has started the run with input" + lost.get(0) + ", which its type lacks: "
+          + "deploy that release, or resume the run with --accept recorded to go on without the member");
+    }
+    Readings.report(run, null, recorded, known);
   }
 
   /** Decodes one of many answers. One that does not fit must not hide the others. */

@@ -24,6 +24,7 @@ final class ActorType {
   final Class<? extends Actor> of;
   final String name;
   final boolean isWorkflow;
+  final int edition;
   final boolean isChecked;
   final boolean isUndoFunction;
   final Map<String, ActorMethod> methods = new TreeMap<>();
@@ -37,7 +38,8 @@ final class ActorType {
     this.of = of;
     name = Shape.nameOf(of);
     isWorkflow = Workflow.class.isAssignableFrom(of);
-    isChecked = of.isAnnotationPresent(Checked.class);
+    edition = Editions.of(of);
+    isChecked = of.isAnnotationPresent(Checked.class) || isWorkflow && inEdition2();
     if (isChecked && !isWorkflow) throw new PawlError("bad_method", "@Checked of " + name + " is for a workflow: for an actor there is @ParkOnPanic");
     isUndoFunction = UndoFunction.class.isAssignableFrom(of);
     if (isUndoFunction) {
@@ -57,6 +59,10 @@ final class ActorType {
       throw new PawlError("bad_method", "the workflow " + name + " must have one public method, which is its function, and it has " + methods.keySet()
           + ": remove public from helpers, and keep what others read in an actor");
     }
+  }
+
+  boolean inEdition2() {
+    return edition >= 2;
   }
 
   ActorMethod named(String method) {

@@ -8,7 +8,9 @@ import java.lang.annotation.RetentionPolicy;
 /**
  * Parks the run of a {@link Workflow} after an unexpected exception, and when a replay differs from the record: a step has another
  * input, or a recorded effect is not reached. Nothing is undone, so a corrected release can resume the run. The exception of an
- * action arrives with its own class. Declare it on every new workflow.
+ * action arrives with its own class.
+ *
+ * <p>Deprecated: declare {@link Edition} 2, in which every workflow is checked.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

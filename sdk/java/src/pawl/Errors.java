@@ -18,6 +18,8 @@ final class Errors {
   /** The errors of a database for transactions that have certainly not committed, until their actions report them. */
   static final Set<Throwable> ROLLED_BACK = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+  private static final Set<String> MISTAKES = Set.of(
+      "bad_payload", "too_large", "bad_method", "no_method", "read_only", "tail_misuse", "not_in_method", "key_reused", "other_group");
   private static final int TEXT_LIMIT = 64 << 10;
   private static final int DETAIL_LIMIT = 4 << 20;
 
@@ -60,13 +62,14 @@ final class Errors {
   static Throwable unwrapped(Throwable e, ActorMethod method) {
     Throwable cause = e;
     while ((cause instanceof CompletionException || cause instanceof ExecutionException) && cause.getCause() != null) cause = cause.getCause();
-    boolean known = cause instanceof Failure || cause instanceof Retry || cause instanceof InterruptedException || method != null && method.declared(cause) != null;
+    boolean known = cause instanceof Failure || cause instanceof InDoubt || cause instanceof Retry || cause instanceof InterruptedException || method != null && method.declared(cause) != null;
     return known ? cause : e;
   }
 
   /** Returns the members of an end for an exception. The method may be null. */
   static Message ending(Throwable e, ActorMethod method) {
-    if (e instanceof Retry retry) return again(e).with("after", retry.after);
+    if (e instanceof Retry retry) return again(e).with("after", retry.after != null ? retry.after : HttpAnswer.retryAfter(e));
+    if (e instanceof InDoubt) return new Message().with("error", problem(e, e.getMessage())); // with a stack it would be a panic
     if (e instanceof Failure failure && failure.problem != null) return new Message().with("error", failure.problem);
     Class<?> declared = method == null ? null : method.declared(e);
     if (declared == null && !(e instanceof Failure)) {
@@ -112,6 +115,19 @@ final class Errors {
   /** Returns the error of an answer. A checked exception of the callee, which may be null, becomes a Failure with its code. */
   static Failure failure(Message problem, ActorMethod callee) {
     return exception(problem, callee) instanceof Failure known ? known : inDoubt(new Failure(problem), problem.has("unknown"));
+  }
+
+  /** Returns the exception that the code gets for an error: in edition 2, one in doubt is no Failure. The callee may be null. */
+  static Exception forCode(Exception e, ActorMethod callee) {
+    Run run = Context.get().run();
+    ActorType type = run != null ? run.type() : callee == null ? null : callee.owner();
+    boolean bare = e instanceof Failure f && f.problem != null && f.code().isEmpty() && !f.problem.has("stack") && !f.problem.has("thrown");
+    return bare && doubted(e) && type != null && type.inEdition2() ? new InDoubt(e.getMessage()) : e;
+  }
+
+  /** Reports whether an error is one of Pawl that only a change of the code ends. */
+  static boolean isMistake(Throwable e) {
+    return e instanceof PawlError error && MISTAKES.contains(error.code());
   }
 
   private static Exception make(Message problem, ActorMethod callee) {

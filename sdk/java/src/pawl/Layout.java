@@ -104,6 +104,7 @@ class Layout {
         .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
+        .with("edition", type.inEdition2() ? type.edition : null)
         .with("checked", type.isChecked ? Boolean.TRUE : null)
         .with("former_steps", formerSteps())
         .with("suspend_after", type.isWorkflow ? SuspendAfter.parse(System.getenv("PAWL_SUSPEND_AFTER")) : null)

@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The connection to the engine, over all reconnects: requests, runs, and the actors in memory. One thread connects and
@@ -26,7 +27,7 @@ import java.util.function.Function;
  */
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay", "ahead", "dry_pass"); // the newer ops that this package understands
+  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay", "ahead", "dry_pass", "edition", "log"); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish", "offer");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -50,6 +51,7 @@ class Link {
   private final Callable<Connection> dial;
   private final Options options;
   private final ExecutorService threads = Threads.forMethods();
+  private final EngineLog engineLog = new EngineLog();
   private final String keys = UUID.randomUUID() + "-";
   private final AtomicLong numbers = new AtomicLong();
 
@@ -63,11 +65,13 @@ class Link {
   }
 
   synchronized void host(List<Hosted> more) {
+    Editions.requireOne(Stream.concat(types.values().stream(), more.stream()).map(hosted -> hosted.type).toList());
     for (var hosted : more) {
       if (types.computeIfAbsent(hosted.type.name, name -> hosted).type != hosted.type) {
         throw new PawlError("bad_method", "two classes have the name " + hosted.type.name + ": give one a @Name");
       }
     }
+    if (more.stream().anyMatch(hosted -> hosted.type.inEdition2())) need("edition");
     hello();
     if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
     if (more.stream().anyMatch(hosted -> hosted.type.isWorkflow)) need("workflows");
@@ -192,6 +196,7 @@ class Link {
     CompletableFuture.allOf(deactivations.toArray(CompletableFuture<?>[]::new))
         .exceptionally(e -> null).completeOnTimeout(null, App.GRACE.toSeconds(), TimeUnit.SECONDS).join();
     threads.shutdown();
+    engineLog.close();
     closed.complete(null);
   }
 
@@ -285,6 +290,7 @@ class Link {
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
+      case "log" -> engineLog.add(m);
       case "ping" -> send(Message.of("pong"));
       case "drain" -> leave(m.has("within") ? Scalars.duration(m.get("within")) : App.GRACE);
       case "hello" -> {

@@ -7,10 +7,19 @@ final class Log {
   private Log() {}
 
   static void warn(String message) {
-    LOGGER.log(System.Logger.Level.WARNING, message);
+    log(System.Logger.Level.WARNING, message, null);
   }
 
   static void error(String message, Throwable cause) {
-    LOGGER.log(System.Logger.Level.ERROR, message, cause);
+    log(System.Logger.Level.ERROR, message, cause);
+  }
+
+  /** A handler that throws must not end a method or the connection. */
+  private static void log(System.Logger.Level level, String message, Throwable cause) {
+    try {
+      LOGGER.log(level, message, cause);
+    } catch (RuntimeException | LinkageError ofHandler) {
+      System.err.println("pawl: " + message + " (the logger has thrown " + ofHandler + ")");
+    }
   }
 }

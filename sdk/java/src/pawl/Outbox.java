@@ -16,7 +16,7 @@ public final class Outbox {
 
   /**
    * Tells a method if, and only if, the open transaction of this connection commits. It inserts a row, and needs no engine. A
-   * connection in auto-commit mode is logged, and refused in an exploration.
+   * connection in auto-commit mode is refused. For a target of edition 1 it is only logged, except in an exploration.
    */
   public static void tell(Connection tx, Target<?, ?> target) throws SQLException {
     add(tx, Row.of(target));
@@ -41,7 +41,7 @@ public final class Outbox {
     if (tx.getAutoCommit()) {
       var error = Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so no rollback takes the tell back: "
           + "pass the connection of your transaction, after setAutoCommit(false), or in Spring pass the Database"));
-      if (App.exploring != null) throw error;
+      if (row.type.inEdition2() || App.exploring != null) throw error;
     }
     insert(tx, row);
   }
@@ -81,26 +81,26 @@ public final class Outbox {
     }
   }
 
-  private record Row(List<String> to, String method, Json input, Map<String, String> labels) {
+  private record Row(ActorType type, List<String> to, String method, Json input, Map<String, String> labels) {
     static Row of(Target<?, ?> target) {
       if (target.within != null) throw new IllegalArgumentException("a tell in the outbox can have no deadline");
       Message m = target.members;
-      return new Row(m.get("to"), m.text("method"), m.get("input"), Objects.requireNonNullElse(Context.get().labels(), Map.of()));
+      return new Row(target.method.owner(), m.get("to"), m.text("method"), m.get("input"), Objects.requireNonNullElse(Context.get().labels(), Map.of()));
     }
 
     static Row ofOffer(Ref<?> actor, String name, Object value, String key) {
-      return new Row(actor.to(), "@offer", Codec.loose("the offer", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
+      return new Row(actor.actorType(), actor.to(), "@offer", Codec.loose("the offer", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
     }
 
     static Row ofNextRun(Target<?, ?> run, String name, Object value, String key) {
       Message start = run.startOfOffer("offerOrStartNext");
       String input = start.has("input") ? Recorded.text(start.get("input")) : "";
       var labels = Map.of("name", name, "key", Objects.requireNonNullElse(key, ""), "input", input);
-      return new Row(start.get("to"), "@offer_next_run", Codec.loose("the offer", value), labels);
+      return new Row(run.method.owner(), start.get("to"), "@offer_next_run", Codec.loose("the offer", value), labels);
     }
 
     static Row ofCancel(Ref<?> run, String reason) {
-      return new Row(run.to(), "@cancel", Json.of(Objects.requireNonNullElse(reason, "")), Map.of());
+      return new Row(run.actorType(), run.to(), "@cancel", Json.of(Objects.requireNonNullElse(reason, "")), Map.of());
     }
   }
 

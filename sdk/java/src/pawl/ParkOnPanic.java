@@ -4,7 +4,11 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
-/** Parks an invocation that has undos after an unexpected exception, and holds them. By default they are sent. */
+/**
+ * Parks an invocation that has undos after an unexpected exception, and holds them.
+ *
+ * <p>Deprecated: declare {@link Edition} 2, which does that for every class.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @java.lang.annotation.Target(ElementType.TYPE)
 public @interface ParkOnPanic {}

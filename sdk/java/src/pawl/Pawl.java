@@ -168,15 +168,14 @@ public final class Pawl {
    * error. Each try waits for the limit. Both may be null.
    *
    * <p>A {@link Failure} is a result too, and drops the undo. After an error of the network or a {@link Retry}, the code
-   * runs again. Any other exception is passed on and not recorded; a checked one that the method does not declare is
-   * wrapped in a CompletionException. A Failure or a Retry means the same as the cause of a future's exception. A try whose
-   * thread is interrupted, other than by a cancel, has failed whatever it returns, and runs again.
+   * runs again. So it does after any other exception, and the tenth parks the invocation. A Failure or a Retry means the same as the
+   * cause of a future's exception. A try whose thread is interrupted, other than by a cancel, has failed whatever it returns, and runs again.
    *
-   * <p>After a try that may have happened, a Failure keeps the undo and the key: see {@link #outcomeUnknown}. A result
-   * that does not fit its type parks the invocation.
+   * <p>A Failure after a try that may have happened keeps the undo and the key, and arrives as a RuntimeException that is no Failure: see
+   * {@link #outcomeUnknown}. A result that does not fit its type parks the invocation.
    *
-   * <p>A {@link Workflow} must take the same way in each attempt. So there any other exception is recorded too, and its outcome is
-   * unknown. Unless the workflow is {@link Checked}, it arrives as the cause of a Failure with an empty code.
+   * <p>In {@link Edition} 1 any other exception is passed on, and its outcome is unknown. A checked one that the method does not declare is
+   * wrapped in a CompletionException. A workflow records it; unless that is {@link Checked}, it arrives as the cause of a Failure with an empty code.
    */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, Limit limit) {
     return Actions.perform(name, Codec.of(result), code, undo, limit);
@@ -198,6 +197,9 @@ public final class Pawl {
   /**
    * In an action: records how far it has come, as data of at most 64 KiB. Its next try has the same key, and gets the value from
    * {@link #savedProgress}. It waits for nothing, so a crash can lose the newest values: see {@link #commitProgress}.
+   *
+   * <p>After a cancel, a time-out of the try or a lost connection it sends the value, and then throws, so that the loop around it ends. In
+   * {@link Edition} 1 it does not throw.
    *
    * <p>An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
    */
@@ -247,8 +249,8 @@ public final class Pawl {
    * Is {@link #act} with an input, which must be data: {@code actOn("charge", Receipt.class, bank::charge, order)}. A {@link
    * Workflow} finds the recorded result by name and input, so it never takes the result for another order. Operators see the input.
    *
-   * <p>An exception of the code arrives with its own class, also a checked one. A workflow gets a copy, the same in each replay,
-   * with the message, the causes, and the fields that are data. The undo may be null.
+   * <p>In {@link Edition} 1 an exception of the code arrives with its own class, also a checked one. A workflow gets a copy, the same in each
+   * replay, with the message, the causes, and the fields that are data. The undo may be null.
    */
   public static <I, T, X extends Exception> T actOn(String name, Class<T> result, ActionOn<I, T, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     return Actions.performOn(name, Codec.of(result), code, input, undo, options);

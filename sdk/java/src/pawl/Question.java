@@ -129,18 +129,31 @@ public final class Question<T> {
 
   @SuppressWarnings("unchecked") // only askBatch asks for a batch, and its T is a List
   private <V> V decoded() {
-    if (!received.has("answers")) return answer.read("the answer", received.get("value"));
+    if (!received.has("answers")) return single();
     List<Object> accepted = new ArrayList<>();
+    List<Json> recorded = new ArrayList<>();
     List<String> reasons = new ArrayList<>();
     for (Message event : received.<List<Message>>get("answers")) {
       try {
         accepted.add(answer.read("the answer", event.get("value")));
+        recorded.add(event.get("value"));
       } catch (PawlError e) {
         reasons.add(e.getMessage());
       }
     }
+    if (recorded.stream().anyMatch(event -> event != null && event.hasParts())) {
+      Readings.report(Context.get().run(), id, Json.of(recorded), Json.of(accepted.stream().map(event -> answer.writeUncompared("the answer", event)).toList()));
+    }
     if (!reasons.isEmpty()) throw new RejectedEvents(accepted, reasons);
     return (V) Collections.unmodifiableList(accepted);
+  }
+
+  private <V> V single() {
+    Json recorded = received.get("value");
+    V value = answer.read("the answer", recorded);
+    if (isDelegate()) Readings.checkResult(run, callee, recorded, value);
+    else if (value != null && recorded != null && recorded.hasParts()) Readings.report(Context.get().run(), id, recorded, answer.writeUncompared("the answer", value));
+    return value;
   }
 
   boolean isDelegate() {

@@ -229,6 +229,10 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     Context.change(Message.of("unschedule").with("name", name).with("to", to()));
   }
 
+  ActorType actorType() {
+    return ActorType.of(type);
+  }
+
   List<String> to() {
     return List.of(ActorType.of(type).name, id);
   }

@@ -58,6 +58,8 @@ final class Rehearser {
       if (layout instanceof Hosted hosted) code.put(layout.type.name, hosted);
       else without.add(layout.type.name);
     }
+    Editions.requireOne(layouts.stream().map(layout -> layout.type).toList());
+    if (layouts.stream().anyMatch(layout -> layout.type.inEdition2())) link.need("edition");
     long number = NUMBERS.incrementAndGet();
     link.rehearsals.put(number, code);
     T found = link.request(request.with("types", types).with("rehearsal", number).with("without", without), null).value(Codec.of(answer), null);

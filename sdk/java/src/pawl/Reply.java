@@ -18,7 +18,7 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
   /** Waits for the answer, and throws its error with a class that the callee declares. */
   Message await(ActorMethod callee) {
     Message answer = answer();
-    if (answer.has("error")) throw Unchecked.rethrow(Errors.exception(answer.get("error"), callee));
+    if (answer.has("error")) throw Unchecked.rethrow(Errors.forCode(Errors.exception(answer.get("error"), callee), callee));
     return answer;
   }
 
@@ -30,7 +30,10 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
 
   <T> T value(Codec codec, ActorMethod callee) {
     Message answer = await(callee);
-    return answer.has("guess") ? Placeholders.of(run, answer, codec) : codec.read("the result", answer.get("value"));
+    if (answer.has("guess")) return Placeholders.of(run, answer, codec);
+    T value = codec.read("the result", answer.get("value"));
+    if (callee != null) Readings.checkResult(run, callee, answer.get("value"), value);
+    return value;
   }
 
   String id() {

@@ -5,7 +5,7 @@ public record Result<T>(String name, T value, Failure error) {
   /** Returns the answer, or throws the error. */
   @Override
   public T value() {
-    if (error != null) throw error;
+    if (error != null) throw (RuntimeException) Errors.forCode(error, null);
     return value;
   }
 }

@@ -3,6 +3,8 @@ package pawl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,8 @@ final class Run implements Runnable {
   final Replay replay; // null unless it is a workflow, and the engine has the ability replay
   volatile boolean over; // it has ended, or no longer counts
   volatile PawlError mistake; // it fails the method, even if that catches it
+  /** Logs the exception of an action as it was thrown, by the exception that the method has got for it. */
+  final Map<Throwable, Runnable> actionExceptions = Collections.synchronizedMap(new IdentityHashMap<>(0));
   ActorMethod method;
   int delegates; // so far
   Copies copies; // null until the method uses a map
@@ -72,6 +76,20 @@ final class Run implements Runnable {
     reply.complete(done);
     turns.askIdle();
     return true;
+  }
+
+  /** The rules of a replay follow the run, which keeps its edition under older code. */
+  boolean inEdition2() {
+    return type().inEdition2() || message.has("edition") && message.number("edition") >= 2;
+  }
+
+  boolean isChecked() {
+    return type().isChecked || isWorkflow() && inEdition2();
+  }
+
+  /** Returns Type/id. */
+  String actor() {
+    return String.join("/", message.<List<String>>get("to"));
   }
 
   ActorType type() {
@@ -237,10 +255,14 @@ final class Run implements Runnable {
     Backoff policy = method == null ? null : Layout.policy(method.reflected());
     if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own tries
     String where = link.where(e);
-    if (where == null && !message.has("dry") && !ending.has("retry") && !(e instanceof Failure) && ending.<Message>get("error").has("stack")) {
-      Log.error(this + " has thrown, in invocation " + message.text("inv"), e);
-    }
+    if (where == null && !message.has("dry") && !message.has("rehearsal") && !ending.has("retry") && ending.<Message>get("error").has("stack")) logBug(e);
     return Message.of("end").with("run", number).with(ending).with("where", where).line();
+  }
+
+  private void logBug(Throwable e) {
+    Runnable ofAction = actionExceptions.get(e);
+    if (ofAction != null) ofAction.run();
+    else if (!(e instanceof Failure)) Log.error(this + " has thrown, in invocation " + message.text("inv") + " of " + actor(), e);
   }
 
   /** Sends the changes so far, as soon as the method waits: a call is about to come back to the actor. */

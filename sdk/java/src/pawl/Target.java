@@ -9,7 +9,7 @@ import java.util.Objects;
 /** A method of an actor with its input, from {@link Ref#target}. It has the result O, and throws X. It is immutable. */
 public final class Target<O, X extends Exception> {
   private final List<String> to;
-  private final ActorMethod method;
+  final ActorMethod method;
   final Duration within; // or null
   final Message members;
   private final Declaration declared; // or null
@@ -51,7 +51,8 @@ public final class Target<O, X extends Exception> {
   }
 
   /** Returns the member undo for a target, which may be null. */
-  static Message undoOf(Target<?, ?> undo) {
+  static Message undoOf(Target<?, ?> undo, Json inputOfStep) {
+    if (undo != null && undo.method.owner().isUndoFunction) undo.requireFit(inputOfStep);
     if (undo == null) return null;
     if (undo.members.has("finally") || undo.method.owner().isUndoFunction) Context.need("finally");
     return undo.members;
@@ -65,7 +66,7 @@ public final class Target<O, X extends Exception> {
   /** In a workflow: a call whose undo is sent if the call has succeeded and the run ends with an error. */
   public O callWithUndo(Target<?, ?> undo) throws X {
     Context.inWorkflow("callWithUndo");
-    return call(message("call").with("undo", undoOf(Objects.requireNonNull(undo))));
+    return call(message("call").with("undo", undoOf(Objects.requireNonNull(undo), members.get("input"))));
   }
 
   /** Makes a call once over all attempts of the running method. A later attempt finds it by its name. */
@@ -123,7 +124,7 @@ public final class Target<O, X extends Exception> {
     Run run = Context.running("delegate");
     run.link.need("offers");
     if (undo != null) run.link.need("delegate_undo");
-    run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undoOf(undo)));
+    run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undoOf(undo, members.get("input"))));
     return Question.delegate(name, method, run);
   }
 
@@ -208,6 +209,15 @@ public final class Target<O, X extends Exception> {
     return new Feed<>(message("watch"), sent -> method.result().read("the result", Feed.value(sent)));
   }
 
+  /** Edition 2 rejects a step whose undo function could not read its whole input. So a lost member always means another release. */
+  private void requireFit(Json input) {
+    Codec codec = method.input();
+    if (!method.owner().inEdition2() || input == null || !input.hasParts() || codec.type == Void.class) return;
+    List<String> lost = LostMembers.find(input, codec.recode("input", input), true);
+    if (lost.isEmpty()) return;
+    throw Misuse.refused(new PawlError("bad_method", "the undo function " + method.owner().name + " would lose input" + lost.get(0) + ": give it the type of its step's input"));
+  }
+
   private Message message(String op) {
     if (within != null) Context.need("cancel");
     if (method.owner().isWorkflow) Context.need("workflows");
@@ -217,7 +227,7 @@ public final class Target<O, X extends Exception> {
   private Message named(String name, Target<?, ?> undo) {
     Context.running("once");
     if (name.isEmpty()) throw new IllegalArgumentException("a call that is made once needs a name");
-    return message("call").with("name", name).with("undo", undoOf(undo));
+    return message("call").with("name", name).with("undo", undoOf(undo, members.get("input")));
   }
 
   private O call(Message m) {

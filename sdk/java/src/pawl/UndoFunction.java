@@ -8,6 +8,9 @@ import java.util.List;
  * {@link Pawl#undo} or {@link Pawl#undoFinally}. Its name is recorded, so later releases must keep it. Like a {@link Workflow} it has no
  * state, and its fields may only be injected beans and settings, static or transient.
  *
+ * <p>I is the type of the step's input, or Void. If it lacks a field that another release has added, the code does not run, and the undo
+ * waits for a release that fits.
+ *
  * <pre>{@code
  * public class Refund extends UndoFunction<Integer, String> {
  *   public void run(Integer cents, String key, String receipt) throws IOException {
@@ -45,6 +48,10 @@ public abstract class UndoFunction<I, R> extends Actor {
     Codec results = Codec.of(Shape.of(getClass()).resolve(RUN.getGenericParameterTypes()[2]), "the result that " + name + " takes");
     I input = read(method.input(), "input", run.get("input"));
     R result = read(results, "the result", run.get("value"));
+    if (run.has("from_newer") || method.owner().inEdition2()) {
+      Readings.requireWhole(name, "input", Readings.lost(run.get("input"), method.input(), input, true));
+      Readings.requireWhole(name, "the result", Readings.lost(run.get("value"), results, result, run.has("from_newer")));
+    }
     Actions.perform(name, Codec.of(Void.class), ownKey -> {
       run(input, run.text("key"), result);
       return null;

@@ -18,9 +18,16 @@ final class Waivers {
 
   /** Parks a run, unless an operator has accepted the cause. That names the difference in words that are the same in each attempt. */
   static void parkUnlessWaived(Run run, String cause, String why) {
-    String name = cause.substring(0, Math.min(cause.length(), LONGEST_CAUSE));
     Waivers waivers = run.replay == null ? null : run.replay.waivers;
-    if (waivers != null && waivers.accepts && waivers.causes.add(name)) run.report(Message.of("waive").with("name", name));
-    if (waivers == null || !waivers.causes.contains(name)) throw run.park(why + ", or resume it with --accept recorded to go on as the code is");
+    if (waivers != null && waivers.accepts) waive(run, cause);
+    if (waivers == null || !waivers.causes.contains(shortened(cause))) throw run.park(why + ", or resume it with --accept recorded to go on as the code is");
+  }
+
+  static void waive(Run run, String cause) {
+    if (run.replay.waivers.causes.add(shortened(cause))) run.report(Message.of("waive").with("name", shortened(cause)));
+  }
+
+  private static String shortened(String cause) {
+    return cause.substring(0, Math.min(cause.length(), LONGEST_CAUSE));
   }
 }

@@ -1,0 +1,2 @@
+@pawl.Edition(2)
+package editions;
