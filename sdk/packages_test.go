@@ -38,6 +38,7 @@ func TestPackages(t *testing.T) {
 		p.sells("node out/app.js", 0)
 		p.sh(`node -e 'import("pawl/vercel-ai")'`) // it needs no framework
 	})
+	inParallel(t, "tools", func(t *testing.T) { testTools(t, packages) })
 	inParallel(t, "pip", func(t *testing.T) {
 		p := newProject(t, "venv/bin", tools+"/.bin")
 		p.installWheel(packages)
