@@ -6,6 +6,7 @@ import java.util.List;
 import pawl.*;
 
 /** Inserts an order exactly once, and deletes it if a later step fails. */
+@Edition(2)
 public class Shop {
   static final HikariDataSource POOL = new HikariDataSource();
   static final Database DB = new Database(POOL);

@@ -1,6 +1,8 @@
 // shop.mjs
 import pg from 'pg'
-import { Actor, close, database, Failure, serve, undo } from 'pawl'
+import { Actor, close, database, edition, Failure, serve, undo } from 'pawl'
+
+edition(2)
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
 pool.on('error', e => console.warn(`an idle connection is lost: ${e}`)) // without a listener, pg ends the process

@@ -1,7 +1,9 @@
 // Collects an invoice: four reminders, each with a late fee, until the bank's webhook reports a payment.
 
-import { actOn, Expired, receive, workflow, type Duration } from 'pawl'
+import { actOn, edition, Expired, receive, workflow, type Duration } from 'pawl'
 import { bank, mail } from './partners.js'
+
+edition(2)
 
 export interface Invoice {
   customer: string
@@ -27,4 +29,4 @@ export const dunning = workflow('dunning', async ({ customer, cents, term = '14d
   }
   await actOn('write off', bank, { book: 'write-offs', invoice, cents })
   return 'written off'
-}, { checked: true })
+})

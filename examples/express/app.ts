@@ -2,7 +2,9 @@
 
 import type { AddressInfo } from 'node:net'
 import express, { type ErrorRequestHandler } from 'express'
-import { Actor, close, Failure, later, serve } from 'pawl'
+import { Actor, close, edition, Failure, later, serve } from 'pawl'
+
+edition(2)
 
 class Conflict extends Failure {}
 

@@ -3,6 +3,7 @@ import static pawl.Pawl.*;
 import pawl.*;
 
 /** The stock: an actor for each city. If this process is killed, its methods run again. */
+@Edition(2)
 public class Stock extends Actor {
   record Sale(String order, String customer, int amount) {}
   record Charge(String order, int amount) {}

@@ -5,7 +5,9 @@
 
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
-import { Actor, Failure, once, PawlError, serve, start } from 'pawl'
+import { Actor, edition, Failure, once, PawlError, serve, start } from 'pawl'
+
+edition(2)
 
 class Order extends Actor {} // Go hosts it
 class Unpaid extends Failure {} // Java throws it

@@ -1,5 +1,7 @@
 // Runs an agent's loop with a function in the place of the model, and approves its refund.
-import { act, Actor, answer, ask, backoff, close, defer, follow, log, onAnswer, serve, start, tail } from 'pawl'
+import { act, Actor, answer, ask, backoff, close, defer, edition, follow, log, onAnswer, serve, start, tail } from 'pawl'
+
+edition(2)
 
 const patient = backoff({ attempts: 8, first: '500ms', timeout: '2m' })
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import pawl.*;
 
+@Edition(2)
 public class Chat extends Actor {
   static final CountDownLatch speaking = new CountDownLatch(1);
   boolean busy;

@@ -2,9 +2,11 @@
 
 import { openai } from '@ai-sdk/openai'
 import { tool, ToolLoopAgent } from 'ai'
-import { Actor, answer, ask, close, defer, Failure, follow, log, onAnswer, serve, start } from 'pawl'
+import { Actor, answer, ask, close, defer, edition, Failure, follow, log, onAnswer, serve, start } from 'pawl'
 import { durable, Stopped, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
+
+edition(2)
 
 const refund = tool({
   inputSchema: z.object({ order: z.number() }),

@@ -2,6 +2,7 @@
 import static pawl.Pawl.*;
 import pawl.*;
 
+@Edition(2)
 public class Chat extends Actor {
   PawlLog<String> messages;
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import pawl.*;
 
+@Edition(2)
 public class Invoices {
   public static class Customer extends Actor {
     public int bill(String month) {

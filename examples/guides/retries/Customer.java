@@ -5,6 +5,7 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicInteger;
 import pawl.*;
 
+@Edition(2)
 public class Customer extends Actor {
   static class Busy extends Failure {
     Busy() { super("the bank is busy"); }
@@ -25,7 +26,7 @@ public class Customer extends Actor {
         if (requests.incrementAndGet() == 1 || day.getMonth() == Month.FEBRUARY) throw new Busy();
       }, null, PATIENT, BANK, VOLUME.cost(amount));
       BILLED.add(day + ": paid at request " + requests);
-    } catch (Busy e) {
+    } catch (RuntimeException e) {
       if (outcomeUnknown(e)) BILLED.add(day + ": given up after " + requests + " requests");
       throw e;
     }

@@ -1,5 +1,7 @@
 // Bills three missed months under a retry policy and two limits. The bank is down for February.
-import { act, Actor, backoff, close, current, Failure, limit, outcomeUnknown, schedule, serve } from 'pawl'
+import { act, Actor, backoff, close, current, edition, Failure, limit, outcomeUnknown, schedule, serve } from 'pawl'
+
+edition(2)
 
 class Busy extends Failure {}
 const patient = backoff({ attempts: 3, first: '10ms', timeout: '1s', on: e => e instanceof Busy })

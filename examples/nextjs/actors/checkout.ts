@@ -1,14 +1,12 @@
 // The shop of the theatre: each transaction commits once, wherever the process dies.
 
-import { eq, sql } from 'drizzle-orm'
-import { database, Failure, sleep, workflow } from 'pawl'
+import { and, eq, gte, sql } from 'drizzle-orm'
+import { database, edition, sleep, workflow } from 'pawl'
 import { accounts, orm, payments, products, purchases } from '@/db'
 
-const db = database(orm)
+edition(2)
 
-class Declined extends Failure {
-  static code = 'Declined'
-}
+const db = database(orm)
 
 type Wish = { customer: string; product: string }
 
@@ -17,18 +15,19 @@ export const checkout = workflow('Checkout', async ({ customer, product }: Wish,
   const [{ cents }] = await db.transact('reserve', tx =>
     tx.update(products).set({ stock: sql`${products.stock} - 1` }).where(eq(products.name, product)).returning())
   await sleep('packing', '1s')
-  try {
-    await db.transact('charge', async tx => {
-      await tx.update(purchases).set({ status: 'paid' }).where(eq(purchases.id, id))
-      await tx.insert(payments).values({ purchase: id, cents })
-      const [account] = await tx.update(accounts).set({ cents: sql`${accounts.cents} - ${cents}` }).where(eq(accounts.customer, customer)).returning()
-      if (account.cents < 0) throw new Declined(`${customer} cannot pay`)
-    })
-  } catch (e) {
-    if (!(e instanceof Declined)) throw e
+  // The refusal is a result, which commits with the key. One that is thrown would be in doubt after a crash.
+  const paid = await db.transact('charge', async tx => {
+    const charged = await tx.update(accounts).set({ cents: sql`${accounts.cents} - ${cents}` })
+      .where(and(eq(accounts.customer, customer), gte(accounts.cents, cents))).returning()
+    if (charged.length === 0) return false
+    await tx.update(purchases).set({ status: 'paid' }).where(eq(purchases.id, id))
+    await tx.insert(payments).values({ purchase: id, cents })
+    return true
+  })
+  if (!paid) {
     await db.transact('put back', async tx => {
       await tx.update(products).set({ stock: sql`${products.stock} + 1` }).where(eq(products.name, product))
       await tx.update(purchases).set({ status: 'declined' }).where(eq(purchases.id, id))
     })
   }
-}, { checked: true })
+})

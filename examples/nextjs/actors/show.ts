@@ -1,6 +1,8 @@
 // Tickets for shows: no seat is sold twice, and a reservation that is not paid expires.
 
-import { Actor, Failure, later } from 'pawl'
+import { Actor, edition, Failure, later } from 'pawl'
+
+edition(2)
 
 export class Conflict extends Failure {
   static code = 'Conflict' // the build renames classes

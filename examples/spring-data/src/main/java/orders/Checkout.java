@@ -2,13 +2,10 @@ package orders;
 
 import java.time.Duration;
 import orders.bank.Accounts;
-import orders.bank.Declined;
-import pawl.Checked;
 import pawl.Database;
 import pawl.Workflow;
 
 /** Reserves a product, and charges for it or puts it back. The id of a run is that of its purchase. */
-@Checked
 public class Checkout extends Workflow {
   public record Wish(String customer, String product) {}
 
@@ -31,12 +28,14 @@ public class Checkout extends Workflow {
       return product.cents;
     });
     sleep("packing", Duration.ofSeconds(1));
-    try {
-      db.transact("charge", tx -> {
-        setStatus("paid");
-        accounts.charge(wish.customer(), id(), cents);
-      });
-    } catch (Declined e) {
+    // The refusal is a result, which commits with the key. One that is thrown would be in doubt after a crash.
+    boolean paid = db.transact("charge", Boolean.class, tx -> {
+      if (accounts.lockedBalance(wish.customer()) < cents) return false;
+      setStatus("paid");
+      accounts.charge(wish.customer(), id(), cents);
+      return true;
+    });
+    if (!paid) {
       db.transact("put back", tx -> {
         products.findLockedByName(wish.product()).stock++;
         setStatus("declined");

@@ -13,6 +13,11 @@ public class Accounts {
     this.jdbc = jdbc;
   }
 
+  /** No other transaction changes the balance until the caller's has ended. */
+  public int lockedBalance(String customer) {
+    return jdbc.queryForObject("SELECT cents FROM account WHERE customer = ? FOR NO KEY UPDATE", Integer.class, customer);
+  }
+
   @Transactional
   public void charge(String customer, String purchase, int cents) {
     jdbc.update("INSERT INTO payment VALUES (?, ?)", purchase, cents);

@@ -1,0 +1,4 @@
+@Edition(2)
+package tickets;
+
+import pawl.Edition;
