@@ -75,10 +75,10 @@ func (d *database) with(ctx context.Context, f func(*pgx.Conn) error) error {
 	return advised(err)
 }
 
-// session makes commits durable whatever the default of the server is or becomes at a reload, and keeps a plan that was
-// made for an empty table from scanning a full one.
+// session makes commits durable whatever the default of the server is or becomes at a reload, lets the warning for
+// noteWarning through, and keeps a plan that was made for an empty table from scanning a full one.
 const session = `SELECT set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), false);
-	SET default_transaction_isolation = 'read committed'; SET enable_seqscan = off; SET jit = off`
+	SET client_min_messages = warning; SET default_transaction_isolation = 'read committed'; SET enable_seqscan = off; SET jit = off`
 
 // pool returns connections that are opened on demand, and only to complete tables. Check, unless it is nil, is called for each new one.
 func (d *database) pool(size int32, check func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
@@ -87,6 +87,9 @@ func (d *database) pool(size int32, check func(context.Context, *pgx.Conn) error
 	c.BeforeConnect = d.configure
 	c.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
 		if _, err := conn.Exec(ctx, session); err != nil {
+			return err
+		}
+		if err := d.succeed(ctx, conn); err != nil {
 			return err
 		}
 		if err := d.checkWhole(ctx, conn); err != nil || check == nil {

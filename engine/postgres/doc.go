@@ -18,9 +18,11 @@
 //	postgres.go             the URL
 //	database.go             connections, and the errors that pass
 //	links.go                new connections, and hosts that fall silent
+//	abandoned.go            the end of sessions whose statements were given up
+//	commit.go               commits that no replica has confirmed
 //	schema.go, schema1.sql  the tables, and their versions
 //	tape.go, listen.go      the journal: a row for each frame
 //	turn.go                 the order in which processes without a keeper open the log
 //	shelf.go                the files of the store, and the view of the state
-//	examine.go              the checks of pawl doctor
+//	examine.go, space.go    the checks of pawl doctor
 package postgres

@@ -133,33 +133,6 @@ func (d *database) tables(ctx context.Context, conn *pgx.Conn) (engine.Finding, 
 	return engine.Found("schema", engine.Fine, "%s, version %d", d.schema, v), err
 }
 
-// disk reports the space in use, and the usual cause of a full disk. SQL does not show the free space.
-func (d *database) disk(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
-	if err := spill(ctx, conn); code(err) == codeDiskFull {
-		return engine.Found("space", engine.Warning, "the disk of PostgreSQL is full, so the keeper cannot write and callers wait: free space there, "+
-			"and look for unused slots in pg_replication_slots"), nil
-	}
-	var size, slots string
-	err := conn.QueryRow(ctx, `SELECT (SELECT pg_size_pretty(sum(pg_total_relation_size(relid))) FROM pg_stat_user_tables WHERE schemaname = $1),
-		(SELECT coalesce(string_agg(slot_name || ' (' || pg_size_pretty(pg_current_wal_lsn() - restart_lsn) || ')', ', '), '')
-		FROM pg_replication_slots WHERE NOT active)`, d.schema).Scan(&size, &slots)
-	if slots != "" {
-		return engine.Found("space", engine.Warning, "unused replication slots keep WAL until the disk is full: %s; drop them with pg_drop_replication_slot", slots), err
-	}
-	return engine.Found("space", engine.Fine, "the tables take %s; watch the free space on the server, which SQL does not show", size), err
-}
-
-// spill has the server write a temporary file of about 1 MiB. That needs no right, and no WAL, for lack of which the server would stop.
-func spill(ctx context.Context, conn *pgx.Conn) error {
-	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `SET LOCAL work_mem = '64kB'`)
-		if err == nil {
-			_, err = tx.Exec(ctx, `SELECT count(*) FROM generate_series(1, 75000)`)
-		}
-		return err
-	})
-}
-
 func (d *database) bloat(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 	var live, dead int64
 	var automatic bool

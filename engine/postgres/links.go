@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"sync"
@@ -20,12 +21,14 @@ import (
 type links struct {
 	mu           sync.Mutex
 	open         []link
-	good, silent string // the addresses that have answered last, and that have not
+	good, silent string  // the addresses that have answered last, and that have not
+	abandoned    []int64 // the marks of dropped connections, whose sessions the server may still have
 }
 
 type link struct {
 	socket  net.Conn
 	address string
+	mark    int64 // see markKey
 	since   time.Time
 	closed  <-chan struct{}
 }
@@ -54,11 +57,13 @@ func (d *database) configure(ctx context.Context, c *pgx.ConnConfig) error {
 		last = link{socket: socket.Quick(conn), address: address}
 		return last.socket, nil
 	}
-	c.AfterConnect = func(_ context.Context, conn *pgconn.PgConn) error {
+	c.OnNotice = noteWarning
+	c.AfterConnect = func(ctx context.Context, conn *pgconn.PgConn) error {
 		connected.Store(true)
-		last.since, last.closed = time.Now(), conn.CleanupDone()
+		last.since, last.closed, last.mark = time.Now(), conn.CleanupDone(), rand.Int64()
+		conn.CustomData()[markKey] = last.mark
 		d.links.add(last)
-		return nil
+		return watchSocket(ctx, conn)
 	}
 	return nil
 }
@@ -117,6 +122,7 @@ func (l *links) drop(before time.Time) {
 			return false
 		}
 		_ = k.socket.Close() // pgx may have closed it
+		l.abandoned = append(l.abandoned, k.mark)
 		if k.address == l.good {
 			l.good, l.silent = "", k.address
 		}

@@ -70,6 +70,9 @@ func (d *database) relay(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, `SELECT pg_advisory_lock_shared(`+inUse+`)`, d.schema); err != nil {
 		return err
 	}
+	if err := d.succeed(ctx, conn); err != nil {
+		return err
+	}
 	_, err := conn.Exec(ctx, `LISTEN "`+d.schema+`"`)
 	for err == nil {
 		d.listener.wake()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pawl-go/pawl/engine/shelf"
@@ -48,7 +49,11 @@ func (s *files) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
 	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	s.tenure, s.n = int64(tenure), 0
-	taken, err := s.conns.Exec(ctx, s.sql(`UPDATE pawl.head SET tenure = $1, n = 0 WHERE tenure <= $1`), s.tenure)
+	var taken pgconn.CommandTag
+	err := commit(ctx, s.conns, func(conn *pgx.Conn) (err error) {
+		taken, err = conn.Exec(ctx, s.sql(`UPDATE pawl.head SET tenure = $1, n = 0 WHERE tenure <= $1`), s.tenure)
+		return err
+	})
 	switch {
 	case err != nil:
 		return nil, s.failed("take over", err)
@@ -81,7 +86,10 @@ func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 	}
 	var result string
 	args := append([]any{s.tenure, s.n, names, ids, data}, columns(cells)...)
-	switch err := s.conns.QueryRow(ctx, s.sql(`SELECT pawl.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)`), args...).Scan(&result); {
+	err := commit(ctx, s.conns, func(conn *pgx.Conn) error {
+		return conn.QueryRow(ctx, s.sql(`SELECT pawl.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)`), args...).Scan(&result)
+	})
+	switch {
 	case err != nil:
 		return s.failed("save", err)
 	case result == "taken":

@@ -144,30 +144,37 @@ func (t *table) write() {
 	}
 }
 
-// insert names the expected place first, so that an attempt which the network has delayed cannot land behind
-// later frames. A frame whose commit was not answered may be in the log twice; readers skip the second.
+// insert appends a frame. A frame whose commit was not answered may be in the log twice; readers skip the second.
 func (t *table) insert(frame []byte, channel string) (at int64, err error) {
 	err = t.try(t.life, t.writer, func(ctx context.Context) error {
-		if at = t.known().At + 1; channel == "" {
-			if done, err := t.writer.Exec(ctx, t.nextSQL, frame, at); done.RowsAffected() == 1 || err != nil && code(err) != codeDuplicate {
-				return err
-			}
-		}
-		for expected, orLater := at, false; ; orLater = true {
-			if err := t.writer.QueryRow(ctx, t.insertSQL, frame, expected, channel, orLater).Scan(&at, nil); !errors.Is(err, pgx.ErrNoRows) {
-				return err
-			}
-			if orLater { // a rival was faster, or the table was replaced under this connection
-				if err := t.writer.AcquireFunc(ctx, func(c *pgxpool.Conn) error { return t.sameLog(ctx, c.Conn()) }); err != nil {
-					return err
-				}
-			}
-		}
+		return commit(ctx, t.writer, func(conn *pgx.Conn) (err error) {
+			at, err = t.insertOn(ctx, conn, frame, channel)
+			return err
+		})
 	})
 	if err == nil {
 		t.note(tape.Frame{At: at, Data: frame})
 	}
 	return at, err
+}
+
+// insertOn names the expected place first, so that an attempt which the network has delayed cannot land behind later frames.
+func (t *table) insertOn(ctx context.Context, conn *pgx.Conn, frame []byte, channel string) (at int64, err error) {
+	if at = t.known().At + 1; channel == "" {
+		if done, err := conn.Exec(ctx, t.nextSQL, frame, at); done.RowsAffected() == 1 || err != nil && code(err) != codeDuplicate {
+			return at, err
+		}
+	}
+	for expected, orLater := at, false; ; orLater = true {
+		if err := conn.QueryRow(ctx, t.insertSQL, frame, expected, channel, orLater).Scan(&at, nil); !errors.Is(err, pgx.ErrNoRows) {
+			return at, err
+		}
+		if orLater { // a rival was faster, or the table was replaced under this connection
+			if err := t.sameLog(ctx, conn); err != nil {
+				return at, err
+			}
+		}
+	}
 }
 
 // read returns up to 2,048 frames or about 4 MiB.

@@ -234,6 +234,9 @@ func (l *Log) settle() (read bool) {
 			}
 			return s.safe
 		}
+		if !s.safe && l.w.Tenure == s.Tenure { // a read has shown the frame, which the system may still lose
+			return false
+		}
 		l.flight = l.flight[1:]
 		l.settled(s)
 	}

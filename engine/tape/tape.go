@@ -11,7 +11,7 @@ type Tape interface {
 	Append(frame []byte, done func(at int64, err error))
 	// Read returns some of the frames from a place on, and waits for the first. Places rise and need not be
 	// dense. The error matches ErrTrimmed if frames from the place on were removed, and ErrLost if the log ends
-	// before the place.
+	// before the place. It may return a frame that is not safe yet; a safe frame makes all before it safe.
 	Read(ctx context.Context, from int64) ([]Frame, error)
 	// ReadSome is Read for about a number of bytes, and one frame at least.
 	ReadSome(ctx context.Context, from int64, bytes int) ([]Frame, error)
