@@ -109,18 +109,27 @@ func (s *service) Shelf(context.Context) (shelf.Shelf, error) { return redis.Ope
 func (s *service) Prepare(ctx context.Context) error { return kafka.Create(ctx, s.log) }
 
 func (s *service) Examine(ctx context.Context) ([]engine.Finding, error) {
-	s.state.Cluster = s.state.Cluster || redis.InCluster(ctx, s.state)
-	db, err := redis.Open(s.state)
-	if err != nil {
-		return nil, err
-	}
-	defer db.Close()
-	ofState, stateErr := db.Examine(ctx, s.now)
+	ofState, stateErr := s.examineState(ctx)
 	ofLog, logErr := kafka.Examine(ctx, s.log)
 	if logErr == nil {
 		ofLog = append(ofLog, s.examineHistory(ctx))
 	}
 	return append(ofLog, ofState...), errors.Join(logErr, stateErr)
+}
+
+// examineState also finds out whether Redis is a cluster, for the shelves that are opened later.
+func (s *service) examineState(ctx context.Context) (_ []engine.Finding, err error) {
+	if !s.state.Cluster {
+		if s.state.Cluster, err = redis.InCluster(ctx, s.state); err != nil {
+			return nil, err
+		}
+	}
+	db, err := redis.Open(s.state)
+	if err != nil {
+		return nil, err
+	}
+	defer db.Close()
+	return db.Examine(ctx, s.now)
 }
 
 // examineHistory only warns, since the engine works without its history.

@@ -17,7 +17,7 @@ type Config struct {
 	URL      string      // of a server, of sentinels (with master_name=NAME), or of a cluster (with addr=HOST:PORT)
 	Name     string      // the hash tag of all keys
 	Password string      // replaces that of the URL
-	TLS      *tls.Config // replaces the default of rediss://
+	TLS      *tls.Config // its authority and certificate are added to the settings of the URL
 	Cluster  bool        // the URL names a node of a cluster: see InCluster
 
 	CurrentPassword  func() string // asked for each new connection; unless it returns "", it replaces Password
@@ -36,21 +36,6 @@ func (c Config) credentials(user, password string) func() (string, string) {
 	return func() (string, string) { return user, cmp.Or(called(c.CurrentPassword), c.Password, password) }
 }
 
-// InCluster reports whether the one server of a URL is a node of a cluster with other primaries. Managed services
-// name a cluster by one address.
-func InCluster(ctx context.Context, c Config) bool {
-	db, err := c.client()
-	if err != nil {
-		return false
-	}
-	defer db.Close()
-	u, _ := url.Parse(c.URL) // client has checked it
-	if q := u.Query(); q.Has("master_name") || q.Has("addr") {
-		return false
-	}
-	return len(db.ClusterSlots(ctx).Val()) > 1 // other servers answer with an error
-}
-
 func (c Config) client() (redis.UniversalClient, error) {
 	u, err := url.Parse(c.URL)
 	if err != nil { // its text has the URL, which may have a password
@@ -62,7 +47,8 @@ func (c Config) client() (redis.UniversalClient, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the URL of the sentinels of Redis: %w", err)
 		}
-		o.CredentialsProvider, o.TLSConfig = c.credentials(o.Username, o.Password), cmp.Or(c.TLS, o.TLSConfig)
+		o.CredentialsProvider = c.credentials(o.Username, o.Password)
+		o.TLSConfig, o.Dialer = c.secured(o.TLSConfig, u.Hostname())
 		_, primary := o.CredentialsProvider()
 		o.SentinelPassword = cmp.Or(called(c.SentinelPassword), o.SentinelPassword, primary)
 		return redis.NewFailoverClient(o), nil
@@ -71,14 +57,16 @@ func (c Config) client() (redis.UniversalClient, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the URL of the cluster of Redis: %w", err)
 		}
-		o.CredentialsProvider, o.TLSConfig = c.credentials(o.Username, o.Password), cmp.Or(c.TLS, o.TLSConfig)
+		o.CredentialsProvider = c.credentials(o.Username, o.Password)
+		o.TLSConfig, o.Dialer = c.secured(o.TLSConfig, u.Hostname())
 		return redis.NewClusterClient(o), nil
 	}
 	o, err := redis.ParseURL(c.URL)
 	if err != nil {
 		return nil, fmt.Errorf("read the URL of Redis: %w", err)
 	}
-	o.CredentialsProvider, o.TLSConfig = c.credentials(o.Username, o.Password), cmp.Or(c.TLS, o.TLSConfig)
+	o.CredentialsProvider = c.credentials(o.Username, o.Password)
+	o.TLSConfig, o.Dialer = c.secured(o.TLSConfig, u.Hostname())
 	return redis.NewClient(o), nil
 }
 

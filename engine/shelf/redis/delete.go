@@ -21,7 +21,7 @@ func Delete(ctx context.Context, c Config) (err error) {
 		keys = append(keys, s.files()+f.ID)
 	}
 	if err := s.db.Unlink(ctx, keys...).Err(); err != nil {
-		return failed("delete", err)
+		return s.failed("delete", err)
 	}
 	return nil
 }

@@ -15,9 +15,10 @@ import (
 // managed servers do not offer CONFIG.
 func (s *Shelf) Examine(ctx context.Context, now func() time.Time) (_ []engine.Finding, err error) {
 	db := s.db
-	if cluster, ok := db.(*redis.ClusterClient); ok {
+	cluster, asCluster := db.(*redis.ClusterClient)
+	if asCluster {
 		if db, err = cluster.MasterForKey(ctx, s.head()); err != nil {
-			return nil, failed("examine", err)
+			return nil, s.failed("examine", err)
 		}
 	}
 	text, err := db.Info(ctx).Result()
@@ -25,7 +26,7 @@ func (s *Shelf) Examine(ctx context.Context, now func() time.Time) (_ []engine.F
 		return []engine.Finding{engine.Found("eviction", engine.Warning, "the user may not run INFO, so the settings of Redis are unknown: allow +info, or %s", checkPolicy)}, nil
 	}
 	if err != nil {
-		return nil, failed("examine", err)
+		return nil, s.failed("examine", err)
 	}
 	i := info{}
 	for line := range strings.Lines(text) {
@@ -33,6 +34,10 @@ func (s *Shelf) Examine(ctx context.Context, now func() time.Time) (_ []engine.F
 		i[name] = value
 	}
 	found := []engine.Finding{i.eviction(), i.memory(), i.copies()}
+	if i["cluster_enabled"] == "1" && !asCluster {
+		found = append(found, engine.Found("cluster", engine.Warning, "Redis is in cluster mode and is used as a single server, so the engine stops at a fail-over: "+
+			"let its nodes announce addresses that this machine reaches, and allow the user +cluster|slots"))
+	}
 	if usec := i.number("server_time_usec"); usec > 0 {
 		found = append(found, engine.CompareClock("Redis", now(), time.UnixMicro(usec)))
 	}

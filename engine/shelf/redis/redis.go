@@ -60,7 +60,7 @@ func (s *Shelf) files() string { return s.prefix + "file:" }
 func (s *Shelf) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
 	s.tenure, s.n = fmt.Sprintf("%016x", tenure), 0
 	if err := take.Run(ctx, s.db, []string{s.head()}, s.tenure).Err(); err != nil {
-		return nil, failed("take over", err)
+		return nil, s.failed("take over", err)
 	}
 	return s.Files(ctx)
 }
@@ -69,7 +69,7 @@ func (s *Shelf) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
 func (s *Shelf) Files(ctx context.Context) (files []shelf.File, err error) {
 	fields, err := list.Run(ctx, s.db, []string{s.names(), s.files()}).StringSlice()
 	if err != nil {
-		return nil, failed("list", err)
+		return nil, s.failed("list", err)
 	}
 	for f := range slices.Chunk(fields, 3) {
 		size, _ := strconv.ParseInt(f[2], 10, 64) // the script returns a number
@@ -82,7 +82,7 @@ func (s *Shelf) Files(ctx context.Context) (files []shelf.File, err error) {
 func (s *Shelf) Read(ctx context.Context, id string, off int64, n int) ([]byte, error) {
 	p, err := s.db.GetRange(ctx, s.files()+id, off, off+int64(n)-1).Bytes()
 	if err != nil {
-		return nil, failed("read", err)
+		return nil, s.failed("read", err)
 	}
 	return p, nil
 }
@@ -104,7 +104,7 @@ func (s *Shelf) Write(ctx context.Context, changes []shelf.Change) error {
 		}
 	}
 	if err := write.Run(ctx, s.db, []string{s.head(), s.names(), s.files()}, args...).Err(); err != nil {
-		return failed("save", err)
+		return s.failed("save", err)
 	}
 	s.n++
 	return nil
@@ -117,12 +117,11 @@ func (s *Shelf) ShowsCells() bool { return false }
 func (s *Shelf) Close() error { return s.db.Close() }
 
 // failed returns the error of a shelf for one of Redis.
-func failed(verb string, err error) error {
+func (s *Shelf) failed(verb string, err error) error {
 	_, answered := errors.AsType[redis.Error](err)
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
-	is := func(prefix string) bool { // Redis 6 wraps the error of a command in a script
-		return redis.HasErrorPrefix(err, prefix) || answered && strings.Contains(err.Error(), " -"+prefix+" ")
-	}
+	_, cluster := s.db.(*redis.ClusterClient)
+	is := func(prefix string) bool { return hasPrefix(err, prefix) }
 	switch {
 	case is("TAKEN"):
 		err = shelf.ErrTaken
@@ -132,13 +131,24 @@ func failed(verb string, err error) error {
 		err = fmt.Errorf("%w: raise maxmemory", shelf.ErrFull)
 	case is("NOAUTH") || is("WRONGPASS"):
 		err = fmt.Errorf("%w; name the password with redis_password_file=FILE or PAWL_REDIS_PASSWORD", err)
-	case is("MOVED"):
+	case is("MOVED") && !cluster:
 		err = fmt.Errorf("%w; this Redis is a node of a cluster: add addr=HOST:PORT to its URL", err)
-	case !answered && !untrusted && !errors.Is(err, redis.ErrClosed), slices.ContainsFunc(passing, is):
+	case !answered && !untrusted && !errors.Is(err, redis.ErrClosed), isPassing(err):
 		err = fmt.Errorf("%w: %w", shelf.ErrAway, err)
 	}
 	return fmt.Errorf("%s the state in Redis: %w", verb, err)
 }
 
-// passing are the errors of a Redis that is starting, failing over, busy, or unable to write to its disk.
-var passing = []string{"LOADING", "READONLY", "CLUSTERDOWN", "TRYAGAIN", "MASTERDOWN", "NOREPLICAS", "BUSY", "MISCONF", "max number of clients"}
+// hasPrefix reports whether a server has answered with an error of a kind. Redis 6 wraps the error of a command in a script.
+func hasPrefix(err error, prefix string) bool {
+	_, answered := errors.AsType[redis.Error](err)
+	return redis.HasErrorPrefix(err, prefix) || answered && strings.Contains(err.Error(), " -"+prefix+" ")
+}
+
+func isPassing(err error) bool {
+	return slices.ContainsFunc(passing, func(prefix string) bool { return hasPrefix(err, prefix) })
+}
+
+// passing are the errors of a Redis that is starting, failing over, busy, or unable to write to its disk. The client of
+// a cluster returns MOVED while the nodes disagree about the primary.
+var passing = []string{"MOVED", "LOADING", "READONLY", "CLUSTERDOWN", "TRYAGAIN", "MASTERDOWN", "NOREPLICAS", "BUSY", "MISCONF", "max number of clients"}

@@ -21,7 +21,7 @@ func TestErrorsOfScriptsInRedis6(t *testing.T) {
 		"-MISCONF Errors writing to the AOF file":                true,
 		"Unknown Redis command called from Lua script":           false,
 	} {
-		if err := failed("save", answer(script+text)); errors.Is(err, shelf.ErrAway) != away {
+		if err := new(Shelf).failed("save", answer(script+text)); errors.Is(err, shelf.ErrAway) != away {
 			t.Error(err)
 		}
 	}
