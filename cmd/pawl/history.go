@@ -18,6 +18,9 @@ func (c *commands) historyCommand() *cobra.Command {
 			if r.Bytes > 0 {
 				l.Add(r, "history", "", "history", strconv.Itoa(r.Invocations), cli.Moment(r.Since))
 			}
+			for _, h := range r.Holes {
+				l.Say("the history could not be written, and lacks what ended from %s to %s", cli.Moment(h.From), cli.Moment(h.To))
+			}
 			l.Say("the history has %.1f of %.0f MiB, for %s at most", float64(r.Bytes)/(1<<20), float64(r.MaxBytes)/(1<<20), cli.Short(r.MaxAge))
 			l.Say("search it: pawl invocations ls --since 7d, or --type TYPE --id ID")
 		})

@@ -10,9 +10,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
@@ -30,6 +29,10 @@ type service struct {
 	log     kafka.Config
 	state   redis.Config
 	now     func() time.Time
+
+	keepsHistory bool
+	logger       *slog.Logger
+	warned       sync.Once // of a fault of the history
 }
 
 // parse implements keeper.Parser.
@@ -41,7 +44,7 @@ func parse(u *url.URL, cfg *keeper.Config, o engine.Options) (_ keeper.Service, 
 		return nil, errors.New("a user stands before the brokers: write sasl=scram-sha-512&user=NAME&password_file=FILE")
 	}
 	q := keeper.Parameters(u.Query())
-	s := &service{brokers: strings.Split(u.Host, ","), now: o.Now}
+	s := &service{brokers: strings.Split(u.Host, ","), now: o.Now, keepsHistory: keepsHistory(cfg.Engine), logger: o.Logger}
 	cfg.History = s.history
 	s.log.Topic = cmp.Or(q.Take("topic"), "pawl."+o.App)
 	if o.Shard.Index > 0 {
@@ -89,24 +92,15 @@ func (s *service) Address() string {
 
 func (s *service) Tape(ctx context.Context) (tape.Tape, error) { return kafka.Open(ctx, s.log) }
 
-func (s *service) historyTopic() kafka.Config {
-	c := s.log
-	c.Topic, c.ReadBytes = c.Topic+".history", 1
-	return c
-}
-
-// history opens the topic of the history, and creates it if it is missing.
-func (s *service) history(ctx context.Context) (tape.Tape, error) {
-	c := s.historyTopic()
-	if err := kafka.Create(ctx, c); err != nil {
-		return nil, err
-	}
-	return kafka.Open(ctx, c)
-}
-
 func (s *service) Shelf(context.Context) (shelf.Shelf, error) { return redis.Open(s.state) }
 
-func (s *service) Prepare(ctx context.Context) error { return kafka.Create(ctx, s.log) }
+func (s *service) Prepare(ctx context.Context) error {
+	err := kafka.Create(ctx, s.log)
+	if err == nil && s.keepsHistory {
+		s.prepareHistory(ctx)
+	}
+	return err
+}
 
 func (s *service) Examine(ctx context.Context) ([]engine.Finding, error) {
 	ofState, stateErr := s.examineState(ctx)
@@ -130,23 +124,4 @@ func (s *service) examineState(ctx context.Context) (_ []engine.Finding, err err
 	}
 	defer db.Close()
 	return db.Examine(ctx, s.now)
-}
-
-// examineHistory only warns, since the engine works without its history.
-func (s *service) examineHistory(ctx context.Context) engine.Finding {
-	const check = "history topic"
-	c := s.historyTopic()
-	found, err := kafka.Examine(ctx, c)
-	switch {
-	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return engine.Found(check, engine.Fine, "the keeper creates %s when it needs it", c.Topic)
-	case err != nil:
-		return engine.Found(check, engine.Warning, "%v", err)
-	}
-	for _, f := range found {
-		if f.Level != engine.Fine {
-			return engine.Found(check, engine.Warning, "%s", f.Says)
-		}
-	}
-	return engine.Found(check, engine.Fine, "%s keeps its records until the keeper deletes them", c.Topic)
 }

@@ -41,7 +41,7 @@ func admin(t *testing.T, brokers string) *kadm.Client {
 
 // TestRealServers has all tests that need one real broker, since it takes long to start.
 func TestRealServers(t *testing.T) {
-	k, r := rig.Kafka(t, 1), rig.Redis(t)
+	k, r := rig.Kafka(t, 1, withACLs...), rig.Redis(t)
 	empty := func(*testing.T) string { return emptyURL(k, r.URL()) }
 	t.Run("broker killed", func(t *testing.T) {
 		s := keepertest.Open(t, empty(t), 2)
@@ -72,6 +72,8 @@ func TestRealServers(t *testing.T) {
 		})
 		s.Check()
 	})
+	t.Run("history away", func(t *testing.T) { historyAway(t, k, r) })
+	t.Run("history away for too long", func(t *testing.T) { historyAwayForTooLong(t, k, r) })
 	t.Run("topic with the default settings", func(t *testing.T) {
 		if _, err := admin(t, k.Brokers()).CreateTopic(t.Context(), 1, 1, nil, "pawl.test"); err != nil {
 			t.Fatal(err)

@@ -66,8 +66,9 @@ func TestHistoryThatExpires(t *testing.T) {
 	t.Parallel()
 	brokers := fake(t)
 	url := brokers + "?single=yes&redis=" + rig.Redis(t).URL()
-	keepertest.System(t, url)
-	keepertest.Finds(t, url, "history topic", engine.Fine, "the keeper creates")
+	keepertest.System(t, url+"&history=0")
+	keepertest.Finds(t, url+"&history=0", "history topic", engine.Fine, "the history is off")
+	keepertest.Finds(t, url, "history topic", engine.Warning, "does not exist")
 	if _, err := admin(t, strings.TrimPrefix(brokers, "kafka://")).CreateTopic(t.Context(), 1, 1, nil, "pawl.test.history"); err != nil {
 		t.Fatal(err)
 	}

@@ -135,7 +135,8 @@ type Engine struct {
 	offerBytes offerBytes
 
 	// indexer writes the rows of the indexes.
-	indexer indexer
+	indexer  indexer
+	pastAway atomic.Pointer[pastOutage] // nil unless the journal waits for the history
 	// past is the history: the excerpts of the deleted cycles of the journal.
 	past *chronicle.Chronicle
 

@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -114,7 +115,7 @@ func (e *Engine) ExamineWith(server func() []engine.Finding) { e.examineServer.S
 
 // findings returns the conditions that need an operator. mu is not held.
 func (e *Engine) findings() []engine.Finding {
-	found := append(e.examineIdentity(), e.examineFormats()...)
+	found := slices.Concat(e.examineIdentity(), e.examineFormats(), e.examinePast())
 	if server := e.examineServer.Load(); server != nil {
 		found = append(found, (*server)()...)
 	}

@@ -181,7 +181,9 @@ func mergeRetention(_ *engine.Inquiry, parts []Retention) Retention {
 		sum.Since, sum.JournalSince, sum.MaxAge = later(sum.Since, p.Since), later(sum.JournalSince, p.JournalSince), min(sum.MaxAge, p.MaxAge)
 		sum.Invocations, sum.InJournal = sum.Invocations+p.Invocations, sum.InJournal+p.InJournal
 		sum.Bytes, sum.MaxBytes = sum.Bytes+p.Bytes, sum.MaxBytes+p.MaxBytes
+		sum.Holes = append(sum.Holes, p.Holes...)
 	}
+	slices.SortFunc(sum.Holes, func(a, b Hole) int { return a.From.Compare(b.From) })
 	return sum
 }
 

@@ -14,4 +14,11 @@ type Retention struct {
 	MaxBytes     int64         `json:"max_bytes"`
 	JournalSince time.Time     `json:"journal_since"`
 	InJournal    int           `json:"in_journal"`
+	Holes        []Hole        `json:"holes,omitempty"` // the oldest first
+}
+
+// Hole is a time whose records have left the journal without reaching the history.
+type Hole struct {
+	From time.Time `json:"from"`
+	To   time.Time `json:"to"`
 }

@@ -37,6 +37,9 @@ type Vault interface {
 	Drop(ctx context.Context, receipt []byte) error
 }
 
+// ErrVault matches the error of Add if the vault has not taken the content.
+var ErrVault = errors.New("write history")
+
 // Segment describes the records of one cycle.
 type Segment struct {
 	Cycle        uint32
@@ -58,13 +61,14 @@ func ParseName(name string) (s Segment, ok bool) {
 	return s, err == nil && s.name() == name
 }
 
-// Chronicle is the segments in a directory. Calls of Add and Trim must not overlap; the other
+// Chronicle is the segments in a directory. Calls of Add, Skip and Trim must not overlap; the other
 // methods may be called at any time.
 type Chronicle struct {
 	fs       vfs.FS
 	dir      string
 	vault    Vault                     // may be nil
 	segments atomic.Pointer[[]Segment] // the oldest first
+	holes    atomic.Pointer[[]Hole]
 	cache    cache
 }
 
@@ -82,6 +86,7 @@ func Open(fs vfs.FS, dir string, vault Vault, unfinished uint32) *Chronicle {
 		}
 	}
 	c.segments.Store(&list)
+	c.holes.Store(new(c.listHoles(names, unfinished)))
 	return c
 }
 
@@ -103,12 +108,11 @@ func (c *Chronicle) Add(ctx context.Context, w *Writer) error {
 		return err
 	}
 	if c.vault != nil {
-		content, err = c.vault.Put(ctx, content)
+		if content, err = c.vault.Put(ctx, content); err != nil {
+			return fmt.Errorf("%w: %w", ErrVault, err)
+		}
 	}
-	if err == nil {
-		err = c.writeFile(c.path(w.segment), content)
-	}
-	if err != nil {
+	if err := c.writeFile(c.path(w.segment), content); err != nil {
 		return fmt.Errorf("write history: %w", err)
 	}
 	c.segments.Store(new(append(slices.Clip(c.Segments()), w.segment)))
@@ -146,12 +150,14 @@ func (c *Chronicle) syncDir(path string) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-// Trim deletes the oldest segments, until the others have ended after a time and fit into a size.
+// Trim deletes the oldest segments, until the others have ended after a time and fit into a size. The holes
+// before them go too.
 func (c *Chronicle) Trim(ctx context.Context, after time.Time, size int64) error {
 	list := c.Segments()
 	for _, s := range list {
 		size -= s.Bytes
 	}
+	var removed uint32 // the last cycle
 	for i, s := range list {
 		if size >= 0 && s.Ended > after.Unix() {
 			break
@@ -162,8 +168,9 @@ func (c *Chronicle) Trim(ctx context.Context, after time.Time, size int64) error
 			c.segments.Store(new(list[i:]))
 			return fmt.Errorf("delete old history: %w", err)
 		}
+		removed = s.Cycle
 	}
-	return nil
+	return c.trimHoles(func(h Hole) bool { return h.Last < removed || h.Ended <= after.Unix() })
 }
 
 func (c *Chronicle) remove(ctx context.Context, s Segment) error {

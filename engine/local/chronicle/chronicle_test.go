@@ -93,3 +93,24 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestHolesAreJoinedKeptAndTrimmed(t *testing.T) {
+	c := filled(t)
+	second := func(n uint32) time.Time { return time.Unix(int64(n), 0) }
+	skip := func(cycle uint32) error { return c.Skip(cycle, second(cycle-1), second(cycle)) }
+	w := NewWriter(6, second(5), second(6))
+	w.Append(queue.NewIndex(6, 0), []byte("record"))
+	if err := errors.Join(skip(4), skip(5), c.Add(t.Context(), w), skip(7)); err != nil {
+		t.Fatal(err)
+	}
+	want := []Hole{{5, 3, 5}, {7, 6, 7}}
+	if c = Open(c.fs, c.dir, nil, 8); !slices.Equal(c.Holes(), want) || !c.Skipped(7) || c.Skipped(8) {
+		t.Errorf("the holes are %v, want %v", c.Holes(), want)
+	}
+	if err := c.Trim(t.Context(), second(0), 0); err != nil || !slices.Equal(c.Holes(), want[1:]) {
+		t.Errorf("without segments the holes are %v: %v", c.Holes(), err)
+	}
+	if err := c.Trim(t.Context(), second(7), 0); err != nil || len(Open(c.fs, c.dir, nil, 8).Holes()) > 0 {
+		t.Errorf("a hole has outlasted the history: %v", err)
+	}
+}

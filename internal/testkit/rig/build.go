@@ -163,10 +163,10 @@ func Maven(t testing.TB, dir string) string {
 }
 
 // Kafka starts brokers that live until the test ends. It fails, or skips the test, where there is no Java.
-func Kafka(t testing.TB, brokers int) *servers.Kafka {
+func Kafka(t testing.TB, brokers int, settings ...string) *servers.Kafka {
 	t.Helper()
 	skipIf(t, "PAWL_SKIP_KAFKA")
-	k, err := servers.StartKafka(t.Context(), t.TempDir(), brokers)
+	k, err := servers.StartKafka(t.Context(), t.TempDir(), brokers, settings...)
 	if err != nil {
 		t.Fatalf("%v\nInstall a Java of version 17 or newer and maven, with a repository that it reaches, or set PAWL_SKIP_KAFKA=1 "+
 			"to leave the tests out that need them.", err)

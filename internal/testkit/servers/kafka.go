@@ -34,8 +34,8 @@ type Kafka struct {
 	running   []*spawn.Process
 }
 
-// StartKafka makes a cluster of brokers and starts them. Their libraries are fetched once, by Maven.
-func StartKafka(ctx context.Context, dir string, brokers int) (*Kafka, error) {
+// StartKafka makes a cluster of brokers and starts them. Their libraries are fetched once, by Maven. Settings are such as "num.partitions=2".
+func StartKafka(ctx context.Context, dir string, brokers int, settings ...string) (*Kafka, error) {
 	jars, err := libraries(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("fetch the libraries of Kafka: %w", err)
@@ -45,7 +45,7 @@ func StartKafka(ctx context.Context, dir string, brokers int) (*Kafka, error) {
 		return nil, err
 	}
 	k := &Kafka{dir: dir, jars: jars, addrs: addrs[:brokers], running: make([]*spawn.Process, brokers)}
-	if err := k.format(ctx, addrs[brokers:]); err != nil {
+	if err := k.format(ctx, addrs[brokers:], settings); err != nil {
 		return nil, fmt.Errorf("format Kafka: %w", err)
 	}
 	for i := range brokers {
@@ -107,7 +107,7 @@ func (k *Kafka) file(i int) string {
 }
 
 // format writes the configuration of each broker, and prepares its directory.
-func (k *Kafka) format(ctx context.Context, controllers []string) error {
+func (k *Kafka) format(ctx context.Context, controllers, settings []string) error {
 	id := "P" + rand.Text()[:20] + "A" // 16 bytes in base64
 	var voters []string
 	for i, addr := range controllers {
@@ -136,7 +136,7 @@ log.cleaner.dedupe.buffer.size=2097152
 broker.session.timeout.ms=3000
 broker.heartbeat.interval.ms=500
 `, i+1, strings.Join(voters, ","), addr, controllers[i], filepath.Join(k.dir, fmt.Sprintf("broker%d", i+1)), factor)
-		if err := os.WriteFile(k.file(i), []byte(config), 0o600); err != nil {
+		if err := os.WriteFile(k.file(i), []byte(config+strings.Join(settings, "\n")), 0o600); err != nil {
 			return err
 		}
 		args := slices.Concat(spawn.QuickJVM, []string{"-cp", k.jars, "kafka.tools.StorageTool", "format", "-t", id, "-c", k.file(i)})

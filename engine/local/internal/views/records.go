@@ -140,6 +140,9 @@ func (v *Views) Retention(maxAge time.Duration, maxBytes int64) *report.Retentio
 	for _, s := range slices.Backward(v.past.Segments()) {
 		r.Since, r.Invocations, r.Bytes = time.Unix(s.Began, 0), r.Invocations+s.Counted, r.Bytes+s.Bytes
 	}
+	for _, h := range v.past.Holes() {
+		r.Holes = append(r.Holes, report.Hole{From: time.Unix(h.Began, 0), To: time.Unix(h.Ended, 0)})
+	}
 	for cycle, n := range v.done.Sizes() {
 		if !v.past.Reaches(cycle) {
 			r.InJournal += n

@@ -128,5 +128,6 @@ type Ended interface {
 type History interface {
 	Blocks(ctx context.Context, scan chronicle.Scan) iter.Seq2[[]chronicle.Record, error]
 	Segments() []chronicle.Segment
+	Holes() []chronicle.Hole
 	Reaches(cycle uint32) bool
 }

@@ -39,6 +39,7 @@ export function History() {
           <${Facts} of=${[
             ['Journal', `${many(kept.in_journal, 'invocation')} since ${clock(kept.journal_since)}`],
             ['History', kept.bytes ? `${many(kept.invocations, 'invocation')} since ${clock(kept.since)}` : 'empty'],
+            ['It lacks', kept.holes?.map(hole => `${clock(hole.from)} to ${clock(hole.to)}`).join(', ')],
             ['Its size', on && `${mebibytes(kept.bytes)} of ${mebibytes(kept.max_bytes)}`],
           ]} />
         </div>
