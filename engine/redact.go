@@ -12,24 +12,32 @@ import (
 var (
 	toNextScheme  = regexp.MustCompile(`(?is).*?(://|%3A%2F%2F|$)`)
 	userInfo      = regexp.MustCompile(`(?s).*(@|%40)`)
-	passwordValue = regexp.MustCompile(`(?i)((?:password|secret|token)(?:=|%3D))[^&]*`)
+	passwordValue = regexp.MustCompile(`(?i)((?:password|secret|token)(?:\.\d+)?(?:=|%3D))[^&]*`)
 )
 
-// Redact returns the URL of an engine without its passwords, for logs and errors. Since a
+// hidden replaces a secret.
+const hidden = "xxxxx"
+
+// Redact returns the URL of an engine without its secrets, for logs and errors. Since a
 // password may have any characters, it removes everything between each "://" and the last "@"
-// before the next one.
-func Redact(rawURL string) string {
+// before the next one. Of the parameters it shows only the values that are known to be harmless.
+func Redact(rawURL string) string { return hideValues(hidePasswords(rawURL)) }
+
+func hidePasswords(rawURL string) string {
 	head := toNextScheme.FindString(rawURL) // it has no user, but may be a path with "@"
 	rawURL = head + toNextScheme.ReplaceAllStringFunc(rawURL[len(head):], func(part string) string {
-		return userInfo.ReplaceAllString(part, "xxxxx$1")
+		return userInfo.ReplaceAllString(part, hidden+"$1")
 	})
-	return passwordValue.ReplaceAllString(rawURL, "${1}xxxxx")
+	return passwordValue.ReplaceAllString(rawURL, "${1}"+hidden)
 }
 
 // ParseURL is url.Parse for lists of hosts too, with errors that quote no part of a password.
 func ParseURL(rawURL string) (*url.URL, error) {
 	u, err := parseHosts(rawURL)
-	if Redact(rawURL) == rawURL {
+	if hidePasswords(rawURL) == rawURL {
+		if quoting, ok := errors.AsType[*url.Error](err); ok {
+			quoting.URL = Redact(quoting.URL)
+		}
 		return u, err
 	}
 	if err != nil || torn(u) {

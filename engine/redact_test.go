@@ -4,11 +4,15 @@ import "testing"
 
 func TestRedact(t *testing.T) {
 	for raw, want := range map[string]string{
-		"local:/home/a@b/data":                        "local:/home/a@b/data",
-		"pawl://h:1?token_file=t":                     "pawl://h:1?token_file=t",
-		"kafka://b:1?redis=redis://:p@/?&@r:2&x=y":    "kafka://b:1?redis=redis://xxxxx@r:2&x=y",
-		"kafka://u:p@b?redis=redis%3A%2F%2F%3Ap%40r":  "kafka://xxxxx@b?redis=redis%3A%2F%2Fxxxxx%40r",
-		"postgres://h/db?password=p&sslpassword=q&x=": "postgres://h/db?password=xxxxx&sslpassword=xxxxx&x=",
+		"local:/home/a@b/data":                                  "local:/home/a@b/data",
+		"pawl://h:1?token_file=t":                               "pawl://h:1?token_file=t",
+		"kafka://b:1?redis=redis://:p@/?&@r:2&x=y":              "kafka://b:1?redis=redis://xxxxx@r:2&x=xxxxx",
+		"kafka://u:p@b?redis=redis%3A%2F%2F%3Ap%40r":            "kafka://xxxxx@b?redis=redis%3A%2F%2Fxxxxx%40r",
+		"postgres://h/db?password=p&sslpassword=q&x=":           "postgres://h/db?password=xxxxx&sslpassword=xxxxx&x=",
+		"postgres://h/db?shards=2&host.1=g&password.1=p":        "postgres://h/db?shards=2&host.1=g&password.1=xxxxx",
+		"postgres://h/db?pass%77ord=p&pwd=a&b&sslmode=require":  "postgres://h/db?pass%77ord=xxxxx&pwd=xxxxx&xxxxx&sslmode=require",
+		"kafka://b?redis.1=redis://r?auth=p&single=yes":         "kafka://b?redis.1=redis://r?auth=xxxxx&single=yes",
+		"kafka://b?redis=redis%3A%2F%2Fr%3Faddr%3Ds%26auth%3Dp": "kafka://b?redis=redis%3A%2F%2Fr%3Faddr%3Ds%26auth%3Dxxxxx",
 	} {
 		if got := Redact(raw); got != want {
 			t.Errorf("%s: got %s, want %s", raw, got, want)

@@ -28,6 +28,8 @@ func TestPasswordsAreNotPrinted(t *testing.T) {
 		"kafka:127.0.0.1:1?redis=" + redis,
 		"pawl://u:" + password + "@127.0.0.1:1",
 		"pawl://127.0.0.1:1?token=" + password,
+		"postgres://127.0.0.1:1/db?shards=2&password.1=" + password,
+		"postgres://127.0.0.1:port/db?pwd=" + password,
 		"local:data?redis=" + redis,
 	} {
 		for _, args := range []string{"ps", "doctor", "serve --listen 127.0.0.1:0", "run --app a -- true"} {
