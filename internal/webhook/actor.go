@@ -4,7 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"slices"
 	"time"
 
@@ -14,11 +14,14 @@ import (
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
-// The actor has one cell, and one method. That returns true if it should be called again.
+// The actor has one cell, and one method.
 const (
 	causesCell = "causes"
 	announce   = "announce"
 )
+
+// The method returns when it should be called again with the same causes. Processes of other releases know true and false.
+const atOnce, later, never = "true", `"later"`, "false"
 
 var theActor = engine.Actor{Type: topics.Reserved + "webhook", ID: "all"}
 
@@ -30,6 +33,11 @@ type cause struct {
 	Notice string    `json:"notice"` // the id
 	Sent   bool      `json:"sent,omitempty"`
 	Gone   time.Time `json:"gone,omitzero"`
+
+	// Each notice has its own retries, so that one which the receiver refuses holds no other back.
+	Pause time.Duration `json:"pause_ns,omitempty"` // after the last try
+	Retry time.Time     `json:"retry,omitzero"`
+	Short bool          `json:"short,omitempty"` // the receiver has answered 413
 }
 
 // announcer is the part of a component that its instances share.
@@ -46,23 +54,44 @@ func (a *announcer) actorType() *dispatch.Type {
 	}
 }
 
-// advance makes one step that has to be recorded before the next one, and reports whether another may follow.
-func (a *announcer) advance(causes map[string]*cause, now time.Time) (more bool, err error) {
+// advance makes one step that has to be recorded before the next one, and says when another may follow.
+func (a *announcer) advance(causes map[string]*cause, now time.Time) (next string, err error) {
 	problems, err := a.problems(a.life)
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	if note(causes, &problems, now) {
-		return true, nil
+		return atOnce, nil
 	}
-	for _, p := range problems.Items {
-		if c := causes[p.Cause]; !c.Sent {
-			err := a.post(a.noticeOf(c.Notice, p))
-			c.Sent = err == nil
-			return true, err
-		}
+	unsent := slices.DeleteFunc(problems.Items, func(p *report.Problem) bool { return causes[p.Cause].Sent })
+	if len(unsent) == 0 {
+		return never, nil
 	}
-	return false, nil
+	p := slices.MinFunc(unsent, func(p, q *report.Problem) int { return causes[p.Cause].Retry.Compare(causes[q.Cause].Retry) }) // a new one first
+	if wait := causes[p.Cause].Retry.Sub(now); wait > 0 && wait <= longestPause {                                               // else a clock was ahead
+		return later, nil
+	}
+	return atOnce, a.send(causes[p.Cause], p)
+}
+
+// send tries to send a notice, and notes the result in its cause. It returns an error only if the webhook is being stopped.
+func (a *announcer) send(c *cause, p *report.Problem) error {
+	r := usualRoom
+	if c.Short {
+		r = leastRoom
+	}
+	err := a.post(a.noticeOf(c.Notice, p, r))
+	if err == nil {
+		*c = cause{Notice: c.Notice, Sent: true}
+		return nil
+	}
+	if a.life.Err() != nil {
+		return err
+	}
+	c.Pause = min(2*max(c.Pause, a.Interval), longestPause)
+	c.Retry, c.Short = time.Now().Add(c.Pause), c.Short || errors.Is(err, errTooLarge)
+	a.Logger.Warn("the webhook has failed, and is tried again", "cause", p.Cause, "in", c.Pause, "error", err)
+	return nil
 }
 
 // note updates the causes, and reports whether one is new.
@@ -105,12 +134,12 @@ func (i *instance) Invoke(*dispatch.Attempt, *dispatch.Method, []byte) dispatch.
 	if i.recorded != nil && json.Unmarshal(i.recorded, &causes) != nil || causes == nil { // an operator has edited the cell
 		causes = map[string]*cause{}
 	}
-	more, err := i.advance(causes, time.Now())
+	next, err := i.advance(causes, time.Now())
 	if err != nil {
 		return dispatch.Result{Failure: &engine.Failure{Message: err.Error()}}
 	}
-	i.changed, _ = json.Marshal(causes) // it has only strings and times
-	return dispatch.Result{Value: fmt.Append(nil, more)}
+	i.changed, _ = json.Marshal(causes) // it has only plain values
+	return dispatch.Result{Value: []byte(next)}
 }
 
 func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {

@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-// Notice is the body of a POST. Its counts are those at the time of sending.
+// Notice is the body of a POST. Its counts are those at the time of sending. Long texts end with "...".
 type Notice struct {
 	ID    string    `json:"id"`   // is the same if the notice is sent again
 	Text  string    `json:"text"` // one message for a chat
@@ -36,7 +36,7 @@ type Notice struct {
 // postTimeout bounds one POST.
 const postTimeout = 10 * time.Second
 
-func (a *announcer) noticeOf(id string, p *report.Problem) *Notice {
+func (a *announcer) noticeOf(id string, p *report.Problem, r room) *Notice {
 	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Since: p.Since, Error: p.Error}, p.Name
 	if p.Report != nil {
 		n.Event, of = "report", p.Report.Of
@@ -51,6 +51,10 @@ func (a *announcer) noticeOf(id string, p *report.Problem) *Notice {
 			n.Step = in.At[0]
 		}
 	}
+	for _, name := range []*string{&n.App, &n.Workflow, &n.Method, &n.Example, &n.Step} {
+		*name = shortened(*name, r.name)
+	}
+	n.Error = shortened(n.Error, r.error)
 	n.Text = n.sentence()
 	return n
 }
@@ -64,17 +68,20 @@ func (n *Notice) sentence() string {
 		noun, list = "run", "runs"
 	}
 	if n.Step != "" {
-		state += " at " + n.Step
+		state += " at " + plain(n.Step)
 	}
-	subject := fmt.Sprintf("%d %ss of %s are %s, such as %s", n.Count, noun, n.Workflow+n.Method, state, n.Example)
+	of, example := plain(n.Workflow+n.Method), plain(n.Example)
+	subject := fmt.Sprintf("%d %ss of %s are %s, such as %s", n.Count, noun, of, state, example)
 	if n.Count == 1 {
-		subject = fmt.Sprintf("a %s of %s is %s (%s)", noun, n.Workflow+n.Method, state, n.Example)
+		subject = fmt.Sprintf("a %s of %s is %s (%s)", noun, of, state, example)
 	}
-	return fmt.Sprintf("%s: %s: %s\npawl %s ls --cause %s", n.App, subject, n.Error, list, n.Cause)
+	return fmt.Sprintf("%s: %s: %s\npawl %s ls --cause %s", plain(n.App), subject, plain(n.Error), list, n.Cause)
 }
 
 // A redirect would turn the POST into a GET, whose success says nothing.
 var client = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+
+var errTooLarge = errors.New("send the notice: the receiver answers 413, so the next try is shorter")
 
 // post sends a notice. Its error does not have the URL.
 func (a *announcer) post(n *Notice) error {
@@ -96,6 +103,9 @@ func (a *announcer) post(n *Notice) error {
 		return fmt.Errorf("send the notice: %w", err)
 	}
 	defer answer.Body.Close()
+	if answer.StatusCode == http.StatusRequestEntityTooLarge {
+		return errTooLarge
+	}
 	if answer.StatusCode/100 != 2 {
 		return fmt.Errorf("send the notice: the receiver answers %s", answer.Status)
 	}

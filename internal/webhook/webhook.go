@@ -5,7 +5,7 @@
 // restart nor a second process repeats an announcement:
 //
 //	a cause appears   it is recorded, with the id of its notice
-//	                  the notice is sent, until the receiver answers with 2xx
+//	                  the notice is sent, until the receiver answers with 2xx; other notices do not wait for it
 //	                  that is recorded. A crash before this record sends the notice again, with the same id
 //	the cause is gone it is forgotten after 10 minutes, so that a resume that fails again sends nothing
 package webhook
@@ -113,7 +113,7 @@ func (cfg *Config) watch(ctx context.Context, eng engine.Engine) error {
 	return nil
 }
 
-// settle calls the actor until it has nothing to do, unless the causes are the given ones. It returns the causes, or nil after an error.
+// settle calls the actor until it has nothing to do, unless the causes are the given ones. It returns the causes, or nil if work is left.
 func (a *announcer) settle(ctx context.Context, settled []string) ([]string, error) {
 	problems, err := a.problems(ctx)
 	if err != nil {
@@ -133,7 +133,9 @@ func (a *announcer) settle(ctx context.Context, settled []string) ([]string, err
 			return nil, err
 		case o.Failure != nil:
 			return nil, errors.New(o.Failure.Text())
-		case string(o.Value) != "true":
+		case string(o.Value) == later:
+			return nil, nil
+		case string(o.Value) != atOnce:
 			return causes, nil
 		}
 	}

@@ -33,6 +33,7 @@ type receiver struct {
 	*httptest.Server
 	notices  chan webhook.Notice
 	refusals atomic.Int32
+	refuses  func(n webhook.Notice, size int64) (status int) // 0: it takes the notice; may be nil
 }
 
 func newReceiver(t *testing.T) *receiver {
@@ -41,6 +42,12 @@ func newReceiver(t *testing.T) *receiver {
 		var n webhook.Notice
 		if err := json.NewDecoder(req.Body).Decode(&n); err != nil || req.Header.Get("Idempotency-Key") != n.ID {
 			t.Errorf("the notice %+v has the key %q: %v", n, req.Header.Get("Idempotency-Key"), err)
+		}
+		if r.refuses != nil {
+			if status := r.refuses(n, req.ContentLength); status != 0 {
+				w.WriteHeader(status)
+				return
+			}
 		}
 		if r.refusals.Add(-1) >= 0 {
 			w.WriteHeader(http.StatusServiceUnavailable)
@@ -154,5 +161,49 @@ func TestAnApplicationTakesTheURLFromItsEnvironment(t *testing.T) {
 	must(t, pawl.Offer(ctx, greet.Ref("ann"), "paid", true))
 	if n := r.next(t, "a report of greet is waiting for a decision (greet/ann)"); n.Event != "report" {
 		t.Errorf("the notice is %+v", n)
+	}
+}
+
+func TestARefusedNoticeHoldsNoOtherBack(t *testing.T) {
+	dir, r := t.TempDir(), newReceiver(t)
+	r.refuses = func(n webhook.Notice, _ int64) int {
+		if n.Example == "order/ann" {
+			return http.StatusBadRequest
+		}
+		return 0
+	}
+	s := openShop(t, dir, r.URL)
+	defer s.stop()
+	s.park("ann", "no address")
+	s.park("ann2", "no address")
+	s.park("bob", "too heavy")
+	r.next(t, "too heavy")
+}
+
+func TestANoticeIsShortAndItsTextIsPlain(t *testing.T) {
+	dir, r := t.TempDir(), newReceiver(t)
+	sizes := make(chan int64, 100) // has room for all notices of the test
+	r.refuses = func(_ webhook.Notice, size int64) int {
+		if sizes <- size; size > 1024 {
+			return http.StatusRequestEntityTooLarge
+		}
+		return 0
+	}
+	s := openShop(t, dir, r.URL)
+	defer s.stop()
+	s.park("ann", "<!channel> \x1b")
+	if n := r.next(t, `&lt;!channel&gt; \x1b`); !strings.Contains(n.Error, "<!channel> \x1b") {
+		t.Errorf("the member error is %q", n.Error)
+	}
+	s.park("bob", "[a](b) @here c@d")
+	r.next(t, "[a]\u200b(b) @\u200bhere c@d")
+	s.park(strings.Repeat("<", 200), strings.Repeat("é\x00<", 20_000))
+	r.next(t, "...")
+	s.park(strings.Repeat("b", 200), strings.Repeat("\a", 20_000)) // longer in the member error than in the text
+	r.next(t, `\a...`)
+	for len(sizes) > 0 {
+		if size := <-sizes; size > 4096 {
+			t.Errorf("a notice has %d bytes", size)
+		}
 	}
 }
