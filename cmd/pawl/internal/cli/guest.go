@@ -22,6 +22,9 @@ import (
 // guestPatience is how long a command waits for a keeper: longer than a take-over lasts.
 const guestPatience = 10 * time.Second
 
+// SharedAdvice says what to do when an application on other systems does not answer.
+const SharedAdvice = "if the application runs, its servers hold it up: mend what pawl doctor finds on them; else start it"
+
 // Shared reports whether a name is the URL of an engine on other systems, such as kafka://.
 // No /v1 answers at its addresses.
 func Shared(name string) bool {
@@ -53,7 +56,7 @@ func (c *CLI) visit(ctx context.Context, engineURL string) (*client.Client, erro
 	if err != nil {
 		return nil, &Failure{
 			Exit: v1.ExitNobody, Text: fmt.Sprintf("the application %q is not reachable: %v", o.App, err),
-			Next: "start it, or name another one with --app NAME or PAWL_APP",
+			Next: SharedAdvice + ", or name another one with --app NAME or PAWL_APP",
 		}
 	}
 	m, err := Join(ctx, eng, o.App, o.Logger)

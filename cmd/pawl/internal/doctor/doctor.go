@@ -72,12 +72,14 @@ func (c *commands) examine(ctx context.Context, dir string) []finding {
 	out := []finding{{"version", true, cli.Version()}}
 	out = append(out, c.examineEngine(ctx)...)
 	out = append(out, examineClock(), finding{"time zones", true, cron.Zones()}, examineFiles(openFiles()))
-	if named := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE")); cli.Shared(named) {
+	if named := c.engineName(); cli.Shared(named) {
 		told := slices.ContainsFunc(out, isLosses) // the processes know all losses that the log records
 		return append(out, slices.DeleteFunc(c.examineServers(ctx, named), func(f finding) bool { return told && isLosses(f) })...)
 	}
 	return append(out, examineData(ctx, dir)...)
 }
+
+func (c *commands) engineName() string { return cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE")) }
 
 func isLosses(f finding) bool { return f.Check == "losses" }
 
@@ -182,7 +184,7 @@ func examineVersion(mine, its string) finding {
 // advice returns the text of an error, followed by the next step for the user.
 func (c *commands) advice(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
-		return noKeeper + "; " + noKeeperAdvice
+		return noKeeper + "; " + c.noKeeperAdvice()
 	}
 	if _, next := c.Meaning(err); next != "" {
 		return err.Error() + "; " + next

@@ -8,17 +8,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/control"
 	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
-// These replace the error of a command that has waited for the engine in vain.
-const (
-	noKeeper       = "no keeper answers"
-	noKeeperAdvice = "start the server, or more than half of the hosts; pawl doctor --data DIR on each of them names the cause"
-)
+// noKeeper replaces the error of a command that has waited for the engine in vain.
+const noKeeper = "no keeper answers"
 
 // examinePeers asks the running host of a data directory why there is no keeper. It reports nothing if no host
 // runs there, or if the host has a keeper.
@@ -52,4 +50,12 @@ func examinePeers(ctx context.Context, dir string) (out []finding) {
 			o.Promises, voters, strings.Join(others, "; "))})
 	}
 	return out
+}
+
+// noKeeperAdvice says what to do when no keeper answers.
+func (c *commands) noKeeperAdvice() string {
+	if cli.Shared(c.engineName()) {
+		return cli.SharedAdvice
+	}
+	return "start the server, or more than half of the hosts; pawl doctor --data DIR on each of them names the cause"
 }

@@ -54,7 +54,7 @@ If the time is over, it says what is missing.`,
 			}
 			since = time.Time{}
 			if errors.Is(err, context.DeadlineExceeded) {
-				err = &cli.Failure{Exit: v1.ExitNobody, Text: noKeeper, Next: noKeeperAdvice}
+				err = &cli.Failure{Exit: v1.ExitNobody, Text: noKeeper, Next: c.noKeeperAdvice()}
 			}
 			if !c.mayPass(err) || cmd.Context().Err() != nil || time.Now().After(end) {
 				return err
