@@ -37,15 +37,15 @@ func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	if c.ofRuns {
 		cmd.Flags().StringVar(&f.Type, "workflow", "", "of this workflow")
 		cmd.Flags().StringVar(&f.Prefix, "prefix", "", "whose ids begin with this")
-		cmd.Flags().StringVar(&f.Until, "until", "", "created before then")
+		c.MomentFlag(cmd, &f.Until, "until", "created before then")
 		_ = cmd.RegisterFlagCompletionFunc("workflow", c.CompleteType)
 	} else {
 		c.actorFilterFlags(cmd, f)
 	}
-	cmd.Flags().StringVar(&f.Status, "status", "", "one or more, with commas, of "+strings.Join(statusWords(), ", "))
+	cli.WordsFlag(cmd, &f.Status, "status", "one or more, with commas, of "+strings.Join(statusWords(), ", "))
 	cmd.Flags().StringVar(&f.Error, "with-error", "", "whose last error contains this text")
 	cmd.Flags().StringVar(&f.Cause, "cause", "", "with this cause, as pawl problems names it")
-	cmd.Flags().StringVar(&f.Since, "since", "", "created since then: 10m, 7d, or 2026-01-02T15:04:05Z")
+	c.MomentFlag(cmd, &f.Since, "since", "created since then: 10m, 7d, 2026-01-02, or 2026-01-02T15:04:05Z")
 	cmd.Flags().Func("label", "runs with this label, as `KEY=VALUE`; may be repeated", func(label string) error {
 		f.Label = strings.TrimPrefix(f.Label+","+cmp.Or(label, "="), ",")
 		_, err := engine.ParseLabelFilter(f.Label)
@@ -63,10 +63,10 @@ func (c *commands) actorFilterFlags(cmd *cobra.Command, f *client.Filter) {
 	cmd.Flags().StringVar(&f.Method, "method", "", "of this method")
 	cmd.Flags().StringVar(&f.Only, "only", "", "runs (of workflows, for as long as they keep their ids), or reports")
 	cmd.Flags().StringVar(&f.Prefix, "prefix", "", "of actors whose ids begin with this")
-	cmd.Flags().StringVar(&f.Form, "form", "", "one or more of call, tell, nested")
+	cli.WordsFlag(cmd, &f.Form, "form", "one or more of call, tell, nested")
 	cmd.Flags().StringVar(&f.Root, "root", "", "nested in this invocation, at any depth")
 	cmd.Flags().StringVar(&f.Key, "key", "", "with this idempotency key")
-	cmd.Flags().StringVar(&f.Until, "until", "", "created before then; with --since, --until or --id, the history is searched too")
+	c.MomentFlag(cmd, &f.Until, "until", "created before then; with --since, --until or --id, the history is searched too")
 	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 }
 

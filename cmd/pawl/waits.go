@@ -19,7 +19,8 @@ func (c *commands) waitsCommand() *cobra.Command {
 		Example: `  pawl waits -w
   pawl waits --at 5m`,
 	}
-	at := cmd.Flags().String("at", "", "the picture of a moment in the last 10 minutes: 5m, or 2026-01-02T15:04:05Z")
+	at := new(string)
+	c.MomentFlag(cmd, at, "at", "the picture of a moment in the last 10 minutes: 5m, or 2026-01-02T15:04:05Z")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/waits", parameters{"at": *at}, c.drawWaits)
 	}

@@ -18,7 +18,11 @@ const filter = "type id prefix method status form root key error cause since unt
 func queryOf(v url.Values) (q engine.Query, err error) {
 	v = maps.Clone(v)
 	if v.Has("status") {
-		v.Set("status", string(engine.Status(v.Get("status")).Current()))
+		words := strings.Split(v.Get("status"), ",")
+		for i, word := range words {
+			words[i] = string(engine.Status(word).Current())
+		}
+		v.Set("status", strings.Join(words, ","))
 	}
 	q = engine.Query{
 		Type: v.Get("type"), ID: v.Get("id"), Prefix: v.Get("prefix"), Method: v.Get("method"), Status: engine.Status(v.Get("status")),

@@ -72,6 +72,7 @@ func (c *CLI) Root(examples string, commands ...*cobra.Command) *cobra.Command {
 	_ = flags.SetAnnotation("output", MayBeEmpty, []string{"true"}) // it is there
 	root.AddCommand(commands...)
 	readAsTyped(root)
+	c.warnOfRepeats(root)
 	return root
 }
 
