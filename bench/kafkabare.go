@@ -117,10 +117,10 @@ func (j *job) respond(ctx context.Context) error {
 	return err
 }
 
-// deleteTopics deletes the topic of an engine, and those of the exchange beside it.
+// deleteTopics deletes the topics of an engine, and those of the exchange beside it.
 func (x *exchange) deleteTopics(ctx context.Context) error {
 	name := x.name
-	answers, err := kadm.NewClient(x.Client).DeleteTopics(ctx, name, name+requests, name+responses, name+appends)
+	answers, err := kadm.NewClient(x.Client).DeleteTopics(ctx, name, name+".history", name+requests, name+responses, name+appends)
 	for _, a := range answers {
 		if !errors.Is(a.Err, kerr.UnknownTopicOrPartition) {
 			err = errors.Join(err, a.Err)
