@@ -52,6 +52,7 @@ func (w *world) run() error {
 		if w.life != nil {
 			w.life.close()
 		}
+		time.Sleep(time.Second) // the time of a bubble stops at its end, and a waiting action has a short timer that nothing interrupts
 	}()
 	if err := w.outbox.begin(); err != nil {
 		return err
