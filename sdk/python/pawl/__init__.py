@@ -29,6 +29,7 @@ from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
 from ._calls.workflow import Workflow, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
+from ._running.edition import edition
 from ._running.limit import Limit, limited
 from ._running.log import Log
 from ._running.map import Map
@@ -44,7 +45,7 @@ __all__ = [
     "Topic", "Undo", "act", "answer", "around", "ask", "attach", "call", "cancelled", "check", "close", "connect", "current",
     "label", "later", "limited", "now", "on_answer", "once", "outside", "read_only", "schedule", "serve", "start", "tail", "tell",
     "undo", "undone_id", "unschedule", "wait", "with_label", "is_refusal", "outcome_unknown",
-    "Status", "cancel", "defer",
+    "edition", "Status", "cancel", "defer",
     "UndoFunction", "finally_", "undo_function",
     "RunInfo", "StepInfo", "set_label", "RedoPlan", "RedoStep",
     "Declaration", "KEEP_STEP", "READ_STEP", "REPEAT_STEP",

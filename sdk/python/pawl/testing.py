@@ -106,6 +106,7 @@ class _Exploration(Link):
         self._cues: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
         self._interrupt: Callable[[], object] | None = None  # ends the scenario, while it runs
         self._stuck = False
+        self._unexpected: Exception | None = None  # of the last try in this run that has had one
         self.on_dismissal = lambda: self._cues.put(None)
 
     def play(self, scenario: Callable[[], object]) -> Report:
@@ -113,6 +114,7 @@ class _Exploration(Link):
         raised: BaseException | None = None
         while (cue := self._cues.get()) and cue["op"] == "scenario":
             try:
+                self._unexpected = None
                 self._run(scenario)
                 self.send({"op": "verdict"})
             except (KeyboardInterrupt, SystemExit):
@@ -124,7 +126,9 @@ class _Exploration(Link):
         if cue is None:
             raise PawlError("unavailable", f"the engine of the exploration has failed: {self.failure}")
         if "error" in cue:
-            raise AssertionError(cue["error"]["message"]) from raised
+            report = cue["error"]["message"]
+            is_parked = self._unexpected is not None and type(self._unexpected).__name__ in report.partition("\n")[0]
+            raise AssertionError(report) from self._unexpected if is_parked else raised
         return Report(cue["value"]["runs"], cue["value"]["complete"])
 
     def _run(self, scenario: Callable[[], object]) -> None:
@@ -147,6 +151,9 @@ class _Exploration(Link):
             log.error("%s", report["error"]["message"])  # not every wait can be interrupted
             self._stuck = True
             interrupt()
+
+    def note_unexpected(self, error: Exception) -> None:
+        self._unexpected = error
 
     def where(self, error: BaseException | None = None) -> Message:
         frames = reversed(list(traceback.walk_tb(error.__traceback__))) if error else traceback.walk_stack(inspect.currentframe())

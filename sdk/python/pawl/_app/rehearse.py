@@ -75,6 +75,8 @@ def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
     """Returns the answer to a request that describes types. The engine may run their workflows meanwhile."""
     if any(WORKFLOW in t.methods for t in types):
         watch_pools()
+    if any("edition" in t.description for t in types):
+        own.need("edition")
     own.rehearsals[number := next(_numbers)] = {t.name: t for t in types}
     described = request | {"types": {t.name: t.description for t in types}, "rehearsal": number}
     found = block(own.request(described), f"await asyncio.to_thread(pawl.{request['op']}, ...)")["value"]

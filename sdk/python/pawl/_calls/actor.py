@@ -25,10 +25,12 @@ class Actor:
 
     The class statement may have the keywords `type`, the name of the type; `was`, the former names
     of fields and methods by their present ones; `idle`, the time in memory without use;
-    `indexes`, the fields by whose values `find` and `count` look actors up; and `park_on_panic`, which
-    parks an invocation that has undos after an unexpected exception. By default the undos are sent.
+    and `indexes`, the fields by whose values `find` and `count` look actors up.
     `actions_only` declares that the methods touch the outside world only in actions; a call then
     needs one commit instead of two.
+
+    `park_on_panic` is deprecated, since `edition(2)` includes it. It parks an invocation that has undos
+    after an unexpected exception. Without it, edition 1 sends the undos.
     """
 
     id: str

@@ -86,9 +86,9 @@ async def stop(ids: list[str], reason: str) -> None:
     await request({"op": "stop", "invs": ids} | ({} if reason == "" else {"reason": text("a reason", reason)}))
 
 
-def _once(name: str | None, undo: Undo | None, declared: Declaration | None) -> Message:
+def _once(name: str | None, target: Target, m: Message, undo: Undo | None, declared: Declaration | None) -> Message:
     run = running("once", ": elsewhere use start(method, input, key=...)")
-    options = undo_members(run, undo) | declared_members(run, declared)
+    options = undo_members(run, undo, m, target.method.result_type) | declared_members(run, declared)
     if name is None and run.is_workflow:  # the engine names the call
         return options
     return {"name": text("the name of a call made once", name), **options}
@@ -105,8 +105,9 @@ def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo
 def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Any:
     """Calls any method from an event loop, also a plain one: `await call(stock.reserve, 2)`."""
     target = target_of(method)
-    options = _once(once, undo, declared) if once is not None or undo or declared else {}
-    return tracked(f"its call of {target.method.name}", _call(target, target.members(input) | options | deadline_members(within)))
+    m = target.members(input)
+    options = _once(once, target, m, undo, declared) if once is not None or undo or declared else {}
+    return tracked(f"its call of {target.method.name}", _call(target, m | options | deadline_members(within)))
 
 
 @overload
@@ -115,8 +116,9 @@ def once(name: str, method: Callable[[], R], /, *, undo: Undo | None = None, dec
 def once(name: str, method: Callable[[I], R], input: I, /, undo: Undo | None = None, *, declared: Declaration | None = None) -> R: ...
 def once(name: str, method: Any, input: Any = ..., /, undo: Undo | None = None, *, declared: Declaration | None = None) -> Any:
     """Makes a call once over all attempts of this method. A later attempt finds it by its name."""
-    options, target = _once(name, undo, declared), target_of(method)
-    return _as_declared(target, target.members(() if input is ... else (input,)) | options, f", once={name!r}")
+    target = target_of(method)
+    m = target.members(() if input is ... else (input,))
+    return _as_declared(target, m | _once(name, target, m, undo, declared), f", once={name!r}")
 
 
 @overload

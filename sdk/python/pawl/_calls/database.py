@@ -1,6 +1,7 @@
 """Transactions in the application's own PostgreSQL as actions, and tells as a part of a transaction."""
 
 import asyncio
+import functools
 import inspect
 import os
 from collections.abc import Callable
@@ -8,9 +9,11 @@ from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args, overload
 
 from .._running.context import context
-from .._running.drivers import Django, driver_of, execute, has_autocommitted
+from .._running.drivers import driver_of, execute, has_autocommitted
+from .._running.edition import Edition
 from .._running.misuse import misuse, suspect
 from .._running.pruned import check_not_pruned
+from .._running.readings import lost_by
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
 from .._values.data import Codec, at, codec, hints_of, loose
@@ -53,11 +56,11 @@ class Database(Generic[Tx]):
     """Makes transactions usable as actions: `db = Database(pool)`.
 
     The source is a pool of psycopg_pool, whose connections the code gets, or a sessionmaker of SQLAlchemy 2, whose
-    sessions it gets. Plain methods need a plain source, and async methods an async one. The database needs the table
-    that `pawl database schema` prints. Without an isolation level, transactions have that of the connection.
+    sessions it gets. With a plain source the code is plain too, and for an async method it runs in a thread. An async
+    source needs an async method. The database needs the table that `pawl database schema` prints.
+    Without an isolation level, transactions have that of the connection.
 
-    With `django.db.connection` as the source, the code runs inside `atomic()`, so the ORM joins the transaction. That
-    code is always plain; for an async method it runs in a thread.
+    With `django.db.connection` as the source, the code runs inside `atomic()`, so the ORM joins the transaction.
     """
 
     def __init__(
@@ -91,10 +94,7 @@ class Database(Generic[Tx]):
         returns = _hints(code).get("return", Any) if returns is None else returns
         work = _committing(name, returns, code)
 
-        def try_work(key: str) -> Any:
-            return self._try(key, work)
-
-        return _act(*actor, name, try_work, *options, TRANSACTION, returns=returns)
+        return _act(*actor, name, self._code(lambda key: self._try(key, work)), *options, TRANSACTION, returns=returns)
 
     @overload
     def transact_on(
@@ -116,9 +116,7 @@ class Database(Generic[Tx]):
         returns = hints.get("return", Any) if returns is None else returns
         work = _committing(name, returns, code, rest[0])
 
-        def one_try(_input: object, key: str) -> Any:
-            return self._try(key, work)
-
+        one_try = self._code(lambda key: self._try(key, work), with_input=True)
         one_try.__annotations__ = {"_input": hints.get(_second_parameter(code), Any)}  # act_on may need it to encode
         return _act_on(*actor, name, one_try, *rest, TRANSACTION, returns=returns)
 
@@ -147,7 +145,7 @@ class Database(Generic[Tx]):
                 if undone.state == "new":
                     await check_not_pruned(undone, undo)
                 if committed := undone.state == "committed":
-                    await receipt.run(code, at(what, kind.decode, _result_of(undone)))
+                    await receipt.run(code, _undone_result(what, kind, _result_of(undone), undo))
                 await receipt.store(action if committed else None)
                 await undone.store(None)
 
@@ -157,14 +155,29 @@ class Database(Generic[Tx]):
                 raise misuse("bad_method", "revert works only in the method that the undo of a transaction names")
             return self._try(run.message["inv"], lambda receipt: work(receipt, dumps(key), run.message))
 
-        return _act(*actor, name, one_try, *options, returns=Any)
+        return _act(*actor, name, self._code(one_try), *options, returns=Any)
+
+    def _code(self, one_try: Callable[[str], Any], with_input: bool = False) -> Callable[..., Any]:
+        """Returns the function of an action. On an event loop it is async, so that act leaves the choice of a thread to `_try`."""
+
+        async def awaited(key: str) -> Any:
+            return await one_try(key)
+
+        async def awaited_on(_input: object, key: str) -> Any:
+            return await one_try(key)
+
+        def plain_on(_input: object, key: str) -> Any:
+            return one_try(key)
+
+        if running_loop():
+            return awaited_on if with_input else awaited
+        return plain_on if with_input else one_try
 
     def _try(self, key: str, work: Work) -> Any:
-        if isinstance(self._driver, Django) and running_loop():  # Django has no async transactions
-            return asyncio.to_thread(self._try, key, work)
-        if self._driver.is_async != bool(running_loop()):
-            text = "an async method needs an async pool or sessionmaker, and a plain method a plain one"
-            raise misuse("bad_method", text)
+        if running_loop() and not self._driver.is_async:
+            return asyncio.to_thread(self._try, key, work)  # its few threads leave a pool's connections to others too
+        if self._driver.is_async and not running_loop():
+            raise misuse("bad_method", "a plain method needs a plain pool or sessionmaker, and this one is async")
         trying = try_transaction(self._driver, self._isolation, key, work)
         return trying if self._driver.is_async else block(trying)
 
@@ -186,6 +199,14 @@ def _committing(name: str, returns: object, code: Callable[..., Any], *input: ob
         return value
 
     return work
+
+
+def _undone_result(what: str, kind: Codec, stored: Any, undo: Message) -> Any:
+    """The code of a revert may declare a part of the result, so only a result of a newer release must fit as a whole."""
+    value = at(what, kind.decode, stored)
+    for lost in lost_by(what, kind, stored, value) if "from_newer" in undo else ():
+        raise ActionFault(f"a newer release has stored {lost.path}, which the type lacks: deploy that release")
+    return value
 
 
 def _second_parameter(code: Callable[..., Any]) -> str:
@@ -253,7 +274,10 @@ def outbox_cancel(tx: object, run: WorkflowRef[..., Any], reason: str = "") -> D
 
 
 def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
-    inserted = execute(tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
+    """Only a statement shows for every driver whether a transaction is open. Edition 2 must know that before the insert."""
+    insert = functools.partial(execute, tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
+    probes = Edition.is_strict()
+    first = execute(tx, "SELECT 1", {}) if probes else insert()
 
     def check(result: object) -> None:
         if has_autocommitted(tx, result):
@@ -262,9 +286,13 @@ def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
             suspect(f"{problem}: {advice}", explores=Process.exploration is not None)
 
     async def finish() -> None:
-        check(await inserted)
+        check(await first)
+        if probes:
+            await insert()
 
-    if inspect.isawaitable(inserted):
+    if inspect.isawaitable(first):
         return Done(what, finish())
-    check(inserted)
+    check(first)
+    if probes:
+        insert()
     return Done()

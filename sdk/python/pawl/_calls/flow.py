@@ -2,16 +2,18 @@
 
 import functools
 from collections.abc import Callable, Iterable
-from typing import Any, Generic, TypeVar, cast, overload
+from typing import Any, Generic, TypeVar, overload
 
 from .._running.action import Action
 from .._running.backoff import Backoff
 from .._running.context import context, running, within
+from .._running.edition import Edition
 from .._running.guard import context_of
 from .._running.limit import Limit, limit_members
-from .._running.method import Answer, decode_answer
+from .._running.method import UNDO, Answer, decode_answer
 from .._running.misuse import misuse
 from .._running.placeholder import placeholder
+from .._running.readings import REJECTED, report_reading
 from .._running.recorded import decode_result
 from .._running.run import Run
 from .._running.timers import has_timer
@@ -55,15 +57,15 @@ def act(name: str, code: Callable[[str], R], *options: Option, undo: Undo | None
 def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
     """Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead.
 
-    If the process dies in between, the code runs again with the same key. In an async method the code is async too,
-    and act is awaited. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
+    If the process dies in between, the code runs again with the same key. In an async method act is awaited, and
+    edition 2 runs a plain function in a thread. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
 
-    A Failure is a result too. After an error of the network or Retry, the code runs again. Any other exception is
-    passed on and not recorded, and the undo stays. The options are an undo, a `backoff`, a `Declaration`, and up to
-    four limits, for which each try waits.
+    A Failure is a result too. After an error of the network or Retry, the code runs again. After any other exception
+    edition 2 runs it ten times in all, and then parks the invocation; edition 1 passes the exception on, and the undo
+    stays. The options are an undo, a `backoff`, a `Declaration`, and up to four limits, for which each try waits.
 
-    After a try that may have happened, a Failure keeps the undo and the key: see `outcome_unknown`. A result that does
-    not fit its type parks the invocation.
+    After a try that may have happened, a Failure keeps the undo and the key, and in edition 2 act raises an error of
+    another class: see `outcome_unknown`. A result that does not fit its type parks the invocation.
 
     A cancel raises CancelledError in async code; plain code asks `cancelled()`. A value that the code still returns
     is recorded. Otherwise act raises a PawlError with the code `canceled`, as all later actions do.
@@ -72,9 +74,10 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     or if the task that awaits act is cancelled, the running try is stopped in the same way, and records no value.
 
     The first argument, `self`, ties the action to the method that holds this actor, also on another thread or behind a
-    shared queue. Without it, the action belongs to the method in whose context act is called.
+    shared queue. A workflow has none. In edition 1 a method may leave it out, and the action then goes by the context.
     """
     if not isinstance(name, Actor):
+        _check_needs_no_actor()
         return _act(name, code, (), *options, undo=undo, limit=limit, returns=returns)
     actor, name = name, code  # the bound form has one more argument in front
     code, *rest = options or (None,)
@@ -98,7 +101,20 @@ def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, ret
     """
     if args and isinstance(args[0], Actor):
         with within(context_of(args[0], "act_on", context.get())):
-            return cast(Any, act_on)(*args[1:], undo=undo, limit=limit, returns=returns)
+            return _act_on(args[1:], undo, limit, returns)
+    _check_needs_no_actor()
+    return _act_on(args, undo, limit, returns)
+
+
+def _check_needs_no_actor() -> None:
+    """A shared queue runs the job of one method in the context of another, which would then record the action."""
+    run = context.get().run
+    if Edition.is_strict() and run and not run.is_workflow and run.message["method"] != UNDO:
+        advice = "write act(self, name, ...), and likewise for act_on and the methods of a Database"
+        raise misuse("bad_method", f"an action of {run.name} must name its actor: {advice}")
+
+
+def _act_on(args: tuple[Any, ...], undo: Undo | None, limit: Limit | None, returns: object) -> Any:
     if len(args) < 3 or not callable(args[1]):
         raise TypeError('act_on needs a name, a function and its input: write act_on("charge", charge, order)')
     return _act(args[0], args[1], args[2:3], *args[3:], undo=undo, limit=limit, returns=returns)
@@ -116,14 +132,14 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
         begin["input"] = encode_input(f"the input of {what}", code, input[0])
         described(begin, input[0])
         code = functools.partial(code, input[0])
-    policy = _add_options(run, what, begin, options, undo, limit) if options or undo is not None or limit is not None else None
+    policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else None
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
     work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
 
 
-def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None) -> Backoff | None:
+def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None, returns: object) -> Backoff | None:
     """Adds the members for the options of an action to its message, and returns its policy."""
     if any(o is TRANSACTION for o in options):
         begin["transaction"], options = True, tuple(o for o in options if o is not TRANSACTION)
@@ -136,7 +152,7 @@ def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...
     begin |= declared_members(run, next(iter(declarations), None))
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
-    begin |= undo_members(run, next(iter(undos), None))
+    begin |= undo_members(run, next(iter(undos), None), begin, returns)
     policy = next(iter(policies), None)
     members: Message = {"backoff": policy and policy.members, "under": limits and limits[0], "also": limits[1:]}
     begin |= {member: value for member, value in members.items() if value}
@@ -192,23 +208,25 @@ class Question(Done, Generic[T]):
         return Done("reply", request({"op": "reply", "inv": self.id, "value": loose("the reply", value)}))
 
     async def _wait_in(self, run: Run, parts: list[int | str]) -> T:
-        return answer_of(self, (await run.request({"op": "wait", "all": parts}))["answers"][0]).value
+        return answer_of(run, self, (await run.request({"op": "wait", "all": parts}))["answers"][0]).value
 
 
-def answer_of(question: Question[T], one: Message) -> Answer[T]:
+def answer_of(run: Run, question: Question[T], one: Message) -> Answer[T]:
     """Decodes an answer in the `done` of a wait."""
     kind, one = question._answer, restored(one)  # pyright: ignore[reportPrivateUsage]
     if isinstance(question, Delegated) and one.get("guess"):
         return Answer(placeholder(question.run, one, kind), name=one["name"])
     if isinstance(question, Delegated) and question.run.checks_replay and "error" not in one:
         return Answer(decode_result(question.run, kind, one.get("value")), name=one["name"])
-    if "answers" in one:
-        return _batch_of(kind, [restored(event) for event in one["answers"]], one["name"])
-    return decode_answer(kind, one)
-
-
-def _batch_of(kind: Codec, events: list[Message], name: str) -> Answer[Any]:
+    events = [restored(event) for event in one["answers"]] if "answers" in one else [one]
     answers = [decode_answer(kind, event) for event in events]
+    if not isinstance(question, Delegated):
+        readings = [(e.get("value"), REJECTED if a.error else a.value) for e, a in zip(events, answers)]
+        report_reading(run, question.id, kind, readings)
+    return _batch_of(events, answers, one["name"]) if "answers" in one else answers[0]
+
+
+def _batch_of(events: list[Message], answers: list[Answer[Any]], name: str) -> Answer[Any]:
     accepted = [answer.value for answer in answers if not answer.error]
     if error := next((answer.error for answer in answers if answer.error), None):
         rejected = [event.get("value") for event, answer in zip(events, answers) if answer.error]

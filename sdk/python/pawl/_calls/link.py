@@ -13,14 +13,16 @@ from collections.abc import Callable
 from typing import Any
 
 from .._running.context import context
+from .._running.edition import Edition
 from .._running.execution import Execution, Instance
 from .._running.idle import IdleRuns, answers_itself
 from .._running.method import WORKFLOW
 from .._running.misuse import log_once
+from .._running.refusals import without_doubtful_failure
 from .._running.run import Run, line_of, log
 from .._running.state import Type
 from .._running.waiting import Reply, before_blocking, block, running_loop
-from .._running.wakers import watch_pools
+from .._running.wakers import watch_pools, watch_threads
 from .._running.wakers import skip_to_timer
 from .._running.workers import Workers
 from .._values.decoders import verdict
@@ -28,12 +30,21 @@ from .._values.thrown import raised_by
 from .._wire.errors import PawlError, error_of
 from .._wire.messages import Message
 from .._wire.transport import Connection, Writer
+from .enginelog import EngineLog
 
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
-_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults"]  # the newer ops that this package understands
+_LOG_SECONDS = 2
+_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults", "edition", "log"]  # the newer ops that this package understands
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
 _UNTRACKED = ("await", "wait", "attach")  # a step does not wait for answers
+
+
+def _exception_of(problem: Message, run: Run | None, is_of_action: bool) -> Exception:
+    error = raised_by(problem, exact=run.checked) if run and is_of_action and "thrown" in problem else error_of(problem)
+    if run and problem.get("code") == "key_reused":  # a misuse, such as two actions with one name
+        log_once(logging.ERROR, str(error))
+    return without_doubtful_failure(error, problem)
 
 
 class Link:
@@ -52,6 +63,7 @@ class Link:
         self.closed = threading.Event()
         self.on_dismissal: Callable[[], None] | None = None  # after an end that the program has not asked for
         self._dial, self._max_runs, self._version = dial, max_runs, version
+        self._engine_log = EngineLog(self.workers)
         self._instances: dict[int, Instance] = {}
         self._keys, self._numbers = os.urandom(16).hex(), itertools.count(1)
         self._idle_runs: dict[asyncio.AbstractEventLoop, IdleRuns] = {}
@@ -81,6 +93,10 @@ class Link:
             if any(WORKFLOW in t.methods for t in types):
                 self.need("workflows")
                 watch_pools()
+                if Edition.is_strict():
+                    watch_threads()
+            if any("edition" in t.description for t in types):
+                self.need("edition")
             if any("checked" in t.description for t in types):
                 self.need("replay")
             if self._writer:
@@ -127,6 +143,9 @@ class Link:
                 run.writer.add(line_of(m | {"run": run.message["run"]}))
         run.writer.flush_soon(alone=len(self.runs) == 1)
 
+    def note_unexpected(self, error: Exception) -> None:
+        """In an exploration: keeps the exception of a try, for the report if its invocation is parked."""
+
     def where(self, error: BaseException | None = None) -> Message:
         """In an exploration: returns the application's file and line, of an error or of the caller."""
         return {}
@@ -161,12 +180,7 @@ class Link:
             reply = self._send_request(run, m, line)
             answer = await (self._await_step(run, m, reply) if run and m["op"] not in _OF_ACTIONS else reply)
         if "error" in answer:
-            if run and m["op"] in _OF_ACTIONS and "thrown" in answer["error"]:
-                raise raised_by(answer["error"], exact=run.checked)
-            error = error_of(answer["error"])
-            if run and error.code == "key_reused":  # a misuse, such as two actions with one name
-                log_once(logging.ERROR, str(error))
-            raise error
+            raise _exception_of(answer["error"], run, is_of_action=m["op"] in _OF_ACTIONS)
         return answer
 
     def _answer_ahead(self, run: Run, m: Message, line: bytes) -> Message | None:
@@ -241,6 +255,7 @@ class Link:
             self.workers.wake()
             self._changed.notify_all()
             self._changed.wait_for(lambda: self._deactivating == 0, _DEACTIVATE_SECONDS)
+        self._engine_log.flush(_LOG_SECONDS)
         self.workers.close()
         self.closed.set()
         if self.on_dismissal:
@@ -325,6 +340,8 @@ class Link:
                 self.workers.in_thread(functools.partial(self._decode, m, self._writer))
             case "drop":
                 self._drop(m["obj"])
+            case "log":
+                self._engine_log.add(m)
             case "ping":
                 self.send({"op": "pong"})
             case "hello":

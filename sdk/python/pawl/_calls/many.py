@@ -152,7 +152,8 @@ def delegate(
     if undo is not None:
         run.link.need("delegate_undo")
     m = {"op": "delegate", "name": text("the name of a delegate", name), **target.members(input)}
-    run.effect(m | moment(after) | deadline_members(within) | undo_members(run, undo) | declared_members(run, declared))
+    m |= moment(after) | deadline_members(within) | undo_members(run, undo, m, target.method.result_type)
+    run.effect(m | declared_members(run, declared))
     run.delegates += 1
     return Delegated(run, run.delegates - 1, target.method.result)
 

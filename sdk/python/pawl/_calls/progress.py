@@ -1,9 +1,14 @@
 """The progress of a long action, with which its next try begins."""
 
+import asyncio
+import logging
+import time
 from typing import TypeVar
 
 from .._running.context import Try, acting_context
-from .._running.misuse import misuse
+from .._running.edition import Edition
+from .._running.misuse import log_once, misuse
+from .._running.readings import lost_by
 from .._running.run import Run
 from .._running.waiting import Done
 from .._values.data import at, codec, loose
@@ -30,6 +35,21 @@ def _saving(what: str, progress: object) -> tuple[Run, Message]:
     return run, {"op": "progress", "name": action, "key": own.key, "turn": own.turn, "value": value}
 
 
+def _stop_if_over() -> None:
+    """Ends the loop of a try that is over. CancelledError passes the `except Exception` that such a loop may have."""
+    c = acting_context()
+    assert c.run and c.own
+    if not (c.own.stop or c.own.ended or c.interrupted or c.run.over or time.monotonic() >= c.own.deadline):
+        return
+    if Edition.is_strict():
+        c.own.stopped = True
+        raise asyncio.CancelledError
+    advice = "ask cancelled() in its loop, or declare pawl.edition(2), in which the save raises"
+    log_once(
+        logging.WARNING, f'the action "{c.action}" of {c.run.name} saves progress after the end of its try: {advice}'
+    )
+
+
 def save_progress(progress: object) -> None:
     """In an action: records how far it has come, as data of at most 64 KiB.
 
@@ -38,21 +58,32 @@ def save_progress(progress: object) -> None:
 
     An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and
     its progress.
+
+    In edition 2 it raises CancelledError after a cancel, a time-out of the try or a lost connection. It sends the value
+    first, since that may be the id of a paid job.
     """
     run, message = _saving("save_progress", progress)
     run.link.notify(run, message)
+    _stop_if_over()
 
 
 def commit_progress(progress: object) -> Done:
     """Is `save_progress`, but returns when no crash can lose the value. In async code, await it."""
     run, message = _saving("commit_progress", progress)
-    return Done("commit_progress", run.link.request(message, run))
+
+    async def work() -> None:
+        try:
+            await run.link.request(message, run)
+        finally:
+            _stop_if_over()
+
+    return Done("commit_progress", work())
 
 
 def saved_progress(of: type[T]) -> T | None:
     """In an action: returns the progress that its earlier tries have saved last, or None.
 
-    If the value does not fit the type, the invocation is parked.
+    If the value does not fit the type, or in edition 2 would lose a member, the invocation is parked.
     """
     saved = _running_try("saved_progress")[2].saved
     decoder = at("the type of the progress", codec, of)
@@ -60,4 +91,6 @@ def saved_progress(of: type[T]) -> T | None:
         progress: T | None = None if saved is None else at("its saved progress", decoder.decode, saved)
     except Exception as e:
         raise ActionFault(str(e)) from e
+    for lost in lost_by("progress", decoder, saved, progress) if Edition.is_strict() else ():
+        raise ActionFault(f"{lost.path} is saved, but its type lacks that member: restore the field")
     return progress

@@ -2,10 +2,12 @@
 
 import inspect
 import types
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
 from .._running.context import context
+from .._running.edition import Edition
 from .._running.method import UNDO, Method, method_of
 from .._running.misuse import misuse
 from .._running.run import Run
@@ -60,6 +62,9 @@ class Undo:
 
     members: Message
     actor: object = None  # if it was given as self.method
+    check_step: Callable[[Any, object], None] | None = (
+        None  # of an undo function: gets the step's input and result type
+    )
 
 
 def undo_of_method(method: object, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Undo:
@@ -81,7 +86,8 @@ def undo_of_method(method: object, args: tuple[Any, ...], kwargs: dict[str, Any]
     return Undo(target_of(method).members(args, kwargs))
 
 
-def undo_members(run: Run, option: object) -> Message:
+def undo_members(run: Run, option: object, step: Message, result_type: object) -> Message:
+    """Returns the members for the undo of a step, whose message has its input."""
     if option is None:
         return {}
     if not isinstance(option, Undo):
@@ -89,6 +95,8 @@ def undo_members(run: Run, option: object) -> Message:
     if option.actor is not None and option.actor is not run.actor:
         text = f"an undo of another actor is used in the context of {run.name}, as happens behind a shared queue"
         raise misuse("bad_method", f"{text}: write act(self, name, ...)")
+    if option.check_step and Edition.is_strict() and not run.checks_replay:
+        option.check_step(step.get("input"), result_type)
     if "finally" in option.members or option.members["method"] == UNDO:
         run.link.need("finally")
     return {"undo": option.members}

@@ -1,5 +1,6 @@
 """Undos that are plain functions, and undos that a success sends too."""
 
+import contextlib
 import functools
 import inspect
 from collections.abc import Callable
@@ -10,7 +11,9 @@ from .._running.context import running
 from .._running.limit import Limit
 from .._running.method import UNDO
 from .._running.misuse import misuse
-from .._values.data import at, codec, hints_of
+from .._running.readings import check_undo_argument, lost_by
+from .._values.data import Mismatch, at, codec, hints_of
+from .._values.hints import classes_with_fields
 from .._wire.messages import text
 from .flow import act, undone_id
 from .target import Undo, undo_of_method
@@ -28,14 +31,39 @@ class UndoFunction:
         self.name = function.__name__ if name is None else text("the name of an undo function", name)
 
     @functools.cached_property
-    def __pawl_class__(self) -> type:
-        """The actor type that hosts the function. It has no fields, and its only method runs the function as an action."""
+    def _types(self) -> tuple[Any, Any]:
+        """The types of the step's input and of its result."""
         hints = hints_of(self._function)
         input_type, _, result_type, *_ = (*(hints.get(name, Any) for name in self._parameters), Any, Any, Any)
+        return input_type, result_type
+
+    @functools.cached_property
+    def _classes(self) -> tuple[set[Any], set[Any]]:
+        return classes_with_fields(self._types[0]), classes_with_fields(self._types[1])
+
+    def _check_step(self, input: Any, result_type: object) -> None:
+        """Refuses a step of which the function would read only a part. So a member that it loses later is due to a release."""
+        of_input, of_result = self._classes
+        if of_result and not of_result <= classes_with_fields(result_type):
+            text = f"the undo function {self.name} takes the result {self._types[1]}, and its step has {result_type}"
+            raise misuse("bad_method", f"{text}: declare the same type for both")
+        if of_input:
+            kind = codec(self._types[0])
+            with contextlib.suppress(Mismatch):  # a validator may accept the input when the undo runs
+                for lost in lost_by("input", kind, input, at("input", kind.decode, input)):
+                    text = f"the undo function {self.name} would lose {lost.path} of its step"
+                    raise misuse("bad_method", f"{text}: declare the type of the step's input")
+
+    @functools.cached_property
+    def __pawl_class__(self) -> type:
+        """The actor type that hosts the function. It has no fields, and its only method runs the function as an action."""
+        input_type, result_type = self._types
         result = at(f"the result that {self.name} takes", codec, result_type)
 
         def perform(input: object) -> Any:
-            key, value = undone_id(), running("undo").message.get("value")
+            run = running("undo")
+            key, value = undone_id(), run.message.get("value")
+            check_undo_argument(run, "result", result, value)
             arguments = (input, key, None if value is None else at("the result", result.decode, value))[
                 : len(self._parameters)
             ]
@@ -91,7 +119,8 @@ def undo_function(*options: Any, name: str | None = None) -> Any:
 
     It gets the input of the step, its idempotency key and its result, and may leave out the last parameters. The result is None
     if the step is in doubt, so cancel the key where the provider allows that. The function runs as an action with the options
-    here, a `backoff` and limits: it is tried again after an error of the network, and after a Failure the undo is parked.
+    here, a `backoff` and limits: it is tried again as any action is, and after a Failure the undo is parked.
+    In edition 2 a dataclass or a model among its types must be that of the step.
 
     name: that of the function in the engine, which later releases must keep. Default: that of the function.
     """
@@ -119,7 +148,7 @@ def undo(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
         raise misuse(
             "bad_method", f"the undo function {method.name} gets the input of its step: write undo({method.name})"
         )
-    return Undo({"to": [method.name, ""], "method": UNDO})
+    return Undo({"to": [method.name, ""], "method": UNDO}, check_step=method._check_step)  # pyright: ignore[reportPrivateUsage]
 
 
 @overload
@@ -133,4 +162,4 @@ def finally_(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
     `drop_undos` and a tail call send it too, and the run goes on when it has ended.
     """
     option = undo(method, *args, **kwargs)
-    return Undo(option.members | {"finally": True}, option.actor)
+    return Undo(option.members | {"finally": True}, option.actor, option.check_step)

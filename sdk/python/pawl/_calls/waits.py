@@ -137,7 +137,7 @@ def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]:
 
     async def work() -> list[Answer[Any]]:
         answers = (await run.request(m))["answers"] if listed else ()
-        return [answer_of(q, one) for q, one in zip(listed, answers)]
+        return [answer_of(run, q, one) for q, one in zip(listed, answers)]
 
     return Answers(work())
 
@@ -159,6 +159,6 @@ def any_of(questions: Iterable[Question[Any]]) -> First[Any]:
     async def work() -> tuple[Question[Any], Answer[Any]]:
         done = await run.request(m)
         first = listed[int(done["first"])]
-        return first, answer_of(first, done["answers"][0])
+        return first, answer_of(run, first, done["answers"][0])
 
     return First(work())

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Generic, ParamSpec, TypeVar, overload
 
 from .._running.context import context
+from .._running.edition import Edition
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
 from .._running.waiting import Work, block, tracked
@@ -26,6 +27,7 @@ class Workflow(Generic[P, R]):
         functools.update_wrapper(self, function)
         self._function = function
         self.name = function.__name__ if name is None else text("the name of a workflow", name)
+        Edition.use(f"the workflow {self.name}")
         members = {"__pawl_type__": self.name, "__pawl_options__": options, WORKFLOW: function}
         self._class = type(self.name, (), members)
 
@@ -178,13 +180,15 @@ def workflow(
     their recorded order. So it must use the network only in actions, take times and random values from `now`, `random`
     and `uuid`, and keep its state in local variables.
 
-    checked: parks a run, with nothing undone, at an unexpected exception and if a replay differs from the record.
-        Declare it for each new workflow.
+    In edition 2 a run is parked, with nothing undone, at an unexpected exception and if a replay differs from the record.
+    `@retried` and `@limited` work as on a method.
+
     name: that of the workflow in the engine. Default: that of the function.
     keep: the time for which an ended run keeps its id and its result. Default: 7 days.
-    park_on_panic: as for an actor. `@retried` and `@limited` work as on a method.
     was: the former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and
         the result that it has recorded. If the names have ids, end both with *: `{"collect/*": "charge/*"}`.
+    checked, park_on_panic: deprecated, since `edition(2)` includes both. In edition 1, checked parks a run in those two
+        cases, and park_on_panic is as for an actor.
 
     A process that only starts the workflow declares it with the body `...`, and does not serve it.
     """

@@ -1,24 +1,31 @@
 """Performs an action: asks the engine for each try, runs the code, and reports its end."""
 
 import asyncio
+import contextlib
+import functools
 import inspect
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from .._values.data import Codec, at
+from .._values.data import Codec, Mismatch, at
 from .._values.ending import ending
-from .._values.network import of_network
+from .._values.network import retry_after
 from .._values.thrown import thrown_of
 from .._wire.errors import ROLLED_BACK, ActionFault, Failure, PawlError, Retry, meaning_of, set_doubt
 from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
+from .edition import Edition
 from .guard import Watch
 from .idle import answers_itself
 from .misuse import misuse
+from .offloop import Outcome, call_on_loop, start_in_thread, value_of
 from .placeholder import placeholder
+from .problems import is_news, log_exception, note_origin
+from .readings import lost_by
 from .recorded import decode_or_park, note_defaults
+from .refusals import is_temporary, is_unexpected
 from .run import Run
 from .timelimit import TimeLimit
 
@@ -41,6 +48,8 @@ class Action:
         self._watch: Watch | None = None  # of the newest try
         self._waiting = False  # for the engine to allow a try
         self._tried = False
+        self._thread: asyncio.Future[Outcome] | None = None  # of a plain function, on a loop
+        self._awaited_by_method = False  # and not by one of its tasks
 
     async def perform(self) -> Any:
         run, self._loop = self._run, running_loop()
@@ -51,6 +60,7 @@ class Action:
             raise self._error() if run.failed else misuse("bad_method", str(self._error()))
         if run.replay:
             run.replay.waits.add(self)
+        self._awaited_by_method = not self._loop or asyncio.current_task() is run.task
         outer = context.set(self._context)
         try:
             if not self._loop or answers_itself(run, self._begin):
@@ -137,8 +147,10 @@ class Action:
                 self._cancel(own)
 
     def _cancel(self, own: Try) -> None:
-        """Raises CancelledError in the async code of a try."""
-        if self._task and self._try is own:
+        """Raises CancelledError in the async code of a try. A plain function asks `cancelled()`, and the try waits for it."""
+        if self._thread:
+            self._thread.add_done_callback(lambda _: self._cancel(own))  # it may return something to await
+        elif self._task and self._try is own:
             own.stopped = self._task.cancel()
 
     async def _tries(self) -> Any:
@@ -152,11 +164,9 @@ class Action:
                 await self._acted({"happened": True} | ending(error))
                 raise error from fault
             except Exception as e:
-                if not (isinstance(e, Retry) or of_network(e) or (self._policy and self._policy.selects(e))):
-                    set_doubt(e, False)  # in a workflow the next line raises the error as it is recorded
-                    set_doubt(e, (await self._acted(self._ending(e))).get("unknown"))
+                if not (failed := self._setback(e, reply["key"])):
+                    await self._report_final(e)
                     raise
-                failed = ending(e)
             else:
                 result, value = value, await self._convert(self._result.encode, value)
                 note_defaults(self._run, self._result, result, value)
@@ -170,7 +180,41 @@ class Action:
         if self._run.replay and not self._tried:
             what = f'the result of the action "{self._name}"'
             return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=not self._run.checked)
-        return await self._convert(self._result.decode, reply.get("value"))
+        is_recorded = Edition.is_strict() and not self._tried
+        return await self._convert(
+            self._decode_unless_renamed if is_recorded else self._result.decode, reply.get("value")
+        )
+
+    def _decode_unless_renamed(self, recorded: Any) -> Any:
+        """No operator can accept a difference for a method, so its result may lose a member, but not get a default in its place."""
+        value = self._result.decode(recorded)
+        for lost in lost_by("", self._result, recorded, value):
+            if lost.is_renamed:
+                raise Mismatch(f"{lost.path} is recorded, but its type lacks that member: restore the field")
+        return value
+
+    def _setback(self, e: Exception, key: str) -> Message | None:
+        """Returns the members that report a try, if the action is to be tried again after this exception."""
+        if is_temporary(e, self._policy):
+            wait = retry_after(e)
+            return ({"after": wait} if wait else {}) | ending(e)
+        if not Edition.is_strict() or self._unwanted() or self._context.interrupted or not is_unexpected(e):
+            return None
+        if self._run.link.explores:
+            self._run.link.note_unexpected(e)
+        elif is_news(key, e):
+            log_exception(self._run, e, self._name)
+        return ending(e) | {"unexpected": True}
+
+    async def _report_final(self, e: Exception) -> None:
+        """Reports the exception that ends the action. If the engine answers with the recorded error, that is raised."""
+        set_doubt(e, False)
+        try:
+            set_doubt(e, (await self._acted(self._ending(e))).get("unknown"))
+        except Exception as recorded:
+            note_origin(recorded, self._name, e)
+            raise
+        note_origin(e, self._name, e)
 
     def _ending(self, e: Exception) -> Message:
         """A workflow records each exception of an action, and a method only a Failure."""
@@ -227,7 +271,7 @@ class Action:
         finally:
             context.reset(outer)
             self._set_acting(False)
-            self._try = None
+            self._try, own.ended = None, True
             if limit:
                 limit.close()
             while self._task and getattr(self._task, "uncancel", int)():  # from Python 3.11
@@ -251,8 +295,16 @@ class Action:
 
     async def _call(self, key: str) -> Any:
         self._watch = Watch(self._run, self._name)
-        with self._watch:
-            value = self._code(key)
+        code = functools.partial(self._code, key)
+        if not self._loop or inspect.iscoroutinefunction(code):
+            with self._watch:
+                value = code()
+        elif Edition.is_strict():
+            with self._watch if self._awaited_by_method else contextlib.nullcontext():  # other tasks may change fields
+                value = await self._call_in_thread(code)
+        else:
+            with self._watch:
+                value = call_on_loop(code, f'the action "{self._name}" of {self._run.name}')
         if not inspect.isawaitable(value):
             return value
         if not self._loop:
@@ -260,6 +312,13 @@ class Action:
                 "bad_method", f'the action "{self._name}" is async: make {self._run.name} async, and await act'
             )
         return await self._watch.steps(value)
+
+    async def _call_in_thread(self, code: Callable[[], Any]) -> Any:
+        self._thread = start_in_thread(self._run.link.workers, code)
+        try:
+            return value_of(await self._thread)
+        finally:
+            self._thread = None
 
     async def _convert(self, convert: Callable[[Any], Any], value: Any) -> Any:
         """Encodes or decodes the result. An error parks the invocation, since the action has happened."""

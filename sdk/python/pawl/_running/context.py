@@ -13,6 +13,7 @@ from typing import Any, Literal, NamedTuple
 
 from .._values.times import read_datetime
 from .._wire.messages import text
+from .edition import Edition
 from .misuse import misuse
 from .replay import Replay
 from .run import Run
@@ -31,6 +32,7 @@ class Try:
     progressed: Callable[[], None] | None = None  # restarts its progress_timeout
     stop: bool = False  # its code is told to stop
     stopped: bool = False  # its code has learnt of that, or of the deadline
+    ended: bool = False  # a thread of its code may go on
     halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends
     # The adapters for agents set these two.
     leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code goes on
@@ -43,7 +45,7 @@ class Context(NamedTuple):
     action: str = ""
     origin: "Run | None" = None  # the method that has begun this code with outside
     own: Try | None = None  # of the action
-    submitter: "Run | None" = None  # the workflow that has given this code to a pool of threads
+    submitter: "Run | None" = None  # the workflow that has given this code to another thread
     cleans_up: bool = False  # the code runs in clean_up
 
     @property
@@ -87,7 +89,8 @@ def maybe_running(what: str) -> "Run | None":
     run, _, action, _, _, submitter, _ = context.get()
     if submitter and not run:
         advice = "write pool.submit(contextvars.copy_context().run, job), or put the job's code in `with outside()`"
-        submitter.complain("bad_method", f"{submitter.name} uses {what} in a pool's thread, where each replay repeats it: {advice}")
+        thread = "a thread without its context" if Edition.is_strict() else "a pool's thread"
+        submitter.complain("bad_method", f"{submitter.name} uses {what} in {thread}, where each replay repeats it: {advice}")
     if run and run.is_workflow and (run.over or run.failed):
         run.refusals.count()
         if run.refusals.ignored:

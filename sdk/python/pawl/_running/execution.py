@@ -6,18 +6,24 @@ import contextvars
 import inspect
 import threading
 from dataclasses import dataclass
+from typing import Any
 
 from .._values.data import at
 from .._values.ending import ending
-from .._wire.errors import Failure, PawlError, Retry, meaning_of, outcome_unknown
+from .._wire.errors import Failure, InDoubt, PawlError, Retry, meaning_of, outcome_unknown
 from .._wire.messages import Message
 from .._wire.transport import Writer
 from .backoff import policy_of
 from .context import Context, context, hooked
+from .edition import Edition
 from .guard import Guard
+from .method import Method
+from .offloop import start_in_thread, value_of
+from .problems import log_exception
+from .readings import check_undo_argument, report_reading
 from .recorded import park_if_input_is_lossy, parsed_arguments
 from .replay import Replay
-from .run import Host, Run, TailCall, line_of, log
+from .run import Host, Run, TailCall, line_of
 from .state import State, Type
 from .waiting import block, running_loop
 
@@ -38,7 +44,8 @@ class Execution(Run):
         self.guard: Guard | None = None
         self._begun = False
         if "seed" in message:
-            self.replay = Replay(message, "checked" in of.description)
+            edition = max(of.description.get("edition", 1), message.get("edition", 1))  # a run keeps its edition
+            self.replay = Replay(message, "checked" in of.description or edition >= 2)
 
     def begin(self) -> None:
         method = self.type.methods.get(self.message["method"])
@@ -72,10 +79,7 @@ class Execution(Run):
                 raise PawlError("no_method", f"{self.type.name} has no method {m['method']}")
             value = None
             with hooked("method", m["to"], m["method"]):
-                arguments = await parsed_arguments(self, method) if self.replay and method.parser else method.arguments(m)
-                if "from_newer" in m:
-                    park_if_input_is_lossy(self, method, arguments)
-                value = method.invoke(self.actor, arguments)
+                value = method.invoke(self.actor, await self._arguments(method))
                 if method.is_async:
                     value = await value
                     await asyncio.sleep(0)  # tasks that it has left behind begin their work
@@ -99,6 +103,18 @@ class Execution(Run):
                 raise
         else:
             self._end(line, at_once=len(self.link.runs) == 1)
+
+    async def _arguments(self, method: Method) -> tuple[Any, ...]:
+        m = self.message
+        if not self.is_workflow:
+            if "key" in m and "answer" not in m:
+                check_undo_argument(self, "input", method.parameter_codec, m.get("input"))
+            return method.arguments(m)
+        arguments = await parsed_arguments(self, method) if self.replay and method.parser else method.arguments(m)
+        if "from_newer" in m:
+            park_if_input_is_lossy(self, method, arguments)
+        report_reading(self, "", method.parameter_codec, [(m.get("input"), value) for value in arguments])
+        return arguments
 
     async def _stop_actions(self, e: BaseException) -> None:
         """Waits for the open actions of a method that has failed, unless the program ends."""
@@ -135,10 +151,16 @@ class Execution(Run):
             self.guard.enter(self)
         if new and "obj" in self.message and hasattr(self.actor, "activate"):
             try:
-                await self.link.finish(self.actor.activate())
+                await self.link.finish(await self._call_activate())
             except BaseException:
                 instance.state = None
                 raise
+
+    async def _call_activate(self) -> object:
+        activate = self.actor.activate
+        if self.loop and Edition.is_strict() and not inspect.iscoroutinefunction(activate):
+            return value_of(await start_in_thread(self.link.workers, activate))
+        return activate()
 
     def _check(self, value: object) -> None:
         if self.rests:  # the workflow has caught the CancelledError
@@ -168,8 +190,8 @@ class Execution(Run):
             e = Retry(f"the method was interrupted by {type(e).__name__}")  # the end of a program is no outcome
         elif self._selects(e):
             where = where | {"retry": True}
-        elif not (self.over or where or "dry" in self.message or isinstance(e, (Failure, Retry))):
-            log.error("%s has raised, in invocation %s", self.name, self.message["inv"], exc_info=e)
+        elif not (self.over or where or "dry" in self.message or isinstance(e, (Failure, InDoubt, Retry))):
+            log_exception(self, e)
         return line_of({"op": "end", "run": self.message["run"], **ending(e), **where})
 
     def _selects(self, e: BaseException) -> bool:

@@ -16,6 +16,7 @@ from .._values.shape import shape_of
 from .._wire.errors import Failure, Mismatch, PawlError, error_of
 from .._wire.marks import restored
 from .._wire.messages import Message
+from .refusals import without_doubtful_failure
 
 T = TypeVar("T")
 
@@ -42,6 +43,11 @@ class Answer(Generic[T]):
 
     def __bool__(self) -> NoReturn:
         raise TypeError("an Answer has no truth value: test its value, which raises the error if there is one")
+
+
+def _error_of(problem: Message) -> Failure:
+    """An InDoubt has the attribute `code` of a Failure, so the annotations of released programs stay right."""
+    return cast(Failure, without_doubtful_failure(error_of(problem), problem))
 
 
 def _is_answer(hint: object) -> bool:
@@ -71,9 +77,10 @@ class Method:
         self._hint = hint
         for answer in (hint, *typing.get_args(hint)) if is_list else (hint,):  # for questions of earlier processes
             decoder_of(answer)
-        self._input: Codec = at(f"the parameter of {self.name}", codec, hint)
+        self.parameter_codec: Codec = at(f"the parameter of {self.name}", codec, hint)
         self.parser = parser_of(hint) if is_workflow else ""
-        self.result: Codec = at(f"the result of {self.name}", codec, hints.get("return", Any))
+        self.result_type = hints.get("return", Any)
+        self.result: Codec = at(f"the result of {self.name}", codec, self.result_type)
         if hints.get("return") is types.NoneType:  # its last step may return anything
             self.result = Codec(self.result.encode, lambda _: None)
 
@@ -92,7 +99,7 @@ class Method:
         """Returns the members of a message for the arguments of a call."""
         p, given = self._parameter, (*args, *kwargs.values())
         if p and len(given) == 1 and (args or p.name in kwargs):
-            return {"input": at("input", self._input.encode, given[0])}
+            return {"input": at("input", self.parameter_codec.encode, given[0])}
         if given or p and p.default is p.empty:
             raise TypeError(f"{self.name} takes {f'one argument, {p.name}' if p else 'no argument'}")
         return {}
@@ -104,7 +111,7 @@ class Method:
         p = self._parameter
         if p is None:
             return ()
-        error, name = error_of(run["error"]) if "error" in run else None, run.get("name", "")
+        error, name = _error_of(run["error"]) if "error" in run else None, run.get("name", "")
         if "answers" in run:
             return (self._answers([restored(one) for one in run["answers"]]),)
         if "deferred" in run or (error and not self._plain):
@@ -113,24 +120,24 @@ class Method:
             raise error
         if "input" not in run and p.default is not p.empty:
             return ()
-        value = at("input", self._input.decode, run.get("input"))
+        value = at("input", self.parameter_codec.decode, run.get("input"))
         return (Answer(value, name=name) if "answer" in run and not self._plain else value,)
 
     def _answers(self, answers: list[Message]) -> Any:
         if not self._takes_many:
             raise PawlError("bad_payload", f"{self.name} continues after on_all, so it must take a list")
         if not self._plain:
-            return [decode_answer(self._input, one) for one in answers]
+            return [decode_answer(self.parameter_codec, one) for one in answers]
         for one in answers:
             if "error" in one:
-                raise error_of(one["error"])
-        return at("the answers", self._input.decode, [one.get("value") for one in answers])
+                raise _error_of(one["error"])
+        return at("the answers", self.parameter_codec.decode, [one.get("value") for one in answers])
 
 
 def decode_answer(kind: Codec, one: Message) -> Answer[Any]:
     """Decodes one of many answers. One that does not fit must not hide the others."""
     if "error" in one:
-        return Answer[Any](error=error_of(one["error"]), name=one["name"])
+        return Answer[Any](error=_error_of(one["error"]), name=one["name"])
     try:
         return Answer(at("the answer", kind.decode, one.get("value")), name=one["name"])
     except Mismatch as e:

@@ -3,6 +3,7 @@
 import logging
 
 from .._wire.errors import PawlError
+from .edition import Edition
 
 _MOST_TEXTS = 1000
 _logged: set[str] = set()
@@ -24,7 +25,7 @@ def misuse(code: str, text: str) -> PawlError:
 
 
 def suspect(text: str, *, explores: bool) -> None:
-    """Reports code whose results are right only while nothing fails: an error in `explore`, and otherwise a warning."""
-    if explores:
+    """Reports code whose results are right only while nothing fails: an error in edition 2 and in `explore`, else a warning."""
+    if explores or Edition.is_strict():
         raise misuse("bad_method", text)
     log_once(logging.WARNING, text)

@@ -14,6 +14,7 @@ from .._wire.marks import with_marks
 from .._wire.messages import Message, dumps
 from .._wire.reading import messages_of
 from .._wire.transport import Writer, running_loop
+from .edition import Edition
 from .method import WORKFLOW, Method
 from .misuse import log_once, misuse
 from .open_work import OpenWork
@@ -49,6 +50,7 @@ class Host(Protocol):
 
     @property
     def runs(self) -> Mapping[int, "Run"]: ...
+    def note_unexpected(self, error: Exception) -> None: ...
     def where(self, error: BaseException | None = None) -> Message: ...
     def can(self, ability: str) -> bool: ...
     def need(self, ability: str) -> None: ...
@@ -134,10 +136,13 @@ class Run:
     def complain(self, code: str, text: str, warning: str = "") -> None:
         """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning.
 
-        A checked workflow is parked.
+        A checked workflow is parked. In edition 2 a method gets an error at once, and fails even if it catches that.
         """
         if self.checked and not self.over:
             self.park_unless_waived(text, f"{text}. Then resume the run")
+        elif Edition.is_strict() and not (self.checked and self.waivers.has(text)):
+            self.mistake = self.mistake or PawlError(code, text)
+            raise misuse(code, text)
         if self.link.explores:
             self.mistake = self.mistake or PawlError(code, text)
         else:

@@ -17,6 +17,7 @@ from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message, seconds
 from .backoff import policy_of
+from .edition import Edition
 from .log import Log
 from .map import Map
 from .method import WORKFLOW, method_of
@@ -74,7 +75,9 @@ class Type:
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
+            **({"edition": Edition.number} if Edition.is_strict() else {}),
         }
+        Edition.use(f"the use of {self.name}")
         if WORKFLOW in self.methods:
             self.description = {member: value for member, value in self.description.items() if value} | _suspend_after()
 

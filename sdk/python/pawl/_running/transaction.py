@@ -1,5 +1,6 @@
 """One try of a transaction that is an action. The Go package database explains the protocol."""
 
+import inspect
 from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
@@ -10,6 +11,7 @@ from .._wire.errors import ROLLED_BACK, ActionFault, PawlError, Retry
 from .context import cancelled, context
 from .drivers import Driver, execute, is_disconnect, settled
 from .loan import Loan
+from .misuse import misuse
 
 _CLAIM_KEY = """INSERT INTO pawl_transactions AS t (key, invocation, root, result)
 SELECT CAST(:key AS text), CAST(:invocation AS text), CAST(:root AS text), 'open' FROM set_config('pawl.owner', :owner, true)
@@ -52,6 +54,11 @@ class Transaction:
                 if self.driver.is_async:
                     value = await settled(value)
                     await loan.drain()
+                elif inspect.iscoroutine(value):
+                    value.close()
+                    raise misuse(
+                        "bad_method", "the code of a transaction is async, and needs an async pool or sessionmaker"
+                    )
                 return value
             finally:
                 loan.ended = True

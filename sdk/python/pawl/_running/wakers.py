@@ -7,12 +7,15 @@ wraps the methods that start them. The wrappers pass on all calls from other cod
 import asyncio
 import contextlib
 import functools
+import threading
+import types
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from .._wire.transport import running_loop
-from .context import context, replay_here, within
+from .context import Context, context, replay_here, within
+from .edition import Edition
 from .run import Run
 
 
@@ -72,7 +75,8 @@ def watch_pools() -> None:
             with within(context.get()._replace(submitter=run)):
                 return job(*args, **kwargs)
 
-        future = submit(pool, marked)
+        with within(Context()):  # the pool may start a thread, which also runs the jobs of others
+            future = submit(pool, marked)
         ended = False
 
         def end(_: object) -> None:
@@ -88,3 +92,24 @@ def watch_pools() -> None:
         return future
 
     pools.submit = watched
+
+
+@functools.cache
+def watch_threads() -> None:
+    """In edition 2, gives a thread that a workflow starts its submitter, as `watch_pools` does for a job."""
+    threads: Any = threading.Thread
+    start = threads.start
+
+    @functools.wraps(start)
+    def watched(thread: Any) -> None:
+        if replay_here() and Edition.is_strict():
+            run, body = context.get().run, thread.run
+
+            def marked(_: object) -> None:
+                with within(context.get()._replace(submitter=run)):
+                    body()
+
+            thread.run = types.MethodType(marked, thread)  # Sentry wraps it as a method
+        start(thread)
+
+    threads.start = watched

@@ -43,6 +43,11 @@ def has_set(hint: Any) -> bool:
     return any(kind in (set, frozenset, abc.Set, abc.MutableSet) for kind in _kinds(hint))
 
 
+def classes_with_fields(hint: Any) -> set[Any]:
+    """Returns the dataclasses and models in a type. They drop the members that they do not know."""
+    return {kind for kind in _kinds(hint) if hasattr(kind, "model_fields") or hasattr(kind, "__dataclass_fields__")}
+
+
 def _runs_code(kind: Any) -> bool:
     factories = (field.default_factory for field in getattr(kind, "__dataclass_fields__", {}).values())
     validates = any(hasattr(kind, name) for name in ("__pydantic_validator__", "validate_json", "__post_init__"))

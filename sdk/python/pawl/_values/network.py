@@ -1,9 +1,12 @@
 """The errors after which an action runs again."""
 
+import email.utils
 import errno
+import time
+from typing import Any
 
 from .._wire.errors import Failure, members_of
-from .sqlstate import class_of
+from .sqlstate import causes, class_of
 
 # By package and name, since the clients need not be installed. Subclasses count too.
 _CLASSES = {
@@ -20,6 +23,8 @@ _CLASSES = {
     "urllib": {"ProtocolError", "TimeoutError"},
 }
 _UNREACHABLE = {errno.EHOSTUNREACH, errno.EHOSTDOWN, errno.ENETUNREACH, errno.ENETDOWN, errno.ENETRESET}
+_BUSY = (429, 503)
+_LONGEST_WAIT = 24 * 3600.0  # seconds
 
 
 def _package(cls: type) -> str:
@@ -40,3 +45,29 @@ def of_network(e: BaseException | None, depth: int = 0) -> bool:
     if (members := members_of(e)) != [e]:
         return all(of_network(member, depth + 1) for member in members)
     return of_network(e.__cause__ or e.__context__, depth + 1)
+
+
+def retry_after(e: BaseException) -> float | None:
+    """Returns the seconds of the header Retry-After, if an error or one of its causes has it with the status 429 or 503.
+
+    The errors of httpx, requests and the clients built on them have a response. Those of urllib, aiohttp and stripe are like one.
+    """
+    for cause in causes(e):
+        response: Any = getattr(cause, "response", None)
+        for holder in (cause, response):
+            if any(getattr(holder, name, None) in _BUSY for name in ("status_code", "status", "http_status")):
+                headers: Any = getattr(holder, "headers", None)
+                header = hasattr(headers, "get") and (headers.get("Retry-After") or headers.get("retry-after"))
+                if header and (wait := _seconds_of(str(header).strip())) is not None:
+                    return min(max(wait, 0), _LONGEST_WAIT)
+    return None
+
+
+def _seconds_of(header: str) -> float | None:
+    if header.isascii() and header.replace(".", "", 1).isdigit():
+        return float(header)
+    try:
+        date = email.utils.parsedate_tz(header)
+        return date and email.utils.mktime_tz(date) - time.time()
+    except (ValueError, OverflowError):
+        return None

@@ -54,6 +54,12 @@ class RejectedEvents(PawlError):
 del _classes["Expired"], _classes["RejectedEvents"]  # the names are free for the failures of applications
 
 
+class InDoubt(Exception):
+    """In edition 2, the error of an action that may have happened. Unlike a Failure, it allows no fallback."""
+
+    code = ""
+
+
 class ActionFault(Exception):
     """Ends the code of an action whose outcome only a person can decide. The invocation is parked."""
 
@@ -77,7 +83,10 @@ class Mismatch(TypeError):
 
 
 def outcome_unknown(e: BaseException) -> bool:
-    """Tells whether the action or request that has failed with this exception may still have happened."""
+    """Tells whether the action or request that has failed with this exception may still have happened.
+
+    In edition 2 such an error of an action is no Failure, unless it is a PawlError: catch Exception, and then ask.
+    """
     return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
 
 
@@ -109,7 +118,7 @@ def meaning_of(e: BaseException) -> BaseException:
     members = members_of(e)
     ranked = [m for m in members if _has_code(m, "canceled")]
     ranked += [m for m in members if isinstance(m, (asyncio.CancelledError, Retry))]
-    if all(isinstance(m, Failure) for m in members):
+    if all(isinstance(m, (Failure, InDoubt)) for m in members):
         ranked += sorted(members, key=lambda m: (not isinstance(m, PawlError), not outcome_unknown(m)))
     return ranked[0] if ranked else e
 

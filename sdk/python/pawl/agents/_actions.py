@@ -11,11 +11,12 @@ from .._calls.declaration import Hint
 from .._calls.flow import act, act_on
 from .._running.backoff import Backoff
 from .._running.context import cancelled, context, within
+from .._running.edition import Edition
 from .._running.limit import Limit
 from .._running.placeholder import Placeholder, needs_result
 from .._running.run import Run
 from .._values.network import of_network
-from .._wire.errors import Failure, PawlError, Retry, meaning_of, outcome_unknown, set_doubt
+from .._wire.errors import Failure, InDoubt, PawlError, Retry, meaning_of, outcome_unknown, set_doubt
 from ._errors import Raised, Stopped, error_in, form_of
 from ._identity import Identity
 from ._journal import Code, End, Journal
@@ -119,7 +120,7 @@ class AgentActions:
         name, step = f"model {self.lane.model_calls}", Step(one_try, Shared())
         try:
             result = await self._perform(name, step, self.adapter.model_policy, *self.adapter.limits, hint=Hint.READ)
-        except Failure as e:
+        except (Failure, InDoubt) as e:
             if e.code or self.parent:
                 raise
             raise await self._with_class(name, e, step.error)
@@ -131,8 +132,11 @@ class AgentActions:
             self._scope.answered(self._inherits or result["prompt"] == self._prompt)
         return result["answer"]
 
-    async def _with_class(self, name: str, given_up: Failure, last: Exception | None) -> Exception:
-        """Returns a Failure with the class of the last try's error. The engine keeps only the text, so a step has the rest."""
+    async def _with_class(self, name: str, given_up: Exception, last: Exception | None) -> Exception:
+        """Returns an error with the class of the last try's, which edition 1 also makes a Failure.
+
+        The engine keeps only the text, so a step has the rest.
+        """
 
         async def record(_key: str) -> None:
             cause = last.__cause__ if isinstance(last, Retry) else last
@@ -142,8 +146,10 @@ class AgentActions:
             await self._act(f"{name} error", record, Hint.READ)
         except Raised as recorded:
             if form := recorded.step_end().get("raised"):
-                set_doubt(error := error_in(form, exact=False), outcome_unknown(given_up))
+                set_doubt(error := error_in(form, exact=Edition.is_strict()), outcome_unknown(given_up))
                 return error
+        except InDoubt:  # a crash has cut the step off
+            pass
         return given_up
 
     async def call_tool(self, tool: str, call_id: str, step: Step) -> Any:
@@ -209,9 +215,13 @@ class AgentActions:
 
     async def _act(self, name: str, code: Code, *options: Backoff | Limit | Hint | None) -> Any:
         name, actor = f"{self.lane.name}/{name}", self.adapter.actor
+
+        async def in_lane(_: int, key: str) -> Any:
+            return await code(key)
+
         try:
             if self.run.replay:  # the lanes of a workflow share their names
-                record = await act_on(name, lambda _, key: code(key), self.lane.number, *options)
+                record = await act_on(name, in_lane, self.lane.number, *options)
                 is_dry = "dry" in self.run.message or "rehearsal" in self.run.message
                 if is_dry and (record is None or type(record) is Placeholder):  # no framework can go on with either
                     needs_result(self.run)

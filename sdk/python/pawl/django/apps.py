@@ -7,6 +7,7 @@ from django.db import connections, models, router, transaction  # type: ignore[i
 
 from .._app.app import connect
 from .._running.context import around
+from .._running.offloop import after_function
 from .._running.waiting import before_blocking
 from .._wire.transport import binary
 from ._connections import manage_connections, prepare_to_block
@@ -25,6 +26,7 @@ class PawlConfig(AppConfig):  # type: ignore[misc]
             connect(**options)
         around(manage_connections)
         before_blocking.append(prepare_to_block)
+        after_function.append(connections.close_all)
 
 
 def _create_tables(using: str, **_: object) -> None:

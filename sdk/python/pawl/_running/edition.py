@@ -1,0 +1,43 @@
+"""The rules for which the program of this process is written."""
+
+NEWEST = 2
+
+
+class Edition:
+    number = 1
+    declared = False
+    first_use = ""  # names the first workflow or hosted type, after which the edition is fixed
+
+    @classmethod
+    def is_strict(cls) -> bool:
+        """Reports whether the program has edition 2, in which Pawl stops wherever it cannot know what is right."""
+        return cls.number >= 2
+
+    @classmethod
+    def use(cls, what: str) -> None:
+        cls.first_use = cls.first_use or what
+
+
+def edition(number: int) -> None:
+    """Declares the rules for which the program is written. Write `pawl.edition(2)` above the first workflow or actor.
+
+    In edition 2, Pawl stops wherever it cannot know what is right:
+
+    - A run is parked, with its results and undos, if a replay is not shown to fit its record. So is any invocation that
+      has an unexpected exception after a step with an undo.
+    - Only a Failure is a refusal. After an unexpected exception an action is tried again with the same key, and after
+      ten tries the invocation is parked. An error whose action may have happened is no Failure: see `outcome_unknown`.
+    - `save_progress` raises CancelledError once its try is over, and the plain function of an action runs in a thread.
+    - Code that would be right only while nothing fails is refused, such as an action that changes a field.
+
+    The edition holds for the whole process, so several modules may declare the same one. A program without this call has
+    edition 1, which docs/reference/edition-1.md describes.
+    """
+    if type(number) is not int or not 1 <= number <= NEWEST:
+        raise ValueError(f"this release of Pawl has the editions 1 to {NEWEST}, and not {number!r}")
+    if Edition.declared and number != Edition.number:
+        raise RuntimeError(f"edition {number} is declared after edition {Edition.number}: a program has one edition")
+    if not Edition.declared and Edition.first_use:
+        advice = f"put pawl.edition({number}) above the first workflow or actor, in the module that defines it"
+        raise RuntimeError(f"the edition is declared after {Edition.first_use}: {advice}")
+    Edition.number, Edition.declared = number, True
