@@ -51,6 +51,15 @@ func testDjango(t *testing.T, packages string) {
 	s.keepsBooks(server)
 }
 
+// testPythonTools uses the wheel beside FastAPI, SQLAlchemy, Sentry and the usual HTTP clients.
+func testPythonTools(t *testing.T, packages string) {
+	p := newProject(t, "venv/bin")
+	p.installWheel(packages)
+	p.copy("testdata/tools/test_tools.py", "testdata/tools/programs.py")
+	p.env = append(p.env, rig.PIP(t, filepath.Join(rig.Root(t), "sdk", "python")), "DATABASE_URL="+rig.Postgres(t, "", "fsync=off").URL())
+	p.sh("pawl database create $DATABASE_URL && python test_tools.py")
+}
+
 // testNext runs the standalone output, away from the project's node_modules and without pawl on the PATH.
 func testNext(t *testing.T, packages string) {
 	s, image := newShop(newProject(t, "bin")), t.TempDir()

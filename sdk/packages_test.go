@@ -56,6 +56,7 @@ func TestPackages(t *testing.T) {
 		t.Run("spring", func(t *testing.T) { testSpring(t, packages, version) })
 		t.Run("spring-data", func(t *testing.T) { testSpringData(t, packages, version) })
 	})
+	inParallel(t, "python-tools", func(t *testing.T) { testPythonTools(t, packages) })
 	inParallel(t, "django", func(t *testing.T) { testDjango(t, packages) })
 	inParallel(t, "nextjs", func(t *testing.T) { testNext(t, packages) })
 }
