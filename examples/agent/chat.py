@@ -8,6 +8,8 @@ import pawl
 from model import Call, Message
 from shop_tools import DANGEROUS, OFFERED, run
 
+pawl.edition(2)
+
 PATIENT = pawl.Backoff(attempts=8, first="500ms", timeout="2m", on=model.TEMPORARY)
 TOKENS_PER_MINUTE = 600_000
 TOKENS = pawl.Limit("model", share="tenant", rate_each=TOKENS_PER_MINUTE, per="1m")

@@ -79,7 +79,9 @@ async def complete(
             if getattr(e, "status_code", None) not in (400, 413) and e.code != "context_length_exceeded":
                 if type(e) is openai.APIError:  # the client's class for an error inside the stream
                     raise pawl.Retry(e) from e
-                raise
+                if isinstance(e, TEMPORARY):
+                    raise
+                raise pawl.Failure(e.message) from e  # such as a wrong key, which no further try mends
             later_turns = [n for n, m in enumerate(history) if m.role == "user" and n > 0]
             if not later_turns:
                 raise Rejected(f"the model has rejected this turn: {e.message}") from e

@@ -5,6 +5,7 @@ import json
 import sqlite3
 from contextlib import closing
 
+import pawl
 from model import Call
 from openai.types.chat import ChatCompletionToolParam
 
@@ -28,7 +29,7 @@ OFFERED: list[ChatCompletionToolParam] = [
 
 async def run(call: Call, key: str) -> str:
     """Runs a tool. After a crash it may run again, with the same key, and the shop then refunds nothing twice."""
-    order = int(json.loads(call.arguments)["order"])
+    order = _order_of(call)
     with closing(sqlite3.connect("shop.sqlite3")) as books, books:
         books.execute("CREATE TABLE IF NOT EXISTS requests (key PRIMARY KEY, call, tool, order_id)")
         books.execute("INSERT OR IGNORE INTO requests VALUES (?, ?, ?, ?)", (key, call.id, call.name, order))
@@ -38,3 +39,13 @@ async def run(call: Call, key: str) -> str:
         "track_parcel": f"parcel {order}: damaged in transit",
         "refund": f"order {order}: $24.00 refunded",
     }[call.name]
+
+
+def _order_of(call: Call) -> int:
+    """A mistake of the model is a refusal, which the model gets to see. Any other exception would be tried again."""
+    if call.name not in (tool["function"]["name"] for tool in OFFERED):
+        raise pawl.Failure(f"there is no tool {call.name}")
+    try:
+        return int(json.loads(call.arguments)["order"])
+    except (ValueError, TypeError, KeyError) as e:
+        raise pawl.Failure(f"the arguments have no number of an order: {e}") from e

@@ -5,6 +5,8 @@ import pawl
 from psycopg import Connection
 from psycopg_pool import ConnectionPool
 
+pawl.edition(2)
+
 pool = ConnectionPool(os.environ["DATABASE_URL"], open=True)
 db = pawl.Database(pool)
 

@@ -3,7 +3,9 @@
 from dataclasses import dataclass
 
 from partners import Entry, Letter, bank, mail
-from pawl import Expired, act_on, receive, workflow
+from pawl import Expired, act_on, edition, receive, workflow
+
+edition(2)
 
 
 @dataclass
@@ -13,7 +15,7 @@ class Invoice:
     term: str = "14d"  # the time to pay, after the invoice and after each reminder
 
 
-@workflow(checked=True)
+@workflow
 async def dunning(invoice: Invoice) -> str:
     await act_on("invoice", mail, Letter(invoice.customer, "Invoice"))
     for reminder in range(5):

@@ -10,6 +10,8 @@ from fastapi import FastAPI, Request
 from fastapi.responses import JSONResponse
 from pydantic import RootModel
 
+pawl.edition(2)
+
 
 class Conflict(pawl.Failure): ...
 

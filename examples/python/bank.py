@@ -4,6 +4,8 @@ from dataclasses import dataclass
 
 import pawl
 
+pawl.edition(2)
+
 
 class Overdrawn(pawl.Failure): ...
 

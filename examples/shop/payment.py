@@ -9,6 +9,8 @@ from dataclasses import dataclass
 
 import pawl
 
+pawl.edition(2)
+
 LIMIT = 1000
 
 

@@ -9,13 +9,12 @@ from django.db.models import F
 
 from .models import Account, Payment, Product, Purchase, Sale
 
+pawl.edition(2)
+
 db = pawl.Database(connection)
 
 
 class Conflict(pawl.Failure): ...
-
-
-class Declined(pawl.Failure): ...
 
 
 class Show(pawl.Actor):
@@ -43,15 +42,13 @@ class Show(pawl.Actor):
         return dict(self.seats)
 
 
-@pawl.workflow(name="Checkout", checked=True)
+@pawl.workflow(name="Checkout")
 def checkout() -> None:
     """Reserves a product, and charges for it or puts it back. The id of a run is that of its purchase."""
     id = pawl.workflow_id()
     cents = db.transact("reserve", lambda _: reserve(id))
     pawl.sleep("packing", timedelta(seconds=1))
-    try:
-        db.transact("charge", lambda _: charge(id, cents))
-    except Declined:
+    if not db.transact("charge", lambda _: charge(id, cents)):
         db.transact("put back", lambda _: put_back(id))
 
 
@@ -60,12 +57,14 @@ def reserve(id: str) -> int:
     return Product.objects.get(purchase=id).cents
 
 
-def charge(id: str, cents: int) -> None:
+def charge(id: str, cents: int) -> bool:
+    """A refusal is the result, which commits with the key. An exception would be in doubt after a crash."""
+    customer = Purchase.objects.get(id=id).account_id
+    if not Account.objects.filter(pk=customer, cents__gte=cents).update(cents=F("cents") - cents):
+        return False
     Purchase.objects.filter(id=id).update(status="paid")
     Payment.objects.create(purchase_id=id, cents=cents)
-    Account.objects.filter(purchase=id).update(cents=F("cents") - cents)
-    if Account.objects.get(purchase=id).cents < 0:
-        raise Declined("the customer cannot pay")
+    return True
 
 
 def put_back(id: str) -> None:

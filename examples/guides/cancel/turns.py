@@ -4,7 +4,9 @@ import asyncio
 import threading
 from contextlib import suppress
 
-from pawl import Actor, Answer, act, cancel, defer, serve, start, tail
+from pawl import Actor, Answer, act, cancel, defer, edition, serve, start, tail
+
+edition(2)
 
 speaking = threading.Event()
 

@@ -7,6 +7,8 @@ from agents import Agent, RunState, TResponseInputItem, function_tool
 from pawl.agents import Stopped, tool_key
 from pawl.agents.openai_agents import DurableRunner
 
+pawl.edition(2)
+
 
 @function_tool(needs_approval=True)
 async def refund(order: int) -> str:

@@ -5,6 +5,8 @@ from pawl.agents import Stopped, tool_key
 from pawl.agents.pydantic_ai import Durable
 from pydantic_ai import Agent, DeferredToolRequests, DeferredToolResults, ModelMessagesTypeAdapter
 
+pawl.edition(2)
+
 agent = Agent("openai:gpt-5", output_type=[str, DeferredToolRequests])
 
 

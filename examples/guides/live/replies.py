@@ -3,7 +3,9 @@
 import sys
 import time
 
-from pawl import Actor, Log, act, follow, read_only, serve, start, watch
+from pawl import Actor, Log, act, edition, follow, read_only, serve, start, watch
+
+edition(2)
 
 
 class Chat(Actor):

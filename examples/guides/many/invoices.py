@@ -1,6 +1,8 @@
 """Waits for two approvals and three payments: one comes early and twice, one later, one never."""
 
-from pawl import Actor, Answer, ask, delegate, offer, on_all, on_answer, serve, start
+from pawl import Actor, Answer, ask, delegate, edition, offer, on_all, on_answer, serve, start
+
+edition(2)
 
 
 class Customer(Actor):

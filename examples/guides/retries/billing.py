@@ -3,7 +3,22 @@
 from datetime import datetime, timezone
 from queue import Queue
 
-from pawl import Actor, Failure, Limit, act, backoff, current, months, outcome_unknown, retried, schedule, serve
+from pawl import (
+    Actor,
+    Failure,
+    Limit,
+    act,
+    backoff,
+    current,
+    edition,
+    months,
+    outcome_unknown,
+    retried,
+    schedule,
+    serve,
+)
+
+edition(2)
 
 
 class Busy(Failure):
@@ -34,7 +49,7 @@ class Customer(Actor):
         try:
             act(self, "charge", charge, patient, bank, volume.cost(amount))
             billed.put(f"{day}: paid at request {len(requests)}")
-        except Busy as e:
+        except Exception as e:
             if outcome_unknown(e):
                 billed.put(f"{day}: given up after {len(requests)} requests")
             raise
