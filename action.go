@@ -157,7 +157,13 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	if a.Kept != nil {
 		return a.Kept, nil
 	}
-	defer a.Close()
+	inCode := false
+	defer func() {
+		if inCode {
+			a.NotePanic()
+		}
+		a.Close()
+	}()
 	inner, cancel := context.WithCancelCause(ctx) // directly on an attempt, it needs no goroutine
 	defer cancel(nil)
 	inner = context.WithValue(inner, actionKey{}, a)
@@ -167,8 +173,9 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 			return nil, err
 		}
 		n := a.Try()
+		inCode = true
 		v, err := a.once(a.withTurn(inner), f)
-		if err != nil {
+		if inCode = false; err != nil {
 			if stop := a.Interrupted(); stop != nil {
 				return nil, stop
 			}

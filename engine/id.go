@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strconv"
 	"strings"
 )
@@ -97,6 +98,9 @@ func (id ID) String() string {
 	var text [idTextBytes]byte
 	return string(id.appendText(text[:0]))
 }
+
+// LogValue implements slog.LogValuer, as [Actor.LogValue] does.
+func (id ID) LogValue() slog.Value { return slog.StringValue(id.String()) }
 
 // idTextBytes is the length of the longest text of an id.
 const idTextBytes = 33

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"errors"
+	"log/slog"
 	"strconv"
 	"time"
 )
@@ -25,6 +26,9 @@ var errNoType, errNoID = errors.New("the actor has no type"), errors.New("the ac
 
 // String returns "Type/ID", for messages; it cannot be parsed.
 func (a Actor) String() string { return a.Type + "/" + a.ID }
+
+// LogValue implements slog.LogValuer, so that a handler for JSON or an error tracker also gets Type/ID.
+func (a Actor) LogValue() slog.Value { return slog.StringValue(a.String()) }
 
 // Frame is an invocation with the chain of its callers: its birth chain in the words of
 // the semantics. Frames are immutable and share their tails, so that the chain costs

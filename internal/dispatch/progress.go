@@ -21,9 +21,10 @@ type progress struct {
 	withoutUndo map[engine.ID]string
 	// unsure holds the results that were sent lazily, and may not be recorded.
 	unsure        []engine.Result
-	canceled      chan struct{} // closed by a cancel, and when an operator has ended the invocation
-	refusalLogged atomic.Bool   // see logRefused
-	listening     []*Action     // see OnCancel
+	canceled      chan struct{}          // closed by a cancel, and when an operator has ended the invocation
+	panicked      atomic.Pointer[string] // see NotePanic
+	refusalLogged atomic.Bool            // see logRefused
+	listening     []*Action              // see OnCancel
 	cleanUps      []cleanUpStep
 
 	announcements int           // counts the records under way that announce actions

@@ -232,6 +232,9 @@ type Panic struct {
 	Stack []byte
 }
 
+// NotePanic notes that the code of the action has panicked, so that the log names the action.
+func (a *Action) NotePanic() { a.attempt.progress.Load().panicked.Store(new(a.name)) }
+
 // panicked makes the outcome of a panic.
 func (attempt *Attempt) panicked(v any) Result {
 	if attempt.Err() != nil { // fenced: later errors of its code do not matter
@@ -245,7 +248,11 @@ func (attempt *Attempt) panicked(v any) Result {
 		Kind: engine.FailurePanic, Message: fmt.Sprint(p.Value), Detail: p.Stack,
 		Invocation: attempt.req.ID.String(), Actor: attempt.req.Actor.String(), Method: attempt.req.Method,
 	})
-	attempt.c.log.Error("method panicked", "actor", attempt.req.Actor, "method", attempt.req.Method,
+	log := attempt.c.log
+	if g := attempt.progress.Load(); g != nil && g.panicked.Load() != nil {
+		log = log.With("action", *g.panicked.Load())
+	}
+	log.Error("method panicked", "actor", attempt.req.Actor, "method", attempt.req.Method,
 		"invocation", attempt.req.ID, "panic", f.Message, "stack", string(f.Detail))
 	return Result{Failure: f}
 }
