@@ -88,6 +88,11 @@ class Errors(Program):
         order.wait_undos("1")
         self.assertEqual(self.effects[2:], ["refund"])
 
+    def test_a_final_error_of_a_database_is_not_tried_again(self):
+        violation = type("UniqueViolation", (Exception,), {"sqlstate": "23505"})
+        self.assertIn("UniqueViolation", self.settled(self.pay(violation())).why)
+        self.assertEqual(len(self.effects), 1)
+
     def test_a_misuse_is_not_tried_again(self):
         run = self.settled(self.pay(pawl.PawlError("read_only", "a tell in an action"), policy=None), "parked", "done")
         self.assertEqual(self.effects.count(self.effects[0]), 1, run)

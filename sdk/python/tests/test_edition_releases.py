@@ -115,17 +115,20 @@ class Replays(Program):
         self.assertEqual((self.lead(old, new, input=[Cents(5)]), self.effects), ("parked", []))
 
     def test_code_of_edition_1_does_not_guess_for_a_run_of_edition_2(self):
-        def typo():
-            act_on("charge", self.do, "charge")
-            receive("go", bool)
-            raise KeyError("typo")
+        def quotes(kind):
+            def order():
+                pawl.act("quote", lambda key: Cents(5), returns=kind)
+                receive("go", bool)
+                act_on("pay", self.do, "paid")
 
-        order = self.release("v1", typo)
+            return order
+
+        order = self.release("v1", quotes(Cents))
         pawl.start(order.ref("1"))
         self.eventually(lambda: order.runs(at="go"))
-        order = self.release("v2", typo, edition=None)
+        order = self.release("v2", quotes(Nothing), edition=None)
         pawl.offer(order.ref("1"), "go", True)
-        self.assertEqual(self.settled(order).status, "parked")
+        self.assertEqual((self.settled(order).status, self.effects), ("parked", []))
 
     def test_saved_progress_loses_no_member(self):
         def copies(kind):
@@ -142,6 +145,22 @@ class Replays(Program):
         self.eventually(lambda: self.effects)
         run = self.settled(self.release("v2", copies(Amount)))
         self.assertRegex(f"{run.status}: {run.why}", "parked: .*progress.cents")
+        self.assertNotIn(Amount(0), self.effects)
+
+    def test_a_method_gets_no_default_for_a_renamed_member_of_a_result(self):
+        def till(kind):
+            def pay(actor):
+                quote = pawl.act(actor, "quote", lambda key: kind(5), returns=kind)
+                self.effects.append(quote)
+                raise pawl.Retry("busy", after="20ms")
+
+            return type("Till", (pawl.Actor,), {"pay": pay})
+
+        self.deploy(old := till(Cents))
+        payment = pawl.start(old.ref("a").pay)
+        self.eventually(lambda: self.effects)
+        self.deploy(till(Amount))
+        self.eventually(lambda: payment.status().status == "parked" or Amount(0) in self.effects)
         self.assertNotIn(Amount(0), self.effects)
 
 
