@@ -66,7 +66,8 @@ var knownErrors struct {
 
 // RegisterError registers an error value under a code, so that errors.Is finds it in errors
 // from other processes. Choose a code that will not change, such as "shop.no_stock", and
-// register it in every program that returns or examines the error.
+// register it in every program that returns or examines the error. If an action returns a registered
+// error, that is a refusal ([Act]): register only errors which say that nothing has happened.
 //
 // RegisterError panics if the code or the error is already registered, or if the error is not
 // comparable. Call it during package initialization. It is safe for concurrent use.

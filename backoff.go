@@ -19,7 +19,8 @@ type Backoff struct {
 	Max   time.Duration // maximum of the wait, which doubles with each attempt; default 1 minute, or First if that is longer
 	// Attempts is the maximum number of failures, after which the error is the outcome. 0 means
 	// no limit. For a method it does not apply to temporary errors of Pawl itself, such as
-	// [ErrUnavailable].
+	// [ErrUnavailable]. An error of an action that is neither a refusal nor known to be temporary
+	// parks the invocation instead, after this number of tries or else after ten ([Act]).
 	Attempts int
 	// Timeout ends the context of an attempt. That attempt has failed whatever its code returns,
 	// and the next one waits for that code. 0 means no limit. A method whose last attempt times
@@ -33,7 +34,7 @@ type Backoff struct {
 }
 
 // On returns a policy that also tries again after the errors for which retry is true, unless they
-// are marked [Final]. For an action, such an error leaves it open whether the action has happened.
+// are marked [Final]. For an action, such an error leaves it open whether the action has happened, and never parks the invocation.
 func (b Backoff) On(retry func(error) bool) Backoff {
 	others := b.on
 	b.on = new(func(err error) bool { return others != nil && (*others)(err) || retry(err) })

@@ -39,7 +39,8 @@ func startWorkflow[In, Out any](w pawl.Workflow[In, Out], code func(context.Cont
 	if err != nil {
 		log.Fatal(err)
 	}
-	pawl.RegisterWorkflow(app, w, code, pawl.Checked())
+	pawl.Edition(app, 2)
+	pawl.RegisterWorkflow(app, w, code)
 	if err := app.Start(context.Background()); err != nil {
 		log.Fatal(err)
 	}

@@ -43,6 +43,7 @@ func example(register func(app *pawl.App)) (ctx context.Context, app *pawl.App, 
 	if err != nil {
 		log.Fatal(err)
 	}
+	pawl.Edition(app, 2)
 	register(app)
 	if err := app.Start(context.Background()); err != nil {
 		log.Fatal(err)
@@ -70,6 +71,7 @@ func Example() {
 		log.Fatal(err)
 	}
 	defer app.Close()
+	pawl.Edition(app, 2)
 	pawl.Register[Account](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)
@@ -167,6 +169,7 @@ func ExampleApp_Run() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	pawl.Edition(app, 2)
 	pawl.Register[Account](app)
 
 	// In a program: signal.NotifyContext(context.Background(), os.Interrupt).

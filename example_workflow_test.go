@@ -41,7 +41,7 @@ func ExampleWorkflow() {
 	}
 	charge := func(_ context.Context, cents int) (int, error) { return fmt.Println("charged", cents) }
 	ship := func(_ context.Context, id string) (string, error) {
-		return "", errors.New("no carrier takes order " + id)
+		return "", pawl.Final(errors.New("no carrier takes order " + id)) // a refusal
 	}
 	order := func(ctx context.Context, cents int) (string, error) {
 		if _, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo()); err != nil {
@@ -51,7 +51,8 @@ func ExampleWorkflow() {
 	}
 
 	withShop(func(app *pawl.App) {
-		pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
+		pawl.Edition(app, 2)
+		pawl.RegisterWorkflow(app, Order, order)
 		pawl.RegisterUndo(app, Refund, refund)
 	}, func(ctx context.Context) {
 		_, err := Order.Start(ctx, "17", 2500).Wait(ctx)
@@ -77,7 +78,10 @@ func ExampleReceive() {
 		return payments, nil
 	}
 
-	withShop(func(app *pawl.App) { pawl.RegisterWorkflow(app, Invoice, invoice, pawl.Checked()) }, func(ctx context.Context) {
+	withShop(func(app *pawl.App) {
+		pawl.Edition(app, 2)
+		pawl.RegisterWorkflow(app, Invoice, invoice)
+	}, func(ctx context.Context) {
 		webhook := func(event string, cents int) error {
 			return pawl.Offer(ctx, Invoice.Ref("17"), "paid", cents, pawl.Key(event))
 		}
@@ -101,7 +105,10 @@ func ExampleBranches() {
 		return branches.Wait()
 	}
 
-	withShop(func(app *pawl.App) { pawl.RegisterWorkflow(app, Trip, trip, pawl.Checked()) }, func(ctx context.Context) {
+	withShop(func(app *pawl.App) {
+		pawl.Edition(app, 2)
+		pawl.RegisterWorkflow(app, Trip, trip)
+	}, func(ctx context.Context) {
 		fmt.Println(Trip.Start(ctx, "rome", []string{"flight", "hotel", "car"}).Wait(ctx))
 	})
 	// Output: [flight:booked hotel:booked car:booked] <nil>
@@ -119,8 +126,9 @@ func ExampleWorkflow_Delegate() {
 	}
 
 	withShop(func(app *pawl.App) {
-		pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
-		pawl.RegisterWorkflow(app, Delivery, delivery, pawl.Checked())
+		pawl.Edition(app, 2)
+		pawl.RegisterWorkflow(app, Order, order)
+		pawl.RegisterWorkflow(app, Delivery, delivery)
 	}, func(ctx context.Context) {
 		run := Order.Start(ctx, "17", "tea")
 		fmt.Println(pawl.Offer(ctx, Delivery.Ref("parcel-17"), "signed", "Ann"))

@@ -24,8 +24,8 @@ func (e *finalError) Unwrap() error { return e.err }
 // the current attempt are discarded, and the actor stays locked. By default the wait between
 // attempts grows from 10 ms to 10 s, without a limit on their number; a [Backoff] changes that.
 // The actions that were refused and the calls with [Once] that have failed since the last effect or wait are made anew; the other
-// steps keep their results. A workflow retries in the same way, and an action that returns the error gets another try.
-// Retry(nil) returns nil.
+// steps keep their results. A workflow retries in the same way, and an action that returns the error gets another try,
+// by default without end, whereas a plain error parks its invocation after ten tries. Retry(nil) returns nil.
 func Retry(err error) error { return retryIn(err, -1) }
 
 // RetryAfter is like [Retry], but waits for d before the next attempt. A negative d means no
@@ -40,7 +40,8 @@ func retryIn(err error, d time.Duration) error {
 }
 
 // Final marks an error as the outcome of the method that returns it, even if the error is
-// [Temporary] or the type has [RetryErrors]. Final(nil) returns nil.
+// [Temporary] or the type has [RetryErrors]. In an action it marks a refusal, which says that the try has had
+// no effect ([Act]). Code that has to recognize the refusal needs [RegisterError] instead. Final(nil) returns nil.
 func Final(err error) error {
 	if err == nil {
 		return nil

@@ -22,14 +22,14 @@ type UndoOption struct {
 // Undo says how an action, a call with [Once] or a [Delegate] is taken back: by a tell to the method m. It is
 // recorded before the action or call begins, and stays with the invocation over tail calls,
 // questions and restarts. If the invocation ends with an error, each of its undos is sent once,
-// the last one first. That includes an operator's cancel or skip, and a panic unless the type has
-// [ParkOnPanic]. An undo is dropped if the invocation ends with a value, if its own call ends with an
+// the last one first. That includes an operator's cancel or skip. A panic parks the invocation
+// and sends nothing ([Edition]). An undo is dropped if the invocation ends with a value, if its own call ends with an
 // error, or if its own action is refused and no earlier try may have happened.
 //
 // An undo is also sent, at once, if the invocation goes on without the effect: for a delegate that succeeds after [OnAny]
 // has had its answer, and for a second card once a [Retry] has let the first card pay.
 //
-// The undos of a [Checked] workflow run one after the other, and other undos for different actors side by
+// The undos of a workflow run one after the other, and those of a method for different actors side by
 // side. The caller does not wait for them: see [Workflow.WaitUndos]. Those for the actor on which a method
 // has failed run before the next request there. An undo that returns an error is parked. An [UndoFunc] needs no actor.
 //

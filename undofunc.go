@@ -37,7 +37,7 @@ func (f UndoFunc[In, Out]) Finally() *UndoOption {
 //
 // The code gets the input of the step, its idempotency key ([UndoneID]), and its result. The result is nil if the step is in doubt, so
 // cancel the key where the provider allows that. The code runs as an action ([Act]) with the options of an action, such as a [Backoff]: it
-// is tried again after an error of the network, has a [StepID] of its own, and cannot call actors. After a refusal the undo is parked.
+// is tried again after an error, has a [StepID] of its own, and cannot call actors. After a refusal, or its last try, the undo is parked.
 // If its input or its result would lose a member, the undo goes to another release, or is parked until one joins.
 func RegisterUndo[In, Out any](app *App, name UndoFunc[In, Out], code func(ctx context.Context, in In, key string, result *Out) error, opts ...ActOption) {
 	var run typedMethod[any, In, None] = func(_ any, ctx context.Context, in In) (None, error) {

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-var errClosed = errors.New("the key of the transaction is closed: its undo has run")
+var errClosed = pawl.Final(errors.New("the key of the transaction is closed: its undo has run"))
 
 // Transact runs f in a transaction, as the action with this name ([pawl.Act]). The statements of f commit once, together
 // with its result, however often the action is tried. If they have committed before, Transact returns the stored result
@@ -19,9 +19,10 @@ var errClosed = errors.New("the key of the transaction is closed: its undo has r
 //
 // If f commits, or rolls back and returns no error, the invocation is parked.
 // f may run several times, so it should have no effect outside of tx. It runs
-// again after a serialization failure, a deadlock, a time-out and a lost connection. Any other error rolls the
-// transaction back, and is the refusal of the action. If an earlier try has had no answer, [pawl.OutcomeUnknown] is
-// true for that refusal, since the earlier try may still commit.
+// again after a serialization failure, a deadlock, a time-out and a lost connection. Each error rolls the
+// transaction back. A final error of the database, such as a violated constraint, is the refusal of the action, and so is an
+// error that is registered or marked [pawl.Final]. Any other error is tried again as in Act. If an earlier try has had no answer,
+// the caller gets an error in doubt ([pawl.OutcomeUnknown]) in place of the refusal, since the earlier try may still commit.
 //
 // The options are those of Act. The method that a [pawl.Undo] names should call [Revert].
 func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error), opts ...pawl.ActOption) (T, error) {

@@ -3,7 +3,7 @@
 //
 //	func TestTransfer(t *testing.T) {
 //		pawltest.Explore(t, func(w *pawltest.World) {
-//			w.Host(func(app *pawl.App) { pawl.Register[Account](app); pawl.Register[Transfer](app) })
+//			w.Host(register) // the function that declares the edition and registers the types in production
 //			got, err := pawl.Call(w.Context(), pawl.Actor[*Transfer]("rent"), (*Transfer).Begin, order)
 //			if got != 130 || err != nil {
 //				w.Errorf("the transfer gives %d, %v; want 130", got, err)

@@ -16,6 +16,7 @@ var t *testing.T
 func ExampleExplore() {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, 2)
 			pawl.Register[Account](app)
 			pawl.Register[Transfer](app)
 		})
@@ -47,7 +48,10 @@ func ExampleExplore_workflow() {
 			}
 			return pawl.ActOn(ctx, "charge", charge, cents)
 		}
-		w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, Trial, trial, pawl.Checked()) })
+		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, 2)
+			pawl.RegisterWorkflow(app, Trial, trial)
+		})
 
 		run := Trial.Start(w.Context(), "ann", 900)
 		if w.Advance(13 * day); len(bank) != 0 {
@@ -70,8 +74,12 @@ func TestExampleOfWorkflow(running *testing.T) {
 // a moment.
 func ExampleRun() {
 	pawltest.Run(t, func(w *pawltest.World) {
-		one := w.Host(func(app *pawl.App) { pawl.Register[Clock](app) })
-		w.Host(func(app *pawl.App) { pawl.Register[Clock](app) })
+		register := func(app *pawl.App) {
+			pawl.Edition(app, 2)
+			pawl.Register[Clock](app)
+		}
+		one := w.Host(register)
+		w.Host(register)
 		clock := pawl.Actor[*Clock]("c")
 		if _, err := pawl.Call(w.Context(), clock, (*Clock).Start, time.Hour); err != nil {
 			w.Fatal(err)

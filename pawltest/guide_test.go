@@ -28,7 +28,10 @@ func (s *charges) purchase(ctx context.Context, amount int) (string, error) {
 func TestPurchaseIsChargedOnce(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		bank := new(charges) // a fake that charges once for each key
-		w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, Purchase, bank.purchase, pawl.Checked()) })
+		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, 2)
+			pawl.RegisterWorkflow(app, Purchase, bank.purchase)
+		})
 		run := Purchase.Start(w.Context(), "17", 20)
 		w.Advance(72 * time.Hour)
 		if _, err := run.Wait(w.Context()); err != nil || bank.total != 20 {

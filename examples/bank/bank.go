@@ -23,6 +23,7 @@ func Open(ctx context.Context, engine string) (*pawl.App, error) {
 
 // Register registers the types of the bank.
 func Register(app *pawl.App) {
+	pawl.Edition(app, 2)
 	pawl.Register[Account](app, pawl.ReadOnly((*Account).Statement))
 	pawl.Register[Transfer](app)
 	pawl.Register[Ledger](app)

@@ -75,6 +75,7 @@ func Open(ctx context.Context, engine string, newCounter func() *Counter) (*pawl
 	if err != nil {
 		return nil, fmt.Errorf("open counters: %w", err)
 	}
+	pawl.Edition(app, 2)
 	pawl.RegisterFunc(app, func(string) *Counter { return newCounter() })
 	if err := app.Start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start counters: %w", err), app.Close())

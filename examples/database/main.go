@@ -72,6 +72,7 @@ func run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, app.Close()) }()
+	pawl.Edition(app, 2)
 	pawl.RegisterFunc(app, func(id string) *Order { return &Order{id, pool, db} })
 	if err := app.Start(ctx); err != nil {
 		return err

@@ -34,6 +34,7 @@ func main() {
 		log.Fatal(err)
 	}
 	defer app.Close()
+	pawl.Edition(app, 2)
 	pawl.Register[Greeter](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)

@@ -2,6 +2,7 @@ package orders
 
 import (
 	"context"
+	"errors"
 
 	"github.com/pawl-go/pawl"
 )
@@ -12,6 +13,16 @@ type row struct{ Order, Status string }
 // mark writes a row, and returns its customer.
 func (s *Shop) mark(ctx context.Context, r row) (string, error) {
 	return s.Books.Mark(ctx, r.Order, r.Status)
+}
+
+// accept returns false for an order that is withdrawn. That is a result and not a refusal, since the workflow
+// has to recognize it: after a crash, a refusal would reach the workflow as an error in doubt.
+func (s *Shop) accept(ctx context.Context, order string) (bool, error) {
+	_, err := s.Books.Mark(ctx, order, "accepted")
+	if errors.Is(err, pawl.ErrCanceled) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 func (s *Shop) screen(ctx context.Context, c Charge) (string, error) {

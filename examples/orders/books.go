@@ -48,18 +48,18 @@ func (b books) withdraw(ctx context.Context, id string) error {
 	return pawl.Cancel(ctx, Order.Ref(id), "withdrawn by the customer")
 }
 
-// Mark implements Shop.Books. All errors of the database are worth another try.
+// Mark implements Shop.Books.
 func (b books) Mark(ctx context.Context, id, status string) (customer string, err error) {
 	var withdrawn bool
 	err = b.db.QueryRowContext(ctx, `UPDATE orders SET status = CASE WHEN status IN ('new', 'accepted') THEN $2 ELSE status END
 		WHERE id = $1 RETURNING purchase->>'customer', withdrawn`, id, status).Scan(&customer, &withdrawn)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return "", fmt.Errorf("order %s has no row", id)
+		return "", pawl.Final(fmt.Errorf("order %s has no row", id))
 	case withdrawn && status == "accepted":
 		return "", fmt.Errorf("order %s is withdrawn: %w", id, pawl.ErrCanceled)
 	}
-	return customer, pawl.Retry(err)
+	return customer, err
 }
 
 func (b books) status(ctx context.Context, id string) (status string, err error) {

@@ -5,6 +5,7 @@ package orders
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -50,8 +51,12 @@ func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 	if _, err := pawl.Call(ctx, tracker, (*Tracker).Set, "new", pawl.Undo(tracker, (*Tracker).Close, pawl.None{})); err != nil {
 		return "", err
 	}
-	if _, err := pawl.ActOn(ctx, "accept", s.mark, row{id, "accepted"}); err != nil {
+	accepted, err := pawl.ActOn(ctx, "accept", s.accept, id)
+	if err != nil {
 		return "", err
+	}
+	if !accepted {
+		return "", fmt.Errorf("order %s is withdrawn: %w", id, pawl.ErrCanceled)
 	}
 
 	// Release 2 adds this action, and Patched skips it for orders that have passed this line.

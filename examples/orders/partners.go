@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -24,12 +25,17 @@ type Mail struct{ Order, To, Text string }
 // Partners is the URL of the bank and the mail service.
 type Partners string
 
-// undecided are the statuses below 500 that ask for another try. With 409 a partner says that it is
+// ErrDeclined is the refusal of a partner, such as a declined card.
+var ErrDeclined = errors.New("declined")
+
+func init() { pawl.RegisterError("orders.declined", ErrDeclined) }
+
+// undecided are the statuses below 500 that are no refusal. With 409 a partner says that it is
 // still working on an earlier request with the key.
 var undecided = []int{http.StatusRequestTimeout, http.StatusConflict, http.StatusTooManyRequests}
 
 // Post implements Shop.Partners. It has no loop and no time-out: pawl.ActOn ends a try that takes too
-// long, and tries again after that, after an error of the network, and after pawl.Retry.
+// long, and tries again after each error but ErrDeclined.
 func (p Partners) Post(ctx context.Context, path, key string, body any) (string, error) {
 	b, err := json.Marshal(body)
 	if err != nil {
@@ -48,9 +54,9 @@ func (p Partners) Post(ctx context.Context, path, key string, body any) (string,
 	text, err := io.ReadAll(resp.Body)
 	switch {
 	case resp.StatusCode >= 500, slices.Contains(undecided, resp.StatusCode): // it may have happened
-		return "", pawl.Retry(fmt.Errorf("%s: %s", path, resp.Status))
+		return "", fmt.Errorf("%s: %s", path, resp.Status)
 	case resp.StatusCode >= 400: // this try has not; Pawl remembers whether an earlier one may have
-		return "", fmt.Errorf("%s: %s", path, bytes.TrimSpace(text))
+		return "", fmt.Errorf("%s is %w: %s", path, ErrDeclined, bytes.TrimSpace(text))
 	}
 	return string(text), err
 }

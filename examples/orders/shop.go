@@ -32,7 +32,8 @@ type Shop struct {
 
 // Register registers the workflow and the actors.
 func (s *Shop) Register(app *pawl.App) {
-	pawl.RegisterWorkflow(app, Order, s.order, pawl.Checked()) // a bug refunds nobody
+	pawl.Edition(app, 2)
+	pawl.RegisterWorkflow(app, Order, s.order)
 	pawl.RegisterFunc(app, func(id string) *Tracker { return &Tracker{id: id, shop: s} })
 	pawl.RegisterFunc(app, func(string) *Office { return &Office{s} })
 	pawl.Register[Stock](app)

@@ -41,7 +41,10 @@ func charge(ctx context.Context, cents int) (string, error) {
 	return pawl.StepID(ctx), nil // the idempotency key for the bank
 }
 
-func ship(context.Context) (string, error) { return "", errors.New("no carrier goes there") }
+// ship is refused. Without Final, Pawl would try it again, as after an outage of the carrier.
+func ship(context.Context) (string, error) {
+	return "", pawl.Final(errors.New("no carrier goes there"))
+}
 
 func main() {
 	if err := run(context.Background()); err != nil {
@@ -55,8 +58,9 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer app.Close()
+	pawl.Edition(app, 2)
 	pawl.RegisterUndo(app, Refund, refund)
-	pawl.RegisterWorkflow(app, Order, order, pawl.Checked())
+	pawl.RegisterWorkflow(app, Order, order)
 	if err := app.Start(ctx); err != nil {
 		return err
 	}

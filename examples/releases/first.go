@@ -11,6 +11,7 @@ import (
 const release = "first"
 
 func register(app *pawl.App) {
+	pawl.Edition(app, 2)
 	pawl.Register[Order](app)
 	pawl.Register[Stock](app)
 }

@@ -11,6 +11,7 @@ import (
 const release = "second"
 
 func register(app *pawl.App) {
+	pawl.Edition(app, 2)
 	pawl.Register[Order](app)
 	pawl.Register[Stock](app, pawl.Formerly("Reserve", (*Stock).Take))
 }

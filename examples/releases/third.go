@@ -11,6 +11,7 @@ import (
 const release = "third"
 
 func register(app *pawl.App) {
+	pawl.Edition(app, 2)
 	pawl.Register[Order](app, pawl.ReadOnly((*Order).Look))
 	pawl.Register[Stock](app, pawl.Formerly("Take", (*Stock).Reserve))
 }

@@ -6,10 +6,16 @@ package saga
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/pawl-go/pawl"
 )
+
+// ErrSoldOut is the refusal of an agency. After any other error Pawl tries again.
+var ErrSoldOut = errors.New("sold out")
+
+func init() { pawl.RegisterError("saga.sold_out", ErrSoldOut) }
 
 // Agency is a service outside. It books once for each key, and not after the key was cancelled.
 type Agency interface {
@@ -20,13 +26,18 @@ type Agency interface {
 // Trip is a workflow that books all its items or none. Its code is [Desk.book].
 const Trip pawl.Workflow[[]string, []string] = "trip"
 
-// Desk is the actor that takes bookings back.
+// Refund is the undo of a booking.
+const Refund pawl.UndoFunc[string, string] = "refund"
+
+// Desk has the code of trips and refunds.
 type Desk struct{ agency Agency }
 
 // Register makes an app host trips.
 func Register(app *pawl.App, agency Agency) {
-	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{agency} })
-	pawl.RegisterWorkflow(app, Trip, (&Desk{agency}).book, pawl.Checked())
+	pawl.Edition(app, 2)
+	desk := &Desk{agency}
+	pawl.RegisterWorkflow(app, Trip, desk.book)
+	pawl.RegisterUndo(app, Refund, desk.refund)
 }
 
 // book books one item after the other, and gives the traveler three days to pay. After an error, or
@@ -35,7 +46,7 @@ func (d *Desk) book(ctx context.Context, items []string) (tickets []string, _ er
 	for _, item := range items {
 		ticket, err := pawl.ActOn(ctx, "book", func(ctx context.Context, item string) (string, error) {
 			return d.agency.Book(ctx, pawl.StepID(ctx), item)
-		}, item, pawl.Undo(pawl.Actor[*Desk](item), (*Desk).Refund, pawl.None{}))
+		}, item, Refund.Undo())
 		if err != nil {
 			return nil, err
 		}
@@ -45,7 +56,7 @@ func (d *Desk) book(ctx context.Context, items []string) (tickets []string, _ er
 	return tickets, err
 }
 
-// Refund cancels one booking, by its key.
-func (d *Desk) Refund(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	return pawl.None{}, pawl.Retry(d.agency.Cancel(ctx, pawl.UndoneID(ctx)))
+// refund cancels one booking, by its key.
+func (d *Desk) refund(ctx context.Context, _, key string, _ *string) error {
+	return d.agency.Cancel(ctx, key)
 }

@@ -26,7 +26,7 @@ func (a *agency) Book(_ context.Context, key, item string) (string, error) {
 	defer a.Unlock()
 	if item == "car" {
 		a.car = key
-		return "", errors.New("no cars left")
+		return "", ErrSoldOut
 	}
 	a.booked[key] = item
 	return "ticket for the " + item, nil

@@ -103,6 +103,7 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/agent", pawl.Config{App: "agent"})
 	check(err)
 	defer app.Close()
+	pawl.Edition(app, 2)
 	pawl.Register[Chat](app)
 	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")
 	check(app.Start(ctx))

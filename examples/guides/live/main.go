@@ -36,6 +36,7 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/chat", pawl.Config{App: "chat"})
 	check(err)
 	defer app.Close()
+	pawl.Edition(app, 2)
 	pawl.Register[Chat](app, pawl.ReadOnly((*Chat).Count))
 	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")
 	check(app.Start(ctx))

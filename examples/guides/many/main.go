@@ -60,6 +60,7 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/invoices", pawl.Config{App: "invoices"})
 	check(err)
 	defer app.Close()
+	pawl.Edition(app, 2)
 	pawl.Register[Customer](app)
 	pawl.Register[Run](app)
 	ctx, run := app.Context(context.Background()), pawl.Actor[*Run]("may")

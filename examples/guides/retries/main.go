@@ -47,6 +47,7 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/billing", pawl.Config{App: "billing"})
 	check(err)
 	defer app.Close()
+	pawl.Edition(app, 2)
 	pawl.Register[Customer](app, pawl.Retried((*Customer).Bill, patient))
 	ctx := app.Context(context.Background())
 	check(app.Start(ctx))

@@ -156,6 +156,7 @@ func (g *Greeter) Greet(ctx context.Context, _ pawl.None) (int, error) {
 
 func _(name string) {
 	app, err := pawl.Open(ctx, "local:./data/hello", pawl.Config{App: "hello"})
+	pawl.Edition(app, 2)
 	pawl.Register[Greeter](app)
 	app.Start(ctx)
 	n, err := pawl.Call(app.Context(ctx), pawl.Actor[*Greeter](name), (*Greeter).Greet, pawl.None{})
@@ -211,7 +212,7 @@ func _(ask func(context.Context, string) (string, error), isBusy func(error) boo
 	var patient = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
 
 	receipt, err := pawl.ActOn(ctx, "charge", chargeCard, cart, patient)
-	pawl.RegisterWorkflow(app, Checkout, checkout, pawl.Checked(), pawl.Backoff{Attempts: 3})
+	pawl.RegisterWorkflow(app, Checkout, checkout, pawl.Backoff{Attempts: 3})
 	pawl.Register[Invoice](app, pawl.Retried((*Invoice).Collect, patient))
 	pawl.Register[Account](app, pawl.ActionsOnly())
 
@@ -324,7 +325,7 @@ func trip(ctx context.Context, items []string) (string, error) {
 
 // refund cancels one booking, by its key.
 func refund(ctx context.Context, item, key string, ticket *string) error {
-	return pawl.Retry(agency.Cancel(ctx, key))
+	return agency.Cancel(ctx, key)
 }
 
 type Payment struct{ Plan string }
@@ -433,4 +434,30 @@ func copyRows(ctx context.Context, file string) (int, error) {
 		}
 	}
 	return row, err
+}
+
+var ErrDeclined = errors.New("the card is declined")
+
+func init() { pawl.RegisterError("bank.declined", ErrDeclined) }
+
+func _(charge func(context.Context, string) (string, error), visa, amex string) {
+	receipt, err := pawl.ActOn(ctx, "charge", charge, visa, Refund.Undo())
+	if errors.Is(err, ErrDeclined) {
+		receipt, err = pawl.ActOn(ctx, "charge", charge, amex, Refund.Undo())
+	}
+	use(receipt, err)
+}
+
+func _(screen func(context.Context, string) (bool, error), customer string) (string, error) {
+	if pawl.Patched(ctx, "screening") {
+		if ok, err := pawl.ActOn(ctx, "screen", screen, customer); !ok {
+			return "", cmp.Or(err, ErrRefused)
+		}
+	}
+	return "", nil
+}
+
+func register(app *pawl.App) {
+	pawl.Edition(app, 2)
+	pawl.RegisterWorkflow(app, Trial, trial)
 }

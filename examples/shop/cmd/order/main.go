@@ -32,6 +32,7 @@ func run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, app.Close()) }()
+	pawl.Edition(app, 2)
 	pawl.Register[shop.Order](app)
 	pawl.Register[shop.Shipment](app)
 	if err := app.Start(ctx); err != nil {
