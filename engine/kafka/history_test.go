@@ -3,6 +3,7 @@
 package kafka_test
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
@@ -35,7 +36,7 @@ func withoutHistory(t *testing.T, k *servers.Kafka, r *servers.Redis, topic stri
 }
 
 func get(s *keepertest.Site, path string) string {
-	r, w := httptest.NewRequest(http.MethodGet, "http://localhost"+path, http.NoBody), httptest.NewRecorder()
+	r, w := httptest.NewRequestWithContext(context.Background(), http.MethodGet, "http://localhost"+path, http.NoBody), httptest.NewRecorder()
 	r.RemoteAddr = "127.0.0.1:1"
 	s.App.Console().ServeHTTP(w, r)
 	return w.Body.String()

@@ -45,14 +45,14 @@ func direct(_ *testing.T, server string) string { return server }
 
 // withoutCloses returns the address of a proxy that keeps its connection to the server when a client closes its own.
 func withoutCloses(t *testing.T, server string) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
 	go func() {
 		for in, err := l.Accept(); err == nil; in, err = l.Accept() {
-			if out, err := net.Dial("tcp", server); err == nil {
+			if out, err := new(net.Dialer).DialContext(t.Context(), "tcp", server); err == nil {
 				context.AfterFunc(t.Context(), func() { in.Close(); out.Close() })
 				go io.Copy(out, in)
 				go io.Copy(in, out)

@@ -31,7 +31,7 @@ func InCluster(ctx context.Context, c Config) (bool, error) {
 	if err != nil {
 		return false, single.failed("examine", err)
 	}
-	if len(slots) > 1 || single.reach(ctx) != nil {
+	if len(slots) > 1 || !single.answers(ctx) {
 		return true, nil
 	}
 	// The server has the keys, and is used alone if only the URL's address reaches it, as behind a forwarded port.
@@ -43,8 +43,8 @@ func InCluster(ctx context.Context, c Config) (bool, error) {
 	defer cluster.Close()
 	ctx, stop := context.WithTimeout(ctx, announcedWait)
 	defer stop()
-	return cluster.reach(ctx) == nil, nil
+	return cluster.answers(ctx), nil
 }
 
-// reach returns nil if the server that has the keys of the shelf answers.
-func (s *Shelf) reach(ctx context.Context) error { return s.db.Exists(ctx, s.head()).Err() }
+// answers reports whether the server that has the keys of the shelf answers.
+func (s *Shelf) answers(ctx context.Context) bool { return s.db.Exists(ctx, s.head()).Err() == nil }
