@@ -320,13 +320,14 @@ func TestTheTimelineHasTheTimesOfTheWorld(t *testing.T) {
 		var timeline struct {
 			Steps []struct {
 				Name         string
-				Input        any
+				Input        json.RawMessage
+				Excerpt      string
 				Began, Ended time.Time
 			}
 		}
 		askConsole(w, v2, "/v1/invocations/"+run.ID()+"/steps", &timeline)
 		check, pay := timeline.Steps[0], timeline.Steps[1]
-		if check.Name != "check" || check.Began.Sub(pay.Ended) < 29*day || check.Ended.Before(check.Began) || !strings.Contains(fmt.Sprint(pay.Input), "x") {
+		if check.Name != "check" || check.Began.Sub(pay.Ended) < 29*day || check.Ended.Before(check.Began) || pay.Excerpt+string(pay.Input) != `"x"` {
 			w.Errorf("the timeline is %+v", timeline.Steps)
 		}
 	})
