@@ -315,11 +315,12 @@ type Made struct {
 	Tries  uint32    // see Result.Tries
 	Next   time.Time // when the next try is due
 
-	NamedWaits uint32 `cbor:",omitempty"` // see Result.NamedWaits
-	Temporary  bool   `cbor:",omitempty"` // the error of the call is a temporary one of Pawl
-	Note       Note   `cbor:",omitempty"` // see Result.Note
-	Join       bool   `cbor:",omitempty"` // Result is the answer to a join
-	Renewed    bool   `cbor:",omitempty"` // a retry or a resume has renewed the failed delegates of that join
+	NamedWaits uint32 `cbor:",omitempty"`                   // see Result.NamedWaits
+	Unexpected uint32 `cbor:",omitempty" json:",omitempty"` // see Result.Unexpected
+	Temporary  bool   `cbor:",omitempty"`                   // the error of the call is a temporary one of Pawl
+	Note       Note   `cbor:",omitempty"`                   // see Result.Note
+	Join       bool   `cbor:",omitempty"`                   // Result is the answer to a join
+	Renewed    bool   `cbor:",omitempty"`                   // a retry or a resume has renewed the failed delegates of that join
 	// When is the time of the answer to a run's question or join, or at which the offer for it was made; zero if unknown.
 	When time.Time `cbor:",omitzero"`
 	// Saved is the progress that an action has saved last under this key: see Result.Doubt.

@@ -75,6 +75,8 @@ type Result struct {
 	Tries uint32
 	// NamedWaits is the number of those tries after which the provider has named the wait.
 	NamedWaits uint32
+	// Unexpected is the number of those tries that have ended with an error of which edition 2 tolerates only a few.
+	Unexpected uint32 `cbor:",omitempty"`
 	// Doubt is true if a try without an answer may have happened, so that the action keeps its undo
 	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
 	// that do not know Doubt.

@@ -52,6 +52,9 @@ func everything(w *enginetest.World) {
 	if err := n.Session().Operator().Pause(w.Context(), engine.Actor{Type: "Zombie", ID: "z"}); err != nil {
 		w.Error(err)
 	}
+	w.Until(func() bool { // main joins the task only if that has not ended
+		return slices.ContainsFunc(w.Trace(), func(e trace.Event) bool { return e.Kind == trace.Wait && e.Callee == "" })
+	})
 	w.Open("task")
 	w.Wait(p)
 }

@@ -24,22 +24,23 @@ type Action struct {
 
 	showing showing
 
-	attempt  *Attempt
-	step     *replay.Step // nil in a method
-	id       engine.ID
-	name     string
-	undo     *Call
-	input    []byte
-	next     time.Time       // when its first try in this attempt is due
-	outcome  *engine.Outcome // once it is recorded
-	began    time.Time
-	tries    int            // that have ended without an answer
-	named    int            // those of them after which the provider has named the wait
-	doubt    bool           // an earlier try may have happened
-	shielded bool           // see cleanup.go
-	acting   bool           // it counts in progress.acting
-	ended    bool           // it has a value or a refusal
-	permit   *engine.Permit // that each try needs; nil without a limit
+	attempt    *Attempt
+	step       *replay.Step // nil in a method
+	id         engine.ID
+	name       string
+	undo       *Call
+	input      []byte
+	next       time.Time       // when its first try in this attempt is due
+	outcome    *engine.Outcome // once it is recorded
+	began      time.Time
+	tries      int            // that have ended without an answer
+	named      int            // those of them after which the provider has named the wait
+	unexpected int            // those of them that Unexpected has taken
+	doubt      bool           // an earlier try may have happened
+	shielded   bool           // see cleanup.go
+	acting     bool           // it counts in progress.acting
+	ended      bool           // it has a value or a refusal
+	permit     *engine.Permit // that each try needs; nil without a limit
 
 	// Guarded by Component.mu.
 	claim  *claim      // of the present try
@@ -86,7 +87,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	}
 	a := &Action{
 		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
-		doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits),
+		doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits), unexpected: int(m.Unexpected),
 	}
 	if undo == nil && attempt.listsKeys() {
 		attempt.noteWithoutUndo(a)

@@ -1,7 +1,6 @@
 package dispatch
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -52,7 +51,7 @@ func (a *Action) Failed(ctx context.Context, b *Backoff, cause *engine.Failure, 
 	return o, a.end(o, uint32(a.tries))
 }
 
-// unexpectedTries is the number of tries after which an unexpected error parks the invocation, unless the policy has a number. With
+// unexpectedTries is the number of unexpected errors that park the invocation, unless the policy bounds all tries. With
 // the default waits they take about 50 seconds.
 const unexpectedTries = 10
 
@@ -63,7 +62,8 @@ const LogParkingError = "parks"
 // next try may run. After the last try, and after a misuse of Pawl, it ends the attempt and parks the invocation. The action stays in doubt.
 func (a *Action) Unexpected(ctx context.Context, b *Backoff, cause *engine.Failure) error {
 	attempt, c := a.attempt, a.attempt.c
-	if a.Try() < cmp.Or(b.Attempts, unexpectedTries) && !isMistake(cause) {
+	a.unexpected++
+	if isLast := b.spent(a.Try()) || b.Attempts == 0 && a.unexpected >= unexpectedTries; !isLast && !isMistake(cause) {
 		return a.Again(ctx, cause, c.backoffWait(b, a.Try()-a.named))
 	}
 	cause = cause.Shortened(briefFailure / 4)
@@ -92,12 +92,15 @@ func (a *Action) recordTry(cause *engine.Failure, wait time.Duration, sleeps boo
 		c.log.Warn("an action has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name,
 			"invocation", attempt.req.ID, "tries", a.tries, "last_error", cause.Text())
 	}
-	r := engine.Result{ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait), Tries: uint32(a.tries), NamedWaits: uint32(a.named)}
+	r := engine.Result{
+		ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait),
+		Tries: uint32(a.tries), NamedWaits: uint32(a.named), Unexpected: uint32(a.unexpected),
+	}
 	progress := engine.Progress{Results: append(a.repeatSaved(), r)}
 	c.mu.Lock()
 	a.setActing(false)
 	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Next: r.Next})
+	attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Next: r.Next})
 	if sleeps && g.live == len(g.waiters)+1 && attempt.quiet() {
 		progress.Idle = engine.Sleeps
 	}

@@ -239,9 +239,6 @@ func Decode(line []byte) (*Message, error) {
 	if err := json.Unmarshal(line, m); err != nil {
 		return nil, fmt.Errorf("the line %.80q is not a message: %w", line, err)
 	}
-	if m.Op == "decoded" && m.Lost != nil { // TODO remove once the SDKs send members
-		m.Op = "members"
-	}
 	m.attachMarks()
 	return m, nil
 }

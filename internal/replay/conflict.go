@@ -111,6 +111,7 @@ func (c *Conflict) Error() string {
 		remedy = "or resume it with --accept new to run the last of them. " + c.Advice()
 	case Renamed:
 		remedy = "or resume it with --accept new to run the new step as well. If the step is only renamed, declare its former name. " +
+			"If it is added, and the code needs its result, put it under Patched. " +
 			"The id of a callee belongs to the name, and must be the same in each replay"
 	}
 	return fmt.Sprintf("the replay differs from the run's record: %s. Correct the code and resume the run, %s", c.Difference(), remedy)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -71,12 +72,13 @@ func TestOnlyADeclaredErrorIsARefusal(t *testing.T) {
 		policy         pawl.Backoff
 		parked, result string
 	}{
-		"a registered error":   {answer: failsUntil(1, fmt.Errorf("bank: %w", errCardRefused)), result: "b"},
-		"a short outage":       {answer: failsUntil(9, errPlain503), result: "a"},
-		"a long outage":        {answer: failsUntil(12, errPlain503), parked: "try 10, and may have happened: 503", result: "a"},
-		"a policy":             {answer: failsUntil(3, errPlain503), policy: pawl.Backoff{Attempts: 2}, parked: "try 2", result: "a"},
-		"an error of Pawl":     {answer: failsUntil(10, pawl.ErrNoReply), parked: "no_reply", result: "a"},
-		"a misuse parks first": {answer: failsUntil(1, pawl.ErrReadOnly), parked: "try 1,", result: "a"},
+		"a registered error":    {answer: failsUntil(1, fmt.Errorf("bank: %w", errCardRefused)), result: "b"},
+		"a short outage":        {answer: failsUntil(9, errPlain503), result: "a"},
+		"a long outage":         {answer: failsUntil(12, errPlain503), parked: "try 10, and may have happened: 503", result: "a"},
+		"behind a lost network": {answer: func(try int) error { return map[int]error{0: io.EOF, 1: errPlain503, 2: errPlain503}[try/7] }, parked: "try 16,", result: "a"},
+		"a policy":              {answer: failsUntil(3, errPlain503), policy: pawl.Backoff{Attempts: 2}, parked: "try 2", result: "a"},
+		"an error of Pawl":      {answer: failsUntil(10, pawl.ErrNoReply), parked: "no_reply", result: "a"},
+		"a misuse parks first":  {answer: failsUntil(1, pawl.ErrReadOnly), parked: "try 1,", result: "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {

@@ -31,7 +31,7 @@ const orders pawl.Workflow[pawl.None, string] = "order"
 
 func echo(_ context.Context, text string) (string, error) { return text, nil }
 
-// order is the workflow of bench/aged. It runs in edition 2.
+// order is the workflow of bench/aged.
 func order(ctx context.Context, _ pawl.None) (string, error) {
 	reserved, err := pawl.ActOn(ctx, "reserve", echo, "reserve")
 	if err != nil {
@@ -73,17 +73,23 @@ var loads = []load{
 func TestCountsOfAnOrder(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // else the processors decide which messages share a write
 	for _, l := range loads {
-		t.Run(l.name, func(t *testing.T) { synctest.Test(t, l.check) })
+		t.Run(l.name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { l.check(t, 2) }) })
 	}
+	t.Run("edition 1", func(t *testing.T) { synctest.Test(t, func(t *testing.T) { loads[len(loads)-1].check(t, 1) }) })
 }
 
-func (l load) check(t *testing.T) {
+// editionBytes is the room for the op with which a run of edition 2 records its edition.
+const editionBytes = 35
+
+func (l load) check(t *testing.T, edition int) {
+	l.most = maps.Clone(l.most)
+	l.most[loggedBytes] += float64(edition-1) * editionBytes
 	s := newSite()
 	s.startKeeper(t)
 	var fleet []context.Context
 	for i := range workers {
 		fleet = append(fleet, startWorker(t, fmt.Sprint("worker-", i), func(app *pawl.App) {
-			pawl.Edition(app, 2)
+			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, orders, order)
 		}))
 	}

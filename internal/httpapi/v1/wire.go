@@ -26,7 +26,7 @@ type Invocation struct {
 	Run     bool               `json:"run,omitempty"`     // it is the run of a workflow
 	AtSince time.Time          `json:"at_since,omitzero"` // the beginning of the first step in at
 	Differs bool               `json:"differs,omitempty"` // the run is parked since its replay differs from its record
-	Accept  *engine.AcceptPlan `json:"accept,omitempty"`  // what a resume with accept would do to such a run
+	Accept  *engine.AcceptPlan `json:"accept,omitempty"`  // the plan of a resume with accept, for such a run
 	Report  *report.Report     `json:"report,omitempty"`  // nil unless it is a report that waits for an operator
 
 	FormerForm      string `json:"kind"`           // deprecated: form

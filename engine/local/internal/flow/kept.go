@@ -266,7 +266,7 @@ func (k *Kept) made(ofRun bool) engine.Made {
 		m.Join, m.Renewed, m.Failed = true, k.renewed, false
 	}
 	if s := k.failing; s != nil {
-		m.Tries, m.NamedWaits, m.Next = s.tries, s.namedWaits, s.next
+		m.Tries, m.NamedWaits, m.Unexpected, m.Next = s.tries, s.namedWaits, s.unexpected, s.next
 	}
 	return m
 }

@@ -19,6 +19,7 @@ type setback struct {
 	action     string // "" for an attempt
 	tries      uint32 // counts the failed tries of the action
 	namedWaits uint32 // see engine.Result.NamedWaits
+	unexpected uint32 // see engine.Result.Unexpected
 }
 
 func (s *setback) encode(w *record.Encoder, field protowire.Number) {
@@ -29,6 +30,7 @@ func (s *setback) encode(w *record.Encoder, field protowire.Number) {
 		w.Str(3, s.action)
 		w.Uint(4, uint64(s.tries))
 		w.Uint(5, uint64(s.namedWaits))
+		w.Uint(6, uint64(s.unexpected))
 		w.Shut(at)
 	}
 }
@@ -47,6 +49,8 @@ func decodeSetback(b []byte) (*setback, error) {
 			s.tries = uint32(d.Num)
 		case 5:
 			s.namedWaits = uint32(d.Num)
+		case 6:
+			s.unexpected = uint32(d.Num)
 		}
 	}
 	return s, d.Err
@@ -109,7 +113,7 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 		f.measureFailedTry(p)
 		cause := CauseOf(x.Out.Failure)
 		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
-		k.Outcome, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits}
+		k.Outcome, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits, x.Unexpected}
 		if old := p.KeptOf(x.ID); old == nil || old.failing == nil || old.failing.tries != x.Tries { // a record may repeat a result
 			k.failedTries = 1
 		}
@@ -151,7 +155,7 @@ func (p *Pending) tryNow(now time.Time) {
 		if s == nil || !s.next.After(now) {
 			return s
 		}
-		return &setback{s.cause, now, s.action, s.tries, s.namedWaits}
+		return &setback{s.cause, now, s.action, s.tries, s.namedWaits, s.unexpected}
 	}
 	waits := engine.SetOf(p.WaitsToEnd(now))
 	for i := range p.Keeps {

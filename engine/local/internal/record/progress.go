@@ -27,8 +27,9 @@ type ProgressOp struct {
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
-	Tries      uint32 // see engine.Result, as for NamedWaits
+	Tries      uint32 // see engine.Result, as for the next two
 	NamedWaits uint32
+	Unexpected uint32
 	Attempt    uint32 // the attempt that sleeps, rests or announces
 }
 

@@ -44,7 +44,7 @@ func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x
 
 // ResultOp returns the op for a result of an invocation.
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
-	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits}
+	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
 		flags.idle = idleWithdrawn
@@ -99,6 +99,7 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Uint(18, uint64(x.Attempt))
 	w.Flag(19, x.Kind == TriesNow)
 	w.Uint(20, uint64(x.NamedWaits))
+	w.Uint(22, uint64(x.Unexpected))
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -116,5 +117,7 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 		flags.triesNow = d.Num != 0
 	case 20:
 		x.NamedWaits = uint32(d.Num)
+	case 22:
+		x.Unexpected = uint32(d.Num)
 	}
 }
