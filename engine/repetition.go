@@ -12,6 +12,9 @@ var (
 	// EarlierEffects is the id under which Delivery.Made lists the calls that have had an effect in earlier repetitions, as the first
 	// halves of their ids, each in 8 bytes of little endian. A repetition that an operator or a cancel has ended may have left no note.
 	EarlierEffects = Derive("earlier effects")
+	// LastLink is the id under which Delivery.Made has the step at which the last repetition has failed, if tail calls have led to
+	// that step. Made.Result.Tail has its actor, method, payload and number. The earlier steps run no code, since their writes and tells stand.
+	LastLink = Derive("last link")
 	// StandsIn is in Delivery.Made of a repetition whose call an operator has resumed. Its attempt runs no code, and ends with
 	// ErrParked. The engine replaces that error by the result of the resumed call, if that call has succeeded by then.
 	StandsIn = Derive("stands in")

@@ -83,7 +83,7 @@ func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallA
 	}
 	all, err := x.differences(ctx, saved, stallAfter)
 	if err == nil {
-		j.Detail = all.addedTo(j.Detail, append(slices.Clip(j.Added), j.Step))
+		j.Detail = all.addedTo(j.Detail, append(slices.Clip(all.Runs), j.Step))
 	}
 	return j.Forecast, err
 }

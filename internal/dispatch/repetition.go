@@ -137,6 +137,25 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) {
 	}
 }
 
+// towardsLastLink returns nil unless the attempt must skip its step: see engine.LastLink. The keys of actions depend on the number of
+// their step, so each skipped step is a tail call of its own.
+func (attempt *Attempt) towardsLastLink() *Tail {
+	r := attempt.req
+	if r.KeyScope == 0 {
+		return nil
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	m := attempt.e.history.find(engine.LastLink)
+	if m == nil {
+		return nil
+	}
+	if link := m.Result.Tail; link.Step == r.Step+1 {
+		return &Tail{To: link.Actor, Method: link.Method, Payload: link.Payload}
+	}
+	return &Tail{To: r.Actor, Method: r.Method, Payload: r.Payload}
+}
+
 // standsIn reports whether the attempt must run no code: see engine.StandsIn.
 func (attempt *Attempt) standsIn() bool {
 	if attempt.req.KeyScope == 0 {

@@ -214,6 +214,9 @@ func (attempt *Attempt) invoke() (end ending) {
 	if attempt.standsIn() {
 		return ending{Result: Result{Failure: errStandIn(attempt.req)}}
 	}
+	if tail := attempt.towardsLastLink(); tail != nil {
+		return ending{Result: Result{Tail: tail}}
+	}
 	if attempt.m.Name == engine.WorkflowMethod && attempt.run == nil {
 		return ending{Result: attempt.startRun()}
 	}

@@ -46,6 +46,9 @@ type Entry struct {
 	CleanUp, Unwound bool
 	// Beside is true for a delegate that has run side by side with a delegate that has failed.
 	Beside bool
+	// Hidden is true for a delegate that has not succeeded, and has made tail calls: no record shows what its earlier steps depend on.
+	// Ended is true if it has also failed, so that it can begin anew.
+	Hidden, Ended bool
 	// Below has the steps of a call or a delegate, as far as they are known.
 	Below []Entry
 }

@@ -68,9 +68,12 @@ func Rewind(entries []Entry, why Cause) Plan {
 	if i := slices.IndexFunc(entries[:p.Begin], func(e Entry) bool { return e.State == Undone }); i >= 0 {
 		p.Begin = i
 	}
-	replaced := false // an effect has a successor, to which an old answer may not apply
+	replaced := false // an effect has a successor, to which an old answer, or the hidden steps of a delegate, may not apply
 	for i, e := range entries[p.Begin:] {
 		s := fateOf(e, why.Reason)
+		if e.Hidden && !replaced && e.Chosen != Repeat {
+			s = Step{Fate: SameKey}
+		}
 		s.Unknown = s.Unknown && (e.State != Answered || replaced)
 		replaced = replaced || e.State == Undone || e.State == Stands && s.Fate != Stay
 		p.Steps[p.Begin+i] = s
@@ -127,6 +130,10 @@ func fateOf(e Entry, why Reason) Step {
 		return Step{Unknown: choice != Keep}
 	case e.State != Stands && (why == Renewal || why == Repetition):
 		return Step{}
+	case e.Hidden && e.Ended && choice == Repeat:
+		return Step{Fate: NewKey}
+	case e.Hidden:
+		return Step{Fate: SameKey, Unknown: choice != Keep}
 	case e.State != Stands:
 		return Step{Fate: renewed(e)}
 	case e.Chosen == Keep:

@@ -293,3 +293,25 @@ func TestUndosGoToCodeThatFits(t *testing.T) {
 		o.want(w, "{100 5}", "{100 5}", "{100 5}", "{100 5}")
 	})
 }
+
+// Such a run has recorded which members of its input it has read, and no step.
+func TestARunThatFailsBeforeItsFirstStepIsRedone(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		const pays pawl.Workflow[payout, string] = "flow"
+		var mended atomic.Bool
+		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, edition)
+			pawl.RegisterWorkflow(app, pays, func(context.Context, payout) (string, error) {
+				if !mended.Load() {
+					return "", errCardRefused
+				}
+				return "done", nil
+			})
+		})
+		run := pays.Start(w.Context(), "a", payout{5})
+		w.Advance(time.Hour)
+		mended.Store(true)
+		redo(w, run, "", "")
+		wantResult(w, pays.Attach(w.Context(), "a"), 0, "done")
+	})
+}

@@ -207,6 +207,9 @@ func (p *Pending) made() (list []engine.Made) {
 	if p.standsIn() {
 		list = append(list, engine.Made{ID: engine.StandsIn, Note: engine.NoteRead})
 	}
+	if link := p.linkAhead(); link != nil {
+		list = append(list, engine.Made{ID: engine.LastLink, Note: engine.NoteRead, Result: &engine.Outcome{Tail: link}})
+	}
 	if p.Request.KeyScope != 0 {
 		var effects []byte
 		for _, x := range p.knownKeys() {

@@ -39,9 +39,10 @@ type keyFact struct {
 	cut   bool      // the call may have begun actions that are not on record
 	below []keyFact // the facts of the call's last repetition
 
-	noEffect bool   // the call has succeeded, and has only returned a value
-	calls    []byte // the note engine.StandingCalls of a failed call, or nil
-	deferred bool   // that call has had a deferred method
+	noEffect bool            // the call has succeeded, and has only returned a value
+	calls    []byte          // the note engine.StandingCalls of a failed call, or nil
+	deferred bool            // that call has had a deferred method
+	link     *engine.Request // see lastlink.go
 
 	// parked is the id of the call while it must not run beside a repetition: see parkedcalls.go.
 	parked  engine.ID
@@ -261,6 +262,9 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 		} else {
 			fact.calls = p.standingCalls()
 			fact.deferred = slices.ContainsFunc(undone, func(u *engine.Request) bool { return u.Undo.When == engine.UndoDeferred })
+			if fact.link = p.lastLink(undone); fact.link != nil {
+				p.keepEarlierLinks(fact.below)
+			}
 		}
 	}
 	f.Rows.touch(caller)
@@ -342,6 +346,9 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Flag(15, x.deferred)
 		w.Uint(16, x.input)
 		w.Bytes(19, x.saved)
+		if x.link != nil {
+			encodeLink(w, x.link)
+		}
 		if x.result != nil {
 			w.Flag(17, true)
 			w.Bytes(18, x.result.Value)
@@ -414,6 +421,8 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.result = &engine.Outcome{Value: d.Bytes()}
 		case 19:
 			x.saved = d.Bytes()
+		case fieldLink:
+			x.link, d.Err = decodeLink(d.Body)
 		}
 	}
 	return x, d.Err

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -77,7 +78,10 @@ func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
 		switch x.show(s, d); {
 		case d.Fate == engine.RedoGoesOn:
 			joins := x.delegates[s.Unique].joins
-			loose[s.Step], x.renewed[joins[len(joins)-1]] = true, true
+			if loose[s.Step], x.renewed[joins[len(joins)-1]] = true, true; d.Choose != "" {
+				x.Requests = append(x.Requests, unknownEffect(x.Request, s.ID, fmt.Sprintf("%v goes on behind its tail calls, but an operator has "+
+					"redone an earlier step, on which the work before those tail calls may depend", s.Step)))
+			}
 		case d.Fate == engine.RedoKeepsResult:
 			loose[s.Step] = true
 		case d.Fate == engine.RedoSameKey, d.Fate == engine.RedoKeepsAnswer:
@@ -96,10 +100,30 @@ func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
 			x.dropped[s.ID] = true
 		}
 	}
+	x.clearLabels()
 	keeps := func(s *replay.Step) bool { return loose[s] }
 	x.trail.Redo(from, keeps)
 	x.trail.RedoneAt(x.now, from, keeps)
 	slices.Reverse(x.Requests)
+}
+
+// clearLabels removes the labels that the run has set since its last tail call. The replay sets those again to which its code still comes.
+func (x *Redo) clearLabels() {
+	cleared, notes := map[string]string{}, 0
+	for k := x.KeptOf(engine.LabelNoteID(0)); k != nil; k = x.KeptOf(engine.LabelNoteID(notes)) {
+		_ = json.Unmarshal(k.Outcome.Value, &cleared) // the dispatcher has encoded them
+		notes++
+	}
+	if notes == 0 {
+		return
+	}
+	for key := range cleared {
+		cleared[key] = ""
+	}
+	note, _ := json.Marshal(cleared) // texts always encode
+	x.replaceKeeps(append(slices.Clone(x.Keeps), Kept{ID: engine.LabelNoteID(notes), Outcome: &engine.Outcome{Value: note}, kind: keptRead}))
+	o := x.owing()
+	o.labels = o.labels.WithAll(cleared)
 }
 
 // lastRedo is the id of the note with which a run remembers its newest redo from a step, which the note names.
@@ -144,7 +168,7 @@ func (x *Redo) drop(s Step, fate engine.RedoFate) {
 		if x.undos[s.ID] == nil { // the sweep sends the undo of a success that comes too late
 			x.trail.AwaitUndo(replay.UndoID(s.ID))
 		}
-		if !x.hasFailed(s.Unique) { // else the id may be that of a stranger's run
+		if x.delegates[s.Unique].child != nil || !x.hasFailed(s.Unique) { // else the id may be that of a stranger's run
 			x.freed = append(x.freed, s.ID)
 		}
 		delete(x.delegates, s.Unique)
@@ -221,6 +245,7 @@ func (f *Flow) redo(p *Pending, x *record.ProgressOp, at engine.Position) error 
 	p.replaceKeeps(changed.Keeps)
 	p.replaceUndos(changed.Undos())
 	p.owing().keys = changed.ownKeys()
+	p.owed.labels, _ = changed.labelsAndRelease()
 	p.dependUpTo(at)
 	p.indexKeeps()
 	p.endStay()

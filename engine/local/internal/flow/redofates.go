@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/human"
@@ -28,6 +29,10 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 			e.State = rewind.Undone
 		case s.Kind == replay.Delegate:
 			if err := x.describeDelegate(s, &e); err != nil {
+				return nil, err
+			}
+		case x.startsRun(s) && e.State == rewind.Stands:
+			if err := x.keepStart(s, &e, i == named); err != nil {
 				return nil, err
 			}
 		case e.State == rewind.Answered && !x.trail.Received(s.ID):
@@ -99,7 +104,7 @@ func fateOf(s Step, e rewind.Entry, d rewind.Step) engine.RedoFate {
 		return engine.RedoKeepsResult
 	case e.State == rewind.Undone:
 		return engine.RedoWasUndone
-	case e.State != rewind.Stands:
+	case e.State != rewind.Stands && !e.Hidden:
 		return engine.RedoAgain
 	case d.Unknown:
 		return engine.RedoReport
@@ -113,7 +118,8 @@ func (x *Redo) describeDelegate(s Step, e *rewind.Entry) error {
 	case d == nil:
 		e.State = rewind.NoEffect
 	case d.answer == nil || d.child != nil:
-		e.State = rewind.InDoubt
+		e.State, e.Hidden = rewind.InDoubt, d.child != nil && d.child.Request.Step > 1
+		e.Ended = e.Hidden && d.child.Ended
 	case !x.hasSucceeded(s.Unique):
 		e.Declared, e.Chosen, e.Beside = unlessKeep(e.Declared), unlessKeep(e.Chosen), false
 	default:
@@ -122,6 +128,29 @@ func (x *Redo) describeDelegate(s Step, e *rewind.Entry) error {
 		return err
 	}
 	return nil
+}
+
+// startsRun reports whether a step is the start of another run.
+func (x *Redo) startsRun(s Step) bool {
+	return s.Kind == replay.Tell && strings.HasSuffix(s.Name, "."+engine.WorkflowMethod)
+}
+
+// keepStart lets a start keep its result, since its id would find the run that it has started. It returns an error if the operator wants
+// that start again, and that run is still there.
+func (x *Redo) keepStart(s Step, e *rewind.Entry, isNamed bool) error {
+	if e.Chosen != rewind.Repeat && (!isNamed || e.Chosen == rewind.Keep) {
+		e.Chosen = rewind.Keep
+		return nil
+	}
+	id, err := engine.ParseID(string(s.Kept.Outcome.Value))
+	if err != nil {
+		return err
+	}
+	run, err := x.read(id)
+	if run != nil {
+		return fmt.Errorf("%v cannot happen again, since its id would find the run %v: redo that run, or purge it first", s.Step, run.Request.Actor)
+	}
+	return err
 }
 
 // stepsBelow returns the entries of a run that has succeeded, or nil if they are not all known.

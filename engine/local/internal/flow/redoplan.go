@@ -147,7 +147,7 @@ func (x *Redo) check(from string) error {
 	if x.CancelMark != nil || x.Ending != nil || !x.MissedDeadline && slices.ContainsFunc(x.steps, wasCanceled) {
 		return ErrCanceledRun
 	}
-	if x.trail.Fresh() && len(x.Keeps) > 0 && (from != "" || x.Ended) {
+	if x.trail.Fresh() && x.hasResults() && (from != "" || x.Ended) {
 		return errors.New("an older release has run it, which has not recorded the order of its steps: a redo without a step records that order for an open run")
 	}
 	known := map[engine.ID]bool{}

@@ -108,7 +108,7 @@ func (p *Pending) spendUndone() (map[engine.ID]bool, error) {
 
 // reopenTrail adds the page of replay.Run.Reopen to a last row.
 func (p *Pending) reopenTrail(steps []Step, trail *replay.Run, undone map[engine.ID]bool, openUndos []engine.ID) error {
-	if p.Request.IsRun() && trail.Fresh() && len(p.Keeps) > 0 {
+	if p.Request.IsRun() && trail.Fresh() && p.hasResults() {
 		return errors.New("an older release has run it, which has not recorded the order of its steps")
 	}
 	states := map[*replay.Step]rewind.State{}

@@ -204,12 +204,17 @@ func (p *Pending) Trail() *replay.Run {
 	return trail
 }
 
+// hasResults reports whether a run has recorded more than its trail and its labels.
+func (p *Pending) hasResults() bool {
+	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return !replay.IsPage(k.ID) && !engine.IsLabelNote(k.ID) })
+}
+
 // WriteResumedTrail adds an operator's decision, which may be empty, to the trail of a run that is resumed.
 func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Acceptance) {
-	trail := p.Trail()
-	if trail.Fresh() {
+	if !p.hasTrail() {
 		return
 	}
+	trail := p.Trail()
 	var plan *engine.AcceptPlan // nil covers all steps
 	if a != "" && p.Edition() >= engine.Edition2 {
 		plan = cmp.Or(p.Brief(f.Now()).LastError.AcceptPlan(), &engine.AcceptPlan{})

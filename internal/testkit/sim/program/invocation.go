@@ -133,6 +133,20 @@ func (w *world) place(req *engine.Request) *invocation {
 	return v
 }
 
+// earlierRepetition returns the newest repetition of a call made once that has begun before v, if v begins behind its first
+// step. Otherwise it returns nil. mu is held.
+func (w *world) earlierRepetition(v *invocation, req *engine.Request) (earlier *invocation) {
+	if v.once == 0 || req.Step == 1 {
+		return nil
+	}
+	for _, x := range w.invocations {
+		if x.once == v.once && x.name != "" && (earlier == nil || x.id > earlier.id) {
+			earlier = x
+		}
+	}
+	return earlier
+}
+
 // meet returns the entry of the invocation whose attempt begins. mu is held.
 func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
@@ -143,6 +157,10 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	}
 	v.deadline = req.Deadline() // a crash may have lost the request that place has seen
 	v.script, v.isRun, v.wasCall = script, try.Run() != nil, v.nested
+	if earlier := w.earlierRepetition(v, req); earlier != nil { // it goes on at the last link of that repetition
+		v.name, v.script, v.sentAt = earlier.name, earlier.script, earlier.sentAt
+		return v
+	}
 	_, cause, _ := parsePayload(req.Payload)
 	if cause != "" && w.p.Bank && !v.isRun && req.Method != engine.UndoMethod {
 		v.sentAt = fmt.Sprintf("for script %d from %s", script, cause)
