@@ -158,6 +158,12 @@ func (p *player) expect(pattern string) error {
 	if m := parse(got); err == nil && m["op"] == "need" && m["name"] == "workflows" { // an SDK that hosts flow may send it before the engine's hello
 		return p.expect(pattern)
 	}
+	if m := parse(got); err == nil && m["op"] == "note" { // an SDK may record a value as its validator has parsed it
+		if _, err := fmt.Fprintf(p.conn, `{"op":"done","n":%v,"error":{"code":"not_found","message":"no note","pawl":true}}`+"\n", m["n"]); err != nil {
+			return err
+		}
+		return p.expect(pattern)
+	}
 	if err == nil && !p.vars.accepts(pattern, got) {
 		err = fmt.Errorf("%.600s was sent instead", strings.TrimSpace(got))
 	}

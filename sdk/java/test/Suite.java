@@ -26,6 +26,8 @@ public class Suite extends Actor {
     Named() { super("no"); }
   }
 
+  record Claim(long amount) {}
+
   @Name("flow")
   @Keep(seconds = 60)
   static class Flow extends Workflow {
@@ -59,6 +61,7 @@ public class Suite extends Actor {
           yield any(timer("limit", MINUTE), x).name();
         }
         case "charge" -> List.of(actOn("charge", String.class, (order, key) -> order + " " + key, "order"), now().toEpochMilli(), replaying());
+        case "claim" -> receive("claim", Claim.class).amount();
         case "draw" -> List.of(random(), uuid("order").toString(), uuid("order").toString());
         case "clean" -> {
           cleanUp(() -> act("delete", Boolean.class, key -> cancelled() || Thread.interrupted()));

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as pawl from 'pawl'
+import { z } from 'zod'
 
 class Refused extends pawl.Failure {
   left = 3
@@ -278,6 +279,8 @@ const flow = pawl.workflow('flow', async (how, id) => {
     }
     case 'charge':
       return [await pawl.actOn('charge', (order, key) => `${order} ${key}`, 'order'), Number(pawl.now()), pawl.replaying()]
+    case 'claim':
+      return (await pawl.receive('claim', { schema: z.object({ amount: z.number().default(0) }) })).amount
     case 'draw':
       return [pawl.random(), pawl.uuid('order'), pawl.uuid('order')]
     case 'clean':
