@@ -39,13 +39,12 @@ func testTools(t *testing.T, packages string) {
 		p.prints("bun --no-install order.ts", "charged 2500\nshipped\ncharged 2500\nrefunded 2500\nout of stock\n")
 		p.prints("bun --no-install subscription.ts", "charged month 1\ncharged month 2\ntoo expensive\n")
 	})
-	t.Run("pnpm", func(t *testing.T) { // as in a release for all systems, the engine is a package of its own
+	t.Run("pnpm", func(t *testing.T) {
 		own := newProject(t, "node_modules/.bin")
 		own.env = p.env
 		own.write("hello.mjs", p.read(filepath.Join(p.dir, "hello.mjs")))
-		own.sh(`cp -R ` + p.dir + `/node_modules/pawl sdk && mv sdk/bin engine && name=@pawl-go/$(node -p 'process.platform + "-" + process.arch') &&
-			echo "{\"name\": \"$name\", \"version\": \"0.0.0\"}" >engine/package.json && (cd sdk && npm pkg set "optionalDependencies[$name]=file:$PWD/../engine") &&
-			pnpm add --offline --store-dir store --config.update-notifier=false file:sdk`)
+		own.sh(`engine=$(ls ` + packages + `/pawl-go-*.tgz) && name=@pawl-go/$(node -p 'process.platform + "-" + process.arch') &&
+			npm pkg set "pnpm.overrides[$name]=file:$engine" && pnpm add --offline --store-dir store --config.update-notifier=false ` + packages + `/pawl-0*.tgz`)
 		own.prints(bundle+"hello.mjs && env PATH= $(node -p process.execPath) out/bundle.mjs", "1\n")
 	})
 }
