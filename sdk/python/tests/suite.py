@@ -5,6 +5,7 @@ import contextlib
 import sys
 import threading
 import time
+from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 
 import pawl
@@ -18,6 +19,11 @@ class Refused(pawl.Failure):
 
 class Named(pawl.Failure):
     code = "suite.named"
+
+
+@dataclass
+class Claim:
+    amount: int = 0
 
 
 def error(how):
@@ -426,6 +432,8 @@ def flow(how: str):
         case "charge":
             receipt = pawl.act_on("charge", lambda order, key: f"{order} {key}", "order")
             return [receipt, round(pawl.now().timestamp() * 1000), pawl.replaying()]
+        case "claim":
+            return pawl.receive("claim", Claim).amount
         case "draw":
             return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
         case "patch":
@@ -487,6 +495,8 @@ async def async_flow(how: str):
         case "charge":
             receipt = await pawl.act_on("charge", lambda order, key: f"{order} {key}", "order")
             return [receipt, round(pawl.now().timestamp() * 1000), pawl.replaying()]
+        case "claim":
+            return (await pawl.receive("claim", Claim)).amount
         case "draw":
             return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
         case "patch":

@@ -34,6 +34,16 @@ final class LostMembers {
     return lost;
   }
 
+  /** Reports whether the known form has a member that the recorded one lacks. */
+  static boolean lacksMember(Json recorded, Json known) {
+    return !recorded.equals(known) && lacksMember(Stream.ofNullable(recorded.tree()).toList(), Stream.ofNullable(known.tree()).toList());
+  }
+
+  private static boolean lacksMember(List<Object> recorded, List<Object> known) {
+    Map<Object, List<Object>> before = members(recorded);
+    return members(known).entrySet().stream().anyMatch(member -> !before.containsKey(member.getKey()) || lacksMember(before.get(member.getKey()), member.getValue()));
+  }
+
   /** Returns the values of each member of some objects. The elements of a list are taken together, since a set may change their order. */
   private static Map<Object, List<Object>> members(List<?> trees) {
     var all = new LinkedHashMap<Object, List<Object>>();

@@ -14,10 +14,10 @@ final class Readings {
 
   /** Tells the engine which members an event, or for no question the input, has lost. It parks the run if a release loses a further one. */
   static void report(Run run, String question, Json recorded, Json known) {
-    if (run.replay == null || !run.message.has("edition") && !run.link.can("edition")) return;
+    if (run.replay == null || !run.message.has("edition")) return;
     List<String> lost = LostMembers.find(recorded, known, true);
     if (lost.isEmpty() && run.replay.replays) return;
-    boolean renamed = !LostMembers.find(recorded, known, false).isEmpty();
+    boolean renamed = LostMembers.lacksMember(recorded, known);
     run.effect(Message.of("members").with("inv", question).with("lost", lost.stream().map(path -> path.substring(1)).toList()).with("renamed", renamed ? Boolean.TRUE : null));
   }
 

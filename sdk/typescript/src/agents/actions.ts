@@ -52,6 +52,11 @@ export class Stopped<Message = unknown> extends PawlError {
 
 const defaultPolicy = backoff({ attempts: 8, first: '500ms' })
 
+function addAdvice(e: PawlError): void {
+  const advice = ', or name the tool or the callback in plainTools'
+  if (e.code === 'read_only' && !e.message.endsWith(advice)) e.message += advice
+}
+
 /** A model call, a tool or a callback. */
 interface Work {
   name: string
@@ -235,6 +240,7 @@ export class AgentActions {
           return end.again || !shared ? end : { ...end, changes: tracked.changes() }
         } catch (error) {
           const meaning = meaningOf(error)
+          if (inEdition2() && meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
           const temporary = (meaning instanceof Retry || !!ofNetwork(error) || policy.selects(error)) && !caller?.aborted
           if (stop.aborted || (!parent && (temporary || inherits(meaning, Failure)))) throw error
           ran = { error }
@@ -277,7 +283,7 @@ export class AgentActions {
       return await (actor ? act(actor, name, code, ...options) : act(name, code, ...options))
     } catch (e) {
       if (!(e instanceof PawlError)) throw e
-      if (e.code === 'read_only') e.message += ', or name the tool or the callback in plainTools'
+      addAdvice(e)
       throw e.code === 'canceled' ? new Stopped(e.message) : (this.#fault = e)
     } finally {
       this.#namesakes.openSteps--

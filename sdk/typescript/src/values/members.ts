@@ -40,16 +40,27 @@ interface Shape {
   items?: Shape
 }
 
-/** Yields the members of a value that are not empty, and that its JSON Schema does not name. It needs no value that the schema accepts. */
-export function* lostByShape(recorded: unknown, shape: Shape | undefined, parent = ''): Generator<Pick<LostMember, 'place' | 'isRenamed'>, undefined> {
+/** Yields the places of the members of a value that are not empty, and that its JSON Schema does not name. The schema need not accept the value. */
+export function* lostByShape(recorded: unknown, shape: Shape | undefined, parent = ''): Generator<string, undefined> {
   if (Array.isArray(recorded) && shape?.items) for (const item of recorded) yield* lostByShape(item, shape.items, parent)
   const properties = shape?.properties
   if (!isRecord(recorded) || !properties) return
-  const isRenamed = Object.keys(properties).some(name => !Object.hasOwn(recorded, name))
   for (const [name, member] of Object.entries(recorded)) {
     if (Object.hasOwn(properties, name)) yield* lostByShape(member, properties[name], below(parent, name))
-    else if (!isEmpty(member) && !shape.additionalProperties) yield { place: below(parent, name), isRenamed }
+    else if (!isEmpty(member) && !shape.additionalProperties) yield below(parent, name)
   }
+}
+
+/** Reports whether a JSON Schema names a member that a value lacks. */
+export function lacksMember(recorded: unknown, shape: Shape | undefined): boolean {
+  if (Array.isArray(recorded)) return recorded.some(item => lacksMember(item, shape?.items))
+  return isRecord(recorded) && Object.entries(shape?.properties ?? {}).some(([name, part]) => !Object.hasOwn(recorded, name) || lacksMember(recorded[name], part))
+}
+
+/** Returns the shape of a parsed value, for a schema that has no JSON Schema, or one with unions or references. */
+export function shapeLike(value: unknown): Shape {
+  if (Array.isArray(value)) return { items: shapeLike(value[0]) }
+  return isRecord(value) ? { properties: Object.fromEntries(Object.entries(value).map(([name, member]) => [name, shapeLike(member)])) } : {}
 }
 
 /** Returns the cause of the waiver which says that a member has had its default. */
