@@ -41,7 +41,8 @@ func work(args []string) error {
 		return err
 	}
 	defer app.Close()
-	pawl.RegisterWorkflow(app, orders, order, pawl.Checked())
+	pawl.Edition(app, 2)
+	pawl.RegisterWorkflow(app, orders, order)
 	if err := app.Start(ctx); err != nil {
 		return err
 	}

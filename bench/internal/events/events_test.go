@@ -61,8 +61,9 @@ func start(b *testing.B) context.Context {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = app.Close() })
-	pawl.RegisterWorkflow(app, echo, replyToAll, pawl.Checked())
-	pawl.RegisterWorkflow(app, digest, mailAll, pawl.Checked())
+	pawl.Edition(app, 2)
+	pawl.RegisterWorkflow(app, echo, replyToAll)
+	pawl.RegisterWorkflow(app, digest, mailAll)
 	if err := app.Start(b.Context()); err != nil {
 		b.Fatal(err)
 	}

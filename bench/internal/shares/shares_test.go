@@ -111,8 +111,9 @@ func written(b *testing.B, at string, shards int) (each []int64) {
 	if err != nil {
 		b.Fatal(err)
 	}
+	pawl.Edition(app, 2)
 	pawl.Register[Stock](app)
-	pawl.RegisterWorkflow(app, order, run, pawl.Checked())
+	pawl.RegisterWorkflow(app, order, run)
 	if err := app.Start(b.Context()); err != nil {
 		b.Fatal(err)
 	}
