@@ -194,7 +194,9 @@ func (c *commands) describeRun(in *v1.Invocation) {
 // repairsOf names the commands that let a stopped run go on.
 func repairsOf(run *shownRun) string {
 	in := &run.Invocation
-	redo := "pawl runs redo " + cli.Visible(runName(in))
+	name := cli.Visible(runName(in))
+	resume, redo := "pawl runs resume "+name, "pawl runs redo "+name
+	skip := "\nto give it up, and send its undos: pawl invocations skip " + name
 	isAtFault := func(s report.RunStep) bool {
 		return s.Name == in.At[0] && (s.Status != engine.StatusDone || in.Differs)
 	}
@@ -203,9 +205,9 @@ func repairsOf(run *shownRun) string {
 	}
 	switch {
 	case in.Status == engine.StatusParked && in.Differs:
-		return fmt.Sprintf("after a correction of the code: pawl runs resume %s\nif the record is wrong: %s", cli.Visible(runName(in)), redo)
+		return fmt.Sprintf("after a correction of the code: %s\nif the code is right, read the plan first: %[1]s --accept recorded --dry-run\nif the record is wrong: %s", resume, redo) + skip
 	case in.Status == engine.StatusParked:
-		return "to go on, without repeating a recorded step: pawl runs resume " + cli.Visible(runName(in))
+		return "to go on, without repeating a recorded step: " + resume + skip
 	case in.Status == engine.StatusFailed && in.DelegateOf == "":
 		return "to go on, and to repeat the steps that were undone: " + redo
 	}

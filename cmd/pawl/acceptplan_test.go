@@ -1,0 +1,40 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+func differingRun(id string, plan *engine.AcceptPlan) *v1.Invocation {
+	in := &v1.Invocation{Differs: true, Accept: plan}
+	in.Type, in.Actor, in.Status = "loan", id, engine.StatusParked
+	return in
+}
+
+// The plan is that of docs/operate/bad-release.md. Release 0.6 has parked the last run, without a plan.
+func TestThePlanOfAcceptCountsRuns(t *testing.T) {
+	got := acceptNote(engine.AcceptNew, []v1.ActedOn{
+		{Invocation: differingRun("ann", &engine.AcceptPlan{Runs: []string{"aml", "take"}, Abandons: []string{"collect"}})},
+		{Invocation: differingRun("bob", &engine.AcceptPlan{Runs: []string{"aml"}})},
+		{Invocation: differingRun("eve", nil)},
+	})
+	want := `the plan of --accept new, with the number of runs:
+  2  aml is new, and RUNS
+  1  collect has happened, and is abandoned with a report
+  1  take is new, and RUNS`
+	if got != want {
+		t.Errorf("the plan is\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestAParkedRunNamesItsPlanAndItsSkip(t *testing.T) {
+	got := repairsOf(&shownRun{Invocation: *differingRun("ann", nil)})
+	for _, command := range []string{"pawl runs resume loan/ann --accept recorded --dry-run", "pawl invocations skip loan/ann"} {
+		if !strings.Contains(got, command) {
+			t.Errorf("the repairs lack %q:\n%s", command, got)
+		}
+	}
+}
