@@ -79,10 +79,10 @@ func TestNewGuide(t *testing.T) {
 // compiledBlocks counts the blocks of Go that must stay compiled. A new block is marked as a
 // sketch until a package or testdata has its lines. Package sdk runs the programs in other languages.
 var compiledBlocks = map[string]int{
-	"README.md": 2, "docs/guides/events.md": 5, "docs/guides/flows.md": 2, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 1, "docs/parts/queue.md": 2,
+	"README.md": 2, "docs/guides/events.md": 5, "docs/guides/flows.md": 4, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 1, "docs/parts/queue.md": 2,
 	"docs/parts/replication.md": 1, "docs/parts/services.md": 5, "docs/guides/testing.md": 1, "docs/guides/tracing.md": 2, "docs/guides/upgrades.md": 1,
 	"docs/concepts/actors.md": 2, "docs/guides/retries.md": 3, "docs/guides/cancel.md": 2, "docs/guides/limits.md": 4, "docs/reference/older-forms.md": 1,
-	"docs/guides/going-back.md": 1, "docs/guides/live.md": 3, "docs/guides/one-commit.md": 1, "docs/guides/workflows.md": 7, "docs/guides/schedules.md": 1,
+	"docs/guides/going-back.md": 1, "docs/guides/live.md": 3, "docs/guides/one-commit.md": 1, "docs/guides/workflows.md": 9, "docs/guides/schedules.md": 1,
 }
 
 func TestCodeIsCompiled(t *testing.T) {
