@@ -83,6 +83,9 @@ func (h *rehearsal) arrives(r *Run) {
 	h.decide(Forecast{Kind: GoesOn})
 }
 
+// ReasonRenamed is the Forecast.Reason of a run that would park at a renamed step.
+var ReasonRenamed = (&replay.Conflict{Reason: replay.Renamed}).Summary()
+
 // lacksResult is the forecast for code that cannot go on without the real result of an added step.
 var lacksResult = Forecast{Kind: NewStep, Reason: "the later steps are not rehearsed, since the code needs a real result"}
 

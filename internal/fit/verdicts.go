@@ -11,7 +11,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/human"
-	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Rehearsal is the result of a rehearsal. pawl.Rehearsal describes the fields.
@@ -159,7 +158,7 @@ func (v *Verdict) misfit(names []string) string {
 	if dispatch.ForecastKind(v.Forecast) == dispatch.Parks {
 		advice = "Keep the old code for these runs with Patched. To deploy and let them park, ignore " + quoted(names)
 	}
-	if v.Reason == (&replay.Conflict{Reason: replay.Renamed}).Summary() {
+	if v.Reason == dispatch.ReasonRenamed {
 		advice = "If the step is only renamed, declare its former name. " + advice
 	}
 	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), human.Visible(example, ""), advice)
