@@ -27,6 +27,7 @@ type Options struct {
 	Random         func() uint64    // source of random bits for ids; default [Random]
 	Trace          trace.Recorder   // records all events, for checks and timelines; nil: off
 	Shard          Shard            // which log of an application with shards is opened; package keeper sets it
+	Process        uint64           // is set by a simulation, to tell its processes apart; 0: the process of the operating system
 }
 
 // Opener opens an engine by a URL of its scheme. If the same data are opened twice in a

@@ -144,7 +144,7 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	if behindDamage { // other processes can read the log only from a checkpoint behind the damage
 		eng.Save(time.Minute)
 	}
-	server, err := remote.NewServer(eng, remote.ServerConfig{App: e.opts.App, Gather: e.cfg.ResumeTimeout, Logger: e.opts.Logger, Lines: e.lineServer(eng)})
+	server, err := remote.NewServer(eng, remote.ServerConfig{App: e.opts.App, Gather: e.cfg.ResumeTimeout, Logger: e.opts.Logger, Process: e.opts.Process, Lines: e.lineServer(eng)})
 	if err != nil {
 		return errors.Join(err, eng.Close())
 	}

@@ -29,10 +29,10 @@ type gathering struct {
 }
 
 // newGathering returns nil if no session on record can be resumed.
-func newGathering(f *flow.Flow) *gathering {
+func (e *Engine) newGathering(f *flow.Flow) *gathering {
 	g := &gathering{complete: make(chan struct{}), done: make(chan struct{}), awaited: map[uint64]bool{}, back: map[uint64]*flow.Returner{}}
 	for n, s := range f.Sessions {
-		if expected(&s) {
+		if e.expected(&s) {
 			g.awaited[n] = true
 		}
 	}
@@ -173,7 +173,7 @@ func (e *Engine) recordAbsent() error {
 			continue
 		}
 		l.Sessions = append(l.Sessions, n)
-		if s := e.mu.flow.Sessions[n]; expected(&s) {
+		if s := e.mu.flow.Sessions[n]; e.expected(&s) {
 			e.set.Logger.Warn("a component has not resumed its session: its requests run again", "component", s.Name, "session", n)
 		}
 		for _, t := range e.mu.flow.Sessions[n].Types {

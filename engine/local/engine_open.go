@@ -287,7 +287,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 // run begins a new epoch: from here on components can join. A source that nobody hears
 // waits for the epoch to count, for as long as ctx.
 func (e *Engine) run(ctx context.Context) error {
-	e.gathering = newGathering(e.mu.flow)
+	e.gathering = e.newGathering(e.mu.flow)
 	e.openLimiter()
 	if e.trace != nil {
 		e.traceOpen()

@@ -22,7 +22,7 @@ var _ engine.Resumer = (*Engine)(nil)
 func (e *Engine) JoinLasting(ctx context.Context, c engine.Claim, h engine.Handler) (engine.Lasting, error) {
 	var l *record.Lasting
 	if c.Secret != nil {
-		l = &record.Lasting{Proof: proofOf(c.Secret), Home: homeOf(&c)}
+		l = &record.Lasting{Proof: proofOf(c.Secret), Home: e.homeOf(&c)}
 	}
 	return e.join(ctx, c.Component, h, l)
 }
@@ -70,7 +70,7 @@ func (e *Engine) expect(m *flow.Member, c *engine.Claim) error {
 	case g.back[m.Number] != nil:
 		return unavailable(errors.New("the session is being resumed over another connection"))
 	}
-	g.back[m.Number] = &flow.Returner{Member: m, Home: homeOf(c), Heard: c.Heard}
+	g.back[m.Number] = &flow.Returner{Member: m, Home: e.homeOf(c), Heard: c.Heard}
 	return nil
 }
 
@@ -178,14 +178,16 @@ func provenBy(l *record.Lasting, secret []byte) bool {
 	return subtle.ConstantTimeCompare(l.Proof, proofOf(secret)) == 1
 }
 
-func homeOf(c *engine.Claim) uint64 {
+func (e *Engine) process() uint64 { return cmp.Or(e.set.Process, process) }
+
+func (e *Engine) homeOf(c *engine.Claim) uint64 {
 	if c.Home {
-		return process
+		return e.process()
 	}
 	return 0
 }
 
 // expected reports whether an opening in this process waits for the session.
-func expected(x *record.JoinedOp) bool {
-	return x.Resumable() && (x.Lasting.Home == 0 || x.Lasting.Home == process)
+func (e *Engine) expected(x *record.JoinedOp) bool {
+	return x.Resumable() && (x.Lasting.Home == 0 || x.Lasting.Home == e.process())
 }

@@ -65,7 +65,7 @@ var _ interface {
 func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
 	a := &agent{s: s, name: h.Member.Name, revision: h.Revision, secret: secret, serving: make(chan struct{}, 1), joined: make(chan struct{}), told: make(chan struct{}), begun: map[engine.ID]beginning{}}
 	if s.shard.Count < 2 { // else a record may be committed, and not visible
-		a.early = earlyTypes(h)
+		a.early = s.earlyTypes(h)
 	}
 	a.preloads.waiting = make(chan preload, mostPreloads)
 	a.permits = map[uint64]*engine.Permit{}

@@ -2,6 +2,7 @@ package remote
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -60,6 +61,7 @@ type Client struct {
 	rejoin        time.Duration
 	random        func() uint64
 	noWait        bool
+	process       uint64       // see wire.Hello
 	shard         engine.Shard // that the URL names; after the probe it has the Origin of the data
 
 	origin    atomic.Pointer[engine.Origin] // nil before the first join
@@ -140,7 +142,7 @@ func newClient(u *url.URL, o engine.Options) (*Client, error) {
 }
 
 func emptyClient(o engine.Options) *Client {
-	c := &Client{shard: o.Shard, app: o.App, log: o.Logger, noWait: o.NoWait, rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[uint64]*session{}}
+	c := &Client{shard: o.Shard, app: o.App, log: o.Logger, noWait: o.NoWait, process: cmp.Or(o.Process, process), rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[uint64]*session{}}
 	if c.random == nil {
 		c.random = engine.Random
 	}
@@ -337,7 +339,7 @@ func (r *refused) Unwrap() error { return r.err }
 // Join implements engine.Engine. It waits for a server as Open does, and for the end of a
 // session that a component of the same name has there.
 func (c *Client) Join(ctx context.Context, m engine.Component, h engine.Handler) (engine.Session, error) {
-	hello := wire.Hello{Member: m, Process: process, Revision: wire.Revision}
+	hello := wire.Hello{Member: m, Process: c.process, Revision: wire.Revision}
 	lister, lasting := h.(engine.Lister)
 	if !lasting || c.rejoin == 0 {
 		lister, hello.Process = nil, 0

@@ -23,9 +23,9 @@ type lingering interface {
 }
 
 // earlyTypes returns the types whose requests are delivered early to a component.
-func earlyTypes(h *wire.Hello) (types map[string]bool) {
+func (s *Server) earlyTypes(h *wire.Hello) (types map[string]bool) {
 	for i := range h.Member.Types {
-		if t := &h.Member.Types[i]; t.ActionsOnly && h.Process == process {
+		if t := &h.Member.Types[i]; t.ActionsOnly && h.Process == s.cfg.Process {
 			if types == nil {
 				types = map[string]bool{}
 			}

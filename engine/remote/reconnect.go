@@ -109,7 +109,7 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, limit)
 	defer cancel()
 	hello := wire.Hello{
-		Resume: true, Session: s.number, Secret: s.secret, Received: s.out.stream.received(), Process: process, Revision: wire.Revision,
+		Resume: true, Session: s.number, Secret: s.secret, Received: s.out.stream.received(), Process: s.c.process, Revision: wire.Revision,
 		Member: s.member.Component, Joined: s.member.Joined, Server: s.server, Opening: s.epoch, Heard: s.Last(), Recorded: s.out.recorded,
 	}
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {

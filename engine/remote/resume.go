@@ -26,7 +26,7 @@ func (s *Server) resume(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 		a.lasting, a.listing = true, true
 		session, err := s.eng.Resume(s.ctx, engine.Claim{
 			Member: engine.Member{Component: h.Member, Session: h.Session, Joined: h.Joined},
-			Secret: h.Secret, Home: h.Process == process, Epoch: h.Opening, Heard: h.Heard, Recorded: h.Recorded,
+			Secret: h.Secret, Home: h.Process == s.cfg.Process, Epoch: h.Opening, Heard: h.Heard, Recorded: h.Recorded,
 		}, a)
 		if err != nil {
 			a.cancel()

@@ -39,6 +39,7 @@ type ServerConfig struct {
 	Epoch     uint64        // on one of several hosts: that of the engine, by which components know the newest keeper
 	Gather    time.Duration // in which the components of the last server may resume; default 1 s
 	Logger    *slog.Logger  // default slog.Default()
+	Process   uint64        // as in engine.Options
 
 	// Tokens, unless it is nil, returns the present tokens, which replace the one of a listener that has one.
 	Tokens func() []string
@@ -95,6 +96,9 @@ func NewServer(eng Host, cfg ServerConfig) (*Server, error) {
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()
+	}
+	if cfg.Process == 0 {
+		cfg.Process = process
 	}
 	s := &Server{eng: eng, cfg: cfg, trace: trace.Of(eng), id: binary.NativeEndian.Uint64(newSecret())}
 	s.ctx, s.stop = context.WithCancel(context.Background())
@@ -297,7 +301,7 @@ func send(w io.Writer, kind wire.Kind, message any) error {
 // join makes the component a member, and serves it.
 func (s *Server) join(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	a := newAgent(s, h, newSecret())
-	claim := engine.Claim{Member: engine.Member{Component: h.Member}, Home: h.Process == process}
+	claim := engine.Claim{Member: engine.Member{Component: h.Member}, Home: h.Process == s.cfg.Process}
 	if a.lasting = h.Process != 0; a.lasting {
 		claim.Secret = a.secret
 	}
