@@ -40,8 +40,12 @@ func (a Actor) Shard(among int) int {
 type Shard struct {
 	Index int // from 0
 	Count int // of all shards; 0 for an application without groups
-	// Origin is that of shard 0, which the other shards must have too. It is not set for shard 0.
+	// Origin is the same in all shards. For an opening it is zero if no other shard is open.
 	Origin Origin
+	// Exists says that an opening must find data, and must not create any.
+	Exists bool
+	// IDs has the ids of the data of this shard, and of the shards that it has met. An opening ignores them.
+	IDs [MostShards]uint64
 }
 
 // Fits returns an error unless data that are the shard s can be opened as the shard that a URL names. It ignores the origins.

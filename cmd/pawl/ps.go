@@ -49,8 +49,11 @@ func keepersText(comps *v1.Components) string {
 	indent := ""
 	for shard := range max(len(comps.Shards), 1) {
 		if len(comps.Shards) > 0 {
-			s := comps.Shards[shard]
-			fmt.Fprintf(&b, "\nshard %d: %d in the flow, %d parked; journal %s", shard, s.InFlow, s.Parked, cli.BytesText(s.JournalBytes))
+			if s := comps.Shards[shard]; s.Missing {
+				fmt.Fprintf(&b, "\nshard %d: does not answer", shard)
+			} else {
+				fmt.Fprintf(&b, "\nshard %d: %d in the flow, %d parked; journal %s", shard, s.InFlow, s.Parked, cli.BytesText(s.JournalBytes))
+			}
 			indent = "  "
 		}
 		for _, k := range v1.OfShard(comps.Keepers, shard) {

@@ -108,6 +108,15 @@ func (c *commands) restore(ctx context.Context, b *backup.Copy, to string, dryRu
 	if noRedo > 0 {
 		fmt.Fprintf(c.Errs, "pawl: ended runs with undos in other groups (%d) keep their results, but cannot be redone after the restore\n", noRedo)
 	}
+	if dryRun && shards > 1 {
+		warning, err := local.DominantGroup(ctx, loaded(b, c.tellCopy("checked")))
+		if err != nil {
+			return err
+		}
+		if warning != "" {
+			fmt.Fprintln(c.Errs, "pawl:", cli.Visible(warning))
+		}
+	}
 	verb := "can restore"
 	if !dryRun {
 		if verb, err = "restored", c.fill(ctx, b, to); err != nil {

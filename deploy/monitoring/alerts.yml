@@ -71,6 +71,13 @@ groups:
         annotations:
           summary: "The keeper does not reach {{ $value }} of its hosts."
           description: "pawl ps names them. Another failure may stop the application."
+      - alert: PawlShardAway
+        expr: max by (job) (pawl_shards_away) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} shards do not answer, and their tenants wait."
+          description: "pawl ps names them, and pawl doctor checks their servers. The other metrics leave these shards out."
       - alert: PawlReplicaBehind
         expr: max by (job) (pawl_replication_lag_records) > 100000
         for: 5m

@@ -14,6 +14,7 @@ tests:
       - {series: 'pawl_step_whole_seconds_count{job="pawl"}', values: 0+100x41}
       - {series: 'pawl_journal_bytes{job="pawl"}', values: 1000000000x10 9000000000x30}
       - {series: 'pawl_hosts_down{job="pawl"}', values: 0x10 1x30}
+      - {series: 'pawl_shards_away{job="pawl"}', values: 0x10 2x30}
       - {series: 'pawl_replication_lag_records{job="pawl"}', values: 20x10 200000x30}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 10m, exp_samples: []}
@@ -30,6 +31,7 @@ tests:
           - {labels: '{alertname="PawlManyErrors"}', value: 1}
           - {labels: '{alertname="PawlJournalLarge"}', value: 1}
           - {labels: '{alertname="PawlHostDown"}', value: 1}
+          - {labels: '{alertname="PawlShardAway"}', value: 1}
           - {labels: '{alertname="PawlReplicaBehind"}', value: 1}
   # With service discovery, up has no series once all pods are gone.
   - interval: 1m

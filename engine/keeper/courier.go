@@ -48,12 +48,11 @@ type response struct {
 
 // line connects to the keeper of a shard.
 func (s *siblings) line(ctx context.Context, shard int) (*remote.Line, error) {
-	select {
-	case <-s.opened[shard]:
-		return s.engines[shard].Line(ctx)
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
+	e, err := s.await(ctx, shard)
+	if err != nil {
+		return nil, err
 	}
+	return e.Line(ctx)
 }
 
 // startCouriers begins the work of a shard's keeper with the other shards, if there are any.
@@ -65,11 +64,12 @@ func (e *Engine) startCouriers(eng *local.Shared) (stop func()) {
 	s.balance.add(1)
 	ctx, cancel := context.WithCancel(context.Background())
 	var couriers sync.WaitGroup
-	for shard := range s.engines {
+	for shard := range s.opened {
 		if shard != e.opts.Shard.Index {
 			couriers.Go(func() { e.carry(ctx, eng, shard) })
 		}
 	}
+	couriers.Go(func() { s.passOver(ctx, eng) })
 	eng.AskWith(s.asker(ctx))
 	return func() {
 		cancel()
@@ -78,10 +78,22 @@ func (e *Engine) startCouriers(eng *local.Shared) (stop func()) {
 	}
 }
 
+// passOver lets a new keeper go on without the shards that are away.
+func (s *siblings) passOver(ctx context.Context, eng *local.Shared) {
+	for pause(ctx, planEvery) && eng.Opens() {
+		for shard := range s.opened {
+			if shard != eng.Shard().Index && s.away(shard) {
+				eng.GoOnWithout(shard)
+			}
+		}
+	}
+}
+
 // carry sends parcels to a shard, over one line after another, until ctx ends.
 func (e *Engine) carry(ctx context.Context, eng *local.Shared, to int) {
 	for logged, wait := "", time.Duration(0); pause(ctx, wait); {
 		err := e.carryOnLine(ctx, eng, to)
+		_ = eng.RecordHeard(to) // without the record the next keeper waits for that shard
 		if wait = courierPause; errors.Is(err, local.ErrMisfit) || errors.Is(err, errRefused) {
 			if wait = misfitPause; err.Error() != logged {
 				logged = err.Error()
@@ -155,7 +167,7 @@ func exchange(l *remote.Line, q *request) (r response, err error) {
 
 // asker returns the local.Asker of a tenure, which ends with ctx. Only the sweep calls it, one question at a time.
 func (s *siblings) asker(ctx context.Context) local.Asker {
-	lines := make([]*remote.Line, len(s.engines))
+	lines := make([]*remote.Line, len(s.opened))
 	return func(shard int, run engine.ID, step uint32) (open bool, err error) {
 		for range 2 { // the line of an earlier question may lead to an earlier keeper
 			if lines[shard] == nil {

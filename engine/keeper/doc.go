@@ -34,6 +34,7 @@
 //
 // # Shards
 //
-// With shards, a process has one [Engine] for each (shards.go, shardurl.go), and package shards routes the calls of its components. The
-// keepers exchange parcels over lines of their own (courier.go, lines.go), and spread the shards over the processes (balance.go).
+// With shards, a process has one [Engine] for each shard that it has reached (shards.go, shardsopen.go, shardcheck.go, shardurl.go), and package shards
+// routes the calls of its components. The keepers exchange parcels over lines of their own (courier.go, lines.go), and
+// spread the shards over the processes (balance.go).
 package keeper

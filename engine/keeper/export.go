@@ -40,7 +40,7 @@ func (s *Shards) Export(ctx context.Context, give func(record []byte) error) (er
 func (s *Shards) tryExport(ctx context.Context, give func(record []byte) error) (agreed bool, err error) {
 	ctx, closeLines := context.WithCancel(ctx)
 	defer closeLines()
-	lines := make([]*remote.Line, len(s.engines))
+	lines := make([]*remote.Line, len(s.opened))
 	for i := range lines {
 		if lines[i], err = s.line(ctx, i); err != nil {
 			return false, fmt.Errorf("shard %d: %w", i, err)

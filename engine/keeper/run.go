@@ -74,6 +74,9 @@ func (e *Engine) take(ctx context.Context, p *part) error {
 	e.watched.Store(p.log)
 	defer e.watched.Store(nil)
 	defer e.remember(p.log)
+	if k := p.log.Keeper(); e.opts.Shard.Exists && k.Tenure == 0 && k.Lost == 0 && e.unrecorded(home{}) == nil {
+		return errors.Join(fmt.Errorf("%w: the log is empty", local.ErrNoShard), p.close())
+	}
 	e.note(p.log.Keeper())
 	e.reportStart(nil)
 	for {

@@ -64,9 +64,10 @@ func openURL(ctx context.Context, u *url.URL, o engine.Options) (engine.Engine, 
 func Resolve(ctx context.Context, u *url.URL, o engine.Options) (System, Config, error) {
 	o = filled(o)
 	s, cfg, err := parse(u, o)
-	if err == nil && o.Guest { // an operator may also look at an engine with unsafe settings
-		_, err = s.Examine(ctx)
-	} else if err == nil {
+	if err == nil && (o.Guest || o.Shard.Exists) { // an operator may also look at an engine with unsafe settings
+		err = findData(ctx, s, o.Shard)
+	}
+	if err == nil && !o.Guest {
 		err = awaitService(ctx, s, o)
 	}
 	if err == nil { // the name of the server resolves by now
@@ -77,6 +78,17 @@ func Resolve(ctx context.Context, u *url.URL, o engine.Options) (System, Config,
 	}
 	return s, cfg, nil
 }
+
+// findData returns an error unless the servers have the places for log and state.
+func findData(ctx context.Context, s Service, shard engine.Shard) error {
+	_, err := s.Examine(ctx)
+	if err != nil && shard.Exists && ctx.Err() == nil && (errors.Is(err, tape.ErrMissing) || !isAway(err)) {
+		return fmt.Errorf("%w: %w", local.ErrNoShard, err)
+	}
+	return err
+}
+
+func isAway(err error) bool { return errors.Is(err, tape.ErrAway) || errors.Is(err, shelf.ErrAway) }
 
 // ServiceAt returns the service that the URL of an application's engine names. It does not connect to it. With shards it is that of shard 0.
 func ServiceAt(engineURL, app string) (Service, error) {
@@ -187,7 +199,7 @@ func takeLog(q Parameters, c *tape.Config) (err error) {
 func awaitService(ctx context.Context, s Service, o engine.Options) error {
 	for try := 0; ; try++ {
 		err := prepare(ctx, s)
-		if o.NoWait || !errors.Is(err, tape.ErrAway) && !errors.Is(err, shelf.ErrAway) {
+		if o.NoWait || !isAway(err) {
 			return err
 		}
 		if try%100 == 0 {

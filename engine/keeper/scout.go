@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine/keeper/internal/duty"
@@ -17,11 +18,16 @@ type scout struct {
 	wake  chan struct{} // asks for a new plan
 	owned sync.WaitGroup
 
+	keeperWorks atomic.Bool // see notePulse
+
 	mu      sync.Mutex
 	duty    *duty.State
 	plan    duty.Plan
 	changed chan struct{}      // closed and replaced when the keeper or the plan to read changes
 	dismiss context.CancelFunc // ends the use of the log; nil before the first
+
+	pulse  duty.Frame // the newest frame as of the last plan
+	pulsed time.Time  // when that has changed
 
 	newest   duty.Frame
 	keeper   home
@@ -38,10 +44,27 @@ type scout struct {
 }
 
 func newScout(e *Engine) *scout {
-	return &scout{
-		e: e, wake: make(chan struct{}, 1), changed: make(chan struct{}), links: map[string]*link{},
+	s := &scout{
+		e: e, wake: make(chan struct{}, 1), changed: make(chan struct{}), links: map[string]*link{}, pulsed: time.Now(),
 		duty: duty.New(time.Now(), e.cfg.Role != No, home{}.lease(), e.opts.Random),
 	}
+	s.duty.SessionsLast = e.cfg.siblings != nil
+	return s
+}
+
+// silentLeases is the time without a new frame, in leases, after which a log counts as away. A take-over lasts less than half of it.
+const silentLeases = 4
+
+// notePulse sets keeperWorks. mu is held.
+func (s *scout) notePulse() {
+	newest := s.newest
+	if s.kept != nil {
+		newest = newestOf(s.kept.Keeper())
+	}
+	if newest != s.pulse {
+		s.pulse, s.pulsed = newest, time.Now()
+	}
+	s.keeperWorks.Store(time.Since(s.pulsed) < silentLeases*s.keeper.lease())
 }
 
 // update calls f with mu held, and then asks for a new plan.

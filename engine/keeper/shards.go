@@ -5,116 +5,135 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"net"
+	"slices"
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/internal/shards"
 	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/engine/remote"
 )
 
 // Shards is this process's part in an application with several logs. It implements engine.Engine.
-type Shards struct{ *siblings }
+type Shards struct {
+	*siblings
+	clients []*remote.Client // for the sessions with each shard
+}
 
 // siblings are the engines of one process, one for each shard.
 type siblings struct {
-	engines []*Engine
 	opened  []chan struct{} // each is closed when its engine is set
 	balance balance
+	stop    context.CancelCauseFunc // ends the openings
+	opening sync.WaitGroup
+
+	mu      sync.Mutex
+	places  []place
+	changed chan struct{} // closed and replaced when a place changes
 }
 
-// Locator returns the arguments of Open for the shard o.Shard.
-type Locator func(ctx context.Context, o engine.Options) (System, Config, error)
+// engine returns that of a shard, or nil while the shard is not open.
+func (s *siblings) engine(shard int) *Engine { return s.place(shard).engine }
 
-// OpenShards is Open for two or more shards. It opens shard 0 first, since the others get their origin from there.
-func OpenShards(ctx context.Context, count int, o engine.Options, locate Locator) (*Shards, error) {
-	s := &Shards{&siblings{engines: make([]*Engine, count), opened: make([]chan struct{}, count)}}
-	for i := range s.opened {
-		s.opened[i] = make(chan struct{})
-	}
-	o = filled(o)
-	o.Shard = engine.Shard{Count: count}
-	if err := s.open(ctx, o, locate); err != nil {
-		return nil, err
-	}
-	ctx, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	var opening sync.WaitGroup
-	errs := make([]error, count)
-	for i := 1; i < count; i++ {
-		o := o
-		o.Shard.Index, o.Shard.Origin = i, s.engines[0].Shard().Origin
-		opening.Go(func() {
-			if err := s.open(ctx, o, locate); err != nil && !errors.Is(context.Cause(ctx), errOtherShard) {
-				errs[i] = err
-				fail(errOtherShard)
-			}
-		})
-	}
-	if opening.Wait(); errors.Join(errs...) != nil {
-		return nil, errors.Join(append(errs, s.Close())...)
-	}
-	return s, nil
+func (s *siblings) place(shard int) place {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.places[shard]
 }
 
-var errOtherShard = errors.New("another shard cannot be opened")
+// await returns the engine of a shard once that is open.
+func (s *siblings) await(ctx context.Context, shard int) (*Engine, error) {
+	select {
+	case <-s.opened[shard]:
+		return s.engine(shard), nil
+	case <-ctx.Done():
+		return nil, errors.Join(context.Cause(ctx), s.place(shard).problem)
+	}
+}
 
-func (s *siblings) open(ctx context.Context, o engine.Options, locate Locator) error {
-	shard := o.Shard.Index
-	o.Logger = o.Logger.With("shard", shard)
-	sys, cfg, err := locate(ctx, o)
-	if cfg.siblings = s; err == nil {
-		s.engines[shard], err = Open(ctx, sys, cfg, o)
-	}
-	if err != nil {
-		return fmt.Errorf("shard %d: %w", shard, err)
-	}
-	close(s.opened[shard])
-	return nil
+// away reports whether this process knows no working keeper of a shard, while it knows one of another shard. Without any, the
+// process itself may be cut off.
+func (s *siblings) away(shard int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p := s.places[shard]
+	return (p.problem != nil || p.engine != nil && !p.works()) && slices.ContainsFunc(s.places, place.works)
 }
 
 // Join implements engine.Engine.
 func (s *Shards) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
-	engines := make([]engine.Engine, len(s.engines))
-	for i, e := range s.engines {
-		engines[i] = e
+	logs := make([]shards.Log, len(s.clients))
+	for i, client := range s.clients {
+		logs[i] = client
 	}
-	return shards.Join(ctx, engines, c, h)
+	return shards.Join(ctx, logs, s.away, c, h)
+}
+
+// shardDialer is the remote.Dialer of a shard that may not be open yet.
+type shardDialer struct {
+	*siblings
+	shard int
+}
+
+func (d shardDialer) String() string { return fmt.Sprint("shard ", d.shard) }
+
+func (d shardDialer) Dial(ctx context.Context) (net.Conn, string, error) {
+	p := d.place(d.shard)
+	if p.engine == nil {
+		return nil, "", fmt.Errorf("this process has not opened the shard: %w", p.problem)
+	}
+	return p.engine.Dial(ctx)
 }
 
 // Close implements engine.Engine.
 func (s *Shards) Close() error {
-	var closing sync.WaitGroup
-	errs := make([]error, len(s.engines))
-	for i, e := range s.engines {
-		if e != nil {
-			closing.Go(func() { errs[i] = e.Close() })
-		}
+	s.stop(nil)
+	s.opening.Wait()
+	for _, client := range s.clients {
+		_ = client.Close() // it cannot fail
 	}
-	closing.Wait()
+	errs := make([]error, len(s.opened))
+	s.eachOpen(func(shard int, e *Engine) { errs[shard] = e.Close() })
 	return errors.Join(errs...)
 }
 
-// Keepers implements engine.Kept.
-func (s *Shards) Keepers(ctx context.Context) (all []engine.Keeper) {
-	for _, e := range s.engines {
-		all = append(all, e.Keepers(ctx)...)
+// eachOpen calls do for all open shards at the same time, so that none waits for a shard that is away.
+func (s *siblings) eachOpen(do func(shard int, e *Engine)) {
+	var all sync.WaitGroup
+	for shard := range s.opened {
+		if e := s.engine(shard); e != nil {
+			all.Go(func() { do(shard, e) })
+		}
 	}
-	return all
+	all.Wait()
+}
+
+// Keepers implements engine.Kept.
+func (s *Shards) Keepers(ctx context.Context) []engine.Keeper {
+	lists := make([][]engine.Keeper, len(s.opened))
+	s.eachOpen(func(shard int, e *Engine) { lists[shard] = e.Keepers(ctx) })
+	return slices.Concat(lists...)
 }
 
 // Keeps reports whether this process is the keeper of a shard.
 func (s *Shards) Keeps(shard int) bool {
-	e := s.engines[shard]
+	e := s.engine(shard)
+	if e == nil {
+		return false
+	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.kept != nil
 }
 
 // Import implements engine.Archive. The copy is of one log, or of a number of shards that divides this one.
-func (s *Shards) Import(ctx context.Context, records iter.Seq2[[]byte, error]) error {
-	parts := make([]engine.Archive, len(s.engines))
-	for i, e := range s.engines {
-		parts[i] = e
+func (s *Shards) Import(ctx context.Context, records iter.Seq2[[]byte, error]) (err error) {
+	parts := make([]engine.Archive, len(s.opened))
+	for i := range parts {
+		if parts[i], err = s.await(ctx, i); err != nil {
+			return fmt.Errorf("import: shard %d: %w", i, err)
+		}
 	}
 	return local.Divide(ctx, records, parts)
 }

@@ -90,8 +90,8 @@ func TestShardsRefuseOtherData(t *testing.T) {
 		"without the parameter": {1, func(*estate, []*system) {}, "add shards=3"},
 		"with another number":   {2, func(*estate, []*system) {}, "add shards=3"},
 		"places exchanged":      {3, func(s *estate, _ []*system) { s.systems[1], s.systems[2] = s.systems[2], s.systems[1] }, "has the data of shard"},
-		"empty shard 0":         {3, func(s *estate, _ []*system) { s.systems[0] = emptySystem() }, "other data than shard 0"},
-		"empty shard 2":         {3, func(s *estate, _ []*system) { s.systems[2] = emptySystem() }, "shard 2 has other data"},
+		"empty shard 0":         {3, func(s *estate, _ []*system) { s.systems[0] = emptySystem() }, "shard 0: the other shards know this shard"},
+		"empty shard 2":         {3, func(s *estate, _ []*system) { s.systems[2] = emptySystem() }, "Check the parameter host.2"},
 		"older sender":          {3, func(s *estate, older []*system) { s.systems[1] = older[1] }, "shard 1 has lost its end"},
 		"older receiver":        {3, func(s *estate, older []*system) { s.systems[2] = older[2] }, "shard 2 has lost its end"},
 	} {
@@ -132,6 +132,41 @@ func TestShardsRefuseOtherData(t *testing.T) {
 				if n := w.coins(t, groupIn(2, 3, 0)); n != 2 {
 					t.Errorf("with the right data the wallet has %d coins, want 2", n)
 				}
+			})
+		})
+	}
+}
+
+// A worker whose URL leads to an empty place ends before it writes there, and the application does not notice.
+func TestAWorkerWithAWrongPlaceCreatesNothing(t *testing.T) {
+	for name, c := range map[string]struct {
+		shard int
+		place func(right *system) *system
+		says  string
+	}{
+		"shard 0":   {0, func(*system) *system { return emptySystem() }, "Check the host of the URL"},
+		"shard 2":   {2, func(*system) *system { return emptySystem() }, "Check the parameter host.2"},
+		"its state": {2, func(right *system) *system { s := emptySystem(); s.disk = right.disk; return s }, "the place for its state is empty"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newEstate(t, 3)
+				w := s.start("a", keeper.Yes)
+				defer w.Close()
+				mistaken := *s
+				mistaken.systems = slices.Clone(s.systems)
+				mistaken.systems[c.shard] = c.place(s.systems[c.shard])
+				b, err := mistaken.tryStart("b", keeper.Yes, 3)
+				if err == nil {
+					b.Close()
+				}
+				if err == nil || !strings.Contains(err.Error(), c.says) {
+					t.Errorf("the start returns %v, want %q", err, c.says)
+				}
+				if files, _ := mistaken.systems[c.shard].shelf.Open().Files(t.Context()); len(files) > 0 {
+					t.Errorf("the worker has created %d files", len(files))
+				}
+				w.coins(t, groupIn(c.shard, 3, 0))
 			})
 		})
 	}

@@ -75,13 +75,38 @@ func portOfShard(address string, shard int) string {
 	return address
 }
 
-// openShardURLs opens the result of shardURLs. It prepares the place of a shard only when shard 0 has agreed with the URL.
+// openShardURLs opens the result of shardURLs.
 func openShardURLs(ctx context.Context, urls []*url.URL, o engine.Options) (engine.Engine, error) {
 	e, err := OpenShards(ctx, len(urls), o, func(ctx context.Context, o engine.Options) (System, Config, error) {
+		if o.NoWait = true; o.Shard.Index == 0 && !o.Shard.Exists {
+			if err := findMisplaced(ctx, urls, o); err != nil {
+				return nil, Config{}, err
+			}
+		}
 		return Resolve(ctx, urls[o.Shard.Index], o)
 	})
 	if err != nil {
 		return nil, err
 	}
 	return e, nil
+}
+
+// findMisplaced returns an error if one host of the URL has a shard that the URL puts on another host. With exchanged hosts all places
+// are empty, as those of a new application are.
+func findMisplaced(ctx context.Context, urls []*url.URL, o engine.Options) error {
+	for shard, u := range urls {
+		tried := map[string]bool{u.Host: true}
+		for _, other := range urls {
+			if tried[other.Host] {
+				continue
+			}
+			moved := *u
+			moved.Host, tried[other.Host], o.Shard.Index = other.Host, true, shard
+			s, _, err := parse(&moved, o)
+			if err == nil && findData(ctx, s, o.Shard) == nil {
+				return errors.New(placeAdvice(shard, fmt.Sprintf("the data of shard %d are on %s, and the URL puts that shard on %s", shard, other.Host, u.Host)))
+			}
+		}
+	}
+	return nil
 }

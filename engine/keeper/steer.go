@@ -41,6 +41,7 @@ func (s *scout) steer() {
 func (s *scout) act() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.notePulse()
 	last := s.plan
 	if s.plan = s.duty.Plan(time.Now(), s.linkState()); s.plan.Read != last.Read || s.plan.Turn != last.Turn {
 		s.announce()

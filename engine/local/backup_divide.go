@@ -19,6 +19,12 @@ func Divide(ctx context.Context, records iter.Seq2[[]byte, error], into []engine
 	return plan.Fill(ctx, into)
 }
 
+// DominantGroup returns a warning if one group has most of a copy, and else "".
+func DominantGroup(ctx context.Context, records iter.Seq2[[]byte, error]) (string, error) {
+	tally, err := divide.TallyGroups(ctx, records)
+	return tally.Warning("the actors and invocations of the copy"), err
+}
+
 // CheckDivision returns the error with which Divide would refuse a copy, such as the list of the open trees that span groups.
 // NoRedo counts the ended runs with undos in other groups: they keep their ids and results, but cannot be redone.
 func CheckDivision(ctx context.Context, records iter.Seq2[[]byte, error], shards int) (noRedo int, _ error) {

@@ -35,6 +35,9 @@ type neighbor struct {
 	confirmed atomic.Uint64 // the newest parcel that the shard has confirmed to this keeper
 }
 
+// ErrNoShard is matched when a shard that has to exist has no data.
+var ErrNoShard = errors.New("there is no shard")
+
 // checkShard returns an error unless the data are the shard that the URL names.
 func (e *Engine) checkShard() error {
 	f, want := e.mu.flow, e.set.Shard
@@ -42,13 +45,16 @@ func (e *Engine) checkShard() error {
 	if f.Shard != nil {
 		has = engine.Shard{Index: f.Shard.Index, Count: len(f.Shard.Peers)}
 	}
+	if f.Epoch == 0 && want.Exists {
+		return ErrNoShard
+	}
 	if f.Epoch == 0 {
 		return nil
 	}
 	if err := has.Fits(want); err != nil {
 		return err
 	}
-	if want.Index > 0 && f.Origin != want.Origin {
+	if want.Index > 0 && want.Origin != 0 && f.Origin != want.Origin {
 		return fmt.Errorf("shard %d has other data than shard 0: one of them is empty, or belongs to another installation; "+
 			"name the right servers, or restore a backup into all shards", want.Index)
 	}
@@ -176,7 +182,11 @@ func (b *border) fault() error {
 
 // Shard implements remote.Sharded.
 func (e *Engine) Shard() engine.Shard {
-	return engine.Shard{Index: e.set.Shard.Index, Count: e.set.Shard.Count, Origin: e.origin}
+	s := engine.Shard{Index: e.set.Shard.Index, Count: e.set.Shard.Count, Origin: e.origin}
+	for shard := 0; e.border != nil && shard < s.Count; shard++ {
+		s.IDs[shard] = e.peer(shard).ID
+	}
+	return s
 }
 
 // HasGroups implements engine.Grouped.

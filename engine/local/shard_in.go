@@ -75,19 +75,19 @@ func (in *Inbound) Take(ctx context.Context, x *Batch, r *Receipt) error {
 		}
 		err := e.gathered(ctx)
 		for i := 0; i < len(x.Parcels) && err == nil; i++ {
-			err = in.record(x.First+uint64(i), x.Parcels[i], r)
+			err = in.record(x.First+uint64(i), x.Parcels[i], x.Cleared, r)
 		}
 		return err
 	})
 }
 
-func (in *Inbound) record(number uint64, body []byte, r *Receipt) error {
+func (in *Inbound) record(number uint64, body []byte, cleared uint64, r *Receipt) error {
 	ef, starts, err := record.DecodeParcel(body)
 	if err != nil {
 		return fmt.Errorf("read parcel %d of shard %d, which may run a newer release: %w", number, in.from, err)
 	}
 	s := session{e: in.e, m: in.member}
-	s.arrival = &record.ShardOp{Kind: record.Arrived, Shard: in.from, Number: number, Check: crc64.Checksum(body, checksums), Starts: starts}
+	s.arrival = &record.ShardOp{Kind: record.Arrived, Shard: in.from, Number: number, Check: crc64.Checksum(body, checksums), Cleared: min(cleared, number), Starts: starts}
 	at, err := s.Send(engine.Attempt{}, ef)
 	if err != nil {
 		return fmt.Errorf("record parcel %d of shard %d: %w", number, in.from, err)

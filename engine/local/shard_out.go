@@ -151,7 +151,7 @@ func (o *Outbound) Next(ctx context.Context, idle time.Duration) (Batch, error) 
 		select {
 		case <-b.peers[o.to].wake:
 		case <-late.C:
-			return Batch{Cleared: o.cleared}, o.removeConfirmed(1)
+			return Batch{Cleared: o.cleared}, o.e.RecordHeard(o.to)
 		case <-ctx.Done():
 			return Batch{}, context.Cause(ctx)
 		}
@@ -176,15 +176,15 @@ func (o *Outbound) batch(ctx context.Context, newest uint64, at engine.Position)
 	x.Cleared = min(b.state.Clear(o.to), o.sent)
 	b.mu.Unlock()
 	o.begun, o.cleared = true, x.Cleared
-	return x, o.removeConfirmed(bookedAtOnce)
+	return x, o.e.removeConfirmed(o.to, bookedAtOnce)
 }
 
 // removeConfirmed removes the confirmed parcels from the ledger, unless there are fewer than least.
 // It does not wait for the commit of the removal.
-func (o *Outbound) removeConfirmed(least uint64) (err error) {
-	e, confirmed := o.e, o.e.border.peers[o.to].confirmed.Load()
-	for removed := e.peer(o.to).Confirmed; removed+least <= confirmed && err == nil; removed += bookedAtOnce {
-		_, err = e.recordShardOp(&record.ShardOp{Kind: record.Confirmed, Shard: o.to, Number: min(confirmed, removed+bookedAtOnce)})
+func (e *Engine) removeConfirmed(to int, least uint64) (err error) {
+	confirmed := e.border.peers[to].confirmed.Load()
+	for removed := e.peer(to).Confirmed; removed+least <= confirmed && err == nil; removed += bookedAtOnce {
+		_, err = e.recordShardOp(&record.ShardOp{Kind: record.Confirmed, Shard: to, Number: min(confirmed, removed+bookedAtOnce)})
 	}
 	return err
 }

@@ -104,5 +104,5 @@ func (s *session) replied(from chan wire.Reply, r *wire.Reply, open bool) (wire.
 }
 
 func (s *session) errEnded() error {
-	return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("session %d has ended", s.number)}
+	return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("session %d has ended", s.Number())}
 }

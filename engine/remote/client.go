@@ -64,6 +64,8 @@ type Client struct {
 	process       uint64       // see wire.Hello
 	shard         engine.Shard // that the URL names; after the probe it has the Origin of the data
 
+	away func(shard int) bool // see ConnectLater; nil for other clients
+
 	origin    atomic.Pointer[engine.Origin] // nil before the first join
 	anyOrigin bool                          // origin stays nil
 	refusing  atomic.Bool                   // a server has had other data since the last join
@@ -71,7 +73,7 @@ type Client struct {
 
 	mu       sync.Mutex
 	closed   bool
-	sessions map[uint64]*session
+	sessions map[*session]bool
 }
 
 var _ interface {
@@ -111,6 +113,7 @@ func (c *Client) probe(ctx context.Context) error {
 		return err
 	}
 	c.traced, c.shard.Origin = w.Traced, w.Origin
+	copy(c.shard.IDs[:], w.ShardIDs)
 	_ = conn.Close() // the server may have closed it, or the route
 	return nil
 }
@@ -142,7 +145,7 @@ func newClient(u *url.URL, o engine.Options) (*Client, error) {
 }
 
 func emptyClient(o engine.Options) *Client {
-	c := &Client{shard: o.Shard, app: o.App, log: o.Logger, noWait: o.NoWait, process: cmp.Or(o.Process, process), rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[uint64]*session{}}
+	c := &Client{shard: o.Shard, app: o.App, log: o.Logger, noWait: o.NoWait, process: cmp.Or(o.Process, process), rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[*session]bool{}}
 	if c.random == nil {
 		c.random = engine.Random
 	}
@@ -339,25 +342,38 @@ func (r *refused) Unwrap() error { return r.err }
 // Join implements engine.Engine. It waits for a server as Open does, and for the end of a
 // session that a component of the same name has there.
 func (c *Client) Join(ctx context.Context, m engine.Component, h engine.Handler) (engine.Session, error) {
-	hello := wire.Hello{Member: m, Process: c.process, Revision: wire.Revision}
-	lister, lasting := h.(engine.Lister)
-	if !lasting || c.rejoin == 0 {
-		lister, hello.Process = nil, 0
-	}
+	hello, lister := c.helloOf(m, h)
 	conn, r, w, err := c.reach(ctx, hello)
 	if err != nil {
 		return nil, err
 	}
 	s := newSession(c, m, h, lister, w)
+	if err := c.add(s); err != nil {
+		_ = conn.Close()
+		return nil, err
+	}
+	go s.run(conn, r)
+	return s, nil
+}
+
+// helloOf returns the Hello of a join, and the handler as a lister if the session is to outlive its server.
+func (c *Client) helloOf(m engine.Component, h engine.Handler) (wire.Hello, engine.Lister) {
+	hello := wire.Hello{Member: m, Process: c.process, Revision: wire.Revision}
+	lister, lasting := h.(engine.Lister)
+	if !lasting || c.rejoin == 0 {
+		lister, hello.Process = nil, 0
+	}
+	return hello, lister
+}
+
+func (c *Client) add(s *session) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
-		_ = conn.Close()
-		return nil, unavailable("the engine is closed")
+		return unavailable("the engine is closed")
 	}
-	c.sessions[s.number] = s
-	go s.run(conn, r)
-	return s, nil
+	c.sessions[s] = true
+	return nil
 }
 
 // Close implements engine.Engine.
@@ -365,7 +381,7 @@ func (c *Client) Close() error {
 	c.mu.Lock()
 	c.closed = true
 	var all []*session
-	for _, s := range c.sessions {
+	for s := range c.sessions {
 		all = append(all, s)
 	}
 	c.mu.Unlock()
@@ -394,16 +410,25 @@ type recorder struct{ c *Client }
 // Record implements trace.Recorder.
 func (r recorder) Record(events ...trace.Event) {
 	for _, e := range events {
-		r.c.mu.Lock()
-		s := r.c.sessions[e.Session]
-		r.c.mu.Unlock()
-		if s != nil {
+		if s := r.c.sessionWith(e.Session); s != nil {
 			e.Seq = s.traced.Add(1)
 			if body, err := wire.Encode(wire.Trace{Events: []trace.Event{e}}); err == nil {
 				s.out.keep(kept{kind: wire.KindTrace, body: body})
 			}
 		}
 	}
+}
+
+// sessionWith returns the living session with a number, or nil.
+func (c *Client) sessionWith(number uint64) *session {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for s := range c.sessions {
+		if s.Number() == number {
+			return s
+		}
+	}
+	return nil
 }
 
 // Seen implements trace.Recorder: no records are traced here.

@@ -20,11 +20,16 @@ type Dialer interface {
 // resumes its session at the next one. It waits for that server without a limit: a process that ended would be restarted,
 // and would then create empty data in the place of missing ones.
 func Connect(ctx context.Context, d Dialer, o engine.Options) (*Client, error) {
-	c := emptyClient(o)
-	c.dialer, c.addr, c.mostPause = d, d.String(), 20*time.Millisecond
-	c.rejoin = forever
+	c := dialingClient(d, o)
 	if err := c.probe(ctx); err != nil {
 		return nil, err
 	}
 	return c, nil
+}
+
+func dialingClient(d Dialer, o engine.Options) *Client {
+	c := emptyClient(o)
+	c.dialer, c.addr, c.mostPause = d, d.String(), 20*time.Millisecond
+	c.rejoin = forever
+	return c
 }

@@ -38,7 +38,8 @@
 // When the server ends, a component looks for the next one for 15 seconds and resumes its
 // session there (reconnect.go, resume.go): it sends a listing, and then the calls that have
 // no answer (outbox.go). If that fails the session ends, and the dispatcher may let the
-// component join again under another one (session.Rejoin). With rejoin=0 it does neither.
+// component join again under another one (session.Rejoin). With rejoin=0 it does neither. The session with a
+// shard waits for as long as that shard is away (later.go).
 //
 // A component joins only the data that it has joined first (identity.go). While the server has others,
 // it waits without a time limit.

@@ -53,10 +53,10 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 			return
 		case err != nil:
 			s.lost.Store(s.mayRejoin(err) || time.Since(broken) >= s.out.stream.silence)
-			s.c.log.Warn("remote engine: the session has ended", "session", s.number, "cause", err)
+			s.c.log.Warn("remote engine: the session has ended", "session", s.Number(), "cause", err)
 			return
 		case (w.Server != s.server || mutant.Is(mutant.ListingTwice)) && s.lister != nil:
-			s.c.log.Info("remote engine: the session resumes at another server", "session", s.number, "after", time.Since(broken).Round(time.Millisecond))
+			s.c.log.Info("remote engine: the session resumes at another server", "session", s.Number(), "after", time.Since(broken).Round(time.Millisecond))
 			s.server, s.epoch, s.admitted = w.Server, w.Opening, false
 			clear(s.parts)
 			s.lister.List(func(actors []engine.ListedActor, waits []engine.ListedWait) {
@@ -106,10 +106,10 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	if s.lister != nil {
 		limit = min(resumeFor, s.c.rejoin)
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, limit)
-	defer cancel()
+	ctx, renew, release := s.patience(limit)
+	defer release()
 	hello := wire.Hello{
-		Resume: true, Session: s.number, Secret: s.secret, Received: s.out.stream.received(), Process: s.c.process, Revision: wire.Revision,
+		Resume: true, Session: s.Number(), Secret: s.secret, Received: s.out.stream.received(), Process: s.c.process, Revision: wire.Revision,
 		Member: s.member.Component, Joined: s.member.Joined, Server: s.server, Opening: s.epoch, Heard: s.Last(), Recorded: s.out.recorded,
 	}
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
@@ -120,6 +120,7 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 		if err == nil || errors.Is(err, engine.ErrFenced) {
 			return conn, r, w, err
 		}
+		renew()
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
@@ -195,6 +196,9 @@ func (s *session) Die(context.Context) error {
 // Leave implements engine.Session.
 func (s *session) Leave(ctx context.Context) error {
 	defer s.end()
+	if s.Number() == 0 { // it has not joined
+		return nil
+	}
 	defer context.AfterFunc(ctx, s.end)()
 	short, cancel := context.WithTimeout(ctx, leaveWait)
 	defer cancel()

@@ -15,6 +15,10 @@ import (
 // process tells this process from others: see engine.Claim.Home.
 var process = engine.Random()
 
+// isHome returns engine.Claim.Home. The keeper of a shard often changes while its process lives, for balance or after an outage. The
+// next keeper then has to wait for that process too, whose sessions with all shards would otherwise end.
+func (s *Server) isHome(h *wire.Hello) bool { return h.Process == s.cfg.Process && s.shard.Count < 2 }
+
 // resume lets a session continue over another connection. It may come from an earlier server.
 func (s *Server) resume(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	s.mu.Lock()
@@ -26,7 +30,7 @@ func (s *Server) resume(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 		a.lasting, a.listing = true, true
 		session, err := s.eng.Resume(s.ctx, engine.Claim{
 			Member: engine.Member{Component: h.Member, Session: h.Session, Joined: h.Joined},
-			Secret: h.Secret, Home: h.Process == s.cfg.Process, Epoch: h.Opening, Heard: h.Heard, Recorded: h.Recorded,
+			Secret: h.Secret, Home: s.isHome(h), Epoch: h.Opening, Heard: h.Heard, Recorded: h.Recorded,
 		}, a)
 		if err != nil {
 			a.cancel()

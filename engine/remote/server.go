@@ -278,6 +278,10 @@ func (s *Server) welcome(c net.Conn, w wire.Welcome) error {
 	if w.Shards = s.shard.Count; w.Shards > 0 {
 		w.Origin = s.shard.Origin
 	}
+	if x, ok := s.eng.(Sharded); ok && w.Shards > 1 && w.Session == 0 {
+		now := x.Shard()
+		w.ShardIDs = now.IDs[:w.Shards]
+	}
 	return answer(c, wire.KindWelcome, w)
 }
 
@@ -301,7 +305,7 @@ func send(w io.Writer, kind wire.Kind, message any) error {
 // join makes the component a member, and serves it.
 func (s *Server) join(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	a := newAgent(s, h, newSecret())
-	claim := engine.Claim{Member: engine.Member{Component: h.Member}, Home: h.Process == s.cfg.Process}
+	claim := engine.Claim{Member: engine.Member{Component: h.Member}, Home: s.isHome(h)}
 	if a.lasting = h.Process != 0; a.lasting {
 		claim.Secret = a.secret
 	}

@@ -19,7 +19,7 @@ type session struct {
 	c        *Client
 	handler  engine.Handler
 	lister   engine.Lister // the handler; nil: the session ends with its server
-	number   uint64
+	number   atomic.Uint64 // 0 until it has joined
 	member   engine.Member
 	secret   []byte
 	lost     atomic.Bool  // it ended since the server went away
@@ -59,21 +59,29 @@ var _ interface {
 
 func newSession(c *Client, m engine.Component, h engine.Handler, lister engine.Lister, w *wire.Welcome) *session {
 	s := &session{
-		c: c, handler: h, lister: lister, number: w.Session, member: engine.Member{Component: m}, secret: w.Secret, posts: w.Posts,
-		server: w.Server, epoch: w.Opening, admitted: true, parts: map[uint64][]engine.Info{},
+		c: c, handler: h, lister: lister, member: engine.Member{Component: m}, posts: w.Posts,
+		admitted: true, parts: map[uint64][]engine.Info{},
 		permits: newPermits(), ids: engine.NewSeries(c.random), origin: w.Origin,
 		fenced: make(chan struct{}), over: make(chan struct{}),
 	}
-	s.roster.Change(w.Members)
 	s.groups = max(w.Shards, c.shard.Count) > 0
-	s.noteRevision(w.Revision)
-	if i := slices.IndexFunc(w.Members, func(m engine.Member) bool { return m.Session == s.number }); i >= 0 {
-		s.member.Joined = w.Members[i].Joined
-	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.out.stream, s.out.aside = s.newStream(w), map[uint64]kept{}
+	s.admit(w)
 	s.setLink(true)
 	return s
+}
+
+// admit takes the parts of a welcome that only a server can tell.
+func (s *session) admit(w *wire.Welcome) {
+	s.secret, s.server, s.epoch = w.Secret, w.Server, w.Opening
+	s.out.stream.silence = time.Duration(w.Heartbeat)
+	s.roster.Change(w.Members)
+	s.noteRevision(w.Revision)
+	if i := slices.IndexFunc(w.Members, func(m engine.Member) bool { return m.Session == w.Session }); i >= 0 {
+		s.member.Joined = w.Members[i].Joined
+	}
+	s.number.Store(w.Session)
 }
 
 // end ends the session here: nothing it does counts any more.
@@ -82,7 +90,7 @@ func (s *session) end() {
 		s.out.close() // before anyone hears of the end: the connection may outlive it by a little
 		s.cancel()
 		s.c.mu.Lock()
-		delete(s.c.sessions, s.number)
+		delete(s.c.sessions, s)
 		s.c.mu.Unlock()
 		close(s.fenced)
 		s.out.end()
@@ -206,7 +214,7 @@ func (s *session) record(c *wire.Call) (engine.Position, error) {
 	return r.At, nil
 }
 
-func (s *session) Number() uint64 { return s.number }
+func (s *session) Number() uint64 { return s.number.Load() }
 
 func (s *session) NewID() engine.ID { return s.ids.Next() }
 

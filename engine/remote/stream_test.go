@@ -12,7 +12,7 @@ import (
 // must not be taken for an outcome.
 func TestNothingIsPostedAfterTheEnd(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	s := &session{c: &Client{sessions: map[uint64]*session{}}, fenced: make(chan struct{}), ctx: ctx, cancel: cancel}
+	s := &session{c: &Client{sessions: map[*session]bool{}}, fenced: make(chan struct{}), ctx: ctx, cancel: cancel}
 	s.out.stream = s.newStream(&wire.Welcome{})
 	s.out.stream.post(wire.KindCall, nil, []byte("before"), 0)
 	s.end()

@@ -184,7 +184,7 @@ func (l *Log) stored(s *sent, at int64, err error) {
 		return
 	}
 	s.safe, s.at = true, at
-	l.warnIfSlow(time.Since(s.made))
+	l.warnIfSlow(s.made)
 	if l.settle() && !l.reading && l.err == nil {
 		l.reading = true
 		l.wg.Go(l.catchUp)

@@ -97,6 +97,10 @@ type Log struct {
 	damage     damage
 	rhythm     rhythm
 	warnedSlow time.Time
+	lastCommit struct { // see warnIfSlow
+		ended time.Time
+		took  time.Duration
+	}
 }
 
 // sent is a frame of this process that was handed to the tape.
@@ -154,6 +158,8 @@ const restoreAdvice = "put back a copy of the state that fits the log, or fill a
 var (
 	// ErrAway is matched when the system below does not answer now.
 	ErrAway = errors.New("the log cannot be reached")
+	// ErrMissing is matched when the system answers that it has no such log. ErrAway may match too, since a new log takes time to be known.
+	ErrMissing = errors.New("there is no such log")
 	// ErrTrimmed is matched when frames are needed that were removed.
 	ErrTrimmed = errors.New("records that are needed were removed from the log")
 	// ErrLost is matched when the system below has lost frames that it had acknowledged.

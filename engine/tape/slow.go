@@ -17,8 +17,15 @@ func SlowAdvice(commit time.Duration) string {
 	return fmt.Sprintf("check the disk, the replicas and the network of the servers, or add lease=%v to the URL of all processes", (3*commit).Truncate(time.Second)+time.Second)
 }
 
-// warnIfSlow logs, once a minute, a commit that has outlasted the lease. mu is held.
-func (l *Log) warnIfSlow(took time.Duration) {
+// warnIfSlow logs, once a minute, that two commits in a row have outlasted the lease. One slow commit is an outage, against which no
+// lease helps. Made is when the frame was handed to the tape. mu is held.
+func (l *Log) warnIfSlow(made time.Time) {
+	if made.Before(l.lastCommit.ended) { // the frame has waited together with the one before
+		return
+	}
+	before := l.lastCommit.took
+	l.lastCommit.ended, l.lastCommit.took = time.Now(), time.Since(made)
+	took := min(before, l.lastCommit.took)
 	if took < l.cfg.Lease || time.Since(l.warnedSlow) < time.Minute {
 		return
 	}

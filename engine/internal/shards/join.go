@@ -21,25 +21,39 @@ type link interface {
 	Die(ctx context.Context) error
 }
 
-// Join makes a component a member of each shard. The engines are clients of package remote, in the order of the shards.
-func Join(ctx context.Context, engines []engine.Engine, c engine.Component, h engine.Handler) (engine.Session, error) {
-	s := &session{links: make([]link, len(engines)), all: make([]engine.Session, len(engines)), fenced: make(chan struct{})}
-	join := func(shard int) error {
-		joined, err := engines[shard].Join(ctx, c, handlerOf(h, shard, len(engines)))
-		if err != nil {
-			return fmt.Errorf("shard %d: %w", shard, err)
-		}
-		s.all[shard], s.links[shard] = joined, joined.(link)
-		return nil
+// Log is one shard, as a client of package remote offers it.
+type Log interface {
+	// JoinLater returns a session whose calls wait until it has joined, and a channel that gets the result of the join.
+	JoinLater(engine.Component, engine.Handler) (engine.Session, <-chan error)
+}
+
+// Join makes a component a member of each shard. Away reports whether a shard has no working keeper while another shard has one. Join
+// does not wait for such a shard, which the component joins when it is back.
+func Join(ctx context.Context, logs []Log, away func(shard int) bool, c engine.Component, h engine.Handler) (engine.Session, error) {
+	n := len(logs)
+	s := &session{links: make([]link, n), all: make([]engine.Session, n), outages: outages{away, n}, fenced: make(chan struct{})}
+	results := make(chan joinResult, n)
+	j := &joining{session: s, results: results, waits: map[int]bool{}}
+	begin := func(shard int) {
+		l, joined := logs[shard].JoinLater(c, handlerOf(h, shard, n))
+		s.all[shard], s.links[shard], j.waits[shard] = l, l.(link), true
+		go func() { results <- joinResult{shard, <-joined} }()
 	}
-	err := join(0) // first, so that all shards see two releases join in the same order
+	begin(0) // first, so that all shards see two releases join in the same order
+	err := j.await(ctx, 0)
 	if err == nil {
-		err = errors.Join(each(len(engines)-1, func(i int) error { return join(i + 1) })...)
+		for shard := 1; shard < n; shard++ {
+			begin(shard)
+		}
+		err = j.await(ctx, n-1)
 	}
 	if err != nil { // nothing has begun
 		return nil, errors.Join(err, s.leaveAll(ctx))
 	}
-	s.operator = newOperator(s.all)
+	for j.waits[s.lead] {
+		s.lead++
+	}
+	s.operator = operator{sessions: s.all, lead: s.lead, outages: s.outages}
 	for _, l := range s.links {
 		go func() {
 			<-l.Fenced()
@@ -47,6 +61,56 @@ func Join(ctx context.Context, engines []engine.Engine, c engine.Component, h en
 		}()
 	}
 	return s, nil
+}
+
+// joining is the state of Join.
+type joining struct {
+	*session
+	results <-chan joinResult
+	waits   map[int]bool // the shards whose joins go on
+}
+
+type joinResult struct {
+	shard int
+	err   error
+}
+
+// await returns when the joins have ended, but for those that an outage explains. Once the last shard has begun, at least one has to end.
+func (j *joining) await(ctx context.Context, newest int) error {
+	tick := time.NewTicker(awayEvery)
+	defer tick.Stop()
+	for began := time.Now(); ; {
+		over := newest == 0 || len(j.waits) < len(j.links)
+		for shard := range j.waits {
+			over = over && j.explain(shard, began)
+		}
+		if over {
+			return nil
+		}
+		select {
+		case r := <-j.results:
+			if delete(j.waits, r.shard); r.err != nil {
+				return fmt.Errorf("shard %d: %w", r.shard, r.err)
+			}
+		case <-tick.C:
+		case <-ctx.Done():
+			return j.giveUp(ctx)
+		}
+	}
+}
+
+// giveUp ends the joins that go on, and returns why they have waited.
+func (j *joining) giveUp(ctx context.Context) error {
+	for shard := range j.waits {
+		_ = j.links[shard].Die(ctx) // it cannot fail
+	}
+	errs := make([]error, len(j.links))
+	for range j.waits {
+		if r := <-j.results; r.err != nil {
+			errs[r.shard] = fmt.Errorf("shard %d: %w", r.shard, r.err)
+		}
+	}
+	return &engine.Error{Code: engine.ErrUnavailable, Err: errors.Join(append(errs, context.Cause(ctx))...)}
 }
 
 // each calls do for the numbers below n, all at once, and returns the errors.

@@ -11,10 +11,9 @@ import (
 // until it has a rule here.
 type operator struct {
 	sessions []engine.Session // by shard
+	lead     int              // the shard whose numbers of sessions the application shows
+	outages
 }
-
-// newOperator returns one operator over the sessions of all shards, in their order.
-func newOperator(sessions []engine.Session) engine.Operator { return operator{sessions} }
 
 // limitsShard has the limits of the application.
 const limitsShard = 0
@@ -116,14 +115,16 @@ func (o operator) Bar(ctx context.Context, version string, on bool) error {
 	return err
 }
 
+// Ready needs only one shard in a view with gaps, since the process serves that shard.
 func (o operator) Ready(ctx context.Context) error {
-	_, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (struct{}, error) {
+	ask := func(ctx context.Context, shard int) (struct{}, error) {
 		err := o.at(shard).Ready(ctx)
-		if errors.Is(err, context.DeadlineExceeded) { // with this code askEach names the shard
+		if errors.Is(err, context.DeadlineExceeded) { // with this code the error names the shard
 			err = &engine.Error{Code: engine.ErrUnavailable, Err: &shardError{"it does not answer: it has no keeper, or its server is away", err}}
 		}
 		return struct{}{}, err
-	})
+	}
+	_, err := askAvailable(ctx, o, o.all(), ask)
 	return err
 }
 

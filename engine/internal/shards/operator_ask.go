@@ -80,7 +80,7 @@ func askThoseWith[T any](ctx context.Context, shards []int, ask func(context.Con
 // askOwner returns the answer of the shard that has an invocation or a question. An id does not name its shard, so all are asked.
 // A success does not wait for the others, and ErrNotFound needs the answer of each.
 func askOwner[T any](ctx context.Context, o operator, id engine.ID, ask func(context.Context, engine.Operator) (T, error)) (none T, _ error) {
-	answers, errs, owner := askUntil(ctx, o.all(), func(ctx context.Context, shard int) (T, error) { return ask(ctx, o.at(shard)) },
+	answers, errs, owner := askUntil(ctx, o.all(), unlessAway(o, func(ctx context.Context, shard int) (T, error) { return ask(ctx, o.at(shard)) }),
 		func(err error) bool { return err == nil })
 	if owner >= 0 {
 		return answers[owner], nil

@@ -31,25 +31,25 @@ func (o operator) list(ctx context.Context, q engine.Query, give func(engine.Inf
 	defer cancel()
 	lists, now := make([]*shardList, len(places)), time.Now()
 	asked := slices.DeleteFunc(o.having(q.ID, q.Prefix), func(shard int) bool { return places[shard] == endOfList })
+	ends := make([]context.CancelFunc, len(places)) // a list has a context of its own, since it outlives its first call
 	for _, shard := range asked {
+		var own context.Context
+		own, ends[shard] = context.WithCancel(ctx)
 		q.Behind = places[shard]
-		next, stop := iter.Pull2(o.at(shard).Invocations(ctx, q))
+		next, stop := iter.Pull2(o.at(shard).Invocations(own, q))
 		defer stop()
 		lists[shard] = &shardList{next: next, order: q.Order, now: now}
 	}
-	_, errs, failed := askUntil(ctx, asked, func(_ context.Context, shard int) (struct{}, error) { return struct{}{}, lists[shard].fill() },
-		func(err error) bool {
-			if err != nil {
-				cancel() // the lists have this context, since they outlive the call
-			}
-			return err != nil
-		})
-	if failed >= 0 {
-		return ofShard(asked[failed], errs[failed])
+	_, err = askAvailable(ctx, o, asked, func(ctx context.Context, shard int) (struct{}, error) {
+		defer context.AfterFunc(ctx, ends[shard])()
+		return struct{}{}, lists[shard].fill()
+	})
+	if err != nil {
+		return err
 	}
 	for shard, l := range lists {
-		if l == nil || len(l.read) == 0 {
-			places[shard] = endOfList
+		if l == nil || len(l.read) == 0 || engine.GapsOf(ctx).Has(shard) {
+			lists[shard], places[shard] = nil, endOfList
 		} else if places[shard].IsZero() { // else a later page would begin with the invocations that have changed meanwhile
 			places[shard] = engine.Cursor{At: l.read[0].Cursor.At, N: l.read[0].Cursor.N + 1}
 		}

@@ -18,9 +18,13 @@ import (
 const mostNamed = 200
 
 func (o operator) limits(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	all, err := engine.Inquire[report.Limits](ctx, o.at(limitsShard), q)
+	b, err := o.ofShard(ctx, limitsShard, q)
 	if err != nil {
 		return nil, err
+	}
+	var all report.Limits
+	if err := json.Unmarshal(b, &all); err != nil {
+		return nil, fmt.Errorf("read the limits: %w", err)
 	}
 	left := mostNamed
 	for _, l := range all.Items {
@@ -42,13 +46,18 @@ func (o operator) limits(ctx context.Context, q engine.Inquiry) ([]byte, error) 
 type limitTexts struct {
 	all  []report.Limit
 	read bool
+	away bool // limitsShard has not answered
 }
+
+const limitsAway = "shard 0, which grants the permits of all limits, is away"
 
 // find returns the limit with a name, or nil.
 func (t *limitTexts) find(ctx context.Context, o operator, name string) *report.Limit {
-	if !t.read { // after an error the names have to do
-		all, _ := engine.Inquire[report.Limits](ctx, o.at(limitsShard), engine.Inquiry{Subject: engine.SubjectLimits})
-		t.all, t.read = all.Items, true
+	if !t.read {
+		var all report.Limits
+		b, err := o.ofShard(engine.WithGaps(ctx, nil), limitsShard, engine.Inquiry{Subject: engine.SubjectLimits})
+		_ = json.Unmarshal(b, &all) // after an error the names have to do
+		t.all, t.read, t.away = all.Items, true, engine.CodeOf(err) == engine.ErrUnavailable
 	}
 	if i := slices.IndexFunc(t.all, func(l report.Limit) bool { return l.Name == name }); i >= 0 {
 		return &t.all[i]
@@ -62,6 +71,9 @@ func (t *limitTexts) complete(ctx context.Context, o operator, in *engine.Info) 
 		return
 	}
 	l := t.find(ctx, o, in.Limit)
+	if t.away {
+		in.Why += ": " + limitsAway
+	}
 	if l == nil {
 		return
 	}
@@ -99,6 +111,8 @@ func (o operator) explainLimits(ctx context.Context, picture []byte) ([]byte, er
 		}
 		if l := limits.find(ctx, o, h.Limit); l != nil && len(l.Waiters) > 0 {
 			h.Why, h.Paused = l.Waiters[0].Why, l.Override.Paused
+		} else if limits.away {
+			h.Why = limitsAway
 		}
 	}
 	return json.Marshal(&w)

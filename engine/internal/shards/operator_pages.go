@@ -15,14 +15,14 @@ import (
 const pageBytes = 4 << 20
 
 func (o operator) Types(ctx context.Context) ([]string, error) {
-	lists, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) ([]string, error) { return o.at(shard).Types(ctx) })
+	lists, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) ([]string, error) { return o.at(shard).Types(ctx) })
 	all := slices.Concat(lists...)
 	slices.Sort(all)
 	return slices.Compact(all), err
 }
 
 func (o operator) Actors(ctx context.Context, typ, from string, limit int) ([]engine.Actor, error) {
-	lists, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) ([]engine.Actor, error) {
+	lists, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) ([]engine.Actor, error) {
 		return o.at(shard).Actors(ctx, typ, from, limit)
 	})
 	all := slices.Concat(lists...)
@@ -36,7 +36,7 @@ func compareActors(a, b engine.Actor) int {
 
 // Find passes one cursor to all shards. A cursor is the key of a hit in base 64, and the keys of all shards have one order.
 func (o operator) Find(ctx context.Context, s engine.Search) (engine.Hits, error) {
-	pages, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (engine.Hits, error) { return o.at(shard).Find(ctx, s) })
+	pages, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) (engine.Hits, error) { return o.at(shard).Find(ctx, s) })
 	if err != nil {
 		return engine.Hits{}, err
 	}
@@ -95,9 +95,14 @@ func (o operator) Questions(ctx context.Context, q engine.AskQuery) (page []engi
 		p.next = cmp.Or(p.next, noMoreQuestions)
 		return p, err
 	}
-	pages, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (askPage, error) { return read(ctx, shard, q.Limit) })
+	pages, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) (askPage, error) { return read(ctx, shard, q.Limit) })
 	if err != nil {
 		return nil, "", err
+	}
+	for shard := range pages {
+		if engine.GapsOf(ctx).Has(shard) {
+			pages[shard] = askPage{next: noMoreQuestions}
+		}
 	}
 	shares := sharesOf(pages, cmp.Or(q.Limit, 100))
 	used, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (askPage, error) {

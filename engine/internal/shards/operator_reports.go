@@ -1,10 +1,12 @@
 package shards
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
@@ -14,26 +16,26 @@ import (
 type rule func(o operator, ctx context.Context, q engine.Inquiry) ([]byte, error)
 
 var rules = map[engine.Subject]rule{
-	engine.SubjectProblems:  operator.merged,
-	engine.SubjectStats:     operator.merged,
-	engine.SubjectTotals:    operator.merged,
+	engine.SubjectProblems:  operator.view,
+	engine.SubjectStats:     operator.view,
+	engine.SubjectTotals:    operator.view,
 	engine.SubjectUndos:     operator.merged,
 	engine.SubjectReach:     operator.merged,
-	engine.SubjectSearch:    operator.merged,
+	engine.SubjectSearch:    operator.view,
 	engine.SubjectRetention: operator.merged,
-	engine.SubjectIndexes:   operator.merged,
+	engine.SubjectIndexes:   operator.view,
 	engine.SubjectReleases:  operator.merged,
-	engine.SubjectWorkflows: operator.merged,
+	engine.SubjectWorkflows: operator.view,
 	engine.SubjectUses:      operator.merged,
-	engine.SubjectCounts:    operator.mergedForQuery,
-	engine.SubjectActors:    operator.mergedForQuery,
-	engine.SubjectSchedules: operator.mergedForQuery,
+	engine.SubjectCounts:    operator.view,
+	engine.SubjectActors:    operator.view,
+	engine.SubjectSchedules: operator.view,
 	engine.SubjectHistory:   operator.ofInvocation,
 	engine.SubjectSteps:     operator.ofInvocation,
 	engine.SubjectSaved:     operator.ofInvocation,
 	engine.SubjectActor:     operator.ofActor,
 	engine.SubjectStory:     operator.story,
-	engine.SubjectMembers:   operator.ofFirstShard, // a component joins each shard
+	engine.SubjectMembers:   operator.ofLead, // a component joins each shard
 	engine.SubjectWaits:     operator.waits,
 	engine.SubjectLimits:    operator.limits,
 	engine.SubjectIndexed:   operator.indexed,
@@ -54,20 +56,34 @@ func (o operator) part(q engine.Inquiry) func(context.Context, int) ([]byte, err
 	return func(ctx context.Context, shard int) ([]byte, error) { return o.at(shard).Report(ctx, q) }
 }
 
-func (o operator) mergedFrom(ctx context.Context, shards []int, q engine.Inquiry) ([]byte, error) {
-	parts, err := askEach(ctx, shards, o.part(q))
+// merged needs each shard, since decisions follow from its report.
+func (o operator) merged(ctx context.Context, q engine.Inquiry) ([]byte, error) {
+	parts, err := askEach(ctx, o.all(), unlessAway(o, o.part(q)))
 	if err != nil {
 		return nil, err
 	}
 	return report.Merge(&q, parts)
 }
 
-func (o operator) merged(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	return o.mergedFrom(ctx, o.all(), q)
+// view may have gaps.
+func (o operator) view(ctx context.Context, q engine.Inquiry) ([]byte, error) {
+	shards := o.all()
+	if q.Subject == engine.SubjectCounts || q.Subject == engine.SubjectActors || q.Subject == engine.SubjectSchedules {
+		shards = o.having(q.Query.ID, q.Query.Prefix)
+	}
+	parts, err := askAvailable(ctx, o, shards, o.part(q))
+	if err != nil {
+		return nil, err
+	}
+	return report.Merge(&q, slices.DeleteFunc(parts, isMissing))
 }
 
-func (o operator) mergedForQuery(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	return o.mergedFrom(ctx, o.having(q.Query.ID, q.Query.Prefix), q)
+func isMissing(part []byte) bool { return part == nil }
+
+// ofShard returns the report of one shard.
+func (o operator) ofShard(ctx context.Context, shard int, q engine.Inquiry) ([]byte, error) {
+	b, err := unlessAway(o, func(ctx context.Context, shard int) ([]byte, error) { return o.at(shard).Report(ctx, q) })(ctx, shard)
+	return b, ofShard(shard, err)
 }
 
 func (o operator) ofInvocation(ctx context.Context, q engine.Inquiry) ([]byte, error) {
@@ -75,11 +91,16 @@ func (o operator) ofInvocation(ctx context.Context, q engine.Inquiry) ([]byte, e
 }
 
 func (o operator) ofActor(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	return o.at(o.shardOf(q.Query.ID)).Report(ctx, q)
+	return o.ofShard(ctx, o.shardOf(q.Query.ID), q)
 }
 
-func (o operator) ofFirstShard(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	return o.at(0).Report(ctx, q)
+// ofLead returns a report that each shard has.
+func (o operator) ofLead(ctx context.Context, q engine.Inquiry) ([]byte, error) {
+	shard := o.lead
+	if engine.GapsOf(ctx) != nil && o.away(shard) {
+		shard = max(0, slices.IndexFunc(o.all(), func(shard int) bool { return !o.away(shard) }))
+	}
+	return o.ofShard(ctx, shard, q)
 }
 
 // story does not follow a message into another shard.
@@ -92,9 +113,20 @@ func (o operator) story(ctx context.Context, q engine.Inquiry) ([]byte, error) {
 
 // waits leaves a shard out of a picture of the past if its keeper has opened the engine since then.
 func (o operator) waits(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	parts, err := askThoseWith(ctx, o.all(), o.part(q))
+	var lacking atomic.Pointer[error]
+	parts, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) ([]byte, error) {
+		part, err := o.part(q)(ctx, shard)
+		if isNotFound(err) {
+			lacking.Store(&err)
+			return nil, nil
+		}
+		return part, err
+	})
 	if err != nil {
 		return nil, err
+	}
+	if parts = slices.DeleteFunc(parts, isMissing); len(parts) == 0 {
+		return nil, *lacking.Load()
 	}
 	merged, err := report.Merge(&q, parts)
 	if err != nil || !q.At.IsZero() {
@@ -129,7 +161,7 @@ func (o operator) indexed(ctx context.Context, q engine.Inquiry) ([]byte, error)
 // erase begins in the actor's shard, which may refuse. The others have the records of their messages to the actor.
 func (o operator) erase(ctx context.Context, q engine.Inquiry) ([]byte, error) {
 	if len(q.Actors) != 1 {
-		return o.ofFirstShard(ctx, q) // has the error
+		return o.ofLead(ctx, q) // has the error
 	}
 	home := o.shardOf(string(q.Actors[0]))
 	own, err := o.at(home).Report(ctx, q)
@@ -145,15 +177,19 @@ func (o operator) erase(ctx context.Context, q engine.Inquiry) ([]byte, error) {
 
 // Stats has sums, also of the positions and the epochs: they grow with each record and each take-over, but are no place in a log.
 func (o operator) Stats(ctx context.Context) (engine.Stats, error) {
-	parts, err := askEach(ctx, o.all(), func(ctx context.Context, shard int) (engine.Stats, error) { return o.at(shard).Stats(ctx) })
+	parts, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) (engine.Stats, error) { return o.at(shard).Stats(ctx) })
 	if err != nil {
 		return engine.Stats{}, err
 	}
-	sum, sessionOf := engine.Stats{Durability: parts[0].Durability, Live: map[uint64]int{}}, map[string]uint64{}
-	for _, m := range o.sessions[0].Members().All() {
+	sum, sessionOf := engine.Stats{Live: map[uint64]int{}}, map[string]uint64{}
+	for _, m := range o.sessions[o.lead].Members().All() {
 		sessionOf[m.Name] = m.Session
 	}
 	for shard, p := range parts {
+		if engine.GapsOf(ctx).Has(shard) {
+			p = engine.Stats{Findings: []engine.Finding{engine.Found("shards", engine.Warning, "%v", errAway.Err)}}
+		}
+		sum.Durability = cmp.Or(sum.Durability, p.Durability)
 		sum.InFlow, sum.Scheduled, sum.Parked = sum.InFlow+p.InFlow, sum.Scheduled+p.Scheduled, sum.Parked+p.Parked
 		sum.Reminders, sum.Questions, sum.Paused = sum.Reminders+p.Reminders, sum.Questions+p.Questions, append(sum.Paused, p.Paused...)
 		sum.Last, sum.Committed, sum.Epoch = sum.Last+p.Last, sum.Committed+p.Committed, sum.Epoch+p.Epoch

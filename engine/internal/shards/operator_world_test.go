@@ -90,6 +90,11 @@ func (s *site) must(err error) {
 	}
 }
 
+// newOperator returns one operator over sessions, none of which is known to be away.
+func newOperator(sessions []engine.Session) engine.Operator {
+	return operator{sessions: sessions, outages: outages{func(int) bool { return false }, len(sessions)}}
+}
+
 // operator returns that of the engine for one shard, and else the merged one.
 func (s *site) operator() engine.Operator {
 	if len(s.sessions) == 1 {

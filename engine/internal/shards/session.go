@@ -11,8 +11,10 @@ import (
 
 // session implements engine.Session, engine.Sharded and the optional interfaces of link.
 type session struct {
-	links    []link
-	all      []engine.Session // the same
+	links []link
+	all   []engine.Session // the same
+	lead  int              // the first shard that had answered the join
+	outages
 	operator engine.Operator
 	hints    hints
 	copies   copies
@@ -35,15 +37,21 @@ func (s *session) Shards() []engine.Session  { return s.all }
 func (s *session) HasGroups() bool           { return true }
 func (s *session) Operator() engine.Operator { return s.operator }
 
-// Shard 0 answers for the application.
+// One shard answers for the application.
 
-func (s *session) Number() uint64           { return s.links[0].Number() }
-func (s *session) NewID() engine.ID         { return s.links[0].NewID() }
-func (s *session) Origin() engine.Origin    { return s.links[0].Origin() }
-func (s *session) Members() *engine.Members { return s.links[0].Members() }
+func (s *session) Number() uint64           { return s.links[s.lead].Number() }
+func (s *session) NewID() engine.ID         { return s.links[s.lead].NewID() }
+func (s *session) Origin() engine.Origin    { return s.links[s.lead].Origin() }
+func (s *session) Members() *engine.Members { return s.links[s.lead].Members() }
 
+// Ask goes through the first shard that is not away.
 func (s *session) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
-	return s.links[0].Ask(ctx, q)
+	for shard := s.lead; shard < s.lead+len(s.links); shard++ {
+		if shard := shard % len(s.links); !s.away(shard) {
+			return s.links[shard].Ask(ctx, q)
+		}
+	}
+	return nil, errAway
 }
 
 // The component has heard only of committed records.

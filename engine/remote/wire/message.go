@@ -67,7 +67,8 @@ type Welcome struct {
 	Members []engine.Member `cbor:"9,keyasint,omitempty"`  // all that live; EventMembers tells of changes
 	Opening uint64          `cbor:"10,keyasint,omitempty"` // engine.Lasting.Epoch
 
-	Shards int `cbor:"24,keyasint,omitempty"` // engine.Shard.Count; if it is set, the answer to a probe has Origin too
+	Shards   int      `cbor:"24,keyasint,omitempty"` // engine.Shard.Count; if it is set, the answer to a probe has Origin too
+	ShardIDs []uint64 `cbor:"40,keyasint,omitempty"` // engine.Shard.IDs, in the answer to a probe
 }
 
 // Refusal says why a Hello is refused.

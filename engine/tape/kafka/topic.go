@@ -99,6 +99,9 @@ func Examine(ctx context.Context, c Config) (found []engine.Finding, err error) 
 		topic := known.Topics[c.Topic]
 		if topic.Err != nil {
 			found = append(found, engine.Found("topic", engine.Warning, "the brokers do not know %s; the first process of the application creates it", c.Topic))
+			if errors.Is(topic.Err, kerr.UnknownTopicOrPartition) {
+				return fmt.Errorf("%w: %w", tape.ErrMissing, topic.Err)
+			}
 			return topic.Err
 		}
 		set, err := describe(ctx, admin, c.Topic)

@@ -32,6 +32,10 @@ func (h *Handler) components(w http.ResponseWriter, r *http.Request) error {
 	if out.Shards, err = describeShards(r.Context(), s); err != nil {
 		return err
 	}
+	if shard, warning := dominantGroup(r.Context(), s, out.Shards); warning != "" {
+		out.Shards[shard].Warning = warning
+		out.Engine.Findings = append(out.Engine.Findings, EngineFinding{Check: "groups", Says: fmt.Sprintf("shard %d: %s", shard, warning)})
+	}
 	var releases map[string]string
 	if st.Durability == "replicated" {
 		out.Keepers, releases = keepers(r.Context(), s)
@@ -117,7 +121,7 @@ func (h *Handler) live(w http.ResponseWriter, _ *http.Request) error {
 // readyWait bounds the answer to whether the engine records.
 const readyWait = 900 * time.Millisecond
 
-// ready serves GET /v1/health/ready: it is a member and its engine records.
+// ready serves GET /v1/health/ready: it is a member and its engine records, at least in one shard.
 func (h *Handler) ready(w http.ResponseWriter, r *http.Request) error {
 	s := h.rt.Session()
 	select {
@@ -126,7 +130,7 @@ func (h *Handler) ready(w http.ResponseWriter, r *http.Request) error {
 	default:
 	}
 	late := &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the engine has not shown for %v that it records: its disk or file system hangs, or the way to it", readyWait)}
-	ctx, cancel := context.WithTimeoutCause(r.Context(), readyWait, late)
+	ctx, cancel := context.WithTimeoutCause(namingGaps(r.Context(), w), readyWait, late)
 	defer cancel()
 	if err := s.Operator().Ready(ctx); err != nil {
 		return err

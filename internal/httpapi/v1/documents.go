@@ -49,7 +49,7 @@ func (d *recorded) WriteHeader(int)     {}
 // record makes a new answer, without the payloads that its reader may not see.
 func record(do serve, r *http.Request) (*recorded, error) {
 	d := &recorded{header: http.Header{}, began: time.Now()}
-	if err := do(d, r); err != nil {
+	if err := do(d, withGaps(d, r)); err != nil {
 		return nil, err
 	}
 	if visitorOf(r).Role == access.Monitor {
@@ -89,7 +89,7 @@ func (ds *documents) get(do serve, r *http.Request) (*recorded, error) {
 	if !strings.Contains(control, "max-age=") {
 		return record(do, r)
 	}
-	asked, s := time.Now(), ds.slot(string(visitorOf(r).Role)+r.URL.RequestURI())
+	asked, s := time.Now(), ds.slot(string(visitorOf(r).Role)+r.Header.Get(HeaderPartial)+r.URL.RequestURI())
 	select {
 	case s.turn <- struct{}{}:
 		defer func() { <-s.turn }()

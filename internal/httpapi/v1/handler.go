@@ -141,7 +141,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if ctx := dispatch.WithHeader(r.Context(), r.Header); ctx != r.Context() {
 			r = r.WithContext(ctx)
 		}
-		err = serve(w, r)
+		err = serve(w, withGaps(w, r))
 	}
 	if err != nil {
 		h.refuse(w, r, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
@@ -51,8 +52,9 @@ func (h *Handler) metrics(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// Metrics returns the metrics of the engine of a session, in Prometheus' text format.
+// Metrics returns the metrics of the engine of a session, in Prometheus' text format. It leaves out the shards that do not answer.
 func Metrics(ctx context.Context, s engine.Session) (string, error) {
+	ctx = engine.WithGaps(ctx, nil)
 	list, err := gauges(ctx, s)
 	if err != nil {
 		return "", err
@@ -84,6 +86,8 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	away := slices.DeleteFunc(slices.Clone(shards), func(s Shard) bool { return !s.Missing })
+	list = append(list, gauge{"pawl_shards_away", "Shards that do not answer. The other metrics leave them out.", float64(len(away))})
 	var x exposition
 	for _, g := range append(list, replicationGauges(hosts, len(shards))...) {
 		x.family(g.name, "gauge", g.help)

@@ -15,6 +15,9 @@ const (
 	HeaderInvocation = "Pawl-Invocation" // the id of the invocation
 	HeaderKey        = "Idempotency-Key"
 	HeaderPosition   = "Pawl-Position" // opaque; the newest record that a read reflects
+
+	HeaderPartial       = "Pawl-Partial"        // "true": a list or a report may leave out the shards that do not answer
+	HeaderMissingShards = "Pawl-Missing-Shards" // the shards that it has left out, such as "2, 3"
 )
 
 // Invocation is one invocation as an operator sees it.

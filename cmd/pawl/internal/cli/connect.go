@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -167,5 +168,18 @@ func (c *CLI) With(cmd *cobra.Command, do func(*client.Client) error) error {
 		return err
 	}
 	defer cl.Close()
+	if cmd.Flags().Lookup("watch") != nil { // the command only shows a list
+		cl.OnGaps = c.gapWarner()
+	}
 	return do(cl)
+}
+
+// gapWarner returns a client.Client.OnGaps that warns whenever the missing shards change.
+func (c *CLI) gapWarner() func(string) {
+	var last atomic.Value
+	return func(shards string) {
+		if last.Swap(shards) != shards {
+			fmt.Fprintf(c.Errs, "pawl: this is incomplete, since these shards do not answer: %s\n", Visible(shards))
+		}
+	}
 }

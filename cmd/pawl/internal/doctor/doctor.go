@@ -104,6 +104,7 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 		return []finding{{"engine", false, c.advice(err)}}
 	}
 	defer cl.Close()
+	cl.OnGaps = func(string) {} // the findings of the engine name those shards
 	out := examineToken(&cl.Token)
 	if err := cl.Ready(ctx, 5*time.Second); err != nil {
 		return append(out, finding{"engine", false, cl.Engine() + ": " + c.advice(err)})

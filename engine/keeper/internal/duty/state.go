@@ -26,6 +26,9 @@ type Keeper struct {
 
 // State is that of one process. It is not safe for concurrent use.
 type State struct {
+	// SessionsLast says that the sessions of the process wait for a keeper without a limit, as those with a shard do.
+	SessionsLast bool
+
 	random func() uint64
 	lot    uint64 // spreads the processes over a time
 
@@ -136,7 +139,7 @@ func (s *State) Looked(now time.Time, took time.Duration) {
 		s.firstLook = now
 	}
 	pause := lookEvery
-	if now.Sub(s.heard) > sessionTime {
+	if now.Sub(s.heard) > sessionTime && !s.SessionsLast {
 		pause = lookRarely
 	}
 	s.nextLook = now.Add(Pause(pause, took, s.random()))

@@ -20,6 +20,7 @@ type Peer struct {
 	Made, Confirmed uint64 // the ledger has the parcels to the peer above Confirmed, up to Made
 	Received        uint64 // is the number of the newest parcel from the peer
 	Checksum        uint64 // of that parcel
+	Cleared         uint64 // the peer has cleared its parcels at least up to this number: see package parcels
 }
 
 // groupOf returns ledger.Starter.Group. The shard may be nil.
@@ -50,7 +51,9 @@ func (f *Flow) ApplyShard(x *record.ShardOp) {
 	if x.Kind == record.Founded {
 		f.Shard = &Shard{Index: x.Shard, Peers: make([]Peer, x.Number)}
 	}
-	switch peer := &f.Shard.Peers[x.Shard]; x.Kind {
+	peer := &f.Shard.Peers[x.Shard]
+	peer.Cleared = max(peer.Cleared, x.Cleared)
+	switch x.Kind {
 	case record.Founded, record.Met:
 		peer.ID = x.Check
 	case record.Arrived:
@@ -100,7 +103,7 @@ func (s *Shard) encode(w *record.Encoder) {
 	w.Uint(1, uint64(s.Index))
 	for _, p := range s.Peers {
 		from := w.Open(2)
-		for i, n := range [...]uint64{p.ID, p.Made, p.Confirmed, p.Received, p.Checksum} {
+		for i, n := range [...]uint64{p.ID, p.Made, p.Confirmed, p.Received, p.Checksum, p.Cleared} {
 			w.Uint(protowire.Number(i+1), n)
 		}
 		w.Shut(from)
@@ -116,7 +119,7 @@ func decodeShard(b []byte) (*Shard, error) {
 			s.Index = int(d.Num)
 		case 2:
 			var p Peer
-			fields, in := [...]*uint64{&p.ID, &p.Made, &p.Confirmed, &p.Received, &p.Checksum}, record.Decoder{Rest: d.Body}
+			fields, in := [...]*uint64{&p.ID, &p.Made, &p.Confirmed, &p.Received, &p.Checksum, &p.Cleared}, record.Decoder{Rest: d.Body}
 			for in.Next() {
 				if int(in.Field) <= len(fields) {
 					*fields[in.Field-1] = in.Num

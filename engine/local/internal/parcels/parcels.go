@@ -12,7 +12,7 @@
 // causes keep their order. Confirming and clearing wait only for commits, never for visibility, so shards cannot deadlock.
 //
 // A new keeper does not know what its predecessor has heard. It shows nothing until each other shard has confirmed and
-// cleared all parcels on record.
+// cleared all parcels on record. For a shard that is away, the confirmations and clearances on record count.
 package parcels
 
 import (
@@ -132,6 +132,12 @@ func (s *State) Cleared(by int, number uint64) {
 	p.heard = max(p.heard, number)
 	p.uncleared.dropUpTo(p.heard)
 }
+
+// Heard returns the number up to which a shard has cleared its parcels.
+func (s *State) Heard(by int) uint64 { return s.peers[by].heard }
+
+// Opens reports whether the records of earlier keepers are still hidden.
+func (s *State) Opens() bool { return s.Hidden() == opening }
 
 // Hidden returns the first record that is not visible once it is committed, or Never.
 func (s *State) Hidden() engine.Position {

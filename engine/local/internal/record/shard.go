@@ -65,6 +65,8 @@ type ShardOp struct {
 	Kind          ShardKind
 	Shard         int
 	Number, Check uint64
+	// Cleared says, in Arrived and Confirmed, that the other shard has cleared its parcels up to this number.
+	Cleared uint64
 	Starts
 }
 
@@ -91,6 +93,7 @@ func (w *Encoder) Shard(x *ShardOp) {
 	w.Uint(7, uint64(x.Step))
 	w.Str(8, x.Group)
 	w.Bytes(9, PackIDs(x.Started))
+	w.Uint(10, x.Cleared)
 	w.Shut(at)
 }
 
@@ -115,6 +118,8 @@ func (x *ShardOp) Decode(b []byte) error {
 			x.Group = string(d.Body)
 		case 9:
 			x.Started = UnpackIDs(d.Body)
+		case 10:
+			x.Cleared = d.Num
 		}
 	}
 	return d.Err

@@ -6,6 +6,8 @@ export const root = new URL('../v1/', import.meta.url).pathname
 
 /** Is false while the last request of any poll has had no answer. */
 export const online = signal(true)
+/** The shards that the last answer of any poll has left out, such as "2, 3"; empty if none has. */
+export const missingShards = signal('')
 /** The answer of /v1/session; null if a login is needed, undefined before the first answer. */
 export const session = signal(undefined)
 /** The time of the last change that this page has made. No answer that it shows is older. */
@@ -70,6 +72,13 @@ function noteAnswered(ask, answered) {
   online.value = unanswered.size === 0
 }
 
+const gaps = new Map()
+function noteGaps(ask, shards) {
+  if (shards) gaps.set(ask, shards.split(', '))
+  else gaps.delete(ask)
+  missingShards.value = [...new Set([...gaps.values()].flat())].sort((a, b) => a - b).join(', ')
+}
+
 function poll(path, every, stale, show) {
   const end = new AbortController()
   let timer, etag
@@ -78,10 +87,11 @@ function poll(path, every, stale, show) {
     const began = Date.now()
     let pause = 1500
     try {
-      const headers = { 'Cache-Control': acceptedAge(every, stale), ...(etag && { 'If-None-Match': etag }) }
+      const headers = { 'Cache-Control': acceptedAge(every, stale), 'Pawl-Partial': 'true', ...(etag && { 'If-None-Match': etag }) }
       const signal = AbortSignal.any([end.signal, AbortSignal.timeout(20000)])
       const answer = await inTurn(() => request('GET', path, { headers, signal }))
       etag = answer.headers.get('ETag')
+      noteGaps(ask, answer.headers.get('Pawl-Missing-Shards'))
       noteAnswered(ask, true)
       show(answer.status === 304 ? {} : { value: answer.value, error: null })
       pause = Math.max(every * 1000, Math.min(4 * (Date.now() - began), (stale + 5) * 1000))
@@ -99,6 +109,7 @@ function poll(path, every, stale, show) {
     end.abort()
     clearTimeout(timer)
     noteAnswered(ask, true)
+    noteGaps(ask, null)
   }
 }
 

@@ -2,7 +2,7 @@
 import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { address, base, go, link } from './address.js'
-import { mayAct, online, request, session, useLive } from './api.js'
+import { mayAct, missingShards, online, request, session, useLive } from './api.js'
 import { attempt, Dialog, dialog, notice, open } from './dialog.js'
 import { Field } from './form.js'
 import { number } from './format.js'
@@ -165,6 +165,7 @@ function App() {
     <${Rail} current=${entry} />
     <main id="main">
       ${offline}
+      ${missingShards.value && html`<p class="offline" role="alert">This page is incomplete, since these shards do not answer: ${missingShards.value}.</p>`}
       <${PausedLimits} />
       ${!names[0] && html`<${Siblings} entry=${entry} current=${screen} />`}
       ${Shown ? html`<${Shown} names=${names} />` : path && html`<${Screen} title="Not found" say="There is no such screen." />`}

@@ -41,6 +41,10 @@ type Client struct {
 	// pawl://, or one that is set before the first request.
 	Token secret.Token
 
+	// OnGaps, if it is set before the first request, lets lists and reports leave out the shards that do not answer. It gets their
+	// numbers, such as "2, 3".
+	OnGaps func(shards string)
+
 	expiring atomic.Pointer[x509.Certificate] // see Expiring
 }
 
@@ -255,12 +259,18 @@ func (c *Client) send(ctx context.Context, method, path string, query url.Values
 	if len(body) > 0 && r.Header.Get("Content-Type") == "" {
 		r.Header.Set("Content-Type", "application/json")
 	}
+	if c.OnGaps != nil {
+		r.Header.Set(v1.HeaderPartial, "true")
+	}
 	if err := v1.CheckHeader(r.Header); err != nil {
 		return nil, err
 	}
 	resp, err := c.http.Do(r)
 	if err != nil {
 		return nil, c.lost(ctx, err)
+	}
+	if missing := resp.Header.Get(v1.HeaderMissingShards); missing != "" && c.OnGaps != nil {
+		c.OnGaps(missing)
 	}
 	return resp, nil
 }

@@ -182,7 +182,11 @@ func (c *Client) Components(ctx context.Context) (v1.Components, error) {
 // Types lists the actor types that are hosted, stored or waited for.
 func (c *Client) Types(ctx context.Context) ([]v1.Type, error) {
 	var p v1.Page[v1.Type]
-	err := c.get(ctx, "/v1/types", nil, &p)
+	// Commands check a name first, and must not wait for another shard. Only a type that no component hosts may be missing.
+	_, b, err := c.do(ctx, http.MethodGet, "/v1/types", nil, http.Header{v1.HeaderPartial: {"true"}}, nil)
+	if err == nil {
+		err = decode(b, &p)
+	}
 	return p.Items, err
 }
 
@@ -190,5 +194,9 @@ func (c *Client) Types(ctx context.Context) ([]v1.Type, error) {
 func (c *Client) Ready(ctx context.Context, within time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	return c.get(ctx, "/v1/health/ready", nil, &struct{}{})
+	resp, _, err := c.do(ctx, http.MethodGet, "/v1/health/ready", nil, nil, nil)
+	if err == nil && c.OnGaps == nil && resp.Header.Get(v1.HeaderMissingShards) != "" {
+		err = &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("these shards do not answer: %s", resp.Header.Get(v1.HeaderMissingShards))}
+	}
+	return err
 }

@@ -79,7 +79,10 @@ export function Components() {
       ${keepers && !shards && html`<${Hosts} title="Hosts" keepers=${keepers} />`}
       ${shards?.map((s, shard) => html`
         <${Hosts} title="Hosts of shard ${shard}" keepers=${ofShard(keepers ?? [], shard)}>
-          <p class="second">${number(s.in_flow)} in the flow, ${number(s.parked)} parked; ${many(s.records, 'record')} in the journal.</p>
+          ${s.missing
+            ? html`<p class="red">This shard does not answer.</p>`
+            : html`<p class="second">${number(s.in_flow)} in the flow, ${number(s.parked)} parked; ${many(s.records, 'record')} in the journal.</p>`}
+          ${s.warning && html`<p class="red">Here ${s.warning}.</p>`}
         <//>`)}
       <div class="columns">
         <section>
