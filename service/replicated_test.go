@@ -20,7 +20,7 @@ func replicaHost(t *testing.T, self replica.HostID, dir, first string) *replica.
 	cfg := replica.Config{
 		Self: self, Insecure: true, Listen: "127.0.0.1:0",
 		Peers:             []replica.Peer{{ID: 1, Addr: first}, {ID: 2}},
-		HeartbeatInterval: 50 * time.Millisecond, HeartbeatTimeout: 2 * time.Second,
+		HeartbeatInterval: 50 * time.Millisecond, HeartbeatTimeout: time.Minute, // a master that hears no source takes its queue back
 		Logger: quiet(),
 	}
 	for _, name := range []string{"orders", "invoices"} {

@@ -110,7 +110,6 @@ func newKiller(t *testing.T, victim replica.HostID) *killer {
 	k := &killer{victim: victim}
 	disks := map[replica.HostID]*memfs.FS{1: memfs.New(), 2: memfs.New(), 3: memfs.New()}
 	k.cluster = newCluster(t, 3, func(cfg *replica.Config) {
-		fast(cfg)
 		cfg.Queues[0].Queue.FS = disks[cfg.Self]
 		cfg.Queues[0].Replica.FlushToCount = true
 		if cfg.Self == victim {
