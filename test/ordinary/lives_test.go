@@ -13,6 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
 
@@ -26,23 +27,23 @@ func TestLives(t *testing.T) {
 					names = strings.Split(*only, ",")
 				}
 				t.Run(r.name, func(t *testing.T) {
-					takeTurns(t, language, i)
-					r.play(t, player, names)
+					rotation.OneOf(t, len(rollouts), slices.Index(languages, language)+i)
+					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Strict: r.editions[1] == 2, Typed: language == "go"})
 				})
 			}
 		}
 	})
 }
 
-func (r rollout) play(t *testing.T, player, names []string) {
+func (r rollout) play(t *testing.T, player, names []string, setting lives.Setting) {
 	var all []*lives.Life
 	for _, name := range names {
-		l, err := lives.Generate(name, r.versions == rollBack)
+		l, err := lives.Generate(name, setting)
 		succeeds(t, err)
 		all = append(all, l)
 	}
 	o := &operator{site: newSite(t, r, newOutside(t, all, map[string]*lives.World{}), t.TempDir(), player)}
-	for release := range lives.Releases {
+	for release := range lives.Tour {
 		o.live(release)
 	}
 	o.judge()
@@ -91,10 +92,15 @@ func (o *operator) judge() {
 	var reasons []string
 	o.settle(func(ctx context.Context) bool { // Pawl may still try a parked run on the release that has joined last
 		verdicts, reasons = o.verdicts(ctx)
-		return !slices.Contains(verdicts, lives.Stopped)
+		for i, l := range o.lives {
+			if verdicts[i] == lives.Stopped && !verdicts[i].Passes(l) {
+				return false
+			}
+		}
+		return true
 	})
 	if verdicts == nil {
-		o.t.FailNow()
+		verdicts, reasons = o.verdicts(o.t.Context()) // something never comes to rest
 	}
 	total, byKind := map[lives.Verdict]int{}, map[string]map[lives.Verdict]int{}
 	for i, l := range o.lives {

@@ -24,6 +24,7 @@ type operator struct {
 	release int
 	repairs map[string]int // under this release, by invocation
 	resumed map[string]bool
+	fitted  map[string][]string // by life: the codes that were up when its run was last seen to go on
 }
 
 func runOf(l *lives.Life) engine.Actor { return engine.Actor{Type: "life", ID: l.Name} }
@@ -45,7 +46,7 @@ func (o *operator) live(release int) {
 		}
 		return nil
 	})
-	o.settle(func(context.Context) bool { return true })
+	o.checkStops()
 }
 
 // findRuns looks the runs up, since a list also has reports with the actor and the method of a run.
@@ -89,7 +90,11 @@ func (o *operator) advance(ctx context.Context, l *lives.Life) error {
 	case o.release == 0:
 		input := fmt.Appendf(nil, `{"id": %q, "number": 0, "books": []}`, l.Name)
 		_, err := o.api.Tell(ctx, client.Target{Type: run.Type, ID: run.ID, Method: engine.WorkflowMethod}, input, "", time.Time{})
+		if err == nil && l.Awaits(lives.Deposited) {
+			err = o.api.Offer(ctx, run, lives.Deposited, lives.Deposited, fmt.Appendf(nil, `{"cents": %d, "note": "rent", "unread": 1}`, lives.Price))
+		}
 		return err
+	case o.release >= lives.Releases:
 	case l.CancelUnder == 0 || o.release < l.CancelUnder || o.release == l.CancelUnder && l.CancelLate:
 		return offer(lives.Gate)
 	case o.release == l.CancelUnder:

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -24,6 +25,8 @@ const deletionTime = 200 * time.Millisecond
 type outside struct {
 	url   string
 	lives []*lives.Life
+	// editions has that of each release. Only the players of edition 2 get plain errors.
+	editions [lives.Tour]int
 	// cuts yields the release of a player whose request was carried out, and gets no answer: see cutAfter.
 	cuts chan int
 
@@ -34,7 +37,7 @@ type outside struct {
 }
 
 func newOutside(t *testing.T, all []*lives.Life, worlds map[string]*lives.World) *outside {
-	o := &outside{lives: all, worlds: worlds, cuts: make(chan int, lives.Releases)}
+	o := &outside{lives: all, worlds: worlds, cuts: make(chan int, lives.Tour)}
 	for _, l := range all {
 		if worlds[l.Name] == nil {
 			worlds[l.Name] = lives.NewWorld()
@@ -65,14 +68,20 @@ func (o *outside) serveRequest(w http.ResponseWriter, r *http.Request) {
 	if _, err := fmt.Sscan(string(text), &order.Deed, &order.What, &order.Sum, &key); err != nil {
 		panic(http.ErrAbortHandler) // a kill has cut the request off
 	}
-	var slow, accepted, cut bool
+	life := o.lives[slices.IndexFunc(o.lives, func(l *lives.Life) bool { return l.Name == lives.NameOf(order.What) })]
+	var slow, accepted, cut, fails bool
 	o.with(order.What, func(world *lives.World) { slow = order.Deed == lives.TakeBack && world.HasNetwork(order.What) })
 	if slow {
 		<-time.After(deletionTime)
 	}
 	o.with(order.What, func(world *lives.World) {
 		o.requests++
+		isNew := world.Keys[key].Deed != order.Deed
 		accepted, cut = world.Request(order, key), o.requests == o.cutAt
+		world.NoteWaivers(life, releaseOf(r), order)
+		if fails = accepted && isNew && o.editions[releaseOf(r)] == 2 && life.FailsAfter(order); fails {
+			world.Note("the answer is a 503")
+		}
 		if cut {
 			world.Note("the answer is lost, and the player is killed")
 			o.cuts <- releaseOf(r)
@@ -82,6 +91,8 @@ func (o *outside) serveRequest(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	} else if !accepted {
 		w.WriteHeader(http.StatusPaymentRequired)
+	} else if fails {
+		w.WriteHeader(http.StatusServiceUnavailable)
 	}
 	fmt.Fprint(w, order.What)
 }

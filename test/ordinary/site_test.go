@@ -15,7 +15,8 @@ import (
 // rollout is the way in which the releases of lives are deployed.
 type rollout struct {
 	name     string
-	versions [lives.Releases]string
+	versions [lives.Tour]string
+	editions [lives.Tour]int // zero stands for edition 1
 	postgres bool
 	// sideBySide keeps the first release up until the last one has joined.
 	sideBySide bool
@@ -29,12 +30,17 @@ type rollout struct {
 const forgetful = "?retain=0s&keys=0s&history=0s&cycle=64KiB&checkpoint=64KiB"
 
 var (
-	rising   = [lives.Releases]string{"v1", "v2", "v3", "v4"}
-	rollBack = [lives.Releases]string{"v1", "v2", "v1", "v3"}
+	rising   = [lives.Tour]string{"v1", "v2", "v3", "v4", "v5", "v6"}
+	rollBack = [lives.Tour]string{"v1", "v2", "v1", "v3", "v4", "v5"}
+	edition2 = [lives.Tour]int{2, 2, 2, 2, 2, 2}
+	// The editions alternate, so that each commit plays edition 2 in two languages.
 	rollouts = []rollout{
 		{name: "rising", versions: rising, kills: true},
+		{name: "unversioned", editions: edition2, kills: true},
 		{name: "back", versions: rollBack, parameters: forgetful},
+		{name: "moving", versions: rising, editions: [lives.Tour]int{1, 2, 1, 2, 1, 2}, parameters: forgetful},
 		{name: "beside", versions: rollBack, postgres: true, sideBySide: true, kills: true},
+		{name: "together", versions: rollBack, editions: edition2, postgres: true, sideBySide: true, kills: true},
 	}
 )
 
@@ -53,6 +59,7 @@ type site struct {
 // newSite returns a site without players. An embedded engine has its data in dir, and a player is its keeper.
 func newSite(t *testing.T, r rollout, o *outside, dir string, player []string) *site {
 	s := &site{rollout: r, outside: o, t: t, engine: localURL(dir) + r.parameters, command: player, players: map[int]*spawn.Process{}}
+	o.editions = r.editions
 	if r.postgres {
 		url := rig.Postgres(t, "").URL() + "?schema=lives"
 		server := rig.Start(t, "the keeper", nil, rig.Pawl(t), "serve", "--app", "lives", "--engine", url, "--listen", "127.0.0.1:0")
@@ -95,7 +102,7 @@ func (s *site) deploy(release int) {
 func (s *site) start(release int) {
 	player, err := spawn.Start("the player", []string{
 		fmt.Sprint("LIVES=", s.url, "/", release), "PAWL_ENGINE=" + s.engine, "PAWL_APP=lives", "PAWL_APP_VERSION=" + s.versions[release],
-		"PAWL_SUSPEND_AFTER=" + *suspendAfter, "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
+		fmt.Sprint("LIVES_EDITION=", s.rollout.editions[release]), "PAWL_SUSPEND_AFTER=" + *suspendAfter, "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
 	}, s.command[0], s.command[1:]...)
 	succeeds(s.t, err)
 	s.players[release] = player

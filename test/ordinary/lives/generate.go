@@ -53,9 +53,8 @@ type part struct {
 // maker makes one life.
 type maker struct {
 	Life
-	random    *rand.Rand
-	rollsBack bool // whether the third release is the first one again
-	things    int
+	random *rand.Rand
+	things int
 
 	shape                   shape
 	before, behind, further *part // around the first gate; only a line has a further part, behind its second gate
@@ -65,26 +64,35 @@ type maker struct {
 	waivable                []piece // steps of the first release that a run need not take
 }
 
-// Names returns the names of count lives of each kind, numbered from first.
+// editsPerKind is the number of lives of the kind edits for each life of another kind.
+const editsPerKind = 10
+
+// Names returns the names of count lives of each kind, numbered from first, and more of the kind edits.
 func Names(first, count int) (names []string) {
 	for _, kind := range append(slices.Sorted(maps.Keys(kinds)), several) {
 		for n := range count {
 			names = append(names, fmt.Sprint(kind, "-", first+n))
 		}
 	}
+	for n := range count * editsPerKind {
+		names = append(names, fmt.Sprint(edits, "-", first*editsPerKind+n))
+	}
 	return names
 }
 
-// Generate returns the life with a name such as rename-7, which is also its seed. With rollsBack, the third release has
-// the code of the first one. It returns an error if the name begins with no kind of life.
-func Generate(name string, rollsBack bool) (*Life, error) {
-	m := newMaker(name, rollsBack)
+// Generate returns the life with a name such as rename-7, which is also its seed. It returns an error if the name begins
+// with no kind of life.
+func Generate(name string, setting Setting) (*Life, error) {
+	m := newMaker(name, setting)
 	kindName, number, _ := strings.Cut(name, "-")
 	n, err := strconv.Atoi(number)
-	if _, known := kinds[kindName]; err != nil || !known && kindName != several {
+	if _, known := kinds[kindName]; err != nil || !known && kindName != several && kindName != edits {
 		return nil, fmt.Errorf("generate %s: the name must be like one of %v", name, Names(0, 1))
 	}
 	m.Style, m.Kinds, m.Unaided = styles[n%len(styles)], []string{kindName}, true
+	if kindName == edits {
+		return m.edited(), nil
+	}
 	if kindName == several {
 		m.Kinds = m.severalKinds()
 	}
@@ -101,9 +109,9 @@ func Generate(name string, rollsBack bool) (*Life, error) {
 	return m.finish(), nil
 }
 
-func newMaker(name string, rollsBack bool) *maker {
+func newMaker(name string, setting Setting) *maker {
 	random := rand.New(rand.NewChaCha8(sha256.Sum256([]byte(name))))
-	return &maker{Life: Life{Name: name}, random: random, rollsBack: rollsBack, unlocksIn: []int{0, 1, 2, 3}, beforeUnlock: nothing}
+	return &maker{Life: Life{Name: name, Setting: setting, Code: make([]Code, Releases)}, random: random, unlocksIn: []int{0, 1, 2, 3}, beforeUnlock: nothing}
 }
 
 // toss is true in half of the calls.
@@ -140,12 +148,12 @@ func (m *maker) anywhere(p *part) *block {
 // finish writes out the code of each release.
 func (m *maker) finish() *Life {
 	body := m.body()
-	for release := range Releases {
+	for release := range m.Code {
 		m.Code[release] = m.legs(body, release)
 	}
 	waivable := map[string]bool{}
 	for round := range Releases - 1 {
-		for _, s := range join(m.waivable...)(place{round: round}) {
+		for s := range walk(Code{join(m.waivable...)(place{round: round})}, func(Step) bool { return true }) {
 			waivable[s.Order.What] = true
 		}
 	}
@@ -188,7 +196,7 @@ func (m *maker) legs(body piece, release int) (code Code) {
 
 // Renaming returns a life with two charges and a gate between them. Every release but the first renames the charges.
 func Renaming(name string) *Life {
-	m := newMaker(name, false)
+	m := newMaker(name, Setting{})
 	m.Style, m.Kinds, m.Unaided = Plain, []string{"renaming"}, true
 	charge := func() *part {
 		pay := m.pay()

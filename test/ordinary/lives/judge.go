@@ -25,7 +25,9 @@ const (
 )
 
 // Passes reports whether Pawl promises no more than this verdict to a life.
-func (v Verdict) Passes(l *Life) bool { return v == Right || v == Reported && l.Doubtful }
+func (v Verdict) Passes(l *Life) bool {
+	return v == Right || v == Reported && l.Doubtful || v == Stopped && l.Guessed
+}
 
 // Judge returns the verdict on a life, and the reasons for it.
 func Judge(l *Life, w *World, o Outcome) (Verdict, []string) {
@@ -69,12 +71,12 @@ func (w *World) checkUndone(l *Life) (faults []string) {
 	staysOpen := func(s Step) bool {
 		return s.Verb != Child || slices.ContainsFunc(s.Blocks[0], func(s Step) bool { return s.Verb == Wait })
 	}
-	for s := range walk(l.Code[Releases-1], staysOpen) {
+	for s := range walk(slices.Concat(l.Code...), staysOpen) {
 		if thing := w.Standing[s.Order.What]; s.Undo != "" && thing != nil && !thing.Final {
 			faults = append(faults, fmt.Sprintf("%s was not taken back", s.Order.What))
 		}
 	}
-	return faults
+	return slices.Compact(slices.Sorted(slices.Values(faults)))
 }
 
 func (w *World) checkLocks() (faults []string) {

@@ -1,15 +1,17 @@
 package lives
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// TestJudgeFindsEachFault gives the judge worlds that are wrong in one way each. A script has "DEED WHAT KEY" for each request.
+// TestJudgeFindsEachFault gives the judge worlds that are wrong in one way each. A script has "DEED WHAT KEY" and perhaps a sum for each request.
 func TestJudgeFindsEachFault(t *testing.T) {
-	life := &Life{Owed: []string{"a"}}
-	life.Code[Releases-1] = Code{{{Verb: Act, Order: Order{Deed: Pay, What: "a"}, Undo: UndoMethod}}}
+	pay, mail := Step{Verb: Act, Order: Order{Deed: Pay, What: "a"}, Undo: UndoMethod}, Step{Verb: Act, Order: Order{Deed: Mail, What: "m"}}
+	waives := Step{Verb: Unless, Name: waiver, Blocks: [][]Step{{pay}}}
+	life := &Life{Owed: []string{"a"}, Setting: Setting{Strict: true}, Code: []Code{{{waives, mail}}}}
 	for _, c := range []struct{ script, status, fault string }{
 		{"pay a 1, pay a 1", "done", ""},
 		{"pay a 1, take_back a 1, pay a 2", "done", ""},
@@ -21,6 +23,9 @@ func TestJudgeFindsEachFault(t *testing.T) {
 		{"lock d 1, unlock d 2, work d 3", "parked", "without the lock"},
 		{"pay a 1, lock d 2", "done", "the lock d is left"},
 		{"pay_out a 1", "done", "approvals"},
+		{"transfer a 1", "done", "in place of 5"},
+		{"mail m 1, pay a 2", "parked", "was waived"},
+		{"pay a 1 5, take_back a 1 100", "canceled", "100 was refunded"},
 		{"give_up a 1", "parked", "given up"},
 		{"pay a 1", "canceled", "not taken back"},
 		{"pay a 1, close b 2, take_back a 1", "canceled", "final"},
@@ -28,8 +33,11 @@ func TestJudgeFindsEachFault(t *testing.T) {
 	} {
 		w := NewWorld()
 		for request := range strings.SplitSeq(c.script, ", ") {
-			f := strings.Fields(request)
-			w.Request(Order{Deed: Deed(f[0]), What: f[1]}, f[2])
+			var o Order
+			var key string
+			fmt.Sscan(request+" 0", &o.Deed, &o.What, &key, &o.Sum)
+			w.Request(o, key)
+			w.NoteWaivers(life, 0, o)
 		}
 		verdict, faults := Judge(life, w, Outcome{Status: c.status, Books: []string{"a"}})
 		found := slices.ContainsFunc(faults, func(fault string) bool { return strings.Contains(fault, c.fault) })
@@ -42,12 +50,28 @@ func TestJudgeFindsEachFault(t *testing.T) {
 // A version that comes back must have the code that it had.
 func TestRollBackHasTheFirstCode(t *testing.T) {
 	for _, name := range Names(0, 12) {
-		life, err := Generate(name, true)
+		life, err := Generate(name, Setting{RollsBack: true, Typed: true})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if first, third := life.Code[0].String(), life.Code[2].String(); first != third {
 			t.Errorf("%s has two programs under one version:%s\nand%s", name, first, third)
 		}
+	}
+}
+
+func TestEachEditOccurs(t *testing.T) {
+	missing := slices.Clone(editNames)
+	for _, name := range Names(0, 12) {
+		life, err := Generate(name, Setting{Strict: true, Typed: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if life.Kinds[0] == edits {
+			missing = slices.DeleteFunc(missing, func(edit string) bool { return slices.Contains(life.Kinds, edit) })
+		}
+	}
+	if len(missing) > 0 {
+		t.Errorf("no life has the edits %v", missing)
 	}
 }

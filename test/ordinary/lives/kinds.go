@@ -42,7 +42,7 @@ var kinds = map[string]kind{
 	"retry_call":   {apply: (*maker).retryCall, lastShape: tailing},
 	"redo":         {apply: (*maker).redo, lastShape: tailing, ends: true},
 
-	"cancel_added":    {apply: (*maker).cancelAdded, lastShape: tailing, doubtful: []Style{Plain, Declared}, ends: true},
+	"cancel_added":    {apply: (*maker).cancelAdded, lastShape: tailing, ends: true},
 	"cancel_parked":   {apply: (*maker).cancelParked, lastShape: tailing, ends: true},
 	"cancel_retrying": {apply: (*maker).cancelRetrying, lastShape: tailing, ends: true},
 	"tear_down":       {apply: (*maker).tearDown, lastShape: line, ends: true},
@@ -67,19 +67,23 @@ var (
 
 // intended returns the releases that have a change which is to stay.
 func (m *maker) intended() []int {
-	if m.rollsBack {
+	if m.RollsBack {
 		return reverted
 	}
 	return []int{1, 2, 3}
 }
 
-// add adds a step that the run has passed. The code reads the result of a screening.
+// add adds a step that the run has passed. The code reads the result of a screening, so edition 2 needs a patch for that.
 func (m *maker) add() {
 	added := []piece{m.mail(), m.act(Screen, m.thing("customer"))}
 	if m.shape == line { // in a loop, the payment of a past round would follow the closing of its books
 		added = append(added, m.pay())
 	}
-	m.insert(m.anywhere(m.before), pick(m, added...).in(m.intended(), nothing))
+	where, step := m.anywhere(m.before), pick(m, added...)
+	if m.Strict && step(place{})[0].Reads {
+		step = nest(If, m.thing("check"), step)
+	}
+	m.insert(where, step.in(m.intended(), nothing))
 }
 
 // addCleanUp frees a lock that the first release has forgotten.
@@ -154,14 +158,14 @@ func (m *maker) newBank() {
 // noFee removes a fee under a patch. Only a roll-back lacks the patch: a newer release with the fee would add a step.
 func (m *maker) noFee() {
 	fee := m.pay()
-	m.insert(m.patchable(), nest(Unless, m.thing("waiver"), fee).in(m.intended(), fee))
+	m.insert(m.patchable(), nest(Unless, m.thing(waiver), fee).in(m.intended(), fee))
 	m.waivable = append(m.waivable, fee)
 }
 
 // retire removes a patch with its old branch in the last release, unless a roll-back has let runs take that branch.
 func (m *maker) retire() {
 	old, modern, patched := m.banks()
-	if !m.rollsBack {
+	if !m.RollsBack {
 		patched = modern.in([]int{Releases - 1}, patched)
 	}
 	m.insert(m.anywhere(m.behind), patched.in(m.intended(), old))

@@ -10,10 +10,22 @@ import (
 // it gets an event with the name Gate, so it cannot end before the last one.
 const Releases = 4
 
+// Tour is the number of releases of a life of the kind edits. The further ones deploy its other builds again, so that one of them
+// fits a run that is still parked.
+const Tour = Releases + builds - 1
+
+// Renamed begins the name of a step that declares its former name, which is the rest.
+const Renamed = "now "
+
+// Price is the sum in the event of a step Deposit, and in the result of a step Quote.
+const Price = 5
+
 // The names of the events for which runs wait.
 const (
 	Gate = "gate"
 	Hold = "hold" // comes under the last release
+
+	Deposited = "deposit" // comes under the first release, with the members cents and note
 )
 
 // Passed is the reply of a step Gather.
@@ -43,6 +55,24 @@ const (
 	Either    Verb = "either"   // runs Blocks[0] if the patch Name applies, and else Blocks[1]
 	If        Verb = "if"       // runs Blocks[0] if the patch applies
 	Unless    Verb = "unless"   // runs Blocks[0] unless the patch applies
+	Reject    Verb = "reject"   // fails the run, as a validation of its input does
+)
+
+// The verbs of a player with Setting.Typed. The types of their values have the Form of the step.
+const (
+	Deposit Verb = "deposit" // receives the event Deposited, whose sum is that of the deed Transfer for Order.What
+	Quote   Verb = "quote"   // is an action whose result has such a sum
+	Sell    Verb = "sell"    // is a payment whose undo function refunds the sum in its input; an added member is a discount
+)
+
+// Form says how a release has changed a type, or is empty.
+type Form string
+
+// The forms of a type with a sum.
+const (
+	MemberRenamed Form = "renamed"
+	MemberAdded   Form = "added"
+	MemberDropped Form = "dropped"
 )
 
 // Undo is the form of a step's undo, or empty. Each form sends the deed TakeBack.
@@ -72,22 +102,43 @@ type Step struct {
 	// Declared is "read", "repeat" or "keep" if the code says how a run goes back over the step.
 	Declared string   `json:"declared"`
 	Blocks   [][]Step `json:"blocks"`
+	Form     Form     `json:"form,omitempty"`
 }
 
 // Code is a workflow's function as a list of legs. Each leg but the last ends with a tail call to the next one.
 type Code [][]Step
+
+// Find returns the first step of the code, or of a child, for which f is true.
+func (c Code) Find(f func(Step) bool) (Step, bool) {
+	for s := range walk(c, func(Step) bool { return true }) {
+		if f(s) {
+			return s, true
+		}
+	}
+	return Step{}, false
+}
+
+// Setting is what the generator must know of the deployments and the player.
+type Setting struct {
+	RollsBack bool // the third release has the code of the first one
+	Strict    bool // the first release that changes the code is of edition 2
+	Typed     bool // the player has the verbs with a Form
+}
 
 // Life is the code of one run in each release, and the acts of its operator.
 type Life struct {
 	Name  string // also the id of the run
 	Kinds []string
 	Style Style
-	Code  [Releases]Code
+	Setting
+	Code []Code // by release; see CodeOf
 	// Owed lists the debts and servers that every release owes. A release may add others to the run's books.
 	Owed []string
 
 	// Doubtful says that the code leaves Pawl a doubt, so that a wrong world passes if Pawl reports it.
 	Doubtful bool
+	// Guessed says that edition 1 runs a new step without a proof, to learn its result. The run may then fit no release.
+	Guessed bool
 	// Unaided says that no operator resumes the run, since it must go on by itself when a release fits.
 	Unaided bool
 	// AttendedFrom is the first release under which the operator retries, resumes or redoes the run.
@@ -100,6 +151,14 @@ type Life struct {
 	// or with CancelLate when the run has come to rest after that event.
 	CancelUnder int
 	CancelLate  bool
+}
+
+// CodeOf returns the code in a release. A life keeps its last code while others are on their Tour.
+func (l *Life) CodeOf(release int) Code { return l.Code[min(release, len(l.Code)-1)] }
+
+// GoesOnWhereItFits reports whether the run must go on under each release with the code under which it has last gone on.
+func (l *Life) GoesOnWhereItFits() bool {
+	return l.Unaided && (l.Strict || l.Kinds[0] == edits && !l.Guessed)
 }
 
 // EndsWith reports whether the run may end with a status.
@@ -122,8 +181,8 @@ func NameOf(id string) string {
 func Programs(lives []*Life, release int) map[string]Code {
 	programs := map[string]Code{}
 	for _, l := range lives {
-		programs[l.Name] = l.Code[release]
-		for s := range walk(l.Code[release], func(Step) bool { return true }) {
+		programs[l.Name] = l.CodeOf(release)
+		for s := range walk(l.CodeOf(release), func(Step) bool { return true }) {
 			if s.Verb == Child {
 				programs[s.Order.What] = s.Blocks
 			}
@@ -155,12 +214,8 @@ func walk(blocks [][]Step, enters func(Step) bool) iter.Seq[Step] {
 
 // Awaits reports whether the run or a child waits for an event of that name under the last release.
 func (l *Life) Awaits(event string) bool {
-	for s := range walk(l.Code[Releases-1], func(Step) bool { return true }) {
-		if s.Verb == Wait && s.Name == event {
-			return true
-		}
-	}
-	return false
+	_, awaits := l.Code[Releases-1].Find(func(s Step) bool { return (s.Verb == Wait || s.Verb == Deposit) && s.Name == event })
+	return awaits
 }
 
 // String returns the code as indented text, with a number for each leg.
@@ -172,7 +227,7 @@ func listing(blocks [][]Step, indent string) string {
 		for _, s := range block {
 			fmt.Fprintf(&text, "%s%d: %s %q", indent, i, s.Verb, s.Name)
 			if s.Order.What != "" {
-				fmt.Fprintf(&text, " %v reads=%t currency=%t %s %s", s.Order, s.Reads, s.Currency, s.Undo, s.Declared)
+				fmt.Fprintf(&text, " %v reads=%t currency=%t %s %s %s", s.Order, s.Reads, s.Currency, s.Undo, s.Declared, s.Form)
 			}
 			text.WriteString(listing(s.Blocks, indent+"   "))
 		}

@@ -43,7 +43,7 @@ func (m *maker) redo() {
 
 func (m *maker) cancelAdded() {
 	m.add()
-	m.CancelUnder = 1
+	m.CancelUnder, m.Doubtful = 1, m.Doubtful || !m.Strict && m.Style != Taught
 }
 
 func (m *maker) cancelParked() {

@@ -77,7 +77,7 @@ func (m *maker) about(p piece, deed Deed, thing string) piece {
 
 // declarations says how a run goes back over the deeds that have no undo.
 var declarations = map[Deed]string{
-	Mail: "keep", PayOut: "keep", Ship: "keep", Close: "keep", Screen: "read",
+	Mail: "keep", PayOut: "keep", Ship: "keep", Close: "keep", Transfer: "keep", Screen: "read",
 	Lock: "repeat", Work: "repeat", SetUp: "repeat", Boot: "repeat",
 }
 

@@ -56,7 +56,7 @@ func Leave() (left []Unfinished) {
 }
 
 func leave(name, state string, form shape, style Style) Unfinished {
-	m := newMaker(name, false)
+	m := newMaker(name, Setting{})
 	m.Style, m.Kinds, m.shape = style, []string{state}, form
 	if style == Taught {
 		m.span = overAll

@@ -16,6 +16,7 @@ const (
 	Page     Deed = "page"      // sends the page with the number Order.Sum, ahead of the deed with the same key
 	Debit    Deed = "debit"     // shows a write that a wallet has recorded
 	PayOut   Deed = "pay_out"   // pays a sum that a person must have approved
+	Transfer Deed = "transfer"  // pays a sum that must be Price
 	Ship     Deed = "ship"      // sends a parcel; a bulky one is refused until the operator has mended the carrier
 	Create   Deed = "create"    // creates a server, or its network
 	SetUp    Deed = "set_up"    // sets up the living server of that name
@@ -31,7 +32,7 @@ const (
 
 // stands reports whether the deed must happen exactly once.
 func (d Deed) stands() bool {
-	return slices.Contains([]Deed{Pay, Mail, Debit, PayOut, Ship, Create}, d)
+	return slices.Contains([]Deed{Pay, Mail, Debit, PayOut, Transfer, Ship, Create}, d)
 }
 
 // The endings of names by which the world knows a parcel that is refused, and the network of a server.
@@ -53,6 +54,7 @@ type World struct {
 	Locks    map[string]bool
 	Booted   map[string]bool
 	Pages    map[string]int // the number of the last page of each key, whose predecessors are committed as progress
+	Waived   []string       // the debts that the run was spared
 	Harm     []string
 	Log      []string // each request and each act of the operator, for the reader of a failure
 }
@@ -86,6 +88,9 @@ func (w *World) Request(o Order, key string) bool {
 	switch {
 	case o.Deed == Page:
 	case o.Deed == TakeBack:
+		if o.Sum > 0 && known && o.Sum != first.Sum {
+			w.harm("%d was refunded for %s, and %d paid", o.Sum, o.What, first.Sum)
+		}
 		w.takeBack(first, key)
 		w.Keys[key] = o
 	case known && first.Deed == TakeBack:
@@ -124,6 +129,10 @@ func (w *World) carryOut(o Order, key string) {
 	switch {
 	case o.Deed == PayOut && !slices.Contains(w.Approved, o):
 		w.harm("%d was paid out for %s, and the approvals are %v", o.Sum, o.What, w.Approved)
+	case o.Deed == Transfer && o.Sum != Price:
+		w.harm("%d was transferred for %s in place of %d", o.Sum, o.What, Price)
+	case o.Deed.stands() && slices.Contains(w.Waived, o.What):
+		w.harm("%s was waived, and then charged", o.What)
 	case o.Deed.stands() && thing != nil:
 		w.harm("%s has happened twice", o.What)
 	case o.Deed.stands():

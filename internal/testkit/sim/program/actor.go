@@ -38,6 +38,7 @@ type stamp struct {
 	Set     []int    `json:"set,omitempty"` // scripts that reminders are to run
 
 	Paid      []string `json:"paid,omitempty"`      // the keys of the charges that it has used
+	Unpaid    string   `json:"unpaid,omitempty"`    // a debt for which it has got the receipt of another one: see isBorrowed
 	Delegates []told   `json:"delegates,omitempty"` // that it has sent
 	Won       []string `json:"won,omitempty"`       // the values of the delegates with which it has begun
 	Heard     []string `json:"heard,omitempty"`     // describes the answers that it has got
@@ -142,10 +143,10 @@ func (i *instance) add(cell, line string) { i.dirty[cell] = i.get(cell) + line +
 // Invoke implements dispatch.Instance: it runs the script that the payload names.
 func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
 	if try.Rehearsed() {
-		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.release}.Invoke(try, m, arg)
+		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.build}.Invoke(try, m, arg)
 	}
 	if isOfDesks(i.id.Type) {
-		return i.c.life.w.runDesk(try, i.c.release)
+		return i.c.life.w.runDesk(try, i.c.build)
 	}
 	if try.Method() == methodRead {
 		return dispatch.Result{Value: i.c.life.w.nextReading()}

@@ -103,7 +103,6 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 	if !slices.Contains(c.by, by) {
 		c.by = append(c.by, by)
 	}
-	by.noteName(name)
 	w.noteFirstKey(by, name, key)
 	if c.refunded {
 		t = refuses

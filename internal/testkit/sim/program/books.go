@@ -66,7 +66,7 @@ func (w *world) deferred(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if r.counts() && !r.try.Request().Nested() && !r.script.tails() {
-		r.invocation.yields = slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Name == r.inst.id.Type && (t.Pass || t.Parks) })
+		r.invocation.yields = slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Name == r.inst.id.Type && (t.Pass || t.Parks) }) || w.p.isStrict()
 		w.deferring[r.inst.id] = r.invocation
 	}
 }

@@ -28,9 +28,6 @@ const (
 
 // buy does the act Charge, which has an index in its script. The act has one debt in each round, however many actions it takes.
 func (r *run) buy(index int, a Act) *dispatch.Result {
-	if a.Change != "" {
-		return r.buyChanged(index, a)
-	}
 	act, most := fmt.Sprintf("%d.%d", r.stamp.Script, index), a.UntilPaid
 	if a.Catch == SecondCard {
 		most = 2
@@ -120,7 +117,10 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 	if dispatch.PlaceholderOf(outcome) != dispatch.NoPlaceholder { // a dry pass or a cancel passes over an added charge
 		return nil, nil
 	}
-	if outcome.Failure != nil && r.w.isBorrowed(r, action.Key(), debt) {
+	if (outcome.Failure != nil || a.Verb == Stretch) && r.w.isBorrowed(r, action.Key(), debt) {
+		if outcome.Failure == nil {
+			r.stamp.Unpaid = debt
+		}
 		return outcome.Failure, nil
 	}
 	if outcome.Failure == nil {
@@ -145,7 +145,7 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dispatch.Action, error) {
 	var input []byte
 	if run := r.try.Run(); run != nil && run.Checked() {
-		if input = []byte(debt); a.Change == "" && !run.Patched("charges", "") && r.counts() {
+		if input = []byte(debt); a.Verb != Stretch && !run.Patched("charges", "") && r.counts() {
 			r.w.fail("a run: %s has not always had its patch", r.text())
 		}
 	}
@@ -165,6 +165,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 	policy := &dispatch.Backoff{Attempts: a.Tries, First: a.After}
 	for {
 		r.w.tryBegins(r, action, a)
+		r.w.checkStretches(r, debt)
 		if err := r.saveProgress(action, a); err != nil {
 			return nil, err
 		}

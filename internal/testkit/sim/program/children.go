@@ -92,7 +92,7 @@ func (w *world) noteRenewal(v *invocation, req *engine.Request) {
 	if g == nil || g.Join == v.join {
 		return
 	}
-	v.join = g.Join
+	v.join, v.wentBack = g.Join, true
 	v.canceled, v.dropped, v.retries, v.deadline = false, false, false, req.Deadline()
 	w.res.Renewals++
 	maps.DeleteFunc(v.way, func(_ string, s *sight) bool { return s.failed || s.hasUndo })

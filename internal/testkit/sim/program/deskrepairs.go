@@ -54,7 +54,7 @@ func (w *world) repairDesk(in *engine.Info) {
 	hasFailed := in.Outcome != nil && in.Outcome.Failure != nil && in.Outcome.Failure.Message == scriptFails
 	from := []string{stepWork, stepWork, stepPatience, stepGreet, stepAudit, ""}[w.choose.IntN(6)]
 	switch acts := w.choose.IntN(2) == 0; {
-	case hasFailed && acts, in.GivenUp && in.Outcome.Failure.Kind == engine.FailurePanic && rollouts[w.rollout] != 1:
+	case hasFailed && acts, in.GivenUp && in.Outcome.Failure.Kind == engine.FailurePanic && w.buildOf(0) != 1:
 		w.note("an operator resumes %v: %v", in.Request.Actor, op.Resume(context.Background(), id))
 	case hasFailed, w.p.DeskRepairs && acts && !in.Status.Over() && w.deskRedos < mostDeskRedos:
 		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{"*"}}})

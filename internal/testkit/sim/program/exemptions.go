@@ -6,27 +6,28 @@ type Exemption string
 
 // The exemptions. Each holds for one invocation, except the last two.
 const (
-	cutOffInDoubt   Exemption = "cut off: in doubt"
-	cutOffBegins    Exemption = "cut off: runs after a cancel"
-	cutOffForgets   Exemption = "cut off: last record lost"
-	lateCall        Exemption = "late call"
-	forcedInDoubt   Exemption = "forced: in doubt"
-	inheritedKey    Exemption = "inherited key"
-	undoneDoubt     Exemption = "undone doubt"
-	retryOfABatch   Exemption = "retry of a batch"
-	resumedAlone    Exemption = "resumed alone"
-	deferredLater   Exemption = "deferred later"
-	cancelOnItsWay  Exemption = "cancel on its way"
-	calledBack      Exemption = "called back"
-	purgedState     Exemption = "purged"
-	ranAhead        Exemption = "ran ahead"
-	lostEarlyBegin  Exemption = "lost early begin"
-	untracedRestore Exemption = "untraced restore"
+	cutOffInDoubt     Exemption = "cut off: in doubt"
+	cutOffBegins      Exemption = "cut off: runs after a cancel"
+	cutOffForgets     Exemption = "cut off: last record lost"
+	lateCall          Exemption = "late call"
+	forcedInDoubt     Exemption = "forced: in doubt"
+	inheritedKey      Exemption = "inherited key"
+	undoneDoubt       Exemption = "undone doubt"
+	retryOfABatch     Exemption = "retry of a batch"
+	resumedAlone      Exemption = "resumed alone"
+	deferredLater     Exemption = "deferred later"
+	cancelOnItsWay    Exemption = "cancel on its way"
+	calledBack        Exemption = "called back"
+	purgedState       Exemption = "purged"
+	ranAhead          Exemption = "ran ahead"
+	redoneInOtherCode Exemption = "redone in other code"
+	lostEarlyBegin    Exemption = "lost early begin"
+	untracedRestore   Exemption = "untraced restore"
 )
 
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
-	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, lostEarlyBegin, untracedRestore,
+	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

@@ -52,8 +52,8 @@ type invocation struct {
 	wasCall bool              // it has begun as a nested call
 	hasUndo bool              // it is a delegate with an undo
 
-	release    int  // of its newest attempt
-	hasNewName bool // see noteName
+	build int // of its newest attempt
+	edited
 
 	shielded    bool              // it has begun in a scope for clean-up
 	join        engine.ID         // of its newest attempt, if it is a delegate
@@ -105,6 +105,7 @@ func (w *world) invocation(id engine.ID) *invocation {
 	v := w.invocations[id.String()]
 	if v == nil {
 		v = &invocation{id: id.String(), failures: map[int]int{}, way: map[string]*sight{}, delegatedAt: map[string]uint32{}}
+		v.passed, v.waived = map[string]time.Time{}, map[string]bool{}
 		w.invocations[v.id] = v
 	}
 	return v

@@ -30,14 +30,15 @@ type life struct {
 // or behind those a client.
 type component struct {
 	*dispatch.Component
-	life    *life
-	name    string
-	slot    int
-	release int         // of its code, from 0
-	session uint64      // its first
-	process *process    // nil without Keepers
-	gone    atomic.Bool // it has died or was declared failed
-	drains  atomic.Bool
+	life     *life
+	name     string
+	slot     int
+	build    int // of its code, from 0
+	joinedAt time.Time
+	session  uint64      // its first
+	process  *process    // nil without Keepers
+	gone     atomic.Bool // it has died or was declared failed
+	drains   atomic.Bool
 }
 
 // join has a component join for a slot. The caller makes room first.
@@ -54,15 +55,15 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	w.names++
 	number := w.names
 	w.mu.Unlock()
-	c := &component{life: l, slot: slot, process: p, name: fmt.Sprintf("c%d-%d", slot+1, number)}
+	c := &component{life: l, slot: slot, process: p, joinedAt: time.Now(), name: fmt.Sprintf("c%d-%d", slot+1, number)}
 	var types []*dispatch.Type
 	var version string
 	if p != nil {
 		types = append(types, c.hostProbe())
 	}
 	if slot < len(w.p.Components) {
-		c.release = w.releaseOf(slot)
-		version = w.p.versionOf(c.release)
+		c.build = w.buildOf(slot)
+		version = w.versionOf(c.build)
 		for _, t := range w.p.Components[slot] {
 			types = append(types, c.host(w.p.Types[t]))
 		}
@@ -100,8 +101,10 @@ func (c *component) host(t Type) *dispatch.Type {
 		IdleAfter:         5 * time.Second,
 		PassWhileRetrying: t.Pass,
 		ActionsOnly:       t.Early,
+		Edition:           c.edition(),
 		Checked:           t.Checked,
-		OtherPlaceholders: true, // no script reads the result of a changed charge
+		FormerSteps:       map[string]string{renamedPrefix + "*": "*"},
+		OtherPlaceholders: true,
 		ParkOnPanic:       t.Parks,
 	}
 	if !c.life.w.p.Bank && !t.Workflow {
@@ -126,6 +129,8 @@ func (c *component) host(t Type) *dispatch.Type {
 	}
 	return hosted
 }
+
+func (c *component) edition() engine.Edition { return c.life.w.p.Editions[c.build] }
 
 // jitter draws the backoffs of a component.
 func jitter(seed uint64, name int) func(time.Duration) time.Duration {

@@ -53,7 +53,7 @@ func (w *world) intervene(f Failure, c *component) error {
 	case Redo:
 		return w.redo()
 	case Deploy:
-		w.deploy()
+		return w.deploy()
 	case TryNow:
 		return w.tryNow()
 	}

@@ -49,8 +49,9 @@
 // With [WithReplies] and [WithDesks] that also holds for batches and for runs that follow each other, and every request gets one reply.
 // Those runs meet releases and repairs in [RandomDeskLives], and have twins in [RandomDeskTwin].
 //
-// With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a release that adds, renames, removes and patches
-// charges, its roll-back, and a third release, also side by side. No debt is paid twice, and a run that fits the last release needs no operator.
+// With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in both editions,
+// with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
+// [WithEdition] gives any program edition 2, in which the bank also answers with plain errors.
 // With [WithLapses] the program runs again after the end of Keep, with new keys, and once more on a backup, with the keys that were lost.
 //
 // # Several processes
@@ -105,8 +106,10 @@ type Program struct {
 	Ahead   bool     // the sweep reads ahead
 	Moments []Moment // the troubles that happen at a time
 
-	Releases   bool // its runs meet releases: see WithReleases
-	SideBySide bool // the second release runs beside the first
+	Walk       []int // the build of each release; nil for one release. See WithReleases
+	Versions   Versions
+	Editions   [builds]engine.Edition // of each build; see WithEdition
+	SideBySide bool                   // the second release runs beside the first
 
 	Replies      bool // its runs reply to their events: see WithReplies
 	DeskOperator bool // an operator resumes its desks
@@ -141,14 +144,15 @@ type Type struct {
 
 // Script is the code of one method call.
 type Script struct {
-	Actor int // by index
-	Acts  []Act
-	End   End
-	Next  int           // of a tail call: the script
-	Again int           // attempts that ask for another one first
-	After time.Duration // and after which time
-	Locks bool          // a run does its acts under a lock
-	Loops int           // the number of times that a run repeats the acts, with the same names
+	Actor   int // by index
+	Acts    []Act
+	End     End
+	Next    int              // of a tail call: the script
+	Again   int              // attempts that ask for another one first
+	After   time.Duration    // and after which time
+	Locks   bool             // a run does its acts under a lock
+	Loops   int              // the number of times that a run repeats the acts, with the same names
+	Changes [builds][]Change // that have made the stretches of each build
 }
 
 // Verb is the operation of an act.
@@ -202,22 +206,22 @@ type Act struct {
 	Declared dispatch.Declaration // of a charge
 
 	Catch     Reaction
-	UntilPaid int           // a charge makes up to so many actions, or a call so many calls, until one is not refused
-	Unchanged bool          // an error that the script passes on is the error that it has got
-	Undo      bool          // the action, call or delegate has an undo
-	Function  bool          // that undo is a function
-	Saves     bool          // each try of the action saves its progress
-	Limit     bool          // the action is under actionLimit
-	Tries     int           // bounds the tries of the action; 0 for no bound
-	Within    time.Duration // the deadline of the request, or the time after which the question expires
-	Offered   bool          // an offer is made before the question is asked
-	Shared    bool          // the question of a run has the name sharedName
-	Late      bool          // the questions that lose the wait are answered right after it
-	Closes    bool          // and then closed
-	Batch     engine.Batch  // of the question of a run; zero for none
-	CleanUp   bool          // a run does the act in a scope for clean-up
-	Change    Change        // of a charge, by a release
-	Beside    bool          // a run does the act on a goroutine of its own, for which the end of the round waits
+	UntilPaid int             // a charge makes up to so many actions, or a call so many calls, until one is not refused
+	Unchanged bool            // an error that the script passes on is the error that it has got
+	Undo      bool            // the action, call or delegate has an undo
+	Function  bool            // that undo is a function
+	Saves     bool            // each try of the action saves its progress
+	Limit     bool            // the action is under actionLimit
+	Tries     int             // bounds the tries of the action; 0 for no bound
+	Within    time.Duration   // the deadline of the request, or the time after which the question expires
+	Offered   bool            // an offer is made before the question is asked
+	Shared    bool            // the question of a run has the name sharedName
+	Late      bool            // the questions that lose the wait are answered right after it
+	Closes    bool            // and then closed
+	Batch     engine.Batch    // of the question of a run; zero for none
+	CleanUp   bool            // a run does the act in a scope for clean-up
+	Lines     *[builds][]Line // of a stretch, in each build
+	Beside    bool            // a run does the act on a goroutine of its own, for which the end of the round waits
 }
 
 // End is how a script ends.

@@ -37,7 +37,7 @@ type tally struct {
 	programs, failures, points, lives int
 	finallys, relocks                 int
 	renewals, redos, rehearsed        int
-	returns, resumptions              int
+	returns, stops, resumptions       int
 	restores, newKeys, sameKeys       int
 	met                               map[program.Change]int
 	failed                            bool
@@ -60,14 +60,14 @@ func (c *tally) add(r *program.Result) {
 	c.finallys += r.Holds
 	c.relocks += r.Relocks
 	c.renewals += r.Renewals
-	c.returns += r.Returns
+	c.returns, c.stops = c.returns+r.Returns, c.stops+r.Stops
 	c.resumptions += r.Resumptions
 	c.restores, c.newKeys, c.sameKeys = c.restores+r.Restores, c.newKeys+r.NewKeys, c.sameKeys+r.SameKeys
 	if c.exempted == nil {
 		c.exempted, c.met = map[program.Exemption]int{}, map[program.Change]int{}
 	}
-	for change, n := range r.Met {
-		c.met[change] += n
+	for edit, n := range r.Met {
+		c.met[edit] += n
 	}
 	for e, n := range r.Exempted {
 		c.exempted[e] += n
@@ -94,7 +94,7 @@ func (c *tally) String() string {
 func (c *tally) summary() string {
 	lines := []string{c.String()}
 	if len(c.met) > 0 {
-		lines = append(lines, fmt.Sprintf("replays have met changes: %v; %d runs have gone to the older release", c.met, c.returns))
+		lines = append(lines, fmt.Sprintf("runs have met edits: %v; %d have been stopped, and %d have gone to the older release", c.met, c.stops, c.returns))
 	}
 	if c.restores > 0 {
 		lines = append(lines, fmt.Sprintf("%d restores; %d actions have run again after the end of Keep, and %d after a loss", c.restores, c.newKeys, c.sameKeys))
@@ -150,8 +150,9 @@ func TestReleases(t *testing.T) {
 	}, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a run that goes to the older of two releases", c.returns)
-	for _, change := range program.Changes {
-		c.require(t, fmt.Sprintf("a replay over a charge that was %s", change), c.met[change])
+	c.require(t, "a run that is stopped", c.stops)
+	for _, edit := range program.Changes {
+		c.require(t, fmt.Sprintf("a run that meets the edit %q", edit), c.met[edit])
 	}
 }
 
@@ -260,11 +261,11 @@ func withChildren(seed uint64) *program.Program {
 	return program.WithChildren(program.WithEvents(program.WithHabits(program.RandomWorkflows(seed))))
 }
 
-// runAll runs the programs of so many seeds, or that of the flag seed.
+// runAll runs the programs of so many seeds, or that of the flag seed. Some have edition 2.
 func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) *tally {
 	name, c := t.Name(), &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	if *seed != 0 {
-		p := random(*seed)
+		p := program.WithEdition(random(*seed))
 		r := run(t, p)
 		if r.Err != nil {
 			report(t, name, p, r, run)
@@ -279,7 +280,7 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 			t.Run(fmt.Sprint(w), func(t *testing.T) {
 				t.Parallel()
 				for i := w; i < n && (*survey || !c.stop()); i += workers {
-					p := random(*from + uint64(i))
+					p := program.WithEdition(random(*from + uint64(i)))
 					r := run(t, p)
 					switch c.add(r); {
 					case r.Err == nil:

@@ -48,9 +48,11 @@ func RandomDeskLives(seed uint64) *Program {
 		p.Failures = append(p.Failures, Failure{Step: 1 + r.IntN(400), Trouble: kinds[r.IntN(len(kinds))], Notice: r.IntN(10), Back: r.IntN(10)})
 	}
 	slices.SortStableFunc(p.Failures, func(x, y Failure) int { return x.Step - y.Step })
-	p.DeskOperator, p.DeskRepairs, p.Releases, p.SideBySide = true, seed%3 != 0, seed%3 != 1, r.IntN(2) == 0
-	p.Types[0].Checked = p.Types[0].Checked || p.Releases
-	for i := 1; p.Releases && i < len(rollouts); i++ {
+	p.DeskOperator, p.DeskRepairs, p.SideBySide = true, seed%3 != 0, r.IntN(2) == 0
+	if seed%3 != 1 {
+		p.Walk, p.Versions, p.Types[0].Checked = []int{0, 1, 0, 2}, ByBuild, true
+	}
+	for i := 1; i < len(p.Walk); i++ {
 		p.Moments = append(p.Moments, Moment{At: someSeconds(r, visitTime), Trouble: Deploy})
 	}
 	return p

@@ -56,6 +56,9 @@ func (w *world) redo() error {
 		choices = append(choices, choice{id, ""}, choice{id, fmt.Sprint("charge", n)})
 		for i, a := range s.Acts {
 			step := map[Verb]string{Charge: fmt.Sprintf("%d.%d", n, i), Sleep: fmt.Sprintf("s%d.%d", n, i), Timer: fmt.Sprintf("s%d.%d", n, i), Delegate: strconv.Itoa(a.Script)}[a.Verb]
+			if a.Verb == Stretch && len(a.Lines[0]) > 0 {
+				step = a.Lines[0][0].Name
+			}
 			if step != "" {
 				choices = append(choices, choice{id, step}, choice{id, step + "#2"})
 			}
@@ -65,7 +68,7 @@ func (w *world) redo() error {
 	for _, i := range w.choose.Perm(len(choices)) {
 		c := choices[i]
 		plan, err := op.PlanRedo(ctx, c.id, c.from)
-		if err != nil || !w.mayRedo(plan) || w.p.ordersSecondCharge(plan, c.from) {
+		if err != nil || !w.mayRedo(plan) || ordersSecondCharge(plan) {
 			continue
 		}
 		w.setFull(false)
@@ -108,6 +111,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan) {
 	if v.renews(true); plan.From != "" {
 		clear(v.way)
 	}
+	v.redone, v.wentBack, v.unfit = true, true, [builds]bool{}
 	v.returnedAt, v.retries, v.failures = time.Time{}, false, map[int]int{}
 	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err == nil {
 		v.deadline = in.Request.Deadline()                                             // that of a failed run has ended with it

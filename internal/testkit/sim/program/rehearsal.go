@@ -54,17 +54,17 @@ func (w *world) rehearse() error {
 // rehearsed is a run in a rehearsal or a dry pass. Its script has a world of its own, so that the checks of the real one do not see the attempt.
 type rehearsed struct {
 	*instance
-	real    *world
-	release int
+	real  *world
+	build int
 }
 
 // Invoke implements dispatch.Instance.
 func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) dispatch.Result {
 	if isOfDesks(i.id.Type) {
-		return i.real.runDesk(try, i.release)
+		return i.real.runDesk(try, i.build)
 	}
 	w := newWorld(i.real.p, &Result{Exempted: map[Exemption]int{}})
-	i.c = &component{Component: try.Component(), release: i.release, life: &life{w: w, at: func(sim.Point) error { return nil }}}
+	i.c = &component{Component: try.Component(), build: i.build, life: &life{w: w, at: func(sim.Point) error { return nil }}}
 	i.c.gone.Store(true)
 	n := scriptOf(try.Request())
 	r := &run{try: try, inst: i.instance, w: w, script: &w.p.Scripts[n], stamp: stamp{Key: stepKey(try.ID(), try.Step()), Script: n}}

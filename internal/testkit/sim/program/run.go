@@ -39,6 +39,7 @@ type run struct {
 	held     []*hold         // that it has got since its last DropUndos
 	released []*hold         // that it had got before
 	undoing  bool            // its present act has an undo
+	waives   []string        // the fees that it has left out
 	offers   []string        // that have answered its questions
 }
 

@@ -75,7 +75,7 @@ func (c *checker) checkDesks() error {
 // mayHaveLostItsRun reports whether a run has received an event, and may have ended before its reply. That happens to a canceled run whose
 // release has a bug.
 func (c *checker) mayHaveLostItsRun(t *ticket, fate []string) bool {
-	return c.p.Releases && slices.Contains(c.events.canceled, t.Actor) && slices.Contains(c.events.received, t.Key) && !slices.Contains(fate, "reported")
+	return c.p.Walk != nil && slices.Contains(c.events.canceled, t.Actor) && slices.Contains(c.events.received, t.Key) && !slices.Contains(fate, "reported")
 }
 
 func (c *checker) fatesOfTickets() (map[string][]string, error) {

@@ -3,6 +3,7 @@ package program
 import (
 	"slices"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -99,6 +100,7 @@ func (s *shrinker) scripts() (did bool) {
 				did = true
 				continue
 			}
+			did = s.lines(n, i) || did
 			if s.p.Scripts[n].Acts[i].Pass && s.try(func(p *Program) { p.Scripts[n].Acts[i].Pass = false }) {
 				did = true
 			}
@@ -114,9 +116,26 @@ func (s *shrinker) scripts() (did bool) {
 	return did
 }
 
+// lines leaves out the lines of a stretch, one by one.
+func (s *shrinker) lines(script, index int) (did bool) {
+	for b := 0; b < builds && s.p.Scripts[script].Acts[index].Verb == Stretch; b++ {
+		for i := range slices.Backward(s.p.Scripts[script].Acts[index].Lines[b]) {
+			did = s.try(func(p *Program) {
+				a := &p.Scripts[script].Acts[index]
+				a.Lines = new(*a.Lines)
+				a.Lines[b] = slices.Delete(slices.Clone(a.Lines[b]), i, i+1)
+			}) || did
+		}
+	}
+	return did
+}
+
 func (s *shrinker) world() (did bool) {
+	if s.p.Walk == nil && s.p.isStrict() {
+		did = s.try(func(p *Program) { p.Editions = [builds]engine.Edition{1, 1, 1} })
+	}
 	for i := range s.p.Types {
-		if plain := (Type{Name: s.p.Types[i].Name, Workflow: s.p.Types[i].Workflow, Checked: s.p.Types[i].Checked && s.p.Releases}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
+		if plain := (Type{Name: s.p.Types[i].Name, Workflow: s.p.Types[i].Workflow, Checked: s.p.Types[i].Checked && s.p.Walk != nil}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
 			did = true
 		}
 	}

@@ -39,6 +39,8 @@ func (p *Program) String() string {
 	}
 	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n") + when(p.Ahead, "the sweep reads ahead\n"))
 	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
+	b.WriteString(when(p.Walk != nil, "the releases have the builds %v, and the versions %q\n", p.Walk, p.Versions))
+	b.WriteString(when(p.isStrict(), "the builds have the editions %v\n", p.Editions))
 	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
 	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n"))
@@ -63,7 +65,7 @@ func (t Type) text() string {
 }
 
 func (a Act) text() string {
-	return when(a.Change != "", "%s ", a.Change) + string(a.Verb) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") + when(a.Declared != 0, " to be kept") +
+	return string(a.Verb) + when(a.Lines != nil, " %v", a.Lines) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") + when(a.Declared != 0, " to be kept") +
 		when(a.Undo, " with undo") + when(a.Function, " function") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
 		when(a.Saves, " that saves progress") +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +

@@ -136,7 +136,7 @@ func (c *checker) checkRuns() {
 	}
 }
 
-// isBorrowed reports whether a checked run has got the refusal of another debt. Such an attempt begins again or is parked
+// isBorrowed reports whether a checked run has got the outcome of another debt. Such an attempt begins again or is parked
 // before it has an effect, so its way does not count.
 func (w *world) isBorrowed(r *run, key, debt string) bool {
 	w.mu.Lock()

@@ -103,6 +103,8 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	switch a.Verb {
 	case DropUndos:
 		return r.dropUndos()
+	case Stretch:
+		return r.stretch(index, a)
 	case Nap:
 		open := r.parts
 		defer func() { r.parts = open }()

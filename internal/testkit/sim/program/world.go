@@ -47,7 +47,8 @@ type Result struct {
 
 	Rehearsed int // counts the replays of rehearsals
 
-	Met     map[Change]int // counts the replays that have come to a charge that a release has changed since
+	Met     map[Change]int // counts the runs that have come to a build with each edit from another build
+	Stops   int            // counts the runs that a deployment has found parked for a difference
 	Returns int            // counts the runs that have gone to the older of two releases
 
 	Restores int // counts the backups that were restored into new servers, or after a loss
@@ -126,8 +127,6 @@ type world struct {
 	sleeps      map[string]time.Time // the earliest end of each sleep, by place
 	readings    int                  // counts the calls of methodRead
 	webhooks    int                  // counts the troubles Webhook, and the replies
-
-	changedDebts map[string]string // for each debt that releases change, a description of the code that has come to it first
 }
 
 // answer is how a request of a client ended.
@@ -205,7 +204,7 @@ func newWorld(p *Program, res *Result) *world {
 		holds:       map[string]*hold{},
 		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
 		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
-		locks: map[string]bool{}, lockKeys: map[string]bool{}, changedDebts: map[string]string{},
+		locks: map[string]bool{}, lockKeys: map[string]bool{},
 		sleeps:  map[string]time.Time{},
 		offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
 	}

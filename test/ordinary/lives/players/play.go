@@ -32,10 +32,11 @@ type pricedOrder struct {
 type play struct {
 	books   []string
 	parcels map[string]*pawl.Future[string] // by their ids
+	sums    map[string]int                  // that the run has learnt, by their debts
 }
 
 func playLeg(ctx context.Context, code lives.Code, leg Leg) ([]string, error) {
-	p := &play{books: leg.Books, parcels: map[string]*pawl.Future[string]{}}
+	p := &play{books: leg.Books, parcels: map[string]*pawl.Future[string]{}, sums: map[string]int{}}
 	if err := p.block(ctx, code[leg.Number]); err != nil || leg.Number+1 == len(code) {
 		return p.books, err
 	}
@@ -57,10 +58,19 @@ func (p *play) block(ctx context.Context, steps []lives.Step) error {
 func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 	switch s.Verb {
 	case lives.Act:
+		if s.Order.Deed == lives.Transfer {
+			s.Order.Sum = p.sums[s.Order.What]
+		}
 		if s.Currency {
 			return act(ctx, s, pricedOrder{Order: s.Order})
 		}
 		return act(ctx, s, s.Order)
+	case lives.Deposit, lives.Quote:
+		p.sums[s.Order.What], err = learn(ctx, s)
+	case lives.Sell:
+		return sell(ctx, s)
+	case lives.Reject:
+		return errors.New("the order is not valid")
 	case lives.Wait:
 		_, err = pawl.Receive[bool](ctx, s.Name)
 	case lives.Gather:
@@ -78,7 +88,7 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 	case lives.Guard:
 		return p.guard(ctx, s)
 	case lives.Retrying:
-		if err = p.block(ctx, s.Blocks[0]); errors.Is(err, errRefused) {
+		if err = p.block(ctx, s.Blocks[0]); errors.Is(err, errRefused) || isInDoubt(err) {
 			return pawl.RetryAfter(err, time.Hour)
 		}
 	case lives.Bug:
@@ -100,6 +110,11 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 		}
 	}
 	return err
+}
+
+// isInDoubt is true for a refusal that follows saved progress or a try without an answer, which in edition 2 is no errRefused.
+func isInDoubt(err error) bool {
+	return errors.Is(err, pawl.ErrOutcomeUnknown) && !errors.Is(err, pawl.ErrCanceled)
 }
 
 // patched is a helper, so that only the call stack tells two places apart.

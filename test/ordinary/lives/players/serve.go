@@ -2,7 +2,8 @@
 // files are the player for Go.
 //
 // The variable LIVES has the URL of the world. A GET returns the code of the player's release. A POST with the text
-// "DEED WHAT SUM KEY" makes a request, and the status 402 refuses it. The golden data hold runs of these players, so the
+// "DEED WHAT SUM KEY" makes a request, and the status 402 refuses it. With LIVES_EDITION=2 a player is written for that
+// edition, and also gets the status 503 for requests that were carried out. The golden data hold runs of these players, so the
 // names and the inputs of their steps must stay.
 package players
 
@@ -44,6 +45,11 @@ func Serve() error {
 	}
 	defer app.Close()
 
+	checked := []pawl.TypeOption{pawl.Checked()} //nolint:staticcheck // edition 1 needs it
+	if os.Getenv("LIVES_EDITION") == "2" {
+		pawl.Edition(app, 2)
+		checked = nil
+	}
 	pawl.RegisterError("refused", errRefused)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{} })
 	pawl.RegisterFunc(app, func(string) *Wallet { return &Wallet{} })
@@ -53,8 +59,9 @@ func Serve() error {
 	})
 	pawl.RegisterWorkflow(app, life, func(ctx context.Context, leg Leg) ([]string, error) {
 		return playLeg(ctx, programs[leg.ID], leg)
-	}, pawl.Checked(), pawl.Keep(keep))
-	registerStarted(app)
+	}, append(checked, pawl.Keep(keep), pawl.FormerStep("*", lives.Renamed+"*"))...)
+	registerStarted(app, checked)
+	registerRefunds(app, programs)
 	if err := app.Start(ctx); err != nil {
 		return err
 	}
@@ -75,6 +82,9 @@ func fetch(ctx context.Context, method, body string) (string, error) {
 	defer response.Body.Close()
 	if response.StatusCode == http.StatusPaymentRequired {
 		return "", errRefused
+	}
+	if response.StatusCode != http.StatusOK {
+		return "", errors.New(response.Status)
 	}
 	text, err := io.ReadAll(response.Body)
 	return string(text), err
