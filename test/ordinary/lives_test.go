@@ -124,7 +124,7 @@ func (o *operator) judge() {
 	for _, kind := range slices.Sorted(maps.Keys(byKind)) {
 		o.t.Logf("not right: %s %v", kind, byKind[kind])
 	}
-	o.t.Logf("%d lives, %d requests, %d kills: %v", len(o.lives), o.requestCount(), o.killed, total)
+	o.t.Logf("%d lives, %d requests, %d kills, %d accepted plans: %v", len(o.lives), o.requestCount(), o.killed, o.accepted, total)
 }
 
 // story returns the code of a life in each release, and the log of its world.

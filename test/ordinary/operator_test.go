@@ -20,11 +20,12 @@ import (
 // operator leads lives through their releases, over /v1, and does what Pawl's messages and the manual advise.
 type operator struct {
 	*site
-	ids     map[string]string // of the runs' invocations, by the names of the lives
-	release int
-	repairs map[string]int // under this release, by invocation
-	resumed map[string]bool
-	fitted  map[string][]string // by life: the codes that were up when its run was last seen to go on
+	ids      map[string]string // of the runs' invocations, by the names of the lives
+	release  int
+	repairs  map[string]int // under this release, by invocation
+	resumed  map[string]bool
+	accepted int                 // counts the plans that the operator has accepted
+	fitted   map[string][]string // by life: the codes that were up when its run was last seen to go on
 }
 
 func runOf(l *lives.Life) engine.Actor { return engine.Actor{Type: "life", ID: l.Name} }

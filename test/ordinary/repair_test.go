@@ -26,6 +26,9 @@ func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) 
 		return false, nil
 	}
 	l := o.lives[i]
+	if l.Accepts && o.release >= fixedFrom && inv.Accept != nil && inv.Status == engine.StatusParked && o.repairs[inv.ID] < mostRepairs {
+		return true, o.accept(ctx, l, inv)
+	}
 	if l.Unaided || o.release < l.AttendedFrom || o.repairs[inv.ID] == mostRepairs {
 		return false, nil
 	}
@@ -45,6 +48,18 @@ func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) 
 	}
 	o.repairs[inv.ID]++
 	return true, unlessOver(err)
+}
+
+// accept resumes a run whose replay differs, and lets the world excuse the steps that the plan names.
+func (o *operator) accept(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
+	o.repairs[inv.ID]++
+	o.accepted++
+	o.note(l.Name, "OPERATOR accepts %+v: %s", *inv.Accept, inv.Why)
+	o.with(l.Name, func(w *lives.World) {
+		w.Choose(l, slices.Concat(inv.Accept.Runs, inv.Accept.Abandons, inv.Accept.Changed))
+	})
+	_, err := o.api.Resume(ctx, inv.ID, v1.Resume{Accept: engine.AcceptNew})
+	return unlessOver(err)
 }
 
 // asksForRepeats reports whether the message of a parked run asks for the steps that its clean-up has taken back.

@@ -70,7 +70,9 @@ func (m *maker) edited() *Life {
 	m.before, m.behind, m.further = e.written(0), e.written(1), e.written(2)
 	m.finish()
 	m.Guessed = !m.Strict && slices.ContainsFunc(m.Code, func(c Code) bool { return c.readSteps() != m.Code[0].readSteps() })
-	m.Doubtful = m.Guessed || !m.Strict && m.CancelUnder > 0 // edition 1 ends a canceled run whose replay differs
+	m.Doubtful = m.Guessed || !m.Strict && m.CancelUnder > 0                                         // edition 1 ends a canceled run whose replay differs
+	_, rejects := Code(slices.Concat(m.Code...)).Find(func(s Step) bool { return s.Verb == Reject }) // to accept that would fail the run
+	m.Accepts = m.Strict && m.CancelUnder == 0 && !rejects && m.toss()
 	return &m.Life
 }
 

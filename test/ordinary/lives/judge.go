@@ -38,7 +38,7 @@ func Judge(l *Life, w *World, o Outcome) (Verdict, []string) {
 	case "failed", "canceled":
 		faults = slices.Concat(faults, w.checkUndone(l), w.checkLocks())
 	}
-	switch {
+	switch faults = slices.DeleteFunc(faults, w.isChosen); {
 	case len(faults) > 0 && o.Reported:
 		return Reported, faults
 	case len(faults) > 0:

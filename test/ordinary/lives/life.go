@@ -141,6 +141,8 @@ type Life struct {
 	Guessed bool
 	// Unaided says that no operator resumes the run, since it must go on by itself when a release fits.
 	Unaided bool
+	// Accepts says that the operator resumes the run with --accept new if its replay differs, from the third release on.
+	Accepts bool
 	// AttendedFrom is the first release under which the operator retries, resumes or redoes the run.
 	AttendedFrom int
 	// RedoFrom names the step from which the operator redoes the run if it fails.

@@ -43,3 +43,19 @@ func (l *Life) FailsAfter(o Order) bool {
 	})
 	return isFunction
 }
+
+// Choose notes that the operator has accepted a plan with the names of some steps. What becomes of their debts is the operator's choice.
+func (w *World) Choose(l *Life, steps []string) {
+	for s := range walk(slices.Concat(l.Code...), func(Step) bool { return true }) {
+		if slices.Contains(steps, s.Name) || slices.Contains(steps, strings.TrimPrefix(s.Name, Renamed)) {
+			for part := range walk(Code{{s}}, func(Step) bool { return true }) {
+				w.Chosen = append(w.Chosen, part.Order.What)
+			}
+		}
+	}
+}
+
+// isChosen reports whether a fault concerns such a debt.
+func (w *World) isChosen(fault string) bool {
+	return slices.ContainsFunc(strings.Fields(fault), func(word string) bool { return slices.Contains(w.Chosen, strings.TrimSuffix(word, ",")) })
+}

@@ -55,6 +55,7 @@ type World struct {
 	Booted   map[string]bool
 	Pages    map[string]int // the number of the last page of each key, whose predecessors are committed as progress
 	Waived   []string       // the debts that the run was spared
+	Chosen   []string       // the debts and servers of the steps in a plan that the operator has accepted
 	Harm     []string
 	Log      []string // each request and each act of the operator, for the reader of a failure
 }

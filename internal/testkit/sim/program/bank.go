@@ -89,6 +89,14 @@ func (b *bank) treat(name string) treatment {
 	return choices[rand.New(rand.NewPCG(b.seed+uint64(b.requests[name]), h.Sum64())).IntN(len(choices))]
 }
 
+// isPlain reports whether a try without an answer has got a plain error, such as a 503, in place of an error of the network. Code of
+// edition 1 gets none, since it would take that error for a refusal.
+func (b *bank) isPlain(debt string, try int) bool {
+	h := fnv.New64a()
+	h.Write([]byte(debt))
+	return rand.New(rand.NewPCG(b.seed+uint64(try), ^h.Sum64())).IntN(2) == 0
+}
+
 // charge sends one request to the bank. It returns nil, errRefused or errNoAnswer.
 func (w *world) charge(ctx context.Context, by *invocation, debt, name, key string, undo bool) error {
 	w.mu.Lock()

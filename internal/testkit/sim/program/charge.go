@@ -187,7 +187,11 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			o := &engine.Outcome{Failure: f}
 			return o, action.End(o)
 		}
-		if last, err := action.Failed(r.try, policy, f, -1); last != nil || err != nil {
+		if r.inst.c.edition() == engine.Edition2 && r.w.bank.isPlain(debt, action.Try()) {
+			if err := action.Unexpected(r.try, policy, f); err != nil {
+				return nil, err
+			}
+		} else if last, err := action.Failed(r.try, policy, f, -1); last != nil || err != nil {
 			return last, err
 		}
 	}
