@@ -184,7 +184,7 @@ ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by th
 	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestOrdinary/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
 
 .PHONY: lives
-lives: ## ROUNDS=20 times 225 lives of workflows in each language, through releases and repairs; PLAYER=go/back: a part; ONLY=rename-7: one life
+lives: ## ROUNDS=20 times 630 lives of workflows in each language, through releases and repairs; PLAYER=go/back: a part; ONLY=rename-7: one life
 	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestLives/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
 
 CLUSTERS ?= 1000

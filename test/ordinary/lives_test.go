@@ -17,7 +17,15 @@ import (
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
 
-// TestLives leads random workflows through four releases, and judges them by their worlds.
+// typedVerbs has the verbs of each player whose types a release can change. In Java the name of an undo function is a constant, so
+// its type cannot differ from life to life. The values in TypeScript have no types.
+var typedVerbs = map[string][]lives.Verb{
+	"go":     {lives.Deposit, lives.Quote, lives.Sell},
+	"python": {lives.Deposit, lives.Quote, lives.Sell},
+	"java":   {lives.Deposit, lives.Quote},
+}
+
+// TestLives leads random workflows through their releases, and judges them by their worlds.
 func TestLives(t *testing.T) {
 	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player []string) {
 		for round := range *rounds {
@@ -28,7 +36,7 @@ func TestLives(t *testing.T) {
 				}
 				t.Run(r.name, func(t *testing.T) {
 					rotation.OneOf(t, len(rollouts), slices.Index(languages, language)+i)
-					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Strict: r.editions[1] == 2, Typed: language == "go"})
+					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Strict: r.editions[1] == 2, Typed: typedVerbs[language]})
 				})
 			}
 		}

@@ -29,7 +29,8 @@ var editors = map[string]func(*editor) bool{
 	"revert":        func(e *editor) bool { return e.unpatch(func(u *unit) piece { return u.reverted }) },
 }
 
-var editNames = slices.Sorted(maps.Keys(editors))
+// editNames has "type" three times, since it stands for three kinds of values.
+var editNames = append(slices.Sorted(maps.Keys(editors)), "type", "type")
 
 func (e *editor) add(code piece) bool {
 	e.put(e.anyPart(), unit{code: code})
@@ -104,13 +105,16 @@ func (e *editor) changeSubject() bool {
 
 // changeType changes the type of an event, a result, or the input of an undo. Edition 1 does not notice a member that is only dropped.
 func (e *editor) changeType() bool {
-	verb := pick(e.maker, Deposit, Quote, Sell)
+	if !e.has(Deposit) {
+		return false
+	}
+	verb := pick(e.maker, e.Typed...)
 	forms := map[Verb][]Form{Deposit: {MemberRenamed, MemberAdded}, Quote: {MemberRenamed, MemberAdded}, Sell: {MemberAdded}}[verb]
 	if verb == Deposit && e.Strict {
 		forms = append(forms, MemberDropped)
 	}
 	form := pick(e.maker, forms...)
-	if !e.has(Deposit) || e.forms[verb] == form {
+	if e.forms[verb] == form {
 		return false
 	}
 	e.forms[verb] = form

@@ -113,7 +113,7 @@ func (e *editor) original() {
 		e.put(0, unit{code: e.about(nest(Approve, "approval"), PayOut, wage), role: needed})
 		e.put(1, unit{code: e.act(PayOut, wage), role: needed})
 	}
-	if e.Typed && e.toss() {
+	if e.Typed != nil && e.toss() {
 		e.addTypes()
 	}
 	if e.toss() { // so that the next build can retire or revert a patch
@@ -129,7 +129,9 @@ func (e *editor) addTypes() {
 	e.put(1, unit{code: inFirstRound(e.act(Transfer, deposit)), role: needed})
 	e.put(0, unit{code: e.act(Screen, quote).with(func(s *Step) { s.Verb = Quote }), role: needed})
 	e.put(1, unit{code: e.act(Transfer, quote), role: needed})
-	e.put(e.anyPart(), unit{code: e.act(Pay, sale).with(func(s *Step) { s.Verb, s.Order.Sum = Sell, 100 }), role: needed})
+	if slices.Contains(e.Typed, Sell) {
+		e.put(e.anyPart(), unit{code: e.act(Pay, sale).with(func(s *Step) { s.Verb, s.Order.Sum = Sell, 100 }), role: needed})
+	}
 }
 
 func inFirstRound(p piece) piece {

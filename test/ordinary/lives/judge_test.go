@@ -50,7 +50,7 @@ func TestJudgeFindsEachFault(t *testing.T) {
 // A version that comes back must have the code that it had.
 func TestRollBackHasTheFirstCode(t *testing.T) {
 	for _, name := range Names(0, 12) {
-		life, err := Generate(name, Setting{RollsBack: true, Typed: true})
+		life, err := Generate(name, Setting{RollsBack: true, Typed: []Verb{Deposit, Quote, Sell}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -63,7 +63,7 @@ func TestRollBackHasTheFirstCode(t *testing.T) {
 func TestEachEditOccurs(t *testing.T) {
 	missing := slices.Clone(editNames)
 	for _, name := range Names(0, 12) {
-		life, err := Generate(name, Setting{Strict: true, Typed: true})
+		life, err := Generate(name, Setting{Strict: true, Typed: []Verb{Deposit, Quote, Sell}})
 		if err != nil {
 			t.Fatal(err)
 		}

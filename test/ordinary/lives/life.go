@@ -58,7 +58,7 @@ const (
 	Reject    Verb = "reject"   // fails the run, as a validation of its input does
 )
 
-// The verbs of a player with Setting.Typed. The types of their values have the Form of the step.
+// The verbs of Setting.Typed. The types of their values have the Form of the step.
 const (
 	Deposit Verb = "deposit" // receives the event Deposited, whose sum is that of the deed Transfer for Order.What
 	Quote   Verb = "quote"   // is an action whose result has such a sum
@@ -120,9 +120,9 @@ func (c Code) Find(f func(Step) bool) (Step, bool) {
 
 // Setting is what the generator must know of the deployments and the player.
 type Setting struct {
-	RollsBack bool // the third release has the code of the first one
-	Strict    bool // the first release that changes the code is of edition 2
-	Typed     bool // the player has the verbs with a Form
+	RollsBack bool   // the third release has the code of the first one
+	Strict    bool   // the first release that changes the code is of edition 2
+	Typed     []Verb // those of Deposit, Quote and Sell that the player has
 }
 
 // Life is the code of one run in each release, and the acts of its operator.

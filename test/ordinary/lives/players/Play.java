@@ -11,7 +11,7 @@ import pawl.*;
 /** One attempt of a run. ../life.go describes the verbs. */
 class Play {
   record Step(String verb, String name, Player.Order order, boolean reads, boolean paged, boolean currency, boolean booked, String undo,
-      String declared, List<List<Step>> blocks) {
+      String declared, List<List<Step>> blocks, String form) {
     String what() { return order.what(); }
     Declaration declaration() { return Declaration.valueOf(declared.toUpperCase(Locale.ROOT) + "_STEP"); }
     ActOption[] options() { return declared.isEmpty() ? new ActOption[0] : new ActOption[] {declaration()}; }
@@ -21,7 +21,18 @@ class Play {
   /** The type of an order in a release that has added a field. */
   record PricedOrder(String deed, String what, int sum, String currency) {}
 
+  record Price(int cents, String note) {}
+
+  record RenamedPrice(int amount, String note) {}
+
+  record WiderPrice(int cents, String note, String currency) {}
+
+  record NarrowerPrice(String note) {}
+
+  private static final int PRICE = 5;
+
   final List<String> books;
+  private final Map<String, Integer> sums = new HashMap<>();
   private final Map<String, Invocation<String, RuntimeException>> parcels = new HashMap<>();
 
   Play(List<String> books) {
@@ -38,9 +49,12 @@ class Play {
   private void step(Step step) {
     switch (step.verb) {
       case "act" -> {
-        if (step.currency) act(step, new PricedOrder(step.order.deed(), step.what(), step.order.sum(), ""));
+        if (step.order.deed().equals("transfer")) act(step, new Player.Order("transfer", step.what(), sums.get(step.what())));
+        else if (step.currency) act(step, new PricedOrder(step.order.deed(), step.what(), step.order.sum(), ""));
         else act(step, step.order);
       }
+      case "deposit", "quote" -> sums.put(step.what(), learn(step));
+      case "reject" -> throw new Failure("the order is not valid");
       case "wait" -> Workflow.receive(step.name, Boolean.class);
       case "gather" -> {
         var events = Workflow.askBatch(step.name, Boolean.class, new Batch(1, null, null), null);
@@ -74,6 +88,26 @@ class Play {
     }
   }
 
+  private static int learn(Step step) {
+    return switch (step.form == null ? "" : step.form) {
+      case "renamed" -> learn(step, RenamedPrice.class, new RenamedPrice(PRICE, "")).amount;
+      case "added" -> learn(step, WiderPrice.class, new WiderPrice(PRICE, "", "EUR")).cents;
+      case "dropped" -> {
+        learn(step, NarrowerPrice.class, null);
+        yield 0;
+      }
+      default -> learn(step, Price.class, new Price(PRICE, "")).cents;
+    };
+  }
+
+  private static <T> T learn(Step step, Class<T> type, T quoted) {
+    if (step.verb.equals("deposit")) return Workflow.receive(step.name, type);
+    return Pawl.actOn(step.name, type, (order, key) -> {
+      Player.request(order, key);
+      return quoted;
+    }, step.order, null, step.options());
+  }
+
   /** A helper, so that only the call stack tells two places apart. */
   private static boolean patched(Step step) {
     return Pawl.patched(step.name);
@@ -86,21 +120,22 @@ class Play {
       case "finally" -> Pawl.undoFinally(Player.Revoke.class);
       default -> null;
     };
+    var order = input instanceof Player.Order plain ? plain : step.order;
     if (!step.reads) {
-      Pawl.actOn(step.name, (given, key) -> send(step, key), input, undo, step.options());
+      Pawl.actOn(step.name, (given, key) -> send(step, order, key), input, undo, step.options());
       return;
     }
-    String receipt = Pawl.actOn(step.name, String.class, (given, key) -> send(step, key), input, undo, step.options());
+    String receipt = Pawl.actOn(step.name, String.class, (given, key) -> send(step, order, key), input, undo, step.options());
     if (!step.what().equals(receipt)) throw new Failure(step.what() + " has the receipt " + receipt);
   }
 
   /** Begins with the pages that no earlier try has committed. */
-  private static String send(Step step, String key) {
+  private static String send(Step step, Player.Order order, String key) {
     for (int page = Pawl.savedProgress(Integer.class).orElse(0); step.paged && page < step.order.sum(); page++) {
       Player.request(new Player.Order("page", step.what(), page), key);
       Pawl.commitProgress(page + 1);
     }
-    return Player.request(step.order, key);
+    return Player.request(order, key);
   }
 
   private void child(Step step) {
@@ -119,8 +154,10 @@ class Play {
   private void retrying(Step step) {
     try {
       block(step.blocks.get(0));
-    } catch (Player.Refused e) {
-      throw new Retry("refused", Duration.ofHours(1));
+    } catch (RuntimeException e) {
+      // In edition 2 a refusal that follows saved progress, or a try without an answer, is no Refused.
+      boolean isInDoubt = Pawl.outcomeUnknown(e) && !(e instanceof PawlError);
+      throw e instanceof Player.Refused || isInDoubt ? new Retry("refused", Duration.ofHours(1)) : e;
     }
   }
 

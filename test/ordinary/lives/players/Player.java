@@ -30,6 +30,7 @@ public class Player {
         connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
       }
       if (connection.getResponseCode() == HttpURLConnection.HTTP_PAYMENT_REQUIRED) throw new Refused();
+      if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) throw new IllegalStateException(connection.getResponseMessage());
       try (var answer = connection.getInputStream()) {
         return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
       }
@@ -98,6 +99,7 @@ public class Player {
   @Name("life")
   @Checked
   @Keep(days = 20000)
+  @FormerStep(was = "*", is = "now *")
   static class Life extends Workflow {
     public List<String> run(Leg leg) {
       var code = programs.get(leg.id);
@@ -109,6 +111,7 @@ public class Player {
   }
 
   public static void main(String[] args) throws IOException {
+    if ("2".equals(System.getenv("LIVES_EDITION"))) Pawl.edition(2);
     programs = new ObjectMapper().readValue(fetch(null), new TypeReference<>() {});
     Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class);
     System.out.println("the player is ready");

@@ -2,6 +2,9 @@
 
 import * as pawl from 'pawl'
 
+const checked = process.env.LIVES_EDITION !== '2'
+if (!checked) pawl.edition(2)
+
 const programs = await (await fetch(process.env.LIVES)).json()
 const declarations = { read: pawl.readStep, repeat: pawl.repeatStep, keep: pawl.keepStep }
 
@@ -10,7 +13,8 @@ class Refused extends pawl.Failure {}
 async function request({ deed, what, sum = 0 }, key) {
   const response = await fetch(process.env.LIVES, { method: 'POST', body: `${deed} ${what} ${sum} ${key}` })
   const receipt = await response.text()
-  if (!response.ok) throw new Refused('refused')
+  if (response.status === 402) throw new Refused('refused')
+  if (!response.ok) throw new Error(response.statusText)
   return receipt
 }
 
@@ -25,11 +29,11 @@ async function requestPaged(order, key) {
 
 const digest = pawl.workflow('digest', async _input => {
   for (const what of await pawl.receiveBatch('note', { most: 2 })) await pawl.actOn('mail', request, { deed: 'mail', what })
-}, { checked: true })
+}, { checked })
 
-const claim = pawl.workflow('claim', what => pawl.actOn('give up', request, { deed: 'give_up', what }), { checked: true })
+const claim = pawl.workflow('claim', what => pawl.actOn('give up', request, { deed: 'give_up', what }), { checked })
 
-const parcel = pawl.workflow('parcel', async what => what, { checked: true, keep: '1s' })
+const parcel = pawl.workflow('parcel', async what => what, { checked, keep: '1s' })
 
 const revoke = pawl.undoFunction('revoke', async ({ what }, key) => {
   await request({ deed: 'take_back', what }, key)
@@ -82,6 +86,10 @@ class Play {
     if (declared) options.push(declarations[declared])
     const receipt = await pawl.actOn(name, paged ? requestPaged : request, currency ? { ...order, currency: '' } : order, ...options)
     if (reads && receipt !== order.what) throw new pawl.Failure(`${order.what} has the receipt ${receipt}`)
+  }
+
+  async reject() {
+    throw new pawl.Failure('the order is not valid')
   }
 
   async wait(step) {
@@ -145,7 +153,9 @@ class Play {
     try {
       await this.block(step.blocks[0])
     } catch (error) {
-      throw error instanceof Refused ? pawl.retry(error, '1h') : error
+      // In edition 2 a refusal that follows saved progress, or a try without an answer, is no Refused.
+      const isInDoubt = pawl.outcomeUnknown(error) && !(error instanceof pawl.PawlError)
+      throw error instanceof Refused || isInDoubt ? pawl.retry(error, '1h') : error
     }
   }
 
@@ -180,7 +190,7 @@ const life = pawl.workflow('life', async ({ id, number, books }) => {
   await play.block(programs[id][number])
   if (number + 1 === programs[id].length) return play.books
   return pawl.tail(life.ref(id), { id, number: number + 1, books: play.books })
-}, { checked: true, keep: '480000h' })
+}, { checked, keep: '480000h', was: { 'now *': '*' } })
 
 await pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel)
 console.log('the player is ready')

@@ -3,15 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+import itertools
 import json
 import os
 import urllib.error
 import urllib.request
+from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 from datetime import timedelta
+from http import HTTPStatus
 from typing import Any
 
 import pawl
+
+CHECKED = os.environ.get("LIVES_EDITION") != "2"
+if not CHECKED:
+    pawl.edition(2)
 
 
 @dataclass
@@ -40,6 +47,7 @@ class Step:
     undo: str
     declared: str
     blocks: list[list[Step]]
+    form: str = ""
 
 
 @dataclass
@@ -47,6 +55,38 @@ class Leg:
     id: str
     number: int
     books: list[str]
+
+
+@dataclass
+class Price:
+    cents: int = 0
+    note: str = ""
+
+
+@dataclass
+class RenamedPrice:
+    amount: int = 0
+    note: str = ""
+
+
+@dataclass
+class WiderPrice(Price):
+    currency: str = ""
+
+
+@dataclass
+class NarrowerPrice:
+    note: str = ""
+
+
+@dataclass
+class Sale:
+    order: Order
+
+
+@dataclass
+class DiscountedSale(Sale):
+    discount: int = 0
 
 
 class Refused(pawl.Failure): ...
@@ -57,13 +97,16 @@ def fetch(body: bytes | None) -> str:
         with urllib.request.urlopen(os.environ["LIVES"], body) as response:
             return str(response.read().decode())
     except urllib.error.HTTPError as error:
-        raise Refused("refused") from error
+        if error.code == HTTPStatus.PAYMENT_REQUIRED:
+            raise Refused("refused") from error
+        raise RuntimeError(error.reason) from None
 
 
 def decode(members: dict[str, Any]) -> object:
     return Step(**members) if "verb" in members else Order(**members) if "deed" in members else members
 
 
+PRICE = 5
 DECLARATIONS = {"read": pawl.READ_STEP, "repeat": pawl.REPEAT_STEP, "keep": pawl.KEEP_STEP}
 PROGRAMS: dict[str, list[list[Step]]] = json.loads(fetch(None), object_hook=decode)
 
@@ -80,6 +123,55 @@ async def send_priced(order: PricedOrder, key: str) -> str:
     return await send(order, key)
 
 
+async def quote(order: Order, key: str) -> Price:
+    await send(order, key)
+    return Price(PRICE)
+
+
+async def quote_renamed(order: Order, key: str) -> RenamedPrice:
+    await send(order, key)
+    return RenamedPrice(PRICE)
+
+
+async def quote_wider(order: Order, key: str) -> WiderPrice:
+    await send(order, key)
+    return WiderPrice(PRICE, currency="EUR")
+
+
+def sum_of(price: object) -> int:
+    return int(getattr(price, "cents", getattr(price, "amount", 0)))
+
+
+def sell(sale: Sale, key: str, deed: str = "pay") -> None:
+    request(Order(deed, sale.order.what, sale.order.sum - getattr(sale, "discount", 0)), key)
+
+
+def sell_discounted(sale: DiscountedSale, key: str) -> None:
+    sell(sale, key)
+
+
+def refund(sale: Sale, key: str) -> None:
+    sell(sale, key, "take_back")
+
+
+def refund_discounted(sale: DiscountedSale, key: str) -> None:
+    sell(sale, key, "take_back")
+
+
+def steps_in(blocks: list[list[Step]]) -> Iterator[Step]:
+    for step in itertools.chain(*blocks):
+        yield step
+        yield from steps_in(step.blocks)
+
+
+# Each life has its own undo function for sales, since the type depends on the life's build.
+FORMS_OF_SALES = {life: step.form for life, code in PROGRAMS.items() for step in steps_in(code) if step.verb == "sell"}
+REFUNDS = {
+    life: pawl.undo_function(name=f"refund-{life}")(refund_discounted if form else refund)
+    for life, form in FORMS_OF_SALES.items()
+}
+
+
 async def send_paged(order: Order, key: str) -> str:
     """Begins with the pages that no earlier try has committed."""
     for page in range(pawl.saved_progress(int) or 0, order.sum):
@@ -88,18 +180,18 @@ async def send_paged(order: Order, key: str) -> str:
     return await send(order, key)
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow(checked=CHECKED)
 async def digest(_: str) -> None:
     for what in await pawl.receive_batch("note", str, most=2):
         await pawl.act_on("mail", send, Order("mail", what))
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow(checked=CHECKED)
 async def claim(what: str) -> None:
     await pawl.act_on("give up", send, Order("give_up", what))
 
 
-@pawl.workflow(checked=True, keep=1)
+@pawl.workflow(checked=CHECKED, keep=1)
 async def parcel(what: str) -> str:
     return what
 
@@ -143,6 +235,7 @@ class Play:
     def __init__(self, books: list[str]) -> None:
         self.books = list(books)
         self.parcels: dict[str, pawl.Invocation[str]] = {}
+        self.sums: dict[str, int] = {}
 
     async def block(self, steps: list[Step]) -> None:
         for step in steps:
@@ -155,12 +248,33 @@ class Play:
         options: list[Any] = [undo_of(step)] if step.undo else []
         if step.declared:
             options.append(DECLARATIONS[step.declared])
-        if step.currency:
+        if step.order.deed == "transfer":
+            receipt = await pawl.act_on(step.name, send, Order("transfer", what, self.sums[what]), *options)
+        elif step.currency:
             receipt = await pawl.act_on(step.name, send_priced, PricedOrder(**asdict(step.order)), *options)
         else:
             receipt = await pawl.act_on(step.name, send_paged if step.paged else send, step.order, *options)
         if step.reads and receipt != what:
             raise pawl.Failure(f"{what} has the receipt {receipt}")
+
+    async def on_deposit(self, step: Step) -> None:
+        price = {"": Price, "renamed": RenamedPrice, "added": WiderPrice, "dropped": NarrowerPrice}[step.form]
+        self.sums[step.order.what] = sum_of(await pawl.receive(step.name, price))
+
+    async def on_quote(self, step: Step) -> None:
+        code: Any = {"": quote, "renamed": quote_renamed, "added": quote_wider}[step.form]
+        options = [DECLARATIONS[step.declared]] if step.declared else []
+        self.sums[step.order.what] = sum_of(await pawl.act_on(step.name, code, step.order, *options))
+
+    async def on_sell(self, step: Step) -> None:
+        undo = pawl.undo(REFUNDS[step.order.what.split(".")[0]])
+        if step.form:
+            await pawl.act_on(step.name, sell_discounted, DiscountedSale(step.order, step.order.sum - PRICE), undo)
+        else:
+            await pawl.act_on(step.name, sell, Sale(step.order), undo)
+
+    async def on_reject(self, step: Step) -> None:
+        raise pawl.Failure("the order is not valid")
 
     async def on_wait(self, step: Step) -> None:
         await pawl.receive(step.name, bool)
@@ -210,8 +324,11 @@ class Play:
     async def on_retrying(self, step: Step) -> None:
         try:
             await self.block(step.blocks[0])
-        except Refused as error:
-            raise pawl.Retry("refused", after=3600) from error
+        except Exception as error:
+            # In edition 2 a refusal that follows saved progress, or a try without an answer, is no Refused.
+            if isinstance(error, Refused) or (pawl.outcome_unknown(error) and not isinstance(error, pawl.PawlError)):
+                raise pawl.Retry("refused", after=3600) from error
+            raise
 
     async def on_bug(self, step: Step) -> None:
         try:
@@ -235,7 +352,7 @@ class Play:
             await self.block(step.blocks[0])
 
 
-@pawl.workflow(checked=True, keep=timedelta(days=20000))
+@pawl.workflow(checked=CHECKED, keep=timedelta(days=20000), was={"now *": "*"})
 async def life(leg: Leg) -> list[str]:
     code, play = PROGRAMS[leg.id], Play(leg.books)
     await play.block(code[leg.number])
@@ -245,6 +362,6 @@ async def life(leg: Leg) -> list[str]:
 
 
 if __name__ == "__main__":
-    pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel)
+    pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, *REFUNDS.values())
     print("the player is ready", flush=True)
     pawl.wait()
