@@ -60,7 +60,11 @@ func (c *Conflict) Difference() string {
 	case Renamed:
 		return fmt.Sprintf("%v has happened, and the code has the new step %q in its place", c.Step, c.other)
 	case MayBeReplaced:
-		return fmt.Sprintf("%v has happened before a redo, and the new step %q may do the same work, since a dry pass does not come to the kept step", c.Step, c.other)
+		happened := "has happened"
+		if !c.Step.keepsEffect {
+			happened = "may have happened"
+		}
+		return fmt.Sprintf("%v %s before a redo, and the new step %q may do the same work, since a dry pass does not come to the kept step", c.Step, happened, c.other)
 	}
 	return fmt.Sprintf("%v has happened, but the code no longer reaches it", c.Step)
 }

@@ -23,7 +23,8 @@ func (r *Run) KeptAhead() []*Step {
 // Number identifies a step in all replays of its run.
 func (s *Step) Number() int { return s.number }
 
-// Replaceable returns the steps of KeptAhead that keep their effects, and that the code may have replaced since it has run them.
+// Replaceable returns the steps of KeptAhead that keep their effects, and that the code may have replaced since it has run them. In
+// edition 2 that includes the actions and calls in doubt, whose keys protect only a step with their name.
 func (r *Run) Replaceable() (list []*Step) {
 	if len(r.KeptAhead()) == 0 {
 		return nil
@@ -33,7 +34,7 @@ func (r *Run) Replaceable() (list []*Step) {
 		turned = turned || p.from > 0 && p.isRecent
 	}
 	for _, s := range r.kept {
-		if s.keepsEffect && (turned || r.Checked && s.release != r.Version || r.Strict && r.Version == "") {
+		if (s.keepsEffect || r.Strict && s.Kind <= Call) && (turned || r.Checked && s.release != r.Version || r.Strict && r.Version == "") {
 			list = append(list, s)
 		}
 	}

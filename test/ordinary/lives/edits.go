@@ -69,10 +69,13 @@ func (m *maker) edited() *Life {
 	m.Code, m.unlocksIn = make([]Code, Tour), []int{0, 1, 2, 3, 4, 5}
 	m.before, m.behind, m.further = e.written(0), e.written(1), e.written(2)
 	m.finish()
-	m.Guessed = !m.Strict && slices.ContainsFunc(m.Code, func(c Code) bool { return c.readSteps() != m.Code[0].readSteps() })
-	m.Doubtful = m.Guessed || !m.Strict && m.CancelUnder > 0                                         // edition 1 ends a canceled run whose replay differs
-	_, rejects := Code(slices.Concat(m.Code...)).Find(func(s Step) bool { return s.Verb == Reject }) // to accept that would fail the run
-	m.Accepts = m.Strict && m.CancelUnder == 0 && !rejects && m.toss()
+	_, rejects := Code(slices.Concat(m.Code...)).Find(func(s Step) bool { return s.Verb == Reject })
+	mayMatter := func(s Step) bool {
+		return s.Reads || s.Verb == Child || s.Name == Gate || rejects && s.Order.Deed != ""
+	}
+	m.Guessed = !m.Strict && slices.ContainsFunc(m.Code, func(c Code) bool { return c.outline(mayMatter) != m.Code[0].outline(mayMatter) })
+	m.Doubtful = m.Guessed || !m.Strict && m.CancelUnder > 0           // edition 1 ends a canceled run whose replay differs
+	m.Accepts = m.Strict && m.CancelUnder == 0 && !rejects && m.toss() // to accept a validation would fail the run
 	return &m.Life
 }
 
@@ -195,10 +198,10 @@ func (p piece) withFirst(suits func(Step) bool, edit func(*Step)) piece {
 	}
 }
 
-// readSteps describes the steps whose results the code reads, with their places among the gates.
-func (c Code) readSteps() (text string) {
+// outline lists the steps for which f is true.
+func (c Code) outline(f func(Step) bool) (text string) {
 	for s := range walk(c, func(Step) bool { return true }) {
-		if s.Reads || s.Verb == Child || s.Name == Gate {
+		if f(s) {
 			text += fmt.Sprintln(s.Name, s.Order)
 		}
 	}

@@ -137,7 +137,7 @@ type Life struct {
 
 	// Doubtful says that the code leaves Pawl a doubt, so that a wrong world passes if Pawl reports it.
 	Doubtful bool
-	// Guessed says that edition 1 runs a new step without a proof, to learn its result. The run may then fit no release.
+	// Guessed says that edition 1 runs a new step without a proof, to learn its result or whether an error is due to it. The run may then fit no release.
 	Guessed bool
 	// Unaided says that no operator resumes the run, since it must go on by itself when a release fits.
 	Unaided bool

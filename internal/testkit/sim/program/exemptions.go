@@ -21,13 +21,14 @@ const (
 	purgedState       Exemption = "purged"
 	ranAhead          Exemption = "ran ahead"
 	redoneInOtherCode Exemption = "redone in other code"
+	redoneInDoubt     Exemption = "redone in doubt"
 	lostEarlyBegin    Exemption = "lost early begin"
 	untracedRestore   Exemption = "untraced restore"
 )
 
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
-	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, lostEarlyBegin, untracedRestore,
+	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInDoubt, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

@@ -304,7 +304,7 @@ func (w *world) resume(most int) error {
 // resumeOrSkip resumes a parked invocation. If the list advises to skip it, the resume must be refused.
 func (w *world) resumeOrSkip(in *engine.Info) error {
 	ctx, op, id := context.Background(), w.life.checker.Operator(), in.Request.ID
-	skips := strings.Contains(in.Why, "skip it")
+	skips := strings.Contains(in.Why, "twice: skip it")
 	w.mu.Lock()
 	v := w.invocation(id)
 	if !skips && !strings.Contains(in.Why, "a resume only ends it") {

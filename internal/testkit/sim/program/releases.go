@@ -91,7 +91,7 @@ func (w *world) checkStops() error {
 			v.unfit = [builds]bool{}
 			continue
 		}
-		if _, differs := in.Outcome.Failure.DiffersAt(); !differs {
+		if _, differs := in.Outcome.Failure.DiffersAt(); !differs || !w.p.promisesToGoOn() {
 			continue
 		}
 		mayFitAnother := false
@@ -104,6 +104,13 @@ func (w *world) checkStops() error {
 		}
 	}
 	return err
+}
+
+// promisesToGoOn is false where edition 1 needs an operator: without versions, and if it runs an added step that may be the cause of
+// an error before the open wait.
+func (p *Program) promisesToGoOn() bool {
+	validates := func(s Script) bool { return slices.Contains(slices.Concat(s.Changes[:]...), AddValidation) }
+	return p.isStrict() || p.Versions != NoVersions && !slices.ContainsFunc(p.Scripts, validates)
 }
 
 // settledBuilds says for each build whether it has hosted the workflow for some time. mu is held.
@@ -138,6 +145,13 @@ func ordersSecondCharge(plan *engine.RedoPlan) bool {
 	return slices.ContainsFunc(plan.Steps, func(s engine.RedoStep) bool { return s.Fate == engine.RedoReport && editedName.MatchString(s.Name) })
 }
 
+// isRedoneInDoubt reports whether edition 1 has paid a debt under two names after a redo, and one of the charges has had no answer.
+func (c *checker) isRedoneInDoubt(x, y *charge) bool {
+	v := x.by[0]
+	inDoubt := slices.Contains(v.open, x.key) || slices.Contains(v.open, y.key) || v.cut
+	return c.exempt(redoneInDoubt, v.id, !c.p.isStrict() && v.redone && inDoubt)
+}
+
 // checkReleases checks that no stretch has paid a debt twice. A report is no excuse.
 func (c *checker) checkReleases() {
 	standing := map[string]*charge{}
@@ -146,7 +160,7 @@ func (c *checker) checkReleases() {
 		if !editedName.MatchString(x.debt) || !x.stands() {
 			continue
 		}
-		if first := standing[x.debt]; first != nil {
+		if first := standing[x.debt]; first != nil && !c.isRedoneInDoubt(first, x) {
 			c.wrong("a release: %s and %s have both paid the debt %s", first.name, x.name, x.debt)
 		}
 		standing[x.debt] = x
