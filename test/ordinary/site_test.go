@@ -17,6 +17,8 @@ type rollout struct {
 	name     string
 	versions [lives.Tour]string
 	editions [lives.Tour]int // zero stands for edition 1
+	// newer is the command of the player for edition 2, in a language whose edition is fixed when it is compiled.
+	newer    []string
 	postgres bool
 	// sideBySide keeps the first release up until the last one has joined.
 	sideBySide bool
@@ -100,10 +102,14 @@ func (s *site) deploy(release int) {
 }
 
 func (s *site) start(release int) {
+	command := s.command
+	if s.newer != nil && s.rollout.editions[release] == 2 {
+		command = s.newer
+	}
 	player, err := spawn.Start("the player", []string{
 		fmt.Sprint("LIVES=", s.url, "/", release), "PAWL_ENGINE=" + s.engine, "PAWL_APP=lives", "PAWL_APP_VERSION=" + s.versions[release],
 		fmt.Sprint("LIVES_EDITION=", s.rollout.editions[release]), "PAWL_SUSPEND_AFTER=" + *suspendAfter, "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
-	}, s.command[0], s.command[1:]...)
+	}, command[0], command[1:]...)
 	succeeds(s.t, err)
 	s.players[release] = player
 	if *only != "" {

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import pawl.*;
 
-/** Hosts the lives of package lives. serve.go describes the world's interface. */
+/** Hosts the lives of package lives. serve.go describes the world's interface. For edition 2 the test compiles a copy with that annotation. */
 public class Player {
   record Order(String deed, String what, int sum) {}
 
@@ -111,7 +111,6 @@ public class Player {
   }
 
   public static void main(String[] args) throws IOException {
-    if ("2".equals(System.getenv("LIVES_EDITION"))) Pawl.edition(2);
     programs = new ObjectMapper().readValue(fetch(null), new TypeReference<>() {});
     Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class);
     System.out.println("the player is ready");
