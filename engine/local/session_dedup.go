@@ -204,7 +204,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	if !r.ID.Derived() {
 		return nil
 	}
-	if p := f.Requests[r.ID]; p != nil {
+	if p := f.Requests[r.ID]; p != nil && !(r.Nested() && hasAnswered(p, sender)) {
 		k.skip[i] = true
 		return k.join(f, p, r, finger, sender)
 	}
@@ -243,6 +243,16 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	}
 	k.answer(r, l.Outcome, l.At)
 	return nil
+}
+
+// hasAnswered reports whether p is a call that has answered its caller, which may be nil, and that an operator has resumed since.
+// A replay of the caller must get the recorded answer, since its later steps depend on that.
+func hasAnswered(p, caller *flow.Pending) bool {
+	if caller == nil || p.Parent == caller || p.Status == flow.Parked {
+		return false
+	}
+	kept := caller.KeptOf(p.Request.ID)
+	return kept != nil && kept.Outcome != nil
 }
 
 // join handles a request whose invocation has not ended, or is kept.

@@ -156,6 +156,9 @@ func (c *Checker) joins(a spec.Attempt, callee spec.ID) error {
 	if slices.Contains(c.s.Process(a).Calls, callee) {
 		return nil
 	}
+	if q := c.s.Request(callee); q != nil && q.Kind == spec.Tell && c.resumed[callee] != nil {
+		return nil // the call was parked and is resumed as a tell, so its caller only reads the earlier answer
+	}
 	for _, list := range [][]spec.Message{c.s.F, c.s.Kept} {
 		for _, m := range list {
 			if m.ID == callee && m.Once && m.Return == a.ID {

@@ -1,12 +1,15 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"hash/fnv"
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/pawl-go/pawl/engine"
 )
 
 // bank is the world outside of Pawl. It honours idempotency keys, and knows which charges stand for each debt.
@@ -147,12 +150,26 @@ func (w *world) linger(ctx context.Context, d time.Duration) error {
 	}
 }
 
+// stoodInFor returns the resumed call whose result a repetition has taken without running any code, or nil. mu is held.
+func (w *world) stoodInFor(repetition string) *invocation {
+	id, err := engine.ParseID(repetition)
+	if v := w.invocations[repetition]; err != nil || v != nil && v.began {
+		return nil
+	}
+	for _, v := range w.resumedCalls {
+		if v.once == id.Hi && !v.undone && !v.returnedAt.IsZero() {
+			return v
+		}
+	}
+	return nil
+}
+
 // refund cancels the key of an action, or all keys that a call or a delegate with that id has sent.
 func (w *world) refund(of string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.note("the bank cancels %s", of)
-	whole := w.invocations[of]
+	whole := cmp.Or(w.stoodInFor(of), w.invocations[of])
 	if whole == nil {
 		w.bank.of(of).refunded, w.bank.of(of).undoSent = true, true
 		return

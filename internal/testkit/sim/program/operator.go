@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -308,7 +309,12 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	w.mu.Lock()
 	v := w.invocation(id)
 	if !skips && !strings.Contains(in.Why, "a resume only ends it") {
-		v.renews(true)
+		if v.renews(true); strings.Contains(in.Why, "has cleaned up with") { // its retry has dropped the wait that made a refusal final
+			maps.DeleteFunc(v.way, func(_ string, s *sight) bool { return s.failed })
+		}
+		if v.once != 0 {
+			w.resumedCalls = append(w.resumedCalls, v)
+		}
 		v.returnedAt = time.Time{}
 		v.parked, v.above, v.failures = v.parked || v.above != nil || !v.deadline.IsZero(), nil, map[int]int{}
 	}

@@ -220,6 +220,7 @@ func TestRareSeeds(t *testing.T) {
 		"a dying component records a failed attempt":        {program.WithProgress(withLives(5039)), program.Record},
 		"a branch announces an action that is withdrawn":    {program.WithFinallys(withEverything(program.RandomWorkflows(2446))), program.Record},
 		"a branch interrupts the tries of a clean-up":       {program.WithFinallys(withEverything(program.RandomWorkflows(5578))), program.Record},
+		"a run is resumed beside its parked call":           {program.WithEdition(program.WithProgress(withLives(95))), program.Record},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 		"a repetition is canceled by force in its action":   {program.WithFinallys(program.WithHabits(program.RandomBooks(7549))), program.Record},
 		"a child ends at the deadline of its parent":        {program.WithProgress(program.WithReplies(program.WithFinallys(withEverything(program.RandomWorkflowTwin(688))))), program.RunTwins},
