@@ -44,7 +44,7 @@ func (l *Life) FailsAfter(o Order) bool {
 	return isFunction
 }
 
-// Choose notes that the operator has accepted a plan with the names of some steps. What becomes of their debts is the operator's choice.
+// Choose notes that the operator has accepted a plan with the names of some steps. A fault in their debts is then the operator's choice.
 func (w *World) Choose(l *Life, steps []string) {
 	for s := range walk(slices.Concat(l.Code...), func(Step) bool { return true }) {
 		if slices.Contains(steps, s.Name) || slices.Contains(steps, strings.TrimPrefix(s.Name, Renamed)) {
