@@ -16,7 +16,7 @@ func (e *Engine) checkShelf(ctx context.Context) error {
 	defer stop()
 	s, err := e.sys.Shelf(ctx)
 	if err != nil {
-		return nil //nolint:nilerr // a shelf that is away shows nothing
+		return nil // a shelf that is away shows nothing
 	}
 	defer s.Close()
 	if files, err := s.Files(ctx); err == nil && len(files) == 0 {
