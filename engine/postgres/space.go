@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -27,10 +28,10 @@ func (d *database) disk(ctx context.Context, conn *pgx.Conn) (engine.Finding, er
 	if err != nil {
 		return engine.Finding{}, err
 	}
-	var untried string
+	var untried strings.Builder
 	for _, t := range spaces {
 		if !t.Usable {
-			untried += fmt.Sprintf("; to find out whether %s is full, the role needs GRANT CREATE ON TABLESPACE %[1]s", t.Name)
+			fmt.Fprintf(&untried, "; to find out whether %s is full, the role needs GRANT CREATE ON TABLESPACE %[1]s", t.Name)
 		} else if code(t.spill(ctx, conn)) == codeDiskFull {
 			return engine.Found("space", engine.Warning, "the disk of PostgreSQL is full in the tablespace %s, so the keeper cannot write and callers wait: "+
 				"free space there, and look for unused slots in pg_replication_slots", t.Name), nil
@@ -43,7 +44,7 @@ func (d *database) disk(ctx context.Context, conn *pgx.Conn) (engine.Finding, er
 	if slots != "" {
 		return engine.Found("space", engine.Warning, "unused replication slots keep WAL until the disk is full: %s; drop them with pg_drop_replication_slot", slots), err
 	}
-	return engine.Found("space", engine.Fine, "the tables take %s; watch the free space on the server, which SQL does not show%s", size, untried), err
+	return engine.Found("space", engine.Fine, "the tables take %s; watch the free space on the server, which SQL does not show%s", size, untried.String()), err
 }
 
 // spill has the server write a temporary file of about 1 MiB into the tablespace. That needs no WAL, for lack of which the server would stop.

@@ -91,7 +91,7 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	}
 	canceled := saved.Mark != nil
 	if first.strict && len(first.met) == 0 && first.misfit != nil && first.misfit.conflict != nil { // the first new step may be the conflict
-		return first.misfit.judgement(), nil
+		return first.misfit.judgement(), nil //nolint:nilerr // the conflict is the judgement
 	}
 	if len(first.met) == 0 || canceled && (first.fits || !first.strict && !(first.checked && saved.Untried)) {
 		j := judgement{Forecast: first.result(), admitted: slices.Concat(first.met, first.unjudged), admitsAll: canceled}
@@ -106,7 +106,7 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 		return lacksPatch(&newer[0], first.met[0].name), nil
 	}
 	if first.renamedBack != nil {
-		return misfitOf(first.renamedBack).judgement(), nil
+		return misfitOf(first.renamedBack).judgement(), nil //nolint:nilerr // the conflict is the judgement
 	}
 	if first.fits {
 		return x.added(first), nil

@@ -98,8 +98,10 @@ func (d *differences) addedTo(message string, named []string) string {
 		title string
 		names []string
 	}{
-		{"New steps that would run", d.Runs}, {"Changed steps", d.Changed},
-		{"Steps that have happened, and are no longer reached", d.Abandons}, {"Steps that have happened, and may no longer be reached", d.Unproven},
+		{"New steps that would run", d.Runs},
+		{"Changed steps", d.Changed},
+		{"Steps that have happened, and are no longer reached", d.Abandons},
+		{"Steps that have happened, and may no longer be reached", d.Unproven},
 	} {
 		if len(list.names) > 0 {
 			message += ". " + list.title + ": " + counted(list.names)

@@ -38,7 +38,7 @@ func InCluster(ctx context.Context, c Config) (bool, error) {
 	c.Cluster = true
 	cluster, err := Open(c)
 	if err != nil {
-		return false, nil //nolint:nilerr // the URL has an option that only the client of a single server takes
+		return false, nil // the URL has an option that only the client of a single server takes
 	}
 	defer cluster.Close()
 	ctx, stop := context.WithTimeout(ctx, announcedWait)

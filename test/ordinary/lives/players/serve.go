@@ -45,7 +45,7 @@ func Serve() error {
 	}
 	defer app.Close()
 
-	checked := []pawl.TypeOption{pawl.Checked()} //nolint:staticcheck // edition 1 needs it
+	checked := []pawl.TypeOption{pawl.Checked()}
 	if os.Getenv("LIVES_EDITION") == "2" {
 		pawl.Edition(app, 2)
 		checked = nil
