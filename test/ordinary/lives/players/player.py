@@ -268,10 +268,9 @@ class Play:
 
     async def on_sell(self, step: Step) -> None:
         undo = pawl.undo(REFUNDS[step.order.what.split(".")[0]])
-        if step.form:
-            await pawl.act_on(step.name, sell_discounted, DiscountedSale(step.order, step.order.sum - PRICE), undo)
-        else:
-            await pawl.act_on(step.name, sell, Sale(step.order), undo)
+        code: Any = sell_discounted if step.form else sell
+        sale = DiscountedSale(step.order, step.order.sum - PRICE) if step.form else Sale(step.order)
+        await pawl.act_on(step.name, code, sale, undo)
 
     async def on_reject(self, step: Step) -> None:
         raise pawl.Failure("the order is not valid")
