@@ -37,12 +37,12 @@ func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) 
 	case inv.Status == engine.StatusRetrying && !moves(inv):
 		o.note(l.Name, "OPERATOR retries: %s", inv.LastError)
 		_, err = o.api.TryNow(ctx, inv.ID)
+	case (inv.Status == engine.StatusFailed || quotesRefusal(inv)) && mended && l.RedoFrom != "":
+		o.with(l.Name, func(w *lives.World) { w.Mended = true })
+		err = o.redo(ctx, l, v1.Redo{IDs: []string{inv.ID}, From: l.RedoFrom})
 	case inv.Status == engine.StatusParked && mended && (!o.resumed[inv.ID+inv.Why] || asksForRepeats(inv)):
 		err = o.resume(ctx, l, inv)
 		o.resumed[inv.ID+inv.Why] = unlessOver(err) == nil
-	case inv.Status == engine.StatusFailed && mended && l.RedoFrom != "":
-		o.with(l.Name, func(w *lives.World) { w.Mended = true })
-		err = o.redo(ctx, l, v1.Redo{IDs: []string{inv.ID}, From: l.RedoFrom})
 	default:
 		return false, nil
 	}
@@ -64,6 +64,11 @@ func (o *operator) accept(ctx context.Context, l *lives.Life, inv v1.Invocation)
 
 // asksForRepeats reports whether the message of a parked run asks for the steps that its clean-up has taken back.
 func asksForRepeats(inv v1.Invocation) bool { return strings.Contains(inv.Why, "--repeat") }
+
+// quotesRefusal reports whether a run is parked by a refusal that has followed a kill. Such an error is in doubt, and so is no Failure.
+func quotesRefusal(inv v1.Invocation) bool {
+	return inv.Status == engine.StatusParked && strings.Contains(inv.Why, "was then refused")
+}
 
 func (o *operator) resume(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
 	o.note(l.Name, "OPERATOR reads: %s", inv.Why)
