@@ -14,7 +14,7 @@ import (
 //		pawl.RegisterWorkflow(app, Order, order)
 //	}
 //
-// Write new programs for edition 2, in which Pawl stops wherever it cannot know what is right:
+// Use edition 2 for new programs. If Pawl cannot verify that a step is safe, it parks the invocation:
 //
 //   - A run is parked, with its results and undos, if a replay is not shown to fit its record. So is any invocation that panics
 //     after a step with an undo.

@@ -2,8 +2,8 @@ package engine
 
 import "slices"
 
-// Edition names the rules for which a program is written. In edition 1 Pawl goes on where it cannot know what is right, and reports
-// afterwards. In edition 2 it stops.
+// Edition selects the rules for a program's replays and errors. If Pawl cannot verify that a step is safe, edition 1 runs the step and
+// reports the problem afterwards, and edition 2 parks the invocation.
 //
 // A run has an edition too: the highest under which an attempt has recorded anything. The rules of a replay follow the run, and
 // those of an action's errors follow the code. The zero value stands for a build that knows no editions, which has the rules of edition 1.

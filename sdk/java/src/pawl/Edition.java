@@ -10,7 +10,7 @@ import java.lang.annotation.RetentionPolicy;
  * then holds for the packages below too. On a class it holds for the nested classes and the subclasses. So tests, {@link Pawl#check} and
  * production have the same rules. All classes that a process hosts must have the same edition.
  *
- * <p>Write new programs for edition 2, in which Pawl stops wherever it cannot know what is right:
+ * <p>Use edition 2 for new programs. If Pawl cannot verify that a step is safe, it parks the invocation:
  *
  * <ul>
  *   <li>A run is parked, with its results and undos, if a replay is not shown to fit its record. So is an invocation that has undos and

@@ -9,7 +9,7 @@ let firstDefined: string | undefined
  * Declares the rules for which the program is written. Call it above the first workflow, in the module that defines it, so that
  * tests, `check` and production have the same rules. Several modules may repeat the call.
  *
- * Write new programs for edition 2, in which Pawl stops wherever it cannot know what is right:
+ * Use edition 2 for new programs. If Pawl cannot verify that a step is safe, it parks the invocation:
  *
  * - A run is parked, with its results and undos, if a replay is not shown to fit its record. So is an invocation that has
  *   undos and ends with an unexpected exception.
