@@ -180,6 +180,9 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if attempt.c.rehearsal != nil {
 		return a.neverBegin(ctx)
 	}
+	if a.unexpected == noTryLeft {
+		return a.park(errOfLastTry)
+	}
 	if time.Until(next) > 0 {
 		if err := a.sleep(ctx, true); err != nil {
 			return err

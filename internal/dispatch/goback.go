@@ -67,7 +67,7 @@ func (r *Run) goBack(kind replay.Kind, name string) error {
 		r.c.mu.Unlock()
 		return err
 	}
-	err = r.replay.GoBack(kind, r.recordedName(kind, name), r.attempt.e.canceled() != nil)
+	err = r.replay.GoBack(kind, r.recordedName(kind, name), r.attempt.e.canceled() != nil, r.c.rehearsal != nil)
 	doubt, _ := errors.AsType[*replay.CleanedUp](err)
 	reports := doubt != nil && !doubt.Parks
 	if err != nil && !reports {

@@ -3,6 +3,7 @@ package dispatch
 import (
 	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -61,15 +62,27 @@ const LogParkingError = "parks"
 // Unexpected is Failed for an error that edition 2 does not take for a refusal, and that no rule has tried again. It returns nil when the
 // next try may run. After the last try, and after a misuse of Pawl, it ends the attempt and parks the invocation. The action stays in doubt.
 func (a *Action) Unexpected(ctx context.Context, b *Backoff, cause *engine.Failure) error {
-	attempt, c := a.attempt, a.attempt.c
 	a.unexpected++
 	if isLast := b.spent(a.Try()) || b.Attempts == 0 && a.unexpected >= unexpectedTries; !isLast && !isMistake(cause) {
-		return a.Again(ctx, cause, c.backoffWait(b, a.Try()-a.named))
+		return a.Again(ctx, cause, a.attempt.c.backoffWait(b, a.Try()-a.named))
 	}
-	cause = cause.Shortened(briefFailure / 4)
+	cause, a.unexpected = cause.Shortened(briefFailure/4), noTryLeft
 	if err := a.recordTry(cause, 0, false); err != nil {
 		return err
 	}
+	return a.park(cause)
+}
+
+// noTryLeft is the recorded number of unexpected errors after the try that parks. Only a resume, which drops that record, allows another
+// try. An attempt after a crash or a cancel parks the invocation again.
+const noTryLeft = math.MaxInt32
+
+// errOfLastTry stands for the recorded error of that try, which a later attempt does not get.
+var errOfLastTry = &engine.Failure{Message: "the history of the invocation has the error"}
+
+// park ends the attempt, and parks the invocation with the error of the action's last try.
+func (a *Action) park(cause *engine.Failure) error {
+	attempt, c := a.attempt, a.attempt.c
 	f := &engine.Failure{Causes: []*engine.Failure{cause}, Message: fmt.Sprintf("the action %q has failed in try %d, and may have happened: %s. "+
 		"Remove the cause and resume, which tries again with the same key. If this error says that nothing has happened, declare it as a refusal",
 		a.name, a.tries, cause.Text())}

@@ -128,11 +128,15 @@ func (c *CleanedUp) Error() string {
 // GoBack is called before the code begins a step. It returns ErrAgain if the run has gone back, and a *CleanedUp if it cannot.
 // A crash may have come between a clean-up and its mark, so a run also goes back over unmarked clean-ups if it can.
 // A canceled run begins no step, so its clean-ups are still right, and it only goes on before them.
-func (r *Run) GoBack(kind Kind, name string, canceled bool) error {
+// An added step is proven first, and in a dry pass it is judged by the record as it is: code that does not fit must not change the record.
+func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
 	steps, last := r.cleanUps, lastOf(r.cleanUps)
 	marked := last.traits&unwound != 0
 	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }
 	if !slices.ContainsFunc(steps, isAhead) || r.findsRecord(kind, name, marked) {
+		return nil
+	}
+	if !canceled && r.isAddedBeforeCleanUps(kind, name) && (isDry || r.needsProof(kind, name)) {
 		return nil
 	}
 	if r.cleanUps = nil; canceled {
@@ -154,6 +158,12 @@ func (r *Run) GoBack(kind Kind, name string, canceled bool) error {
 	r.setTraits(last, last.traits&^(unwound|asked))
 	r.waive(steps)
 	return c
+}
+
+// isAddedBeforeCleanUps reports whether a step has no record, while the replay has other records than the last clean-ups before it.
+func (r *Run) isAddedBeforeCleanUps(kind Kind, text string) bool {
+	n, next := r.names[nameKey{kind.String(), text}], r.Unreached()
+	return next != nil && !slices.Contains(r.cleanUps, next) && (n == nil || !slices.ContainsFunc(n.records, func(s *Step) bool { return !s.begin.done }))
 }
 
 // waive moves the frontier before some steps.

@@ -138,7 +138,7 @@ func (o *operator) judge() {
 			byKind[kind][verdicts[i]]++
 		}
 		if !verdicts[i].Passes(l) {
-			o.t.Errorf("%s %v, %s, is %s: %s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i])
+			o.t.Errorf("%s %v, %s, is %s: %s\n%s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i], o.worldLog(l))
 		}
 		if l.Style == lives.Taught && verdicts[i] == lives.Right {
 			o.checkReplies(l)
@@ -163,6 +163,11 @@ func (o *operator) story(l *lives.Life) string {
 			fmt.Fprintf(&text, "release %d:%s\n", release, code)
 		}
 	}
-	o.with(l.Name, func(w *lives.World) { text.WriteString(strings.Join(w.Log, "\n")) })
-	return text.String()
+	return text.String() + o.worldLog(l)
+}
+
+// worldLog returns what has happened in the world of a life. A failure prints it, since the timing of a life does not repeat.
+func (o *operator) worldLog(l *lives.Life) (text string) {
+	o.with(l.Name, func(w *lives.World) { text = strings.Join(w.Log, "\n") })
+	return text
 }

@@ -43,7 +43,7 @@ func (o *operator) checkStops() {
 	for l, outcome := range outcomes {
 		o.note(l.Name, "the run is %s: %s", outcome.Status, outcome.Why)
 		if isNeedless(l) {
-			o.t.Errorf("%s %v, %s, is stopped under release %d, which fits: %s", l.Name, l.Kinds, l.Style, o.release, outcome.Why)
+			o.t.Errorf("%s %v, %s, is stopped under release %d, which fits: %s\n%s", l.Name, l.Kinds, l.Style, o.release, outcome.Why, o.worldLog(l))
 		}
 		if outcome.Status != string(engine.StatusParked) {
 			o.fitted[l.Name] = o.codesUp(l)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -171,9 +172,37 @@ func TestReadNamesASilentShard(t *testing.T) {
 	}
 	s := newSite(t, 3)
 	s.sessions[2] = away{Session: s.sessions[2]}
-	for _, path := range []string{"/v1/components", "/v1/health/ready"} {
-		if body, _ := io.ReadAll(s.serve().open(path, http.StatusServiceUnavailable)); !strings.Contains(string(body), "shard 2: ") {
-			t.Errorf("%s: %s", path, body)
-		}
+	if body, _ := io.ReadAll(s.serve().open("/v1/components", http.StatusServiceUnavailable)); !strings.Contains(string(body), "shard 2: ") {
+		t.Errorf("the error is %s", body)
+	}
+}
+
+// recording is a shard that is ready at once, however slow the machine is.
+type recording struct{ engine.Session }
+
+type recordingOperator struct{ engine.Operator }
+
+func (r recording) Operator() engine.Operator { return recordingOperator{r.Session.Operator()} }
+
+func (recordingOperator) Ready(context.Context) error { return nil }
+
+// A process is ready while any shard records, and names the shards that hang.
+func TestReadinessNamesASilentShard(t *testing.T) {
+	s := newSite(t, 3)
+	ready := func(sessions ...engine.Session) *httptest.ResponseRecorder {
+		w, shards := httptest.NewRecorder(), &site{t: t, sessions: sessions}
+		synctest.Test(t, func(t *testing.T) {
+			handler := v1.New(v1.Config{Runtime: viewer{session: viewed{sessions[0], shards}}})
+			handler.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/v1/health/ready", nil))
+		})
+		return w
+	}
+	w := ready(recording{s.sessions[0]}, recording{s.sessions[1]}, away{Session: s.sessions[2]})
+	if w.Code != http.StatusOK || w.Header().Get(v1.HeaderMissingShards) != "2" {
+		t.Errorf("status %d with the headers %v: %s", w.Code, w.Header(), w.Body)
+	}
+	w = ready(away{Session: s.sessions[0]}, away{Session: s.sessions[1]})
+	if w.Code != http.StatusServiceUnavailable || !strings.Contains(w.Body.String(), "shard 0: ") {
+		t.Errorf("while all shards hang, status %d: %s", w.Code, w.Body)
 	}
 }

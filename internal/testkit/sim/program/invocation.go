@@ -153,6 +153,9 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
 	v := w.place(req)
 	w.noteRenewal(v, req)
+	if v.nested && v.above != nil && req.Caller == nil { // it has answered that it is parked, and a release has resumed it: see resumeOrSkip
+		v.parked, v.above = true, nil
+	}
 	if v.returnedAt = (time.Time{}); v.name != "" {
 		return v
 	}

@@ -94,6 +94,7 @@ type Program struct {
 	Causes     bool      // the order of its tells is checked: see RandomCauses
 	SlowShelf  bool      // with Keepers: the shelf takes time, and the cache is tiny
 	LastCrash  bool      // the process dies once more when all has drained
+	MostSteps  int       // bounds the schedule; 0 for the default. A smaller program that never ends would slow down Shrink
 
 	Lapses bool // it runs again after the end of Keep, and after a restore: see WithLapses
 

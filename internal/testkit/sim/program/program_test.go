@@ -321,6 +321,7 @@ type runner func(*testing.T, *program.Program) *program.Result
 func report(t *testing.T, test string, p *program.Program, r *program.Result, run runner) {
 	t.Helper()
 	kind := r.Err.Error()[:min(6, len(r.Err.Error()))] // such as "rule 3"
+	p.MostSteps = 2*r.Steps + 100
 	small := program.Shrink(p, *shrinks, func(p *program.Program) bool {
 		err := run(t, p).Err
 		return err != nil && strings.HasPrefix(err.Error(), kind)

@@ -65,8 +65,8 @@ func (w *world) schedule() error {
 			}
 			continue
 		}
-		if w.res.Steps++; w.res.Steps > mostSteps {
-			return fmt.Errorf("no end after %d steps; next %v", mostSteps, held[0].Point)
+		if w.res.Steps++; w.res.Steps > cmp.Or(w.p.MostSteps, mostSteps) {
+			return fmt.Errorf("no end after %d steps; next %v", w.res.Steps-1, held[0].Point)
 		}
 		if w.p.Calm {
 			w.note("%v", w.first(held).Point)
