@@ -2,6 +2,8 @@ package engine
 
 import (
 	"context"
+	"encoding/json"
+	"slices"
 	"time"
 )
 
@@ -63,6 +65,49 @@ type RedoStep struct {
 	Fate RedoFate `json:"fate"`
 	// Choose is set if Pawl cannot know whether the step should happen again. It is the name for RedoChoices.
 	Choose string `json:"choose,omitempty"`
+	// Missing is true if the deployed code has not come to the step in a dry pass, so that the step is unlikely to run again.
+	Missing bool `json:"missing,omitempty"`
+}
+
+// Undecided returns the names that the plan and those of its children ask about, each once. A redo is refused unless there is none.
+func (p *RedoPlan) Undecided() (names []string) {
+	for _, s := range p.Steps {
+		if s.Fate == RedoAsks {
+			names = append(names, s.Choose)
+		}
+	}
+	for i := range p.Children {
+		names = append(names, p.Children[i].Undecided()...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// CodeUndeclared is the code of a cause of the failure that parks a run which would go back over undeclared steps.
+const CodeUndeclared = "undeclared_steps"
+
+// Asking returns a copy of f for which Undeclared returns some names.
+func (f *Failure) Asking(names []string) *Failure {
+	cause, marked := Fail(CodeUndeclared, ""), *f
+	cause.Detail, _ = json.Marshal(names[:min(len(names), mostUndeclared)]) // texts always encode
+	marked.Causes = append(slices.Clip(f.Causes), cause)
+	return &marked
+}
+
+// mostUndeclared bounds the names in a failure. The plan of a redo has all.
+const mostUndeclared = 10
+
+// Undeclared returns nil unless f, which may be nil, has parked a run until an operator makes RedoChoices for some steps.
+func (f *Failure) Undeclared() (names []string) {
+	if f == nil {
+		return nil
+	}
+	for _, c := range f.Causes {
+		if c.Is(CodeUndeclared) && json.Unmarshal(c.Detail, &names) == nil {
+			return names
+		}
+	}
+	return nil
 }
 
 // RedoFate says what a redo does with a step.
@@ -79,4 +124,5 @@ const (
 	RedoSameKey     RedoFate = "same_key"     // it may have happened, so it runs again with its keys
 	RedoKeepsAnswer RedoFate = "keeps_answer" // the question gets its answer again
 	RedoGoesOn      RedoFate = "goes_on"      // the delegate is not started anew: it is still open, or is resumed
+	RedoAsks        RedoFate = "asks"         // in edition 2: it is not declared, so the redo needs a choice for it
 )

@@ -29,6 +29,24 @@ func (f *Failure) DiffersAt() (step string, differs bool) {
 	return "", false
 }
 
+// codeFits is the code of a further cause of that failure. Its message is the release that has continued the run last.
+const codeFits = "fits_release"
+
+// Fitting returns a copy of f for which FittingRelease returns a version.
+func (f *Failure) Fitting(version string) *Failure {
+	marked := *f
+	marked.Causes = append(slices.Clip(f.Causes), Fail(codeFits, version))
+	return &marked
+}
+
+// FittingRelease returns the release that has continued a parked run last, or "" if there is none to name.
+func (f *Failure) FittingRelease() string {
+	if i := slices.IndexFunc(f.Causes, func(c *Failure) bool { return c.Is(codeFits) }); i >= 0 {
+		return f.Causes[i].Message
+	}
+	return ""
+}
+
 // UndoDigest stands for an undo that a run has on record, so that a replay can compare it with that of the present code.
 type UndoDigest struct {
 	_        struct{} `cbor:",toarray"`

@@ -272,6 +272,7 @@ func (c *checker) checkBooks() {
 			if slices.ContainsFunc(list[:i], func(y *charge) bool { return y.name == x.name }) {
 				c.wrong("rule 1: two charges stand for the action %s", x.name)
 			}
+			c.checkAsked(x, list[:i])
 			if x.undoDue && !c.reported[x.key] {
 				c.wrong("rule 3: %s has had no answer and stands, although an error above it has no doubt", x.name)
 			}

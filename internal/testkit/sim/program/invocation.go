@@ -51,6 +51,7 @@ type invocation struct {
 	sentAt  string            // the place at which a run has sent it, or empty
 	wasCall bool              // it has begun as a nested call
 	hasUndo bool              // it is a delegate with an undo
+	repeats []string          // the steps that an operator has chosen to repeat
 
 	build int // of its newest attempt
 	edited

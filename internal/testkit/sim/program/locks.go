@@ -84,11 +84,3 @@ func (w *world) checkLock(r *run, action string) {
 		w.failLocked("a run: %s begins the action %s without its lock", r.text(), action)
 	}
 }
-
-// redoChoices returns the choices for an operator's next redo.
-func (w *world) redoChoices() (c engine.RedoChoices) {
-	if w.p.Declares && w.choose.IntN(2) == 0 {
-		c.Keep = []string{"*.*", "charge*"} // all but the lock and the delegates
-	}
-	return c
-}

@@ -42,7 +42,7 @@ type tally struct {
 	met                               map[program.Change]int
 	failed                            bool
 	replies, batched, nextRuns        int
-	heldResults                       int
+	heldResults, choices              int
 	exempted                          map[program.Exemption]int
 }
 
@@ -56,7 +56,7 @@ func (c *tally) add(r *program.Result) {
 	c.lives += r.Lives
 	c.replies, c.batched, c.nextRuns = c.replies+r.Replies, c.batched+r.Batched, c.nextRuns+r.NextRuns
 	c.heldResults += r.HeldResults
-	c.redos += r.Redos
+	c.redos, c.choices = c.redos+r.Redos, c.choices+r.Choices
 	c.finallys += r.Holds
 	c.relocks += r.Relocks
 	c.renewals += r.Renewals
@@ -137,6 +137,7 @@ func TestLives(t *testing.T) {
 	}, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a lock that is taken again", c.relocks)
+	c.require(t, "a question about an undeclared step", c.choices)
 	c.require(t, "a try that begins with saved progress", c.resumptions)
 }
 

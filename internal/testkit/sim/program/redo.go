@@ -64,23 +64,27 @@ func (w *world) redo() error {
 			}
 		}
 	}
-	ctx, op := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: w.redoChoices()}), w.life.checker.Operator()
+	first := w.redoChoices()
 	for _, i := range w.choose.Perm(len(choices)) {
 		c := choices[i]
-		plan, err := op.PlanRedo(ctx, c.id, c.from)
-		if err != nil || !w.mayRedo(plan) || ordersSecondCharge(plan) {
-			continue
+		if ctx, plan, err := w.planAnswering(c.id, c.from, first); err == nil && w.mayRedo(plan) && !ordersSecondCharge(plan) {
+			w.redoAsPlanned(ctx, c.id, c.from, plan)
+			break
 		}
-		w.setFull(false)
-		err = op.Redo(ctx, c.id, c.from, plan.Digest) // it is refused if a component has the run
-		if w.note("an operator redoes %+v: %v", *plan, err); err == nil {
-			w.mu.Lock()
-			w.noteRedo(plan)
-			w.mu.Unlock()
-		}
-		break
 	}
 	return nil
+}
+
+// redoAsPlanned reports whether the redo is accepted. It is refused if a component has the run.
+func (w *world) redoAsPlanned(ctx context.Context, id engine.ID, from string, plan *engine.RedoPlan) bool {
+	w.setFull(false)
+	err := w.life.checker.Operator().Redo(ctx, id, from, plan.Digest)
+	if w.note("an operator redoes %+v: %v", *plan, err); err == nil {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.noteRedo(plan, plan.Choices.Repeat)
+	}
+	return err == nil
 }
 
 // mayRedo is false if code of a run is at a gate, which the redo would wait for. It is also false if a run has succeeded, or a
@@ -105,13 +109,13 @@ func (w *world) mayRedo(plan *engine.RedoPlan) bool {
 }
 
 // noteRedo lets a run take another way, and repeat the requests that the operator was shown. mu is held.
-func (w *world) noteRedo(plan *engine.RedoPlan) {
+func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 	id, _ := engine.ParseID(plan.ID) // the engine has written it
 	v := w.invocation(id)
 	if v.renews(true); plan.From != "" {
 		clear(v.way)
 	}
-	v.redone, v.wentBack, v.unfit = true, true, [builds]bool{}
+	v.redone, v.wentBack, v.unfit, v.repeats = true, true, [builds]bool{}, append(v.repeats, repeats...)
 	v.returnedAt, v.retries, v.failures = time.Time{}, false, map[int]int{}
 	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err == nil {
 		v.deadline = in.Request.Deadline()                                             // that of a failed run has ended with it
@@ -127,7 +131,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan) {
 	v.step = 0 // its step arrives anew: see noteLateCalls
 	w.res.Redos++
 	for i := range plan.Children {
-		w.noteRedo(&plan.Children[i])
+		w.noteRedo(&plan.Children[i], repeats)
 	}
 }
 

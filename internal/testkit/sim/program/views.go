@@ -40,6 +40,9 @@ func (w *world) checkViews() error {
 	if !slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Workflow }) {
 		return nil
 	}
+	if !w.viewsAreDue() {
+		return nil
+	}
 	ctx, op := context.Background(), w.life.checker.Operator()
 	q, retrying := engine.Query{OnlyRuns: true, Status: engine.StatusWaiting + "," + engine.StatusRetrying}, 0
 	runs := map[engine.ID]bool{}
@@ -63,6 +66,16 @@ func (w *world) checkViews() error {
 		err = fmt.Errorf("a view: the list has %d runs and %d failing, the count %d, and the problems %d failing", len(runs), retrying, n.Total, problems.Retrying)
 	}
 	return w.unlessKeeperEnds(err)
+}
+
+// viewsAreDue is true for the first, second, fourth, eighth and so on look since the last step of the schedule. A program that waits for
+// two days would otherwise spend most of its time on equal lists.
+func (w *world) viewsAreDue() bool {
+	if w.viewedAt != w.res.Steps {
+		w.viewedAt, w.views = w.res.Steps, 0
+	}
+	w.views++
+	return w.p.Keepers || w.views&(w.views-1) == 0
 }
 
 // checkKeptRuns checks the index of the runs: its counts are those of a list, and a list that reads the records has no further open run.

@@ -24,6 +24,7 @@ type Result struct {
 	Relocks     int // counts the locks that runs have taken again
 	Resumptions int // counts the tries that have begun with saved progress
 	Redos       int // counts the runs that an operator has redone
+	Choices     int // counts the questions about undeclared steps that an operator has answered
 	Holds       int // counts the locks that were taken with a Finally
 	Renewals    int // counts the delegates that have run again after their error
 
@@ -94,6 +95,8 @@ type world struct {
 
 	nextRehearsal int // the step of the schedule
 	rollout       int // the index of the present one
+	viewedAt      int // the step of the schedule at the last look at the views
+	views         int // counts the looks at that step
 
 	mu        sync.Mutex
 	wrong     error

@@ -1,0 +1,64 @@
+package program
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// In edition 2 a run goes back over a step without an undo or a declaration only after an operator's choice. This file has the operator who
+// makes that choice, and the check that no other charge happens twice.
+
+// redoChoices returns the choices with which an operator begins a redo.
+func (w *world) redoChoices() (c engine.RedoChoices) {
+	if w.p.Declares && w.choose.IntN(2) == 0 {
+		c.Keep = []string{"*.*", "charge*"} // all but the lock and the delegates
+	}
+	return c
+}
+
+// planAnswering plans a redo, and answers the questions of the plan until it has none. It returns the context with these choices.
+func (w *world) planAnswering(id engine.ID, from string, c engine.RedoChoices) (context.Context, *engine.RedoPlan, error) {
+	for {
+		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: c})
+		plan, err := w.life.checker.Operator().PlanRedo(ctx, id, from)
+		if err != nil || plan.Undecided() == nil {
+			return ctx, plan, err
+		}
+		c = w.answered(c, plan.Undecided())
+	}
+}
+
+// answered adds a choice for each name. The operator repeats every third step, but none that a release may rename.
+func (w *world) answered(c engine.RedoChoices, names []string) engine.RedoChoices {
+	w.res.Choices++
+	for _, name := range names {
+		if w.choose.IntN(3) == 0 && !editedName.MatchString(name) {
+			c.Repeat = append(slices.Clip(c.Repeat), name)
+		} else {
+			c.Keep = append(slices.Clip(c.Keep), name)
+		}
+	}
+	return c
+}
+
+// resumeAnswering resumes a run that asks about some steps, and reports whether Pawl has accepted the choices.
+func (w *world) resumeAnswering(id engine.ID, names []string) bool {
+	ctx, plan, err := w.planAnswering(id, "", w.answered(engine.RedoChoices{}, names))
+	return err == nil && w.mayRedo(plan) && !ordersSecondCharge(plan) && w.redoAsPlanned(ctx, id, "", plan)
+}
+
+// checkAsked checks that a run of edition 2 has not made a charge a second time, unless an operator has chosen that. A report is no excuse.
+func (c *checker) checkAsked(x *charge, earlier []*charge) {
+	v := x.by[0]
+	step := func(x *charge) string {
+		name, _, _ := strings.Cut(x.name[strings.LastIndex(x.name, ":")+1:], "#")
+		return name
+	}
+	isSame := func(y *charge) bool { return y.by[0] == v && step(y) == step(x) }
+	if v.isRun && c.p.Editions[0] == engine.Edition2 && !slices.Contains(v.repeats, step(x)) && slices.ContainsFunc(earlier, isSame) {
+		c.wrong("going back: %s has paid the debt %s again, and no operator has chosen that", x.name, x.debt)
+	}
+}
