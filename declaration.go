@@ -3,11 +3,11 @@ package pawl
 import "github.com/pawl-go/pawl/internal/dispatch"
 
 // Declaration says what becomes of a step without an [Undo] when a [Workflow] goes back over it: in a redo ([Admin.Redo]), when a
-// parent retries its child, and when a run goes on after a [CleanUp]. It is an option of actions, calls, tells and delegates:
+// parent retries its child, and when a run goes on after a [CleanUp]. It is an option of actions, calls, tells, offers and delegates:
 //
 //	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
 //
-// Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator or reports the step.
+// Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator. Edition 1 may go on, with a report.
 type Declaration uint8
 
 // The declarations.

@@ -23,7 +23,7 @@ import (
 // waits for ([OnAnswer], [OnAll], [OnAny], [Question.Wait]). An offer of another shape than the question expects is
 // passed over. Put the provider's id into the name, so that a late event cannot answer the next question.
 //
-// The options are [Key], [UnlessEnded], [Workflow.OrStart] and [NextRun]. Of the offers with one actor, name and key the first counts,
+// The options are [Key], [UnlessEnded], [Workflow.OrStart], [NextRun] and a [Declaration]. Of the offers with one actor, name and key the first counts,
 // whatever its value; the others are no error. Offers and their keys last 7 days (the engine's parameter offers). [Admin.Offers] lists the
 // unused ones.
 //
@@ -51,10 +51,10 @@ func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOpti
 		if apply, ok := opt.(offerOption); ok {
 			err = cmp.Or(err, apply(&offer, app))
 		} else if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || call.Undo != nil || !call.NotBefore.IsZero() {
-			return offer, misuse(ErrBadMethod, errors.New("the only options of an offer are Key, UnlessEnded, OrStart and NextRun"))
+			return offer, misuse(ErrBadMethod, errors.New("the only options of an offer are Key, UnlessEnded, OrStart, NextRun and a Declaration"))
 		}
 	}
-	if offer.Key = call.Key; err != nil {
+	if offer.Key, offer.Declared = call.Key, call.Declared; err != nil {
 		return offer, err
 	}
 	if offer.Value, err = encodeFor(exactjson.PlainJSON, app.cfg.Codec, value); err != nil {

@@ -1,10 +1,10 @@
 package main
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
@@ -30,11 +30,17 @@ func TestThePlanOfAcceptCountsRuns(t *testing.T) {
 	}
 }
 
-func TestAParkedRunNamesItsPlanAndItsSkip(t *testing.T) {
-	got := repairsOf(&shownRun{Invocation: *differingRun("ann", nil)})
-	for _, command := range []string{"pawl runs resume loan/ann --accept recorded --dry-run", "pawl invocations skip loan/ann"} {
-		if !strings.Contains(got, command) {
-			t.Errorf("the repairs lack %q:\n%s", command, got)
+func TestAStoppedRunHasOneCommand(t *testing.T) {
+	for act, command := range map[report.Act]string{
+		report.Deploy: "",
+		report.Resume: "\n  pawl runs resume loan/ann",
+		report.Redo:   "\n  pawl runs redo loan/ann",
+		report.Choose: "\n  pawl runs resume loan/ann (--keep|--repeat) \"lock\" --dry-run",
+	} {
+		run := differingRun("ann", nil)
+		run.Advice = &report.Advice{Act: act, Cause: "Why.", Text: "What to do.", Steps: []string{"lock"}}
+		if got, want := repairsOf(run), "Why. What to do."+command; got != want {
+			t.Errorf("the advice is %q, want %q", got, want)
 		}
 	}
 }

@@ -102,7 +102,10 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 	if in.Accept != "" {
 		l.Note = acceptNote(in.Accept, out.Items)
 	}
-	return l, out.Items, nil
+	if len(in.Keep)+len(in.Repeat) > 0 && len(out.Items) > 0 {
+		l.Note, err = choicesNote(cmd.Context(), cl, in.Resume, out.Items)
+	}
+	return l, out.Items, err
 }
 
 // reachNote shows the callees and the delegates of a dry run as a tree with counts.
@@ -243,6 +246,8 @@ func (c *commands) resumeCommand() *cobra.Command {
 		many: func() v1.Many { return v1.Many{Resume: in} },
 	})
 	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for runs whose replay differs from their record: a step with another input gets the recorded result (recorded), or runs as a new step (new); --dry-run shows the plan")
+	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "for runs that ask about undeclared steps: a step that keeps its result; may be repeated; --dry-run shows the plan")
+	cmd.Flags().StringArrayVar(&in.Repeat, "repeat", nil, "for such runs: a step that runs again; may be repeated")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if in.Accept.Check() != nil {
 			return cli.Usagef("--accept is recorded or new")

@@ -72,6 +72,9 @@ func (c *commands) redo(ctx context.Context, cl *client.Client, plans *v1.Redone
 	if dryRun || len(plans.Items) == 0 {
 		return p.end()
 	}
+	if names := (&engine.RedoPlan{Children: plans.Items}).Undecided(); names != nil {
+		return cli.Usagef("nothing is redone: pass --keep or --repeat for each of %q", names)
+	}
 	if !yes {
 		if err := c.Confirm(fmt.Sprintf("redo %d of %d run(s)?", len(plans.Items), p.all)); err != nil {
 			return err
@@ -106,6 +109,34 @@ var fateWords = map[engine.RedoFate]string{
 	engine.RedoSameKey:     "may have happened, and runs again with the same key",
 	engine.RedoKeepsAnswer: "keeps its answer",
 	engine.RedoGoesOn:      "goes on",
+	engine.RedoAsks:        "has happened, has neither an undo nor a declaration, and needs your choice",
+}
+
+// missingFateWords replace those that promise another run of a step.
+var missingFateWords = map[engine.RedoFate]string{
+	engine.RedoAgain:     "is dropped",
+	engine.RedoWasUndone: "was undone",
+	engine.RedoUndo:      "is undone",
+	engine.RedoReport:    "has happened, has no undo, and is reported",
+	engine.RedoRepeat:    "has happened, and is dropped",
+	engine.RedoSameKey:   "may have happened",
+}
+
+// choicesNote returns the plan of a resume with choices.
+func choicesNote(ctx context.Context, cl *client.Client, in v1.Resume, runs []v1.ActedOn) (string, error) {
+	order := v1.Redo{Keep: in.Keep, Repeat: in.Repeat, DryRun: true}
+	for _, run := range runs {
+		order.IDs = append(order.IDs, run.ID)
+	}
+	plans, err := cl.Redo(ctx, order)
+	if err != nil {
+		return "", err
+	}
+	text := describePlans(&plans)
+	for _, id := range slices.Sorted(maps.Keys(plans.Refused)) {
+		text += fmt.Sprintf("%s is refused: %v\n", cli.Visible(cmp.Or(plans.Refused[id].Actor, id)), plans.Refused[id])
+	}
+	return strings.TrimSpace(text), nil
 }
 
 // describePlans shows the runs with equal plans together.
@@ -125,7 +156,9 @@ func describePlans(plans *v1.Redone) string {
 		}
 		b.WriteString(describePlan(&group.Plan, "  "))
 	}
-	if len(open) > 0 {
+	if (&engine.RedoPlan{Children: plans.Items}).Undecided() != nil {
+		b.WriteString("Pawl cannot know whether these steps should happen again. The redo needs a choice for each:\n")
+	} else if len(open) > 0 {
 		b.WriteString("Pawl cannot know whether these steps should happen again. Without a choice it does as shown, with a report:\n")
 	}
 	for _, name := range slices.Sorted(maps.Keys(open)) {
@@ -156,7 +189,11 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 		fmt.Fprintf(&b, ": from %s, since %s\n", cli.Visible(plan.From), plan.Why)
 	}
 	for _, s := range plan.Steps {
-		fmt.Fprintf(&b, "%sthe %s %s %s\n", indent, s.Kind, cli.Visible(s.Name), fateWords[s.Fate])
+		fate := fateWords[s.Fate]
+		if s.Missing {
+			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not come to it"
+		}
+		fmt.Fprintf(&b, "%sthe %s %s %s\n", indent, s.Kind, cli.Visible(s.Name), fate)
 	}
 	for i := range plan.Children {
 		workflow, _, _ := strings.Cut(plan.Children[i].Run, "/")

@@ -97,14 +97,16 @@ func listProblems(l *cli.List, all *report.Problems) {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
 	}
 	has := func(is func(*report.Problem) bool) bool { return slices.ContainsFunc(all.Items, is) }
-	if has(func(p *report.Problem) bool { return !isReport(p) && p.Method == engine.WorkflowMethod }) {
-		l.Say("let the parked runs go on: pawl runs resume --cause CAUSE")
+	for _, p := range all.Items {
+		if p.Advice != nil {
+			l.Say("%s: %s", p.Cause, adviceText(p.Advice, "--cause "+p.Cause))
+		}
 	}
 	if has(func(p *report.Problem) bool { return !isReport(p) && p.Method != engine.WorkflowMethod }) {
 		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE")
 	}
 	if has(isReport) {
-		l.Say("resume or skip each report of an unused effect or event by its id: pawl invocations ls --cause CAUSE")
+		l.Say("a report tells of an effect or an event that no run has used. List the reports, and close each by its id: pawl invocations ls --cause CAUSE")
 	}
 }
 

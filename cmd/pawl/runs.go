@@ -161,7 +161,7 @@ func (c *commands) runsShow() *cobra.Command {
 			c.describeRun(&run.Invocation)
 			fmt.Fprintln(c.Out)
 			drawSteps(l, &run.Timeline)
-			l.Note = repairsOf(&run)
+			l.Note = repairsOf(&run.Invocation)
 			return c.Show(l)
 		})
 	}
@@ -189,27 +189,4 @@ func (c *commands) describeRun(in *v1.Invocation) {
 		line("error", in.Error.Error())
 		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
 	}
-}
-
-// repairsOf names the commands that let a stopped run go on.
-func repairsOf(run *shownRun) string {
-	in := &run.Invocation
-	name := cli.Visible(runName(in))
-	resume, redo := "pawl runs resume "+name, "pawl runs redo "+name
-	skip := "\nto give it up, and send its undos: pawl invocations skip " + name
-	isAtFault := func(s report.RunStep) bool {
-		return s.Name == in.At[0] && (s.Status != engine.StatusDone || in.Differs)
-	}
-	if len(in.At) > 0 && slices.ContainsFunc(run.Timeline.Steps, isAtFault) {
-		redo += " --from " + cli.Visible(fmt.Sprintf("%q", in.At[0]))
-	}
-	switch {
-	case in.Status == engine.StatusParked && in.Differs:
-		return fmt.Sprintf("after a correction of the code: %s\nif the code is right, read the plan first: %[1]s --accept recorded --dry-run\nif the record is wrong: %s", resume, redo) + skip
-	case in.Status == engine.StatusParked:
-		return "to go on, without repeating a recorded step: " + resume + skip
-	case in.Status == engine.StatusFailed && in.DelegateOf == "":
-		return "to go on, and to repeat the steps that were undone: " + redo
-	}
-	return ""
 }

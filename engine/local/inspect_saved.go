@@ -24,6 +24,6 @@ func (e *Engine) beginSaving(id engine.ID) (func(engine.Origin) *engine.SavedRun
 	case p == nil || !p.Request.IsRun():
 		return nil, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("only an open or parked run of a workflow can be saved")}
 	default:
-		return e.mu.flow.Save(p), nil
+		return e.mu.flow.Save(p, true), nil
 	}
 }

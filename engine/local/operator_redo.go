@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // The rules of a redo are in internal/flow/redoplan.go. This file reads the rows, takes the runs from their components, and records.
@@ -23,14 +24,14 @@ var (
 
 // PlanRedo implements engine.Operator.
 func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*engine.RedoPlan, error) {
-	x, err := o.planRedo(ctx, id, from)
+	x, err := o.planRedo(ctx, id, from, reviews{})
 	if err != nil {
 		return nil, err
 	}
 	return &x.Plan, nil
 }
 
-func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flow.Redo, error) {
+func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known reviews) (*flow.Redo, error) {
 	in, err := o.Invocation(ctx, id)
 	if err != nil {
 		return nil, err
@@ -50,7 +51,8 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string) (*flo
 	case run.Ended && run.Request.Delegation != nil:
 		return nil, fmt.Errorf("its parent has got its error: redo the parent %v, which takes the same name of a step", run.Request.Delegation.For)
 	}
-	x, err := flow.PlanRedo(run, from, engine.RedoOptionsOf(ctx), o.e.origin, o.e.set.Now(), o.e.copyOf)
+	source := flow.Source{Read: o.e.copyOf, Review: func(run *flow.Copy) *replay.Review { return known.of(ctx, o.e, run) }}
+	x, err := flow.PlanRedo(run, from, engine.RedoOptionsOf(ctx), o.e.origin, o.e.set.Now(), source)
 	if err == nil {
 		text, _ := json.Marshal(x.Plan) // it has only strings and a time
 		x.Plan.Digest = engine.Derive("redo", string(text)).String()
@@ -104,23 +106,27 @@ func (e *Engine) findRow(id engine.ID) (open *flow.Pending, row []byte, err erro
 
 // Redo implements engine.Operator. Each run has a record of its own, the children first. No run begins before the last record.
 func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) error {
-	x, err := o.planRedo(ctx, id, from)
+	known := reviews{}
+	x, err := o.planRedo(ctx, id, from, known)
 	if err != nil {
 		return err
 	}
 	if digest != "" && digest != x.Plan.Digest {
 		return errRunChanged
 	}
-	if !x.Plan.Redone.IsZero() {
-		return nil
+	if err := checkDecided(&x.Plan); err != nil || !x.Plan.Redone.IsZero() {
+		return err
 	}
 	release, err := o.e.takeFromComponents(ctx, childrenFirst(x))
 	defer release()
 	if err != nil {
 		return err
 	}
-	if x, err = o.planRedo(ctx, id, from); err != nil || digest != "" && digest != x.Plan.Digest || !x.Plan.Redone.IsZero() {
+	if x, err = o.planRedo(ctx, id, from, known); err != nil || digest != "" && digest != x.Plan.Digest || !x.Plan.Redone.IsZero() {
 		return cmp.Or(err, errRunChanged)
+	}
+	if err := checkDecided(&x.Plan); err != nil {
+		return err
 	}
 	for _, run := range childrenFirst(x) {
 		by := operator{e: o.e}
@@ -133,6 +139,41 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 		}
 	}
 	return nil
+}
+
+// checkDecided returns an error if a plan asks about a step.
+func checkDecided(plan *engine.RedoPlan) error {
+	if names := plan.Undecided(); names != nil {
+		return fmt.Errorf("these steps have happened, and have neither an undo nor a declaration: %q. Pass --keep or --repeat for each", names)
+	}
+	return nil
+}
+
+// reviews has the answers of the code by the rows of the runs, since a redo is planned twice.
+type reviews map[string]*replay.Review
+
+// reviewPatience bounds the wait for a component's dry pass.
+const reviewPatience = 10 * time.Second
+
+// of returns nil if no component answers, as one of release 0.6 does not. The plan then follows the record. mu is not held.
+func (known reviews) of(ctx context.Context, e *Engine, run *flow.Copy) (review *replay.Review) {
+	if review, has := known[string(run.Row)]; has {
+		return review
+	}
+	e.mu.Lock()
+	host, complete := e.mu.flow.Reviewer(run.Pending), e.mu.flow.Save(run.Pending, false)
+	e.mu.Unlock()
+	if host != nil {
+		ctx, cancel := context.WithTimeout(ctx, reviewPatience)
+		defer cancel()
+		saved, _ := json.Marshal(complete(e.origin)) // a saved run always encodes
+		answer, err := host.Handler.Ask(ctx, &engine.Question{Component: host.Name, Name: replay.ReviewQuestion, Body: saved})
+		if err != nil || json.Unmarshal(answer, &review) != nil {
+			review = nil
+		}
+	}
+	known[string(run.Row)] = review
+	return review
 }
 
 func childrenFirst(x *flow.Redo) (list []*flow.Redo) {

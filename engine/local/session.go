@@ -447,6 +447,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			if p.InDoubt(parkedAfter(fail)) {
 				fail = fail.Doubted()
 			}
+			fail = f.NamingFit(p, fail)
 			flow.WriteEdition(w, p)
 			f.WriteDiffers(w, p, fail)
 			w.Parked(by.ID, by.N, fail, when)

@@ -67,10 +67,14 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 		w.Progress(record.OpLoaded, reopens)
 		returnEvents = e.mu.flow.WriteReportedEvents(w, ended.Request)
 	} else {
+		failure := join.Renews.Failure
+		if u, ok := errors.AsType[*flow.Undeclared](refusal); ok && p.EditionInForce() != 0 { // a component of 0.6 would give that error to the code
+			failure = u.Answer(failure)
+		}
 		reports = nil
 		e.set.Logger.Warn("a delegate is not renewed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
 		w.Progress(record.OpReply, &record.ProgressOp{
-			Invocation: by.ID, ID: join.Question, When: e.set.Now(), Actor: p.Request.Actor, Method: p.Request.Method, Out: engine.Outcome{Failure: join.Renews.Failure},
+			Invocation: by.ID, ID: join.Question, When: e.set.Now(), Actor: p.Request.Actor, Method: p.Request.Method, Out: engine.Outcome{Failure: failure},
 		})
 	}
 	reports = e.sendable(reports, e.set.Now())

@@ -41,6 +41,7 @@ type Problem struct {
 	Actors  []string  `json:"actors"`           // at most five
 	Held    int       `json:"held,omitempty"`   // other calls that wait for them
 	Report  *Report   `json:"report,omitempty"` // of the oldest, if they are reports
+	Advice  *Advice   `json:"advice,omitempty"` // for the oldest, if they are parked runs
 
 	// Only those that keep failing have these.
 	Action string    `json:"action,omitempty"` // empty if the method fails
@@ -119,7 +120,7 @@ func (x *Call) join(groups map[string]*Problem, since int64) *Problem {
 	}
 	if t := time.Unix(0, since); g.Count == 0 || t.Before(g.Since) {
 		g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), t, x.GivenUp
-		g.Report = AsReport(x.Request)
+		g.Report, g.Advice = AsReport(x.Request), Advise(x.Request, x.Status, x.Error)
 	}
 	if id := x.Request.Actor.ID; len(g.Actors) < mostActors && !slices.Contains(g.Actors, id) {
 		g.Actors = append(g.Actors, id)

@@ -59,6 +59,7 @@ type RunsOfCause struct {
 	Error    string        `json:"error"`             // of the example
 	Differs  bool          `json:"differs,omitempty"` // the replay of the example differs from its record
 	After    bool          `json:"after,omitempty"`   // the step of the example has succeeded, and the code has stopped behind it
+	Advice   *Advice       `json:"advice,omitempty"`  // for the example
 }
 
 // RunsAtStep counts the runs that work, wait or have stopped at a step. A run may be at several steps.

@@ -96,7 +96,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 		attempt.markUndos()
 	}
 	attempt.run.noteUndo(a.id, step, undo)
-	attempt.run.compareUndo(a.id, step, undo, input)
+	attempt.run.compareUndo(a.id, step, undo, input, "")
 	if undo != nil && attempt.req.Once {
 		attempt.noteUndoOnWay(a.id)
 	}

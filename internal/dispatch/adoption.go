@@ -23,8 +23,12 @@ type adoption struct {
 }
 
 // compareUndo notes the undo of a recorded step, unless the engine has the same. The run and the undo may be nil.
-func (r *Run) compareUndo(id engine.ID, s *replay.Step, undo *Call, input []byte) {
-	if r == nil || undo == nil || s.IsNew() || r.c.rehearsal != nil {
+func (r *Run) compareUndo(id engine.ID, s *replay.Step, undo *Call, input []byte, target string) {
+	if r == nil || undo == nil || s.IsNew() {
+		return
+	}
+	if r.c.rehearsal != nil {
+		r.reviewUndo(id, s, undo, input, target)
 		return
 	}
 	u, err := r.attempt.undo(r.attempt, id, *undo, input)

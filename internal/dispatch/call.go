@@ -57,7 +57,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 		return nil, err
 	}
 	attempt.run.noteUndo(p.id, step, call.Undo)
-	attempt.run.compareUndo(p.id, step, call.Undo, call.Payload)
+	attempt.run.compareUndo(p.id, step, call.Undo, call.Payload, call.To.ID)
 	e := effectsOfCall(&p.req, &call)
 	defer e.free()
 	if call.Undo != nil {
@@ -183,7 +183,7 @@ func (attempt *Attempt) Remind(ctx context.Context, ch engine.ReminderChange) er
 		return err
 	}
 	if attempt.run != nil {
-		return attempt.run.sendOnce(replay.Schedule, nameOf(ch.Actor, ch.Name), inputOf(&Call{Payload: ch.Payload}), engine.Effects{Reminders: []engine.ReminderChange{ch}})
+		return attempt.run.sendOnce(replay.Schedule, nameOf(ch.Actor, ch.Name), inputOf(&Call{Payload: ch.Payload}), Undeclared, engine.Effects{Reminders: []engine.ReminderChange{ch}})
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()

@@ -108,7 +108,7 @@ func (attempt *Attempt) Stop(_ context.Context, ids []engine.ID, reason string) 
 	}
 	if attempt.run != nil {
 		for i := 0; i < len(cancels) && err == nil; i++ {
-			err = attempt.run.sendOnce(replay.Cancel, "of "+cancels[i].ID.String(), nil, engine.Effects{Stops: cancels[i : i+1]})
+			err = attempt.run.sendOnce(replay.Cancel, "of "+cancels[i].ID.String(), nil, Undeclared, engine.Effects{Stops: cancels[i : i+1]})
 		}
 		return err
 	}

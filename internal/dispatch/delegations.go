@@ -122,6 +122,7 @@ func (w *Awaiting) noteFailedDelegates() {
 	for i, q := range w.join.Parts {
 		if o, _ := q.outcome(); q.IsDelegate() && (w.join.All || i == w.first) && o.Failure != nil {
 			joins = append(joins, q.join)
+			w.run.parkForChoices(q.join)
 		}
 	}
 	if joins = slices.Compact(joins); joins != nil && w.end.How == replay.Refused { // a question has expired too
@@ -129,6 +130,21 @@ func (w *Awaiting) noteFailedDelegates() {
 	} else if joins != nil {
 		w.end.How, w.end.Refusal, w.end.Also = replay.Refused, joins[0], joins[1:]
 	}
+}
+
+// asksOperator reports whether the engine has not renewed a child, since an operator must first decide on some of its steps.
+func asksOperator(f *engine.Failure) bool {
+	return f != nil && f.Is(engine.CodeUndeclared) && len(f.Causes) > 0
+}
+
+// parkForChoices ends the attempt if that is the answer to a join. A canceled run gets the error of its child. Component.mu is held.
+func (r *Run) parkForChoices(join engine.ID) {
+	m := r.attempt.e.history.find(join)
+	if m == nil || m.Result == nil || !asksOperator(m.Result.Failure) || r.attempt.e.canceled() != nil {
+		return
+	}
+	r.asksOperator = true
+	r.attempt.stopToPark(engine.Fail(engine.ErrBadState, m.Result.Failure.Message).Asking(m.Result.Failure.Undeclared()))
 }
 
 // unheardJoins returns the joins whose answers the attempt does not have. The engine may have them.
@@ -180,6 +196,8 @@ func (r *Run) resultIn(join engine.ID, name string) (*engine.Outcome, rank) {
 	switch {
 	case join.IsZero() || m == nil || m.Result == nil:
 		return nil, open
+	case asksOperator(m.Result.Failure):
+		return &engine.Outcome{Failure: m.Result.Failure.Causes[0]}, withdrawn
 	case m.Result.Failure != nil:
 		return m.Result, withdrawn
 	}

@@ -55,7 +55,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		return nil, err
 	}
 	if attempt.run != nil {
-		attempt.run.compareUndo(r.ID, q.step, call.Undo, call.Payload)
+		attempt.run.compareUndo(r.ID, q.step, call.Undo, call.Payload, call.To.ID)
 		attempt.run.addDelegate(q)
 		attempt.run.passOverPart(ctx, q)
 		return q, nil

@@ -65,10 +65,11 @@ func (r *Run) noted(result *engine.Result) {
 }
 
 // sendOnce records effects at once, unless an earlier attempt has.
-func (r *Run) sendOnce(kind replay.Kind, name string, in func() replay.Input, effects engine.Effects) error {
+func (r *Run) sendOnce(kind replay.Kind, name string, in func() replay.Input, d Declaration, effects engine.Effects) error {
 	r.noteGoroutine()
 	n, err := r.beginNote(kind, name, in)
 	if err == nil {
+		r.declare(context.Background(), n.step, d) // these steps take nothing back, so they are no clean-ups
 		_, err = r.sendWith(n, nil, effects)
 	}
 	return err

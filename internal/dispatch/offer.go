@@ -18,6 +18,8 @@ type Offer struct {
 	Input  []byte
 	// StartsNext is true, with Starts, for an offer with engine.Offer.NextRun.
 	StartsNext bool
+	// Declared says what going back does with the offer of a run.
+	Declared Declaration
 }
 
 // effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
@@ -107,7 +109,7 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 		return err
 	}
 	if attempt.run != nil {
-		return attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), e)
+		return attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), o.Declared, e)
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()

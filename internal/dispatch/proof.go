@@ -138,9 +138,6 @@ func (r *Run) noteDifference(why error) {
 	if c, ok := errors.AsType[*replay.Conflict](why); ok && r.differsAt == nil {
 		r.differsAt, r.conflict = new(c.Step.CommonName()), c
 	}
-	if _, ok := errors.AsType[*replay.CleanedUp](why); ok {
-		r.asksOperator = true
-	}
 }
 
 // markDifference lets the engine offer a run, which may be nil, to other releases if it is parked before its frontier.

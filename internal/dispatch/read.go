@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Read runs a read-only method: at once, outside of the flow, on a fresh copy of the
@@ -87,8 +88,11 @@ var _ engine.Handler = handler{}
 
 // Ask implements engine.Handler.
 func (h handler) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
-	if q.Name == questionBlocked {
+	switch q.Name {
+	case questionBlocked:
 		return h.answerBlocked()
+	case replay.ReviewQuestion:
+		return h.answerReview(ctx, q.Body)
 	}
 	answer := h.cfg.Answers[q.Name]
 	if answer == nil {

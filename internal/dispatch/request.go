@@ -156,5 +156,9 @@ func (q *Question) Reply(value []byte) error {
 	case again:
 		return attempt.errorf(engine.ErrBadMethod, "the workflow has replied to this event %q already", q.Name())
 	}
-	return r.sendOnce(replay.Offer, "reply to "+q.step.Unique, inputOf(&Call{Payload: value}), e)
+	declared := Undeclared
+	if attempt.Edition() >= engine.Edition2 { // the sender has the first reply, so that one stays for as long as its event does
+		declared = KeepStep
+	}
+	return r.sendOnce(replay.Offer, replay.ReplyPrefix+q.step.Unique, inputOf(&Call{Payload: value}), declared, e)
 }

@@ -20,6 +20,9 @@ import (
 type survey struct {
 	concluded bool // the code has come to its frontier or to its end, so it does not reach the other records
 	differences
+
+	undos    map[int]*replay.ReviewedUndo // nil unless the survey is a review: see review.go
+	reviewed map[int]replay.ReviewedStep
 }
 
 // differences has the lists of an engine.AcceptPlan, with a name for each step.
@@ -28,6 +31,9 @@ type differences engine.AcceptPlan
 // examine is called at the end of the pass.
 func (s *survey) examine(trail *replay.Run) {
 	s.concluded = s.concluded || trail.AtFrontier()
+	if s.undos != nil {
+		s.reviewed = trail.Review(s.undos)
+	}
 	certain := len(trail.Accepted())
 	_ = trail.Finish() // the survey accepts each conflict
 	s.differences = differences{}

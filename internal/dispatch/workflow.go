@@ -240,6 +240,9 @@ func (r *Run) halt(why error) {
 		r.c.rehearsal.halts(why)
 		r.noteDifference(why)
 		f = engine.Fail(engine.ErrBadState, why.Error())
+		if c, ok := errors.AsType[*replay.CleanedUp](why); ok {
+			f, r.asksOperator = f.Asking(c.Steps), true
+		}
 	}
 	r.attempt.stopToPark(f)
 }

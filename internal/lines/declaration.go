@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityDeclare is the member declared of an act, a call, a tell or a delegate.
+// abilityDeclare is the member declared of an act, a call, a tell, an offer or a delegate.
 const abilityDeclare = "declare"
 
 // declaration is a dispatch.Declaration as a word.

@@ -29,7 +29,7 @@ func (m *Message) offer() (dispatch.Offer, error) {
 		Offer:  engine.Offer{Actor: m.actor(), Name: m.Name, Key: m.Key, Value: m.Value, UnlessEnded: m.UnlessEnded},
 		Starts: m.Method == engine.WorkflowMethod, Input: m.Input, StartsNext: m.NextRun,
 	}
-	if m.Reply {
+	if o.Declared = dispatch.Declaration(m.Declared); m.Reply {
 		o.Kind = engine.OfferRequest
 	}
 	return o, nil

@@ -112,7 +112,10 @@ type CleanedUp struct {
 	CleanUp *Step
 	// Parks is true if an operator has to decide. Otherwise the run goes on, and is reported.
 	Parks bool
-	next  string
+	// Steps has the names about which that operator is asked.
+	Steps  []string
+	next   string
+	strict bool
 }
 
 func (c *CleanedUp) Error() string {
@@ -120,9 +123,13 @@ func (c *CleanedUp) Error() string {
 		return fmt.Sprintf("the run has cleaned up with %v, and has then gone on with %s. The clean-up may have taken back an earlier step, "+
 			"such as a lock, and does not run again. Check the effects of the run, and then skip this report", c.CleanUp, c.next)
 	}
-	return fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Declare the steps that the clean-up takes back, "+
-		"such as a lock, with RepeatStep (repeatStep, REPEAT_STEP) and resume the run, or redo it with --repeat and the names of those steps. "+
-		"Any other resume lets the run go on without them", c.CleanUp, c.next)
+	text := fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for each step that "+
+		"the clean-up takes back, such as a lock, and with --keep for the others: %q. Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP), and resume the run",
+		c.CleanUp, c.next, c.Steps)
+	if !c.strict {
+		text += ". Any other resume lets the run go on without them"
+	}
+	return text
 }
 
 // GoBack is called before the code begins a step. It returns ErrAgain if the run has gone back, and a *CleanedUp if it cannot.
@@ -143,14 +150,14 @@ func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
 		r.waive(steps)
 		return nil
 	}
-	unknown := r.goBackOver(steps)
+	unknown, names := r.goBackOver(steps)
 	switch {
 	case unknown == nil:
 		return ErrAgain
 	case !marked:
 		return nil
 	}
-	c := &CleanedUp{CleanUp: unknown, Parks: r.Checked && last.traits&asked == 0, next: fmt.Sprintf("the %v %q", kind, name)}
+	c := &CleanedUp{CleanUp: unknown, Steps: names, Parks: r.Strict || r.Checked && last.traits&asked == 0, next: fmt.Sprintf("the %v %q", kind, name), strict: r.Strict}
 	if c.Parks {
 		r.setTraits(last, last.traits|asked)
 		return c
@@ -184,8 +191,9 @@ func (r *Run) findsRecord(kind Kind, text string, marked bool) bool {
 }
 
 // goBackOver drops the last clean-ups, and repeats the earlier steps that package rewind selects. If nothing says what a
-// clean-up has taken back, it changes nothing, and returns that step. Afterwards the run is good only for CutPage.
-func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step) {
+// clean-up has taken back, it changes nothing, and returns that step, with the names that an operator has to decide on. Afterwards the run is
+// good only for CutPage.
+func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step, names []string) {
 	earlier := slices.DeleteFunc(r.liveSteps(), func(s *Step) bool { return s.begin.place >= cleanUps[0].begin.place })
 	steps := slices.Concat(earlier, cleanUps)
 	entries := make([]rewind.Entry, len(steps))
@@ -194,8 +202,15 @@ func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step) {
 	}
 	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.CleanedUp, From: len(earlier)})
 	for i, s := range steps {
-		if x := plan.Steps[i]; x.Unknown && i >= plan.Begin || x.Fate == rewind.NewKey && s.Kind == Delegate {
-			return s // the id of a child may be taken, so only a redo repeats a delegate
+		switch x := plan.Steps[i]; {
+		case x.Fate == rewind.NewKey && s.Kind == Delegate: // the id of a child may be taken, so only a redo from that step repeats it
+			return s, []string{lastOf(cleanUps).CommonName()}
+		case x.Unknown && i >= plan.Begin && names == nil:
+			return s, []string{s.CommonName()}
+		case x.Unknown && i >= plan.Begin:
+			return s, names
+		case x.Unknown && s.Kind != Delegate && !slices.Contains(names, s.CommonName()):
+			names = append(names, s.CommonName())
 		}
 	}
 	for i, s := range earlier {
@@ -206,7 +221,7 @@ func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step) {
 	for _, s := range cleanUps {
 		r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
 	}
-	return nil
+	return nil, nil
 }
 
 // Repeat lets a step run again in its place, with a new key.

@@ -7,6 +7,9 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
+// ReplyPrefix begins the name of a reply. The unique name of its question follows.
+const ReplyPrefix = "reply to "
+
 // NoteID returns the id of something of a run that is no action, call or question.
 func NoteID(run *engine.Request, what, unique string) engine.ID {
 	return engine.Derive(what, run.Scope().String(), strconv.Itoa(int(run.Step)), unique)

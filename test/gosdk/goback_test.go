@@ -21,6 +21,7 @@ type outsideLog struct {
 	refusals map[string]int // how often a request is still refused
 	bug      bool
 	declares bool // the code passes its declarations
+	edition  int  // 0 for none
 }
 
 func (o *outsideLog) request(ctx context.Context, what string) (string, error) {
@@ -30,7 +31,7 @@ func (o *outsideLog) request(ctx context.Context, what string) (string, error) {
 	case o.keys[key]:
 	case o.refusals[what] > 0:
 		o.refusals[what]--
-		return "", errors.New("refused")
+		return "", pawl.Final(errors.New("refused"))
 	case o.keys == nil:
 		o.keys = map[string]bool{}
 		fallthrough
@@ -115,6 +116,9 @@ const scripted pawl.Workflow[string, string] = "scripted"
 
 func (o *outsideLog) start(w *pawltest.World, script string, opts ...pawl.TellOption) *pawl.Future[string] {
 	w.Host(func(app *pawl.App) {
+		if o.edition != 0 {
+			pawl.Edition(app, o.edition)
+		}
 		pawl.RegisterFunc(app, func(string) *outsideDesk { return &outsideDesk{o} })
 		pawl.RegisterWorkflow(app, scripted, o.play, pawl.Checked())
 	})

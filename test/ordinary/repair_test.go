@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
@@ -40,7 +41,7 @@ func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) 
 	case (inv.Status == engine.StatusFailed || quotesRefusal(inv)) && mended && l.RedoFrom != "":
 		o.with(l.Name, func(w *lives.World) { w.Mended = true })
 		err = o.redo(ctx, l, v1.Redo{IDs: []string{inv.ID}, From: l.RedoFrom})
-	case inv.Status == engine.StatusParked && mended && (!o.resumed[inv.ID+inv.Why] || asksForRepeats(inv)):
+	case inv.Status == engine.StatusParked && mended && (!o.resumed[inv.ID+inv.Why] || asksForChoices(inv)):
 		err = o.resume(ctx, l, inv)
 		o.resumed[inv.ID+inv.Why] = unlessOver(err) == nil
 	default:
@@ -62,8 +63,10 @@ func (o *operator) accept(ctx context.Context, l *lives.Life, inv v1.Invocation)
 	return unlessOver(err)
 }
 
-// asksForRepeats reports whether the message of a parked run asks for the steps that its clean-up has taken back.
-func asksForRepeats(inv v1.Invocation) bool { return strings.Contains(inv.Why, "--repeat") }
+// asksForChoices reports whether Pawl advises to decide on some steps of a parked run.
+func asksForChoices(inv v1.Invocation) bool {
+	return inv.Advice != nil && inv.Advice.Act == report.Choose
+}
 
 // quotesRefusal reports whether a run is parked by a refusal that has followed a kill. Such an error is in doubt, and so is no Failure.
 func quotesRefusal(inv v1.Invocation) bool {
@@ -72,27 +75,43 @@ func quotesRefusal(inv v1.Invocation) bool {
 
 func (o *operator) resume(ctx context.Context, l *lives.Life, inv v1.Invocation) error {
 	o.note(l.Name, "OPERATOR reads: %s", inv.Why)
-	if asksForRepeats(inv) {
-		return o.redo(ctx, l, v1.Redo{IDs: []string{inv.ID}, Repeat: []string{"lock door"}})
+	var resume v1.Resume
+	if asksForChoices(inv) {
+		redo := v1.Redo{IDs: []string{inv.ID}}
+		if err := o.answer(ctx, &redo, false); err != nil {
+			return err
+		}
+		resume.Keep, resume.Repeat = redo.Keep, redo.Repeat
 	}
-	o.note(l.Name, "OPERATOR resumes")
-	_, err := o.api.Resume(ctx, inv.ID, v1.Resume{})
+	o.note(l.Name, "OPERATOR resumes: %+v", resume)
+	_, err := o.api.Resume(ctx, inv.ID, resume)
 	return err
 }
 
-// redo reads the plan of a redo, answers its questions unless the operator is hasty, and confirms it.
+// redo reads the plan of a redo, answers its questions, and confirms it.
 func (o *operator) redo(ctx context.Context, l *lives.Life, redo v1.Redo) error {
-	redo.DryRun = true
-	shown, err := o.api.Redo(ctx, redo)
-	if err != nil {
+	if err := o.answer(ctx, &redo, l.Hasty); err != nil {
 		return err
-	}
-	if redo.DryRun = false; !l.Hasty {
-		choose(&redo, shown.Items)
 	}
 	redone, err := o.api.Redo(ctx, redo)
 	o.note(l.Name, "OPERATOR redoes: %+v %v", redone.Items, redone.Refused[redo.IDs[0]])
 	return err
+}
+
+// answer adds choices to a redo until its plan has no question. A hasty operator answers only if the redo would be refused.
+func (o *operator) answer(ctx context.Context, redo *v1.Redo, isHasty bool) error {
+	for {
+		trial := *redo
+		trial.DryRun = true
+		shown, err := o.api.Redo(ctx, trial)
+		insists := (&engine.RedoPlan{Children: shown.Items}).Undecided() != nil
+		if insists || !isHasty {
+			choose(redo, shown.Items)
+		}
+		if err != nil || !insists {
+			return err
+		}
+	}
 }
 
 func choose(redo *v1.Redo, plans []engine.RedoPlan) {

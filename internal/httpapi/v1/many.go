@@ -34,6 +34,26 @@ type Many struct {
 type Resume struct {
 	// Accept is "recorded" or "new", for a run whose replay differs from its record.
 	Accept engine.Acceptance `json:"accept,omitempty"`
+	// Keep and Repeat answer the question of a run that has to go back over undeclared steps.
+	Keep   []string `json:"keep,omitempty"`
+	Repeat []string `json:"repeat,omitempty"`
+}
+
+// apply resumes an invocation. With choices that is the redo of a parked run without a step.
+func (in *Resume) apply(ctx context.Context, op engine.Operator, id engine.ID) error {
+	choices := engine.RedoChoices{Keep: in.Keep, Repeat: in.Repeat}
+	if choices.Empty() {
+		return op.ResumeAccepting(ctx, id, in.Accept)
+	}
+	switch info, err := op.Invocation(ctx, id); {
+	case err != nil:
+		return err
+	case in.Accept != "":
+		return problem(engine.ErrBadPayload, "a resume has either accept, or keep and repeat")
+	case info.Status != engine.StatusParked || info.LastError.Undeclared() == nil:
+		return errors.New("it does not ask about a step: resume it without keep and repeat, or redo it")
+	}
+	return op.Redo(engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: choices}), id, "", "")
 }
 
 // Acted is the answer to a bulk command. Refused has the reason for each invocation that the command did not change.
@@ -81,7 +101,7 @@ func isRetrying(s engine.Status) bool { return s == engine.StatusRetrying }
 
 var bulks = map[string]bulk{
 	"cancel": {on: notOver, anyStep: true, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
-		err := in.apply(ctx, op, id)
+		err := in.Cancel.apply(ctx, op, id)
 		if errors.Is(err, engine.ErrNotFound) {
 			if info, _ := op.Invocation(ctx, id); info.Status == engine.StatusCanceled || info.Canceled != "" { // with its caller
 				return nil
@@ -90,7 +110,7 @@ var bulks = map[string]bulk{
 		return err
 	}},
 	"resume": {on: isParked, namedReports: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
-		return op.ResumeAccepting(ctx, id, in.Accept)
+		return in.Resume.apply(ctx, op, id)
 	}},
 	"retry": {on: isRetrying, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.TryNow(ctx, id)

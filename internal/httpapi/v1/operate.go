@@ -49,9 +49,7 @@ func (h *Handler) resume(w http.ResponseWriter, r *http.Request) error {
 	if err := body(r, &in); err != nil {
 		return err
 	}
-	return h.act(w, r, func(ctx context.Context, op engine.Operator, id engine.ID) error {
-		return op.ResumeAccepting(ctx, id, in.Accept)
-	})
+	return h.act(w, r, in.apply)
 }
 
 // tryNow serves POST /v1/invocations/{inv}/retry.

@@ -31,6 +31,7 @@ type Invocation struct {
 	Differs bool               `json:"differs,omitempty"` // the run is parked since its replay differs from its record
 	Accept  *engine.AcceptPlan `json:"accept,omitempty"`  // the plan of a resume with accept, for such a run
 	Report  *report.Report     `json:"report,omitempty"`  // nil unless it is a report that waits for an operator
+	Advice  *report.Advice     `json:"advice,omitempty"`  // nil unless it is a run that is parked or has failed
 
 	FormerForm      string `json:"kind"`           // deprecated: form
 	FormerComponent string `json:"host,omitempty"` // deprecated: component
@@ -42,7 +43,7 @@ func invocationOf(in *engine.Info) Invocation {
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
 		_, out.Differs = o.Failure.DiffersAt()
-		out.Accept = o.Failure.AcceptPlan()
+		out.Accept, out.Advice = o.Failure.AcceptPlan(), report.Advise(in.Request, in.Status, o.Failure)
 	}
 	if out.Run, out.AtSince = in.Request.IsRun(), in.AtSince; in.Status == engine.StatusParked {
 		out.Report = report.AsReport(in.Request)

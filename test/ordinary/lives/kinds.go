@@ -12,7 +12,7 @@ type kind struct {
 	// begin under a bad release, and has no record from which that release could differ.
 	lastShape shape
 	unaided   bool    // see Life.Unaided
-	doubtful  []Style // those that do not tell Pawl enough: see Life.Doubtful
+	doubtful  []Style // those that do not tell edition 1 enough: see Life.Doubtful
 	alone     bool    // whether the kind is left out of lives with several kinds
 	ends      bool    // whether the run fails or is canceled; a life has at most one such kind
 }

@@ -147,7 +147,7 @@ type Life struct {
 	AttendedFrom int
 	// RedoFrom names the step from which the operator redoes the run if it fails.
 	RedoFrom string
-	// Hasty says that the operator does not answer the questions of the redo's plan.
+	// Hasty says that the operator does not answer the questions of the redo's plan, unless Pawl insists.
 	Hasty bool
 	// CancelUnder is the release under which the run is canceled, or 0. The cancel comes in place of the gate's event,
 	// or with CancelLate when the run has come to rest after that event.

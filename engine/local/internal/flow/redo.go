@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -147,6 +148,7 @@ func (c *Copy) redoneFrom(from string) time.Time {
 // drop settles the effect of a step that gets a successor.
 func (x *Redo) drop(s Step, fate engine.RedoFate) {
 	x.dropped[s.ID] = true
+	undo := cmp.Or(x.undos[s.ID], x.adopted[s.ID])
 	effect := fmt.Sprintf("%v may have happened", s.Step)
 	if s.Kept != nil && s.Kept.doubt {
 		x.learn(doubtBelow)
@@ -155,12 +157,12 @@ func (x *Redo) drop(s Step, fate engine.RedoFate) {
 	}
 	switch fate {
 	case engine.RedoUndo:
-		x.Requests = append(x.Requests, SentAs(x.undos[s.ID], engine.UndoUnused))
+		x.Requests = append(x.Requests, SentAs(undo, engine.UndoUnused))
 	case engine.RedoReport:
 		x.Requests = append(x.Requests, newReport(x.Request, nil, s.ID, effect, "an operator has redone the run from an earlier place"))
 	}
-	if u := x.undos[s.ID]; u != nil && fate != engine.RedoAgain {
-		for _, id := range UndoInvocations(u, x.origin) {
+	if undo != nil && fate != engine.RedoAgain {
+		for _, id := range UndoInvocations(undo, x.origin) {
 			x.trail.AwaitUndo(id)
 		}
 	}

@@ -49,7 +49,7 @@ func (x *Redo) readDelegates() error {
 		if s.Kind != replay.Delegate || d == nil {
 			continue
 		}
-		switch child, err := x.read(s.ID); {
+		switch child, err := x.Read(s.ID); {
 		case err != nil:
 			return err
 		case child == nil || !slices.ContainsFunc(d.joins, child.DelegateOf):

@@ -16,10 +16,10 @@ import (
 
 // decide returns the decisions for a redo that begins at the position first. Named is the position of the operator's step.
 func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
-	unrecognizable := x.unrecognizable(first)
+	unrecognizable, askedAgain := x.unrecognizable(first), map[string]bool{}
 	entries, beside := make([]rewind.Entry, len(x.steps)), x.besideFailures()
 	for i, s := range x.steps {
-		e := x.entryOf(s)
+		e := x.reviewed(s)
 		e.Chosen, e.Beside = x.choiceFor(s), beside[s.Step]
 		switch {
 		case i < first && s.Kind == replay.Delegate: // its id may be taken, so it cannot run again in its place
@@ -41,21 +41,42 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 			e.Chosen = rewind.Repeat
 		case unrecognizable[s.Step]:
 			e.State, e.Declared, e.Chosen = rewind.Stands, unlessKeep(e.Declared), unlessKeep(e.Chosen)
+		case s.Kind == replay.Offer && e.Declared == rewind.Keep && askedAgain[strings.TrimPrefix(s.Name, replay.ReplyPrefix)]: // the next event needs its own reply
+			e.Declared = rewind.Repeat
+		}
+		if e.State == rewind.Answered && e.Chosen == rewind.Repeat {
+			askedAgain[s.Unique] = true
 		}
 		entries[i] = e
 	}
-	decisions := make([]engine.RedoStep, len(entries))
+	decisions, asks := make([]engine.RedoStep, len(entries)), false
 	for i, d := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.Redo, From: first}).Steps {
 		s, e := x.steps[i], entries[i]
 		if i == named && e.State == rewind.Stands && d.Fate == rewind.Stay && e.Chosen != rewind.Keep && !x.ambiguous {
 			d = rewind.Step{Fate: rewind.NewKey, Unknown: true}
 		}
-		decisions[i] = engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fateOf(s, e, d)}
-		if d.Unknown && i != named && !e.CleanUp {
+		decisions[i] = engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fateOf(s, e, d), Missing: i >= first && x.isMissing(s)}
+		switch {
+		case !d.Unknown:
+		case !x.strict && i != named && !e.CleanUp:
 			decisions[i].Choose = s.CommonName()
+		case !x.strict, e.CleanUp && asks: // the choice for an earlier step may settle a clean-up
+		case x.choiceFor(s) != rewind.Undeclared:
+			return nil, impossibleChoice(s, x.choiceFor(s))
+		default:
+			decisions[i].Fate, decisions[i].Choose, asks = engine.RedoAsks, s.CommonName(), true
 		}
 	}
 	return decisions, nil
+}
+
+// impossibleChoice returns the error for a step that the redo would still have to guess at.
+func impossibleChoice(s Step, choice rewind.Choice) error {
+	if choice == rewind.Repeat {
+		return fmt.Errorf("%v is still open, so it cannot begin anew: let it go on with --keep %q", s.Step, s.CommonName())
+	}
+	return fmt.Errorf("%v cannot keep its result, since it has not succeeded, or since other work could take its record: pass --repeat %q, or redo from a later step",
+		s.Step, s.CommonName())
 }
 
 // unrecognizable returns the actions that may stand, and cannot keep their records since other work might take those.
@@ -65,7 +86,7 @@ func (x *Redo) unrecognizable(first int) map[*replay.Step]bool {
 	}
 	uses, triedAgain := map[string]int{}, map[string]bool{}
 	for _, s := range x.steps[first:] {
-		if e := x.entryOf(s); s.isAction() {
+		if e := x.reviewed(s); s.isAction() {
 			keeps := e.State == rewind.Stands && !x.wasUndone(s) && cmp.Or(x.choiceFor(s), e.Declared) == rewind.Keep
 			uses[s.Name], triedAgain[s.Name] = uses[s.Name]+1, triedAgain[s.Name] || !keeps
 		}
@@ -146,7 +167,7 @@ func (x *Redo) keepStart(s Step, e *rewind.Entry, isNamed bool) error {
 	if err != nil {
 		return err
 	}
-	run, err := x.read(id)
+	run, err := x.Read(id)
 	if run != nil {
 		return fmt.Errorf("%v cannot happen again, since its id would find the run %v: redo that run, or purge it first", s.Step, run.Request.Actor)
 	}
@@ -155,7 +176,7 @@ func (x *Redo) keepStart(s Step, e *rewind.Entry, isNamed bool) error {
 
 // stepsBelow returns the entries of a run that has succeeded, or nil if they are not all known.
 func (x *Redo) stepsBelow(id engine.ID) ([]rewind.Entry, error) {
-	child, err := x.read(id)
+	child, err := x.Read(id)
 	if child == nil || !child.Succeeded || child.Request.Step > 1 || !child.hasTrail() {
 		return nil, err
 	}

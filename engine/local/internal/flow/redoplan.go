@@ -35,6 +35,11 @@ func (c *Copy) SetEnd(x *record.Ending) {
 // Stopped reports whether the invocation is parked or has failed.
 func (c *Copy) Stopped() bool { return !c.Succeeded && (c.Status == Parked || c.Status == Failed) }
 
+// asksForChoices reports whether the run is parked until an operator decides on some steps.
+func (c *Copy) asksForChoices() bool {
+	return c.Status == Parked && c.End != nil && c.End.Outcome.Failure.Undeclared() != nil
+}
+
 // Redo is a redo of one run that is not recorded yet.
 type Redo struct {
 	*Copy
@@ -47,29 +52,40 @@ type Redo struct {
 	spans     map[engine.ID]replay.Span     // of these steps
 	undos     map[engine.ID]*engine.Request // by what they take back
 	delegates map[string]*delegated         // by their unique names
+	strict    bool                          // edition 2 asks about each step of which nothing is known
+	review    *replay.Review                // nil unless the deployed code has answered
+	adopted   map[engine.ID]*engine.Request // the undos of that code, for steps that were recorded without one
 	ambiguous bool                          // the operator's name fits several steps, so it overrides no declaration
 	redoEffects
 }
 
 // redoOrder is what the redos of a run and of its children share.
 type redoOrder struct {
-	origin  engine.Origin
-	now     time.Time
-	read    func(engine.ID) (*Copy, error)
+	origin engine.Origin
+	now    time.Time
+	Source
 	choices engine.RedoChoices
 	forMany bool            // the operator has not looked at this run
 	chosen  map[string]bool // the names of choices that have found a step
 }
 
+// Source gives a plan what it needs besides the row of its run.
+type Source struct {
+	// Read returns the row of a delegate, or nil.
+	Read func(engine.ID) (*Copy, error)
+	// Review asks the deployed code about a run. It returns nil if no component answers.
+	Review func(*Copy) *replay.Review
+}
+
 // ErrNoStep is the error of a redo from a step that neither the run nor one of its children has.
 var ErrNoStep = errors.New("the run has no such step")
 
-// PlanRedo plans the redo of a run from a step, which may be empty. Read returns the row of a delegate, or nil.
-func PlanRedo(run *Copy, from string, o engine.RedoOptions, origin engine.Origin, now time.Time, read func(engine.ID) (*Copy, error)) (*Redo, error) {
+// PlanRedo plans the redo of a run from a step, which may be empty.
+func PlanRedo(run *Copy, from string, o engine.RedoOptions, origin engine.Origin, now time.Time, source Source) (*Redo, error) {
 	if at := run.redoneFrom(from); o.Once && !at.IsZero() && !run.Stopped() {
 		return &Redo{Copy: run, Plan: engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Choices: o.RedoChoices, Redone: at}}, nil
 	}
-	x, err := (&redoOrder{origin, now, read, o.RedoChoices, o.Once, map[string]bool{}}).plan(run, from)
+	x, err := (&redoOrder{origin, now, source, o.RedoChoices, o.Once, map[string]bool{}}).plan(run, from)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +97,7 @@ func PlanRedo(run *Copy, from string, o engine.RedoOptions, origin engine.Origin
 func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
 	x := &Redo{Copy: run, redoOrder: o, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
 	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(o.origin, x.trail)
-	x.spans = spansOf(x.steps, x.trail)
+	x.spans, x.strict = spansOf(x.steps, x.trail), run.Edition() >= engine.Edition2
 	for _, u := range run.Undos() {
 		x.undos[u.Undo.Of] = run.WithResult(u)
 	}
@@ -108,6 +124,7 @@ func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
 	resumes := first == len(x.steps) && x.Stopped()
 	if first = x.beginning(first, from); first < len(x.steps) {
 		x.Plan.From = x.steps[first].Unique
+		x.askCode(first)
 	}
 	decisions, err := x.decide(first, named)
 	if err == nil {
@@ -123,7 +140,7 @@ func (x *Redo) beginning(first int, from string) int {
 			first, x.Plan.Why = i, why
 		}
 	}
-	if cleanUp := x.trail.FirstUnwound(); from == "" && len(x.choices.Repeat) > 0 {
+	if cleanUp := x.trail.FirstUnwound(); from == "" && (len(x.choices.Repeat) > 0 || x.asksForChoices()) {
 		moveTo("the run has cleaned up with this step", func(s Step) bool { return s.Step == cleanUp })
 	}
 	moveTo("the deadline of the run has ended this step", func(s Step) bool {

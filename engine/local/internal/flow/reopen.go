@@ -70,7 +70,10 @@ func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins
 	}
 	trail := p.Trail()
 	steps := p.renewedSteps(origin, trail)
-	reports := p.goBack(steps, trail, undone)
+	reports, undeclared := p.goBack(steps, trail, undone)
+	if undeclared != nil && p.Edition() >= engine.Edition2 {
+		return nil, nil, &Undeclared{old.Actor, undeclared}
+	}
 	if err := p.reopenTrail(steps, trail, undone, openUndos); err != nil {
 		return nil, nil, err
 	}

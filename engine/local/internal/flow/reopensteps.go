@@ -25,9 +25,9 @@ func (p *Pending) renewedSteps(origin engine.Origin, trail *replay.Run) (steps [
 	return steps
 }
 
-// goBack adds the steps that run again to undone, and spends their keys. It returns the reports of the steps that keep their results
-// without a declaration. The run itself decides on its unwound clean-ups (replay.Run.GoBack).
-func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]bool) (reports []*engine.Request) {
+// goBack adds the steps that run again to undone, and spends their keys. It returns the reports and the names of the steps that keep their
+// results without a declaration. The run itself decides on its unwound clean-ups (replay.Run.GoBack).
+func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]bool) (reports []*engine.Request, undeclared []string) {
 	cleanUp := trail.FirstUnwound()
 	if i := slices.IndexFunc(steps, func(s Step) bool { return s.Step == cleanUp }); i >= 0 {
 		steps = steps[:i]
@@ -52,6 +52,9 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 			reports = append(reports, unknownEffect(p.Request, s.ID, fmt.Sprintf(
 				"%v keeps its result, but the parent's retry repeats %v, which the failure has undone. In a workflow, RepeatStep or KeepStep "+
 					"declares whether a step has to follow", s.Step, steps[plan.Begin].Step)))
+			if d.Unknown && !slices.Contains(undeclared, s.CommonName()) {
+				undeclared = append(undeclared, s.CommonName())
+			}
 		default:
 			p.spend(s.ID)
 			s.Kept.Outcome, undone[s.ID] = undoneOutcome, true
@@ -59,7 +62,26 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 	}
 	p.replaceKeeps(slices.DeleteFunc(slices.Clone(p.Keeps), func(k Kept) bool { return k.kind == keptSent && undone[k.ID] }))
 	p.indexKeeps()
-	return reports
+	return reports, undeclared
+}
+
+// Undeclared is the error of RenewalOp for a child of edition 2 that has such steps. The parent is then parked. A resume with choices is a redo
+// of the parent, which applies them to the child.
+type Undeclared struct {
+	child engine.Actor
+	names []string
+}
+
+func (u *Undeclared) Error() string {
+	return fmt.Sprintf("the run would resume its failed child %v, which repeats the steps that its failure has undone. Nothing says whether "+
+		"these later steps of the child must happen again: %q. Resume the run with --keep or --repeat for each", u.child, u.names)
+}
+
+// Answer returns the failure that the parent gets in place of the child's. It has the child's as its first cause.
+func (u *Undeclared) Answer(ofChild *engine.Failure) *engine.Failure {
+	f := engine.Fail(engine.CodeUndeclared, u.Error())
+	f.Causes = []*engine.Failure{ofChild}
+	return f.Asking(u.names)
 }
 
 // freedLocks returns the steps whose Finallys a DropUndos behind the first undone step has sent. The renewal repeats that DropUndos,

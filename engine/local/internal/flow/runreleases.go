@@ -192,6 +192,17 @@ func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) 
 	}
 }
 
+// NamingFit adds the release that a run needs to the reason for which a component parks it, if its replay differs there.
+func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
+	if !f.differs(p, why) || !p.Request.IsRun() {
+		return why
+	}
+	if fitting := p.FittingRelease(); fitting != "" && fitting != p.Component.Version && !p.differsOn(fitting) && !f.Releases.bars(fitting) {
+		return why.Fitting(fitting)
+	}
+	return why
+}
+
 // WriteHandOver writes the record that gives such a run to another release in place of parking it. It returns false, and writes nothing,
 // unless a release is up that has not tried the run.
 func (f *Flow) WriteHandOver(w *record.Encoder, p *Pending, by engine.Attempt, why *engine.Failure) bool {

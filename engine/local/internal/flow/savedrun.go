@@ -2,8 +2,9 @@ package flow
 
 import "github.com/pawl-go/pawl/engine"
 
-// Save copies a run for a rehearsal, and changes nothing. The result does the longer part of the work, and needs no mutex.
-func (f *Flow) Save(p *Pending) func(engine.Origin) *engine.SavedRun {
+// Save copies a run for a rehearsal, and changes nothing. The result does the longer part of the work, and needs no mutex. With
+// asResumed, a stopped run is saved as a resume would leave it.
+func (f *Flow) Save(p *Pending, asResumed bool) func(engine.Origin) *engine.SavedRun {
 	r := p.Request
 	s := &engine.SavedRun{
 		Format: engine.SavedRunFormat, Workflow: r.Actor.Type, ID: []byte(r.Actor.ID), Parked: p.Status == Parked || p.Status == Failed,
@@ -16,7 +17,7 @@ func (f *Flow) Save(p *Pending) func(engine.Origin) *engine.SavedRun {
 	}
 	run := f.CopyOf(p)
 	return func(origin engine.Origin) *engine.SavedRun {
-		if s.Origin = origin; s.Parked {
+		if s.Origin = origin; s.Parked && asResumed {
 			run.indexKeeps()
 			stay := engine.SetOf(run.StayAtResume())
 			run.renew(func(k *Kept) bool { return !stay[k.ID] })

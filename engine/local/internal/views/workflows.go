@@ -192,6 +192,7 @@ func (v *Views) describeExample(c *report.RunsOfCause) error {
 		return err
 	}
 	_, c.Differs = in.LastError.DiffersAt()
+	c.Advice = report.Advise(in.Request, in.Status, in.LastError)
 	if c.Error = in.LastError.Shortened(2 << 10).Text(); row != nil && !c.Differs {
 		row.DescribeSteps(&in, v.src.Origin())
 		c.After = slices.ContainsFunc(row.Timeline(v.src.Origin()), func(s flow.TimedStep) bool {

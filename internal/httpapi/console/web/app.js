@@ -33,16 +33,16 @@ import { Workflows } from './screens/workflows.js'
 const entries = [
   [{ path: 'workflows', key: 'k', title: 'Workflows', All: Workflows, One: Workflow }],
   [{ path: 'runs', title: 'Runs', All: Runs, One: Invocation }],
-  [{ path: 'reports', key: 't', title: 'Reports', All: Reports }],
-  [{ path: 'problems', title: 'Problems', All: Problems }, { path: 'needs', All: Problems }],
+  [{ path: 'reports', key: 't', title: 'Reports', hint: 'effects to check by hand', All: Reports }],
+  [{ path: 'problems', title: 'Problems', hint: 'stopped or failing work', All: Problems }, { path: 'needs', All: Problems }],
   [{ path: 'overview', title: 'Overview', All: Overview, beginsGroup: true }],
   [
-    { path: 'waits', title: 'Waits', tab: 'Calls', All: Waits },
+    { path: 'waits', title: 'Waits', hint: 'what holds work up', tab: 'Calls', All: Waits },
     { path: 'questions', title: 'Questions', All: Questions },
     { path: 'limits', title: 'Limits', All: Limits },
   ],
   [
-    { path: 'invocations', title: 'Invocations', tab: 'List', All: Invocations, One: Invocation },
+    { path: 'invocations', title: 'Invocations', hint: 'every call and run', tab: 'List', All: Invocations, One: Invocation },
     { path: 'history', title: 'History', All: History },
     { path: 'events', title: 'Events', All: Events },
   ],
@@ -104,7 +104,7 @@ function Rail({ current }) {
       <${Brand} />
       <${SearchField} />
       ${entries.map(entry => html`
-        <a href=${link(entry[0].path)} class=${entry[0].beginsGroup && 'apart'} aria-current=${entry === current && 'page'}>
+        <a href=${link(entry[0].path)} class=${entry[0].beginsGroup && 'apart'} data-hint=${entry[0].hint} aria-current=${entry === current && 'page'}>
           ${entry[0].title}${entry[0].All === Problems && trouble > 0 && html`<b class=${problems.parked > reports ? 'plum' : 'amber'}>${number(trouble)}</b>`}
           ${entry[0].All === Reports && reports > 0 && html`<b>${number(reports)}</b>`}
         </a>`)}

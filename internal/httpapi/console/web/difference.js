@@ -33,10 +33,16 @@ function Side({ title, text, member, part }) {
   return html`<div><h3>${title}</h3><pre tabindex="0">${shown.map(([line, marked]) => (marked ? html`<mark>${line}\n</mark>` : line + '\n'))}</pre></div>`
 }
 
+/** Shows why some runs have stopped, and what to do. */
+export const Advice = ({ of }) => of && html`<p class="advice">${plain(of.cause)} <b>${of.text}</b></p>`
+
+/** Leaves out the sentences of an error that name flags of the command line. The Advice takes their place. */
+const withoutFlags = text => text.replace(/\. (?:Correct the code and resume|Deploy a release with that patch|Resume the run with --).*?(?=\. (?:New steps|Changed steps|Steps that|The run is canceled)|$)/s, '')
+
 /** Shows the text of an error, or else the difference that it describes. */
 export function Trouble({ text, stack }) {
   const [, step, what, present, recorded, member, is, was, remark] = wording.exec(text) ?? []
-  if (!step) return html`<pre class="trouble" tabindex="0"><span>${plain(text)}</span>${stack && html`<span class="third">${'\n\n' + stack}</span>`}</pre>`
+  if (!step) return html`<pre class="trouble" tabindex="0"><span>${plain(withoutFlags(text))}</span>${stack && html`<span class="third">${'\n\n' + stack}</span>`}</pre>`
   return html`
     <div class="difference">
       <p>The code gives ${step} another ${what} than its record has${member && html`: <b>${member}</b> differs`}${remark && `: ${remark}`}.</p>

@@ -18,14 +18,27 @@ const fates = {
   same_key: 'may have happened, and runs again with the same key',
   keeps_answer: 'keeps its answer',
   goes_on: 'goes on',
+  asks: 'has happened, has neither an undo nor a declaration, and needs your choice',
 }
+
+// These words replace those that promise another run of a step which the deployed code does not come to.
+const missingFates = {
+  again: 'is dropped',
+  was_undone: 'was undone',
+  undo: 'is undone',
+  report: 'has happened, has no undo, and is reported',
+  repeat: 'has happened, and is dropped',
+  same_key: 'may have happened',
+}
+
+const fateOf = s => (s.missing ? `${missingFates[s.fate] ?? fates[s.fate]}; the deployed code does not come to it` : fates[s.fate])
 
 // An operator may overrule the fates of the steps that have happened.
 const hasHappened = ['undo', 'report', 'repeat', 'keeps_result', 'keeps_answer']
 
 const post = async body => (await request('POST', 'invocations:redo', { body })).value
 
-function Step({ of: s, choices, choose }) {
+function Step({ of: s, choices, choose, overrules }) {
   const name = s.choose ?? [s.name, stepName(s.name)].find(n => n in choices) ?? s.name
   const button = (choice, label) => html`
     <button type="button" class="button" aria-pressed=${choices[name] === choice} aria-label="${label}: ${s.name}"
@@ -33,8 +46,8 @@ function Step({ of: s, choices, choose }) {
   const isQuestion = s.kind === 'question'
   return html`
     <li>
-      <span class=${s.choose ? 'plum' : ''}>The ${s.kind} <b>${s.name}</b> ${fates[s.fate]}.</span>
-      ${(hasHappened.includes(s.fate) || name in choices) && html`<span class="buttons">
+      <span class=${s.choose ? 'plum' : ''}>The ${s.kind} <b>${s.name}</b> ${fateOf(s)}.</span>
+      ${(s.choose || name in choices || (overrules && hasHappened.includes(s.fate))) && html`<span class="buttons">
         ${button('keep', isQuestion ? 'Keep the answer' : 'Keep')}${button('repeat', isQuestion ? 'Ask again' : 'Repeat')}</span>`}
     </li>`
 }
@@ -46,7 +59,7 @@ const Plan = ({ of, more, ...choosing }) => html`
     ${of.children?.map(child => html`<${Plan} of=${child} ...${choosing} />`)}
   </div>`
 
-const isUndecided = plan => plan.steps?.some(s => s.choose) || plan.children?.some(isUndecided)
+const hasStep = (plan, is) => plan.steps?.some(is) || plan.children?.some(child => hasStep(child, is))
 
 function Refusals({ of = {} }) {
   const groups = Object.entries(Object.groupBy(Object.values(of), why => why.detail))
@@ -72,6 +85,7 @@ export const exactStep = unique => (unique === stepName(unique) ? unique + '#1' 
 
 function Redo({ on, from: first = '', then }) {
   const [wish, setWish] = useState({ from: first, choices: {}, again: false })
+  const [overrules, setOverrules] = useState(false)
   const [shown, setShown] = useState({}) // the answer to a wish
   const [result, setResult] = useState(null)
   const chosen = choice => Object.keys(wish.choices).filter(name => wish.choices[name] === choice)
@@ -97,15 +111,19 @@ function Redo({ on, from: first = '', then }) {
   const choose = (name, choice) => setWish({ ...wish, choices: { ...wish.choices, [name]: choice } })
   const isPlanning = shown.wish !== wish
   const count = many(plans.length, 'run')
+  const has = is => plans.some(plan => hasStep(plan, is))
+  const asks = has(s => s.fate === 'asks')
   return html`
-    <${Dialog} title=${plans.length ? `Redo ${count}?` : 'Redo'} verb=${plans.length > 0 && `Redo ${count}`} waits=${isPlanning} submit=${redo} wide>
+    <${Dialog} title=${plans.length ? `Redo ${count}?` : 'Redo'} verb=${plans.length > 0 && `Redo ${count}`} waits=${isPlanning || asks} submit=${redo} wide>
       <${From} on=${on} from=${wish.from} set=${from => setWish({ ...wish, from, choices: {} })} />
       <p class="second">The steps before keep their results. The runs go on with the code that is deployed now.</p>
       <div class="plans" aria-busy=${isPlanning}>
-        ${shown.groups?.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} choices=${wish.choices} choose=${choose} />`)}
+        ${shown.groups?.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} choices=${wish.choices} choose=${choose} overrules=${overrules} />`)}
         ${!shown.wish && html`<p class="third">Planning…</p>`}
       </div>
-      ${plans.some(isUndecided) && html`<p class="plum">Pawl cannot know whether the marked steps should happen again. Without your choice it does as shown, with a report.</p>`}
+      ${has(s => s.choose) && html`<p class="plum">Pawl cannot know whether the marked steps should happen again.${' '}
+        ${asks ? 'Choose for each.' : 'Without your choice it does as shown, with a report.'}</p>`}
+      ${has(s => !s.choose && hasHappened.includes(s.fate)) && html`<${Check} checked=${overrules} onChange=${() => setOverrules(!overrules)} label="Overrule the plan for other steps" />`}
       ${(shown.already || wish.again) && html`<${Check} checked=${wish.again} onChange=${() => setWish({ ...wish, again: !wish.again })}
         label="Also the ${shown.already ? many(shown.already.length, 'run') : 'runs'} that an earlier redo has begun at this step" />`}
       ${shown.error && html`<p class="red" role="alert">${shown.error.message}</p>`}
@@ -119,3 +137,6 @@ function Redo({ on, from: first = '', then }) {
 /** `on` is {ids} or {filter}. The dialog begins with the plan from the step `from`. */
 export const RedoButton = ({ on, from, then, look, children = 'Redo…' }) => html`
   <${Act} look=${look} onClick=${() => open(html`<${Redo} on=${on} from=${from} then=${then} />`)}>${children}<//>`
+
+/** The button for runs that ask about undeclared steps. A redo without a step has that question in its plan. */
+export const ChooseButton = ({ on, then }) => html`<${RedoButton} on=${on} then=${then} look="main">Choose…<//>`

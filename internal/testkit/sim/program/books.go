@@ -265,7 +265,7 @@ func (c *checker) checkBooks() {
 		}
 	}
 	for debt, list := range standing {
-		if n := len(slices.DeleteFunc(slices.Clone(list), func(x *charge) bool { return c.reported[x.key] })); n > 1 {
+		if n := len(slices.DeleteFunc(slices.Clone(list), func(x *charge) bool { return c.reported[x.key] || x.isChosen() })); n > 1 {
 			c.wrong("rule 2: %d charges stand for the debt %s, and none is reported", n, debt)
 		}
 		for i, x := range list {

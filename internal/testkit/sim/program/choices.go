@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -31,11 +32,13 @@ func (w *world) planAnswering(id engine.ID, from string, c engine.RedoChoices) (
 	}
 }
 
-// answered adds a choice for each name. The operator repeats every third step, but none that a release may rename.
+var chargeName = regexp.MustCompile(`^(\d+\.\d+[a-z]?|charge\d+)$`)
+
+// answered adds a choice for each name. The operator repeats every third charge that no release renames, and keeps all other steps.
 func (w *world) answered(c engine.RedoChoices, names []string) engine.RedoChoices {
 	w.res.Choices++
 	for _, name := range names {
-		if w.choose.IntN(3) == 0 && !editedName.MatchString(name) {
+		if w.choose.IntN(3) == 0 && chargeName.MatchString(name) {
 			c.Repeat = append(slices.Clip(c.Repeat), name)
 		} else {
 			c.Keep = append(slices.Clip(c.Keep), name)
@@ -50,15 +53,19 @@ func (w *world) resumeAnswering(id engine.ID, names []string) bool {
 	return err == nil && w.mayRedo(plan) && !ordersSecondCharge(plan) && w.redoAsPlanned(ctx, id, "", plan)
 }
 
+// action returns the name of a charge's action without its number.
+func (x *charge) action() string {
+	name, _, _ := strings.Cut(x.name[strings.LastIndex(x.name, ":")+1:], "#")
+	return name
+}
+
+// isChosen reports whether an operator has chosen to repeat a charge, from a plan that named it.
+func (x *charge) isChosen() bool { return slices.Contains(x.by[0].repeats, x.action()) }
+
 // checkAsked checks that a run of edition 2 has not made a charge a second time, unless an operator has chosen that. A report is no excuse.
 func (c *checker) checkAsked(x *charge, earlier []*charge) {
-	v := x.by[0]
-	step := func(x *charge) string {
-		name, _, _ := strings.Cut(x.name[strings.LastIndex(x.name, ":")+1:], "#")
-		return name
-	}
-	isSame := func(y *charge) bool { return y.by[0] == v && step(y) == step(x) }
-	if v.isRun && c.p.Editions[0] == engine.Edition2 && !slices.Contains(v.repeats, step(x)) && slices.ContainsFunc(earlier, isSame) {
+	isSame := func(y *charge) bool { return y.by[0] == x.by[0] && y.action() == x.action() }
+	if x.by[0].isRun && c.p.Editions[0] == engine.Edition2 && !x.isChosen() && slices.ContainsFunc(earlier, isSame) {
 		c.wrong("going back: %s has paid the debt %s again, and no operator has chosen that", x.name, x.debt)
 	}
 }

@@ -133,6 +133,12 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     Context.change(offerOf(name, value, key).with("to", to()));
   }
 
+  /** An {@link #offer} of a workflow, with a declaration of what a redo does with the offer. */
+  public void offer(String name, Object value, String key, Declaration declared) {
+    Context.need("offers");
+    Context.change(offerOf(name, value, key).with("to", to()).with("declared", declared.member()));
+  }
+
   /**
    * A client's {@link #offer} to a workflow that throws the error not_found if the run has ended, unless the run has received an
    * offer with this name and key. Of other offers that a run does not receive, operators get a report.

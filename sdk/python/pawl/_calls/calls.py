@@ -136,9 +136,20 @@ def tail(method: Any, /, *args: Any, **kwargs: Any) -> Any:
     return run.tail({"tail": target_of(method).members(args, kwargs)})
 
 
-def tell(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:
-    """Runs a method exactly once if this one succeeds, without waiting for it."""
-    running("tell", ": elsewhere use start(method, input)").effect({"op": "tell", **target_of(method).members(args, kwargs)})
+@overload
+def tell(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None: ...
+@overload
+def tell(declared: Declaration, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None: ...
+def tell(method: Any, /, *args: Any, **kwargs: Any) -> None:
+    """Runs a method exactly once if this one succeeds, without waiting for it.
+
+    A workflow puts a declaration first: `tell(KEEP_STEP, mailer.send, text)`.
+    """
+    run = running("tell", ": elsewhere use start(method, input)")
+    options: Message = {}
+    if isinstance(method, Declaration):
+        options, method, args = declared_members(run, method), args[0], args[1:]
+    run.effect({"op": "tell", **target_of(method).members(args, kwargs), **options})
 
 
 def later(when: Duration | datetime, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:

@@ -7,10 +7,11 @@ from .._wire.messages import Message
 
 
 class Declaration(enum.Enum):
-    """An option of `act`, `act_on`, `once`, `call` and `delegate` for a step without an undo: `act_on("lock", take, door, REPEAT_STEP)`.
+    """An option of `act`, `act_on`, `once`, `call`, `tell`, `offer` and `delegate` for a step without an undo.
 
+    Write `act_on("lock", take, door, REPEAT_STEP)`.
     It counts in a redo, when a parent retries its child, and when a run goes on after a `clean_up`. Without a declaration
-    Pawl cannot know whether the step has to happen again, and asks an operator or reports the step.
+    Pawl cannot know whether the step has to happen again, and asks an operator. Edition 1 may go on, with a report.
     """
 
     READ_STEP = "read"

@@ -29,6 +29,7 @@ def offer(
     or_start: tuple[object, ...] | None = None,
     unless_ended: bool = False,
     next_run: bool = False,
+    declared: Declaration | None = None,
 ) -> Done:
     """Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
 
@@ -49,7 +50,7 @@ def offer(
     )
     if not run:
         return Done("offer", request(m))
-    run.effect(m)
+    run.effect(m | declared_members(run, declared))
     return Done()
 
 

@@ -24,8 +24,12 @@ export function tail(method: Fn, input?: unknown): unknown {
 
 /** Runs a method exactly once if this one succeeds, without waiting for it. */
 export function tell<I extends unknown[]>(method: Method<I>, ...input: Args<I>): void
-export function tell(method: Fn, input?: unknown): void {
-  running('tell', ': elsewhere use await start(method, input)').effect({ op: 'tell', ...targetOf(method, input), clean_up: context.getStore()?.cleansUp })
+/** A workflow puts a declaration first: `tell(keepStep, mailer.send, text)`. */
+export function tell<I extends unknown[]>(declared: Declaration, method: Method<I>, ...input: Args<I>): void
+export function tell(first: Fn | Declaration, ...rest: unknown[]): void {
+  const run = running('tell', ': elsewhere use await start(method, input)')
+  const [declared, method, input] = first instanceof Declaration ? [first, rest[0] as Fn, rest[1]] : [undefined, first, rest[0]]
+  run.effect({ op: 'tell', ...targetOf(method, input), clean_up: context.getStore()?.cleansUp, declared: declaredOf(run, declared) })
 }
 
 /** A tell after a delay, or at a time. It survives every restart: `later('15m', this.expire)`. */

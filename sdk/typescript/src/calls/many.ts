@@ -20,6 +20,8 @@ export interface OfferOptions<I = unknown> {
   unlessEnded?: boolean
   /** With `orStart`: starts the next run with this id if the present run has ended, or ends without receiving the offer. */
   nextRun?: boolean
+  /** In a workflow: says what a redo does with the offer. */
+  declared?: Declaration
 }
 
 /** @internal */
@@ -39,7 +41,7 @@ export function startOf(run: object, input: unknown): Target {
 export function offer<A extends object>(actor: A, name: string, value: unknown, options: OfferOptions<A extends Fn ? Parameters<A>[0] : never> = {}): Promise<void> {
   const [m, run] = [offerOf(actor, name, value, options), maybeRunning('offer')]
   ;(run?.link ?? link()).need(options.nextRun ? 'replies' : 'orStart' in options || options.unlessEnded ? 'events' : 'offers')
-  return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
+  return run ? Promise.resolve(run.effect({ ...m, declared: declaredOf(run, options.declared) })) : request(m, () => {})
 }
 
 /** @internal */

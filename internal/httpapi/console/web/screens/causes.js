@@ -2,11 +2,11 @@
 import { Acts } from '../acts.js'
 import { link } from '../address.js'
 import { now } from '../api.js'
-import { Trouble } from '../difference.js'
+import { Advice, Trouble } from '../difference.js'
 import { clock, many, number, sum, time } from '../format.js'
 import { runLink, workflowLink } from '../names.js'
 import { commas, html, Status } from '../parts.js'
-import { RedoButton } from '../redo.js'
+import { ChooseButton, RedoButton } from '../redo.js'
 
 const day = 24 * 3600e3
 
@@ -18,12 +18,13 @@ export const causesOf = workflows => ['parked', 'retrying', 'failed'].flatMap(st
 const colours = { parked: 'plum', retrying: 'amber', failed: 'red' }
 
 /** The buttons for runs with one status. `at` is the step that is at fault, which may be a pattern. */
-export function Repairs({ on, status, at, then, calm }) {
+export function Repairs({ on, status, at, then, calm, advice }) {
+  if (advice?.act === 'choose') return html`<${Acts} on=${on} then=${then} offer=${['cancel']}><${ChooseButton} on=${on} then=${then} /><//>`
   const from = at?.includes('*') ? undefined : at
   const redo = look => html`<${RedoButton} on=${on} from=${from} then=${then} look=${calm ? '' : look}>${from ? `Redo from ${from}…` : 'Redo…'}<//>`
   if (status === 'failed') return html`<div class="buttons">${redo('main')}</div>`
   if (status === 'retrying') return html`<${Acts} on=${on} then=${then} calm=${calm} offer=${['retry', 'cancel']} />`
-  return html`<${Acts} on=${on} then=${then} calm=${calm} offer=${['resume', 'cancel']}>${redo('')}<//>`
+  return html`<${Acts} on=${on} then=${then} calm=${calm || advice?.act === 'deploy'} offer=${['resume', 'cancel']}>${redo('')}<//>`
 }
 
 function Cause({ of: c, named }) {
@@ -39,13 +40,14 @@ function Cause({ of: c, named }) {
           <a class="row" href=${all}><${Status} of=${c.status}>${c.count > 1 ? 'runs' : 'run'} ${verb}<//>${c.at && html` ${c.after ? 'after' : 'at'} <b>${c.at}</b>`}</a>
           <span class="third"> since ${clock(c.since)}</span>
         </p>
+        <${Advice} of=${c.advice} />
         <${Trouble} text=${c.error.replace(/^action ".*?": /, '')} />
         <p class="second">
           ${c.count > 1 && 'The latest is '}<a class="linked" href=${runLink(c.example)}>${c.example.type}/${c.example.actor}</a>
           ${c.releases.length > 0 && html` · begun by ${commas(c.releases.slice(0, 4).map(release => html`<a class="linked" href=${all + '&' + new URLSearchParams({ release })}>${release}</a>`))}`}
         </p>
       </div>
-      <${Repairs} on=${{ filter }} status=${c.status} at=${c.after ? undefined : c.at} />
+      <${Repairs} on=${{ filter }} status=${c.status} at=${c.after ? undefined : c.at} advice=${c.advice} />
     </article>`
 }
 

@@ -2,7 +2,7 @@
 import { Acts } from '../acts.js'
 import { link } from '../address.js'
 import { useLive } from '../api.js'
-import { Trouble } from '../difference.js'
+import { Advice, Trouble } from '../difference.js'
 import { clock, many, nextTry, number, time } from '../format.js'
 import { codeName, isWorkflow, plain } from '../names.js'
 import { ActorLink, commas, Empty, html, Screen, Status } from '../parts.js'
@@ -30,6 +30,7 @@ const Cause = ({ of }) => html`
           : html`<${Status} of="parked">${isWorkflow(of) ? 'parked' : of.given_up ? 'parked: given up' : 'parked: a tell has failed'}<//>`}
         <span class="third"> since ${clock(of.since)}</span>
       </p>
+      <${Advice} of=${of.advice} />
       <${Trouble} text=${errorOf(of)} />
       <p>
         ${commas(of.actors.map(actor => html`<${ActorLink} of=${{ ...of, actor }} />`))}
@@ -37,7 +38,7 @@ const Cause = ({ of }) => html`
         ${of.held > 0 && html` · <a class="second" href=${link('waits')}>${many(of.held, 'more call waits', 'more calls wait')} for ${of.count > 1 ? 'them' : 'it'}</a>`}
       </p>
     </div>
-    ${isWorkflow(of) ? html`<${Repairs} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />`
+    ${isWorkflow(of) ? html`<${Repairs} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} advice=${of.advice} />`
       : html`<${Acts} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />`}
   </article>`
 

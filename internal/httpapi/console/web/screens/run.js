@@ -2,11 +2,11 @@
 import { Acts } from '../acts.js'
 import { actorPath, invocationLink, link, query, segment } from '../address.js'
 import { mayAct, now, root, useLive } from '../api.js'
-import { Trouble } from '../difference.js'
+import { Advice, Trouble } from '../difference.js'
 import { clock, duration, many, nextTry, time, whenNext } from '../format.js'
 import { codeName, isOver, plain, runLink, workflowLink } from '../names.js'
 import { commas, Facts, html, Json, Screen, Status } from '../parts.js'
-import { exactStep, RedoButton } from '../redo.js'
+import { ChooseButton, exactStep, RedoButton } from '../redo.js'
 import { ReportButtons, reportText } from './reports.js'
 import { Timeline } from './steps.js'
 
@@ -47,10 +47,12 @@ const mayRedo = run => ['parked', 'waiting', 'retrying', 'done'].includes(run.st
 
 function Buttons({ run, step }) {
   const on = { ids: [run.id] }
+  const act = run.advice?.act
+  if (act === 'choose') return html`<${Acts} on=${on} offer=${['cancel']}><${ChooseButton} on=${on} /><//>`
   const offer = { parked: ['resume'], retrying: ['retry'], waiting: run.sleeps_until ? ['wake'] : [] }[run.status] ?? []
   const from = ['parked', 'failed'].includes(run.status) && !isPast(run, step) && step?.name
   return html`
-    <${Acts} on=${on} offer=${isOver(run.status) ? [] : [...offer, 'cancel']}>
+    <${Acts} on=${on} calm=${act === 'deploy'} offer=${isOver(run.status) ? [] : [...offer, 'cancel']}>
       ${run.status === 'waiting' && step?.kind === 'question' && html`<a class="button main" href=${link('questions', { type: run.type, id: run.actor })}>Answer…</a>`}
       ${mayRedo(run) && html`<${RedoButton} on=${on} from=${from ? exactStep(from) : ''} look=${run.status === 'failed' ? 'main' : ''}>${from ? `Redo from ${from}…` : 'Redo…'}<//>`}
     <//>`
@@ -106,7 +108,7 @@ export function Run({ run }) {
   return html`
     <${Screen} title=${run.actor} above=${above} say=${say} tools=${html`<${Buttons} run=${run} step=${step} />`}>
       <${Reports} run=${run} />
-      ${trouble && html`<div class="run-trouble"><${Trouble} text=${trouble} stack=${run.error?.stack} /></div>`}
+      ${trouble && html`<div class="run-trouble"><${Advice} of=${run.advice} /><${Trouble} text=${trouble} stack=${run.error?.stack} /></div>`}
       <div class="split">
         <div>${timeline.steps && html`<${Timeline} run=${run} of=${timeline} mayRedo=${mayRedo(run)} />`}</div>
         <${About} run=${run} />
