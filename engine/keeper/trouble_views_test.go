@@ -17,10 +17,16 @@ import (
 
 // get asks a node for a view that may have gaps, and gives it five seconds.
 func (n *node) get(path string) *httptest.ResponseRecorder {
-	ctx, cancel := context.WithTimeout(n.ctx, 5*time.Second)
+	return n.request(http.MethodGet, path, "", "true", 5*time.Second)
+}
+
+// request sends a request with a value of v1.HeaderPartial, and gives it some time.
+func (n *node) request(method, path, body, partial string, within time.Duration) *httptest.ResponseRecorder {
+	ctx, cancel := context.WithTimeout(n.ctx, within)
 	defer cancel()
-	r, w := httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+path, nil), httptest.NewRecorder()
-	r.Header.Set(v1.HeaderPartial, "true")
+	r, w := httptest.NewRequestWithContext(ctx, method, "http://localhost"+path, strings.NewReader(body)), httptest.NewRecorder()
+	r.Header.Set(v1.HeaderPartial, partial)
+	r.Header.Set("Content-Type", "application/json")
 	n.Console(pawl.WithLogin(func(*http.Request) (string, string) { return "ann", "operator" })).ServeHTTP(w, r)
 	return w
 }
@@ -35,6 +41,7 @@ func (n *node) shows(path, missing, text string) {
 }
 
 func TestViewsNameTheMissingShards(t *testing.T) {
+	t.Setenv("PAWL_APP_VERSION", "v1")
 	for server, missing := range []string{"0, 1", "2, 3"} {
 		t.Run(missing, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -54,8 +61,18 @@ func TestViewsNameTheMissingShards(t *testing.T) {
 					for _, path := range []string{"/v1/problems", "/v1/waits", "/v1/questions", "/v1/workflows"} {
 						n.shows(path, missing, "")
 					}
-					if w := n.get("/v1/releases"); w.Code != http.StatusServiceUnavailable || !strings.Contains(w.Body.String(), "shard ") {
-						t.Errorf("a report from which decisions follow has the status %d: %s", w.Code, w.Body)
+					n.shows("/v1/events:latest?type=Wallet", missing, healthy)
+					n.shows("/v1/events?after=0&follow=false", missing, healthy)
+					n.shows("/v1/releases", missing, "v1 may be needed by runs in the shards that do not answer ("+missing+")")
+					for _, path := range []string{"/v1/history", "/v1/events:latest?type=Wallet&id=" + groupIn(2*server, farmShards, 0)} {
+						if w := n.get(path); w.Code != http.StatusServiceUnavailable || !strings.Contains(w.Body.String(), "shard ") {
+							t.Errorf("GET %s needs a missing shard, and has the status %d: %s", path, w.Code, w.Body)
+						}
+					}
+					for _, path := range []string{"/v1/releases", "/v1/events:latest", "/v1/events?after=0&follow=false"} {
+						if w := n.request(http.MethodGet, path, "", "", 5*time.Second); w.Code == http.StatusOK {
+							t.Errorf("GET %s leaves shards out for a client that has not allowed it: %s", path, w.Body)
+						}
 					}
 				}
 			})
@@ -95,9 +112,31 @@ func TestATellToAShardThatIsAwayHoldsUpOnlyItsSendersShard(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		f.answers(f.start(keeper.No), []int{0}, "beside a shard that waits")
 		n.shows("/v1/components", "1, 2, 3", "")
+		n.shows("/v1/events:latest", "1, 2, 3", "")
 		f.setDown(1, false)
 		if _, err := given.Wait(n.ctx); err != nil || n.coins(t, to) != 1 {
 			t.Errorf("the call returns %v, and the other wallet has %d coins", err, n.coins(t, to))
+		}
+	})
+}
+
+// The effects of a step appear in all shards or in none, so a shard that gets another tell of that step waits too.
+func TestATellToAShardThatIsAwayHoldsUpTheOtherReceivers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFarm(t)
+		n := f.start(keeper.Yes)
+		to := []string{groupIn(0, farmShards, 1), groupIn(2, farmShards, 1)}
+		f.setDown(1, true)
+		given := pawl.Go(n.ctx, wallet(groupIn(1, farmShards, 1)), (*Wallet).Give, to)
+		time.Sleep(5 * time.Second)
+		ctx, cancel := context.WithTimeout(n.ctx, 5*time.Second)
+		defer cancel()
+		if _, err := pawl.Call(ctx, wallet(to[0]), (*Wallet).Add, 0); err == nil {
+			t.Error("a receiver answers, while the other tell of the step has not arrived")
+		}
+		f.setDown(1, false)
+		if _, err := given.Wait(n.ctx); err != nil || n.coins(t, to[0]) != 1 || n.coins(t, to[1]) != 1 {
+			t.Errorf("the call returns %v, and the wallets have %d and %d coins", err, n.coins(t, to[0]), n.coins(t, to[1]))
 		}
 	})
 }
