@@ -63,6 +63,7 @@ for each actor and for each invocation.`,
 			f.After = "0"
 		}
 		return c.With(cmd, func(cl *client.Client) error {
+			c.AllowGaps(cl)
 			if f.Type != "" {
 				if err := cli.KnownType(cmd.Context(), cl, f.Type); err != nil {
 					return err

@@ -9,13 +9,18 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 )
 
 func (c *commands) releasesCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "releases", Short: "Show which versions of the application open runs still need, and bar a bad one", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return showReport(c, cmd, "/v1/releases", nil, drawReleases)
+		err := showReport(c, cmd, "/v1/releases", nil, drawReleases)
+		if err == nil && c.HadGaps() { // a script must not retire a release for which it sees no runs
+			return &cli.Failure{Exit: v1.ExitNobody, Text: "this list cannot show that a release is no longer needed", Next: "ask again when all shards answer"}
+		}
+		return err
 	}
 	cmd.AddCommand(
 		c.barCommand("bar", "barred", "Give no more runs to a release; those in its memory go on until they go to disk", true),

@@ -59,23 +59,22 @@ func TestNoPositionSkipsTheEventsOfAMissingShard(t *testing.T) {
 		if w := n.get("/v1/events:latest" + outcomes); json.Unmarshal(w.Body.Bytes(), &latest) != nil || len(latest.Items) != 4 {
 			t.Fatalf("the latest events are %s", w.Body)
 		}
-		streams := map[string]chan *httptest.ResponseRecorder{first: make(chan *httptest.ResponseRecorder, 1), "": make(chan *httptest.ResponseRecorder, 1)}
-		for after, ended := range streams {
-			go func() {
-				ended <- n.request(http.MethodGet, "/v1/events"+outcomes+"&after="+after, "", "true", 20*time.Second)
-			}()
+		follow := func(after string) <-chan *httptest.ResponseRecorder {
+			ended := make(chan *httptest.ResponseRecorder, 1)
+			go func() { ended <- n.request(http.MethodGet, "/v1/events"+outcomes+after, "", "true", 20*time.Second) }()
+			return ended
 		}
+		resumed, fresh := follow("&after="+first), follow("")
 		time.Sleep(time.Second)
 		f.answers(n, []int{0}, "during the outage")
 		f.setDown(1, false)
 		f.answers(n, []int{3}, "after the outage")
 
 		// Without a position of its own, a missing shard begins with its oldest event.
-		for after, want := range map[string][]int{first: {0, 0, 1, 2, 3, 3}, "": {0, 2, 2, 3, 3, 3}} {
-			w := <-streams[after]
+		for w, want := range map[*httptest.ResponseRecorder][]int{<-resumed: {0, 0, 1, 2, 3, 3}, <-fresh: {0, 2, 2, 3, 3, 3}} {
 			shards, last := eventsIn(t, w)
 			if missing := w.Header().Get(v1.HeaderMissingShards); !slices.Equal(shards, want) || missing != "2, 3" {
-				t.Errorf("the stream behind %q lacks the shards %q, and has events of %v, want %v", after, missing, shards, want)
+				t.Errorf("a stream lacks the shards %q, and has events of %v, want %v", missing, shards, want)
 			}
 			behind(last)
 		}

@@ -70,6 +70,13 @@ func unlessAway[T any](o operator, ask func(context.Context, int) (T, error)) fu
 	}
 }
 
+// AskShards calls ask for some shards at the same time, for a view that reads from their own sessions. With gaps it leaves out the
+// shards that are unavailable, unless all are.
+func (o operator) AskShards(ctx context.Context, shards []int, ask func(ctx context.Context, shard int) error) error {
+	_, err := askAvailable(ctx, o, shards, func(ctx context.Context, shard int) (struct{}, error) { return struct{}{}, ask(ctx, shard) })
+	return err
+}
+
 // askAvailable is askEach for a view. With gaps it leaves out the shards that are unavailable, unless all are. Their answers are zero.
 func askAvailable[T any](ctx context.Context, o operator, shards []int, ask func(context.Context, int) (T, error)) ([]T, error) {
 	gaps := engine.GapsOf(ctx)

@@ -64,14 +64,14 @@ func (o operator) invocation(ctx context.Context, id engine.ID) (engine.Info, er
 }
 
 func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*engine.RedoPlan, error) {
-	return askOwner(ctx, o, id, func(ctx context.Context, op engine.Operator) (*engine.RedoPlan, error) {
+	return actAtOwner(ctx, o, id, func(ctx context.Context, op engine.Operator) (*engine.RedoPlan, error) {
 		return op.PlanRedo(ctx, id, from)
 	})
 }
 
-// act does an act in the shard that has an invocation or a question.
+// act does an act in the shard that has an invocation.
 func (o operator) act(ctx context.Context, id engine.ID, act func(context.Context, engine.Operator) error) error {
-	_, err := askOwner(ctx, o, id, func(ctx context.Context, op engine.Operator) (struct{}, error) { return struct{}{}, act(ctx, op) })
+	_, err := actAtOwner(ctx, o, id, func(ctx context.Context, op engine.Operator) (struct{}, error) { return struct{}{}, act(ctx, op) })
 	return err
 }
 
@@ -104,7 +104,10 @@ func (o operator) Skip(ctx context.Context, id engine.ID) error {
 }
 
 func (o operator) Reply(ctx context.Context, question engine.ID, answer []byte) error {
-	return o.act(ctx, question, func(ctx context.Context, op engine.Operator) error { return op.Reply(ctx, question, answer) })
+	_, err := askOwner(ctx, o, question, func(ctx context.Context, op engine.Operator) (struct{}, error) {
+		return struct{}{}, op.Reply(ctx, question, answer)
+	})
+	return err
 }
 
 // Bar goes to all shards. After an error some may have the change, so the operator has to repeat it.

@@ -77,6 +77,19 @@ func askThoseWith[T any](ctx context.Context, shards []int, ask func(context.Con
 	return found, nil
 }
 
+// actAtOwner is askOwner for a request that the owner may refuse. A refusal would wait for the answers of all shards, so during an
+// outage it looks for the owner first.
+func actAtOwner[T any](ctx context.Context, o operator, id engine.ID, act func(context.Context, engine.Operator) (T, error)) (T, error) {
+	if o.any() {
+		lookUp := func(ctx context.Context, shard int) (engine.Info, error) { return o.at(shard).Invocation(ctx, id) }
+		if _, _, owner := askUntil(engine.WithGaps(ctx, nil), o.all(), unlessAway(o, lookUp), func(err error) bool { return err == nil }); owner >= 0 {
+			answer, err := act(ctx, o.at(owner))
+			return answer, ofShard(owner, err)
+		}
+	}
+	return askOwner(ctx, o, id, act)
+}
+
 // askOwner returns the answer of the shard that has an invocation or a question. An id does not name its shard, so all are asked.
 // A success does not wait for the others, and ErrNotFound needs the answer of each.
 func askOwner[T any](ctx context.Context, o operator, id engine.ID, ask func(context.Context, engine.Operator) (T, error)) (none T, _ error) {

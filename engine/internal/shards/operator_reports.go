@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
@@ -24,7 +26,7 @@ var rules = map[engine.Subject]rule{
 	engine.SubjectSearch:    operator.view,
 	engine.SubjectRetention: operator.merged,
 	engine.SubjectIndexes:   operator.view,
-	engine.SubjectReleases:  operator.merged,
+	engine.SubjectReleases:  operator.releases,
 	engine.SubjectWorkflows: operator.view,
 	engine.SubjectUses:      operator.merged,
 	engine.SubjectCounts:    operator.view,
@@ -76,6 +78,33 @@ func (o operator) view(ctx context.Context, q engine.Inquiry) ([]byte, error) {
 		return nil, err
 	}
 	return report.Merge(&q, slices.DeleteFunc(parts, isMissing))
+}
+
+// releases may have gaps. Then each release has a summary, since an empty one says that no run needs the release.
+func (o operator) releases(ctx context.Context, q engine.Inquiry) ([]byte, error) {
+	b, err := o.view(ctx, q)
+	var missing []string
+	for _, shard := range o.all() {
+		if engine.GapsOf(ctx).Has(shard) {
+			missing = append(missing, strconv.Itoa(shard))
+		}
+	}
+	if err != nil || missing == nil {
+		return b, err
+	}
+	var all report.Releases
+	if err := json.Unmarshal(b, &all); err != nil {
+		return nil, fmt.Errorf("read the merged releases: %w", err)
+	}
+	for i := range all.Items {
+		r := &all.Items[i]
+		subject := cmp.Or(r.Version, "the code without a version")
+		if r.Summary != "" {
+			subject = r.Summary + ", and"
+		}
+		r.Summary = fmt.Sprintf("%s may be needed by runs in the shards that do not answer (%s)", subject, strings.Join(missing, ", "))
+	}
+	return json.Marshal(&all)
 }
 
 func isMissing(part []byte) bool { return part == nil }

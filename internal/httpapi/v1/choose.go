@@ -13,7 +13,11 @@ import (
 // a second request changes them by their ids. Each change has an engine.Condition, so it applies only in the state that was chosen.
 
 // chosen are the invocations that a request names, or whose filter selects.
-func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) (list []ActedOn, err error) {
+func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) ([]ActedOn, error) {
+	return withoutGaps(ctx, func(ctx context.Context) ([]ActedOn, error) { return h.choose(ctx, in, b) })
+}
+
+func (h *Handler) choose(ctx context.Context, in *Many, b *bulk) (list []ActedOn, err error) {
 	switch {
 	case len(in.IDs) > 0 && len(in.Filter) > 0:
 		return nil, problem(CodeBadRequest, "either ids or a filter")
@@ -86,7 +90,7 @@ func (h *Handler) named(ctx context.Context, in *Many, b *bulk) (list []ActedOn,
 
 // selects describes an invocation before the command.
 func (m *Many) selects(info *engine.Info, b *bulk, c engine.Condition) ActedOn {
-	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status, condition: c}
+	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status, actor: info.Request.Actor, condition: c}
 	if m.DryRun {
 		all := invocationOf(info)
 		all.Input, all.Value = nil, nil

@@ -14,6 +14,9 @@ import (
 type eventLog struct {
 	op   engine.Operator // nil if the log cannot have the wanted events
 	last engine.Position // its newest record when the request began
+
+	// missing is true if a view with gaps has left the log out. Then last is 0, so that no position of the view skips its events.
+	missing bool
 }
 
 // eventLogs returns the logs by shard. If the id of an actor is given, only its shard is asked.
@@ -21,16 +24,32 @@ func eventLogs(ctx context.Context, s engine.Session, id string) ([]eventLog, er
 	sessions := shardsOf(s)
 	logs := make([]eventLog, len(sessions))
 	for shard, s := range sessions {
-		if id != "" && (engine.Actor{ID: id}).Shard(len(logs)) != shard {
-			continue
+		if id == "" || (engine.Actor{ID: id}).Shard(len(logs)) == shard {
+			logs[shard].op = s.Operator()
 		}
-		stats, err := s.Operator().Stats(ctx)
-		if err != nil {
-			return nil, err
-		}
-		logs[shard] = eventLog{s.Operator(), stats.Last}
 	}
-	return logs, nil
+	return logs, readLogs(ctx, s, logs, func(ctx context.Context, shard int) error {
+		stats, err := logs[shard].op.Stats(ctx)
+		logs[shard].last = stats.Last
+		return err
+	})
+}
+
+// readLogs calls read for each log that may have wanted events, and marks the logs that a view with gaps leaves out.
+func readLogs(ctx context.Context, s engine.Session, logs []eventLog, read func(ctx context.Context, shard int) error) error {
+	var shards []int
+	for shard, log := range logs {
+		if log.op != nil {
+			shards = append(shards, shard)
+		}
+	}
+	err := askShards(ctx, s, shards, read)
+	for _, shard := range shards {
+		if engine.GapsOf(ctx).Has(shard) {
+			logs[shard].missing, logs[shard].last = true, 0
+		}
+	}
+	return err
 }
 
 // endOf returns the place behind the newest records.
@@ -63,6 +82,7 @@ type eventSource struct {
 type eventReader struct {
 	eventLog
 	shard  int
+	from   engine.Position // the first record that it is to read
 	tail   engine.Tail
 	events []engine.Event  // read, and not returned yet
 	at     engine.Position // all events up to this record were returned
@@ -78,20 +98,24 @@ type arrival struct {
 }
 
 // openEventSource returns a source of the events behind a place. Unless it follows, it ends with the last records of the logs.
+// A missing log keeps its position, and a source that follows reads it from there when it is back.
 func openEventSource(ctx context.Context, logs []eventLog, from eventPlace, f engine.EventFilter, follow bool, beat time.Duration) (*eventSource, error) {
 	s := &eventSource{filter: f, beat: beat}
 	for shard, log := range logs {
 		if log.op != nil {
-			s.readers = append(s.readers, &eventReader{eventLog: log, shard: shard})
+			s.readers = append(s.readers, &eventReader{eventLog: log, shard: shard, from: from[shard].next(), ended: log.missing})
 		}
 	}
 	s.follows = follow && len(s.readers) > 1 // a single tail need not end
 	for _, r := range s.readers {
+		if r.missing {
+			continue
+		}
 		if !follow || s.follows {
 			f.Until = r.last
 		}
 		var err error
-		if r.tail, err = r.op.Tail(ctx, from[r.shard].next(), f); err != nil {
+		if r.tail, err = r.op.Tail(ctx, r.from, f); err != nil {
 			s.close()
 			return nil, err
 		}
@@ -185,6 +209,9 @@ func (s *eventSource) follow(ctx context.Context) {
 	ctx, s.stop = context.WithCancel(ctx)
 	for _, r := range s.readers {
 		from := r.at + 1
+		if r.missing {
+			from = r.from
+		}
 		s.following.Go(func() {
 			err := s.relay(ctx, r, from)
 			select {

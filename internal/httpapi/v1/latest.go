@@ -53,16 +53,19 @@ func (h *Handler) latestEvents(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	lists := make([][]engine.Event, len(logs))
-	for shard, log := range logs {
-		f.Until = log.last
+	err = readLogs(r.Context(), h.rt.Session(), logs, func(ctx context.Context, shard int) (err error) {
+		f := f
+		f.Until = logs[shard].last
 		for _, f.Back = range []int{2 * n, 20_000, 0} {
-			if log.op == nil || len(lists[shard]) == n || f.Back == 0 && !deep {
+			if err != nil || len(lists[shard]) == n || f.Back == 0 && !deep {
 				break
 			}
-			if lists[shard], err = lastEvents(r.Context(), log.op, f, shard, n); err != nil {
-				return err
-			}
+			lists[shard], err = lastEvents(ctx, logs[shard].op, f, shard, n)
 		}
+		return err
+	})
+	if err != nil {
+		return err
 	}
 	return respond(w, http.StatusOK, Page[Event]{Items: newestOf(lists, endOf(logs), n)})
 }

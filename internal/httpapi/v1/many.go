@@ -57,6 +57,7 @@ type ActedOn struct {
 	// Shown stands for the state in which a dry run has found it.
 	Shown string `json:"shown,omitempty"`
 
+	actor     engine.Actor // of an invocation; it selects the shard
 	condition engine.Condition
 }
 
@@ -125,6 +126,9 @@ func (h *Handler) many(verb string) serve {
 		}
 		b := bulks[verb]
 		if verb == "cancel" && in.Soft {
+			if err := h.needAllShards(r.Context()); err != nil { // a soft cancel goes to each
+				return err
+			}
 			b.do = h.stop
 		}
 		out := Acted{Items: []ActedOn{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
@@ -157,12 +161,13 @@ func (h *Handler) many(verb string) serve {
 // actOnAll applies the command to each invocation of list, and records its new status, or the reason why the command was
 // refused.
 func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error, in *Many, b *bulk) {
-	op := h.rt.Session().Operator()
+	shards := shardsOf(h.rt.Session())
 	turns := make(chan struct{}, max(b.atOnce, 1))
 	var acts sync.WaitGroup
 	for i := range list {
 		turns <- struct{}{}
 		acts.Go(func() {
+			op := shards[list[i].actor.Shard(len(shards))].Operator() // no other shard holds the act up
 			list[i].Status, refusals[i] = h.actOn(engine.WithCondition(ctx, &list[i].condition), op, list[i].ID, in, b)
 			<-turns
 		})
@@ -235,9 +240,11 @@ func (h *Handler) purgeMany(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return problem(CodeBadRequest, "older=%s: use a duration such as 24h", in.Older)
 		}
-		if ids, err = h.idleFor(r.Context(), in.Type, age); err != nil {
+		if ids, err = withoutGaps(r.Context(), func(ctx context.Context) ([]string, error) { return h.idleFor(ctx, in.Type, age) }); err != nil {
 			return err
 		}
+	} else if err := h.needAllShards(r.Context()); err != nil { // the subscriptions of an actor may be in any shard
+		return err
 	}
 	out := Acted{Items: []ActedOn{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
 	for _, id := range ids {
@@ -293,6 +300,9 @@ func (h *Handler) busySince(ctx context.Context, before time.Time) (map[engine.A
 	logs, err := eventLogs(ctx, h.rt.Session(), "")
 	busy := map[engine.Actor]bool{}
 	for i := 0; i < len(logs) && err == nil; i++ {
+		if logs[i].missing {
+			return nil, problem(engine.ErrUnavailable, "shard %d does not answer", i)
+		}
 		err = logs[i].addBusy(ctx, before, busy)
 	}
 	return busy, err

@@ -94,19 +94,35 @@ func (h *Handler) comings(w http.ResponseWriter, r *http.Request) error {
 
 // undosOf returns the undos of the invocations that a dry run has selected.
 func (h *Handler) undosOf(ctx context.Context, all []ActedOn) (map[string][]report.Owed, report.Reach, error) {
+	shards := shardsOf(h.rt.Session())
+	lists := make([][]ActedOn, len(shards)) // a tree stays in its shard, so no other one is asked
+	for _, one := range all {
+		shard := one.actor.Shard(len(shards))
+		lists[shard] = append(lists[shard], one)
+	}
 	byID, reach := map[string][]report.Owed{}, report.Reach{}
+	for shard, list := range lists {
+		if err := addUndos(ctx, shards[shard].Operator(), list, byID, reach); err != nil {
+			return nil, nil, err
+		}
+	}
+	return byID, reach, nil
+}
+
+// addUndos is undosOf for one log.
+func addUndos(ctx context.Context, op engine.Operator, all []ActedOn, byID map[string][]report.Owed, reach report.Reach) error {
 	for list := range slices.Chunk(all, 1000) {
 		q := engine.Inquiry{Subject: engine.SubjectUndos, Invocations: make([]engine.ID, len(list))}
 		for i := range list {
 			q.Invocations[i], _ = engine.ParseID(list[i].ID) // the engine has made the text
 		}
-		undos, err := engine.Inquire[[][]report.Owed](ctx, h.rt.Session().Operator(), q)
+		undos, err := engine.Inquire[[][]report.Owed](ctx, op, q)
 		var below report.Reach
 		if q.Subject = engine.SubjectReach; err == nil {
-			below, err = engine.Inquire[report.Reach](ctx, h.rt.Session().Operator(), q)
+			below, err = engine.Inquire[report.Reach](ctx, op, q)
 		}
 		if err != nil && !errors.Is(err, engine.ErrNoMethod) { // an older engine has no such report
-			return nil, nil, err
+			return err
 		}
 		for path, n := range below {
 			reach[path] += n
@@ -117,5 +133,5 @@ func (h *Handler) undosOf(ctx context.Context, all []ActedOn) (map[string][]repo
 			}
 		}
 	}
-	return byID, reach, nil
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -27,6 +28,8 @@ type CLI struct {
 	Format    string
 	watch     bool
 	warned    []string // the flags that were reported as having no effect
+
+	missing *atomic.Value // the shards that a view has left out last, as a text; nil before AllowGaps
 }
 
 // Root returns the command pawl with the flags that all commands share. Without arguments it

@@ -169,17 +169,21 @@ func (c *CLI) With(cmd *cobra.Command, do func(*client.Client) error) error {
 	}
 	defer cl.Close()
 	if cmd.Flags().Lookup("watch") != nil { // the command only shows a list
-		cl.OnGaps = c.gapWarner()
+		c.AllowGaps(cl)
 	}
 	return do(cl)
 }
 
-// gapWarner returns a client.Client.OnGaps that warns whenever the missing shards change.
-func (c *CLI) gapWarner() func(string) {
-	var last atomic.Value
-	return func(shards string) {
+// AllowGaps lets the views of a client leave out the shards that do not answer, and warns whenever those change.
+func (c *CLI) AllowGaps(cl *client.Client) {
+	last := new(atomic.Value)
+	c.missing = last
+	cl.OnGaps = func(shards string) {
 		if last.Swap(shards) != shards {
 			fmt.Fprintf(c.Errs, "pawl: this is incomplete, since these shards do not answer: %s\n", Visible(shards))
 		}
 	}
 }
+
+// HadGaps reports whether a command that has shown one view has left out a shard.
+func (c *CLI) HadGaps() bool { return !c.watch && c.missing != nil && c.missing.Load() != nil }

@@ -26,12 +26,15 @@ func (c *Client) Redo(ctx context.Context, in v1.Redo) (v1.Redone, error) {
 	return posted[v1.Redone](ctx, c, "/v1/invocations:redo", in)
 }
 
+// refuseGaps returns the header by which a command that needs a missing shard is refused, and does not wait for it.
+func refuseGaps() http.Header { return http.Header{v1.HeaderPartial: {"true"}} }
+
 func posted[T any](ctx context.Context, c *Client, path string, in any) (out T, err error) {
 	b, err := json.Marshal(in)
 	if err != nil {
 		return out, fmt.Errorf("encode %s: %w", path, err)
 	}
-	_, b, err = c.do(ctx, http.MethodPost, path, nil, nil, b)
+	_, b, err = c.do(ctx, http.MethodPost, path, nil, refuseGaps(), b)
 	if err != nil {
 		return out, err
 	}

@@ -13,6 +13,6 @@ func (c *Client) Bar(ctx context.Context, version string, on bool) error {
 	if on {
 		verb = "/bar"
 	}
-	_, _, err := c.do(ctx, http.MethodPost, "/v1/releases/"+v1.Segment(version)+verb, nil, nil, nil)
+	_, _, err := c.do(ctx, http.MethodPost, "/v1/releases/"+v1.Segment(version)+verb, nil, refuseGaps(), nil)
 	return err
 }

@@ -20,7 +20,7 @@ export const BarButton = ({ of }) => html`<${Act} look="row" onClick=${() => bar
 /** The report reads each run on disk, so it is refreshed slowly. */
 export function Releases() {
   const [all] = useLive('releases', { every: 30 })
-  const shown = all?.items.filter(r => r.components || r.runs || r.barred) ?? []
+  const shown = all?.items.filter(r => r.components || r.runs || r.barred || r.summary) ?? []
   return shown.length > 0 && html`
     <section>
       <h2>Releases</h2>
@@ -29,7 +29,7 @@ export function Releases() {
           <td class="strong">${r.version || 'without a version'}</td>
           <td><${Status} of=${r.barred ? 'failed' : r.components ? 'running' : 'done'}>${r.barred ? 'barred' : r.components ? 'up' : 'down'}<//></td>
           <td class="right">${number(r.runs)}</td>
-          <td class="grow">${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>, such as${' '}
+          <td class="grow">${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>`}${r.needed_by.length > 0 && html`, such as${' '}
             ${commas(r.needed_by.slice(0, 3).map(n => html`<${ActorLink} of=${{ type: n.workflow, actor: n.example, method: '@workflow' }} />`))}`}</td>
           <td>${r.version && html`<${BarButton} of=${r} />`}</td>
         </tr>`)}
