@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -22,6 +23,7 @@ type twoServers struct {
 	url           string // with FIRST and SECOND for the hosts
 	first, second string
 	killSecond    func()
+	startSecond   func(context.Context) error
 }
 
 func (s twoServers) with(first, second string) string {
@@ -34,12 +36,15 @@ func TestTroubleOfShardsOnRealServers(t *testing.T) {
 	t.Run("postgres", func(t *testing.T) {
 		t.Parallel()
 		first, second := rig.Postgres(t, ""), rig.Postgres(t, "")
-		troubleOfShards(t, twoServers{"postgres://postgres@FIRST/postgres?" + shards, first.Addr(), second.Addr(), second.Kill})
+		troubleOfShards(t, twoServers{"postgres://postgres@FIRST/postgres?" + shards, first.Addr(), second.Addr(), second.Kill, second.Start})
 	})
 	t.Run("kafka", func(t *testing.T) {
 		t.Parallel()
 		first, second := newGoldenKafka(t), rig.Kafka(t, 1)
-		troubleOfShards(t, twoServers{"kafka://FIRST?redis=" + first.redisURL + "&single.2=yes&single.3=yes&" + shards, strings.Join(first.brokers, ","), second.Brokers(), func() { second.Kill(0) }})
+		troubleOfShards(t, twoServers{
+			"kafka://FIRST?redis=" + first.redisURL + "&single.2=yes&single.3=yes&" + shards, strings.Join(first.brokers, ","), second.Brokers(),
+			func() { second.Kill(0) }, func(context.Context) error { return second.Start(0) },
+		})
 	})
 }
 
@@ -63,6 +68,11 @@ func (s *slowTill) Charge(ctx context.Context, _ int) (int, error) {
 	})
 }
 
+// Pass tells a till to add 1.
+func (*slowTill) Pass(ctx context.Context, to string) (int, error) {
+	return 0, pawl.Tell(ctx, pawl.Actor[*tenantTill](to), (*tenantTill).Add, 1)
+}
+
 func tenantOf(shard int) string {
 	for i := 0; ; i++ {
 		if id := fmt.Sprint("t", i); (engine.Actor{ID: id}).Shard(4) == shard {
@@ -71,7 +81,8 @@ func tenantOf(shard int) string {
 	}
 }
 
-// Two charges run from before a deployment until after an outage of the other shards, and begin once.
+// Two charges run from before a deployment until after an outage of the other shards, and begin once. The work that the outage holds up
+// ends when the server is back.
 func troubleOfShards(t *testing.T, s twoServers) {
 	// A short lease and a short wait for sessions would make the verdict depend on the load of the machine.
 	s.url += "&lease=2s&resume_timeout=10s"
@@ -79,7 +90,7 @@ func troubleOfShards(t *testing.T, s twoServers) {
 	var tries atomic.Int32
 	patient, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	app, err := pawl.Open(patient, url, pawl.Config{App: "shop", Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+	app, err := pawl.Open(patient, url, pawl.Config{App: "shop", Version: "v1", Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
 	succeeds(t, err)
 	defer app.Close()
 	pawl.Register[tenantTill](app)
@@ -109,6 +120,11 @@ func troubleOfShards(t *testing.T, s twoServers) {
 	second.Line("this process keeps the engine")
 	s.killSecond()
 	second.Kill()
+	called := make(chan error, 1)
+	go func() {
+		_, err := pawl.Call(ctx, pawl.Actor[*tenantTill](tenantOf(3)), (*tenantTill).Add, 1)
+		called <- err
+	}()
 	outage, stop := context.WithTimeout(ctx, 16*time.Second) // on one log, a session lasts 15 s without a keeper
 	defer stop()
 	for tick := time.Tick(200 * time.Millisecond); outage.Err() == nil; <-tick {
@@ -126,6 +142,21 @@ func troubleOfShards(t *testing.T, s twoServers) {
 			t.Errorf("pawl ps prints\n%s", out)
 		}
 	}
+	for _, c := range []struct {
+		args  string
+		exit  v1.Exit
+		texts []string
+	}{
+		{"events --type Till", v1.ExitDone, []string{"these shards do not answer: 2, 3", "Till/" + tenantOf(1) + ":new"}},
+		{"releases", v1.ExitNobody, []string{"v1 may be needed by runs in the shards that do not answer (2, 3)"}},
+		{"releases bar v1", v1.ExitNobody, []string{"has changed nothing", "do not answer: 2, 3"}},
+		{"invocations cancel --type SlowTill --yes", v1.ExitNobody, []string{"has changed nothing", "do not answer: 2, 3"}},
+	} {
+		out, exit := command(t, append(strings.Fields(c.args), "--engine", "http://"+addr)...)
+		if exit != c.exit || slices.ContainsFunc(c.texts, func(text string) bool { return !strings.Contains(out, text) }) {
+			t.Errorf("pawl %s: exit %d, want %d and %q:\n%s", c.args, exit, c.exit, c.texts, out)
+		}
+	}
 	close(ends)
 	for _, charged := range charges {
 		_, err := charged.Wait(ctx)
@@ -133,6 +164,17 @@ func troubleOfShards(t *testing.T, s twoServers) {
 	}
 	if int(tries.Load()) != len(charges) {
 		t.Errorf("%d charges have had %d tries", len(charges), tries.Load())
+	}
+
+	passed := pawl.Go(ctx, pawl.Actor[*slowTill](tenantOf(1)), (*slowTill).Pass, tenantOf(2))
+	succeeds(t, s.startSecond(patient))
+	_, err = passed.Wait(ctx)
+	succeeds(t, err)
+	succeeds(t, <-called)
+	for shard := 2; shard < 4; shard++ {
+		if sum, err := pawl.Call(ctx, pawl.Actor[*tenantTill](tenantOf(shard)), (*tenantTill).Add, 0); sum != 1 || err != nil {
+			t.Errorf("after the outage, the till of shard %d has %d, want 1: %v", shard, sum, err)
+		}
 	}
 }
 
