@@ -154,7 +154,7 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
 	v := w.place(req)
 	w.noteRenewal(v, req)
-	if v.nested && v.above != nil && req.Caller == nil { // it has answered that it is parked, and a release has resumed it: see resumeOrSkip
+	if v.above != nil && req.Caller == nil && req.Delegation == nil { // it has answered that it is parked, and goes on without an operator: see resumeOrSkip
 		v.parked, v.above = true, nil
 	}
 	if v.returnedAt = (time.Time{}); v.name != "" {
