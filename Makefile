@@ -72,7 +72,7 @@ test-all: test test-long test-systems test-packages cross ## every suite with ev
 	$(GO) test -count=1 -timeout 20m ./engine/local -v -run TestQuestionsTakeDisk -questions 1000000
 	cd examples/uploads && $(GO) test . -mib 1024
 	$(GO) test -count=1 -timeout 20m ./engine/remote -v -run TestLimitOverKills -kills 1000
-	$(GO) test -tags packages -count=1 -timeout 20m ./sdk -long -run TestKotlin
+	$(GO) test -tags packages -count=1 -timeout 20m ./sdk -long -run 'TestKotlin|TestPackages/maven/tutorial'
 	cd deploy/test && $(GO) test -tags packages -count=1 -timeout 25m -run TestPods . -long
 	$(MAKE) spec
 	$(MAKE) race
@@ -218,7 +218,7 @@ release: ## VERSION=v0.1.0: binaries, packages and checksums of the last commit,
 	cd tools/release && $(GO) run . --version "$(VERSION)" $(if $(KEY),--key "$(KEY)")
 
 .PHONY: site golden
-site: ## the guides and examples as HTML, with a search and llms.txt, in dist/site
+site: ## the guides and examples as HTML, with generated references, a search and llms.txt, in dist/site; needs npm
 	rm -rf dist/site
 	cd tools/site && $(GO) run . --out $(CURDIR)/dist/site
 

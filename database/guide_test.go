@@ -25,10 +25,7 @@ func TestGuide(t *testing.T) {
 		text, _, _ := strings.Cut(rest, "```")
 		return text
 	}
-	if shown, err := os.ReadFile(filepath.Join(examples, "shop.py")); string(shown) != block("python") {
-		t.Errorf("the guide does not show shop.py: %v", err)
-	}
-	_, want, _ := strings.Cut(block("console"), "\n")
+	want := block("text")
 	for language, program := range map[string]string{"go": "", "node": examples + "/shop.mjs", "python": examples + "/shop.py", "java": "Shop"} {
 		t.Run(language, func(t *testing.T) {
 			s := newDatabase(t, server)
@@ -45,6 +42,7 @@ func TestGuide(t *testing.T) {
 			if got, err := cmd.Output(); err != nil || string(got) != want {
 				t.Errorf("it ends with %v, and prints\n%s\nThe guide says\n%s", err, got, want)
 			}
+			s.exec(`DO $$ BEGIN ASSERT (SELECT count(*) FROM pawl_outbox) = 1, 'the order is not in the outbox'; END $$`)
 		})
 	}
 }

@@ -2,9 +2,6 @@ package pawltest_test
 
 import (
 	"context"
-	"os"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -126,39 +123,6 @@ func TestReminderAfterACrash(t *testing.T) {
 	})
 }
 
-// The code in the guide is the code of these tests.
-func TestGuide(t *testing.T) {
-	const name = "docs/guides/testing.md"
-	page, err := os.ReadFile("../" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, err := filepath.Glob("*_test.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var code strings.Builder
-	for _, f := range files {
-		text, err := os.ReadFile(f)
-		if err != nil {
-			t.Fatal(err)
-		}
-		code.Write(text)
-	}
-	fence := regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
-	blocks := fence.FindAllStringSubmatch(string(page), -1)
-	if len(blocks) == 0 {
-		t.Fatalf("%s shows %d blocks: has its form changed?", name, len(blocks))
-	}
-	for _, b := range blocks {
-		for part := range strings.SplitSeq(strings.TrimSpace(b[1]), "\n\n") {
-			if !strings.Contains(unindent(code.String()), unindent(part)) {
-				t.Errorf("%s shows code that no test here has:\n%s", name, part)
-			}
-		}
-	}
-}
-
 // The report of a failure has the failed check, the timeline and the schedule.
 func TestReportOfAFailure(t *testing.T) {
 	report, schedule, _ := pawltest.Find(t, increments)
@@ -178,11 +142,6 @@ func TestReportOfAFailure(t *testing.T) {
 			t.Errorf("the report lacks %q:\n%s", line, said)
 		}
 	}
-}
-
-// unindent removes the common indentation.
-func unindent(text string) string {
-	return regexp.MustCompile(`(?m)^[ \t]+`).ReplaceAllString(text, "")
 }
 
 // openBank stands for a program's own function that opens and starts its app.

@@ -3,7 +3,10 @@
 package sdk
 
 import (
+	"path/filepath"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
@@ -50,4 +53,31 @@ func runProgramsOfGuide(t *testing.T, guide, script, class string) {
 			t.Errorf("%s prints\n%s\nand the guide says\n%s", command[0], got, want)
 		}
 	}
+}
+
+// TestSnippets runs the code from which the guides cut their snippets. Package examples/manual runs that in Go.
+func TestSnippets(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(rig.Root(t), "examples", "manual")
+	prints := func(t *testing.T, p *project, command ...string) {
+		got := run(t, p.dir, append(sources(t), "PAWL_ENGINE="+t.TempDir()), command...)
+		if diff := cmp.Diff(p.read(dir+"/output.txt"), got); diff != "" {
+			t.Error(diff)
+		}
+	}
+	inParallel(t, "typescript", func(t *testing.T) {
+		p := newProject(t, "bin")
+		sdk, err := spawn.TypeScript(t.Context(), p.dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.write("package.json", `{"type": "module"}`)
+		p.sh("cp " + dir + "/typescript/*.ts . && " + sdk + "/node_modules/.bin/tsc --strict --skipLibCheck --module nodenext --target es2022 " +
+			"--typeRoots " + sdk + "/node_modules/@types --types node *.ts")
+		prints(t, p, "node", "main.js")
+	})
+	inParallel(t, "python", func(t *testing.T) { prints(t, newProject(t, "bin"), rig.Python(t), dir+"/python/play_all.py") })
+	inParallel(t, "java", func(t *testing.T) {
+		prints(t, newProject(t, "bin"), append(rig.Java(t, dir+"/java"), "manual.Manual")...)
+	})
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
-// TestInstallFromGit installs Pawl from a git URL into empty projects, and runs the first example
-// of each guide. The three builds have the same flags, so that they share Go's build cache.
+// TestInstallFromGit installs Pawl from a git URL into empty projects, and runs the first actor
+// of each tour. The three builds have the same flags, so that they share Go's build cache.
 func TestInstallFromGit(t *testing.T) {
 	t.Parallel()
 	url, root := "file://"+repository(t), rig.Root(t)
@@ -21,7 +21,7 @@ func TestInstallFromGit(t *testing.T) {
 		p := newProject(t, "venv/bin")
 		p.env = append(p.env, sameFlags...)
 		p.sh("python3 -m venv --without-pip venv")
-		p.write("hello.py", p.firstExample("docs/python.md", "# hello.py"))
+		p.write("hello.py", p.firstExample("docs/tour/python.md", "# hello.py"))
 		for i, from := range []string{url, url + "#subdirectory=sdk/python"} {
 			run(t, p.dir, p.env, rig.Python(t), "-m", "pip", "--python", "venv", "install", "--no-index", "--no-cache-dir", "--force-reinstall", "git+"+from)
 			p.prints("python hello.py", []string{"1\n", "2\n"}[i])
@@ -41,7 +41,7 @@ func TestInstallFromGit(t *testing.T) {
 		p.env = append(append(p.env, sameFlags...), "GOPRIVATE=github.com/pawl-go", "GOSUMDB=off", "GOMODCACHE="+t.TempDir(),
 			"GOPROXY=file://"+known[0]+"/cache/download,"+known[1],
 			"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url."+url+".insteadOf", "GIT_CONFIG_VALUE_0=https://github.com/pawl-go/pawl")
-		p.write("main.go", p.firstExample("docs/go.md", "package main"))
+		p.write("main.go", p.firstExample("docs/tour/go.md", "// hello/main.go"))
 		p.sh("go mod init hello && go get github.com/pawl-go/pawl && go build -o bin/hello .")
 		if first, second := p.sh("hello"), p.sh("hello"); !strings.Contains(first, "1") || second != strings.Replace(first, "1", "2", 1) {
 			t.Errorf("the program prints %q, and then %q", first, second)
@@ -82,7 +82,7 @@ func (p *project) prints(command, want string) {
 
 // runsInEveryForm runs the first example as a module, with require, and in bundles.
 func (p *project) runsInEveryForm() {
-	module := p.firstExample("docs/typescript.md", "// hello.mjs")
+	module := p.firstExample("docs/tour/typescript.md", "// hello.mjs")
 	head, body, _ := strings.Cut(module, "from 'pawl'\n")
 	p.write("hello.mjs", module)
 	p.write("imports.mjs", head+"from 'pawl'\nasync function main() {"+body+"}\nmain()\n")

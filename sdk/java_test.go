@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
-var long = flag.Bool("long", false, "also run the test that fetches the compiler of Kotlin")
+var long = flag.Bool("long", false, "also run the test that fetches the compiler of Kotlin, and the whole tutorial of Java")
 
 // TestJava runs on the default JVM, and on each other version that has virtual threads.
 func TestJava(t *testing.T) {

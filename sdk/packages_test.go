@@ -55,7 +55,9 @@ func TestPackages(t *testing.T) {
 	inParallel(t, "maven", func(t *testing.T) { // one after the other, since Maven does not lock its local repository
 		t.Run("spring", func(t *testing.T) { testSpring(t, packages, version) })
 		t.Run("spring-data", func(t *testing.T) { testSpringData(t, packages, version) })
+		t.Run("tutorial", func(t *testing.T) { testJavaTutorial(t, packages, version) })
 	})
+	inParallel(t, "tutorial", func(t *testing.T) { testTutorials(t, packages) })
 	inParallel(t, "python-tools", func(t *testing.T) { testPythonTools(t, packages) })
 	inParallel(t, "django", func(t *testing.T) { testDjango(t, packages) })
 	inParallel(t, "nextjs", func(t *testing.T) { testNext(t, packages) })
@@ -130,9 +132,9 @@ func (p *project) followPage(file string) (programs int) {
 	return programs
 }
 
-// follow follows the guide of a language. The README of the package may show only parts of the guide.
+// follow follows the tour of a language. The README of the package may show only parts of the tour.
 func (p *project) follow(language string) {
-	file := "../docs/" + language + ".md"
+	file := "../docs/tour/" + language + ".md"
 	guide, programs := p.read(file), p.followPage(file)
 	if programs != 8 {
 		p.Errorf("the guide has %d programs", programs)
@@ -144,8 +146,8 @@ func (p *project) follow(language string) {
 	}
 }
 
-// survives changes the first program of the guide so that it stays, and kills it, with and
-// without its engine. The guide has counted to 2.
+// survives changes the first actor of the tour so that it stays, and kills it, with and
+// without its engine. The tour has counted to 2.
 func (p *project) survives(interpreter, file, end, stay string) {
 	p.write("staying_"+file, strings.Replace(p.read(filepath.Join(p.dir, file)), end, stay, 1))
 	for i, kill := range []func(int) error{system.Kill, system.KillGroup, system.KillGroup} {

@@ -145,7 +145,7 @@ func testOldTypeScript(t *testing.T, tree string, leftOut []string) {
 	}
 	p.write("package.json", `{"type": "module"}`)
 	p.sh("ln -s " + today + "/node_modules ..") // Express
-	p.followPage(filepath.Join(tree, "docs/typescript.md"))
+	p.followPage(tourOf(tree, "typescript"))
 	dir := filepath.Join(tree, "sdk/typescript")
 	run(t, dir, nil, "sh", "-ec", `rm -rf src bin; cp "$0/package.json" .; ln -s "$0/dist" "$0/node_modules" .`, today)
 	others := "^(?!" + anyOf(append(leftOut, "<root>")) + "$)" // Node runs each test whose parent matches
@@ -162,7 +162,7 @@ unittest.main(None, argv=["", "discover", "--buffer", "--start-directory", "test
 	today := filepath.Join(rig.Root(t), "sdk", "python")
 	p := oldProject(t, rig.PIP(t, today)+string(filepath.ListSeparator)+today)
 	p.sh("ln -s " + rig.Python(t) + " bin/python")
-	p.followPage(filepath.Join(tree, "docs/python.md"))
+	p.followPage(tourOf(tree, "python"))
 	dir := filepath.Join(tree, "sdk/python")
 	run(t, dir, nil, "rm", "-r", "pawl")
 	run(t, dir, p.env, append([]string{rig.Python(t), "-c", runner}, leftOut...)...)
@@ -171,7 +171,16 @@ unittest.main(None, argv=["", "discover", "--buffer", "--start-directory", "test
 func testOldJava(t *testing.T, tree string, leftOut []string) {
 	jvm := rig.Java(t, filepath.Join(tree, "sdk/java/test"), rig.Maven(t, "java"))
 	p := oldProject(t, "JDK_JAVA_OPTIONS="+strings.Join(spawn.QuickJVM, " "), "CLASSPATH="+filepath.Join(rig.Root(t), "sdk/java/src", spawn.Classes))
-	p.followPage(filepath.Join(tree, "docs/java.md"))
+	p.followPage(tourOf(tree, "java"))
 	run(t, "", sources(t), append(jvm, "org.junit.platform.console.ConsoleLauncher", "execute", "--scan-classpath", "--fail-if-no-tests",
 		"--disable-ansi-colors", "--details=summary", "--exclude-methodname", ".*#"+anyOf(leftOut))...)
+}
+
+// tourOf returns the page of a release that has the short programs of a language.
+func tourOf(tree, language string) string {
+	page := filepath.Join(tree, "docs", "tour", language+".md")
+	if _, err := os.Stat(page); err != nil {
+		return filepath.Join(tree, "docs", language+".md") // in a release without a tour
+	}
+	return page
 }

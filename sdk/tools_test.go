@@ -20,7 +20,7 @@ func testTools(t *testing.T, packages string) {
 		t.Fatal(err)
 	}
 	p.copy(dir+"/minified.mjs", dir+"/timers.test.mjs", dir+"/trackers.test.mjs", "typescript/test/races.test.js")
-	p.write("hello.mjs", p.firstExample("docs/typescript.md", "// hello.mjs"))
+	p.write("hello.mjs", p.firstExample("docs/tour/typescript.md", "// hello.mjs"))
 	step := func(name string, test func(p *project)) {
 		t.Run(name, func(t *testing.T) { test(&project{t, p.dir, p.env}) })
 	}
@@ -33,8 +33,8 @@ func testTools(t *testing.T, packages string) {
 	step("vitest", func(p *project) { p.sh("vitest run timers.test.mjs") })
 	step("trackers", func(p *project) { p.sh("node trackers.test.mjs") })
 	step("bun", func(p *project) {
-		p.write("order.ts", p.firstExample("docs/typescript.md", "// order.ts"))
-		p.write("subscription.ts", p.firstExample("docs/typescript.md", "// subscription.ts"))
+		p.write("order.ts", p.firstExample("docs/tour/typescript.md", "// order.ts"))
+		p.write("subscription.ts", p.firstExample("docs/tour/typescript.md", "// subscription.ts"))
 		p.prints("PAWL_ENGINE=bun bun --no-install hello.mjs 2>&1", "1\n")
 		p.prints("bun --no-install order.ts", "charged 2500\nshipped\ncharged 2500\nrefunded 2500\nout of stock\n")
 		p.prints("bun --no-install subscription.ts", "charged month 1\ncharged month 2\ntoo expensive\n")

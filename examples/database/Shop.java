@@ -8,6 +8,7 @@ import pawl.*;
 /** Inserts an order exactly once, and deletes it if a later step fails. */
 @Edition(2)
 public class Shop {
+  // snippet: transact
   static final HikariDataSource POOL = new HikariDataSource();
   static final Database DB = new Database(POOL);
 
@@ -49,6 +50,25 @@ public class Shop {
     }
   }
 
+  // snippet: outbox
+  static void submit(String id, String item) throws SQLException {
+    try (var tx = POOL.getConnection(); var insert = tx.prepareStatement("INSERT INTO orders (id, item) VALUES (?, ?)")) {
+      tx.setAutoCommit(false);
+      insert.setString(1, id);
+      insert.setString(2, item);
+      insert.executeUpdate();
+      Outbox.tell(tx, ref(Checkout.class, id).target(Checkout::run, item));
+      tx.commit();
+    }
+  }
+  // end of snippet
+
+  /** A workflow of another process. */
+  @Name("checkout")
+  public abstract static class Checkout extends Workflow {
+    public abstract void run(String item);
+  }
+
   public static void main(String[] args) throws SQLException {
     POOL.setJdbcUrl(System.getenv("JDBC_URL"));
     serve(Order.class);
@@ -63,6 +83,7 @@ public class Shop {
       }
       System.out.println(item + ": " + outcome + ", rows: " + order.call(Order::rows));
     }
+    submit("3", "pen");
     close();
     POOL.close();
   }

@@ -15,7 +15,10 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/database"
+	"github.com/pawl-go/pawl/outbox"
 )
+
+// snippet: transact
 
 // Order is an actor whose data are in the table orders.
 type Order struct {
@@ -46,6 +49,22 @@ func (o *Order) Remove(ctx context.Context, _ pawl.None) (pawl.None, error) {
 		return err
 	})
 }
+
+// snippet: outbox
+
+func submit(ctx context.Context, pool *pgxpool.Pool, id, item string) error {
+	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, `INSERT INTO orders (id, item) VALUES ($1, $2)`, id, item); err != nil {
+			return err
+		}
+		return outbox.TellPgx(ctx, tx, Checkout.Ref(id), Checkout.Run, item)
+	})
+}
+
+// end of snippet
+
+// Checkout is a workflow of another process.
+const Checkout pawl.Workflow[string, pawl.None] = "checkout"
 
 // Rows counts the rows of the order.
 func (o *Order) Rows(ctx context.Context, _ pawl.None) (n int, err error) {
@@ -90,5 +109,5 @@ func run(ctx context.Context) (err error) {
 		}
 		fmt.Printf("%s: %s, rows: %d\n", item, outcome, rows)
 	}
-	return nil
+	return submit(ctx, pool, "3", "pen")
 }

@@ -1,9 +1,10 @@
-// shop.mjs
+// Inserts an order exactly once, and deletes it if a later step fails.
 import pg from 'pg'
-import { Actor, close, database, edition, Failure, serve, undo } from 'pawl'
+import { Actor, close, database, edition, Failure, outbox, serve, undo, workflow } from 'pawl'
 
 edition(2)
 
+// snippet: transact
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
 pool.on('error', e => console.warn(`an idle connection is lost: ${e}`)) // without a listener, pg ends the process
 const db = database(pool)
@@ -28,10 +29,29 @@ class Order extends Actor {
   }
 }
 
+// snippet: outbox
+async function submit(id, item) {
+  const tx = await pool.connect()
+  try {
+    await tx.query('BEGIN')
+    await tx.query('INSERT INTO orders (id, item) VALUES ($1, $2)', [id, item])
+    await outbox(tx, checkout.ref(id), item)
+    await tx.query('COMMIT')
+    tx.release()
+  } catch (e) {
+    tx.release(e) // closes the connection, which rolls back
+    throw e
+  }
+}
+// end of snippet
+
+const checkout = workflow('checkout') // of another process
+
 await serve(Order)
 for (const [number, item] of [['1', 'book'], ['2', 'yacht']]) {
   const outcome = await Order.ref(number).place(item).catch(e => e.message)
   console.log(`${item}: ${outcome}, rows: ${await Order.ref(number).rows()}`)
 }
+await submit('3', 'pen')
 await close()
 await pool.end()

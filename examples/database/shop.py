@@ -1,4 +1,5 @@
-# shop.py
+"""Inserts an order exactly once, and deletes it if a later step fails."""
+
 import os
 
 import pawl
@@ -7,6 +8,7 @@ from psycopg_pool import ConnectionPool
 
 pawl.edition(2)
 
+# snippet: transact
 pool = ConnectionPool(os.environ["DATABASE_URL"], open=True)
 db = pawl.Database(pool)
 
@@ -28,11 +30,24 @@ class Order(pawl.Actor):
     def remove(self) -> None:
         db.revert(self, "delete", lambda tx, _: tx.execute("DELETE FROM orders WHERE id = %s", [self.id]))
 
+    # end of snippet
     def rows(self) -> int:
         with pool.connection() as connection:
             return connection.execute("SELECT FROM orders WHERE id = %s", [self.id]).rowcount
 
 
+@pawl.workflow
+def checkout(item: str) -> None: ...  # of another process
+
+
+# snippet: outbox
+def submit(id: str, item: str) -> None:
+    with pool.connection() as tx:
+        tx.execute("INSERT INTO orders (id, item) VALUES (%s, %s)", [id, item])
+        pawl.outbox(tx, checkout.ref(id), item)
+
+
+# end of snippet
 pawl.serve(Order)
 for number, item in ("1", "book"), ("2", "yacht"):
     try:
@@ -40,5 +55,6 @@ for number, item in ("1", "book"), ("2", "yacht"):
     except Declined as e:
         outcome = str(e)
     print(f"{item}: {outcome}, rows: {Order.ref(number).rows()}")
+submit("3", "pen")
 pawl.close()
 pool.close()

@@ -1,3 +1,3 @@
-// Package tutorial tests the Go programs of docs/go.md and docs/guides/order-service.md, whose only source
-// is those pages, and the Go programs in examples/guides.
+// Package tutorial tests the Go programs of docs/tour/go.md, whose only source
+// is that page, and the Go programs in examples/guides.
 package tutorial

@@ -51,18 +51,18 @@ func (m *module) write(file, text string) {
 	}
 }
 
-// follow saves the files of a page below a directory, and notes its commands. It returns their number of directories.
-func (m *module) follow(page, below string) int {
+// follow saves the files of a page, and notes its commands. It returns their number of directories.
+func (m *module) follow(page string) int {
 	before := len(m.imported)
 	for _, b := range block.FindAllStringSubmatch(m.read(page), -1) {
 		if b[1] == "go" {
-			m.save(path.Join(below, strings.Fields(b[2])[1]), b[2])
+			m.save(strings.Fields(b[2])[1], b[2])
 			continue
 		}
 		for _, text := range strings.Split(b[2], "$ go ")[1:] {
 			command, want, _ := strings.Cut(text, "\n")
 			_, dir, _ := strings.Cut(command, " ./")
-			m.steps = append(m.steps, step{strings.Fields(command)[0] + " " + path.Join(below, dir), want, strings.Contains(command, " -v ")})
+			m.steps = append(m.steps, step{strings.Fields(command)[0] + " " + dir, want, strings.Contains(command, " -v ")})
 		}
 	}
 	return len(m.imported) - before
@@ -119,10 +119,9 @@ func TestPages(t *testing.T) {
 		t.Skip("runs the go command, whose inputs the cache of test results does not see")
 	}
 	m := &module{T: t, dir: t.TempDir(), imported: map[string]bool{}}
-	if n := m.follow("docs/go.md", ""); n != 8 {
-		t.Errorf("docs/go.md has %d programs", n)
+	if n := m.follow("docs/tour/go.md"); n != 8 {
+		t.Errorf("docs/tour/go.md has %d programs", n)
 	}
-	m.follow("docs/guides/order-service.md", "shop")
 	for _, guide := range []string{"retries", "cancel", "many", "live", "agent"} {
 		m.save(guide+"/main.go", m.read("examples/guides/"+guide+"/main.go"))
 		m.steps = append(m.steps, step{entry: "run " + guide, want: m.read("examples/guides/" + guide + "/output.txt")})

@@ -18,6 +18,12 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
+// wholeFile matches a block that begins with its name. The tests save and run such a block.
+var wholeFile = regexp.MustCompile(`^// \S+\.go\n`)
+
+// lexerOf keeps the lexers, since chroma searches long for one.
+var lexerOf = map[string]chroma.Lexer{}
+
 // blocks renders the code of a page.
 type blocks struct {
 	compiled corpus
@@ -36,10 +42,14 @@ func (b blocks) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 
 func (b blocks) render(w util.BufWriter, language, code string) error {
 	switch language {
-	case "mermaid": // to draw it would take megabytes of script
-		fmt.Fprintf(w, "<details><summary>A diagram, as text for Mermaid</summary><pre>%s</pre></details>", html.EscapeString(code))
+	case "mermaid":
+		b.page.HasDiagram = true
+		fmt.Fprintf(w, `<pre class="mermaid">%s</pre>`, html.EscapeString(code))
 		return nil
 	case "go":
+		if b.page.IsGenerated || wholeFile.MatchString(code) {
+			break
+		}
 		if line := b.compiled.lacks(code); line != "" {
 			b.page.sketches = append(b.page.sketches, line)
 			defer fmt.Fprint(w, `<p class="sketch">A sketch: the tests do not compile it.</p>`)
@@ -47,7 +57,10 @@ func (b blocks) render(w util.BufWriter, language, code string) error {
 			b.page.checked++
 		}
 	}
-	tokens, err := chroma.Coalesce(cmp.Or(lexers.Get(cmp.Or(language, "text")), lexers.Fallback)).Tokenise(nil, code)
+	if lexerOf[language] == nil {
+		lexerOf[language] = chroma.Coalesce(cmp.Or(lexers.Get(cmp.Or(language, "text")), lexers.Fallback))
+	}
+	tokens, err := lexerOf[language].Tokenise(nil, code)
 	if err != nil {
 		return err
 	}

@@ -1,14 +1,17 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"html/template"
+	"path"
 	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/extension"
+	tables "github.com/yuin/goldmark/extension/ast"
 	"github.com/yuin/goldmark/renderer"
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/text"
@@ -24,6 +27,7 @@ func (s *site) convert(p *page) error {
 	if err != nil {
 		return err
 	}
+	source = withTabs(source)
 	md := goldmark.New(goldmark.WithExtensions(extension.Table),
 		goldmark.WithRendererOptions(html.WithUnsafe(), renderer.WithNodeRenderers(util.Prioritized(blocks{s.compiled, p}, 0))))
 	doc := md.Parser().Parse(text.NewReader(source))
@@ -36,10 +40,61 @@ func (s *site) convert(p *page) error {
 			n.Destination = []byte(s.follow(p, string(n.Destination)))
 		}
 	})
+	s.linkNames(p, doc, source)
 	var b strings.Builder
 	err = md.Renderer().Render(&b, source, doc)
 	p.Body = template.HTML(scrolling.Replace(b.String()))
 	return err
+}
+
+var (
+	snippet  = regexp.MustCompile(`(?ms)^<!-- snippet: .*?^<!-- end of snippet -->$`)
+	language = regexp.MustCompile(`<details(?: open)?><summary>(\w+)</summary>`)
+)
+
+// withTabs replaces the folds of each snippet, which are for GitHub, with a button and a block for each language.
+func withTabs(source []byte) []byte {
+	return snippet.ReplaceAllFunc(source, func(folds []byte) []byte {
+		tabs := []byte(`<div class="snippet">`)
+		for _, m := range language.FindAllSubmatch(folds, -1) {
+			tabs = fmt.Appendf(tabs, `<button data-language="%s">%[1]s</button>`, m[1])
+		}
+		blocks := bytes.ReplaceAll(language.ReplaceAll(folds, []byte(`<div data-language="$1">`)), []byte("</details>"), []byte("</div>"))
+		return fmt.Appendf(tabs, "\n%s</div>", blocks)
+	})
+}
+
+// linkNames links the names in the tables of an SDK's page to their sections in the generated reference.
+func (s *site) linkNames(p *page, doc ast.Node, source []byte) {
+	target := "docs/api/" + path.Base(p.Source)
+	if path.Dir(p.Source) != "docs/reference" || s.generated(target) == nil {
+		return
+	}
+	var spans []ast.Node
+	visit(doc, func(n ast.Node) {
+		if n.Kind() == ast.KindCodeSpan && n.Parent().Kind() == tables.KindTableCell {
+			spans = append(spans, n)
+		}
+	})
+	for _, span := range spans {
+		name := submatch(`^(?:await |new |with |raise |throw |@)*(\w+)(?:$|[(<\[])`, plain(span, source))
+		if id := s.page(target).sectionOf(name); id != "" {
+			link := ast.NewLink()
+			link.Destination = []byte(s.follow(p, "../api/"+path.Base(target)+"#"+id))
+			span.Parent().ReplaceChild(span.Parent(), span, link)
+			link.AppendChild(link, span)
+		}
+	}
+}
+
+// sectionOf returns the id of the section about a name, which in Java may be a static method, or "".
+func (p *page) sectionOf(name string) string {
+	for _, x := range p.Sections {
+		if x.Heading == name || x.Heading == "Pawl."+name || x.Heading == "Workflow."+name && p.Source == "docs/api/java.md" {
+			return x.ID
+		}
+	}
+	return ""
 }
 
 var punctuation = regexp.MustCompile(`[^\pL\pN _-]`)

@@ -2,12 +2,15 @@
 // result works from any directory of a web server, and from the disk.
 //
 // It begins with README.md and the pages that docs/README.md lists, which are its menu, and follows
-// their links: each text, source file and directory that they reach becomes a page.
+// their links: each text, source file and directory that they reach becomes a page. It adds references that it
+// generates from the doc comments of the four SDKs and from the help of the command pawl. It needs npm, for the
+// declarations of TypeScript and for Mermaid, which draws the diagrams in the browser.
 //
 //	make site
 package main
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"log"
@@ -20,9 +23,13 @@ func main() {
 	out := flag.String("out", "../../dist/site", "directory for the site")
 	flag.Parse()
 	log.SetFlags(0)
-	s, err := build(os.DirFS(*root))
+	dir, err := filepath.Abs(*out)
+	if err != nil {
+		log.Fatal("site: ", err)
+	}
+	s, err := buildCheckout(context.Background(), *root)
 	if err == nil {
-		err = s.write(*out)
+		err = s.write(dir)
 	}
 	if err != nil {
 		log.Fatal("site: ", err)
@@ -35,7 +42,19 @@ func main() {
 			log.Printf("%s: not compiled: %s", p.Source, line)
 		}
 	}
-	fmt.Printf("%d pages: open %s\n", len(s.pages), filepath.Join(*out, "index.html"))
+	fmt.Printf("%d pages: open %s\n", len(s.pages), filepath.Join(dir, "index.html"))
+}
+
+// buildCheckout builds the site of a checkout, which it makes the working directory.
+func buildCheckout(ctx context.Context, root string) (*site, error) {
+	if err := os.Chdir(root); err != nil {
+		return nil, err
+	}
+	references, err := generate(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return build(os.DirFS("."), references...)
 }
 
 func (s *site) write(dir string) error {

@@ -25,9 +25,16 @@ func (s *site) makeMenu() error {
 		return err
 	}
 	s.menu = []group{{Name: "Overview", Pages: []*page{s.page("README.md"), s.page(contents)}}}
+	var references []*page // before the pages that link to their sections
+	for _, r := range s.references {
+		references = append(references, s.page(r.source))
+	}
 	for line := range strings.Lines(string(text)) {
 		if name, ok := strings.CutPrefix(line, "## "); ok {
 			s.menu = append(s.menu, group{Name: strings.TrimSpace(name)})
+			if name == "Reference\n" {
+				s.menu[len(s.menu)-1].Pages = references
+			}
 		} else if m := contentsRow.FindStringSubmatch(line); m != nil {
 			g := &s.menu[len(s.menu)-1]
 			g.Pages = append(g.Pages, s.page(path.Join(path.Dir(contents), m[1])))

@@ -17,15 +17,29 @@ var (
 	layout = template.Must(template.ParseFS(assets, "assets/page.html"))
 )
 
-// ofTheConsole are the files that the site shares with it.
-var ofTheConsole = []string{"icon.svg", "lib/inter-latin-wght-normal.woff2", "lib/jetbrains-mono-latin-wght-normal.woff2", "lib/LICENSES.txt"}
+const (
+	console = "internal/httpapi/console/web/"
+	mermaid = "tools/site/node_modules/@mermaid-js/tiny/"
+)
+
+// borrowed are the assets that come from the console and from npm, by their names in the site.
+var borrowed = map[string]string{
+	"icon.svg":                               console + "icon.svg",
+	"inter-latin-wght-normal.woff2":          console + "lib/inter-latin-wght-normal.woff2",
+	"jetbrains-mono-latin-wght-normal.woff2": console + "lib/jetbrains-mono-latin-wght-normal.woff2",
+	"LICENSES.txt":                           console + "lib/LICENSES.txt",
+	"mermaid.js":                             mermaid + "dist/mermaid.tiny.js",
+	"mermaid-LICENSE.txt":                    mermaid + "LICENSE",
+	"mermaid-NOTICES.txt":                    mermaid + "THIRD_PARTY_NOTICES",
+}
 
 type site struct {
-	tree     fs.FS
-	compiled corpus
-	menu     []group
-	pages    []*page
-	files    map[string][]byte // the result
+	tree       fs.FS
+	compiled   corpus
+	references []reference
+	menu       []group
+	pages      []*page
+	files      map[string][]byte // the result
 }
 
 // page shows a file or a directory of the tree.
@@ -33,6 +47,8 @@ type page struct {
 	Source, Title string
 	Body          template.HTML
 	Sections      []section
+	IsGenerated   bool
+	HasDiagram    bool
 
 	summary  string
 	links    []string // SOURCE#SECTION
@@ -60,8 +76,8 @@ func (p *page) Root() string { return strings.Repeat("../", strings.Count(p.Sour
 // IsText reports whether the page is written in Markdown.
 func (p *page) IsText() bool { return path.Ext(p.Source) == ".md" }
 
-func build(tree fs.FS) (s *site, err error) {
-	s = &site{tree: tree, files: map[string][]byte{}}
+func build(tree fs.FS, references ...reference) (s *site, err error) {
+	s = &site{tree: tree, references: references, files: map[string][]byte{}}
 	if s.compiled, err = readCorpus(tree); err != nil {
 		return nil, err
 	}
@@ -80,11 +96,11 @@ func build(tree fs.FS) (s *site, err error) {
 		}
 		s.files[p.URL()] = b.Bytes()
 	}
-	for _, name := range []string{"assets/site.css", "assets/search.js"} {
+	for _, name := range []string{"assets/site.css", "assets/search.js", "assets/language.js", "assets/diagrams.js"} {
 		s.files[name], _ = assets.ReadFile(name) // they are embedded
 	}
-	for _, name := range ofTheConsole {
-		if s.files["assets/"+path.Base(name)], err = fs.ReadFile(tree, "internal/httpapi/console/web/"+name); err != nil {
+	for name, source := range borrowed {
+		if s.files["assets/"+name], err = fs.ReadFile(tree, source); err != nil {
 			return nil, err
 		}
 	}
@@ -94,7 +110,15 @@ func build(tree fs.FS) (s *site, err error) {
 
 func (s *site) has(source string) bool {
 	_, err := fs.Stat(s.tree, source)
-	return err == nil
+	return err == nil || s.generated(source) != nil
+}
+
+// generated returns the Markdown of a reference, or nil.
+func (s *site) generated(source string) []byte {
+	if i := slices.IndexFunc(s.references, func(r reference) bool { return r.source == source }); i >= 0 {
+		return s.references[i].markdown
+	}
+	return nil
 }
 
 // page returns the page of a source, and adds it if it is new.
@@ -143,6 +167,10 @@ func (s *site) brokenLinks(p *page) (broken []string) {
 
 // markdown returns the text of a page. A source file is one block of code, and a directory a list.
 func (s *site) markdown(p *page) ([]byte, error) {
+	if text := s.generated(p.Source); text != nil {
+		s.files[p.Source], p.IsGenerated = text, true
+		return text, nil
+	}
 	if entries, err := fs.ReadDir(s.tree, p.Source); err == nil {
 		list := fmt.Appendf(nil, "# `%s`\n\n", p.Source)
 		for _, e := range entries {
@@ -154,7 +182,11 @@ func (s *site) markdown(p *page) ([]byte, error) {
 	}
 	text, err := fs.ReadFile(s.tree, p.Source)
 	if !p.IsText() {
-		return fmt.Appendf(nil, "# `%s`\n\n~~~~~~~~%s\n%s\n~~~~~~~~\n", p.Source, path.Base(p.Source), bytes.TrimSpace(text)), err
+		language := path.Base(p.Source) // chroma also knows the names of files
+		if extension := path.Ext(language); extension != "" {
+			language = "file" + extension
+		}
+		return fmt.Appendf(nil, "# `%s`\n\n~~~~~~~~%s\n%s\n~~~~~~~~\n", p.Source, language, bytes.TrimSpace(text)), err
 	}
 	s.files[p.Source] = text
 	return text, err

@@ -3,11 +3,11 @@
 package main
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"html"
 	"net/url"
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -23,7 +23,7 @@ import (
 
 var (
 	pictures = flag.String("pictures", "", "write screenshots into this directory")
-	built    = sync.OnceValues(func() (*site, error) { return build(os.DirFS("../..")) })
+	built    = sync.OnceValues(func() (*site, error) { return buildCheckout(context.Background(), "../..") })
 )
 
 func ours(t *testing.T) *site {
@@ -58,8 +58,8 @@ func TestNewGuide(t *testing.T) {
 		"a.go":           {Data: []byte("\tknown() // with a comment\n")},
 		"docs/new.md":    {Data: []byte("# Zebras\n\nSee [this](#zebras), [that](#lions).\n```go\nknown()\n```\n```go\nknown()\ngone()\n```\n```unheard\n<x>\n```\n")},
 	}
-	for _, name := range ofTheConsole {
-		tree["internal/httpapi/console/web/"+name] = &fstest.MapFile{}
+	for _, source := range borrowed {
+		tree[source] = &fstest.MapFile{}
 	}
 	s, err := build(tree)
 	if err != nil {
@@ -79,24 +79,47 @@ func TestNewGuide(t *testing.T) {
 // compiledBlocks counts the blocks of Go that must stay compiled. A new block is marked as a
 // sketch until a package or testdata has its lines. Package sdk runs the programs in other languages.
 var compiledBlocks = map[string]int{
-	"README.md": 2, "docs/guides/events.md": 5, "docs/guides/flows.md": 4, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 1, "docs/parts/queue.md": 2,
-	"docs/parts/replication.md": 1, "docs/parts/services.md": 5, "docs/guides/testing.md": 1, "docs/guides/tracing.md": 2, "docs/guides/upgrades.md": 1,
-	"docs/concepts/actors.md": 2, "docs/guides/retries.md": 3, "docs/guides/cancel.md": 2, "docs/guides/limits.md": 4, "docs/reference/older-forms.md": 1,
-	"docs/guides/going-back.md": 1, "docs/guides/live.md": 3, "docs/guides/one-commit.md": 1, "docs/guides/workflows.md": 9, "docs/guides/schedules.md": 1,
+	"README.md": 2, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 2, "docs/parts/queue.md": 2, "docs/parts/replication.md": 1,
+	"docs/parts/services.md": 5, "docs/guides/tracing.md": 3, "docs/reference/older-forms.md": 1, "docs/guides/going-back.md": 1,
 }
 
 func TestCodeIsCompiled(t *testing.T) {
-	for file, module := range map[string]string{"guides.go": "../..", "tracing.go": "../../otelpawl"} {
-		file, _ = filepath.Abs("testdata/" + file)
+	s := ours(t) // in the root of the checkout from here on
+	for file, module := range map[string]string{"guides.go": ".", "tracing.go": "otelpawl"} {
+		file, _ = filepath.Abs("tools/site/testdata/" + file)
 		if out, err := exec.CommandContext(t.Context(), "go", "-C", module, "build", file).CombinedOutput(); err != nil {
 			t.Errorf("%v\n%s", err, out)
 		}
 	}
-	for _, p := range ours(t).pages {
+	for _, p := range s.pages {
 		if p.checked < compiledBlocks[p.Source] {
 			t.Errorf("%s differs from the code that it shows: no package has %q", p.Source, p.sketches)
 		} else if p.sketches != nil {
 			t.Logf("%s: not compiled: %q", p.Source, p.sketches)
+		}
+	}
+}
+
+// The references are read from the sources by their indentation, so a change of form could empty them.
+func TestReferences(t *testing.T) {
+	s := ours(t)
+	for file, names := range map[string][]string{
+		"go":         {"ActOn", "Workflow.Start", "pawltest.Explore", "outbox.Tell"},
+		"typescript": {"actOn", "Workflow.ref", "WorkflowOptions.keep", "explore"},
+		"python":     {"act_on", "Workflow.ref", "Failure", "explore"},
+		"java":       {"Pawl.actOn", "Workflow.sleep", "Retried.value", "Exploration"},
+		"commands":   {"pawl serve", "pawl runs resume"},
+	} {
+		sections := s.page("docs/api/" + file + ".md").Sections
+		for _, name := range names {
+			if !slices.ContainsFunc(sections, func(x section) bool { return x.Heading == name && strings.Count(x.Text, " ") > 10 }) {
+				t.Errorf("the reference of %s does not explain %s", file, name)
+			}
+		}
+	}
+	for _, file := range []string{"typescript", "python", "java"} {
+		if n := strings.Count(string(s.page("docs/reference/"+file+".md").Body), "docs/api/"+file+".html#"); n < 40 {
+			t.Errorf("the page of %s has %d links to its names", file, n)
 		}
 	}
 }
@@ -123,7 +146,7 @@ func TestInBrowser(t *testing.T) {
 			}
 		}
 	}
-	p.Click("button", "Menu")
+	p.Click("header button", "Menu")
 	picture("menu")
 	p.Click("#menu a", "Security")
 	p.Wait(`document.title.startsWith("Security") && document.readyState === "complete"`)
@@ -136,4 +159,15 @@ func TestInBrowser(t *testing.T) {
 	p.Press("ArrowDown", "Enter")
 	p.Shows("h2:target", "Slow, stuck")
 	picture("found")
+
+	p.Go("file://" + dir + "/docs/guides/flows.html")
+	p.Click(".snippet button", "Python")
+	p.Go("file://" + dir + "/docs/guides/limits.html")
+	p.Wait(`(text => text.includes("at_once=10") && !text.includes("atOnce"))(document.querySelector("main").innerText)`)
+	for _, page := range ours(t).pages {
+		if page.HasDiagram {
+			p.Go("file://" + dir + "/" + page.URL())
+			p.Wait(`[...document.querySelectorAll("pre.mermaid")].every(e => e.querySelector("svg"))`)
+		}
+	}
 }

@@ -33,7 +33,7 @@ func TestReadmeCommands(t *testing.T) {
 	checkout, ran := linkedCheckout(t), 0
 	for _, b := range readmeBlock.FindAllStringSubmatch(read(t, "README.md"), -1) {
 		switch b[1] {
-		case "go":
+		case "go", "mermaid":
 		case "sh":
 			for line := range strings.Lines(b[2]) {
 				command, _, _ := strings.Cut(line, "#")

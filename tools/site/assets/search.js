@@ -4,11 +4,11 @@ const field = document.querySelector("search input")
 const results = document.querySelector("search output")
 const make = (tag, properties) => Object.assign(document.createElement(tag), properties)
 
-// A section must have every word. Headings count most, and decisions less than guides.
+// A section must have every word. Headings count most, and decisions and generated references less than guides.
 function score([url, ...parts], words) {
   const [title, heading, text] = parts.map(part => part.toLowerCase())
   const points = word => 3 * title.includes(word) + 8 * heading.includes(word) + Math.log2(text.split(word).length)
-  return words.reduce((all, word) => all * points(word), url.includes("decisions/") ? 0.1 : 1)
+  return words.reduce((all, word) => all * points(word), url.includes("decisions/") ? 0.1 : url.includes("api/") ? 0.5 : 1)
 }
 
 function result([url, title, heading, text], word) {

@@ -1,0 +1,73 @@
+package manual
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// snippet: reply
+
+const Basket pawl.Workflow[int, int] = "basket"
+
+func basket(ctx context.Context, price int) (int, error) {
+	coupon := pawl.Ask[string](ctx, "coupon", nil)
+	code, err := coupon.Wait(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if code != "SPRING" {
+		return price, coupon.Reply(ctx, "unknown code")
+	}
+	return price - 500, coupon.Reply(ctx, "accepted")
+}
+
+// snippet: batch
+
+const Digest pawl.Workflow[string, int] = "digest"
+
+func digest(ctx context.Context, email string) (int, error) {
+	limits := pawl.Batch{Most: 100, Quiet: 5 * time.Minute, Longest: time.Hour}
+	notes, err := pawl.ReceiveBatch[string](ctx, "note", limits)
+	if err != nil {
+		return 0, err
+	}
+	return pawl.ActOn(ctx, "mail", mail, append([]string{email}, notes...))
+}
+
+// end of snippet
+
+func (s stage) events() {
+	s.play("reply", hosting(Basket, basket), func(ctx context.Context, _ *pawltest.World) {
+		clickID := "c1"
+		// snippet: request
+		verdict, err := pawl.Request[string](ctx, Basket.Ref("b7"), "coupon", "SPRING",
+			pawl.Key(clickID), Basket.OrStart(2500))
+		// end of snippet
+		say(must(verdict, err))
+	})
+	s.play("batch", hosting(Digest, digest), func(ctx context.Context, w *pawltest.World) {
+		for _, notes := range [][]string{{"a", "b"}, {"c"}} {
+			for _, note := range notes {
+				// snippet: next-run
+				err := pawl.Offer(ctx, Digest.Ref("ann"), "note", note,
+					Digest.OrStart("ann@example.org"), pawl.NextRun())
+				// end of snippet
+				check(err)
+			}
+			w.Advance(10 * time.Minute)
+		}
+	})
+	s.play("early cancel", hosting(Basket, basket), func(ctx context.Context, _ *pawltest.World) {
+		// snippet: early-cancel
+		found, err := Basket.Cancel(ctx, "b7", "withdrawn", pawl.OrWait())
+		// end of snippet
+		check(err)
+		if _, err := Basket.Start(ctx, "b7", 2500).Wait(ctx); !found && errors.Is(err, pawl.ErrCanceled) {
+			say("canceled")
+		}
+	})
+}

@@ -1,0 +1,151 @@
+package manual;
+
+import static pawl.Pawl.*;
+
+import java.util.*;
+import pawl.*;
+
+// snippet: account
+class Account extends Actor {
+  int balance;
+
+  public int deposit(int cents) {
+    return balance += cents;
+  }
+}
+
+// snippet: chat
+class Chat extends Actor {
+  PawlLog<String> messages;
+
+  public void send(String prompt) {
+    messages.append(act("reply", String.class, key -> Partners.streamModel(prompt, messages::preview)));
+  }
+
+  @ReadOnly
+  public long count() {
+    return messages.size();
+  }
+}
+
+// snippet: index
+class Ticket extends Actor {
+  @Indexed String status = "new";
+
+  public void move(String status) {
+    this.status = status;
+  }
+}
+
+// snippet: label
+class Delivery extends Workflow {
+  public String run(String customer) {
+    setLabel("customer", customer);
+    return actOn("ship", String.class, Partners::complete, customer);
+  }
+}
+
+// snippet: one-commit
+@ActionsOnly
+class Meter extends Actor {
+  int total;
+
+  public int add(int n) {
+    return total += n;
+  }
+}
+
+// snippet: foreign
+@Name("Delivery")
+abstract class Shipping extends Workflow { // not served here
+  public abstract String run(String customer);
+}
+// end of snippet
+
+/** Runs the snippets of the other guides, on a real engine. */
+class Actors {
+  static void main() {
+    System.out.println("# actors");
+    // snippet: hook
+    around((op, proceed) -> {
+      try {
+        return proceed.call();
+      } catch (Exception e) {
+        System.err.println(op.name() + " of " + op.type() + "/" + op.id() + " has failed: " + e);
+        throw e;
+      }
+    });
+    // snippet: host
+    // With @Edition(2) on the class, or on its package in package-info.java:
+    serve(Trial.class);
+    // end of snippet
+    serve(Account.class, Chat.class, Ticket.class, Meter.class, Delivery.class);
+    // snippet: account
+    // In a handler, a workflow or another actor:
+    int balance = ref(Account.class, "ann").call(Account::deposit, 500);
+    // end of snippet
+    System.out.println(balance);
+    System.out.println(ref(Meter.class, "gas").call(Meter::add, 3));
+    followChat();
+    findTickets();
+    findRuns();
+    // snippet: foreign
+    String label = ref(Shipping.class, "18").start(Shipping::run, "bo").result();
+    // end of snippet
+    System.out.println(label);
+    System.out.println("# check");
+    // snippet: check
+    List<String> findings = check(List.of(Trial.class)); // in place of serve
+    if (!findings.isEmpty()) throw new IllegalStateException(String.join("\n", findings));
+    // end of snippet
+    System.out.println("0 findings");
+  }
+
+  static boolean show(Update<String> update) {
+    if (update instanceof Update.Entry<String> entry) System.out.println(entry.value());
+    return false;
+  }
+
+  static boolean showCount(long count) {
+    System.out.println(count);
+    return false;
+  }
+
+  static void followChat() {
+    var chat = ref(Chat.class, "ann");
+    String cursor = "";
+    chat.call(Chat::send, "hello");
+    // snippet: follow
+    try (var updates = chat.follow("messages", String.class, cursor)) {
+      for (var update : updates) {
+        if (!show(update)) break;
+      }
+    }
+    // snippet: watch
+    try (var counts = chat.watch(Chat::count)) {
+      for (long count : counts) {
+        if (!showCount(count)) break;
+      }
+    }
+    // end of snippet
+  }
+
+  static void findTickets() {
+    ref(Ticket.class, "t1").call(Ticket::move, "waiting");
+    // snippet: find
+    var byStatus = index(Ticket.class, "status", String.class);
+    byStatus.find("waiting").forEach(found -> System.out.println(found.ref().id()));
+    Map<String, Long> counts = byStatus.count(); // {waiting=1}
+    // end of snippet
+    System.out.println(counts.get("waiting"));
+  }
+
+  static void findRuns() {
+    ref(Delivery.class, "17").start(Delivery::run, "ann").result();
+    // snippet: runs
+    for (var run : runs(Delivery.class).label("customer", "ann").list()) System.out.println(run.status());
+    var steps = runs(Delivery.class).steps("17");
+    // end of snippet
+    System.out.println(steps.get(0).name());
+  }
+}

@@ -1,0 +1,122 @@
+package manual;
+
+import static manual.Manual.*;
+import static pawl.Exploration.advance;
+import static pawl.Pawl.*;
+
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.ConcurrentHashMap;
+import pawl.*;
+
+class Repay extends UndoFunction<Integer, String> {
+  public void run(Integer cents, String key, String receipt) { Partners.say("refund", cents); }
+}
+
+// snippet: checkout
+class Checkout extends Workflow {
+  public String run(int cents) {
+    actOn("charge", String.class, Partners::chargeCard, cents, undo(Repay.class));
+    return receive("shipped", String.class); // a cancel ends this wait
+  }
+}
+
+// snippet: limit
+class Bill extends Workflow {
+  static final Limit BANK = Limit.named("bank").atOnce(10);
+
+  public String run(int cents) {
+    return actOn("charge", String.class, Partners::chargeCard, cents, null, BANK); // null: no undo
+  }
+}
+
+// snippet: costs
+class Summarize extends Workflow {
+  static final Limit MODEL = Limit.named("model").atOnce(50).rate(500, Duration.ofMinutes(1));
+  static final Limit TOKENS = Limit.named("tokens").share("tenant").rateEach(90_000, Duration.ofMinutes(1));
+
+  public String run(String text) {
+    return actOn("reply", String.class, Partners::complete, text, null, MODEL, TOKENS.cost(text.length() / 4));
+  }
+}
+
+// snippet: limited
+class Render extends Workflow {
+  static final Limit FOUR = Limit.named("render").atOnce(4);
+
+  @Limited("FOUR")
+  public String run(String film) {
+    return actOn("encode", String.class, Partners::complete, film);
+  }
+}
+
+// snippet: report
+class Report extends Workflow {
+  public void run(String currency) {
+    actOn("send", Partners::sendReport, currency);
+  }
+}
+
+// snippet: explore
+class Subscribe extends Workflow {
+  static final Map<String, Integer> CHARGES = new ConcurrentHashMap<>(); // a fake bank: cents by idempotency key
+
+  static void charge(int cents, String key) { CHARGES.put(key, cents); }
+
+  public void run(int cents) {
+    sleep("trial", Duration.ofDays(3));
+    actOn("charge", Subscribe::charge, cents);
+  }
+}
+
+class SubscribeTest {
+  void chargedOnce() { // in JUnit, with @Test
+    Exploration.of(Subscribe.class).explore(() -> {
+      Subscribe.CHARGES.clear();
+      ref(Subscribe.class, "ann").start(Subscribe::run, 900);
+      Exploration.advance(Duration.ofDays(4));
+      if (Subscribe.CHARGES.size() != 1) throw new AssertionError(Subscribe.CHARGES);
+    });
+  }
+}
+// end of snippet
+
+/** Runs the snippets of the guides to cancels, limits, schedules and testing. */
+class Controls {
+  static void main() {
+    play("cancel", () -> {
+      var run = ref(Checkout.class, "17").start(Checkout::run, 2500);
+      advance(Duration.ZERO);
+      // snippet: cancel
+      boolean found = ref(Checkout.class, "17").cancelRun("the customer has withdrawn the order");
+      // end of snippet
+      advance(Duration.ZERO);
+      if (found) sayIfCanceled(run);
+    }, Checkout.class, Repay.class);
+    play("deadline", () -> {
+      // snippet: deadline
+      var run = ref(Checkout.class, "17").target(Checkout::run, 2500).within(Duration.ofMinutes(5)).start();
+      // end of snippet
+      advance(Duration.ofHours(1));
+      sayIfCanceled(run);
+    }, Checkout.class, Repay.class);
+    play("limit", () -> ref(Bill.class, "1").start(Bill::run, 2500), Bill.class);
+    play("tenants", () -> {
+      String text = "a long text";
+      // snippet: tenant
+      var run = withLabel("tenant", "acme", () -> ref(Summarize.class, "doc-7").start(Summarize::run, text));
+      // end of snippet
+      System.out.println(run.result());
+    }, Summarize.class);
+    play("limited", () -> System.out.println(ref(Render.class, "1").start(Render::run, "film").result()), Render.class);
+    play("schedule", () -> {
+      // snippet: report
+      // At each start of the program:
+      ref(Report.class, "sales").target(Report::run, "EUR").schedule("nightly", When.cron("0 2 * * *", "Europe/Vienna"));
+      // end of snippet
+      advance(Duration.ofDays(1));
+      ref(Report.class, "sales").unschedule("nightly");
+    }, Report.class);
+    new SubscribeTest().chargedOnce();
+  }
+}

@@ -1,0 +1,63 @@
+package manual;
+
+import static manual.Manual.*;
+import static pawl.Exploration.advance;
+import static pawl.Pawl.*;
+
+import java.time.Duration;
+import java.util.*;
+import pawl.*;
+
+// snippet: reply
+class Basket extends Workflow {
+  public int run(int price) {
+    Question<String> coupon = ask("coupon", String.class, null, null);
+    if (!coupon.await().equals("SPRING")) {
+      coupon.reply("unknown code");
+      return price;
+    }
+    coupon.reply("accepted");
+    return price - 500;
+  }
+}
+
+// snippet: batch
+class Digest extends Workflow {
+  public void run(String email) {
+    var lines = new ArrayList<>(List.of(email));
+    lines.addAll(receiveBatch("note", String.class, new Batch(100, Duration.ofMinutes(5), Duration.ofHours(1))));
+    actOn("mail", Partners::mail, lines);
+  }
+}
+// end of snippet
+
+/** Runs the snippets of docs/guides/events.md. */
+class Events {
+  static void main() {
+    play("reply", () -> {
+      String clickId = "c1";
+      // snippet: request
+      String verdict = ref(Basket.class, "b7").target(Basket::run, 2500)
+          .startAndRequest("coupon", "SPRING", clickId, String.class, Duration.ofSeconds(30));
+      // end of snippet
+      System.out.println(verdict);
+    }, Basket.class);
+    play("batch", () -> {
+      for (var notes : List.of(List.of("a", "b"), List.of("c"))) {
+        for (String note : notes) {
+          String noteId = "note " + note;
+          // snippet: next-run
+          ref(Digest.class, "ann").target(Digest::run, "ann@example.org").offerOrStartNext("note", note, noteId);
+          // end of snippet
+        }
+        advance(Duration.ofMinutes(10));
+      }
+    }, Digest.class);
+    play("early cancel", () -> {
+      // snippet: early-cancel
+      boolean found = ref(Basket.class, "b7").cancelRunOrWait("withdrawn");
+      // end of snippet
+      if (!found) sayIfCanceled(ref(Basket.class, "b7").start(Basket::run, 2500));
+    }, Basket.class);
+  }
+}

@@ -1,0 +1,127 @@
+"""The snippets of the guides to actions, retries and agents."""
+
+import pawl
+from pawl.testing import advance
+from stand_ins import Busy, agency, ask_model, bank, charge_card, copy_batch, play, run_tool
+
+
+# snippet: saga
+@pawl.undo_function
+async def unbook(item: str, key: str) -> None:
+    await agency.cancel(key)
+
+
+@pawl.workflow
+async def trip(items: list[str]) -> str:  # host both: pawl.serve(trip, unbook)
+    for item in items:
+        # If this raises, Pawl sends the undos of the earlier bookings.
+        await pawl.act_on("book", agency.book, item, pawl.undo(unbook))
+    return "booked"
+
+
+# snippet: refusal
+class Declined(pawl.Failure): ...
+
+
+async def charge(card: str, key: str) -> str:
+    status = await bank.post(card, key)  # an error of the network is tried again
+    if status == 402:
+        raise Declined("the card is declined")  # a refusal: nothing has happened
+    if status != 200:
+        raise RuntimeError(f"the bank answers {status}")  # tried again
+    return f"paid by {card}"
+
+
+# end of snippet
+
+
+@pawl.undo_function
+async def refund(card: str, key: str) -> None:
+    print("refund", card)
+
+
+@pawl.workflow
+async def pay() -> str:
+    # snippet: second-card
+    try:
+        return await pawl.act_on("charge", charge, "visa", pawl.undo(refund))
+    except Declined:
+        return await pawl.act_on("charge", charge, "amex", pawl.undo(refund))
+    # end of snippet
+
+
+# snippet: policy
+patient = pawl.backoff(attempts=8, first="1s", timeout="10s", on=Busy)
+
+
+@pawl.workflow
+async def collect(cents: int) -> str:
+    return await pawl.act_on("charge", charge_card, cents, patient)
+
+
+# snippet: progress
+async def copy_rows(file: str, key: str) -> int:
+    row, more = pawl.saved_progress(int) or 0, True
+    while more:
+        row, more = await copy_batch(file, row)
+        pawl.save_progress(row)
+    return row
+
+
+@pawl.workflow
+async def load(file: str) -> int:
+    return await pawl.act_on("copy", copy_rows, file, pawl.backoff(progress_timeout="1m"))
+
+
+# snippet: retried
+@pawl.workflow
+@pawl.retried(pawl.backoff(attempts=3, first="1h", max="1d"))
+async def insist(card: str) -> str:
+    try:
+        return await pawl.act_on("charge", charge, card)
+    except Declined as e:
+        raise pawl.Retry(e) from e
+
+
+# snippet: agent
+@pawl.workflow
+async def agent(task: str) -> str:
+    messages = [task]
+    for _ in range(20):
+        reply = await pawl.act_on("model", ask_model, messages, pawl.READ_STEP)
+        if not reply.tool:
+            return reply.text
+        result = await pawl.act_on("tool", run_tool, reply.tool)
+        messages = [*messages, reply.tool, result]
+    return "too many rounds"
+
+
+# end of snippet
+
+
+def main() -> None:
+    @play("saga", trip, unbook)
+    def travels() -> None:
+        pawl.start(trip.ref("1"), ["flight", "hotel", "car"])
+
+    @play("second card", pay, refund)
+    def pays() -> None:
+        print(pawl.start(pay.ref("1")).result())
+
+    @play("policy", collect)
+    def collects() -> None:
+        pawl.start(collect.ref("1"), 2500)
+
+    @play("progress", load)
+    def loads() -> None:
+        print(pawl.start(load.ref("1"), "rows.csv").result())
+
+    @play("retried", insist)
+    def insists() -> None:
+        run = pawl.start(insist.ref("1"), "visa")
+        advance("90m")
+        run.cancel("enough")
+
+    @play("agent", agent)
+    def asks() -> None:
+        print(pawl.start(agent.ref("1"), "do I need a coat?").result())

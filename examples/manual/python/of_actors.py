@@ -1,0 +1,152 @@
+"""The snippets of the other guides, which run on a real engine."""
+
+import logging
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pawl
+from of_workflows import trial
+from stand_ins import complete, stream_model
+
+
+# snippet: account
+class Account(pawl.Actor):
+    balance: int = 0
+
+    def deposit(self, cents: int) -> int:
+        self.balance += cents
+        return self.balance
+
+
+# snippet: chat
+class Chat(pawl.Actor):
+    messages: pawl.Log[str]
+
+    def send(self, prompt: str) -> None:
+        def reply(key: str) -> str:
+            return stream_model(prompt, self.messages.preview)
+
+        self.messages.append(pawl.act(self, "reply", reply))
+
+    @pawl.read_only
+    def count(self) -> int:
+        return len(self.messages)
+
+
+# snippet: index
+class Ticket(pawl.Actor, indexes=["status"]):
+    status: str = "new"
+
+    def move(self, status: str) -> None:
+        self.status = status
+
+
+# snippet: label
+@pawl.workflow
+async def delivery(customer: str) -> str:
+    pawl.set_label("customer", customer)
+    return await pawl.act_on("ship", complete, customer)
+
+
+# snippet: one-commit
+class Meter(pawl.Actor, actions_only=True):
+    total: int = 0
+
+    def add(self, n: int) -> int:
+        self.total += n
+        return self.total
+
+
+# snippet: hook
+@contextmanager
+def log_failures(op: pawl.Operation) -> Iterator[None]:
+    try:
+        yield
+    except Exception as e:
+        logging.getLogger(__name__).warning("%s of %s has failed: %s", op.name, op.actor, e)
+        raise
+
+
+# snippet: foreign
+@pawl.workflow(name="delivery")
+def shipping(customer: str) -> str: ...  # type: ignore[empty-body]  # not served here
+
+
+# end of snippet
+
+
+def check_build() -> None:
+    # snippet: check
+    if findings := pawl.check(trial):  # in place of serve
+        sys.exit("\n".join(findings))
+    # end of snippet
+    print("0 findings")
+
+
+def main() -> None:
+    print("# actors")
+    # snippet: hook
+    pawl.around(log_failures)
+    # snippet: host
+    pawl.edition(2)  # above the first workflow
+    pawl.serve(trial)
+    # end of snippet
+    pawl.serve(Account, Chat, Ticket, Meter, delivery)
+    # snippet: account
+    # In a handler, a workflow or another actor:
+    balance = Account.ref("ann").deposit(500)
+    # end of snippet
+    print(balance)
+    print(Meter.ref("gas").add(3))
+    follow_chat()
+    find_tickets()
+    find_runs()
+    # snippet: foreign
+    label = pawl.start(shipping.ref("18"), "bo").result()
+    # end of snippet
+    print(label)
+    print("# check")
+    check_build()
+
+
+def follow_chat() -> None:
+    def show(update: pawl.Update[str]) -> bool:
+        print(update.value)
+        return False
+
+    def show_count(count: int) -> bool:
+        print(count)
+        return False
+
+    chat, cursor = Chat.ref("ann"), ""
+    chat.send("hello")
+    # snippet: follow
+    for update in pawl.follow(chat.messages, cursor):
+        if not show(update):
+            break
+    # snippet: watch
+    for count in pawl.watch(chat.count):
+        if not show_count(count):
+            break
+    # end of snippet
+
+
+def find_tickets() -> None:
+    Ticket.ref("t1").move("waiting")
+    # snippet: find
+    for found in pawl.find(Ticket, "status", "waiting"):
+        print(found.id)
+    counts = pawl.count(Ticket, "status")  # {"waiting": 1}
+    # end of snippet
+    print(counts["waiting"])
+
+
+def find_runs() -> None:
+    pawl.start(delivery.ref("17"), "ann").result()
+    # snippet: runs
+    for run in delivery.runs(labels={"customer": "ann"}):
+        print(run.status)
+    steps = delivery.steps("17")
+    # end of snippet
+    print(steps[0].name)

@@ -1,0 +1,53 @@
+"""The snippets of docs/guides/events.md."""
+
+import pawl
+from pawl.testing import advance
+from stand_ins import mail, play, say_if_canceled
+
+
+# snippet: reply
+@pawl.workflow
+async def basket(price: int) -> int:
+    coupon = await pawl.ask("coupon", str)
+    if await coupon.aresult() != "SPRING":
+        await coupon.reply("unknown code")
+        return price
+    await coupon.reply("accepted")
+    return price - 500
+
+
+# snippet: batch
+@pawl.workflow
+async def digest(email: str) -> int:
+    notes = await pawl.receive_batch("note", str, most=100, quiet="5m", longest="1h")
+    return await pawl.act_on("mail", mail, [email, *notes])
+
+
+# end of snippet
+
+
+def main() -> None:
+    @play("reply", basket)
+    def redeems() -> None:
+        click_id = "c1"
+        # snippet: request
+        verdict = pawl.request(basket.ref("b7"), "coupon", "SPRING", str, key=click_id, or_start=(2500,))
+        # end of snippet
+        print(verdict)
+
+    @play("batch", digest)
+    def writes() -> None:
+        for notes in "ab", "c":
+            for note in notes:
+                # snippet: next-run
+                pawl.offer(digest.ref("ann"), "note", note, or_start=("ann@example.org",), next_run=True)
+                # end of snippet
+            advance("10m")
+
+    @play("early cancel", basket)
+    def withdraws() -> None:
+        # snippet: early-cancel
+        found = pawl.cancel_run(basket.ref("b7"), "withdrawn", or_wait=True)
+        # end of snippet
+        assert not found
+        say_if_canceled(pawl.start(basket.ref("b7"), 2500))

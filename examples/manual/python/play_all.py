@@ -1,0 +1,10 @@
+"""Runs the Python code that the guides show, and prints ../output.txt."""
+
+import of_actions
+import of_actors
+import of_controls
+import of_events
+import of_workflows
+
+for part in of_workflows, of_events, of_actions, of_controls, of_actors:
+    part.main()

@@ -1,0 +1,95 @@
+// The snippets of the guides to actions, retries and agents.
+
+import { actOn, backoff, Failure, readStep, retry, savedProgress, saveProgress, start, undo, undoFunction, workflow } from 'pawl'
+import { advance } from 'pawl/testing'
+import { agency, askModel, bank, Busy, chargeCard, copyBatch, play, runTool, saying } from './partners.js'
+
+// snippet: saga
+const unbook = undoFunction('unbook', (_item: string, key) => agency.cancel(key))
+
+const trip = workflow('trip', async (items: string[]) => { // host both: serve(trip, unbook)
+  for (const item of items) {
+    // If this throws, Pawl sends the undos of the earlier bookings.
+    await actOn('book', agency.book, item, undo(unbook))
+  }
+  return 'booked'
+})
+
+// snippet: refusal
+class Declined extends Failure {}
+
+async function charge(card: string, key: string): Promise<string> {
+  const status = await bank.post(card, key) // an error of the network is tried again
+  if (status === 402) throw new Declined('the card is declined') // a refusal: nothing has happened
+  if (status !== 200) throw new Error(`the bank answers ${status}`) // tried again
+  return `paid by ${card}`
+}
+// end of snippet
+
+const refund = undoFunction('refund', saying('refund'))
+
+const pay = workflow('pay', async () => {
+  // snippet: second-card
+  try {
+    return await actOn('charge', charge, 'visa', undo(refund))
+  } catch (e) {
+    if (!(e instanceof Declined)) throw e
+    return await actOn('charge', charge, 'amex', undo(refund))
+  }
+  // end of snippet
+})
+
+// snippet: policy
+const patient = backoff({ attempts: 8, first: '1s', timeout: '10s', on: e => e instanceof Busy })
+
+const collect = workflow('collect', async (cents: number) => {
+  return await actOn('charge', chargeCard, cents, patient)
+})
+
+// snippet: progress
+async function copyRows(file: string): Promise<number> {
+  let row = savedProgress<number>() ?? 0
+  for (let more = true; more; saveProgress(row)) {
+    [row, more] = await copyBatch(file, row)
+  }
+  return row
+}
+
+const load = workflow('load', async (file: string) => {
+  return await actOn('copy', copyRows, file, backoff({ progressTimeout: '1m' }))
+})
+
+// snippet: retried
+const insist = workflow('insist', async (card: string) => {
+  try {
+    return await actOn('charge', charge, card)
+  } catch (e) {
+    throw e instanceof Declined ? retry(e) : e
+  }
+}, { retried: backoff({ attempts: 3, first: '1h', max: '1d' }) })
+
+// snippet: agent
+const agent = workflow('agent', async (task: string) => {
+  let messages = [task]
+  for (let round = 0; round < 20; round++) {
+    const reply = await actOn('model', askModel, messages, readStep)
+    if (!reply.tool) return reply.text
+    const result = await actOn('tool', runTool, reply.tool)
+    messages = [...messages, reply.tool, result]
+  }
+  return 'too many rounds'
+})
+// end of snippet
+
+export async function main(): Promise<void> {
+  await play('saga', [trip, unbook], () => start(trip.ref('1'), ['flight', 'hotel', 'car']))
+  await play('second card', [pay, refund], async () => console.log(await pay.ref('1')()))
+  await play('policy', [collect], () => start(collect.ref('1'), 2500))
+  await play('progress', [load], async () => console.log(await load.ref('1')('rows.csv')))
+  await play('retried', [insist], async () => {
+    const run = await start(insist.ref('1'), 'visa')
+    await advance('90m')
+    await run.cancel('enough')
+  })
+  await play('agent', [agent], async () => console.log(await agent.ref('1')('do I need a coat?')))
+}

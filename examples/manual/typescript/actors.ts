@@ -1,0 +1,138 @@
+// The snippets of the other guides, which run on a real engine.
+
+import { act, actOn, Actor, around, check, close, count, edition, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
+import { complete, streamModel } from './partners.js'
+import { trial } from './workflows.js'
+
+// snippet: account
+class Account extends Actor {
+  balance = 0
+
+  deposit(cents: number): number {
+    return (this.balance += cents)
+  }
+}
+
+// snippet: chat
+class Chat extends Actor {
+  static readOnly = ['count']
+  messages = log<string>()
+
+  async send(prompt: string): Promise<void> {
+    const reply = await act(this, 'reply', () => streamModel(prompt, word => this.messages.preview(word)))
+    this.messages.append(reply)
+  }
+
+  count() {
+    return this.messages.length()
+  }
+}
+
+// snippet: index
+class Ticket extends Actor {
+  static indexes = ['status']
+  status = 'new'
+
+  move(status: string): void {
+    this.status = status
+  }
+}
+
+// snippet: label
+const delivery = workflow('delivery', async (customer: string) => {
+  setLabel('customer', customer)
+  return await actOn('ship', complete, customer)
+})
+
+// snippet: one-commit
+class Meter extends Actor {
+  static actionsOnly = true
+  total = 0
+
+  add(n: number): number {
+    return (this.total += n)
+  }
+}
+// end of snippet
+
+export async function main(): Promise<void> {
+  console.log('# actors')
+  // snippet: hook
+  around(async (op, next) => {
+    try {
+      return await next()
+    } catch (e) {
+      console.warn(`${op.name} of ${op.actor} has failed: ${e}`)
+      throw e
+    }
+  })
+  // snippet: host
+  edition(2) // above the first workflow
+  await serve(trial)
+  // end of snippet
+  await serve(Account, Chat, Ticket, Meter, delivery)
+  // snippet: account
+  // In a handler, a workflow or another actor:
+  const balance = await Account.ref('ann').deposit(500)
+  // end of snippet
+  console.log(balance)
+  console.log(await Meter.ref('gas').add(3))
+  await followChat()
+  await findTickets()
+  await findRuns()
+  // snippet: foreign
+  const shipping = workflow<string, string>('delivery') // not served here
+  const run = await start(shipping.ref('18'), 'bo')
+  const label = await run.result()
+  // end of snippet
+  console.log(label)
+  console.log('# check')
+  // snippet: check
+  const findings = await check([trial]) // in place of serve
+  if (findings.length > 0) throw new Error(findings.join('\n'))
+  // end of snippet
+  console.log('0 findings')
+  await close()
+}
+
+function show(update: Update<string>): boolean {
+  console.log(update.kind === 'entry' && update.value)
+  return false
+}
+
+function showCount(n: number): boolean {
+  console.log(n)
+  return false
+}
+
+async function followChat(): Promise<void> {
+  const [chat, cursor] = [Chat.ref('ann'), '']
+  await chat.send('hello')
+  // snippet: follow
+  for await (const update of follow(chat.messages, cursor)) {
+    if (!show(update)) break
+  }
+  // snippet: watch
+  for await (const n of watch(chat.count)) {
+    if (!showCount(n)) break
+  }
+  // end of snippet
+}
+
+async function findTickets(): Promise<void> {
+  await Ticket.ref('t1').move('waiting')
+  // snippet: find
+  for await (const found of find(Ticket, 'status', 'waiting')) console.log(found.id)
+  const counts = await count(Ticket, 'status') // Map { 'waiting' => 1 }
+  // end of snippet
+  console.log(counts.get('waiting'))
+}
+
+async function findRuns(): Promise<void> {
+  await delivery.ref('17')('ann')
+  // snippet: runs
+  for (const run of await delivery.runs({ labels: { customer: 'ann' } })) console.log(run.status)
+  const steps = await delivery.steps('17')
+  // end of snippet
+  console.log(steps[0]?.name)
+}

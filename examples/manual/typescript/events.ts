@@ -1,0 +1,49 @@
+// The snippets of docs/guides/events.md.
+
+import { actOn, cancelRun, offer, receive, receiveBatch, request, start, workflow } from 'pawl'
+import { advance } from 'pawl/testing'
+import { mail, play, sayIfCanceled } from './partners.js'
+
+// snippet: reply
+const basket = workflow('basket', async (price: number) => {
+  const coupon = receive<string>('coupon')
+  if ((await coupon) !== 'SPRING') {
+    await coupon.reply('unknown code')
+    return price
+  }
+  await coupon.reply('accepted')
+  return price - 500
+})
+
+// snippet: batch
+const digest = workflow('digest', async (email: string) => {
+  const notes = await receiveBatch<string>('note', { most: 100, quiet: '5m', longest: '1h' })
+  return await actOn('mail', mail, [email, ...notes])
+})
+// end of snippet
+
+export async function main(): Promise<void> {
+  await play('reply', [basket], async () => {
+    const clickId = 'c1'
+    // snippet: request
+    const verdict = await request<string>(basket.ref('b7'), 'coupon', 'SPRING', { key: clickId, orStart: 2500 })
+    // end of snippet
+    console.log(verdict)
+  })
+  await play('batch', [digest], async () => {
+    for (const notes of ['ab', 'c']) {
+      for (const note of notes) {
+        // snippet: next-run
+        await offer(digest.ref('ann'), 'note', note, { orStart: 'ann@example.org', nextRun: true })
+        // end of snippet
+      }
+      await advance('10m')
+    }
+  })
+  await play('early cancel', [basket], async () => {
+    // snippet: early-cancel
+    const found = await cancelRun(basket.ref('b7'), 'withdrawn', { orWait: true })
+    // end of snippet
+    if (!found) await sayIfCanceled(await start(basket.ref('b7'), 2500))
+  })
+}

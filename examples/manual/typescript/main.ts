@@ -1,0 +1,9 @@
+// Runs the TypeScript code that the guides show, and prints ../output.txt.
+
+import * as workflows from './workflows.js'
+import * as events from './events.js'
+import * as actions from './actions.js'
+import * as controls from './controls.js'
+import * as actors from './actors.js'
+
+for (const part of [workflows, events, actions, controls, actors]) await part.main()
