@@ -47,7 +47,7 @@ func (b blocks) render(w util.BufWriter, language, code string) error {
 		fmt.Fprintf(w, `<pre class="mermaid">%s</pre>`, html.EscapeString(code))
 		return nil
 	case "go":
-		if b.page.IsGenerated || wholeFile.MatchString(code) {
+		if b.page.isGenerated || wholeFile.MatchString(code) {
 			break
 		}
 		if line := b.compiled.lacks(code); line != "" {
@@ -56,6 +56,10 @@ func (b blocks) render(w util.BufWriter, language, code string) error {
 		} else {
 			b.page.checked++
 		}
+	}
+	if b.page.isGenerated || slices.Contains([]string{"go", "ts", "js", "python", "java", "diff"}, language) { // not the tables of an output
+		fmt.Fprint(w, `<div class="wraps">`)
+		defer fmt.Fprint(w, "</div>")
 	}
 	if lexerOf[language] == nil {
 		lexerOf[language] = chroma.Coalesce(cmp.Or(lexers.Get(cmp.Or(language, "text")), lexers.Fallback))

@@ -47,13 +47,14 @@ type page struct {
 	Source, Title string
 	Body          template.HTML
 	Sections      []section
-	IsGenerated   bool
-	HasDiagram    bool
 
-	summary  string
-	links    []string // SOURCE#SECTION
-	checked  int      // blocks of Go that are compiled
-	sketches []string // of each other block, a line that is not
+	HasDiagram bool
+
+	isGenerated bool
+	summary     string
+	links       []string // SOURCE#SECTION
+	checked     int      // blocks of Go that are compiled
+	sketches    []string // of each other block, a line that is not
 }
 
 // section is a heading and the plain text up to the next one.
@@ -168,7 +169,7 @@ func (s *site) brokenLinks(p *page) (broken []string) {
 // markdown returns the text of a page. A source file is one block of code, and a directory a list.
 func (s *site) markdown(p *page) ([]byte, error) {
 	if text := s.generated(p.Source); text != nil {
-		s.files[p.Source], p.IsGenerated = text, true
+		s.files[p.Source], p.isGenerated = text, true
 		return text, nil
 	}
 	if entries, err := fs.ReadDir(s.tree, p.Source); err == nil {
