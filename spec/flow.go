@@ -13,10 +13,13 @@ func (s *State) append(m Message) {
 }
 
 // pass moves the request of i before those for its actor that have not begun.
-func (s *State) pass(i ID) {
+func (s *State) pass(i ID) { s.passWhere(i, func(x Message) bool { return !x.begun() }) }
+
+// passWhere moves the request of i before the first one for its actor that yields.
+func (s *State) passWhere(i ID, yields func(Message) bool) {
 	q := *s.Request(i)
 	from := slices.IndexFunc(s.F, func(x Message) bool { return !x.Response && x.ID == i })
-	to := slices.IndexFunc(s.F, func(x Message) bool { return !x.Response && x.Actor == q.Actor && !x.begun() })
+	to := slices.IndexFunc(s.F, func(x Message) bool { return !x.Response && x.Actor == q.Actor && yields(x) })
 	if to >= 0 && to < from {
 		s.F = slices.Insert(slices.Delete(s.F, from, from+1), to, q)
 		s.index.stale()

@@ -82,7 +82,7 @@ func (r *Run) recordLabels() error {
 // noteLabels lets the attempt's next record have the changed labels, unless the run replays. Component.mu is held.
 func (r *Run) noteLabels() bool {
 	l := &r.labels
-	if len(l.changed) == 0 || r.replay.Behind() || r.inherits() {
+	if len(l.changed) == 0 || r.inherits() || r.replay.Behind() && r.suspendedFor == nil { // a run that waits before its frontier is really there
 		return false
 	}
 	changes, _ := json.Marshal(l.changed) // texts always encode

@@ -284,6 +284,8 @@ func (r *Run) conclude(end ending) {
 	g := r.attempt.progress.Load()
 	if s := r.replay.Unreached(); end.Failure != nil && (s != nil || r.inherits()) {
 		g.fault = cmp.Or(g.fault, failedBefore(s, end.Failure))
+	} else if s := r.skippedWait(end); s != nil {
+		g.fault, r.differsAt = failedBefore(s, end.Failure), new(s.CommonName())
 	} else if err := r.replay.Finish(); err != nil {
 		r.noteDifference(err)
 		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, err.Error()))
@@ -291,6 +293,14 @@ func (r *Run) conclude(end ending) {
 	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
 	_ = cmp.Or(r.recordLabels(), r.report(report), r.recordAdoptions()) // if one is refused, so is the outcome
+}
+
+// skippedWait returns the open wait before which the code has failed while another branch has replayed to its end, or nil. Component.mu is held.
+func (r *Run) skippedWait(end ending) *replay.Step {
+	if end.Failure == nil || r.attempt.progress.Load().fault != nil || r.attempt.e.canceled() != nil {
+		return nil
+	}
+	return r.replay.UnreachedWait()
 }
 
 // failedBefore returns the reason to park a run whose code has failed before a recorded step, which is nil in a run of format 42.

@@ -119,6 +119,23 @@ func (r *Run) Unreached() *Step {
 	return nil
 }
 
+// UnreachedWait returns the last wait of the trail if it is open, and the code has neither come to it nor begun a new step. Unreached misses
+// that wait if the replay has followed another branch beyond it.
+func (r *Run) UnreachedWait() *Step {
+	if slices.ContainsFunc(r.steps, (*Step).IsNew) {
+		return nil
+	}
+	for _, e := range slices.Backward(r.trail) {
+		if s := e.step; e.end == nil && kinds[s.Kind].wait && s.Kind != Delegate {
+			if e.done || len(s.ends) > 0 || s.marks&(spent|waived) != 0 || r.acceptsMissing(s) {
+				return nil
+			}
+			return s
+		}
+	}
+	return nil
+}
+
 // EffectsAhead returns the recorded effects that the code has not come to.
 func (r *Run) EffectsAhead() (list []*Step) {
 	for _, e := range r.trail {

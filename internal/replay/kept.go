@@ -9,7 +9,7 @@ import (
 
 // After a redo the frontier lies before the loose steps, although they have happened. Code that passes such a step by may do its work
 // a second time, under another name. So the driver finds out by dry passes whether the code still comes to them: before a patch
-// turns true, and before an effect begins whose name the run has never used.
+// turns true, and before an effect begins that is not the successor of a redone step. Edition 1 admits each effect whose name the run has used.
 
 // ErrMayReplace is the error of Begin for such an effect that Run.Proven does not admit.
 var ErrMayReplace = errors.New("a new step may replace a step that a redo has kept")
@@ -55,11 +55,14 @@ func (s *Step) isKeptEffect() bool {
 }
 
 // checkReplacement is called for a new step at the frontier.
-func (r *Run) checkReplacement(kind Kind, text string) error {
-	if !kinds[kind].effect || kind == DropUndos || r.Proven == nil || len(r.kept) == 0 || r.HasName(kind, text) {
+func (r *Run) checkReplacement(kind Kind, text string, in Input) error {
+	if !kinds[kind].effect || kind == DropUndos || r.Proven == nil || len(r.kept) == 0 {
 		return nil
 	}
 	steps := r.Replaceable()
+	if n := r.names[nameKey{kind.String(), text}]; n != nil && (!r.Strict || hasStoodBeside(n.predecessor(in.Digest), steps)) {
+		return nil
+	}
 	accepted := r.acceptsNew(kind, text)
 	if len(steps) > 0 && !accepted && !r.Proven(kind, (&Step{Kind: kind, Name: text}).CommonName()) {
 		return ErrMayReplace
@@ -68,6 +71,12 @@ func (r *Run) checkReplacement(kind Kind, text string) error {
 		r.mark(steps[i], waived)
 	}
 	return nil
+}
+
+// hasStoodBeside reports whether a redone step, which may be nil, was in the trail together with some kept steps, and so replaces none of
+// them. Its name alone does not show that: another round of a loop may have done the work of a kept step under that name.
+func hasStoodBeside(s *Step, kept []*Step) bool {
+	return s != nil && !slices.ContainsFunc(kept, func(k *Step) bool { return s.begin.number > k.voidUpTo })
 }
 
 // mayTurn reports whether a patch may turn true at the frontier.

@@ -104,7 +104,7 @@ func (r *Run) OpenQuestion(text string) *Step {
 	return nil
 }
 
-// Drop takes a question out of the trail, so that code which comes to it asks anew. The replay must then begin again.
+// Drop takes a step without an effect out of the trail, so that the step is new to code which comes to it. The replay must then begin again.
 func (r *Run) Drop(s *Step) { r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced)) }
 
 // Release lets the successor of a loose step be a new step.

@@ -15,6 +15,10 @@ func (r *Run) Reopen(states map[*Step]rewind.State) error {
 		undone, stands := states[s] == rewind.Undone, states[s] == rewind.Stands
 		switch {
 		case e.done:
+		case s.PassedOver() && !stands && !undone: // no dry pass has admitted it, so it must be new again
+			if e.end == nil {
+				r.Drop(s)
+			}
 		case e.end != nil:
 			if canceled = canceled || e.end.How == Canceled; undone || e.end.How == Canceled || canceled && e.end.How == Abandoned {
 				r.renew(e)

@@ -322,7 +322,7 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 		return nil, ErrUnproven
 	}
 	if !added {
-		if err := r.checkReplacement(kind, text); err != nil {
+		if err := r.checkReplacement(kind, text, in); err != nil {
 			return nil, err
 		}
 	}

@@ -36,6 +36,10 @@ type cancelMark struct {
 func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 	due := x.When.Add(spreadAgainAfter)
 	if p != nil {
+		if m := p.CancelMark; m != nil && m.reason == engine.DeadlineReason && p.Request.IsRun() { // a redo may follow a deadline, but no other cancel
+			f.Rows.touch(p)
+			p.CancelMark = &cancelMark{x.Name, m.place, m.due, m.withStart}
+		}
 		if p.CancelMark != nil || p.Status == Failed {
 			return
 		}

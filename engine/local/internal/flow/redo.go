@@ -35,6 +35,9 @@ func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
 	for i, s := range x.steps[:first] {
 		d := decisions[i]
 		switch {
+		case s.PassedOver() && s.Kept == nil: // see replay.Run.Reopen
+			x.trail.Drop(s.Step)
+			continue
 		case x.renewed[s.ID] && !s.Kept.succeeded() && s.Kept.kind < keptJoin:
 			if d.Fate, d.Choose = engine.RedoAgain, ""; x.entryOf(s).Stands() {
 				d.Fate = engine.RedoSameKey

@@ -145,7 +145,7 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dispatch.Action, error) {
 	var input []byte
 	if run := r.try.Run(); run != nil && run.Checked() {
-		if input = []byte(debt); a.Verb != Stretch && !run.Patched("charges", "") && r.counts() {
+		if input = []byte(debt); a.Verb != Stretch && !run.Patched("charges", "") && r.counts() && !r.w.holdsPatches(r.invocation) {
 			r.w.fail("a run: %s has not always had its patch", r.text())
 		}
 	}

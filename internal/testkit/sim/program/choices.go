@@ -55,8 +55,7 @@ func (w *world) resumeAnswering(id engine.ID, names []string) bool {
 
 // action returns the name of a charge's action without its number.
 func (x *charge) action() string {
-	name, _, _ := strings.Cut(x.name[strings.LastIndex(x.name, ":")+1:], "#")
-	return name
+	return engine.StepName(x.name[strings.LastIndex(x.name, ":")+1:])
 }
 
 // isChosen reports whether an operator has chosen to repeat a charge, from a plan that named it.

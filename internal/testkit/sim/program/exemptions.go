@@ -21,14 +21,15 @@ const (
 	purgedState       Exemption = "purged"
 	ranAhead          Exemption = "ran ahead"
 	redoneInOtherCode Exemption = "redone in other code"
-	redoneInDoubt     Exemption = "redone in doubt"
+	redoneInEdition1  Exemption = "redone in edition 1"
+	redoneLockInDoubt Exemption = "redone lock in doubt"
 	lostEarlyBegin    Exemption = "lost early begin"
 	untracedRestore   Exemption = "untraced restore"
 )
 
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
-	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInDoubt, lostEarlyBegin, untracedRestore,
+	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

@@ -116,7 +116,7 @@ func (w *world) checkHolds(r *run) {
 		}
 	}
 	for _, l := range r.released {
-		if l.freed.IsZero() && !r.invocation.isCanceled() {
+		if l.freed.IsZero() && !r.invocation.isCanceled() && !r.invocation.overruled {
 			w.failLocked("a Finally: %s acts behind DropUndos, before its lock %s is freed", r.text(), l.input)
 		}
 	}
@@ -157,7 +157,7 @@ func (w *world) freeHold(req *engine.Request) {
 		w.failLocked("a Finally: the undo of %s (%s) gets no result", l.input, key)
 	}
 	for _, inner := range l.inside {
-		if inner.freed.IsZero() && time.Since(req.Created) < engine.UndoPatience {
+		if inner.freed.IsZero() && time.Since(req.Created) < engine.UndoPatience && !w.exempt(redoneLockInDoubt, l.by.id, l.by.redone && !inner.got) {
 			w.failLocked("a Finally: %s is freed before %s, which its run has taken later", l.input, inner.input)
 		}
 	}

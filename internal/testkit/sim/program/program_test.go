@@ -318,14 +318,21 @@ func (c *tally) requireRepairs(t *testing.T) {
 
 type runner func(*testing.T, *program.Program) *program.Result
 
+// kindOfFailure returns the first words of an error, without names and numbers.
+func kindOfFailure(err error) string {
+	line, _, _ := strings.Cut(err.Error(), "\n")
+	words := slices.DeleteFunc(strings.Fields(line), func(word string) bool { return strings.ContainsAny(word, "0123456789/") })
+	return strings.Join(words[:min(len(words), 16)], " ")
+}
+
 // report fails the test with a program made as small as possible.
 func report(t *testing.T, test string, p *program.Program, r *program.Result, run runner) {
 	t.Helper()
-	kind := r.Err.Error()[:min(6, len(r.Err.Error()))] // such as "rule 3"
+	kind := kindOfFailure(r.Err)
 	p.MostSteps = 2*r.Steps + 100
 	small := program.Shrink(p, *shrinks, func(p *program.Program) bool {
 		err := run(t, p).Err
-		return err != nil && strings.HasPrefix(err.Error(), kind)
+		return err != nil && kindOfFailure(err) == kind
 	})
 	again := run(t, small)
 	t.Errorf("seed %d fails: %v\n\nMade smaller:\n\n%v\nIts run:\n\n%s\n\nWhat is wrong with it: %v\n\nAgain: go test ./internal/testkit/sim/program -run %s -seed %[1]d -v",

@@ -127,6 +127,9 @@ func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 		if s.Kind != "action" && (s.Fate == engine.RedoReport || s.Fate == engine.RedoRepeat || s.Fate == engine.RedoUndo || s.Fate == engine.RedoWasUndone) {
 			w.resends++
 		}
+		if s.Fate == engine.RedoRepeat && repeats != nil { // the plan shows the clean-ups that follow a repeated step
+			v.repeats = append(v.repeats, engine.StepName(s.Name))
+		}
 	}
 	v.step = 0 // its step arrives anew: see noteLateCalls
 	w.res.Redos++

@@ -40,7 +40,7 @@ func (w *world) rehearse() error {
 	}
 	for _, v := range found.Verdicts {
 		failsAgain := v.Parked && v.Forecast == string(dispatch.Fails) && v.Detail == scriptFails // at its frontier, for a final refusal
-		failsAgain = failsAgain || strings.Contains(v.Detail, "has cleaned up with")              // it asks an operator, since the script declares no lock
+		failsAgain = failsAgain || strings.Contains(v.Detail, "with --keep")                      // it asks an operator, since the script lacks a declaration
 		if w.res.Rehearsed += v.Count; v.Forecast != string(dispatch.GoesOn) && !failsAgain {
 			return fmt.Errorf("a rehearsal: the unchanged code gives %+v", v)
 		}

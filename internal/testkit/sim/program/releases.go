@@ -136,6 +136,13 @@ func (w *world) noteBuild(r *run) {
 	v.build, v.builds[build] = build, true
 }
 
+// holdsPatches reports whether a redo may have kept a step that the present build lacks. No patch then turns true.
+func (w *world) holdsPatches(v *invocation) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.exempt(redoneInOtherCode, v.id, v.redone && v.hasSeveralBuilds())
+}
+
 // editedName matches the name of a charge in a stretch, and its debt.
 var editedName = regexp.MustCompile(`\be\d+\.\d+`)
 
@@ -145,11 +152,11 @@ func ordersSecondCharge(plan *engine.RedoPlan) bool {
 	return slices.ContainsFunc(plan.Steps, func(s engine.RedoStep) bool { return s.Fate == engine.RedoReport && editedName.MatchString(s.Name) })
 }
 
-// isRedoneInDoubt reports whether edition 1 has paid a debt under two names after a redo, and one of the charges has had no answer.
-func (c *checker) isRedoneInDoubt(x, y *charge) bool {
+// isRedoneInEdition1 reports whether edition 1 has paid a debt under two names after a redo, and had no versions or no answer to one of the charges.
+func (c *checker) isRedoneInEdition1(x, y *charge) bool {
 	v := x.by[0]
 	inDoubt := slices.Contains(v.open, x.key) || slices.Contains(v.open, y.key) || v.cut
-	return c.exempt(redoneInDoubt, v.id, !c.p.isStrict() && v.redone && inDoubt)
+	return c.exempt(redoneInEdition1, v.id, !c.p.isStrict() && v.redone && (inDoubt || c.p.Versions == NoVersions))
 }
 
 // checkReleases checks that no stretch has paid a debt twice. A report is no excuse.
@@ -160,7 +167,7 @@ func (c *checker) checkReleases() {
 		if !editedName.MatchString(x.debt) || !x.stands() {
 			continue
 		}
-		if first := standing[x.debt]; first != nil && !c.isRedoneInDoubt(first, x) {
+		if first := standing[x.debt]; first != nil && !c.isRedoneInEdition1(first, x) {
 			c.wrong("a release: %s and %s have both paid the debt %s", first.name, x.name, x.debt)
 		}
 		standing[x.debt] = x

@@ -44,7 +44,8 @@ func (r *run) stretch(index int, a Act) *dispatch.Result {
 	}
 	r.w.mu.Lock()
 	defer r.w.mu.Unlock()
-	if v := r.invocation; r.counts() && v.passed[place].IsZero() {
+	naps := index+1 < len(r.script.Acts) && r.script.Acts[index+1].Verb == Nap // else the record may have nothing behind the stretch
+	if v := r.invocation; r.counts() && naps && v.passed[place].IsZero() {
 		v.passed[place] = time.Now()
 	}
 	return nil

@@ -23,6 +23,7 @@ type sight struct {
 	cleaning bool // it is of an act that cleans up
 	hasUndo  bool // the renewal of a delegate repeats its step
 	cut      bool // a failure has since cut its invocation off
+	added    bool // a release may have added its step, so that the effects behind it are older
 	sure     bool // an action has begun behind it, so it is committed
 }
 
@@ -48,6 +49,7 @@ func (w *world) passes(r *run, name, text string, failed bool) {
 	}
 	if old == nil || old.text != text || old.batch {
 		v.way[place] = &sight{text: text, failed: failed, hasUndo: r.undoing, cleaning: r.cleaning, cut: time.Now().Before(w.recoversAt)}
+		v.way[place].added = editedName.MatchString(name) && v.hasSeveralBuilds()
 	}
 	r.sights = append(r.sights, v.way[place])
 }
@@ -57,7 +59,7 @@ func (w *world) seals(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, s := range r.sights {
-		s.sealed = s.sealed || r.counts() && (s.cleaning || !r.cleaning) // the last clean-ups of an attempt make no earlier refusal final
+		s.sealed = s.sealed || r.counts() && (!s.added || s.sure) && (s.cleaning || !r.cleaning) // the last clean-ups of an attempt make no earlier refusal final
 	}
 }
 
