@@ -430,6 +430,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 	when := s.e.set.Now()
 	var x *record.Ending // an operator was first, or a cancel has woken the run
 	var written *record.Encoder
+	var reports []*engine.Request
 	handsOver := false
 	return s.change("park", by, func(w *record.Encoder, p *flow.Pending) error {
 		written = w
@@ -453,6 +454,10 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			fail = f.NamingFit(p, fail)
 			flow.WriteEdition(w, p)
 			f.WriteDiffers(w, p, fail)
+			reports = s.e.sendable(p.LeftAtPark(fail), when)
+			for _, report := range reports {
+				w.Request(report, engine.ID{}, false)
+			}
 			w.Parked(by.ID, by.N, fail, when)
 			return nil
 		case p.Ending != nil:
@@ -470,6 +475,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			return
 		}
 		if s.e.mu.flow.ApplyProgress(written, at); !handsOver {
+			s.e.mu.flow.SendUndos(&record.Ending{Undos: reports}, at)
 			s.e.mu.flow.Park(p, by.N, fail, when, at)
 			s.e.lookForFit(p)
 		}

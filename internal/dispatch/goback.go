@@ -3,6 +3,7 @@ package dispatch
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -43,7 +44,16 @@ func (r *Run) prepareToGoBack() {
 	for _, id := range r.replay.Retired(r.attempt.req) {
 		r.attempt.e.history.reach(id)
 	}
-	r.hasCleanedUp = r.replay.HasCleanedUp()
+	if r.hasCleanedUp = r.replay.HasCleanedUp(); r.hasCleanedUp {
+		r.replay.HasUndo = r.hasUndo
+	}
+}
+
+// hasUndo is replay.Run.HasUndo. Component.mu is held.
+func (r *Run) hasUndo(s *replay.Step) bool {
+	id := r.newestTry(s.FirstID(0, r.attempt.req)) // only questions depend on the origin
+	return slices.ContainsFunc(r.attempt.e.d.UndoDigests, func(d engine.UndoDigest) bool { return d.Of == id }) ||
+		slices.ContainsFunc(r.undoable, func(u undoable) bool { return u.step == s })
 }
 
 // noteUnwinding marks the last clean-ups of a run, which may be nil, if its code has ended with an error or a retry.

@@ -61,7 +61,7 @@ func TestARepeatedStepBehindARenewedRefusalIsNotSkipped(t *testing.T) {
 	p := pages{}
 	p.play(t, p.load(t, false), "card hold")
 	r := p.load(t, false)
-	if err := r.Reopen(map[*Step]rewind.State{r.steps[0]: rewind.Undone, r.steps[1]: rewind.Undone}); err != nil {
+	if err := r.Reopen(map[*Step]rewind.State{r.steps[0]: rewind.Undone, r.steps[1]: rewind.Undone}, 1); err != nil {
 		t.Fatal(err)
 	}
 	p.play(t, r, "")

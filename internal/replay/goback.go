@@ -21,7 +21,9 @@ const tagRepeats = 25 // step: the record keeps its place, loses its result, and
 type rewinds struct {
 	lastCleanUp *Step   // of this attempt
 	cleanUps    []*Step // see lastCleanUps; nil once the run has decided
-	retired     []Step  // the former selves of the dropped and the repeated steps
+	// HasUndo reports whether a recorded step has an undo. An operator is not asked about such a step.
+	HasUndo func(*Step) bool
+	retired []Step // the former selves of the dropped and the repeated steps
 }
 
 // MarkUnwound is called when the code has ended with an error, or has asked for a retry. Before the frontier it marks only an added clean-up, also one
@@ -167,10 +169,10 @@ func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
 	return c
 }
 
-// isAddedBeforeCleanUps reports whether a step has no record, while the replay has other records than the last clean-ups before it.
+// isAddedBeforeCleanUps reports whether a step with a name has no record, while the replay has other records than the last clean-ups before it.
 func (r *Run) isAddedBeforeCleanUps(kind Kind, text string) bool {
 	n, next := r.names[nameKey{kind.String(), text}], r.Unreached()
-	return next != nil && !slices.Contains(r.cleanUps, next) && (n == nil || !slices.ContainsFunc(n.records, func(s *Step) bool { return !s.begin.done }))
+	return (&Step{Kind: kind, Name: text}).IsNamed() && next != nil && !slices.Contains(r.cleanUps, next) && (n == nil || !slices.ContainsFunc(n.records, func(s *Step) bool { return !s.begin.done }))
 }
 
 // waive moves the frontier before some steps.
@@ -209,7 +211,7 @@ func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step, names []string) {
 			return s, []string{s.CommonName()}
 		case x.Unknown && i >= plan.Begin:
 			return s, names
-		case x.Unknown && s.Kind != Delegate && !slices.Contains(names, s.CommonName()):
+		case x.Unknown && s.Kind != Delegate && !r.HasUndo(s) && !slices.Contains(names, s.CommonName()):
 			names = append(names, s.CommonName())
 		}
 	}

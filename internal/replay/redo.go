@@ -227,6 +227,8 @@ func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
 	case s.marks&dropped != 0, differs && r.acceptsChanged(s) == AsNew:
 		r.mark(s, replaced)
 		return nil, nil
+	case differs && r.last != nil && r.last.name == n && r.last.Input.Digest == in.Digest && !r.last.got: // a further try, and the record is of later work
+		return nil, nil
 	case differs && r.acceptsChanged(s) == 0:
 		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in}
 	}

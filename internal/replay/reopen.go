@@ -3,12 +3,14 @@ package replay
 import (
 	"fmt"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // Reopen lets the next replay of a failed run repeat the steps that are rewind.Undone, and go on with the waits that a cancel has
-// ended. The other steps keep their results. An error says why the run must not go on.
-func (r *Run) Reopen(states map[*Step]rewind.State) error {
+// ended. The other steps keep their results. An error says why the run must not go on. In edition 2 an effect behind an undone step becomes
+// loose, so that no other code does its work again (kept.go).
+func (r *Run) Reopen(states map[*Step]rewind.State, edition engine.Edition) error {
 	canceled, redone := false, map[*name]bool{}
 	for _, e := range r.trail {
 		s := e.step
@@ -35,6 +37,8 @@ func (r *Run) Reopen(states map[*Step]rewind.State) error {
 		case undone:
 			redone[s.name] = true
 			r.mark(s, spent)
+		case stands && len(redone) > 0 && edition >= engine.Edition2 && s.Kind <= Call && s.Input.Digest != 0:
+			r.write(tagRedoes, uint64(s.number), uint64(loose))
 		case canceled || len(redone) > 0: // the frontier now lies before it
 			r.mark(s, waived)
 		}

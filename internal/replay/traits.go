@@ -58,7 +58,7 @@ func (l *loader) readMarks() {
 // Entry describes the step as far as the trail knows it.
 func (s *Step) Entry() rewind.Entry {
 	e := rewind.Entry{Declared: rewind.Choice(s.traits & declaredBits), CleanUp: s.traits&cleansUp != 0}
-	if s.stands() && s.Kind != DropUndos {
+	if s.stands() && s.Kind != DropUndos && !s.Freed() {
 		e.State = rewind.Stands
 	}
 	return e

@@ -24,6 +24,8 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 		switch {
 		case i < first && s.Kind == replay.Delegate: // its id may be taken, so it cannot run again in its place
 			e = rewind.Entry{}
+		case i < first && s.Freed(): // a past round has taken it back
+			e = rewind.Entry{}
 		case i < first:
 		case x.wasUndone(s), s.Freed():
 			e.State = rewind.Undone

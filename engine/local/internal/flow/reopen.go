@@ -123,7 +123,7 @@ func (p *Pending) reopenTrail(steps []Step, trail *replay.Run, undone map[engine
 			states[s.Step] = rewind.Stands
 		}
 	}
-	err := trail.Reopen(states)
+	err := trail.Reopen(states, p.Edition())
 	for _, id := range openUndos {
 		trail.AwaitUndo(id)
 	}

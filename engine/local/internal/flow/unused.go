@@ -96,19 +96,20 @@ func (p *Pending) leftByRepetitions(o *engine.Outcome) (reports []*engine.Reques
 	return reports
 }
 
-// hasNewEffect reports whether the facts of p have an effect that the repetition before p has not had. That repetition may have been
-// parked with an action in doubt, and has then reported nothing. So the success of such an action counts too.
+// LeftAtPark is leftByRepetitions for a repetition that is parked with a failure. Its caller may never make the call again.
+func (p *Pending) LeftAtPark(f *engine.Failure) []*engine.Request {
+	return p.leftByRepetitions(&engine.Outcome{Failure: f})
+}
+
+// hasNewEffect reports whether the facts of p have an effect that the repetition before p has not had.
 func (p *Pending) hasNewEffect(facts []keyFact) bool {
-	stood, doubted := map[engine.ID]bool{}, map[engine.ID]bool{}
+	stood := map[engine.ID]bool{}
 	if before := p.earlier(); before != nil {
 		for _, x := range before.below {
-			stood[x.key], doubted[x.key] = x.state == keyStands, x.doubt
+			stood[x.key] = x.state == keyStands
 		}
 	}
-	return slices.ContainsFunc(facts, func(x keyFact) bool {
-		k := p.KeptOf(x.key)
-		return !x.inherited && x.state == keyStands && (!stood[x.key] || doubted[x.key] && k != nil && k.succeeded())
-	})
+	return slices.ContainsFunc(facts, func(x keyFact) bool { return !x.inherited && x.state == keyStands && !stood[x.key] })
 }
 
 func reportID(of *engine.Request, key engine.ID) engine.ID {

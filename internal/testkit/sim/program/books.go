@@ -140,6 +140,13 @@ func (w *world) tryEnded(r *run, key string, answer error) {
 	}
 }
 
+// losesAnswer notes an answer that the attempt could no longer record.
+func (w *world) losesAnswer(r *run) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	r.invocation.doubted = true
+}
+
 // actionEnded checks the outcome that an action for a debt returns to its script.
 func (w *world) actionEnded(r *run, debt string, o *engine.Outcome) {
 	w.mu.Lock()
@@ -265,7 +272,7 @@ func (c *checker) checkBooks() {
 		}
 	}
 	for debt, list := range standing {
-		if n := len(slices.DeleteFunc(slices.Clone(list), func(x *charge) bool { return c.reported[x.key] || x.isChosen() })); n > 1 {
+		if n := len(slices.DeleteFunc(slices.Clone(list), func(x *charge) bool { return c.reported[x.key] || x.isChosen() })); n > 1 && !c.isGuessed(list[0]) {
 			c.wrong("rule 2: %d charges stand for the debt %s, and none is reported", n, debt)
 		}
 		for i, x := range list {

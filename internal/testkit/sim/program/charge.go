@@ -110,6 +110,9 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 	outcome := action.Kept
 	if outcome == nil {
 		outcome, err = r.tries(action, debt, a)
+		if outcome != nil && err != nil { // a time-out has come between the answer and its record
+			r.w.losesAnswer(r)
+		}
 		if action.Close(); err != nil {
 			return r.interrupted(err)
 		}

@@ -48,8 +48,8 @@ func (w *world) answered(c engine.RedoChoices, names []string) engine.RedoChoice
 }
 
 // resumeAnswering resumes a run that asks about some steps, and reports whether Pawl has accepted the choices.
-func (w *world) resumeAnswering(id engine.ID, names []string) bool {
-	ctx, plan, err := w.planAnswering(id, "", w.answered(engine.RedoChoices{}, names))
+func (w *world) resumeAnswering(id engine.ID) bool {
+	ctx, plan, err := w.planAnswering(id, "", engine.RedoChoices{})
 	return err == nil && w.mayRedo(plan) && !ordersSecondCharge(plan) && w.redoAsPlanned(ctx, id, "", plan)
 }
 

@@ -23,13 +23,15 @@ const (
 	redoneInOtherCode Exemption = "redone in other code"
 	redoneInEdition1  Exemption = "redone in edition 1"
 	redoneLockInDoubt Exemption = "redone lock in doubt"
+	guessedInEdition1 Exemption = "guessed in edition 1"
 	lostEarlyBegin    Exemption = "lost early begin"
 	untracedRestore   Exemption = "untraced restore"
 )
 
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
-	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt, lostEarlyBegin, untracedRestore,
+	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt,
+	guessedInEdition1, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

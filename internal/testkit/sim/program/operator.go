@@ -122,7 +122,7 @@ func (w *world) noteLateCalls(c *component) (done func()) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		for _, r := range s.Delivered() {
-			if (r.Nested() || !slices.Contains(before, r)) && !slices.Contains(waiting, r) {
+			if (r.Nested() || !slices.Contains(before, r) || !w.place(r).began) && !slices.Contains(waiting, r) {
 				w.place(r).lateStep = r.Step
 			}
 		}
@@ -306,7 +306,7 @@ func (w *world) resume(most int) error {
 // resumeOrSkip resumes a parked invocation. If the list advises to skip it, the resume must be refused.
 func (w *world) resumeOrSkip(in *engine.Info) error {
 	ctx, op, id := context.Background(), w.life.checker.Operator(), in.Request.ID
-	if a := report.Advise(in.Request, in.Status, in.Outcome.Failure); a != nil && a.Act == report.Choose && w.p.isStrict() && !w.p.Calm && w.resumeAnswering(id, a.Steps) {
+	if a := report.Advise(in.Request, in.Status, in.Outcome.Failure); a != nil && a.Act == report.Choose && w.p.isStrict() && !w.p.Calm && w.resumeAnswering(id) {
 		return nil
 	}
 	skips := strings.Contains(in.Why, "twice: skip it")

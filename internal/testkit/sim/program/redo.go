@@ -116,7 +116,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 		clear(v.way)
 	}
 	v.redone, v.wentBack, v.unfit, v.repeats = true, true, [builds]bool{}, append(v.repeats, repeats...)
-	v.returnedAt, v.retries, v.failures = time.Time{}, false, map[int]int{}
+	v.returnedAt, v.retries, v.failures, v.rejected = time.Time{}, false, map[int]int{}, ""
 	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err == nil {
 		v.deadline = in.Request.Deadline()                                             // that of a failed run has ended with it
 		if r := in.Request; v.above != nil && r.Caller == nil && r.Delegation == nil { // it has answered, as before a resume

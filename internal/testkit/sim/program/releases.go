@@ -109,8 +109,22 @@ func (w *world) checkStops() error {
 // promisesToGoOn is false where edition 1 needs an operator: without versions, and if it runs an added step that may be the cause of
 // an error before the open wait.
 func (p *Program) promisesToGoOn() bool {
-	validates := func(s Script) bool { return slices.Contains(slices.Concat(s.Changes[:]...), AddValidation) }
-	return p.isStrict() || p.Versions != NoVersions && !slices.ContainsFunc(p.Scripts, validates)
+	return p.isStrict() || p.Versions != NoVersions && !slices.ContainsFunc(p.Scripts, Script.addsValidation)
+}
+
+func (s Script) addsValidation() bool {
+	return slices.Contains(slices.Concat(s.Changes[:]...), AddValidation)
+}
+
+// hasGuessed reports whether isGuessed holds for any charge of a run.
+func (c *checker) hasGuessed(v *invocation) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(c.bank.charges)), func(x *charge) bool { return len(x.by) > 0 && x.by[0] == v && c.isGuessed(x) })
+}
+
+// isGuessed reports whether edition 1 may have run a charge without a proof, since a validation has ended each dry pass.
+func (c *checker) isGuessed(x *charge) bool {
+	v := x.by[0]
+	return c.exempt(guessedInEdition1, v.id, !c.p.isStrict() && editedName.MatchString(x.debt) && v.hasSeveralBuilds() && slices.ContainsFunc(c.p.Scripts, Script.addsValidation))
 }
 
 // settledBuilds says for each build whether it has hosted the workflow for some time. mu is held.
@@ -167,7 +181,7 @@ func (c *checker) checkReleases() {
 		if !editedName.MatchString(x.debt) || !x.stands() {
 			continue
 		}
-		if first := standing[x.debt]; first != nil && !c.isRedoneInEdition1(first, x) {
+		if first := standing[x.debt]; first != nil && !c.isRedoneInEdition1(first, x) && !c.isGuessed(x) {
 			c.wrong("a release: %s and %s have both paid the debt %s", first.name, x.name, x.debt)
 		}
 		standing[x.debt] = x

@@ -106,7 +106,7 @@ func (c *checker) checkRejected(id engine.ID, f *engine.Failure) {
 	v := c.invocation(id)
 	why, _ := v.stopped()
 	endsAnyway := c.resumed[id] || v.overruled || why != ""
-	if v.rejected != "" && strings.HasPrefix(f.Message, rejected+v.rejected) && !endsAnyway && !c.exempt(cutOffForgets, v.id, v.cut) {
+	if v.rejected != "" && strings.HasPrefix(f.Message, rejected+v.rejected) && !endsAnyway && !c.exempt(cutOffForgets, v.id, v.cut) && !c.hasGuessed(v) {
 		c.wrong("a release: %s has failed with a validation before its frontier, in %s", v.name, v.rejected)
 	}
 }
