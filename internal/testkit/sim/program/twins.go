@@ -59,6 +59,7 @@ func compareTwins(one, two *Result) *Result {
 	if lost, added := only(one.seen, two.seen), only(two.seen, one.seen); len(lost)+len(added) > 0 {
 		two.Err = fmt.Errorf("rule 5: the twins differ\nonly without the events:\n  %s\nonly with them:\n  %s",
 			strings.Join(lost, "\n  "), strings.Join(added, "\n  "))
+		two.Points = slices.Concat(two.Points, []string{"The run without the events:"}, one.Points)
 	}
 	return two
 }
