@@ -77,6 +77,8 @@ func (r *Run) checkReached(place int) error {
 	var first *Step
 	for _, e := range r.trail[:place] {
 		switch s := e.step; {
+		case e.end == nil && !e.done && s.unbegun && s.traits&cleansUp != 0:
+			r.forget(s)
 		case e.end == nil && !e.done && s.unbegun:
 			r.mark(s, spent)
 		case !e.isSkippedEffect():
@@ -92,6 +94,17 @@ func (r *Run) checkReached(place int) error {
 	}
 	r.forgetUnseenRefusals(place)
 	return nil
+}
+
+// forget drops a clean-up that has not happened, and beyond which the code goes on. With its record the clean-up would later keep its old
+// place, before the steps that it takes back.
+func (r *Run) forget(s *Step) {
+	r.Drop(s)
+	s.name.index()
+	s.begin.done = true
+	for _, e := range s.ends {
+		e.done = true
+	}
 }
 
 // NoteUnbegun finds the actions and calls that are in the trail although they have not happened, since Pawl has refused them or passed

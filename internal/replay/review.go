@@ -45,12 +45,12 @@ type ReviewedUndo struct {
 func ReviewUndo(u *engine.Request, kind Kind, input []byte, target string) *ReviewedUndo {
 	return &ReviewedUndo{
 		Undo: u.Undo, Type: u.Actor.Type, Actor: []byte(u.Actor.ID), Method: u.Method, Payload: u.Payload, Labels: []byte(u.Labels), Release: u.Release,
-		Input: digestOf(kind, input, target), Target: []byte(target),
+		Input: digestWithoutUndo(kind, input, target), Target: []byte(target),
 	}
 }
 
-// digestOf returns the digest of a step without an undo.
-func digestOf(kind Kind, input []byte, target string) uint64 {
+// digestWithoutUndo returns the digest of the input of a step.
+func digestWithoutUndo(kind Kind, input []byte, target string) uint64 {
 	switch kind {
 	case Action:
 		return 0
@@ -78,7 +78,7 @@ func (u *ReviewedUndo) For(s *Step) *engine.Request {
 	if recorded == nil {
 		recorded = []byte(s.Input.Excerpt)
 	}
-	if !isFunction || digestOf(s.Kind, recorded, string(u.Target)) != s.Input.Digest { // the trail has only a part of a large input
+	if !isFunction || digestWithoutUndo(s.Kind, recorded, string(u.Target)) != s.Input.Digest { // the trail has only a part of a large input
 		return nil
 	}
 	present, _ := args.CutMarks(u.Payload)

@@ -312,7 +312,8 @@ func (c *checker) checkUsed(s *stamp) {
 			}
 			return false
 		})
-		if !x.stands() && !undone && !c.failed[id] {
+		isLater := func(by *invocation) bool { return by != v && by.once != 0 && by.once == v.once }
+		if !x.stands() && !undone && !c.failed[id] && !c.exempt(inheritedKey, id, len(x.by) > 0 && isLater(x.by[len(x.by)-1])) {
 			c.wrong("rule 2: %s has used %s, which was taken back", v.name, x.name)
 		}
 	}
@@ -341,7 +342,9 @@ func (c *checker) readOutcomes() error {
 			return err
 		}
 		c.place(in.Request)
-		c.listed[in.Request.Actor] = true
+		if c.listed[in.Request.Actor] = true; in.Request.IsReport() {
+			c.note("operators have the report: %s", in.Why)
+		}
 		switch {
 		case in.Outcome == nil:
 		case in.GivenUp:

@@ -38,12 +38,25 @@ func WithChildren(p *Program) *Program {
 				}
 				acts = append(acts, Act{Verb: Nap, After: time.Duration(1 + r.Int64N(int64(time.Minute))), CleanUp: a.CleanUp})
 			case !branches && r.IntN(5) == 0:
+				if p.Calm && hasPendingDelegate(acts) { // the wait for Finallys would let two delays end at one instant
+					continue
+				}
 				acts = append(acts, Act{Verb: DropUndos})
 			}
 		}
 		s.Acts = acts
 	}
 	return p
+}
+
+// hasPendingDelegate reports whether some acts have a delegate behind their last wait for delegates.
+func hasPendingDelegate(acts []Act) bool {
+	for _, a := range slices.Backward(acts) {
+		if a.Verb == Delegate || a.Verb == AwaitAll || a.Verb == AwaitAny {
+			return a.Verb == Delegate
+		}
+	}
+	return false
 }
 
 // scope returns the context of an act.
