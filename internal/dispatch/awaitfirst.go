@@ -117,7 +117,10 @@ func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) 
 		if err := r.block(ctx, blocked); err != nil {
 			return 0, err
 		}
-		polled = !blocked.forgotten.Load()
+		r.c.mu.Lock()
+		hasNews := len(w.waitFor(parts).questions) < len(blocked.questions) // the engine then lets the other questions take no offer
+		r.c.mu.Unlock()
+		polled = !blocked.forgotten.Load() && !hasNews
 	}
 }
 

@@ -183,12 +183,12 @@ func (r *Run) waive(steps []*Step) {
 }
 
 // findsRecord reports whether a step with a name finds a record, or is one of the last clean-ups. If those are marked, the
-// record must lie before them, and need no further work.
+// record must lie before them, and need no further work. A step that Pawl has refused has led to the clean-ups, also if a crash has lost their mark.
 func (r *Run) findsRecord(kind Kind, text string, marked bool) bool {
 	n := r.names[nameKey{kind.String(), text}]
 	return n != nil && slices.ContainsFunc(n.records, func(s *Step) bool {
 		ended := (len(s.ends) > 0 || s.Kind > Call) && s.marks&spent == 0 && s.begin.place < r.cleanUps[0].begin.place
-		return !s.begin.done && (ended || !marked || slices.Contains(r.cleanUps, s))
+		return !s.begin.done && (ended || !marked && !s.unbegun || slices.Contains(r.cleanUps, s))
 	})
 }
 

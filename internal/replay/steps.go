@@ -206,6 +206,9 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 	default:
 		r.unbind(lent)
 	}
+	if s := n.predecessor(in.Digest); s != nil && s.marks&(loose|dropped) == loose && in.Digest != 0 && s.Input.Digest == in.Digest {
+		return nil, nil // a redo has kept its own record, with its key
+	}
 	for ; len(n.records) > 0; n.records = n.records[1:] {
 		switch s := n.records[0]; {
 		case s.begin.done || s.marks&reserved != 0:

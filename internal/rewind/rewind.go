@@ -163,7 +163,9 @@ func (p *Plan) repeatBeforeCleanUp(entries []Entry, why Reason) {
 		switch s := &p.Steps[i]; {
 		case e.Chosen == Keep:
 		case e.takesBack():
-			if retaken && s.Fate != Undo {
+			if retaken && e.HasUndo && why == Redo && i >= p.Begin { // also in doubt, since it gets a new key
+				*s = Step{Fate: Undo}
+			} else if retaken {
 				*s = Step{Fate: NewKey}
 			}
 		case e.choice() == Repeat && !e.CleanUp && e.State != Answered:

@@ -52,6 +52,7 @@ func TestRewind(t *testing.T) {
 		{Cause{Reason: Repetition}, "s sR sK", "N? N -"},
 		{Cause{Redo, 1}, "s s+ sP sR sK s d f fb a", "- U N N - N? S N S -?"},
 		{Cause{Redo, 0}, "s+k sKp sk ap ak", "- N - N -"},
+		{Cause{Redo, 0}, "sP dc+ dc", "N U N"},
 		{Cause{Redo, 2}, "s u f", "- N N"},
 		{Cause{Redo, 0}, "f a", "N -"},
 	} {

@@ -127,7 +127,7 @@ func fateOf(s Step, e rewind.Entry, d rewind.Step) engine.RedoFate {
 		return engine.RedoKeepsResult
 	case e.State == rewind.Undone:
 		return engine.RedoWasUndone
-	case e.State != rewind.Stands && !e.Hidden:
+	case e.State != rewind.Stands && !e.Hidden && (!e.CleanUp || e.State != rewind.InDoubt):
 		return engine.RedoAgain
 	case d.Unknown:
 		return engine.RedoReport

@@ -174,7 +174,7 @@ func (w *world) mayDoubt(v *invocation) bool {
 	var unanswered, late, cut, forced, inherited bool
 	for _, x := range w.invocations {
 		if x.below(v) {
-			unanswered, late, cut, forced = unanswered || x.doubted, late || x.late || x.lateStep > x.step || x.redone && x.lateStep > 0, cut || x.cut, forced || x.forced
+			unanswered, late, cut, forced = unanswered || x.doubted, late || x.late || x.lateStep > x.step, cut || x.cut, forced || x.forced
 		}
 		forced = forced || x.forced && v.below(x)
 	}

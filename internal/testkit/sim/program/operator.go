@@ -39,7 +39,14 @@ func (w *world) intervene(f Failure, c *component) error {
 		w.drain([]*component{c}, func() error { return w.life.join(c.slot) })
 	case Restart:
 		hosts := slices.DeleteFunc(slices.Clone(w.life.comps), func(c *component) bool { return c.gone.Load() || c.slot >= len(w.p.Components) })
-		w.drain(hosts, func() error { return w.reopen("it has drained", f.Down, w.disk.Kill) })
+		w.drain(hosts, func() error {
+			for _, c := range w.life.comps {
+				if !c.gone.Load() && c.slot < len(w.p.Components) { // it has taken the place of a failed component meanwhile
+					w.cutOff(c)
+				}
+			}
+			return w.reopen("it has drained", f.Down, w.disk.Kill)
+		})
 	case Restore:
 		return w.restore()
 	case Stop, StopActor:
@@ -122,7 +129,7 @@ func (w *world) noteLateCalls(c *component) (done func()) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		for _, r := range s.Delivered() {
-			if (r.Nested() || !slices.Contains(before, r) || !w.place(r).began) && !slices.Contains(waiting, r) {
+			if (r.Nested() || !slices.Contains(before, r)) && !slices.Contains(waiting, r) {
 				w.place(r).lateStep = r.Step
 			}
 		}

@@ -132,6 +132,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 		}
 	}
 	v.step = 0 // its step arrives anew: see noteLateCalls
+	v.late = v.late || slices.ContainsFunc(w.life.comps, func(c *component) bool { return c.drains.Load() && !c.gone.Load() })
 	w.res.Redos++
 	for i := range plan.Children {
 		w.noteRedo(&plan.Children[i], repeats)

@@ -268,8 +268,9 @@ func (w *world) resumeAll(drain func() error) (err error) {
 		if acted = resumed < len(w.resumed); !acted && err == nil {
 			acted, err = w.skipAll()
 		}
-		if err == nil {
+		if redos := w.res.Redos; err == nil {
 			err = drain()
+			acted = acted || redos < w.res.Redos // a late redo may park a run again
 		}
 	}
 	return err
@@ -345,6 +346,9 @@ func (w *world) begin() error {
 	}
 	if w.p.Forgets {
 		o.Settings = []string{"retain=0s", "keys=0s", "history=0s"}
+	}
+	if w.p.Declares { // a run that takes its lock again and again outgrows the usual file of 32 KiB
+		o.Settings = append(o.Settings, "cycle=64KiB")
 	}
 	if w.p.Ahead {
 		w.disk.ReadAhead()
