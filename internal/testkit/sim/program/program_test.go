@@ -122,7 +122,7 @@ func TestPrograms(t *testing.T) {
 
 // TestBooks runs random programs that use every feature, against a bank. It takes the flags of TestPrograms.
 func TestBooks(t *testing.T) {
-	c := runAll(t, *programs, inTurns(program.RandomBooks, program.RandomWorkflows), program.Record)
+	c := runAll(t, *programs, randomBooks, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a lock with a Finally", c.finallys)
 }
@@ -132,9 +132,7 @@ func TestLives(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runAll(t, *programs/2, func(seed uint64) *program.Program {
-		return program.WithProgress(withLives(seed))
-	}, program.Record)
+	c := runAll(t, *programs/2, randomLives, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a lock that is taken again", c.relocks)
 	c.require(t, "a question about an undeclared step", c.choices)
@@ -146,9 +144,7 @@ func TestReleases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runAll(t, *programs/3, func(seed uint64) *program.Program {
-		return program.WithReleases(program.WithRedos(withChildren(seed)))
-	}, program.Record)
+	c := runAll(t, *programs/3, randomReleases, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a run that goes to the older of two releases", c.returns)
 	c.require(t, "a run that is stopped", c.stops)
@@ -172,13 +168,25 @@ func TestTwins(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	twins := inTurns(program.RandomTwin, program.RandomWorkflowTwin)
-	runAll(t, *programs/2, func(seed uint64) *program.Program {
-		if seed%4 == 0 {
-			return program.WithProgress(program.WithReplies(twins(seed)))
-		}
-		return twins(seed)
-	}, program.RunTwins)
+	runAll(t, *programs/2, randomTwins, program.RunTwins)
+}
+
+func randomBooks(seed uint64) *program.Program {
+	return inTurns(program.RandomBooks, program.RandomWorkflows)(seed)
+}
+
+func randomLives(seed uint64) *program.Program { return program.WithProgress(withLives(seed)) }
+
+func randomReleases(seed uint64) *program.Program {
+	return program.WithReleases(program.WithRedos(withChildren(seed)))
+}
+
+func randomTwins(seed uint64) *program.Program {
+	p := inTurns(program.RandomTwin, program.RandomWorkflowTwin)(seed)
+	if seed%4 == 0 {
+		return program.WithProgress(program.WithReplies(p))
+	}
+	return p
 }
 
 // TestRareSeeds runs programs beyond the usual seeds, each with a case that is about one in a thousand.

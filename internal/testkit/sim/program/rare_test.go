@@ -1,0 +1,35 @@
+package program_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/sim/program"
+)
+
+// TestRareSeedsOfMakeSim runs programs that only make sim reaches, each of which has shown a fault in going back.
+// To see one, run its test with the seed: -run '^TestBooks$' -seed 1328 -v.
+func TestRareSeedsOfMakeSim(t *testing.T) {
+	if testing.Short() {
+		t.Skip("further random programs")
+	}
+	for _, c := range []struct {
+		test   string
+		random func(uint64) *program.Program
+		run    runner
+		seeds  []uint64
+	}{
+		{"TestBooks", randomBooks, program.Record, []uint64{1328, 2032, 6160, 7694}},
+		{"TestReleases", randomReleases, program.Record, []uint64{194, 340, 343, 510, 561, 779, 1293, 1570, 2056}},
+		{"TestLives", randomLives, program.Record, []uint64{2289, 4016}},
+		{"TestTwins", randomTwins, program.RunTwins, []uint64{896}},
+	} {
+		for _, seed := range c.seeds {
+			t.Run(fmt.Sprintf("%s-%d", c.test, seed), func(t *testing.T) {
+				if r := c.run(t, program.WithEdition(c.random(seed))); r.Err != nil {
+					t.Error(r.Err)
+				}
+			})
+		}
+	}
+}
