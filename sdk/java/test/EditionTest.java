@@ -99,6 +99,32 @@ class EditionTest {
     return settled();
   }
 
+  static class Mailer extends Actor {
+    public void send(String text) {
+      EFFECTS.add(text);
+    }
+  }
+
+  @Name("order")
+  static class Announcement extends Workflow {
+    public void run() {
+      actOn("look", (what, key) -> { EFFECTS.add(what); }, "look", null, Declaration.READ_STEP);
+      ref(Mailer.class, "m").target(Mailer::send, "mail").declared(Declaration.KEEP_STEP).tell();
+      ref(Mailer.class, "m").offer("note", 1, null, Declaration.KEEP_STEP);
+      receive("go", Boolean.class);
+    }
+  }
+
+  @Test
+  void aRedoGoesBackOverADeclaredTellAndOffer() throws Exception {
+    deploy("v1", Announcement.class, Mailer.class);
+    ref(Order.class, "1").target(Order::run).start();
+    while (!EFFECTS.contains("mail") || !runs(Order.class).list().get(0).at().contains("go")) LockSupport.parkNanos(10_000_000);
+    assertEquals(0, new ProcessBuilder(System.getenv("PAWL_BIN"), "runs", "redo", "order/1", "--from", "look", "--yes", "--engine", data.toString()).start().waitFor());
+    ref(Order.class, "1").offer("go", true, null);
+    assertEquals("done [look, mail, look]", settled());
+  }
+
   @Edition(1)
   static class Older extends Actor {}
 

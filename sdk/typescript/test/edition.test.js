@@ -1,12 +1,13 @@
 // Edition 2, on the real engine. Each case is judged by the effects that the outside has seen.
 
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFile, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import PQueue from 'p-queue'
 import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
@@ -292,4 +293,25 @@ test('an undo that would lose a member waits for a release that fits', async () 
   order = await deploy('v3', code, {}, newer)
   while (effects.length < 2) await pause(10)
   assert.deepEqual(effects, ['charge', 'refund 5'])
+})
+
+test('a redo goes back over a declared tell and offer, and sends neither again', async () => {
+  class Mailer extends pawl.Actor {
+    send(text) {
+      effects.push(text)
+    }
+  }
+  const code = async () => {
+    await effect('look', 1, pawl.readStep)
+    pawl.tell(pawl.keepStep, Mailer.ref('m').send, 'mail')
+    await pawl.offer(Mailer.ref('m'), 'note', 1, { declared: pawl.keepStep })
+    await pawl.receive('go')
+  }
+  const order = await deploy('v1', code, undefined, Mailer)
+  await pawl.start(order.ref('1'))
+  while (!effects.includes('mail') || (await order.runs({ at: 'go' })).length === 0) await pause(10)
+  await promisify(execFile)(process.env.PAWL_BIN, ['runs', 'redo', 'order/1', '--from', 'look', '--yes', '--engine', dir])
+  await pawl.offer(order.ref('1'), 'go', true)
+  assert.equal((await settled(order)).status, 'done')
+  assert.deepEqual(effects, ['look', 'mail', 'look'])
 })
