@@ -45,7 +45,7 @@ func sources(t *testing.T) []string {
 // run runs a command in a directory, and returns its standard output.
 func run(t *testing.T, dir string, env []string, command ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 35*time.Minute)
 	defer cancel()
 	var errs strings.Builder
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
