@@ -132,11 +132,12 @@ func choicesNote(ctx context.Context, cl *client.Client, in v1.Resume, runs []v1
 	if err != nil {
 		return "", err
 	}
-	text := describePlans(&plans)
+	var text strings.Builder
+	text.WriteString(describePlans(&plans))
 	for _, id := range slices.Sorted(maps.Keys(plans.Refused)) {
-		text += fmt.Sprintf("%s is refused: %v\n", cli.Visible(cmp.Or(plans.Refused[id].Actor, id)), plans.Refused[id])
+		fmt.Fprintf(&text, "%s is refused: %v\n", cli.Visible(cmp.Or(plans.Refused[id].Actor, id)), plans.Refused[id])
 	}
-	return strings.TrimSpace(text), nil
+	return strings.TrimSpace(text.String()), nil
 }
 
 // describePlans shows the runs with equal plans together.

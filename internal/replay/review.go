@@ -1,6 +1,8 @@
 package replay
 
 import (
+	"slices"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/rewind"
@@ -82,7 +84,7 @@ func (u *ReviewedUndo) For(s *Step) *engine.Request {
 		return nil
 	}
 	present, _ := args.CutMarks(u.Payload)
-	r.Payload = append(recorded[:len(recorded):len(recorded)], u.Payload[len(present):]...)
+	r.Payload = append(slices.Clip(recorded), u.Payload[len(present):]...)
 	return r
 }
 

@@ -54,12 +54,12 @@ func (w *world) resumeAnswering(id engine.ID) bool {
 }
 
 // action returns the name of a charge's action without its number.
-func (x *charge) action() string {
-	return engine.StepName(x.name[strings.LastIndex(x.name, ":")+1:])
+func (c *charge) action() string {
+	return engine.StepName(c.name[strings.LastIndex(c.name, ":")+1:])
 }
 
 // isChosen reports whether an operator has chosen to repeat a charge, from a plan that named it.
-func (x *charge) isChosen() bool { return slices.Contains(x.by[0].repeats, x.action()) }
+func (c *charge) isChosen() bool { return slices.Contains(c.by[0].repeats, c.action()) }
 
 // checkAsked checks that a run of edition 2 has not made a charge a second time, unless an operator has chosen that. A report is no excuse.
 func (c *checker) checkAsked(x *charge, earlier []*charge) {
