@@ -64,7 +64,7 @@ func OpenShards(ctx context.Context, count int, o engine.Options, locate Locator
 		s.opening.Go(func() { s.open(life, of(shard), locate) })
 	}
 	var err error
-	if !s.until(ctx, func() (over bool) { over, err = s.verdict(o.NoWait || o.Guest); return over }) {
+	if !s.until(ctx, func() (over bool) { over, err = s.verdict(&o); return over }) {
 		s.stop(context.Cause(ctx))
 		s.opening.Wait()
 		err = s.problems(context.Cause(ctx))
@@ -95,21 +95,21 @@ func (s *siblings) until(ctx context.Context, done func() bool) bool {
 	}
 }
 
-// verdict reports whether OpenShards has its result. mu is held.
-func (s *siblings) verdict(noWait bool) (over bool, err error) {
+// verdict reports whether OpenShards has its result. Only a guest gives up on a shard that is silent, since that shard may be slow. mu is held.
+func (s *siblings) verdict(o *engine.Options) (over bool, err error) {
 	over = true
 	for shard, p := range s.places {
 		switch {
 		case p.finding == wrong:
 			return true, fmt.Errorf("shard %d: %w", shard, p.problem)
 		case p.engine != nil, p.finding == unreached && s.exists(shard):
-		case p.finding == unreached && err == nil:
+		case p.finding == unreached && err == nil && (o.Guest || !errors.Is(p.problem, errSilentShard)):
 			over, err = false, fmt.Errorf("shard %d: %w", shard, p.problem)
 		default:
 			over = false
 		}
 	}
-	if noWait && err != nil && !slices.Contains(s.places, place{}) {
+	if (o.NoWait || o.Guest) && err != nil && !slices.Contains(s.places, place{}) {
 		return true, err
 	}
 	return over, nil
