@@ -166,7 +166,7 @@ func (o *operator) story(l *lives.Life) string {
 	return text.String() + o.worldLog(l)
 }
 
-// worldLog returns what has happened in the world of a life. A failure prints it, since the timing of a life does not repeat.
+// worldLog returns the effects and the operator's acts of a life. A failing test prints this log, since a second run may have another timing.
 func (o *operator) worldLog(l *lives.Life) (text string) {
 	o.with(l.Name, func(w *lives.World) { text = strings.Join(w.Log, "\n") })
 	return text

@@ -21,7 +21,7 @@ import (
 	"github.com/pawl-go/pawl/spec/model"
 )
 
-// Scope says what waits for a step whose tells have not all arrived. Unless it says otherwise, other shards keep the engine's rules.
+// Scope selects the records that wait until all tells of a step have arrived. Shards that a scope does not name follow the engine's rules.
 type Scope = model.Mutant
 
 // The scopes that keep the guarantees.
