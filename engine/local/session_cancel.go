@@ -3,6 +3,7 @@ package local
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -16,9 +17,22 @@ import (
 
 // recordCancels is Send, and Finish (with o), for effects that cancel invocations.
 func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
+	for {
+		if at, err := s.tryCancels(by, made, o); !errors.Is(err, errStoredAgain) {
+			return at, err
+		}
+	}
+}
+
+// errStoredAgain says that an invocation has left the memory between its loading and the record of its cancel. The record would not
+// mark the invocation, which could then go on until the sweep brings the cancel.
+var errStoredAgain = errors.New("a canceled invocation is stored again")
+
+func (s *session) tryCancels(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
 	e, open := s.e, *made
+	var loaded []*flow.Pending
 	var err error
-	if open.Stops, err = e.cancelable(made.Stops); err != nil {
+	if open.Stops, loaded, err = e.cancelable(made.Stops); err != nil {
 		return 0, err
 	}
 	here, crossing, err := s.divide(by, &open, o, made.Stops)
@@ -26,7 +40,7 @@ func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engi
 		return 0, err
 	}
 	ef := new(e.effectsOf(by, here))
-	ef.Now = e.set.Now()
+	ef.Now, ef.Canceled = e.set.Now(), loaded
 	at, err := s.recordCrossing(by, ef, crossing, o)
 	if err == nil {
 		e.mu.Lock()
@@ -43,20 +57,20 @@ func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engi
 
 // cancelable returns the stops that have an effect, and loads their invocations, so that the record
 // marks them.
-func (e *Engine) cancelable(stops []engine.Stop) (open []engine.Stop, err error) {
+func (e *Engine) cancelable(stops []engine.Stop) (open []engine.Stop, loaded []*flow.Pending, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, x := range stops {
 		p, err := e.fetchOpen(x.ID)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if p != nil && p.Request.Undo == nil {
-			open = append(open, x)
+			open, loaded = append(open, x), append(loaded, p)
 		}
 		e.shareMutex()
 	}
-	return open, nil
+	return open, loaded, nil
 }
 
 // fetchOpen is fetch for an invocation that has not ended. mu is held.

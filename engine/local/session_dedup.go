@@ -83,6 +83,9 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 	if err != nil {
 		return 0, nil, err
 	}
+	if slices.ContainsFunc(ef.Canceled, e.mu.flow.HasStored) {
+		return 0, nil, errStoredAgain
+	}
 	var x *record.Ending
 	if o != nil {
 		x = new(endingOf(by, ef.Effects, o, e.set.Now()))

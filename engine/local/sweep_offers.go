@@ -2,6 +2,7 @@ package local
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -193,12 +194,26 @@ func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.
 }
 
 // give answers a question with its first offer or its batch, if a step waits for it. It reports whether the question is closed.
-func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed bool, err error) {
-	b, err := s.firstOffer(ledger.SlotOf(a), end, a)
-	if b != nil {
-		a, b, err = s.earliest(a, b, end)
+func (s sweeper) give(asked *engine.Ask, end uint64, last *ledger.Changes) (closed bool, err error) {
+	for {
+		if closed, err = s.tryGive(asked, end, last); !errors.Is(err, errOutdated) {
+			return closed, err
+		}
 	}
+}
+
+// tryGive returns errOutdated if the step has begun another wait since the offer was chosen.
+func (s sweeper) tryGive(asked *engine.Ask, end uint64, last *ledger.Changes) (closed bool, err error) {
+	b, err := s.firstOffer(ledger.SlotOf(asked), end, asked)
 	if b == nil || err != nil {
+		return false, err
+	}
+	var rivals []engine.ID
+	if err := s.look(asked.Invocation, func(p *flow.Pending) { rivals = s.e.mu.flow.Rivals(p, asked.ID) }); err != nil {
+		return false, err
+	}
+	a, b, err := s.earliest(asked, b, rivals, end)
+	if err != nil {
 		return false, err
 	}
 	offers, err := s.answerFrom(a, b, end)
@@ -213,6 +228,9 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 		closed = p == nil || p.OpenAsk(a.ID) == nil
 		if closed || err != nil || !f.TakesOffers(p, a.ID) {
 			return 0, err
+		}
+		if !slices.Equal(rivals, f.Rivals(p, asked.ID)) {
+			return 0, errOutdated
 		}
 		if overdue = f.ExpiredBefore(p, a.ID, b.Made); !overdue.IsZero() {
 			return 0, nil
@@ -238,10 +256,9 @@ func (s sweeper) give(a *engine.Ask, end uint64, last *ledger.Changes) (closed b
 	return closed || overdue == a.ID, err
 }
 
-// earliest returns a question and its offer, or an older offer with its question if a step waits for any of both.
-func (s sweeper) earliest(a *engine.Ask, b *ledger.Offer, end uint64) (*engine.Ask, *ledger.Offer, error) {
-	var rivals []engine.ID
-	err := s.look(a.Invocation, func(p *flow.Pending) { rivals = s.e.mu.flow.Rivals(p, a.ID) })
+// earliest returns a question and its offer, or an older offer to one of its rivals, with that rival.
+func (s sweeper) earliest(a *engine.Ask, b *ledger.Offer, rivals []engine.ID, end uint64) (*engine.Ask, *ledger.Offer, error) {
+	var err error
 	for i := 0; i < len(rivals) && err == nil; i++ {
 		var rival *engine.Ask
 		var older *ledger.Offer

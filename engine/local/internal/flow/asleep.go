@@ -31,6 +31,11 @@ func (f *Flow) sleep(p *Pending) {
 // StaysInMemory reports whether p is not stored when it is asleep.
 func (p *Pending) StaysInMemory() bool { return p.Nested() || anyResumed(p.ownKeys()) }
 
+// HasStored reports whether p, which was in memory, has left the memory without its end.
+func (f *Flow) HasStored(p *Pending) bool {
+	return p.Status != Ended && f.Requests[p.Request.ID] == nil
+}
+
 // store moves p from memory to the ledger.
 func (f *Flow) store(p *Pending) (row []byte) {
 	id, row := p.Request.ID, f.ledgerRow(p)

@@ -21,6 +21,7 @@ type Effects struct {
 
 	removed *PurgedPart // firings that end with their reminders; may be nil
 
+	Canceled       []*Pending           // the invocations of Stops, as they were loaded
 	canceledStarts []*record.ProgressOp // see CancelStart
 
 	Crossing *Crossing // nil unless the record sends parcels, or takes a parcel
