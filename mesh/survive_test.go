@@ -207,7 +207,7 @@ func TestLargeInFlightWithoutFlap(t *testing.T) {
 			name := fmt.Sprint("n", i)
 			spawn(t, w.b, name, func(c *mesh.Context, m []byte) error { return c.Reply(m) })
 			calls.Go(func() {
-				got, err := mesh.Call[[]byte](t.Context(), on[[]byte](w, name), make([]byte, 4<<20-100))
+				got, err := mesh.Call[[]byte](t.Context(), on[[]byte](w, name), make([]byte, 4<<20-100), mesh.Timeout(0))
 				if err != nil || len(got) != 4<<20-100 {
 					t.Errorf("%d bytes, %v", len(got), err)
 				}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -221,10 +222,12 @@ func (a *Account) Slow(ctx context.Context, file string) (string, error) {
 	return "", ctx.Err()
 }
 
-// Die kills the process, once its caller has the id of the invocation, which takes a
-// moment on a busy machine.
-func (a *Account) Die(context.Context, pawl.None) (pawl.None, error) {
-	time.Sleep(time.Second) //nolint:forbidigo // the caller is another process
+// Die kills the process. The first attempt waits until its caller asks for the outcome, and so has the id of the invocation.
+func (a *Account) Die(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	stacks := make([]byte, 4<<20)
+	for pawl.Attempt(ctx) == 1 && !strings.Contains(string(stacks[:runtime.Stack(stacks, true)]), "v1.(*Handler).outcome") {
+		time.Sleep(10 * time.Millisecond) //nolint:forbidigo // the caller is another process
+	}
 	_ = system.Kill(os.Getpid())
 	select {}
 }

@@ -241,6 +241,19 @@ func TestAnErrorBeforeTheOpenWaitCleansNothingUp(t *testing.T) {
 	})
 }
 
+// The event has not come, so only the open wait lies behind the error. A worker's own replay gets the same judgement as the rehearsal.
+func TestAnAddedStepThatDoesNotReplaceTheOpenWaitExcusesNoError(t *testing.T) {
+	inBothEditions(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		deploy(w, "v1", inEdition(edition, o, "-fee:fee a:x ?go"))
+		aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		if v := w.Rehearse(inEdition(edition, o, "fee:fee a:x fail ?go"), pawl.RehearseOptions{}).Verdicts[0]; v.Forecast != "parks" {
+			w.Errorf("the waived fee would be paid: %+v", v)
+		}
+	})
+}
+
 func TestCanceledRunsGoToCodeThatFits(t *testing.T) {
 	inBothEditions(t, func(w *pawltest.World, edition int) {
 		o := &outside{}
