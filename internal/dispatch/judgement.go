@@ -36,6 +36,7 @@ const (
 type findings struct {
 	met          []newStep      // before the frontier, in their order
 	metSteps     []*replay.Step // the same, with their records
+	metEarly     int            // counts those of met that have more than an open wait ahead
 	unjudged     []newStep      // before the frontier, and no dry pass can judge them: the trail lacks their order
 	firstPlace   int            // in the trail, of the first of met
 	decisive     int            // counts those up to the first placeholder for a result; 0 without one

@@ -120,6 +120,9 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 		if r.replay.HasRecordsAhead() || h.survey != nil {
 			h.met, h.metSteps = append(h.met, newStep{kind, s.CommonName()}), append(h.metSteps, s)
 		}
+		if r.replay.CatchingUp() {
+			h.metEarly = len(h.met)
+		}
 		h.fill(r, s, id)
 	}
 }

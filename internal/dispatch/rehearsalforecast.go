@@ -96,7 +96,7 @@ func (h *rehearsal) fails(r *Run, kind ForecastKind, f *engine.Failure) {
 	}
 	const reason = "the code ends with an error"
 	// With only an open wait ahead, edition 1 lets code that has replaced that wait by a step decide on an error. A clean-up is no such step.
-	replacesWait := !r.replay.Strict && !isBug(f) && slices.ContainsFunc(h.metSteps, func(s *replay.Step) bool { return !s.Entry().CleanUp })
+	replacesWait := !r.replay.Strict && !isBug(f) && slices.ContainsFunc(h.metSteps[h.metEarly:], func(s *replay.Step) bool { return !s.Entry().CleanUp })
 	if s := r.replay.Unreached(); s != nil && kind == Parks && h.forecast.Kind == "" && (r.replay.CatchingUp() || !replacesWait) {
 		h.misfit = &misfit{Forecast: Forecast{Kind: Parks, Step: h.lastOld.CommonName(), Reason: reason, Detail: detail}, failure: failedBefore(s, f)}
 	}
