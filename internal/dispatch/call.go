@@ -96,7 +96,10 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 			attempt.returned()
 			c.mu.Unlock()
 		}
-		return nil, about(err, &p.req)
+		if err = about(err, &p.req); step != nil && engine.CodeOf(err) == engine.ErrParked {
+			return nil, attempt.parkAtCall(err)
+		}
+		return nil, err
 	}
 	return p, nil
 }

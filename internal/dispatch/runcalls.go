@@ -31,6 +31,15 @@ func (r *Run) beginCall(call *Call) (s *replay.Step, err error) {
 	return s, err
 }
 
+// parkAtCall parks a run whose call the engine has refused, since an earlier call still runs. The refusal has no record, so the code
+// must not act on it: a replay could make the call after the clean-ups that the refusal has led to.
+func (attempt *Attempt) parkAtCall(refusal error) error {
+	attempt.c.mu.Lock()
+	attempt.stopToPark(failureOf(refusal))
+	attempt.c.mu.Unlock()
+	return cmp.Or(attempt.Check(), refusal)
+}
+
 // replaysCall settles the wait for a call, and returns true, if the history has its value. The run may be nil.
 func (r *Run) replaysCall(p *Wait) bool {
 	if r == nil || r.c.rehearsal != nil {

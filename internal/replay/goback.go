@@ -34,6 +34,16 @@ func (r *Run) MarkUnwound() {
 	}
 }
 
+// unmarkIfRenewed takes the mark from the last clean-ups if none of them has had an effect, and one begins again. No error has followed
+// that new beginning, so a later replay has nothing to go back over.
+func (r *Run) unmarkIfRenewed(s *Step) {
+	otherStands := func(x *Step) bool { return x != s && x.stands() }
+	if s.renewed && slices.Contains(r.cleanUps, s) && !slices.ContainsFunc(r.cleanUps, otherStands) {
+		last := lastOf(r.cleanUps)
+		r.setTraits(last, last.traits&^(unwound|asked))
+	}
+}
+
 // endsCleanUp reports whether the run has gone on behind its clean-ups if it has come to the step.
 func (s *Step) endsCleanUp() bool {
 	return s.traits&cleansUp == 0 && (kinds[s.Kind].effect || s.Kind == Sleep || s.Kind == Question)

@@ -22,6 +22,7 @@ const (
 
 // Declare records what the present code says of a step.
 func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
+	r.unmarkIfRenewed(s)
 	t := traits(choice) | s.traits&(freed|passedOver)
 	if inCleanUp {
 		t, r.lastCleanUp = t|cleansUp|s.traits&(unwound|asked), s

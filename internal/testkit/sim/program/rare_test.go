@@ -21,8 +21,8 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 	}{
 		{"TestBooks", randomBooks, program.Record, []uint64{1328, 2032, 6160, 7694}},
 		{"TestReleases", randomReleases, program.Record, []uint64{194, 340, 343, 510, 561, 779, 1293, 1570, 2056}},
-		{"TestLives", randomLives, program.Record, []uint64{2289, 4016}},
-		{"TestTwins", randomTwins, program.RunTwins, []uint64{896}},
+		{"TestLives", randomLives, program.Record, []uint64{2289, 4016, 4930}},
+		{"TestTwins", randomTwins, program.RunTwins, []uint64{896, 3760}},
 	} {
 		for _, seed := range c.seeds {
 			t.Run(fmt.Sprintf("%s-%d", c.test, seed), func(t *testing.T) {
