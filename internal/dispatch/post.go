@@ -153,7 +153,7 @@ func (c *Component) unclaim(e *entry) *entry {
 	e.actor.box.yield(e)
 	c.restore(e.actor)
 	next := c.take(e.actor)
-	c.refuseIfOverruled(e)
+	c.refuseIfUnwanted(e) // a cancel may have come during the claim
 	c.wakeDrain()
 	return next
 }
