@@ -77,11 +77,15 @@ func (h *rehearsal) passBeyond(r *Run, s *replay.Step) bool {
 	if h.search == nil || !s.IsNew() || len(r.replay.KeptAhead()) == 0 {
 		return false
 	}
-	if id := s.FirstID(h.saved.Origin, r.attempt.req); r.attempt.e.history.find(id) == nil {
+	id := s.FirstID(h.saved.Origin, r.attempt.req)
+	switch m := r.attempt.e.history.find(id); {
+	case m == nil:
 		if s.Kind == replay.Sleep {
 			s.EndInPlace()
 		}
 		h.fill(r, s, id)
+	case h.isUnanswered(s, m): // a kept step in doubt, behind which the pass must go on too
+		h.fill(r, s, m.ID)
 	}
 	return true
 }

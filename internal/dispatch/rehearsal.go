@@ -98,8 +98,12 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 		s.EndInPlace()
 	}
 	id := s.FirstID(h.saved.Origin, r.attempt.req)
+	m := r.attempt.e.history.find(id)
+	if m != nil && r.inherited == nil && h.isUnanswered(s, m) && !m.Doubt { // a refusal is renewed, so the next try is a new effect
+		id, m = m.ID, nil
+	}
 	switch {
-	case r.attempt.e.history.find(id) != nil, r.inherited != nil && r.departures()[s.Unique] != nil: // format 42 has no trail
+	case m != nil, r.inherited != nil && r.departures()[s.Unique] != nil: // format 42 has no trail
 		h.unjudged = append(h.unjudged, newStep{kind, s.CommonName()})
 	case h.asksAnew && !s.IsNamed() && kind != replay.Read: // the name of a wait for several has the ids of its questions
 	case r.replay.Unordered() || r.inherited != nil: // the step may be the next one of a branch that is at its frontier
@@ -125,6 +129,12 @@ func (h *rehearsal) meet(r *Run, s *replay.Step, kind replay.Kind) {
 		}
 		h.fill(r, s, id)
 	}
+}
+
+// isUnanswered reports whether a step is an action or a call whose newest try, m, has no outcome.
+func (h *rehearsal) isUnanswered(s *replay.Step, m *made) bool {
+	isEffect := s.Kind == replay.Action || s.Kind == replay.ActionWithInput || s.Kind == replay.Call
+	return isEffect && m.Result == nil && !m.Failed && h.calls[m.ID] == nil
 }
 
 // findCall lets a call find its result whether or not it is read-only, which only the hosts of its actor know.
