@@ -156,9 +156,17 @@ func TestAcceptHasAPlan(t *testing.T) {
 		if askConsole(w, v2, "/v1/invocations/"+run.ID(), &in); fmt.Sprint(in.Accept) != "map[abandons:[collect] changed:[m] runs:[aml take]]" {
 			w.Errorf("the plan is %v", in.Accept)
 		}
-		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
+		err, want := w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded), strings.Fields("1 2 x a 1 2")
+		if edition == 2 { // "recorded" does not sound like a second collection
+			if w.Advance(time.Hour); err == nil || !strings.Contains(err.Error(), "--accept new") {
+				w.Errorf("the resume gives %v", err)
+			}
+			o.want(w, "1", "2", "x")
+			err, want = w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew), append(want, "z")
+		}
+		wantNoError(w, err)
 		w.Advance(time.Hour)
-		o.want(w, "1", "2", "x", "a", "1", "2")
+		o.want(w, want...)
 		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(reports[0].Why, `"collect" (2 times)`) {
 			w.Errorf("the reports are %v", reports)
 		}

@@ -110,6 +110,34 @@ func TestARedoFollowsTheDeclarationsOfTheDeployedCode(t *testing.T) {
 	})
 }
 
+func TestARedoIsNotPlannedWithoutTheAnswerOfTheDeployedCode(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o, hangs := &outside{}, new(atomic.Bool)
+		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, 2)
+			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
+				for range 5 {
+					if hangs.Load() {
+						time.Sleep(2500 * time.Millisecond) //nolint:forbidigo // on virtual time: a slow replay
+					}
+					if err := o.act(ctx, "collect"); err != nil {
+						return "", err
+					}
+				}
+				return "", askOrPay(ctx, o, "?go", "", "")
+			})
+		})
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		hangs.Store(true)
+		if _, err := w.Admin().PlanRedo(w.Context(), run.ID(), "collect"); err == nil || !strings.Contains(err.Error(), "has not answered") {
+			w.Errorf("the plan gives %v", err)
+		}
+		hangs.Store(false)
+		w.Advance(time.Hour)
+	})
+}
+
 // The first release collects wrong amounts without an undo, and has a step that the correction lacks.
 func TestARedoSendsTheUndoOfTheDeployedCode(t *testing.T) {
 	const giveBack pawl.UndoFunc[string, string] = "give back"
