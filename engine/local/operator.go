@@ -278,7 +278,9 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
-		f.WriteResumedTrail(w, p, a)
+		if err := f.WriteResumedTrail(w, p, a); err != nil {
+			return 0, err
+		}
 		w.Resumed(id, stay)
 		return o.e.recordOp(w, func(at engine.Position) {
 			p.Timing = flow.Timing{Entered: record.Nanos(o.e.set.Now())}

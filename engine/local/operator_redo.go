@@ -51,9 +51,15 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 	case run.Ended && run.Request.Delegation != nil:
 		return nil, fmt.Errorf("its parent has got its error: redo the parent %v, which takes the same name of a step", run.Request.Delegation.For)
 	}
-	source := flow.Source{Read: o.e.copyOf, Review: func(run *flow.Copy) *replay.Review { return known.of(ctx, o.e, run) }}
+	var unanswered error
+	source := flow.Source{Read: o.e.copyOf, Review: func(run *flow.Copy) (review *replay.Review) {
+		if unanswered == nil {
+			review, unanswered = known.of(ctx, o.e, run)
+		}
+		return review
+	}}
 	x, err := flow.PlanRedo(run, from, engine.RedoOptionsOf(ctx), o.e.origin, o.e.set.Now(), source)
-	if err == nil {
+	if err = cmp.Or(unanswered, err); err == nil {
 		text, _ := json.Marshal(x.Plan) // it has only strings and a time
 		x.Plan.Digest = engine.Derive("redo", string(text)).String()
 	}
@@ -155,10 +161,10 @@ type reviews map[string]*replay.Review
 // reviewPatience bounds the wait for a component's dry pass.
 const reviewPatience = 10 * time.Second
 
-// of returns nil if no component answers, as one of release 0.6 does not. The plan then follows the record. mu is not held.
-func (known reviews) of(ctx context.Context, e *Engine, run *flow.Copy) (review *replay.Review) {
+// of returns nil if no component knows the question, as one of release 0.6 does not. The plan then follows the record. mu is not held.
+func (known reviews) of(ctx context.Context, e *Engine, run *flow.Copy) (review *replay.Review, _ error) {
 	if review, has := known[string(run.Row)]; has {
-		return review
+		return review, nil
 	}
 	e.mu.Lock()
 	host, complete := e.mu.flow.Reviewer(run.Pending), e.mu.flow.Save(run.Pending, false)
@@ -168,12 +174,15 @@ func (known reviews) of(ctx context.Context, e *Engine, run *flow.Copy) (review 
 		defer cancel()
 		saved, _ := json.Marshal(complete(e.origin)) // a saved run always encodes
 		answer, err := host.Handler.Ask(ctx, &engine.Question{Component: host.Name, Name: replay.ReviewQuestion, Body: saved})
+		if err != nil && ctx.Err() != nil {
+			return nil, fmt.Errorf("the component %q has not answered within %v which undos and declarations its code has: try again", host.Name, reviewPatience)
+		}
 		if err != nil || json.Unmarshal(answer, &review) != nil {
 			review = nil
 		}
 	}
 	known[string(run.Row)] = review
-	return review
+	return review, nil
 }
 
 func childrenFirst(x *flow.Redo) (list []*flow.Redo) {

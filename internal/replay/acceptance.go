@@ -74,7 +74,8 @@ func (r *Run) acceptsMissing(s *Step) bool {
 
 // acceptsNew reports whether a new step may run without a proof.
 func (r *Run) acceptsNew(kind Kind, text string) bool {
-	return r.acceptsAll() || r.covers != nil && slices.Contains(r.covers.Runs, (&Step{Kind: kind, Name: text}).NameInPlan())
+	s := &Step{Kind: kind, Name: text}
+	return r.acceptsAll() || r.covers != nil && (slices.Contains(r.covers.Runs, s.NameInPlan()) || r.acceptsChanged(s) == AsNew)
 }
 
 // InputInPlan stands for the run's input in an engine.AcceptPlan.

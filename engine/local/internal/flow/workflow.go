@@ -2,6 +2,7 @@ package flow
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -209,20 +210,34 @@ func (p *Pending) hasResults() bool {
 	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return !replay.IsPage(k.ID) && !engine.IsLabelNote(k.ID) })
 }
 
-// WriteResumedTrail adds an operator's decision, which may be empty, to the trail of a run that is resumed.
-func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Acceptance) {
+// WriteResumedTrail adds an operator's decision, which may be empty, to the trail of a run that is resumed. In edition 2,
+// AcceptRecorded lets no new step run that may replace an effect, as a renamed step does.
+func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Acceptance) error {
 	if !p.hasTrail() {
-		return
+		return nil
 	}
 	trail := p.Trail()
 	var plan *engine.AcceptPlan // nil covers all steps
 	if a != "" && p.Edition() >= engine.Edition2 {
 		plan = cmp.Or(p.Brief(f.Now()).LastError.AcceptPlan(), &engine.AcceptPlan{})
 	}
+	if plan != nil && a == engine.AcceptRecorded && plan.Runs != nil && len(plan.Abandons)+len(plan.Unproven) > 0 {
+		if len(trail.KeptAhead()) == 0 { // else the decision also turns the patches off that may lead to the new steps
+			return mayRepeat(p, plan)
+		}
+		plan.Runs = nil
+	}
 	trail.Accept(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a], plan)
 	if page, ok := trail.CutPage(); ok {
 		w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, &page, f.Now()))
 	}
+	return nil
+}
+
+func mayRepeat(p *Pending, plan *engine.AcceptPlan) error {
+	return &engine.Error{Code: engine.ErrBadMethod, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
+		"the new steps %q have no recorded result, and may repeat the work of %q. If a step is only renamed, declare its former name and deploy that. "+
+			"To run the new steps anyway, resume with --accept new", plan.Runs, slices.Concat(plan.Abandons, plan.Unproven))}
 }
 
 // waitsOn reports whether the reason for a suspension still holds. An answer or a cancel may have crossed it.
