@@ -12,6 +12,10 @@ import (
 // loose, so that no other code does its work again (kept.go).
 func (r *Run) Reopen(states map[*Step]rewind.State, edition engine.Edition) error {
 	canceled, redone := false, map[*name]bool{}
+	cleanUps := map[*Step]bool{} // must stay in the trail, so that the run goes back over them
+	for _, s := range r.lastCleanUps() {
+		cleanUps[s] = true
+	}
 	for _, e := range r.trail {
 		s := e.step
 		undone, stands := states[s] == rewind.Undone, states[s] == rewind.Stands
@@ -37,7 +41,7 @@ func (r *Run) Reopen(states map[*Step]rewind.State, edition engine.Edition) erro
 		case undone:
 			redone[s.name] = true
 			r.mark(s, spent)
-		case stands && len(redone) > 0 && edition >= engine.Edition2 && s.Kind <= Call && s.Input.Digest != 0:
+		case stands && len(redone) > 0 && edition >= engine.Edition2 && s.Kind <= Call && s.Input.Digest != 0 && !cleanUps[s]:
 			r.write(tagRedoes, uint64(s.number), uint64(loose))
 		case canceled || len(redone) > 0: // the frontier now lies before it
 			r.mark(s, waived)
