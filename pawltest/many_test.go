@@ -80,7 +80,7 @@ func TestDelegatesAndOffersUnderFailures(t *testing.T) {
 		if got != "ann 30 <nil>;eve expired;" || books(w, "ann") != [2]int{1, 30} || books(w, "eve") != [2]int{1, 0} {
 			w.Errorf("got %q, %v", got, err)
 		}
-		for _, line := range []string{`offers "paid" to Debtor/ann`, "delegates Debtor/eve.Bill", "ends until all 2 answers begin Collected"} {
+		for _, line := range []string{`offers the event "paid" to Debtor/ann`, "delegates Debtor/eve.Bill", "ends until all 2 answers begin Collected"} {
 			if !strings.Contains(w.Timeline(), line) {
 				w.Errorf("the timeline lacks %q", line)
 			}

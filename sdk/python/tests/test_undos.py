@@ -95,7 +95,7 @@ class Undos(unittest.TestCase):
         self.assertEqual(self.play(order, 5), "lock a, charge 5, lock b, close b, refund 5, unlock a")
 
     def test_a_refused_undo_is_parked(self):
-        with self.assertRaisesRegex(AssertionError, "@undo is parked, and needs an operator: Failure: 403"):
+        with self.assertRaisesRegex(AssertionError, r"the undo \w+ is parked, and needs an operator: Failure: 403"):
             self.play(order, 13, failures=0)
         self.assertEqual(list(done.values())[-3:], ["close b", "unlock a", "parked"])
 

@@ -49,7 +49,7 @@ test('a success sends only the finallys', () => play(order, 100, 'lock a, charge
 test('an error sends all undos, the last first', () => play(order, 5, 'lock a, charge 5, lock b, close b, refund 5, unlock a'))
 
 test('a refused undo is parked, and holds up no other', () =>
-  assert.rejects(play(order, 13, 'lock a, charge 13, lock b, close b, unlock a, parked', 0), /@undo is parked, and needs an operator/))
+  assert.rejects(play(order, 13, 'lock a, charge 13, lock b, close b, unlock a, parked', 0), /the undo \w+ is parked, and needs an operator/))
 
 test('dropUndos waits for the finallys', () => play(async doors => {
   for (const door of doors) {
