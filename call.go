@@ -254,8 +254,11 @@ func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
 	default:
 		err = misuse(ErrNotFound, errors.New("the future is a zero value"))
 	}
-	if runOf(ctx).LeaveIfResting(); err != nil {
-		return out, err
+	if runOf(ctx).LeaveIfResting(); err == nil {
+		out, err = stepResultOf[Out](ctx, f.app, o)
 	}
-	return stepResultOf[Out](ctx, f.app, o)
+	if err != nil {
+		err = withoutRunMethod(runOf(ctx), err)
+	}
+	return out, err
 }

@@ -156,12 +156,24 @@ func (r *request) describe(err error) error {
 			return fmt.Errorf("call %s.%s: %w", r.call.To, r.call.Method, err)
 		}
 	}
-	if e.Actor != "" {
-		return e
+	if e.Actor == "" {
+		with := *e
+		with.Actor, with.Method = r.call.To.String(), r.call.Method
+		e = &with
 	}
-	with := *e
-	with.Actor, with.Method = r.call.To.String(), r.call.Method
-	return &with
+	return withoutRunMethod(r.run(), e)
+}
+
+// withoutRunMethod returns an error about a run without the reserved method in its place. The code of a workflow, whose run is
+// not nil, gets the error unchanged: an open run may have recorded the text as the input of a step, which each replay compares.
+func withoutRunMethod(run *dispatch.Run, err error) error {
+	e, ok := err.(*Error) //nolint:errorlint // only the outermost is ours to change
+	if !ok || run != nil || e.Method != engine.WorkflowMethod {
+		return err
+	}
+	plain := *e
+	plain.Method = ""
+	return &plain
 }
 
 // resultOf decodes an outcome into the result or the error of a method.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // TailCall ends the method and calls the next one, in a single step. The writes and tells of
@@ -59,7 +60,7 @@ type tailCall struct {
 
 // Error returns a message for code that examines the error instead of returning it.
 func (t *tailCall) Error() string {
-	return fmt.Sprintf("%v: to %v.%s: return it as it is", ErrTailCall, t.call.To, t.call.Method)
+	return fmt.Sprintf("%v: to %s: return it as it is", ErrTailCall, wording.Call(t.call.To.Type, t.call.To.ID, t.call.Method))
 }
 
 // Is reports whether target is ErrTailCall.

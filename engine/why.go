@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Explain returns a text that explains why an invocation has not ended, or how it has
@@ -14,7 +16,9 @@ import (
 //	try 12 at 14:03:22 UTC: connection refused
 //	2 before it on Order/17; waits for Order/17.Ship, which is running since 14:03:22 UTC
 //	no component has Order.GiveUp
-func (in *Info) Explain(now time.Time) string {
+func (in *Info) Explain(now time.Time) string { return wording.Plain(in.explain(now)) }
+
+func (in *Info) explain(now time.Time) string {
 	if in.Stalled != "" {
 		return in.Stalled
 	}
@@ -120,10 +124,7 @@ func (in *Info) tries(now time.Time) string {
 
 // String returns "Order/17.Ship, which is parked: connection refused".
 func (h *Holder) String() string {
-	text := fmt.Sprintf("%v.%s, which is %s", h.Actor, h.Method, h.Status)
-	if h.Method == WorkflowMethod {
-		text = fmt.Sprintf("%v, which is %s", h.Actor, h.Status)
-	}
+	text := fmt.Sprintf("%s, which is %s", wording.Call(h.Actor.Type, h.Actor.ID, h.Method), h.Status)
 	switch {
 	case h.Why == "":
 		return text

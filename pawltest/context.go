@@ -149,7 +149,7 @@ func inputs[In any](r *rig, m any, requests []*engine.Request) (list []In) {
 		}
 		var in In
 		if err := decode(req.Payload, &in); err != nil {
-			r.t.Fatalf("decode argument of %s.%s: %v", req.Actor, req.Method, err)
+			r.t.Fatalf("decode argument of %s: %v", nameOf(req), err)
 		}
 		list = append(list, in)
 	}

@@ -122,10 +122,10 @@ func (t twice) hint() string {
 		args = fmt.Sprintf(", first with %s and then with %s", value(t.first.req.Payload), value(t.second.req.Payload))
 	}
 	r := t.first.req
-	return fmt.Sprintf("%s.%s called %s.%s twice%s: in attempt %d and, after that had died, in attempt %d. "+
+	return fmt.Sprintf("%s called %s twice%s: in attempt %d and, after that had died, in attempt %d. "+
 		"With pawl.Once(%q) the retry joins the call of the earlier attempt; "+
 		"or, if it is the last that the step does, end the step with it: pawl.TailCall.",
-		t.first.by.Actor, t.first.by.Method, r.Actor, r.Method, args, t.first.by.n, t.second.by.n,
+		nameOf(t.first.by.Request), nameOf(r), args, t.first.by.n, t.second.by.n,
 		strings.ToLower(r.Method))
 }
 
@@ -156,10 +156,10 @@ func runAgain(events []event) []string {
 						"do all that touches the outside in pawl.Act, and give the service pawl.StepID(ctx) as its idempotency key.", later.by.Actor))
 					break
 				}
-				hints = append(hints, fmt.Sprintf("%s.%s ran again from its beginning. Its first attempt has recorded nothing, "+
+				hints = append(hints, fmt.Sprintf("%s ran again from its beginning. Its first attempt has recorded nothing, "+
 					"but what it did outside (to memory that is shared, a file, a service) stays done. "+
 					"Read in one step and write in the next, entered by pawl.TailSelf with the value; or do it in pawl.Act, and give the service "+
-					"pawl.StepID(ctx) as its idempotency key.", later.by.Actor, later.by.Method))
+					"pawl.StepID(ctx) as its idempotency key.", nameOf(later.by.Request)))
 				break
 			}
 		}

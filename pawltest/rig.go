@@ -68,7 +68,7 @@ func (r *rig) answer(req *engine.Request) *engine.Outcome {
 	if answer != nil {
 		return answer(req)
 	}
-	r.t.Errorf("%s.%s was called, and has no stub: answer it with pawltest.Stub", req.Actor, req.Method)
+	r.t.Errorf("%s was called, and has no stub: answer it with pawltest.Stub", nameOf(req))
 	return &engine.Outcome{Failure: engine.Fail(engine.ErrNoMethod, "the call has no stub")}
 }
 

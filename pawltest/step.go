@@ -60,9 +60,9 @@ type attempt struct {
 // String returns "Type/id.Method", with the attempt if it is not the first.
 func (a *attempt) String() string {
 	if a.n > 1 {
-		return fmt.Sprintf("%s.%s (attempt %d)", a.Actor, a.Method, a.n)
+		return fmt.Sprintf("%s (attempt %d)", nameOf(a.Request), a.n)
 	}
-	return fmt.Sprintf("%s.%s", a.Actor, a.Method)
+	return nameOf(a.Request)
 }
 
 // name returns the place as schedules name it:

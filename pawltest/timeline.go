@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // kind is the kind of an event.
@@ -116,7 +117,7 @@ func timeline(events []event) string {
 func (e *event) lines() []line {
 	who := "client"
 	if e.by != nil {
-		who = fmt.Sprintf("%s.%s", e.by.Actor, e.by.Method)
+		who = nameOf(e.by.Request)
 	}
 	switch e.kind {
 	case sent:
@@ -184,9 +185,16 @@ func (e *event) sentLines(who string) []line {
 	} else if g != nil && g.Undo != nil {
 		lines = append(lines, line{who: who, what: "keeps the undo " + call(g.Undo)})
 	} else if g != nil && g.Ask != nil {
-		lines = append(lines, line{who: who, what: fmt.Sprintf("asks %q", g.Ask.Name) + argument(g.Ask.Subject)})
+		lines = append(lines, line{who: who, what: fmt.Sprintf("%s %q", e.asks(), g.Ask.Name) + argument(g.Ask.Subject)})
 	}
 	return append(append(lines, waitLines(who, e.effects.Progress)...), reminders(who, e.effects.Reminders)...)
+}
+
+func (e *event) asks() string {
+	if e.by != nil && e.by.IsRun() {
+		return "asks for the event"
+	}
+	return "asks"
 }
 
 // waitLines returns the lines for the sleeps and the suspension of a workflow's run. g may be nil.
@@ -237,7 +245,7 @@ func awaited(j *engine.Join) string {
 
 func offers(who string, all []engine.Offer) (lines []line) {
 	for _, o := range all {
-		what := fmt.Sprintf("offers %q to %v", o.Name, o.Actor)
+		what := fmt.Sprintf("offers the event %q to %v", o.Name, o.Actor)
 		switch o.Kind {
 		case engine.OfferRequest:
 			what = fmt.Sprintf("requests %q from %v", o.Name, o.Actor)
@@ -269,6 +277,9 @@ func sends(r *engine.Request) string {
 	if r.Delegation != nil {
 		return "delegates " + call(r)
 	}
+	if r.Method == engine.WorkflowMethod {
+		return "starts " + call(r)
+	}
 	verb := "calls "
 	if r.Kind == engine.KindTell {
 		verb = "tells "
@@ -279,9 +290,9 @@ func sends(r *engine.Request) string {
 	return verb + call(r)
 }
 
-func call(r *engine.Request) string {
-	return fmt.Sprintf("%s.%s(%s)", r.Actor, r.Method, value(r.Payload))
-}
+func call(r *engine.Request) string { return nameOf(r) + "(" + value(r.Payload) + ")" }
+
+func nameOf(r *engine.Request) string { return wording.Call(r.Actor.Type, r.Actor.ID, r.Method) }
 
 func argument(payload []byte) string {
 	if len(payload) == 0 {

@@ -22,6 +22,7 @@ import (
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/outboxfeed"
+	"github.com/pawl-go/pawl/internal/wording"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/spec/check"
 )
@@ -271,7 +272,7 @@ func (w *World) Pending() []pawl.Invocation {
 func (w *World) pendingNames() string {
 	var names []string
 	for _, inv := range w.Pending() {
-		names = append(names, fmt.Sprintf("%s/%s.%s (%s)", inv.Type, inv.Actor, inv.Method, inv.Status))
+		names = append(names, fmt.Sprintf("%s (%s)", wording.Call(inv.Type, inv.Actor, inv.Method), inv.Status))
 	}
 	return strings.Join(names, ", ")
 }

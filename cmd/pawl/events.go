@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 func (c *commands) eventsCommand() *cobra.Command {
@@ -158,7 +159,7 @@ func (c *commands) event(e *v1.Event) error {
 	if !e.Time.IsZero() {
 		at = e.Time.Local().Format("15:04:05.000")
 	}
-	c.eventLine(string(e.Event), actor, e.Method, e.ID, at, eventDetail(e))
+	c.eventLine(string(e.Event), actor, wording.Method(e.Method), e.ID, at, eventDetail(e))
 	return nil
 }
 
@@ -166,14 +167,14 @@ func (c *commands) event(e *v1.Event) error {
 func eventDetail(e *v1.Event) string {
 	var words []string
 	say := func(format string, args ...any) { words = append(words, fmt.Sprintf(format, args...)) }
-	if e.Form != "" {
+	if e.Form != "" && !wording.IsReserved(e.Method) {
 		say("%s", e.Form)
 	}
 	if e.Caller != "" {
 		say("from %s", e.Caller)
 	}
 	if e.ToType != "" {
-		say("to %s/%s %s", e.ToType, e.ToActor, e.ToMethod)
+		say("to %s", stepName(e.ToType, e.ToActor, e.ToMethod))
 	}
 	if e.Why != "" {
 		say("%s", e.Why)

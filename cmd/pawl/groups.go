@@ -10,7 +10,7 @@ import (
 // groups are the sections of pawl --help, with the names of their commands.
 var groups = []struct{ title, commands string }{
 	{"Run an application:", "dev serve run embed"},
-	{"Call actors:", "call tell start follow watch questions answer offer offers"},
+	{"Start workflows, send events and call actors:", "start offer offers questions answer call tell follow watch"},
 	{"See what happens:", "ps types stats waits problems events history indexes"},
 	{"Inspect and change:", "runs invocations actors state schedules limits purge"},
 	{"Operate:", "doctor ready releases drain hosts backup restore database"},

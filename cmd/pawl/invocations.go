@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 func (c *commands) invocationsCommand() *cobra.Command {
@@ -91,7 +92,7 @@ func (c *commands) completeInvocation(cmd *cobra.Command, _ []string, _ string) 
 		if err != nil {
 			break
 		}
-		words = append(words, cobra.CompletionWithDesc(in.ID, in.Type+" "+in.Method+", "+string(in.Status)))
+		words = append(words, cobra.CompletionWithDesc(in.ID, in.Type+" "+wording.Method(in.Method)+", "+string(in.Status)))
 	}
 	return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 }
@@ -156,7 +157,7 @@ func addInvocation(l *cli.List, in *v1.Invocation) {
 	if why == "" {
 		why = cli.Brief(in.Value, 40)
 	}
-	l.Add(*in, in.ID, statusColour(in.Status), in.ID, string(in.Status), in.Type+"/"+in.Actor, in.Method,
+	l.Add(*in, in.ID, statusColour(in.Status), in.ID, string(in.Status), in.Type+"/"+in.Actor, wording.Method(in.Method),
 		strconv.Itoa(in.Attempts), cli.Ago(in.Created), why)
 }
 
@@ -231,8 +232,12 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("id", in.ID)
 	line("status", string(in.Status))
 	line("why", cli.Visible(in.Why))
-	line("actor", cli.Visible(in.Type+"/"+in.Actor))
-	line("method", fmt.Sprintf("%s (%s, step %d)", in.Method, in.Form, in.Step))
+	if wording.IsReserved(in.Method) {
+		line(wording.Method(in.Method), cli.Visible(in.Type+"/"+in.Actor))
+	} else {
+		line("actor", cli.Visible(in.Type+"/"+in.Actor))
+		line("method", fmt.Sprintf("%s (%s, step %d)", in.Method, in.Form, in.Step))
+	}
 	line("at", cli.Visible(strings.Join(in.At, ", ")))
 	line("labels", labelsText(in.Labels))
 	line("release", cli.Visible(in.Release))
@@ -240,7 +245,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	if in.Action != "" {
 		line("action", cli.Visible(fmt.Sprintf("%s (try %d has failed)", in.Action, in.Tries)))
 	}
-	line("last error", cli.Visible(in.LastError))
+	line("last error", cli.Visible(wording.Plain(in.LastError)))
 	line("next attempt", cli.Moment(in.NextAttempt))
 	line("created", cli.Moment(in.Created))
 	line("due", cli.Moment(in.Due))
@@ -249,7 +254,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("ran", ranText(in.Ran))
 	line("ended", cli.Moment(in.Ended))
 	if by := &in.HeldBy; by.ID != "" {
-		line("held by", cli.Visible(fmt.Sprintf("%s %s/%s.%s (%s)", by.ID, by.Type, by.Actor, by.Method, by.Status)))
+		line("held by", cli.Visible(fmt.Sprintf("%s %s (%s)", by.ID, wording.Call(by.Type, by.Actor, by.Method), by.Status)))
 	}
 	line("waits for", strings.Join(in.WaitsFor, " "))
 	line("callees", strings.Join(in.Callees, " "))
@@ -266,7 +271,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("input", pretty(in.Input))
 	line("value", pretty(in.Value))
 	if in.Error != nil {
-		line("error", in.Error.Error())
+		line("error", wording.Plain(in.Error.Error()))
 		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
 	}
 }
@@ -324,13 +329,21 @@ func (c *commands) invocationsWait() *cobra.Command {
 	return cmd
 }
 
+// stepName returns "Order/17 Ship", or only the name of a run or of an undo function.
+func stepName(typ, id, method string) string {
+	if wording.IsReserved(method) {
+		return wording.Call(typ, id, method)
+	}
+	return typ + "/" + id + " " + method
+}
+
 // tree prints an invocation with its callees; the invocation that was asked for is marked.
 func (c *commands) tree(t *v1.Tree, depth int) {
 	mark := "  "
 	if t.Asked {
 		mark = "> "
 	}
-	fmt.Fprintf(c.Out, "%s%s%s %s %s\n", mark, strings.Repeat("  ", depth), t.ID, cli.Visible(t.Type+"/"+t.Actor+" "+t.Method),
+	fmt.Fprintf(c.Out, "%s%s%s %s %s\n", mark, strings.Repeat("  ", depth), t.ID, cli.Visible(stepName(t.Type, t.Actor, t.Method)),
 		c.Paint(statusColour(t.Status), string(t.Status)))
 	for i := range t.Children {
 		c.tree(&t.Children[i], depth+1)

@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 func (c *commands) limitsCommand() *cobra.Command {
@@ -65,7 +66,7 @@ func drawLimits(l *cli.List, limits []report.Limit, rows int) {
 			shares.Add(s, "", "", x.Name, x.Share+"="+s.Value, strconv.Itoa(s.Running), strconv.Itoa(s.Waiting))
 		}
 		for _, w := range x.Waiters[:min(rows, len(x.Waiters))] {
-			waiters.Add(w, "", "", x.Name, w.ID, w.Type+"/"+w.Actor+"."+w.Method, w.Priority, cli.Short(time.Since(w.Since)), w.Why)
+			waiters.Add(w, "", "", x.Name, w.ID, wording.Call(w.Type, w.Actor, w.Method), w.Priority, cli.Short(time.Since(w.Since)), w.Why)
 		}
 	}
 	l.Below = slices.DeleteFunc([]*cli.List{shares, waiters}, func(x *cli.List) bool { return len(x.Rows) == 0 })

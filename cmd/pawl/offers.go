@@ -14,7 +14,7 @@ import (
 
 func (c *commands) offerCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "offer TYPE/ID NAME JSON|@file|-", Short: "Give an answer that waits for its question", Args: cli.Args(3, 3),
+		Use: "offer TYPE/ID NAME JSON|@file|-", Short: "Send an event to a run or an actor; it is stored until it is received", Args: cli.Args(3, 3),
 		Example: `  pawl offer Invoice/17 paid/ch_1 '{"amount":90}' --key evt_1`, ValidArgsFunction: c.CompleteTarget,
 	}
 	key := cmd.Flags().String("key", "", "of the offers with one actor, name and key, only the first counts")
@@ -37,7 +37,7 @@ func (c *commands) offerCommand() *cobra.Command {
 
 func (c *commands) offersCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "offers [TYPE[/ID]]", Short: "List the offers that no question has taken yet", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
+		Use: "offers [TYPE[/ID]]", Short: "List the offered events that are not received yet", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
 	}
 	name := cmd.Flags().String("name", "", "only offers of this name")
 	most := cmd.Flags().Int("limit", 100, "at most so many; 0 for all")

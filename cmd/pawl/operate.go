@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // bulk is an operator's act on invocations, by their ids or by a filter.
@@ -112,7 +113,7 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 func reachNote(reach report.Reach) (text string) {
 	for _, path := range slices.Sorted(maps.Keys(reach)) {
 		levels := strings.Split(path, "\n")
-		text += fmt.Sprintf("%s%d %s\n", strings.Repeat("  ", len(levels)), reach[path], cli.Visible(levels[len(levels)-1]))
+		text += fmt.Sprintf("%s%d %s\n", strings.Repeat("  ", len(levels)), reach[path], cli.Visible(wording.Plain(levels[len(levels)-1])))
 	}
 	if text == "" {
 		return ""
@@ -131,7 +132,7 @@ func undosNote(all map[string][]report.Owed) string {
 func countUndos(undos []report.Owed) string {
 	counts := map[string]int{}
 	for i := range undos {
-		counts[cli.Visible(undos[i].Type+"."+undos[i].Method)]++
+		counts[cli.Visible(wording.Code(undos[i].Type, undos[i].Method))]++
 	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine/remote/wire"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 func (c *commands) psCommand() *cobra.Command {
@@ -64,7 +65,7 @@ func keepersText(comps *v1.Components) string {
 }
 
 func (c *commands) typesCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "types", Short: "List the actor types and their methods", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "types", Short: "List the workflows, and the actor types with their methods", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
 			return c.Watched(cmd.Context(), func() (*cli.List, error) {
@@ -79,7 +80,7 @@ func (c *commands) typesCommand() *cobra.Command {
 						if m.ReadOnly {
 							m.Name += " (read-only)"
 						}
-						methods = append(methods, m.Name)
+						methods = append(methods, wording.Method(m.Name))
 					}
 					hosts := strings.Join(t.Hosts, ", ")
 					if hosts == "" {

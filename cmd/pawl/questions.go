@@ -15,7 +15,7 @@ import (
 
 func (c *commands) questionsCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "questions [TYPE[/ID]]", Short: "List the questions that wait for an answer", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
+		Use: "questions [TYPE[/ID]]", Short: "List the events and decisions for which runs and actors wait (questions)", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
 	}
 	name := cmd.Flags().String("name", "", "only questions of this name")
 	most := cmd.Flags().Int("limit", 100, "at most so many; 0 for all")
@@ -56,7 +56,7 @@ func questionList(questions iter.Seq2[v1.Question, error]) (*cli.List, error) {
 
 func (c *commands) replyCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "answer (QUESTION | TYPE/ID NAME) JSON|@file|-", Short: "Answer a question, by its id or by actor and name", Args: cli.Args(2, 3),
+		Use: "answer (QUESTION | TYPE/ID NAME) JSON|@file|-", Short: "Send the event for which a run or an actor waits now, by the id or the name of its question", Args: cli.Args(2, 3),
 		Example: `  pawl answer Order/17 approval '{"ok":true}'`, ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -27,7 +27,7 @@ func (c *commands) redoCommand() *cobra.Command {
 	c.filterFlags(cmd, &f)
 	cmd.Flags().StringVar(&order.From, "from", "", "the first step that runs again; without it a run is replayed, and goes on where it is")
 	cmd.Flags().StringArrayVar(&order.Keep, "keep", nil, "a step that keeps its result, or a question that keeps its answer; * stands for any text; may be repeated")
-	cmd.Flags().StringArrayVar(&order.Repeat, "repeat", nil, "a step that runs again without a report, or a question that is asked again; likewise")
+	cmd.Flags().StringArrayVar(&order.Repeat, "repeat", nil, "a step that runs again, or a question that is asked again; likewise")
 	cmd.Flags().BoolVar(&order.Again, "again", false, "also redo the runs that were redone from this step already")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would happen again, and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")

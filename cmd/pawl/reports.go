@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // parameters are those of a route of /v1.
@@ -56,7 +57,7 @@ func (c *commands) problemsCommand() *cobra.Command {
 func listProblems(l *cli.List, all *report.Problems) {
 	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "TRIES", "NEXT", "ERROR"}, "nothing is failing or parked"
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
-		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodName(p.Name), cli.Ago(p.Since), tries, next, p.Error)
+		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodName(p.Name), cli.Ago(p.Since), tries, next, wording.Plain(p.Error))
 	}
 	if all.Dying || all.OnDisk+all.Overdue > 0 {
 		l.Empty = ""
@@ -106,7 +107,8 @@ func listProblems(l *cli.List, all *report.Problems) {
 		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE")
 	}
 	if has(isReport) {
-		l.Say("a report tells of an effect or an event that no run has used. List the reports, and close each by its id: pawl invocations ls --cause CAUSE")
+		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +
+			"to take an effect back with its undo: pawl invocations resume ID\nto keep the effect, or when you have dealt with a report: pawl invocations skip ID")
 	}
 }
 
@@ -116,13 +118,7 @@ func isReport(p *report.Problem) bool {
 	return p.Report != nil || code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp
 }
 
-// methodName returns "Order.Ship", or only the name of a workflow or of an undo function.
-func methodName(n report.Name) string {
-	if n.Method == engine.WorkflowMethod || n.Method == engine.UndoMethod {
-		return n.Type
-	}
-	return n.Type + "." + n.Method
-}
+func methodName(n report.Name) string { return wording.Code(n.Type, n.Method) }
 
 func (c *commands) statsCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "stats", Short: "Show rates, errors and times by method", Args: cli.Args(0, 0)}
@@ -132,8 +128,7 @@ func (c *commands) statsCommand() *cobra.Command {
 		return showReport(c, cmd, "/v1/stats", parameters{"window": *window, "type": *typ}, func(l *cli.List, s *report.Stats) {
 			l.Head, l.Empty = []string{"METHOD", "STEPS", "PER SECOND", "ERRORS", "FAILED TRIES", "P50", "P99", "TOTAL QUEUED", "TOTAL RUNNING"}, "no step has ended in this time"
 			for _, m := range s.Methods {
-				name := m.Type + "." + m.Method
-				l.Add(m, name, "", name, fmt.Sprint(m.Count), fmt.Sprintf("%.1f", m.Rate), fmt.Sprint(m.Errors), fmt.Sprint(m.FailedTries),
+				l.Add(m, m.Type+"."+m.Method, "", wording.Code(m.Type, m.Method), fmt.Sprint(m.Count), fmt.Sprintf("%.1f", m.Rate), fmt.Sprint(m.Errors), fmt.Sprint(m.FailedTries),
 					ranText(m.Whole.P50), ranText(m.Whole.P99), ranText(time.Duration(m.Line.Sum*1e9)), ranText(time.Duration(m.Work.Sum*1e9)))
 			}
 		})
@@ -199,8 +194,8 @@ func drawHistory(l *cli.List, h *report.History) {
 		if !s.Began.IsZero() {
 			bar += strings.Repeat("#", max(1, column(end)-began))
 		}
-		l.Add(s, s.ID, statusColour(s.Status), strings.Repeat("  ", s.Depth)+s.Type+"/"+s.Actor+" "+s.Method,
-			string(s.Status), fmt.Sprint(s.Attempts), ranText(end.Sub(s.Sent)), bar, s.Error)
+		l.Add(s, s.ID, statusColour(s.Status), strings.Repeat("  ", s.Depth)+stepName(s.Type, s.Actor, s.Method),
+			string(s.Status), fmt.Sprint(s.Attempts), ranText(end.Sub(s.Sent)), bar, wording.Plain(s.Error))
 		sayWaits(l, &s)
 	}
 	if h.Partial {
@@ -241,7 +236,7 @@ func (c *commands) actorHistory() *cobra.Command {
 		return showReport(c, cmd, v1.ActorPath(a)+"/history", parameters{"all": fmt.Sprint(*all)}, func(l *cli.List, h *report.ActorHistory) {
 			l.Head, l.Empty = []string{"ID", "STATUS", "METHOD", "AGE", "RAN", "WROTE"}, "no step of "+args[0]+" was found"
 			for _, s := range h.Steps {
-				l.Add(s, s.ID, statusColour(s.Status), s.ID, string(s.Status), s.Method, cli.Ago(s.Ended), ranText(s.Ended.Sub(cmp.Or(s.Began, s.Ended))), strings.Join(s.Wrote, ", "))
+				l.Add(s, s.ID, statusColour(s.Status), s.ID, string(s.Status), wording.Method(s.Method), cli.Ago(s.Ended), ranText(s.Ended.Sub(cmp.Or(s.Began, s.Ended))), strings.Join(s.Wrote, ", "))
 			}
 			if h.Partial {
 				l.Say("--all looks further back")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // runsCommand has the commands for the runs of workflows. Those that act are the commands for invocations, with other filters.
@@ -157,7 +159,7 @@ func (c *commands) runsShow() *cobra.Command {
 				addRun(l, &run.Invocation)
 				return c.Show(l)
 			}
-			c.describeRun(&run.Invocation)
+			c.describeRun(&run.Invocation, &run.Timeline)
 			fmt.Fprintln(c.Out)
 			drawSteps(l, &run.Timeline)
 			l.Note = repairsOf(&run.Invocation)
@@ -167,13 +169,23 @@ func (c *commands) runsShow() *cobra.Command {
 	return cmd
 }
 
-func (c *commands) describeRun(in *v1.Invocation) {
+// openWaits names the steps for which a run with the status running waits, or returns "". A run gets the status waiting only after
+// a second without a step, since most waits are shorter and the change is a record.
+func openWaits(in *v1.Invocation, t *report.Timeline) string {
+	works := slices.ContainsFunc(t.Steps, func(s report.RunStep) bool { return !s.Status.Over() && s.Status != engine.StatusWaiting })
+	if in.Status != engine.StatusRunning || len(in.At) == 0 || works || !strings.HasPrefix(in.Why, "since ") {
+		return ""
+	}
+	return "waits for " + strings.Join(in.At, ", ")
+}
+
+func (c *commands) describeRun(in *v1.Invocation, t *report.Timeline) {
 	line := c.factPrinter(in.Status)
 	line("run", cli.Visible(runName(in)))
 	line("status", string(in.Status))
 	line("at", cli.Visible(strings.Join(in.At, ", ")))
 	if in.Error == nil {
-		line("why", cli.Visible(in.Why))
+		line("why", cli.Visible(cmp.Or(openWaits(in, t), in.Why)))
 	}
 	line("labels", labelsText(in.Labels))
 	line("release", cli.Visible(in.Release))
@@ -185,7 +197,7 @@ func (c *commands) describeRun(in *v1.Invocation) {
 	line("input", pretty(in.Input))
 	line("result", pretty(in.Value))
 	if in.Error != nil {
-		line("error", in.Error.Error())
+		line("error", wording.Plain(in.Error.Error()))
 		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
 	}
 }

@@ -232,7 +232,7 @@ func TestAdviceLeadsToReports(t *testing.T) {
 	s.start("ann", "ann")
 	s.reaches(`waiting +1\n`, "invocations count")
 	s.reaches("is redone", "invocations redo subscription/ann --from mail --yes")
-	s.reaches(`unused_effect.*\na report .* close each by its id: pawl invocations ls --cause`, "problems")
+	s.reaches(`unused_effect.*\na report .* List the reports: pawl invocations ls --cause`, "problems")
 	s.says("resume a report by its id", "invocations resume --status parked --yes")
 	cause, _ := command(t, "--engine", s.url, "problems", "-o", "id")
 	s.says("parked .*unused_effect", "invocations ls --cause "+strings.Fields(cause)[0])

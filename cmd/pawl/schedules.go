@@ -13,10 +13,11 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 func (c *commands) schedulesCommand() *cobra.Command {
-	cmd := cli.Noun("schedules", "List, change, run and pause the reminders of actors",
+	cmd := cli.Noun("schedules", "List, change, run and pause the reminders of workflows and actors",
 		c.Watchable(c.schedulesLs()), c.schedulesSet(),
 		c.schedulesVerb("run", "started", "Tell the methods of reminders now, besides their schedules"),
 		c.schedulesVerb("pause", "paused", "Stop the firings of reminders"),
@@ -61,7 +62,7 @@ func drawSchedules(l *cli.List, all *report.Schedules) {
 		} else if s.Reminder != "" {
 			by = "code"
 		}
-		l.Add(s, s.Reminder+s.ID, "", next, s.Type+"/"+s.Actor, s.Reminder+s.ID, s.Method, when, last, by, cli.Brief(s.Input, 40))
+		l.Add(s, s.Reminder+s.ID, "", next, s.Type+"/"+s.Actor, s.Reminder+s.ID, wording.Method(s.Method), when, last, by, cli.Brief(s.Input, 40))
 	}
 	if n := all.Reminders + all.Tells; n > len(all.Items) {
 		l.Say("the next %d of %d", len(all.Items), n)

@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 func stepsPath(id string) string { return "/v1/invocations/" + v1.Segment(id) + "/steps" }
@@ -85,7 +86,7 @@ func endOfStep(s *report.RunStep) string {
 	case s.Size > 0:
 		return fmt.Sprintf("(%d bytes)", s.Size)
 	}
-	return cmp.Or(s.Error, cli.Brief(s.Value, 60), "-")
+	return cmp.Or(wording.Plain(s.Error), cli.Brief(s.Value, 60), "-")
 }
 
 // timelineOf returns the steps of a run, as an addition to other output. It has none for another invocation, or from an older server.

@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 func (c *commands) waitsCommand() *cobra.Command {
@@ -81,11 +82,11 @@ func holderName(h *report.Holder) string {
 	if h.Limit != "" {
 		return "Limit " + cli.Visible(h.Limit)
 	}
-	return cli.Visible(cmp.Or(h.Missing, h.Type+"/"+h.Actor))
+	return cli.Visible(cmp.Or(wording.Plain(h.Missing), h.Type+"/"+h.Actor))
 }
 
 func groupLabel(g *report.Group) string {
-	name := cli.Visible(g.Type + "." + g.Method)
+	name := cli.Visible(wording.Code(g.Type, g.Method))
 	switch {
 	case g.Depth == 0:
 		return "queued"
@@ -96,7 +97,7 @@ func groupLabel(g *report.Group) string {
 }
 
 func holderState(h *report.Holder, w *report.Waits) string {
-	text := strings.TrimSpace(h.Method + " is " + h.State)
+	text := strings.TrimSpace(wording.Method(h.Method) + " is " + h.State)
 	switch {
 	case h.State == report.NoHost:
 		text = "no component has it"
@@ -118,7 +119,7 @@ func holderState(h *report.Holder, w *report.Waits) string {
 		text += " for " + cli.Short(w.At.Sub(h.Began))
 	}
 	if h.Error != "" {
-		text += ": " + h.Error
+		text += ": " + wording.Plain(h.Error)
 	}
 	if h.Held > 0 {
 		text += fmt.Sprintf(" (%d held up, for up to %s)", h.Held, cli.Short(h.Longest))

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 const (
@@ -175,7 +176,7 @@ func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 			}
 			why := fmt.Sprintf("no component has hosted %q for %v", p.Request.Actor.Type, e.set.MissingTimeout)
 			if n := f.Placement.NeedOf(p.Actor); n.Method != "" {
-				why = fmt.Sprintf("no component has had %v for %v", n, e.set.MissingTimeout)
+				why = fmt.Sprintf("no component has had %s for %v", wording.Code(n.Type, n.Method), e.set.MissingTimeout)
 			}
 			fail := flow.FailureOf(p, engine.ErrNoHost, why)
 			if _, err := e.conclude(p, &engine.Outcome{Failure: fail}, 0); err != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/wording"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -238,6 +239,7 @@ func (s *settings) validate() error {
 	if s.Logger == nil {
 		s.Logger = slog.Default()
 	}
+	s.Logger = wording.Logger(s.Logger)
 	if s.Now == nil {
 		s.Now = time.Now
 	}

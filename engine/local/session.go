@@ -413,13 +413,19 @@ func (s *session) overruled(p *flow.Pending, x *record.Ending, w *record.Encoder
 }
 
 func (e *Engine) logFailed(p *flow.Pending, x *record.Ending, undone bool) {
-	level, text := slog.LevelWarn, "a tell has ended with an error and is parked"
+	subject := "a tell"
+	switch p.Request.Method {
+	case engine.WorkflowMethod:
+		subject = "a run"
+	case engine.UndoMethod:
+		subject = "an undo"
+	}
+	level, text := slog.LevelWarn, subject+" has ended with an error"
 	switch {
 	case x.Flags&record.FlagKept != 0:
+		text += " and is parked"
 	case undone:
-		level, text = slog.LevelInfo, "a tell has ended with an error and is undone"
-	default:
-		text = "a tell has ended with an error"
+		level, text = slog.LevelInfo, text+" and is undone"
 	}
 	e.set.Logger.Log(context.Background(), level, text,
 		"invocation", p.Request.ID.String(), "actor", p.Request.Actor.String(), "method", p.Request.Method, "error", x.Outcome.Failure.Message)

@@ -72,7 +72,7 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 			failure = u.Answer(failure)
 		}
 		reports = nil
-		e.set.Logger.Warn("a delegate is not renewed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
+		e.set.Logger.Warn("a failed delegate is not resumed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
 		w.Progress(record.OpReply, &record.ProgressOp{
 			Invocation: by.ID, ID: join.Question, When: e.set.Now(), Actor: p.Request.Actor, Method: p.Request.Method, Out: engine.Outcome{Failure: failure},
 		})

@@ -21,7 +21,7 @@ func (s sweeper) lapseOffer(due *ledger.DueEntry) error {
 		if kept, err := s.outlastLapse(o); kept || err != nil {
 			return err
 		}
-		s.e.again.Warn("an offer has lapsed: no question has taken it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "made", o.Made)
+		s.e.again.Warn("an offered event has expired: nothing has received it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "made", o.Made)
 		s.remove(o, x)
 	}
 	return s.book(x)

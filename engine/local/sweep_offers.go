@@ -189,7 +189,7 @@ func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.
 			return b, nil
 		}
 		s.e.passed.note(shape, b.Number)
-		s.e.again.Warn("an offer is passed over: it does not fit its question", "actor", b.Actor.String(), "name", b.Name, "key", b.Key, "reason", reason)
+		s.e.again.Warn("an offered event is passed over: it does not fit the expected type", "actor", b.Actor.String(), "name", b.Name, "key", b.Key, "reason", reason)
 	}
 }
 

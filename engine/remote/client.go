@@ -24,6 +24,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // SocketName is the name of the socket for components in a data directory that
@@ -152,6 +153,7 @@ func emptyClient(o engine.Options) *Client {
 	if c.log == nil {
 		c.log = slog.Default()
 	}
+	c.log = wording.Logger(c.log)
 	return c
 }
 

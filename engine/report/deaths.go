@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 const (
@@ -43,7 +44,7 @@ func (c *Census) countDeaths(out *Problems) {
 func (p *Problems) DeathsText() string {
 	var names []string
 	for _, g := range p.Suspects[:min(len(p.Suspects), 3)] {
-		names = append(names, fmt.Sprintf("%s/%s %s (%s) has run during %d deaths", g.Type, g.Actor, g.Method, g.ID, g.Deaths))
+		names = append(names, fmt.Sprintf("%s/%s %s (%s) has run during %d deaths", g.Type, g.Actor, wording.Method(g.Method), g.ID, g.Deaths))
 	}
 	if names == nil {
 		return fmt.Sprintf("processes keep dying, %d times in the last 10 minutes, and no request is a suspect: read their logs", p.Deaths)

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Component hosts actors of some types for one engine. It is safe for
@@ -95,7 +96,7 @@ func newIncarnation(cfg Config, l *life) *Component {
 	c := &Component{
 		life:     l,
 		cfg:      cfg,
-		log:      cfg.Logger,
+		log:      wording.Logger(cfg.Logger),
 		types:    map[string]*hosted{},
 		joined:   make(chan struct{}),
 		ended:    make(chan struct{}),

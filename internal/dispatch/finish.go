@@ -275,10 +275,14 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	c.mu.Lock()
 	e.phase = parking
 	c.mu.Unlock()
-	if _, differs := f.DiffersAt(); differs && r.IsRun() && c.cfg.Version != "" {
-		c.log.Warn("this release cannot continue a run, which goes to another release or is parked", "actor", r.Actor, "invocation", r.ID, "cause", f.Message)
-	} else {
-		c.log.Error("invocation is parked", "actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message)
+	about := []any{"actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message}
+	switch _, differs := f.DiffersAt(); {
+	case differs && r.IsRun() && c.cfg.Version != "":
+		c.log.Warn("this release cannot continue a run, which goes to another release or is parked", about...)
+	case r.IsRun():
+		c.log.Error("a run is parked", about...)
+	default:
+		c.log.Error("invocation is parked", about...)
 	}
 	err := c.insist(func() error {
 		_, err := c.sessionOf(r.Actor).Park(by, f)

@@ -160,7 +160,7 @@ func notShownToFit(h *rehearsal) judgement {
 // tooManyProofs returns the judgement of edition 2 for a run that has used up mostProofs.
 func tooManyProofs(step string) judgement {
 	return judgement{Forecast: Forecast{Kind: Parks, Step: step}, failure: engine.Fail(engine.ErrBadState, fmt.Sprintf(
-		"the replay differs from the run's record: %d dry passes have each found further new steps, the last of them %q. The code must take the same "+
+		"the replay differs from the run's record: %d trial replays have each found further new steps, the last of them %q. The code must take the same "+
 			"steps in each replay. Put added steps under Patched", mostProofs, step))}
 }
 
@@ -203,7 +203,7 @@ func (x *Rehearser) added(h *rehearsal) judgement {
 	if i := slices.IndexFunc(h.patches, func(p replay.UnaskedPatch) bool {
 		return p.Release == "" || x.cfg.Version == "" && h.saved.Releases == nil
 	}); i >= 0 {
-		j.doubt = fmt.Sprintf("the run has recorded the patch %q, for which the code does not ask, and the new step %q runs before the frontier. "+
+		j.doubt = fmt.Sprintf("the run has recorded the patch %q, for which the code does not ask, and the new step %q runs at a place that the run has passed. "+
 			"If the code is older than the patch, that step should not run", h.patches[i].Name, h.met[0].name)
 		j.Kind, j.Step, j.Reason, j.Detail = Differs, h.met[0].name, "the code does not ask for a recorded patch, and no version says which is newer", j.doubt
 		j.doubt += ": check its effect, and then skip this report. With PAWL_APP_VERSION such a run waits for the newer release"

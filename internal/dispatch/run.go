@@ -255,7 +255,14 @@ func (attempt *Attempt) panicked(v any) Result {
 	if g := attempt.progress.Load(); g != nil && g.panicked.Load() != nil {
 		log = log.With("action", *g.panicked.Load())
 	}
-	log.Error("method panicked", "actor", attempt.req.Actor, "method", attempt.req.Method,
+	text := "method panicked"
+	switch attempt.req.Method {
+	case engine.WorkflowMethod:
+		text = "a workflow has panicked"
+	case engine.UndoMethod:
+		text = "an undo has panicked"
+	}
+	log.Error(text, "actor", attempt.req.Actor, "method", attempt.req.Method,
 		"invocation", attempt.req.ID, "panic", f.Message, "stack", string(f.Detail))
 	return Result{Failure: f}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Problem is an error on the wire.
@@ -82,7 +83,7 @@ func problemOf(f *engine.Failure) *Problem {
 func Refusal(err error) *Problem {
 	code := cmp.Or(engine.CodeOf(err), engine.ErrUnavailable)
 	return &Problem{
-		Code: string(code), Message: strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": "), Pawl: true,
+		Code: string(code), Message: wording.Plain(strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": ")), Pawl: true,
 		Unknown: code == engine.ErrCanceled && errors.Is(err, engine.ErrOutcomeUnknown),
 	}
 }

@@ -64,7 +64,7 @@ func (c *Conflict) Difference() string {
 		if !c.Step.keepsEffect {
 			happened = "may have happened"
 		}
-		return fmt.Sprintf("%v %s before a redo, and the new step %q may do the same work, since a dry pass does not come to the kept step", c.Step, happened, c.other)
+		return fmt.Sprintf("%v %s before a redo, and the new step %q may do the same work, since a trial replay does not come to the kept step", c.Step, happened, c.other)
 	}
 	return fmt.Sprintf("%v has happened, but the code no longer reaches it", c.Step)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -390,6 +391,9 @@ func (s *Step) Close() {
 func (s *Step) String() string {
 	if s.Kind == All || s.Kind == AllDelegates || s.Kind == Any {
 		return fmt.Sprintf("a wait for %v", s.Kind)
+	}
+	if s.Kind == Tell && strings.HasSuffix(s.Name, "."+engine.WorkflowMethod) {
+		return fmt.Sprintf("the start %q", s.Unique)
 	}
 	return fmt.Sprintf("the %v %q", s.Kind, s.Unique)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/topics"
+	"github.com/pawl-go/pawl/internal/wording"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -130,7 +131,11 @@ func (l *life) parked(answerLost bool) error {
 		if o := in.Outcome; o != nil && o.Failure != nil && ((answerLost || o.Failure.Code == engine.CodeNotCleanedUp) && o.Failure.InDoubt() || o.Failure.Code == engine.CodeUnusedEvent) {
 			continue
 		}
-		return fmt.Errorf("%v.%s is parked, and needs an operator: %s", in.Request.Actor, in.Request.Method, in.Why)
+		parked := wording.Call(in.Request.Actor.Type, in.Request.Actor.ID, in.Request.Method)
+		if in.Request.Method == engine.UndoMethod {
+			parked = "the undo " + parked
+		}
+		return fmt.Errorf("%s is parked, and needs an operator: %s", parked, in.Why)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/lines"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // shownLines bounds a timeline; its end is shown.
@@ -167,6 +168,9 @@ func describe(m *lines.Message) string {
 	switch m.Op {
 	case "call", "tell", "start", "schedule", "delegate":
 		text := m.Op + "s " + call(&m.Target)
+		if m.Op == "tell" && isWorkflow(&m.Target) {
+			text = "starts " + call(&m.Target)
+		}
 		if m.After != nil {
 			text += " in " + span(m.After.Duration())
 		}
@@ -198,7 +202,7 @@ func describe(m *lines.Message) string {
 		if m.Cancels {
 			return fmt.Sprintf("leaves a cancel for %s/%s", m.To[0], m.To[1])
 		}
-		return fmt.Sprintf("offers %q to %s/%s: %s", m.Name, m.To[0], m.To[1], brief(m.Value))
+		return fmt.Sprintf("offers the event %q to %s/%s: %s", m.Name, m.To[0], m.To[1], brief(m.Value))
 	case "answer":
 		return "answers with " + brief(m.Value)
 	case "end":
@@ -227,12 +231,7 @@ func ending(m *lines.Message) string {
 	return strings.Join(parts, "; ")
 }
 
-func name(t *lines.Target) string {
-	if isWorkflow(t) {
-		return t.To[0] + "/" + t.To[1]
-	}
-	return t.To[0] + "/" + t.To[1] + "." + t.Method
-}
+func name(t *lines.Target) string { return wording.Call(t.To[0], t.To[1], t.Method) }
 
 func call(t *lines.Target) string { return name(t) + "(" + brief(t.Input) + ")" }
 

@@ -76,6 +76,8 @@ func (s *story) sentByWorkflow(a *attempt, m *lines.Message) (repeated bool) {
 		return s.addNew(m.Run, fmt.Sprintf("begins the sleep %q %s", m.Name, endOfSleep(m)), m.Where)
 	case "wait":
 		return s.addNew(m.Run, a.describeWait(m), m.Where)
+	case "ask":
+		return s.addNew(m.Run, fmt.Sprintf("asks for the event %q", m.Name), m.Where)
 	case "delegate":
 		a.names[strconv.Itoa(a.delegates)] = m.Name
 		a.delegates++

@@ -98,7 +98,7 @@ class UndoFunctionTest {
   @Test
   void aRefusedUndoIsParkedAndHoldsUpNoOther() {
     var parked = assertThrows(AssertionError.class, () -> play(13, 0, "lock a, charge 13, lock b, close b, unlock a, parked"));
-    assertTrue(parked.getMessage().contains("@undo is parked, and needs an operator"), parked.getMessage());
+    assertTrue(parked.getMessage().matches("(?s).*the undo \\S+ is parked, and needs an operator.*"), parked.getMessage());
   }
 
   @Test

@@ -73,7 +73,7 @@ With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 	f.IntVar(&o.Failures, "failures", 2, "with --explore: deaths in one run, at most")
 	f.IntVar(&o.Cancels, "cancels", 0, "with --explore: cancels in one run, at most")
 	f.IntVar(&o.LostAnswers, "lost-answers", 0, "with --explore: lost answers of actions in one run, at most")
-	f.BoolVar(&o.Rests, "rests", false, "with --explore: a method rests whenever its action waits")
+	f.BoolVar(&o.Rests, "rests", false, "with --explore: a method leaves memory whenever its action waits")
 	f.BoolVar(&relays, "relay", false, "with --explore: relay the outbox that PAWL_OUTBOX names")
 	f.IntVar(&o.Runs, "runs", 2000, "with --explore: runs, at most")
 	f.IntSliceVar(&o.Schedule, "schedule", nil, "with --explore: make only the run that a report names")

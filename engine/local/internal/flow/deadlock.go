@@ -4,6 +4,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // A deadlock is a cycle of requests of which each waits for the next. Edges run
@@ -73,7 +75,7 @@ func SpellCycle(cycle []*Pending) string {
 		b.WriteString(p.Request.Actor.String() + "." + p.Request.Method + " (" + p.Request.ID.String() + ") waits for ")
 	}
 	b.WriteString(cycle[0].Request.Actor.String() + "." + cycle[0].Request.Method)
-	return b.String()
+	return wording.Plain(b.String())
 }
 
 // Awaited yields the callees of p and the detached calls that it waits for. It calls between after each,

@@ -134,9 +134,9 @@ func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 			return nil, errors.New("one of its calls is parked, and may be resumed alone")
 		case call == nil:
 			reports = append(reports, unknownEffect(p.Request, x.parked, fmt.Sprintf(
-				"the call %v of %s was parked, and an operator has resumed or skipped it. Its caller is renewed, and makes the call again", x.parked, x.name)))
+				"the call %v of %s was parked, and an operator has resumed or skipped it. Its caller is resumed, and makes the call again", x.parked, x.name)))
 		case !call.awaitsOperator():
-			return nil, fmt.Errorf("an operator has resumed its call %v, which has not ended yet: a later retry or resume renews the delegate", x.parked)
+			return nil, fmt.Errorf("an operator has resumed its call %v, which has not ended yet: a later retry or resume lets the delegate go on", x.parked)
 		}
 	}
 	return reports, nil

@@ -50,7 +50,7 @@ func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins
 		return nil, nil, errors.New("it has failed in a method that continues after a wait, and would get the same answers")
 	}
 	if len(openUndos) > 0 && !old.IsRun() { // a method would wait on its actor, which the undo may need
-		return nil, nil, fmt.Errorf("its undo %v has not ended yet: a later retry or resume renews the delegate", openUndos[0])
+		return nil, nil, fmt.Errorf("its undo %v has not ended yet: a later retry or resume lets the delegate go on", openUndos[0])
 	}
 	if old.Step == 1 {
 		if old.Actor != r.Actor || old.Method != r.Method {

@@ -98,7 +98,7 @@ final class Run implements Runnable {
 
   @Override
   public String toString() {
-    return isWorkflow() ? type().name : type().name + "." + message.text("method");
+    return isWorkflow() || type().isUndoFunction ? type().name : type().name + "." + message.text("method");
   }
 
   @Override

@@ -2,6 +2,7 @@
 
 import functools
 
+from .method import UNDO
 from .run import Run, log
 
 _ORIGIN = "_pawl_origin"  # the attribute of an exception with its action's name, and the live exception if it is a copy
@@ -36,5 +37,5 @@ def log_exception(run: Run, error: BaseException, action: str = "") -> None:
         text = 'the action "%s" of %s has raised, in invocation %s'
         log.error(text, action, actor, invocation, exc_info=error, extra={"pawl": about | {"action": action}})
     else:
-        name = f"the workflow {actor}" if run.is_workflow else f"{actor}.{run.message['method']}"
+        name = f"the workflow {actor}" if run.is_workflow else f"{actor}.{run.message['method']}".removesuffix(f".{UNDO}")
         log.error("%s has raised, in invocation %s", name, invocation, exc_info=error, extra={"pawl": about})

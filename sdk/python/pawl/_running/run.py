@@ -15,7 +15,7 @@ from .._wire.messages import Message, dumps
 from .._wire.reading import messages_of
 from .._wire.transport import Writer, running_loop
 from .edition import Edition
-from .method import WORKFLOW, Method
+from .method import UNDO, WORKFLOW, Method
 from .misuse import log_once, misuse
 from .open_work import OpenWork
 from .replay import Replay
@@ -90,6 +90,8 @@ class Run:
 
     @property
     def name(self) -> str:
+        if self.message["method"] == UNDO:
+            return f"the undo {self.type_name}"
         return f"the workflow {self.type_name}" if self.is_workflow else f"{self.type_name}.{self.message['method']}"
 
     @property

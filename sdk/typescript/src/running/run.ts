@@ -5,7 +5,7 @@ import type { ErrorClass } from '../values/thrown.js'
 import { inEdition2 } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
 import { logOnce, type LogDetails } from '../wire/logging.js'
-import { workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
+import { undoMethod, workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
 import { misuse } from './misuse.js'
 import { Places } from './place.js'
 import { Replay } from './replay.js'
@@ -135,6 +135,7 @@ export abstract class Run {
   }
 
   get name(): string {
+    if (this.message.method === undoMethod) return `the undo ${this.type.name}`
     return this.inWorkflow ? `the workflow ${this.type.name}` : `${this.type.name}.${this.message.method}`
   }
 

@@ -26,8 +26,8 @@ function change({ key, entry, old, value, removed }) {
 
 function Detail({ of: e }) {
   if (e.keys) return e.keys.slice(0, 6).map(change)
-  if (e.to_type) return `then ${e.to_type}/${e.to_actor} ${e.to_method}`
-  const words = [e.name, e.why ?? e.error?.message, e.form, e.ran_ns && 'ran ' + nanoseconds(e.ran_ns), e.types && 'hosts ' + e.types.join(', '), e.epoch]
+  if (e.to_type) return `then ${e.to_type}/${e.to_actor} ${methodName(e.to_method)}`
+  const words = [e.name, e.why ?? e.error?.message, !e.method?.startsWith('@') && e.form, e.ran_ns && 'ran ' + nanoseconds(e.ran_ns), e.types && 'hosts ' + e.types.join(', '), e.epoch]
   return words.filter(Boolean).join(', ')
 }
 

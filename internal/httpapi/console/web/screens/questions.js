@@ -22,7 +22,7 @@ export function answer(q) {
 export const Offers = ({ of, named }) => of?.length > 0 && html`
   <section>
     <h2>Unused offers</h2>
-    ${named && html`<p class="second">Each is an answer that waits for a question of its name.</p>`}
+    ${named && html`<p class="second">Each is an event that is stored until a question of its name receives it.</p>`}
     ${of.map(o => html`<div class="item">
       <span><span class="medium name">${o.name === '@cancel' ? 'a cancel' : o.name}</span> ${named && html`<${ActorLink} of=${o} />`}</span>
       <span class="second right">${duration(now() - time(o.made))} ago</span>
