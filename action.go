@@ -47,16 +47,16 @@ import (
 // action runs again with a new key. No error is a refusal once ctx has ended, as it does in an errgroup: Act then gives up.
 //
 // After any other error, such as a plain 503, f runs again with the same key. After ten tries, or the Attempts of a [Backoff], the
-// invocation is parked with its undos, and its code never sees that error. In edition 1 such an error is a refusal ([Edition]).
+// invocation is parked with its undos, and its code never sees that error.
 //
 // The action is in doubt once a try has ended without an answer, or an attempt that may have begun
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
-// [Retry], and [OutcomeUnknown] is true for the error. In edition 2 errors.Is and errors.As do not find that refusal.
+// [Retry], and [OutcomeUnknown] is true for the error. errors.Is and errors.As do not find that refusal.
 //
 // A long action calls [SaveProgress], so that its next try need not begin anew.
 //
 // A [Workflow] waits for the next try on disk, and a method in memory. While more than 1,000 actions
-// of a process wait, a method rests if its next try is more than a minute away, or its type has
+// of a process wait, a method leaves memory if its next try is more than a minute away, or its type has
 // [ActionsOnly]: Act returns [ErrEnded], nothing that the method then does counts, and it runs again
 // when the wait is over. It stays if that would repeat a call or a write, or if ctx has a deadline.
 //

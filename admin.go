@@ -107,14 +107,14 @@ func (a *Admin) Resume(ctx context.Context, id string) error {
 // Acceptance is a decision for [Admin.ResumeAccepting].
 type Acceptance string
 
-// With both decisions the run goes on without the recorded effects that its code no longer reaches.
+// With both decisions the run goes on without the recorded effects that its code no longer reaches, and operators get a report of each.
 const (
 	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
 	AcceptNew      Acceptance = "new"      // such a step runs as a new step
 )
 
 // ResumeAccepting is [Admin.Resume] for the run of a workflow that is parked because its replay differs from its record. The
-// decision holds for all differences of the next replay.
+// decision covers the differences that the run's error names. Any other difference parks the run again.
 func (a *Admin) ResumeAccepting(ctx context.Context, id string, accept Acceptance) error {
 	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error {
 		return op.ResumeAccepting(ctx, id, engine.Acceptance(accept))

@@ -42,7 +42,7 @@ func (e *MisfitError) Error() string {
 //
 // Check reads all state of the types. Of each cell and method it decodes the first 1,000
 // different values, and those of a further shape. Ignore lists the types ("Cart"), cells, methods
-// and steps ("Order.note") that were changed on purpose. Check logs a note for each workflow that has the unsafe defaults of edition 1 ([Edition]).
+// and steps ("Order.note") that were changed on purpose.
 func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	types, err := a.reg.types()
 	if err != nil {

@@ -7,7 +7,7 @@ import "github.com/pawl-go/pawl/internal/dispatch"
 //
 //	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
 //
-// Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator. Edition 1 may go on, with a report.
+// Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator.
 type Declaration uint8
 
 // The declarations.

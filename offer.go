@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// Offer gives an answer that waits for its question, as a webhook needs: it may come before the question, or twice.
+// Offer sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
 //
 //	err := pawl.Offer(ctx, invoice, "paid/"+event.Charge, event, pawl.Key(event.ID))
 //

@@ -28,7 +28,6 @@ import (
 // An action that has saved progress has had an effect. So a refusal leaves it in doubt, with its undo, its key and its progress.
 //
 // After a cancel or a time-out of the try, SaveProgress records the value and returns an error, so that the loop around it ends.
-// In edition 1 it returns nil ([Edition]).
 func SaveProgress(ctx context.Context, progress any) error {
 	return saveProgress(ctx, "SaveProgress", progress, false)
 }
@@ -39,7 +38,7 @@ func CommitProgress(ctx context.Context, progress any) error {
 }
 
 // SavedProgress returns the value that the action has saved last with [SaveProgress], or else the zero value. If the
-// value does not fit T, or in edition 2 would lose a member, the invocation is parked.
+// value does not fit T, or would lose a member, the invocation is parked.
 func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 	a, err := runningAction(ctx, "SavedProgress")
 	if err != nil {

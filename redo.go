@@ -12,7 +12,7 @@ type RedoPlan = engine.RedoPlan
 // RedoChoices decide on the steps of a redo that have no [Declaration]: see [Admin.PlanRedoWith].
 type RedoChoices = engine.RedoChoices
 
-// PlanRedoWith is [Admin.PlanRedo] with the names of steps that keep their results, and of steps that run again without a report.
+// PlanRedoWith is [Admin.PlanRedo] with the names of steps that keep their results, and of steps that run again.
 // Pass the plan to [Admin.Redo].
 func (a *Admin) PlanRedoWith(ctx context.Context, id, from string, choices RedoChoices) (*RedoPlan, error) {
 	return a.PlanRedo(engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: choices}), id, from)
@@ -29,8 +29,8 @@ func (a *Admin) PlanRedo(ctx context.Context, id, from string) (plan *RedoPlan, 
 
 // Redo lets the run of a workflow repeat its steps from the step with a name on. The run may wait, be parked or have ended,
 // unless it was canceled. Earlier results stay, but if the end of the run has undone an earlier step, the redo begins there. The effects of
-// the later steps are first undone. Those without an undo follow their [Declaration]. For the others Redo needs a plan from [Admin.PlanRedoWith], and
-// edition 1 repeats and reports them. An action that may have happened keeps its key.
+// the later steps are first undone. Those without an undo follow their [Declaration]. If a step has neither, Redo needs your choice
+// for it, in a plan from [Admin.PlanRedoWith]. An action that may have happened keeps its key.
 //
 // If from is empty, the run is replayed on the present code, and goes on where it is. With a plan from [Admin.PlanRedo], Redo
 // returns an error unless it would do just that. The plan may be nil.

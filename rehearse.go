@@ -28,7 +28,7 @@ type Verdict struct {
 	// Forecast is "goes_on", "new_step", "differs", "parks", "fails", "stalls" or "unknown".
 	Forecast string
 	Parked   bool     // the runs are parked, and would do this after a resume
-	Added    []string // the new steps that they would run before their frontier
+	Added    []string // the new steps that they would run late, at places that they have passed
 	Step     string   // the step that differs, or else the last step before an error; empty if the runs go on
 	Reason   string
 	Count    int
@@ -46,7 +46,7 @@ type RehearseOptions struct {
 	Ignore []string
 }
 
-// Rehearse replays runs on the registered workflows up to their frontier, as [App.Check] does, and returns the verdicts. The
+// Rehearse replays runs on the registered workflows, each as far as it has got, as [App.Check] does, and returns the verdicts. The
 // functions and their hooks run, and get the recorded results. No action begins, nothing is sent, and no run changes.
 func (a *App) Rehearse(ctx context.Context, o RehearseOptions) (*Rehearsal, error) {
 	found, err := a.rehearse(ctx, o)

@@ -23,7 +23,7 @@ type UndoOption struct {
 // recorded before the action or call begins, and stays with the invocation over tail calls,
 // questions and restarts. If the invocation ends with an error, each of its undos is sent once,
 // the last one first. That includes an operator's cancel or skip. A panic parks the invocation
-// and sends nothing ([Edition]). An undo is dropped if the invocation ends with a value, if its own call ends with an
+// and sends nothing. An undo is dropped if the invocation ends with a value, if its own call ends with an
 // error, or if its own action is refused and no earlier try may have happened.
 //
 // An undo is also sent, at once, if the invocation goes on without the effect: for a delegate that succeeds after [OnAny]

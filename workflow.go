@@ -30,8 +30,8 @@ import (
 // A run goes to disk for a wait of more than two minutes (the variable PAWL_SUSPEND_AFTER): its function ends in the wait, and
 // runs its deferred functions. When the wait is over, the function runs again from its top, and gets the recorded results in
 // the recorded order. So it must touch the outside only in actions ([ActOn]), use [Now], [Random] and [UUID], start goroutines
-// with [Branches], and keep no state but its local variables. Its calls, also read-only ones, and its tells happen once,
-// and a tell is sent at once. A name may come again, so loops and branches need no names of their own.
+// with [Branches], and keep no state but its local variables. A replay repeats no call, not even a read-only one, and no tell.
+// A tell is sent immediately. A name may come again, so loops and branches need no names of their own.
 //
 // A wait for a sleep or a question refuses a context with a deadline: use [Within]. A workflow cannot [Call] another workflow:
 // use [Workflow.Delegate].
@@ -63,7 +63,8 @@ var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
 // error in [Future.Err]. In a method the start is a tell, which is sent with the method's outcome. The options are
 // [Within], [After] and [At].
 //
-// A run that fails is parked as a tell is, unless its error has a code ([RegisterError]) or its undos were sent.
+// If the function returns an error, Pawl sends the run's undos, and the run has failed. Register each error with which you end a run on
+// purpose ([RegisterError]): after any other error a run that has no undos is parked, so that an operator sees the error.
 func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...TellOption) *Future[Out] {
 	r, err := prepare(ctx, w.Ref(id), w.Run)
 	if err == nil {

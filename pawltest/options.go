@@ -79,6 +79,6 @@ func Config(cfg pawl.Config) Option { return optionFunc(func(c *config) { c.app 
 // field.
 func KeepInstances() Option { return optionFunc(func(c *config) { c.keep = true }) }
 
-// Rests lets a method rest whenever its action waits for a try or a permit, as it does in
+// Rests lets a method leave memory whenever its action waits for a try or a limit, as it does in
 // production while more than 1,000 actions wait. The method then runs again: see [pawl.Act].
 func Rests() Option { return optionFunc(func(c *config) { c.rests = true }) }

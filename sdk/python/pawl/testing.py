@@ -56,7 +56,7 @@ def explore(
     cancels: cancels in one run, at most. They are for the invocations that the scenario begins with `start`.
     lost_answers: lost answers in one run, at most: an action has happened, and its try ends as by a time-out. Each is
         also explored with a refusal of the next try, so accept an error for which `outcome_unknown` is true.
-    rests: a method rests whenever its action waits, as one of a class with `actions_only` may. A workflow always does.
+    rests: a method leaves memory whenever its action waits, as one of a class with `actions_only` may. A workflow always does.
     runs: runs, at most. Those with fewer deaths come first.
     schedule: repeats the one run that a report names.
     outbox: the URL of a PostgreSQL for tests, or a connection of Django. The rows that a run commits to its outbox are

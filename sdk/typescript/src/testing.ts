@@ -22,7 +22,7 @@ export interface ExploreOptions {
    * refusal of the next try, so accept an error for which `outcomeUnknown` is true. Default: 0.
    */
   lostAnswers?: number
-  /** Every method rests whenever its action waits, as only those of a class with `actionsOnly` may in production. A workflow always goes to disk at each wait. */
+  /** Every method leaves memory whenever its action waits, as only those of a class with `actionsOnly` may in production. A workflow always goes to disk at each wait. */
   rests?: boolean
   /** Runs, at most. Those with fewer deaths come first. Default: 2,000. */
   runs?: number

@@ -4,7 +4,7 @@ package pawl;
  * Says what becomes of a step without an undo when a {@link Workflow} goes back over it: in a redo, when a parent retries its child,
  * and when a run goes on after a {@link Pawl#cleanUp}. It is an option of actions, and of {@link Target#declared}.
  *
- * <p>Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator. Edition 1 may go on, with a report.
+ * <p>Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator.
  */
 public enum Declaration implements ActOption {
   /** The step has no effect, like a query. A redo repeats it. A retry keeps its result. */

@@ -54,7 +54,7 @@ public final class Exploration {
     return this;
   }
 
-  /** Lets every method rest whenever its action waits. A workflow goes to disk at each wait without this option. */
+  /** Lets every method leave memory whenever its action waits. A workflow goes to disk at each wait without this option. */
   public Exploration rests() {
     flags.add("--rests");
     return this;

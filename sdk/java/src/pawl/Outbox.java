@@ -16,7 +16,7 @@ public final class Outbox {
 
   /**
    * Tells a method if, and only if, the open transaction of this connection commits. It inserts a row, and needs no engine. A
-   * connection in auto-commit mode is refused. For a target of edition 1 it is only logged, except in an exploration.
+   * connection in auto-commit mode is refused.
    */
   public static void tell(Connection tx, Target<?, ?> target) throws SQLException {
     add(tx, Row.of(target));

@@ -107,7 +107,7 @@ public final class Pawl {
   }
 
   /**
-   * Replays the open and parked runs of these workflows up to their frontier. No action begins, and no run changes. Sample bounds
+   * Replays the open and parked runs of these workflows as far as they have got. No action begins, and no run changes. Sample bounds
    * the open runs of each workflow, and likewise the parked ones; 0 is for all. Ignore is as for check.
    */
   public static Rehearsal rehearse(Actor.Factory factory, Collection<Class<? extends Actor>> classes, int sample, String... ignore) {
@@ -167,15 +167,12 @@ public final class Pawl {
    * the process dies in between, the code runs again with the same key. The undo is sent if the invocation ends with an
    * error. Each try waits for the limit. Both may be null.
    *
-   * <p>A {@link Failure} is a result too, and drops the undo. After an error of the network or a {@link Retry}, the code
+   * <p>A {@link Failure} is a refusal: it is recorded and thrown, and drops the undo. After an error of the network or a {@link Retry}, the code
    * runs again. So it does after any other exception, and the tenth parks the invocation. A Failure or a Retry means the same as the
    * cause of a future's exception. A try whose thread is interrupted, other than by a cancel, has failed whatever it returns, and runs again.
    *
    * <p>A Failure after a try that may have happened keeps the undo and the key, and arrives as a RuntimeException that is no Failure: see
    * {@link #outcomeUnknown}. A result that does not fit its type parks the invocation.
-   *
-   * <p>In {@link Edition} 1 any other exception is passed on, and its outcome is unknown. A checked one that the method does not declare is
-   * wrapped in a CompletionException. A workflow records it; unless that is {@link Checked}, it arrives as the cause of a Failure with an empty code.
    */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, Limit limit) {
     return Actions.perform(name, Codec.of(result), code, undo, limit);
@@ -198,8 +195,7 @@ public final class Pawl {
    * In an action: records how far it has come, as data of at most 64 KiB. Its next try has the same key, and gets the value from
    * {@link #savedProgress}. It waits for nothing, so a crash can lose the newest values: see {@link #commitProgress}.
    *
-   * <p>After a cancel, a time-out of the try or a lost connection it sends the value, and then throws, so that the loop around it ends. In
-   * {@link Edition} 1 it does not throw.
+   * <p>After a cancel, a time-out of the try or a lost connection it sends the value, and then throws, so that the loop around it ends.
    *
    * <p>An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
    */
@@ -212,7 +208,7 @@ public final class Pawl {
     ActionTry.save("commitProgress", progress, true);
   }
 
-  /** In an action: returns the progress that its earlier tries have saved last. If the value does not fit the type, the invocation is parked. */
+  /** In an action: returns the progress that its earlier tries have saved last. If the value does not fit the type or would lose a member, the invocation is parked. */
   public static <T> Optional<T> savedProgress(Class<T> type) {
     return ActionTry.saved(Codec.of(type));
   }
@@ -248,9 +244,7 @@ public final class Pawl {
   /**
    * Is {@link #act} with an input, which must be data: {@code actOn("charge", Receipt.class, bank::charge, order)}. A {@link
    * Workflow} finds the recorded result by name and input, so it never takes the result for another order. Operators see the input.
-   *
-   * <p>In {@link Edition} 1 an exception of the code arrives with its own class, also a checked one. A workflow gets a copy, the same in each
-   * replay, with the message, the causes, and the fields that are data. The undo may be null.
+   * The undo may be null.
    */
   public static <I, T, X extends Exception> T actOn(String name, Class<T> result, ActionOn<I, T, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     return Actions.performOn(name, Codec.of(result), code, input, undo, options);

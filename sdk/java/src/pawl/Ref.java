@@ -124,7 +124,8 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   /**
-   * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice. The offers to one actor and
+   * Sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
+   * The offers to one actor and
    * name are used in order, each once, by the oldest question that a step waits for. Of those with one key the first counts; the
    * key may be null. Offers and keys last 7 days, or while their run is open. In a method, an offer is sent with the outcome.
    */

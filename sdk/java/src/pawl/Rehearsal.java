@@ -17,7 +17,7 @@ public record Rehearsal(String summary, List<String> misfits, List<Verdict> verd
    * @param workflow its name
    * @param forecast goes_on, new_step, differs, parks, fails, stalls or unknown
    * @param parked whether the runs are parked, and would do this after a resume
-   * @param added the new steps that they would run before their frontier
+   * @param added the new steps that they would run late, at places that they have passed
    * @param step the step that differs, or else the last step before an error
    * @param reason the kind of the difference
    * @param count the number of the runs

@@ -123,7 +123,7 @@ public final class Runs {
     return new Runs(workflow, filter, labels, new Message().with(choices).with("keep", List.of(steps)));
   }
 
-  /** Names undeclared steps that run again there without a report, and questions that are asked again. */
+  /** Names undeclared steps that run again there, and questions that are asked again. */
   public Runs repeating(String... steps) {
     return new Runs(workflow, filter, labels, new Message().with(choices).with("repeat", List.of(steps)));
   }

@@ -30,7 +30,7 @@ public abstract class UndoFunction<I, R> extends Actor {
   protected UndoFunction() {}
 
   /**
-   * Takes a step back, as an action: the code is tried again after an error of the network, and after a {@link Failure} the undo is parked.
+   * Takes a step back, as an action: the code is tried again as in {@link Pawl#act}. After a {@link Failure} or its last try, the undo is parked.
    *
    * @param key the idempotency key of the step
    * @param result null if the step is in doubt, so cancel the key where the provider allows that

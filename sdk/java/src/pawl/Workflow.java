@@ -28,8 +28,8 @@ import java.util.Objects;
  * <p>For a wait of over two minutes (PAWL_SUSPEND_AFTER), a run goes to disk. Its waits then throw an {@link Error}, which passes {@code catch
  * (Exception e)}. Finally blocks run, but cannot use Pawl. When the wait is over, the function runs again from its top, on a new
  * object, and finds the results of all that it has done. So it must take the same steps with the same inputs: use the network
- * only in actions, and take the time and random values from {@link Pawl#now}, {@link Pawl#random} and {@link Pawl#uuid}. Its calls and
- * tells happen once, and a tell is sent at once.
+ * only in actions, and take the time and random values from {@link Pawl#now}, {@link Pawl#random} and {@link Pawl#uuid}. A replay
+ * repeats no call and no tell, and a tell is sent immediately.
  *
  * <p>A step is found by its name and its input ({@link Pawl#actOn}), so loops and branches need no names of their own.
  * A run has at most 10,000 steps: an endless loop continues with a tail call to itself.

@@ -31,7 +31,7 @@ class Verdict:
     workflow: str
     forecast: Literal["goes_on", "new_step", "differs", "parks", "fails", "stalls", "unknown"]
     parked: bool  # the runs are parked, and would do this after a resume
-    added: list[str]  # the new steps that they would run before their frontier
+    added: list[str]  # the new steps that they would run late, at places that they have passed
     step: str  # the step that differs, or else the last step before an error
     reason: str
     count: int
@@ -55,7 +55,7 @@ def rehearse(
     file: "str | os.PathLike[str] | None" = None,
     ignore: Sequence[str] = (),
 ) -> Rehearsal:
-    """Replays the open and parked runs of these workflows up to their frontier. No action begins, and no run changes.
+    """Replays the open and parked runs of these workflows as far as they have got. No action begins, and no run changes.
 
     sample: at most so many open runs of each workflow, and as many parked ones. Default: all.
     file: one from `pawl invocations save`. Only its run is replayed, and the application's engine is not used.

@@ -11,7 +11,7 @@ class Declaration(enum.Enum):
 
     Write `act_on("lock", take, door, REPEAT_STEP)`.
     It counts in a redo, when a parent retries its child, and when a run goes on after a `clean_up`. Without a declaration
-    Pawl cannot know whether the step has to happen again, and asks an operator. Edition 1 may go on, with a report.
+    Pawl cannot know whether the step has to happen again, and asks an operator.
     """
 
     READ_STEP = "read"

@@ -57,14 +57,14 @@ def act(name: str, code: Callable[[str], R], *options: Option, undo: Undo | None
 def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
     """Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead.
 
-    If the process dies in between, the code runs again with the same key. In an async method act is awaited, and
-    edition 2 runs a plain function in a thread. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
+    If the process dies in between, the code runs again with the same key. In an async method act is awaited, and a plain
+    function runs in a thread. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
 
-    A Failure is a result too. After an error of the network or Retry, the code runs again. After any other exception
-    edition 2 runs it ten times in all, and then parks the invocation; edition 1 passes the exception on, and the undo
-    stays. The options are an undo, a `backoff`, a `Declaration`, and up to four limits, for which each try waits.
+    A Failure is a refusal: it says that nothing has happened, and is recorded and raised. After an error of the network
+    or Retry, the code runs again. It also does after any other exception, and the tenth of those parks the invocation.
+    The options are an undo, a `backoff`, a `Declaration`, and up to four limits, for which each try waits.
 
-    After a try that may have happened, a Failure keeps the undo and the key, and in edition 2 act raises an error of
+    After a try that may have happened, a Failure keeps the undo and the key, and act raises an error of
     another class: see `outcome_unknown`. A result that does not fit its type parks the invocation.
 
     A cancel raises CancelledError in async code; plain code asks `cancelled()`. A value that the code still returns
@@ -74,7 +74,7 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     or if the task that awaits act is cancelled, the running try is stopped in the same way, and records no value.
 
     The first argument, `self`, ties the action to the method that holds this actor, also on another thread or behind a
-    shared queue. A workflow has none. In edition 1 a method may leave it out, and the action then goes by the context.
+    shared queue. A workflow has none.
     """
     if not isinstance(name, Actor):
         _check_needs_no_actor()

@@ -59,7 +59,7 @@ def save_progress(progress: object) -> None:
     An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and
     its progress.
 
-    In edition 2 it raises CancelledError after a cancel, a time-out of the try or a lost connection. It sends the value
+    It raises CancelledError after a cancel, a time-out of the try or a lost connection. It sends the value
     first, since that may be the id of a paid job.
     """
     run, message = _saving("save_progress", progress)
@@ -83,7 +83,7 @@ def commit_progress(progress: object) -> Done:
 def saved_progress(of: type[T]) -> T | None:
     """In an action: returns the progress that its earlier tries have saved last, or None.
 
-    If the value does not fit the type, or in edition 2 would lose a member, the invocation is parked.
+    If the value does not fit the type, or would lose a member, the invocation is parked.
     """
     saved = _running_try("saved_progress")[2].saved
     decoder = at("the type of the progress", codec, of)

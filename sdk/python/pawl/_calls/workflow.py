@@ -94,7 +94,7 @@ class Workflow(Generic[P, R]):
     ) -> RedoPlan:
         """Returns what `redo` would do, and changes nothing.
 
-        `keep` names undeclared steps that keep their results, and `repeat` those that run again without a report. Pass
+        `keep` names undeclared steps that keep their results, and `repeat` those that run again. Pass
         the plan to `redo` for these choices to count.
         """
         return block(
@@ -180,15 +180,14 @@ def workflow(
     their recorded order. So it must use the network only in actions, take times and random values from `now`, `random`
     and `uuid`, and keep its state in local variables.
 
-    In edition 2 a run is parked, with nothing undone, at an unexpected exception and if a replay differs from the record.
+    A run is parked, with nothing undone, at an unexpected exception and if a replay differs from the record.
     `@retried` and `@limited` work as on a method.
 
     name: that of the workflow in the engine. Default: that of the function.
     keep: the time for which an ended run keeps its id and its result. Default: 7 days.
     was: the former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and
         the result that it has recorded. If the names have ids, end both with *: `{"collect/*": "charge/*"}`.
-    checked, park_on_panic: deprecated, since `edition(2)` includes both. In edition 1, checked parks a run in those two
-        cases, and park_on_panic is as for an actor.
+    checked, park_on_panic: deprecated, since `edition(2)` includes both.
 
     A process that only starts the workflow declares it with the body `...`, and does not serve it.
     """

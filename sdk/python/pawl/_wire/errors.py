@@ -55,7 +55,7 @@ del _classes["Expired"], _classes["RejectedEvents"]  # the names are free for th
 
 
 class InDoubt(Exception):
-    """In edition 2, the error of an action that may have happened. Unlike a Failure, it allows no fallback."""
+    """The error of an action that may have happened. Unlike a Failure, it allows no fallback."""
 
     code = ""
 
@@ -85,7 +85,7 @@ class Mismatch(TypeError):
 def outcome_unknown(e: BaseException) -> bool:
     """Tells whether the action or request that has failed with this exception may still have happened.
 
-    In edition 2 such an error of an action is no Failure, unless it is a PawlError: catch Exception, and then ask.
+    Such an error of an action is no Failure, unless it is a PawlError: catch Exception, and then ask.
     """
     return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
 

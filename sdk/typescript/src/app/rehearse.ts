@@ -18,7 +18,7 @@ export interface Verdict {
   forecast: 'goes_on' | 'new_step' | 'differs' | 'parks' | 'fails' | 'stalls' | 'unknown'
   /** The runs are parked, and would do this after a resume. */
   parked: boolean
-  /** The new steps that they would run before their frontier. */
+  /** The new steps that they would run late, at places that they have passed. */
   added: string[]
   /** The step that differs, or else the last step before an error. */
   step: string
@@ -50,7 +50,7 @@ export interface RehearseOptions {
   ignore?: string[]
 }
 
-/** Replays the open and parked runs of these workflows up to their frontier. No action begins, and no run changes. */
+/** Replays the open and parked runs of these workflows as far as they have got. No action begins, and no run changes. */
 export async function rehearse(workflows: Servable[], { sample = 0, file, ignore = [] }: RehearseOptions = {}): Promise<Rehearsal> {
   const request = { op: 'rehearse', sample: String(sample), ignore, file: file === undefined ? file : await readFile(file, 'utf8') }
   const ask = (own: Link): Promise<Rehearsal> => {

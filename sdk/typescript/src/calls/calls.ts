@@ -93,7 +93,7 @@ export function undoOf(run: Run, option?: Undo, bound = false): Target | undefin
 
 /** Makes a call once over all attempts of this method. A later attempt finds it by its name. */
 export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
-/** Gives an undo to a call of a workflow, which happens once without a name: `once(stock.take, 2, undo(stock.put, 2))`. */
+/** Gives an undo to a call that a workflow makes. A replay repeats no call, so the call needs no name: `once(stock.take, 2, undo(stock.put, 2))`. */
 export function once<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
 export function once(...args: unknown[]): Promise<unknown> {
   const run = running('once', ': elsewhere use start(method, input, { key })')

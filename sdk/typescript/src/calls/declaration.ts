@@ -6,7 +6,7 @@ import type { Run } from '../running/run.js'
  * An option of `act`, `actOn`, `once` and `delegate` for a step without an undo: `actOn('lock', take, door, repeatStep)`.
  *
  * It counts in a redo, when a parent retries its child, and when a run goes on after a `cleanUp`. Without a declaration
- * Pawl cannot know whether the step has to happen again, and asks an operator or reports the step.
+ * Pawl cannot know whether the step has to happen again, and asks an operator.
  */
 export class Declaration {
   /** An older engine may ignore a hint. */

@@ -39,9 +39,9 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  * Does something outside of Pawl, and records the result: a later attempt of the method gets that
  * result instead. If the process dies in between, the code runs again with the same key.
  *
- * A Failure is a result too, and so is an exception whose class the workflow lists in `errors`. After an error of the network or
- * `retry`, the code runs again. So it does after any other exception, and the tenth parks the invocation. In edition 1 such an
- * exception is passed on, and the undo stays.
+ * A Failure is a refusal: it says that nothing has happened, and is recorded and thrown. So is an exception whose class the workflow
+ * lists in `errors`. After an error of the network or `retry`, the code runs again. It also does after any other exception, and the
+ * tenth of those parks the invocation.
  * The options are an undo, a `backoff`, a `Declaration`, up to four limits, for which each try waits, and a Standard Schema of the result.
  * A result that does not fit the schema parks the invocation, also if an earlier release has recorded the result.
  *
@@ -58,7 +58,7 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  * There a workflow passes its run.
  */
 export function act<T>(owner: Owner, name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
-/** Makes an action of the workflow in whose async context it is called. Only edition 1 accepts this form in a method. */
+/** Makes an action of the workflow in whose async context it is called. A method must pass `this` first. */
 export function act<T>(name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
 export function act(...args: unknown[]): Promise<unknown> {
   return withOwner('act', args, begin)

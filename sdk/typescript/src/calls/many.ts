@@ -32,7 +32,7 @@ export function startOf(run: object, input: unknown): Target {
 }
 
 /**
- * Gives an answer that waits for its question, as a webhook needs: it may come early, or twice.
+ * Sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
  *
  * The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of those
  * with one key the first counts. Offers and keys last 7 days. In a method, an offer is sent with the outcome.

@@ -43,7 +43,7 @@ function send(message: Fields, run: Run): void {
  * `savedProgress`. It waits for nothing, so a crash can lose the newest values: see `commitProgress`.
  *
  * After a cancel, a time-out of the try or a lost connection it sends the value, and then throws the reason of `signal()`, so that the
- * loop around it ends. In edition 1 it does not throw.
+ * loop around it ends.
  *
  * An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
  */

@@ -7,7 +7,7 @@ import { operate } from './runs.js'
 export interface RedoChoices {
   /** The steps that keep their results, and the questions that keep their answers. */
   keep?: string[]
-  /** The steps that run again without a report, and the questions that are asked again. */
+  /** The steps that run again, and the questions that are asked again. */
   repeat?: string[]
 }
 

@@ -31,7 +31,7 @@ export class UndoFunction<I = any, O = any> {
  * name it in `undo` or `undoFinally`. The name is recorded, so later releases must keep it.
  *
  * A step in doubt has no result, so cancel the key where the provider allows that. The code runs as an action with the options here, a
- * `backoff` and limits: it is tried again after an error of the network, and after a Failure the undo is parked.
+ * `backoff` and limits: it is tried again as any action is. After a Failure or its last try, the undo is parked.
  *
  * A further option is a Standard Schema of the step's whole input. If that drops a member which another release has added, the
  * code does not run, and the undo waits for a release that fits.

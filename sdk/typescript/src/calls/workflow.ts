@@ -29,7 +29,7 @@ export interface WorkflowOptions {
   /**
    * The classes of the exceptions that are refusals of its actions, besides Failures, such as the card error of a payment client. The
    * function gets such an exception with its nearest listed class, its message, its causes and its fields that are data, the first time
-   * and in a replay. One with the status 408, 429 or 5xx is no refusal. In edition 1 the list only lets exceptions keep their classes.
+   * and in a replay. One with the status 408, 429 or 5xx is no refusal.
    */
   errors?: readonly ErrorClass[]
   /** How long an ended run keeps its id and its result. Default: 7 days. */
