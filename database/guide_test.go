@@ -46,3 +46,22 @@ func TestGuide(t *testing.T) {
 		})
 	}
 }
+
+// TestGuideToORMs runs the program for SQLAlchemy. Package sdk runs those for Drizzle and JPA, which are whole applications.
+func TestGuideToORMs(t *testing.T) {
+	t.Parallel()
+	s, examples := newDatabase(t, startPostgres(t)), filepath.Join(rig.Root(t), "examples")
+	schema, err := os.ReadFile(examples + "/nextjs/db/schema.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.exec(string(schema))
+	command, env := interpreter(t, "python", examples)
+	cmd := exec.CommandContext(t.Context(), command[0], examples+"/database/checkout.py")
+	cmd.Dir, cmd.Stderr = s.data, t.Output()
+	cmd.Env = append(cmd.Environ(), append(env, "DATABASE_URL="+s.url)...)
+	if got, err := cmd.Output(); err != nil || string(got) != "ann: paid\nbob: declined\n" {
+		t.Errorf("it ends with %v, and prints\n%s", err, got)
+	}
+	s.exec(`DO $$ BEGIN ASSERT ((SELECT count(*) FROM pawl_outbox), (SELECT count(*) FROM payment)) = (2, 1), 'the rows are wrong'; END $$`)
+}

@@ -66,6 +66,7 @@ func TestSnippets(t *testing.T) {
 	s.events()
 	s.actions()
 	s.controls()
+	s.documents()
 	s.actors()
 	if diff := cmp.Diff(string(must(os.ReadFile("output.txt"))), output.String()); diff != "" {
 		t.Error(diff)

@@ -55,6 +55,9 @@ var (
 // withTabs replaces the folds of each snippet, which are for GitHub, with a button and a block for each language.
 func withTabs(source []byte) []byte {
 	return snippet.ReplaceAllFunc(source, func(folds []byte) []byte {
+		if !language.Match(folds) { // it has only one language
+			return folds
+		}
 		tabs := []byte(`<div class="snippet">`)
 		for _, m := range language.FindAllSubmatch(folds, -1) {
 			tabs = fmt.Appendf(tabs, `<button data-language="%s">%[1]s</button>`, m[1])

@@ -9,9 +9,11 @@ from django.db.models import F
 
 from .models import Account, Payment, Product, Purchase, Sale
 
+# snippet: django-checkout
 pawl.edition(2)
 
 db = pawl.Database(connection)
+# end of snippet
 
 
 class Conflict(pawl.Failure): ...
@@ -42,6 +44,7 @@ class Show(pawl.Actor):
         return dict(self.seats)
 
 
+# snippet: django-checkout
 @pawl.workflow(name="Checkout")
 def checkout() -> None:
     """Reserves a product, and charges for it or puts it back. The id of a run is that of its purchase."""
@@ -57,6 +60,7 @@ def reserve(id: str) -> int:
     return Product.objects.get(purchase=id).cents
 
 
+# end of snippet
 def charge(id: str, cents: int) -> bool:
     """A refusal is the result, which commits with the key. An exception would be in doubt after a crash."""
     customer = Purchase.objects.get(id=id).account_id

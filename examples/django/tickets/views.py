@@ -32,9 +32,11 @@ def purchase(request, id):
     if request.method == "GET":
         return HttpResponse(get_object_or_404(Purchase, id=id).status)
     try:
+        # snippet: django-view
         with transaction.atomic():  # the checkout begins if, and only if, the purchase is committed
             Purchase.objects.create(id=id, account_id=request.GET.get("customer"), product_id=request.GET.get("product"))
             pawl.outbox(connection, checkout.ref(id))
+        # end of snippet
     except IntegrityError as e:
         raise Conflict("the customer or the product is unknown, or the id is taken") from e
     return HttpResponse(status=202)

@@ -10,6 +10,7 @@ public class Manual {
     Events.main();
     Actions.main();
     Controls.main();
+    Documents.main();
     Actors.main();
   }
 

@@ -3,8 +3,9 @@
 import of_actions
 import of_actors
 import of_controls
+import of_documents
 import of_events
 import of_workflows
 
-for part in of_workflows, of_events, of_actions, of_controls, of_actors:
+for part in of_workflows, of_events, of_actions, of_controls, of_documents, of_actors:
     part.main()

@@ -6,6 +6,7 @@ import { accounts, orm, payments, products, purchases } from '@/db'
 
 edition(2)
 
+// snippet: orm-checkout
 const db = database(orm)
 
 type Wish = { customer: string; product: string }
@@ -31,3 +32,4 @@ export const checkout = workflow('Checkout', async ({ customer, product }: Wish,
     })
   }
 })
+// end of snippet

@@ -19,7 +19,7 @@ var languages = []struct{ name, fence, files string }{
 }
 
 var (
-	shownSnippet = regexp.MustCompile(`(?ms)^<!-- snippet: ([\w-]+) -->\n.*?^<!-- end of snippet -->\n`)
+	shownSnippet = regexp.MustCompile(`(?ms)^<!-- snippet: ([\w-]+)( in [\w, ]+)? -->\n.*?^<!-- end of snippet -->\n`)
 	snippetMark  = regexp.MustCompile(`(?m)^[ \t]*(?://|#) (?:snippet: ([\w-]+)|end of snippet)\n`)
 )
 
@@ -54,7 +54,8 @@ func outdent(text string) string {
 }
 
 // The pages show each snippet in all languages, as the programs in examples have it. GitHub shows the first language and folds
-// the others, and the site shows the language that the reader has chosen.
+// the others, and the site shows the language that the reader has chosen. For a feature that some languages lack, the page names
+// the others.
 func TestSnippets(t *testing.T) {
 	var cut []map[string][]string
 	for _, l := range languages {
@@ -67,15 +68,23 @@ func TestSnippets(t *testing.T) {
 		}
 		text := read(t, page)
 		want := shownSnippet.ReplaceAllStringFunc(text, func(old string) string {
-			name := shownSnippet.FindStringSubmatch(old)[1]
+			m := shownSnippet.FindStringSubmatch(old)
+			name, only := m[1], m[2]
 			shown = append(shown, name)
-			snippet, open := "<!-- snippet: "+name+" -->\n", " open"
+			snippet, open := "<!-- snippet: "+name+only+" -->\n", " open"
 			for i, l := range languages {
-				if cut[i][name] == nil {
-					t.Errorf("%s shows the snippet %s, which is missing in %s", page, name, l.name)
+				wanted := only == "" || strings.Contains(only, l.name)
+				if has := cut[i][name] != nil; has != wanted {
+					t.Errorf("the snippet %s in %s: %s shows it: %t, and the examples have it: %t", name, l.name, page, wanted, has)
 				}
-				snippet += fmt.Sprintf("<details%s><summary>%s</summary>\n\n```%s\n%s\n```\n\n</details>\n", open, l.name, l.fence, strings.Join(cut[i][name], "\n\n"))
-				open = ""
+				block := fmt.Sprintf("```%s\n%s\n```\n", l.fence, strings.Join(cut[i][name], "\n\n"))
+				switch {
+				case only == " in "+l.name:
+					snippet += block
+				case wanted:
+					snippet += fmt.Sprintf("<details%s><summary>%s</summary>\n\n%s\n</details>\n", open, l.name, block)
+					open = ""
+				}
 			}
 			return snippet + "<!-- end of snippet -->\n"
 		})
@@ -89,9 +98,11 @@ func TestSnippets(t *testing.T) {
 			}
 		}
 	}
-	for name := range cut[0] {
-		if !slices.Contains(shown, name) {
-			t.Errorf("no page shows the snippet %s", name)
+	for _, snippets := range cut {
+		for name := range snippets {
+			if !slices.Contains(shown, name) {
+				t.Errorf("no page shows the snippet %s", name)
+			}
 		}
 	}
 }

@@ -10,10 +10,12 @@ export async function PUT(request: Request, { params }: RouteContext<'/purchases
   const query = new URL(request.url).searchParams
   const wish = { customer: query.get('customer') ?? '', product: query.get('product') ?? '' }
   try {
+    // snippet: orm-outbox
     await orm.transaction(async tx => {
       await outbox(tx, checkout.ref(id), wish)
       await tx.insert(purchases).values({ id, ...wish, status: 'placed' })
     })
+    // end of snippet
   } catch (e) {
     if (!(e instanceof DrizzleQueryError && e.cause instanceof DatabaseError && e.cause.constraint)) throw e
     return Response.json('the customer or the product is unknown, or the id is taken', { status: 409 })

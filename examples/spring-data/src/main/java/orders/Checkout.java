@@ -21,6 +21,8 @@ public class Checkout extends Workflow {
     this.accounts = accounts;
   }
 
+  // snippet: orm-checkout
+  // In a Workflow, with the bean Database and the repositories injected:
   public void run(Wish wish) {
     int cents = db.transact("reserve", Integer.class, tx -> {
       Product product = products.findLockedByName(wish.product());
@@ -42,6 +44,7 @@ public class Checkout extends Workflow {
       });
     }
   }
+  // end of snippet
 
   private void setStatus(String status) {
     purchases.findById(id()).orElseThrow().status = status;

@@ -22,6 +22,7 @@ class PurchaseController {
     this.purchases = purchases;
   }
 
+  // snippet: orm-outbox
   /** The checkout begins if, and only if, the purchase is committed. */
   @PutMapping
   @ResponseStatus(HttpStatus.ACCEPTED)
@@ -31,6 +32,7 @@ class PurchaseController {
     purchases.save(new Purchase(id, wish.customer(), wish.product()));
     Outbox.tell(db, ref(Checkout.class, id).target(Checkout::run, wish));
   }
+  // end of snippet
 
   @GetMapping
   ResponseEntity<String> status(@PathVariable String id) {
