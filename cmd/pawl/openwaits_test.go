@@ -18,7 +18,8 @@ func TestRunsShowNamesAFreshWait(t *testing.T) {
 		{engine.StatusRunning, "since 09:00:00 UTC", ""},
 		{engine.StatusDone, "the run has made no step for a minute", ""},
 	} {
-		run := &v1.Invocation{Status: engine.StatusRunning, At: []string{"packed"}, Why: c.why}
+		run := new(v1.Invocation)
+		run.Status, run.At, run.Why = engine.StatusRunning, []string{"packed"}, c.why
 		steps := &report.Timeline{Steps: []report.RunStep{{Name: "ship", Status: c.ship}, {Name: "packed", Status: engine.StatusWaiting}}}
 		if got := openWaits(run, steps); got != c.want {
 			t.Errorf("ship is %s, and the engine says %q: got %q; want %q", c.ship, c.why, got, c.want)
