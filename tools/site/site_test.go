@@ -164,6 +164,11 @@ func TestInBrowser(t *testing.T) {
 	p.Click(".snippet button", "Python")
 	p.Go("file://" + dir + "/docs/guides/limits.html")
 	p.Wait(`(text => text.includes("at_once=10") && !text.includes("atOnce"))(document.querySelector("main").innerText)`)
+	p.Click(".snippet button", "Go")
+	p.Go("file://" + dir + "/docs/guides/orms.html") // it has no Go
+	p.Wait(`(text => text.includes("database(orm)") && !text.includes("with_for_update"))(document.querySelector("main").innerText)`)
+	p.Go("file://" + dir + "/docs/guides/django.html")
+	p.Shows("main", "INSTALLED_APPS")
 	for _, page := range ours(t).pages {
 		if page.HasDiagram {
 			p.Go("file://" + dir + "/" + page.URL())
