@@ -10,25 +10,25 @@ from stand_ins import play
 # snippet: document
 class Document(pawl.Actor):
     current: str = ""  # the name of an object
-    reserved: list[str] = []  # the uploads that may still be committed
+    reserved: pawl.Map[str, bool]  # the uploads that may still be committed
 
     def reserve(self) -> str:
         name = str(uuid4())
-        self.reserved.append(name)
+        self.reserved[name] = True
         pawl.later("2h", self.expire, name)
         return name
 
     def commit(self, name: str) -> None:
         if name not in self.reserved:
             raise pawl.Failure("the upload has expired")
-        self.reserved.remove(name)
+        del self.reserved[name]
         if self.current:
             pawl.later("2h", discard.ref(self.current), self.current)
         self.current = name
 
     def expire(self, name: str) -> None:
         if name in self.reserved:
-            self.reserved.remove(name)
+            del self.reserved[name]
             pawl.tell(discard.ref(name), name)
 
 

@@ -37,5 +37,6 @@ def log_exception(run: Run, error: BaseException, action: str = "") -> None:
         text = 'the action "%s" of %s has raised, in invocation %s'
         log.error(text, action, actor, invocation, exc_info=error, extra={"pawl": about | {"action": action}})
     else:
-        name = f"the workflow {actor}" if run.is_workflow else f"{actor}.{run.message['method']}".removesuffix(f".{UNDO}")
+        method = f"{actor}.{run.message['method']}".removesuffix(f".{UNDO}")
+        name = f"the workflow {actor}" if run.is_workflow else method
         log.error("%s has raised, in invocation %s", name, invocation, exc_info=error, extra={"pawl": about})
