@@ -27,7 +27,7 @@ type MisfitError struct {
 
 // Error returns the misfits, one on each line.
 func (e *MisfitError) Error() string {
-	return "this build would not understand the recorded data:\n  " + strings.Join(e.Misfits, "\n  ")
+	return "this build does not fit the recorded data or the open runs:\n  " + strings.Join(e.Misfits, "\n  ")
 }
 
 // Check compares the registered types with the recorded data. Call it instead of [App.Start]

@@ -132,7 +132,13 @@ func listRuns(ctx context.Context, cl *client.Client, f client.Filter, most int)
 func addRun(l *cli.List, in *v1.Invocation) {
 	l.Head = []string{"RUN", "STATUS", "AT", "RELEASE", "AGE", "WHY, OR ITS RESULT"}
 	l.Add(*in, runName(in), statusColour(in.Status), runName(in), string(in.Status), cmp.Or(strings.Join(in.At, ", "), "-"), cmp.Or(in.Release, "-"),
-		cli.Ago(in.Created), cmp.Or(in.Why, cli.Brief(in.Value, 40)))
+		cli.Ago(in.Created), cmp.Or(withoutRemedies(in.Why), cli.Brief(in.Value, 40)))
+}
+
+// withoutRemedies shortens the message of a replay that differs, which would fill each row. The command show prints all of it.
+func withoutRemedies(why string) string {
+	cause, _, _ := strings.Cut(why, ". Deploy code that fits,")
+	return cause
 }
 
 // shownRun is a run with its timeline, for the JSON of pawl runs show.
@@ -191,7 +197,11 @@ func (c *commands) describeRun(in *v1.Invocation, t *report.Timeline) {
 	line("release", cli.Visible(in.Release))
 	line("started", cli.Moment(in.Created))
 	line("deadline", cli.Moment(in.Deadline))
-	line("ended", cli.Moment(in.Ended))
+	if in.Status == engine.StatusParked {
+		line("parked", cli.Moment(in.Ended))
+	} else {
+		line("ended", cli.Moment(in.Ended))
+	}
 	line("child of", in.DelegateOf)
 	line("id", in.ID)
 	line("input", pretty(in.Input))

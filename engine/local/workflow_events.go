@@ -161,7 +161,7 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 		}
 		w.Booked(&x.BookedOp)
 		w.Request(report, engine.ID{}, false)
-		s.e.again.Warn("a workflow has not received an event", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "report", report.ID.String())
+		s.e.again.Warn("an event is reported, since its run will not receive it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "report", report.ID.String())
 		return s.e.recordOp(w, func(at engine.Position) {
 			f.ApplyBooked(&x.BookedOp)
 			f.ApplyRequest(report, 0, engine.ID{}, false, at)

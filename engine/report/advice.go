@@ -60,7 +60,7 @@ func differing(step, fitting string) *Advice {
 		a.Cause += fmt.Sprintf(", first at %q", step)
 	}
 	if fitting != "" {
-		a.Text = fmt.Sprintf("Deploy the release %s again, or a correction that fits these steps.", fitting)
+		a.Text = fmt.Sprintf("Deploy a correction that fits these steps, or run the release %s beside the present one until the run has ended.", fitting)
 	}
 	a.Cause, a.Text = a.Cause+".", a.Text+" The run then goes on by itself."
 	return a

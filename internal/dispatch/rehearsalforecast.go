@@ -86,6 +86,12 @@ func (h *rehearsal) arrives(r *Run) {
 // ReasonRenamed is the Forecast.Reason of a run that would park at a renamed step.
 var ReasonRenamed = (&replay.Conflict{Reason: replay.Renamed}).Summary()
 
+// FormerNameOptions is for the advice on such a run.
+const FormerNameOptions = replay.FormerNameOptions
+
+// ReasonError is the Forecast.Reason of a run whose code fails. Forecast.Step is then the last step that the code has come to.
+const ReasonError = "the code ends with an error"
+
 // lacksResult is the forecast for code that cannot go on without the real result of an added step.
 var lacksResult = Forecast{Kind: NewStep, Reason: "the later steps are not rehearsed, since the code needs a real result"}
 
@@ -94,16 +100,15 @@ func (h *rehearsal) fails(r *Run, kind ForecastKind, f *engine.Failure) {
 	if f.Kind == engine.FailurePanic {
 		detail = strings.TrimSpace(detail + "\n" + string(f.Detail))
 	}
-	const reason = "the code ends with an error"
 	// With only an open wait ahead, edition 1 lets code that has replaced that wait by a step decide on an error. A clean-up is no such step.
 	replacesWait := !r.replay.Strict && !isBug(f) && slices.ContainsFunc(h.metSteps[h.metEarly:], func(s *replay.Step) bool { return !s.Entry().CleanUp })
 	if s := r.replay.Unreached(); s != nil && kind == Parks && h.forecast.Kind == "" && (r.replay.CatchingUp() || !replacesWait) {
-		h.misfit = &misfit{Forecast: Forecast{Kind: Parks, Step: h.lastOld.CommonName(), Reason: reason, Detail: detail}, failure: failedBefore(s, f)}
+		h.misfit = &misfit{Forecast: Forecast{Kind: Parks, Step: h.lastOld.CommonName(), Reason: ReasonError, Detail: detail}, failure: failedBefore(s, f)}
 	}
 	if h.placeholders > 0 {
 		h.decide(Forecast{Kind: Unknown, Step: r.replay.Last().CommonName(), Reason: "the code fails, possibly since a new step has only an empty result here", Detail: detail})
 	}
-	h.decide(Forecast{Kind: kind, Step: r.replay.Last().CommonName(), Reason: reason, Detail: detail})
+	h.decide(Forecast{Kind: kind, Step: r.replay.Last().CommonName(), Reason: ReasonError, Detail: detail})
 }
 
 // readsEngine decides for code that reads something for which a run has no record.

@@ -84,7 +84,8 @@ var errOfLastTry = &engine.Failure{Message: "the history of the invocation has t
 func (a *Action) park(cause *engine.Failure) error {
 	attempt, c := a.attempt, a.attempt.c
 	f := &engine.Failure{Causes: []*engine.Failure{cause}, Message: fmt.Sprintf("the action %q has failed in try %d, and may have happened: %s. "+
-		"Remove the cause and resume, which tries again with the same key. If this error says that nothing has happened, declare it as a refusal",
+		"Remove the cause and resume, which tries again with the same key. "+
+		"If this error proves that the action had no effect, make it a refusal: a Failure, or in Go a registered error",
 		a.name, a.tries, cause.Text())}
 	c.log.Warn("an action has had its last try", "actor", attempt.req.Actor, "invocation", attempt.req.ID, LogParkingError, f.Message)
 	c.mu.Lock()

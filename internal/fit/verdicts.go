@@ -146,6 +146,9 @@ func (v *Verdict) clause() string {
 	if v.Reason != "" {
 		text += ": " + v.Reason
 	}
+	if v.Reason == dispatch.ReasonError && v.Step != "" {
+		text += " at or after that step"
+	}
 	return human.Count(v.Count) + " " + text
 }
 
@@ -154,12 +157,13 @@ func (v *Verdict) misfit(names []string) string {
 	if detail, _, _ := strings.Cut(v.Detail, "\n"); detail != "" {
 		example += ": " + detail
 	}
-	advice := "If you mean that, ignore " + quoted(names)
+	ignore := "pass " + quoted(names) + " to the check as a name to ignore"
+	advice := "If you mean that, " + ignore
 	if dispatch.ForecastKind(v.Forecast) == dispatch.Parks {
-		advice = "Keep the old code for these runs with Patched. To deploy and let them park, ignore " + quoted(names)
+		advice = "Keep the old code for these runs under a patch. To deploy and let them park, " + ignore
 	}
 	if v.Reason == dispatch.ReasonRenamed {
-		advice = "If the step is only renamed, declare its former name. " + advice
+		advice = "If the step is only renamed, declare its former name: " + dispatch.FormerNameOptions + ". " + advice
 	}
 	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), human.Visible(example, ""), advice)
 }

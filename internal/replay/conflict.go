@@ -96,30 +96,41 @@ func (c *Conflict) Summary() string {
 
 // Error says what differs, and what to do.
 func (c *Conflict) Error() string {
-	remedy := "or resume it with --accept recorded to go on as the code is"
+	remedy := "or resume the run with --accept recorded to go on as the code is"
 	switch c.Reason {
 	case InputDiffers:
-		remedy = "or resume it with --accept recorded to use the recorded result, or with --accept new to run the step again " +
+		remedy = "or resume the run with --accept recorded to use the recorded result, or with --accept new to run the step again " +
 			"without undoing it. If the recorded input was wrong, redo the run from this step"
 	case PromptDiffers:
-		remedy = "or resume it with --accept recorded to pair the runs with the records in their order, or with --accept new to run the agents again"
+		remedy = "or resume the run with --accept recorded to pair the runs with the records in their order, or with --accept new to run the agents again"
 	case UndoDiffers:
-		remedy = "or resume it with --accept recorded to keep the result, and to take the undo of the present code"
+		remedy = "or resume the run with --accept recorded to keep the result, and to take the undo of the present code"
 	case SubjectDiffers:
 		remedy = "or redo the run from this question to ask again, or resume it with --accept recorded to let the answer count for the new subject"
 	case MayBeReplaced:
-		remedy = "or resume it with --accept new to run the new step as well. If a patch leads to the new step, --accept recorded takes the way without that patch"
+		remedy = "or resume the run with --accept new to run the new step as well. If a patch leads to the new step, --accept recorded takes the way without that patch"
 	case LosesMember:
-		remedy = "or resume it with --accept recorded to go on without the member. If the field is only renamed, let it keep its name in JSON"
+		remedy = "or resume the run with --accept recorded to go on without the member. If the field is only renamed, let it keep its name in JSON"
 	case OwnerUnknown:
-		remedy = "or resume it with --accept new to run the last of them. " + c.Advice()
+		remedy = "or resume the run with --accept new to run the last of them. " + c.Advice()
 	case Renamed:
-		remedy = "or resume it with --accept new to run the new step as well. If the step is only renamed, declare its former name. " +
-			"If it is added, and the code needs its result, put it under Patched. " +
-			"The id of a callee belongs to the name, and must be the same in each replay"
+		remedy = c.renamedRemedy()
 	}
-	return fmt.Sprintf("the replay differs from the run's record: %s. Correct the code and resume the run, %s", c.Difference(), remedy)
+	return fmt.Sprintf("the replay differs from the run's record: %s. Deploy code that fits, %s", c.Difference(), remedy)
 }
+
+// renamedRemedy names the safe remedies first, since the third repeats an effect.
+func (c *Conflict) renamedRemedy() string {
+	text := "in one of two ways. If the step is only renamed, declare its former name: " + FormerNameOptions + ". " +
+		"If the step is added, and the code needs its result, put it under a patch. "
+	if k := c.Step.Kind; k == Call || k == Delegate || k == Tell {
+		text += "The id of the receiver is a part of this step's name, and must be the same in each replay. "
+	}
+	return text + "A resume with --accept new runs the new step, and so repeats the effect of a renamed step"
+}
+
+// FormerNameOptions says how a workflow declares the former name of a step.
+const FormerNameOptions = "FormerStep in Go and Java, or the option `was` in TypeScript and Python"
 
 // Advice says how code avoids a conflict with which a run has gone on.
 func (c *Conflict) Advice() string {

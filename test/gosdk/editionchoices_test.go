@@ -250,7 +250,7 @@ func TestTheAdviceNamesTheReleaseThatFits(t *testing.T) {
 		askConsole(w, viewer, "/v1/invocations/"+run.ID(), &shown)
 		askConsole(w, viewer, "/v1/workflows", &all)
 		for _, a := range []*report.Advice{shown.Advice, all.Items[0].Causes[0].Advice} {
-			if a == nil || a.Act != report.Deploy || !strings.Contains(a.Text, "the release v1 again") {
+			if a == nil || a.Act != report.Deploy || !strings.Contains(a.Text, "the release v1 beside") {
 				w.Errorf("the advice is %+v", a)
 			}
 		}

@@ -137,7 +137,7 @@ func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
 		After: &engine.After{Name: o.Name, Failure: &engine.Failure{
 			Code: engine.CodeUnusedEvent, Invocation: run.String(), Actor: o.Actor.String(), Method: engine.WorkflowMethod,
-			Message: fmt.Sprintf("%s was not received: %s. Its value is the input of this report. Deal with the event by hand, and then skip the report", event, why),
+			Message: fmt.Sprintf("%s was not received: %s. Its value is the input of this report. Deal with the event by hand, and then skip the report with pawl invocations skip", event, why),
 		}},
 	}
 }

@@ -151,7 +151,7 @@ func newReport(of, undo *engine.Request, key engine.ID, effect, why string) *eng
 	r := &engine.Request{Frame: engine.Frame{Actor: of.Actor}, Step: 1, Method: of.Method, Labels: of.Labels, Undo: &engine.Undo{Of: key, When: engine.UndoNone}}
 	advice := "It has no undo: if the effect is not wanted, take it back by hand. Then skip this report"
 	if undo != nil {
-		r, advice = SentAs(undo, engine.UndoHeld), "Resume this report to send its undo, or skip it to keep the effect"
+		r, advice = SentAs(undo, engine.UndoHeld), "Resume this report to send its undo, or skip it to keep the effect: pawl invocations resume, or skip"
 	}
 	r.ID = reportID(of, key)
 	r.After = &engine.After{Failure: &engine.Failure{

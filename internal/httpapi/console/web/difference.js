@@ -37,7 +37,7 @@ function Side({ title, text, member, part }) {
 export const Advice = ({ of }) => of && html`<p class="advice">${plain(of.cause)} <b>${of.text}</b></p>`
 
 /** Leaves out the sentences of an error that name flags of the command line. The Advice takes their place. */
-const withoutFlags = text => text.replace(/\. (?:Correct the code and resume|Deploy a release with that patch|Resume the run with --).*?(?=\. (?:New steps|Changed steps|Steps that|The run is canceled)|$)/s, '')
+const withoutFlags = text => text.replace(/\. (?:Correct the code and resume|Deploy code that fits,|Deploy a release with that patch|Resume the run with --).*?(?=\. (?:New steps|Changed steps|Steps that|The run is canceled)|$)/s, '')
 
 /** Shows the text of an error, or else the difference that it describes. */
 export function Trouble({ text, stack }) {

@@ -17,4 +17,4 @@ class Command(BaseCommand):  # type: ignore[misc]
 
     def handle(self, *args: object, **options: Any) -> None:
         if findings := check(*served(), ignore=options["ignore"]):
-            raise CommandError("\n  ".join(["this build would not understand the recorded data:", *findings]))
+            raise CommandError("\n  ".join(["this build does not fit the recorded data or the open runs:", *findings]))
