@@ -164,16 +164,14 @@ func (r *request) describe(err error) error {
 	return withoutRunMethod(r.run(), e)
 }
 
-// withoutRunMethod returns an error about a run without the reserved method in its place. The code of a workflow, whose run is
+// withoutRunMethod returns an error about a run without the reserved method in its text. The code of a workflow, whose run is
 // not nil, gets the error unchanged: an open run may have recorded the text as the input of a step, which each replay compares.
 func withoutRunMethod(run *dispatch.Run, err error) error {
 	e, ok := err.(*Error) //nolint:errorlint // only the outermost is ours to change
 	if !ok || run != nil || e.Method != engine.WorkflowMethod {
 		return err
 	}
-	plain := *e
-	plain.Method = ""
-	return &plain
+	return engine.OmitMethod(e)
 }
 
 // resultOf decodes an outcome into the result or the error of a method.

@@ -93,6 +93,15 @@ type Error struct {
 	Actor      string // Type/ID
 	Method     string
 	Err        error // the detail or cause
+
+	omitsMethod bool
+}
+
+// OmitMethod returns a copy of an error whose text does not name the method.
+func OmitMethod(e *Error) *Error {
+	short := *e
+	short.omitsMethod = true
+	return &short
 }
 
 // Error returns "pawl: code: cause (Type/ID.Method, invocation ID)". The text has one prefix,
@@ -104,7 +113,7 @@ func (e *Error) Error() string {
 	}
 	var place []string
 	switch {
-	case e.Actor != "" && e.Method != "":
+	case e.Actor != "" && e.Method != "" && !e.omitsMethod:
 		place = append(place, e.Actor+"."+e.Method)
 	case e.Actor != "":
 		place = append(place, e.Actor)
