@@ -522,8 +522,11 @@ func ExampleStart() {
 func ExampleCall() {
 	a, b, stop := examplePair()
 	defer stop()
+	over := make(chan struct{})
+	defer close(over)
 	_, err := mesh.Spawn(a, "slow", func(c *mesh.Context, _ string) error {
 		<-c.Done() // the caller's deadline travelled with the call
+		<-over     // a return without a reply would give the caller another error
 		return nil
 	})
 	if err != nil {

@@ -280,7 +280,9 @@ func TestHintsAreLost(t *testing.T) {
 func TestHoldForSinks(t *testing.T) {
 	c := newCluster(t, 3, func(cfg *replica.Config) {
 		fast(cfg)
-		cfg.Queues[0].Queue.Retain.Entries = 20
+		if cfg.Self != 3 { // that host keeps what it has got until the test has read it
+			cfg.Queues[0].Queue.Retain.Entries = 20
+		}
 		cfg.Queues[0].HoldForSinks = true
 	})
 	c.openAll()
