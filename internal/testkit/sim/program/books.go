@@ -272,7 +272,8 @@ func (c *checker) checkBooks() {
 		}
 	}
 	for debt, list := range standing {
-		if n := len(slices.DeleteFunc(slices.Clone(list), func(x *charge) bool { return c.reported[x.key] || x.isChosen() })); n > 1 && !c.isGuessed(list[0]) {
+		isKnown := func(x *charge) bool { return c.reported[x.key] || x.isChosen() || c.isChosenCall(x.by[0]) }
+		if n := len(slices.DeleteFunc(slices.Clone(list), isKnown)); n > 1 && !c.isGuessed(list[0]) {
 			c.wrong("rule 2: %d charges stand for the debt %s, and none is reported", n, debt)
 		}
 		for i, x := range list {

@@ -61,6 +61,16 @@ func (c *charge) action() string {
 // isChosen reports whether an operator has chosen to repeat a charge, from a plan that named it.
 func (c *charge) isChosen() bool { return slices.Contains(c.by[0].repeats, c.action()) }
 
+// isChosenCall reports whether an operator has chosen to repeat a call, or a call above it, from a plan that named that call.
+func (c *checker) isChosenCall(v *invocation) bool {
+	for ; v != nil && v.origin != nil; v = v.origin {
+		if v.once != 0 && slices.Contains(v.origin.repeats, c.actorOf(v.script).String()+"."+c.p.methodOf(v.script)) {
+			return true
+		}
+	}
+	return false
+}
+
 // checkAsked checks that a run of edition 2 has not made a charge a second time, unless an operator has chosen that. A report is no excuse.
 func (c *checker) checkAsked(x *charge, earlier []*charge) {
 	isSame := func(y *charge) bool { return y.by[0] == x.by[0] && y.action() == x.action() }

@@ -128,6 +128,9 @@ func (a *asking) ended(c *component, o *engine.Outcome, err error) bool {
 		return true
 	}
 	if e, ok := errors.AsType[*engine.Error](err); ok && e.Code == engine.ErrOutcomeUnknown && a.id == "" && a.Verb != Tell {
+		if w.exempt(reusedID, e.Invocation, w.p.Lapses && w.p.inWorkflow(a.Script)) {
+			return false
+		}
 		a.id = e.Invocation
 	}
 	// Without an id it may have left or not; a key makes asking again safe.

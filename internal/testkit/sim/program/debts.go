@@ -62,7 +62,7 @@ func (c *checker) checkWrites() {
 	writers := map[string][]string{}
 	for _, key := range slices.Sorted(maps.Keys(c.stamps)) {
 		id, step, _ := strings.Cut(key, "/")
-		if v := c.invocations[id]; v != nil && v.once != 0 && c.done[id] && !c.isSettled(v) {
+		if v := c.invocations[id]; v != nil && v.once != 0 && c.done[id] && !c.isSettled(v) && !c.isChosenCall(v) {
 			debt := fmt.Sprintf("step %s of %s", step, v.name)
 			writers[debt] = append(writers[debt], id)
 		}

@@ -11,10 +11,11 @@ func TestLapses(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runAll(t, *programs/15, func(seed uint64) *program.Program {
-		return program.WithLapses(program.WithFinallys(withEverything(program.RandomWorkflows(seed))))
-	}, program.Record)
-	c.requireLapses(t)
+	runAll(t, *programs/15, randomLapses, program.Record).requireLapses(t)
+}
+
+func randomLapses(seed uint64) *program.Program {
+	return program.WithLapses(program.WithFinallys(withEverything(program.RandomWorkflows(seed))))
 }
 
 // requireLapses fails the test if the bank has compared no keys.
