@@ -5,6 +5,9 @@ package sdk
 // silentClose wants no line on the console at a close that cuts a run off. The engine's warning goes there, and not to its standard error.
 const silentClose = "neither going to disk nor a close runs a handler or logs, and the memory of the run is freed"
 
+// wordingOfTimeline wants the words `asks "paid"` for the wait for an event.
+const wordingOfTimeline = "the timeline has each step once, and no hint for a loop"
+
 // releases lists the released commits for TestReleases, with the reason for each test that is left out.
 var releases = []release{
 	{commit: "aaaa089", goTests: ".", converted: []string{"inv.Status != status", "string(inv.Status) != status"}, leftOut: map[string][]string{
@@ -50,7 +53,7 @@ var releases = []release{
 			"TestCancelOfASuspendedRun", // it wants no report of an action without an undo that a cancel cuts off
 		},
 		// It wants that refusal too, and that a mistake behind a step fails the run and sends its undos. Such a run is parked.
-		"typescript": {"mistakes get an error that says what to write", silentClose},
+		"typescript": {"mistakes get an error that says what to write", silentClose, wordingOfTimeline},
 		"python": {
 			"test_mistakes_in_a_run_say_what_to_write", // it wants a refusal of two open sleeps with one name
 		},
@@ -62,7 +65,7 @@ var releases = []release{
 	{commit: "ae02bb2f", goTests: "test/gosdk", leftOut: map[string][]string{
 		"typescript": {
 			"a class that is not listed is lost the first time too, with a warning", // it wants the code of a library's error to be lost
-			silentClose,
+			silentClose, wordingOfTimeline,
 		},
 		"python": {"test_a_patch_is_only_for_the_future"}, // it wants two places that ask for one patch to disagree
 		"go": {
@@ -74,6 +77,10 @@ var releases = []release{
 		},
 	}},
 	{commit: "e06e65ad", goTests: "test/gosdk", leftOut: map[string][]string{
-		"typescript": {silentClose},
+		"go": {"TestCheckRehearses"}, // the wording of the check's advice
+		// The tests of a refused undo want "@undo" in the text of an error.
+		"typescript": {silentClose, wordingOfTimeline, "a refused undo is parked, and holds up no other"},
+		"python":     {"test_a_refused_undo_is_parked"},
+		"java":       {"aRefusedUndoIsParkedAndHoldsUpNoOther"},
 	}},
 }

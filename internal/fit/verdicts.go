@@ -146,9 +146,6 @@ func (v *Verdict) clause() string {
 	if v.Reason != "" {
 		text += ": " + v.Reason
 	}
-	if v.Reason == dispatch.ReasonError && v.Step != "" {
-		text += " at or after that step"
-	}
 	return human.Count(v.Count) + " " + text
 }
 
@@ -161,6 +158,9 @@ func (v *Verdict) misfit(names []string) string {
 	advice := "If you mean that, " + ignore
 	if dispatch.ForecastKind(v.Forecast) == dispatch.Parks {
 		advice = "Keep the old code for these runs under a patch. To deploy and let them park, " + ignore
+	}
+	if v.Reason == dispatch.ReasonError && v.Step != "" {
+		advice = "The error may lie in the code behind that step. " + advice
 	}
 	if v.Reason == dispatch.ReasonRenamed {
 		advice = "If the step is only renamed, declare its former name: " + dispatch.FormerNameOptions + ". " + advice

@@ -106,7 +106,7 @@ func (c *Conflict) Error() string {
 	case UndoDiffers:
 		remedy = "or resume the run with --accept recorded to keep the result, and to take the undo of the present code"
 	case SubjectDiffers:
-		remedy = "or redo the run from this question to ask again, or resume it with --accept recorded to let the answer count for the new subject"
+		remedy = "or redo the run from this question to ask again, or resume the run with --accept recorded to let the answer count for the new subject"
 	case MayBeReplaced:
 		remedy = "or resume the run with --accept new to run the new step as well. If a patch leads to the new step, --accept recorded takes the way without that patch"
 	case LosesMember:
@@ -124,7 +124,7 @@ func (c *Conflict) renamedRemedy() string {
 	text := "in one of two ways. If the step is only renamed, declare its former name: " + FormerNameOptions + ". " +
 		"If the step is added, and the code needs its result, put it under a patch. "
 	if k := c.Step.Kind; k == Call || k == Delegate || k == Tell {
-		text += "The id of the receiver is a part of this step's name, and must be the same in each replay. "
+		text += "The id of a callee is a part of this step's name, and must be the same in each replay. "
 	}
 	return text + "A resume with --accept new runs the new step, and so repeats the effect of a renamed step"
 }

@@ -81,8 +81,8 @@ func TestRehearsal(t *testing.T) {
 		"a renamed step":          {old: "mail nap", next: "audit nap", want: `would park at "mail": the code has a step with another name in its place`},
 		"a removed step":          {old: "a nap", next: "nap", want: `would park at "pay": the code no longer reaches it`},
 		"an early end":            {old: "a mail nap", next: "a", want: `would park at "mail": the code no longer reaches it`},
-		"a renamed field":         {old: "cents nap", next: "amount nap", want: `would park at "quote": the code ends with an error at or after that step`},
-		"an error":                {old: "a nap", next: "a fail", want: `would park at "pay": the code ends with an error at or after that step`},
+		"a renamed field":         {old: "cents nap", next: "amount nap", want: `would park at "quote": the code ends with an error`},
+		"an error":                {old: "a nap", next: "a fail", want: `would park at "pay": the code ends with an error`},
 		"a panic":                 {old: "a nap", next: "panic", want: "would park before the first step: the code ends with an error"},
 		"code that hangs":         {old: "a nap", next: "a hang", want: `would stall at "pay": the code has made no step for 30s`},
 		"a read without a record": {old: "a nap", next: "a list nap", want: `cannot be followed at "pay": the code reads data that are not in the run's record`},
@@ -136,8 +136,8 @@ func TestCheckRehearses(t *testing.T) {
 
 func TestRehearsalOfACorrection(t *testing.T) {
 	for name, c := range map[string]struct{ bad, corrected, again string }{
-		"a panic":   {"a panic", "a b", `would park at "pay" after a resume: the code ends with an error at or after that step`},
-		"an error":  {"a fail", "a b", `would fail at "pay" after a resume: the code ends with an error at or after that step`},
+		"a panic":   {"a panic", "a b", `would park at "pay" after a resume: the code ends with an error`},
+		"an error":  {"a fail", "a b", `would fail at "pay" after a resume: the code ends with an error`},
 		"a refusal": {"a 13", "a 12", "would go on after a resume"}, // a resume repeats the call
 	} {
 		t.Run(name, func(t *testing.T) {

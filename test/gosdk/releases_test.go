@@ -185,7 +185,7 @@ func TestARunMeetsARelease(t *testing.T) {
 		"and moved":                        {old: "m:y a:x ?go", next: "b:x m:y ?go", parked: `the action "a" has happened`, world: "y x"},
 		"behind a step that is read":       {old: "a:x ?go", next: "screen b:x ?go", parked: `"a" has happened`, world: "x screen"},
 		"a child is renamed":               {old: "child:c ?go", next: "child:d ?go", parked: `the new step "d"`, world: "child"},
-		"the id of a callee changes":       {old: "debit:1 ?go", next: "debit:2 ?go", parked: "The id of the receiver", world: "debit"},
+		"the id of a callee changes":       {old: "debit:1 ?go", next: "debit:2 ?go", parked: "The id of a callee", world: "debit"},
 		"a former name is declared":        {old: "a:x ?go a:y", next: "b:x ?go b:y", opts: []pawl.TypeOption{pawl.FormerStep("a", "b")}, world: "x y"},
 		"for names with ids":               {old: "a1:x ?go", next: "b1:x ?go", opts: []pawl.TypeOption{pawl.FormerStep("a*", "b*")}, world: "x"},
 		"a method is renamed":              {old: "debit:1 ?go", next: "withdraw:1 ?go", world: "debit"},
