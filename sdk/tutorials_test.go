@@ -79,7 +79,7 @@ func newReader(p *project, replacements ...string) *reader {
 var (
 	job      = regexp.MustCompile(`^(.*\D(\d{4,5})\b.*) & (\w+)=\$!$`) // its command, its port and its variable
 	kill     = regexp.MustCompile(`^kill (-9 )?\$(\w+); wait \$\w+$`)
-	onlyRead = regexp.MustCompile(`^(grep|pawl runs (ls|show)) `)
+	onlyRead = regexp.MustCompile(`^(grep|pawl runs (ls|show))\b`)
 )
 
 func (r *reader) follow(language string) {
