@@ -142,6 +142,9 @@ func (i *instance) add(cell, line string) { i.dirty[cell] = i.get(cell) + line +
 
 // Invoke implements dispatch.Instance: it runs the script that the payload names.
 func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
+	if isOfOrders(i.id.Type) {
+		return i.c.life.w.runOfOrders(try)
+	}
 	if try.Rehearsed() {
 		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.build}.Invoke(try, m, arg)
 	}

@@ -53,6 +53,9 @@ func (w *world) check() error {
 	if err := c.checkDesks(); err != nil {
 		return err
 	}
+	if err := c.checkOrders(); err != nil {
+		return err
+	}
 	c.checkCauses()
 	if w.p.Bank || w.p.Shards > 0 {
 		var err error

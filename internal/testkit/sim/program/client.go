@@ -46,6 +46,9 @@ func (a *asking) ask() bool {
 	if a.Verb == Visit {
 		return a.visit()
 	}
+	if a.Verb == Shop {
+		return a.shop()
+	}
 	if a.After > 0 && !a.w.delay(a.After) {
 		return false
 	}

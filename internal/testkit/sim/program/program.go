@@ -49,6 +49,8 @@
 // With [WithReplies] and [WithDesks] that also holds for batches and for runs that follow each other, and every request gets one reply.
 // Those runs meet releases and repairs in [RandomDeskLives], and have twins in [RandomDeskTwin].
 //
+// With [WithOrders] runs make requests to other runs, as steps and inside actions. Each request ends, and no undo overtakes its effect.
+//
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in both editions,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // [WithEdition] gives any program edition 2, in which the bank also answers with plain errors.

@@ -60,6 +60,9 @@ type rehearsed struct {
 
 // Invoke implements dispatch.Instance.
 func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) dispatch.Result {
+	if isOfOrders(i.id.Type) {
+		return i.real.runOfOrders(try)
+	}
 	if isOfDesks(i.id.Type) {
 		return i.real.runDesk(try, i.build)
 	}

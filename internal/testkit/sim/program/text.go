@@ -19,6 +19,10 @@ func (p *Program) String() string {
 	for i, calls := range p.Clients {
 		fmt.Fprintf(&b, "client %d\n", i+1)
 		for _, c := range calls {
+			if c.Verb == Shop {
+				b.WriteString("  starts, cancels and repairs orders\n")
+				continue
+			}
 			if c.Verb == Visit {
 				b.WriteString("  visits the desks\n")
 				continue

@@ -46,6 +46,8 @@ type Result struct {
 
 	HeldResults int // counts the results that desks have got from runs which the engine has forgotten otherwise
 
+	RequestEnds map[string]bool // has "reply" and the code of each error with which a request of an order has ended
+
 	Rehearsed int // counts the replays of rehearsals
 
 	Met     map[Change]int // counts the runs that have come to a build with each edit from another build
@@ -66,6 +68,8 @@ type world struct {
 	resends int // counts the requests of runs that the plans of redos have shown as repeated
 
 	deskRedos int // counts the redos of desks that an operator has begun
+
+	warehouse warehouse
 
 	journals journals
 	events   events

@@ -1,0 +1,159 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// An order is a workflow that pays, asks the run of a stock to reserve its item, and ships. This file has its code, stocks.go that of
+// the stocks, shoppers.go their clients and their operator, and warehouse.go the world and its checks.
+
+const (
+	orderType = "Order"
+	stockType = "Stock"
+	clerkType = "Clerk" // has the undos of the orders
+)
+
+// The names of the steps of an order, and of its requests.
+const (
+	stepPay     = "pay"
+	stepReserve = "reserve"
+	stepPack    = "pack"
+	stepShip    = "ship"
+)
+
+// isOfOrders reports whether a type is that of the orders, of their stocks or of their undos.
+func isOfOrders(actorType string) bool {
+	return actorType == orderType || actorType == stockType || actorType == clerkType
+}
+
+// runOfOrders is the code of these types.
+func (w *world) runOfOrders(try *dispatch.Attempt) dispatch.Result {
+	input := string(try.Request().Payload)
+	if try.Self().Type == clerkType {
+		w.revoke(try.ID().String(), input, try.Self().ID)
+		return dispatch.Result{}
+	}
+	seed, _ := strconv.ParseUint(input, 10, 64)
+	t := &trader{desk: desk{Rand: rand.New(rand.NewPCG(seed, 0x02de)), w: w, try: try, seed: seed}}
+	if try.Self().Type == stockType {
+		return t.stock()
+	}
+	return t.resultOf(t.order())
+}
+
+// trader is an attempt of an order or of a stock.
+type trader struct{ desk }
+
+// resultOf returns the end of an attempt whose code has met a failure, or an error of the runtime. Both may be nil.
+func (t *trader) resultOf(f *engine.Failure, err error) dispatch.Result {
+	switch {
+	case engine.CodeOf(err) == engine.ErrCanceled:
+		return dispatch.Result{Failure: engine.FailureOf(err)}
+	case err != nil:
+		res := again(-1)
+		res.Retry.Unasked = true
+		return res
+	case f != nil:
+		return dispatch.Result{Failure: &engine.Failure{Code: refusalCode, Message: f.Text()}}
+	}
+	return dispatch.Result{}
+}
+
+func (t *trader) order() (*engine.Failure, error) {
+	id := t.try.Self().ID
+	request, inAction, hasBug, packs, ships := t.request(), t.IntN(2) == 0, t.IntN(5) == 0, t.seconds(4), t.IntN(5) > 0
+	if err := t.effect(t.try, stepPay, t.undoOf(stepPay), func(key string) { t.w.grant(key, stepPay, id) }); err != nil {
+		return nil, err
+	}
+	reserve := t.reserveInAction
+	if !inAction {
+		reserve = t.reserveAsStep
+	}
+	reply, err := reserve(request)
+	if err != nil {
+		return nil, err
+	}
+	if t.w.noteReply(id, reply); reply.Failure != nil || string(reply.Value) == soldOut {
+		return cmp.Or(reply.Failure, &engine.Failure{Message: soldOut}), nil
+	}
+	if t.meetBug(hasBug); !ships {
+		return &engine.Failure{Message: "no carrier"}, nil
+	}
+	if err := t.sleep(stepPack, packs); err != nil {
+		return nil, err
+	}
+	return nil, t.effect(t.try, stepShip, nil, func(string) {})
+}
+
+// request draws the request of an order. In edition 2 some have the wrong shape, and some a name that the stocks refuse.
+func (t *trader) request() dispatch.Offer {
+	o := dispatch.Offer{
+		Offer:  engine.Offer{Actor: stockOf(t.IntN(4) / 3), Name: stepReserve, Value: strconv.AppendQuote(nil, t.try.Self().ID)},
+		Starts: true, StartsNext: true, Input: fmt.Append(nil, t.Uint32()),
+	}
+	if t.IntN(6) == 0 && t.try.Edition() >= engine.Edition2 {
+		o.Value = []byte("[]")
+	}
+	return o
+}
+
+func (t *trader) undoOf(step string) *dispatch.Call {
+	return &dispatch.Call{To: engine.Actor{Type: clerkType, ID: t.try.Self().ID}, Method: "run", Payload: []byte(step)}
+}
+
+// meetBug panics if the run has a bug here, until an operator has resumed the run or a client has canceled it.
+func (t *trader) meetBug(hasBug bool) {
+	if hasBug && t.try.Canceled() == nil && !t.try.Rehearsed() && !t.w.isCorrected(t.try.Self(), t.seed) {
+		panic(scripted("the bug of " + t.try.Self().String()))
+	}
+}
+
+// effect runs an action that always succeeds.
+func (t *trader) effect(ctx context.Context, name string, undo *dispatch.Call, code func(key string)) error {
+	action, err := t.try.NewAction(name, []byte(name), undo)
+	if err != nil {
+		return err
+	}
+	if undo == nil {
+		action.Declared = dispatch.CallbackStep
+	}
+	if err := action.Begin(ctx); err != nil || action.Kept != nil {
+		return err
+	}
+	defer action.Close()
+	code(action.Key())
+	return action.End(&engine.Outcome{})
+}
+
+func (t *trader) reserveAsStep(request dispatch.Offer) (*engine.Outcome, error) {
+	return t.reserveInAction(request)
+}
+
+// reserveInAction makes the request inside an action, which passes its error on.
+func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error) {
+	action, err := t.try.NewAction(stepReserve, request.Value, t.undoOf(stepReserve))
+	if err != nil {
+		return nil, err
+	}
+	if err := action.Begin(t.try); err != nil || action.Kept != nil {
+		return action.Kept, err
+	}
+	defer action.Close()
+	ctx, cancel := context.WithCancel(t.try)
+	defer cancel()
+	action.OnCancel(cancel)
+	request.Key = action.Key()
+	reply, err := t.try.Component().Request(ctx, request)
+	if err != nil {
+		return nil, cmp.Or(action.Interrupted(), err)
+	}
+	reply = new(*reply)
+	return reply, action.End(reply)
+}
