@@ -185,6 +185,9 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		}
 		// Many clients report the end of their context with an error of their own, which looks like a refusal.
 		wait, open := undecidedBy(err, &a.backoff)
+		if a.MetParkedRun() && !open && passesOnParked(err) {
+			wait, open = -1, true
+		}
 		if !open && err != nil && ctx.Err() == nil && a.isUnexpected(err) {
 			if stop := a.Unexpected(ctx, &a.backoff, failureOf(err)); stop != nil {
 				return a.giveUp(ctx, stop)
@@ -276,6 +279,12 @@ func undecidedBy(err error, b *dispatch.Backoff) (wait time.Duration, open bool)
 		return -1, true
 	}
 	return -1, selects(b, err) || slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
+}
+
+// passesOnParked reports whether the code of an action has returned the error of a parked run without a decision of its own.
+func passesOnParked(err error) bool {
+	_, final := errors.AsType[*finalError](err)
+	return errors.Is(err, ErrParked) && !final
 }
 
 // isUnexpected reports whether edition 2 takes an error for no refusal, since nothing declares it as one.

@@ -93,8 +93,8 @@ const (
 	// ErrAnswered (answered) is chosen when a question has another answer already. The first
 	// one counts.
 	ErrAnswered = engine.ErrAnswered
-	// ErrNoReply (no_reply) is chosen when a run has received a [Request], and has ended without a reply. The result of the run
-	// may show whether the run has acted on the request.
+	// ErrNoReply (no_reply) is chosen when a run has received a [Request], and has ended or made a tail call without a reply. The result
+	// of the run may show whether the run has acted on the request.
 	ErrNoReply = engine.ErrNoReply
 	// ErrOtherGroup (other_group) is chosen when an application has shards, and a method's call, tail call, delegate or undo is for
 	// an actor whose id has another prefix. Give both ids one prefix, as in acme:17, or use a start, a tell or an offer.

@@ -27,7 +27,7 @@ import (
 // whatever its value; the others are no error. Offers and their keys last 7 days (the engine's parameter offers). [Admin.Offers] lists the
 // unused ones.
 //
-// An offer to a [Workflow] lasts while the run is open. If the run ends without receiving it, or has ended, operators get a
+// An offer to a [Workflow] and its key last while the run is open. If the run ends without receiving the offer, or has ended, operators get a
 // report with the code unused_event, and no later run takes the offer.
 //
 // Outside of methods, Offer returns when the offer is committed, or [ErrOverloaded] while [Limits] Pending offers are

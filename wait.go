@@ -83,6 +83,8 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 			r.Value, r.Err = qs[i].decodeBatch(dispatch.From(ctx).Run(), qs[i], answers[i].Value)
 		} else if r.setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome); r.Err == nil {
 			noteDecoded[T](dispatch.From(ctx).Run(), qs[i].app, qs[i].q, answers[i].Value)
+		} else if answers[i].Failure == nil {
+			qs[i].q.Reject(engine.FailureOf(r.Err).Message)
 		}
 	}
 	return results, nil
@@ -142,12 +144,20 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 	if err != nil {
 		return nil, 0, o.app.placed(err)
 	}
-	own, _ := o.try.Deadline()
-	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
-		return nil, 0, misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, which begins anew whenever the function runs again: "+
-			"use Within, or Any with a Timer"))
+	if err := refuseDeadline(ctx, o.try); err != nil {
+		return nil, 0, err
 	}
 	answers, first, err = run.Await(ctx, j)
 	run.LeaveIfResting()
 	return answers, first, o.app.placed(err)
+}
+
+// refuseDeadline returns an error if ctx has another deadline than its attempt.
+func refuseDeadline(ctx context.Context, try *dispatch.Attempt) error {
+	own, _ := try.Deadline()
+	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
+		return misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, which begins anew whenever the function runs again: "+
+			"use Within, or Any with a Timer"))
+	}
+	return nil
 }

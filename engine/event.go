@@ -15,14 +15,27 @@ const (
 	OfferEvent OfferKind = iota
 	// OfferRequest is an event with a key whose sender waits, from Session.Send on, for a response under Origin.ReplyID. That is the
 	// first reply to the key. It is ErrNotFound, in place of a report, if no run receives the event, and ErrNoReply if the run has
-	// received it and ends. A repetition gets the same response. While the run is parked the response is ErrParked, which is not kept.
+	// received it and ends or makes a tail call. A repetition gets the same response. While the run is parked the response is ErrParked,
+	// which is not kept. In edition 2 a request that fits no open question with its name is removed, with the response ErrBadPayload.
+	// After that, and after a withdrawal, a request without a Sender may use the key again.
 	OfferRequest
 	// OfferReply is the reply of a run to the event with this name and key. No question takes it.
 	OfferReply
 	// OfferCancel is a [Stop] of the actor's run, whose reason is the value, a JSON string. If there is no run, it waits for the next start, whose
 	// record has the Stop. If the run has ended otherwise than by a cancel, it becomes a report. Its name is CancelName.
 	OfferCancel
+	// OfferWithdrawal removes the request with this name and key, with the response ErrCanceled, unless the run has received it. Its
+	// sender waits for the response of that request.
+	OfferWithdrawal
+	// OfferRejection is an OfferReply that gives the response ErrBadPayload. Its value is the reason.
+	OfferRejection
 )
+
+// IsReply reports whether an offer of the kind gives a request its response.
+func (k OfferKind) IsReply() bool { return k == OfferReply || k == OfferRejection }
+
+// AwaitsReply reports whether the sender of such an offer waits under Origin.ReplyID.
+func (k OfferKind) AwaitsReply() bool { return k == OfferRequest || k == OfferWithdrawal }
 
 // CancelName is the name of an offer of the kind OfferCancel.
 const CancelName = "@cancel"

@@ -76,6 +76,9 @@ func FailureOf(err error) *Failure {
 // Parked returns the failure for the callers of an invocation that was given up. cause is the
 // failure of its last attempt, or nil.
 func Parked(r *Request, cause *Failure) *Failure {
+	if cause != nil && cause.IsRejectedStart() && r.IsRun() {
+		return cause
+	}
 	f := Fail(ErrParked, "given up: an operator can resume, answer, skip or cancel it")
 	f.Invocation, f.Actor, f.Method = r.ID.String(), r.Actor.String(), r.Method
 	if cause != nil {

@@ -15,8 +15,9 @@ import (
 //     One that the question's Check refuses is passed over.
 //   - Of those with one Key the first counts, whatever its value.
 //   - An offer and its key last until Expires. A purge of the actor drops both.
-//   - The engine renews both while the actor is an open run of a workflow. An offer that the run has not received by its
-//     end becomes a report with CodeUnusedEvent, and so does an offer that comes while the ended run keeps its id.
+//   - The engine renews both while the actor is an open run of a workflow, and in edition 2 also the key of a received offer.
+//     An offer that the run has not received by its end becomes a report with CodeUnusedEvent, and so does an offer that comes
+//     while the ended run keeps its id.
 type Offer struct {
 	Actor Actor
 	Name  string // of the question
@@ -29,6 +30,9 @@ type Offer struct {
 	Kind OfferKind `cbor:",omitempty"`
 	// Question is the question whose answer an OfferReply replies to. The engine records the keys of that answer in its place.
 	Question ID `cbor:",omitzero"`
+	// Sender is the run whose step an OfferRequest is, or that waits behind an OfferWithdrawal. The response wakes that run, and is kept
+	// while the run is open, if both are in one shard.
+	Sender ID `cbor:",omitzero"`
 	// NextRun, if set, is the run that starts if the actor's run has ended, or ends, without receiving the offer. The offer then waits
 	// for that run. An offer starts at most one run, and the start in its own record counts.
 	NextRun *NextRun `cbor:",omitempty"`

@@ -39,6 +39,10 @@ type Progress struct {
 	Shielded bool `cbor:",omitempty"`
 	// AwaitsUndo is, with Suspends, an undo whose end wakes the run. An engine of format 43 ignores it.
 	AwaitsUndo ID `cbor:",omitzero"`
+	// WakeAt is set, with Suspends, if Awaits has a [SentRequest]. The run wakes then at the latest.
+	WakeAt time.Time `cbor:",omitzero"`
+	// Refuses is a name whose requests get ErrNotFound, until the run asks a question with that name.
+	Refuses string `cbor:",omitempty"`
 	// DropUndos drops the undos that only an error would send.
 	DropUndos *DropUndos `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.

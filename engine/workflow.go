@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -35,6 +36,19 @@ var ClosedQuestion = Outcome{Failure: Fail(ErrExpired, "the workflow has closed 
 // HowToFreeID returns the advice for a run whose id is needed for another start.
 func HowToFreeID(run Actor) string {
 	return fmt.Sprintf("a start with this id finds this run, whatever its input: free the id with `pawl purge %s`, which also drops its offers", oneLine(run.String()))
+}
+
+// RejectedStart returns the failure of a run of edition 2 whose input does not fit. Its starters get that failure in place of ErrParked.
+func RejectedStart(misfit *Failure) *Failure {
+	f := *misfit
+	f.Message += "; the run has not begun, and is parked until a start with another input replaces it, or an operator resumes it"
+	f.Causes = append(slices.Clip(f.Causes), Fail(ErrParked, "the input of the run does not fit"))
+	return &f
+}
+
+// IsRejectedStart reports whether f comes from RejectedStart.
+func (f *Failure) IsRejectedStart() bool {
+	return f.Is(ErrBadPayload) && slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(ErrParked) })
 }
 
 // WorkflowLacker is an optional interface of a Session whose engine may be of format 41 or older.
@@ -94,6 +108,7 @@ type Stay struct {
 type Wait struct {
 	Name  string    // of a sleep or a question; empty for delegates
 	Sleep bool      // it is a sleep
+	From  string    `cbor:",omitempty"` // the run from which a request with that name expects a reply; else empty
 	Until time.Time // the end of a sleep, or the expiry of a question; zero for none
 	Join  ID        // zero unless the run waits for delegates
 	Tally *Tally    // the progress of those
@@ -104,6 +119,8 @@ func (w *Wait) explain(now time.Time) string {
 	switch t := w.Tally; {
 	case w.Sleep:
 		return fmt.Sprintf("sleeps until %s (%s)", day(w.Until, now), oneLine(w.Name))
+	case w.From != "":
+		return fmt.Sprintf("waits for the reply of %s to %s", oneLine(w.From), oneLine(w.Name))
 	case w.Join.IsZero() && w.Until.IsZero():
 		return "waits for " + oneLine(w.Name)
 	case w.Join.IsZero():

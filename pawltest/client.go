@@ -163,7 +163,7 @@ func (c *client) Send(by engine.Attempt, e *engine.Effects) (engine.Position, er
 
 // replyTo returns the id of the reply for which the sender of some effects waits, if it does.
 func (c *client) replyTo(e *engine.Effects) (engine.ID, bool) {
-	if len(e.Offers) == 0 || e.Offers[0].Kind != engine.OfferRequest {
+	if len(e.Offers) == 0 || !e.Offers[0].Kind.AwaitsReply() {
 		return engine.ID{}, false
 	}
 	return c.Origin().ReplyID(&e.Offers[0]), true

@@ -253,6 +253,10 @@ func offers(who string, all []engine.Offer) (lines []line) {
 			what = fmt.Sprintf("replies to %q", o.Name)
 		case engine.OfferCancel:
 			what = fmt.Sprintf("leaves a cancel for %v", o.Actor)
+		case engine.OfferWithdrawal:
+			what = fmt.Sprintf("withdraws the request %q from %v", o.Name, o.Actor)
+		case engine.OfferRejection:
+			what = fmt.Sprintf("rejects %q", o.Name)
 		case engine.OfferEvent:
 		}
 		lines = append(lines, line{who: who, what: what + argument(o.Value)})

@@ -77,7 +77,8 @@ var releases = []release{
 		},
 	}},
 	{commit: "e06e65ad", goTests: "test/gosdk", leftOut: map[string][]string{
-		"go": {"TestCheckRehearses"}, // the wording of the check's advice
+		// The first wants the wording of the check's advice, and the second a refusal of a request in a workflow, which is a step.
+		"go": {"TestCheckRehearses", "TestMisuseOfReplies"},
 		// The tests of a refused undo want "@undo" in the text of an error.
 		"typescript": {silentClose, wordingOfTimeline, "a refused undo is parked, and holds up no other"},
 		"python":     {"test_a_refused_undo_is_parked"},

@@ -127,6 +127,8 @@ type Engine struct {
 	askers askers
 	// passed remembers the offers that fit no question. Only the sweep uses it.
 	passed passedOver
+	// misfits has the requests among those offers that may have to be rejected. Only the sweep uses it.
+	misfits []misfitRequest
 	// batchCounts remembers the batches that are not complete. Only the sweep uses it.
 	batchCounts batchCounts
 	// agenda is the progress of the sweep among the entries that are due.

@@ -97,7 +97,10 @@ func (s source) AddWaits(in *engine.Info, links bool) error {
 	if err := e.addDelegates(in, links); err != nil {
 		return err
 	}
-	return e.addPassedOver(in)
+	if err := e.addPassedOver(in); err != nil || !links {
+		return err
+	}
+	return e.addUntakenRequest(in)
 }
 
 // addDelegates adds the delegates to the tally of an invocation that waits for many. With links it names some

@@ -249,6 +249,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 			return 0, err
 		}
 	}
+	e.leaveRequests(x.Request.Actor, e.heldRequests(p)) // the redo may drop their events
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = call

@@ -96,6 +96,9 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	if err := e.refuseLateOffers(sent.Offers); err != nil {
 		return 0, err
 	}
+	if repeats, err := s.rejoinRequest(sent); repeats || err != nil {
+		return s.Last(), err
+	}
 	sent, err := e.addressReply(by, sent)
 	if err != nil {
 		return 0, err

@@ -54,7 +54,12 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 			s.e.awaitRoom(ef.ValueBytes(o))
 		}
 		at, missing, err := s.tryRecord(by, *ef, o, w, looked, d)
-		if errors.Is(err, errOutdated) {
+		if c, corrects := errors.AsType[*correction](err); corrects {
+			if err := s.e.discardRun(c); err != nil {
+				return 0, err
+			}
+			delete(looked, c.run)
+		} else if errors.Is(err, errOutdated) {
 			outdated++
 		} else if err != nil || len(missing) == 0 {
 			return at, err
@@ -263,6 +268,9 @@ func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger ui
 	if r.Keyed && !flow.SameRequest(r, finger, p.Fingerprint) {
 		return keyReused(r)
 	}
+	if p.GivesWay(finger) && r.Undo == nil {
+		return &correction{r.ID, finger}
+	}
 	if err := p.RefusesCorrection(finger); err != nil && sender == nil && !k.ofParcel {
 		return err
 	}
@@ -283,6 +291,30 @@ func (k *known) answer(r *engine.Request, o *engine.Outcome, at engine.Position)
 	if r.Kind != engine.KindTell && o != nil {
 		k.answers = append(k.answers, engine.Response{ID: r.ID, Outcome: o, At: at})
 	}
+}
+
+// correction is the error of a check that has found a run which gives way to a start of the record.
+type correction struct {
+	run    engine.ID
+	finger uint64 // of the start
+}
+
+func (*correction) Error() string { return "a run gives way to a corrected start" }
+
+// discardRun frees the id of that run, unless it has changed since. mu is not held.
+func (e *Engine) discardRun(c *correction) error {
+	_, err := operator{e: e}.locked(func(f *flow.Flow) (engine.Position, error) {
+		p, err := e.fetchParked(c.run)
+		if p == nil || !p.GivesWay(c.finger) {
+			return 0, err
+		}
+		e.set.Logger.Warn("a run whose input does not fit gives way to a start with another input", "actor", p.Request.Actor.String())
+		w := record.NewEncoder()
+		defer w.Free()
+		w.IDOp(record.OpSettled, c.run)
+		return e.recordOp(w, func(engine.Position) { f.Discard(p) })
+	})
+	return err
 }
 
 func keyReused(r *engine.Request) error {

@@ -25,6 +25,7 @@ func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Endin
 		w.Outcome(record.OpOutcome, x)
 	}
 	e.flagEvents(w, p, x, by.Attempt)
+	e.settleRequests(p, x, by)
 	e.restate(p)
 	w.Patch(p.Asked, x.Flags)
 }

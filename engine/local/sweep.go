@@ -106,7 +106,16 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 	case ledger.OfferReturned:
 		s.e.passed.forget(c.Slot)
 		s.e.batchCounts.forget(c.Slot)
+		if err := s.screen(c.Slot, n); err != nil {
+			return err
+		}
 		return s.match(c.Slot, n, last)
+	case ledger.NameRefused:
+		return s.screen(c.Slot, n)
+	case ledger.RequestAwaited:
+		return s.watchRequest(c, last)
+	case ledger.RequestsLeft:
+		return s.failLeftRequests(c, n)
 	case ledger.RunEnded:
 		return s.reportLeftOffers(c.Slot, n, last)
 	case ledger.RunIsOver:
@@ -139,6 +148,14 @@ func (e *Engine) recordBooked(x *ledger.Changes) (engine.Position, error) {
 	defer w.Free()
 	w.Booked(&x.BookedOp)
 	return e.recordOp(w, func(engine.Position) { e.mu.flow.ApplyBooked(&x.BookedOp) })
+}
+
+// bookEntries records the changes of entries in x, if it has any, and removes them from x.
+func (s sweeper) bookEntries(x *ledger.Changes) error {
+	if x.Entries == nil {
+		return nil
+	}
+	return s.book(x.TakeEntries())
 }
 
 // bookIfFull records and empties x if it has enough changes for one hold.

@@ -115,6 +115,8 @@ func (s sweeper) gather(a *engine.Ask, g *batchCount, end uint64) (offers []*led
 		if g.next = o.Number + 1; misfit(a, o) == "" {
 			g.add(o)
 			offers = append(offers, o)
+		} else {
+			s.e.noteMisfit(a, o)
 		}
 	}
 	return offers, nil

@@ -12,6 +12,9 @@ import (
 
 // lapseOffer removes an offer or its key, whose time is over.
 func (s sweeper) lapseOffer(due *ledger.DueEntry) error {
+	if renewed, err := s.renewKey(due); renewed || err != nil {
+		return err
+	}
 	x := &ledger.Changes{}
 	o, err := s.e.ledger.Lapse(due, x)
 	if err != nil {
@@ -114,11 +117,14 @@ func (e *Engine) stampOffers(ef *engine.Effects) *engine.Effects {
 
 // roomForOffers refuses offers from outside while too many, or too many bytes, are unused. mu is held.
 func (e *Engine) roomForOffers(offers []engine.Offer) error {
-	if n := e.mu.flow.Ledger.Offers.Unused(); len(offers) > 0 && n >= e.set.Pending {
+	if len(offers) == 0 || offers[0].Kind == engine.OfferWithdrawal {
+		return nil
+	}
+	if n := e.mu.flow.Ledger.Offers.Unused(); n >= e.set.Pending {
 		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
 			"%d offers are unused, the limit is %d: see `pawl offers`", n, e.set.Pending)}
 	}
-	if n := e.offerBytes.sum.Load(); len(offers) > 0 && n >= e.set.offersBytes {
+	if n := e.offerBytes.sum.Load(); n >= e.set.offersBytes {
 		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
 			"the unused offers have %d bytes, the limit is %d (offers_bytes): see `pawl offers`", n, e.set.offersBytes)}
 	}

@@ -24,16 +24,18 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint
 	if b == nil {
 		return n + 1, err
 	}
-	if s.e.offerBytes.add(b); b.Kind == engine.OfferReply {
+	var duplicate, refused bool
+	switch s.e.offerBytes.add(b); {
+	case b.Kind.IsReply():
 		return n, s.keepReply(b)
-	}
-	duplicate := false
-	if b.Key != "" {
-		last.Guarded = s.e.mayWrite(record.OpRuns)
-		duplicate, err = s.e.ledger.ClaimKey(b, last)
-	}
-	if b.Kind == engine.OfferRequest && err == nil {
-		duplicate, err = s.admitRequest(b, duplicate, last)
+	case b.Kind == engine.OfferWithdrawal:
+		return n, s.admitWithdrawal(b, last)
+	case b.Kind == engine.OfferRequest:
+		if duplicate, err = s.claimRequest(b, last); !duplicate && err == nil {
+			refused, err = s.refuses(at)
+		}
+	case b.Key != "":
+		duplicate, err = s.claimKey(b, last)
 	}
 	switch {
 	case err != nil:
@@ -41,6 +43,8 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint
 	case duplicate:
 		s.remove(b, last)
 		return n, nil
+	case refused:
+		return n, s.refuse(b, last)
 	case b.Kind == engine.OfferCancel:
 		return n, s.admitCancel(b, last)
 	case b.NextRun != nil:
@@ -54,9 +58,21 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint
 	return n + 1, err
 }
 
-// match gives the offers of a slot with numbers below end to the questions that steps wait for. The changes
-// in last are recorded with the first answer.
+func (s sweeper) claimKey(o *ledger.Offer, last *ledger.Changes) (duplicate bool, _ error) {
+	last.Guarded = s.e.mayWrite(record.OpRuns)
+	return s.e.ledger.ClaimKey(o, last)
+}
+
+// match gives the offers of a slot with numbers below end to the questions that steps wait for, and rejects the requests that do not
+// fit them. The changes in last are recorded with the first of these records.
 func (s sweeper) match(at ledger.Slot, end uint64, last *ledger.Changes) error {
+	if err := s.giveOffers(at, end, last); err != nil {
+		return err
+	}
+	return s.rejectMisfits(last)
+}
+
+func (s sweeper) giveOffers(at ledger.Slot, end uint64, last *ledger.Changes) error {
 	s.e.mu.lockAhead()
 	ofRun, inMemory := s.e.mu.flow.QuestionsOfRun(at)
 	s.e.mu.Unlock()
@@ -189,6 +205,7 @@ func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.
 			return b, nil
 		}
 		s.e.passed.note(shape, b.Number)
+		s.e.noteMisfit(a, b)
 		s.e.again.Warn("an offered event is passed over: it does not fit the expected type", "actor", b.Actor.String(), "name", b.Name, "key", b.Key, "reason", reason)
 	}
 }

@@ -3,17 +3,19 @@ package local
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // This file gives each request (engine.OfferRequest) its one outcome. See also internal/flow/requests.go.
 
 // addressReply returns effects in which the reply of a run, if they have one, names the keys that it is for. mu is not held.
 func (e *Engine) addressReply(by engine.Attempt, ef *engine.Effects) (_ *engine.Effects, err error) {
-	if len(ef.Offers) != 1 || ef.Offers[0].Kind != engine.OfferReply {
+	if len(ef.Offers) != 1 || !ef.Offers[0].Kind.IsReply() {
 		return ef, nil
 	}
 	addressed := *ef
@@ -57,13 +59,34 @@ func (s sweeper) sendOutcome(request engine.ID, o *engine.Outcome) {
 	s.e.mu.flow.SendReply(engine.Response{ID: request, Outcome: o, At: engine.Position(s.e.last.Load())})
 }
 
-// admitRequest opens the request of a new offer, unless its key has one. It reports whether the offer is a duplicate.
-func (s sweeper) admitRequest(o *ledger.Offer, knownKey bool, last *ledger.Changes) (duplicate bool, _ error) {
-	id := s.e.origin.ReplyID(&o.Offer)
-	q, err := s.e.ledger.Request(id)
+// claimRequest claims the key of a new request, and admits the request. It reports whether the offer is a duplicate. A step asks again
+// for the outcome that it has missed, whereas a client that repeats a void request has corrected it, or wants it after all.
+func (s sweeper) claimRequest(o *ledger.Offer, last *ledger.Changes) (duplicate bool, _ error) {
+	q, err := s.e.ledger.Request(s.e.origin.ReplyID(&o.Offer))
 	if err != nil {
 		return false, err
 	}
+	claimant := *o
+	if q != nil && q.Void && o.Sender.IsZero() {
+		first, _, err := s.e.ledger.FirstWithKey(o)
+		if err != nil {
+			return false, err
+		}
+		if first == q.Number {
+			claimant.Kind = record.OfferAgain
+		}
+		last.RemoveRequest(q)
+		q = nil
+	}
+	if duplicate, err = s.claimKey(&claimant, last); err != nil {
+		return false, err
+	}
+	return s.admitRequest(o, q, duplicate, last)
+}
+
+// admitRequest opens the request of a new offer, unless its key has the request q. It reports whether the offer is a duplicate.
+func (s sweeper) admitRequest(o *ledger.Offer, q *ledger.Request, knownKey bool, last *ledger.Changes) (duplicate bool, err error) {
+	id := s.e.origin.ReplyID(&o.Offer)
 	if q != nil { // it may have outlasted the key
 		return knownKey || q.Number != o.Number, s.repeatOutcome(q)
 	}
@@ -73,12 +96,20 @@ func (s sweeper) admitRequest(o *ledger.Offer, knownKey bool, last *ledger.Chang
 			return false, err
 		}
 		last.LookAfterRun(o.Actor, s.movesOf(o.Actor))
+		if err := s.lookIfLeft(o.Actor, id); err != nil {
+			return false, err
+		}
 	}
 	if q = ledger.NewRequest(id, &o.Offer, first); reported {
 		return true, s.closeRequest(q, notReceived(o, "operators have a report of it"), &ledger.Changes{})
 	}
 	last.OpenRequest(q)
 	return knownKey, s.repeatOutcome(q)
+}
+
+// lookIfLeft adds the chore RequestsLeft for a new request whose event an open run may have received and left already.
+func (s sweeper) lookIfLeft(run engine.Actor, request engine.ID) error {
+	return s.look(s.e.origin.RunID(run), func(*flow.Pending) { s.e.leaveRequests(run, []engine.ID{request}) })
 }
 
 // keepReply makes a reply the outcome of its request, unless that has one, and removes the offer.
@@ -92,11 +123,18 @@ func (s sweeper) keepReply(reply *ledger.Offer) error {
 		return s.book(x)
 	}
 	s.e.awaitRoom(len(reply.Value))
-	return s.closeRequest(cmp.Or(q, ledger.NewRequest(id, &reply.Offer, reply.Number)), &engine.Outcome{Value: reply.Value}, x)
+	outcome := &engine.Outcome{Value: reply.Value}
+	if reply.Kind == engine.OfferRejection {
+		outcome = requestFails(reply, engine.ErrBadPayload, string(reply.Value))
+	}
+	return s.closeRequest(cmp.Or(q, ledger.NewRequest(id, &reply.Offer, reply.Number)), outcome, x)
 }
 
 // closeRequest records the outcome of a request together with x, and sends it.
 func (s sweeper) closeRequest(q *ledger.Request, o *engine.Outcome, x *ledger.Changes) error {
+	if err := s.wakeSender(q); err != nil {
+		return err
+	}
 	x.CloseRequest(q, o, s.e.set.Now().Add(s.e.set.offers))
 	err := s.book(x)
 	if err == nil {
@@ -161,18 +199,22 @@ func (s sweeper) tellParked(a engine.Actor) error {
 	})
 }
 
-// dropRequests removes the requests to a purged actor.
+// dropRequests removes the requests to a purged actor. The request of a step keeps its error, or the step would send it again.
 func (s sweeper) dropRequests(a engine.Actor) error {
 	drop := func(q *ledger.Request) error {
 		x := &ledger.Changes{}
+		purged := requestFails(&q.Offer, engine.ErrNoReply, fmt.Sprintf("the request %q has no reply, since its actor was purged", q.Name))
+		if q.Outcome == nil && !q.Sender.IsZero() {
+			return s.closeRequest(q, purged, x)
+		}
 		x.RemoveRequest(q)
 		err := s.book(x)
 		if err == nil && q.Outcome == nil {
-			s.sendOutcome(q.ID, requestFails(&q.Offer, engine.ErrNoReply, fmt.Sprintf("the request %q has no reply, since its actor was purged", q.Name)))
+			s.sendOutcome(q.ID, purged)
 		}
 		return err
 	}
-	return cmp.Or(forEach(s.e.ledger.OpenRequests(a), drop), forEach(s.e.ledger.ClosedRequests(a), drop))
+	return cmp.Or(forEach(s.e.ledger.ClosedRequests(a), drop), forEach(s.e.ledger.OpenRequests(a), drop))
 }
 
 // lapseReply does the work for an entry of ledger.Due of the kind ReplyLapses.
@@ -182,8 +224,29 @@ func (s sweeper) lapseReply(due *ledger.DueEntry) error {
 		return err
 	}
 	x := &ledger.Changes{}
-	if x.RemoveDue(due); q != nil && q.Outcome != nil && !q.Expires.After(due.When) {
+	if x.RemoveDue(due); q == nil || q.Outcome == nil || q.Expires.After(due.When) {
+		return s.book(x)
+	}
+	until, err := s.neededUntil(q)
+	if err != nil {
+		return err
+	}
+	if until.After(due.When) {
+		x.RenewRequest(q, until)
+	} else {
 		x.RemoveRequest(q)
 	}
 	return s.book(x)
+}
+
+// neededUntil returns the time until which the outcome of a request has to stay: as long as its key, and while its sender is open.
+func (s sweeper) neededUntil(q *ledger.Request) (time.Time, error) {
+	needed, err := s.keepsKeys(q.Actor)
+	if !needed && !q.Sender.IsZero() && err == nil {
+		err = s.look(q.Sender, func(*flow.Pending) { needed = true })
+	}
+	if needed || err != nil {
+		return s.e.renewedUntil(), err
+	}
+	return s.e.ledger.KeyExpiry(q)
 }

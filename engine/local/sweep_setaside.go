@@ -110,8 +110,12 @@ func (s sweeper) wakeAfterUndo(c *ledger.Chore, last *ledger.Changes) error {
 	if early, err := s.setAsideIfEarly(c, last); early || err != nil {
 		return err
 	}
+	return s.wakeIfSuspended(c.Join)
+}
+
+func (s sweeper) wakeIfSuspended(run engine.ID) error {
 	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
-		p, err := s.e.find(c.Join)
+		p, err := s.e.find(run)
 		if p == nil || !p.Suspended() || err != nil {
 			return 0, err
 		}

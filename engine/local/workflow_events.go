@@ -143,6 +143,9 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 		return false, err
 	}
 	if request != nil {
+		if err := s.wakeSender(request); err != nil {
+			return false, err
+		}
 		x.CloseRequest(request, notReceived(o, why), s.e.set.Now().Add(s.e.set.offers))
 	}
 	w := record.NewEncoder()
@@ -182,19 +185,68 @@ func (s sweeper) outlastLapse(o *ledger.Offer) (bool, error) {
 	if !s.e.mayWrite(record.OpRuns) {
 		return false, nil
 	}
-	open := false
-	if err := s.look(s.e.origin.RunID(o.Actor), func(p *flow.Pending) { open = p.Request.IsRun() }); err != nil {
+	open, untaken := false, false
+	err := s.look(s.e.origin.RunID(o.Actor), func(p *flow.Pending) {
+		open = p.Request.IsRun()
+		untaken = o.Kind == engine.OfferRequest && o.Expires.Sub(o.Made) <= s.e.set.offers && !p.WaitsForOperator() && p.Edition() >= engine.Edition2
+	})
+	if err != nil {
 		return false, err
 	}
 	if open {
-		x := &ledger.Changes{}
-		if err := s.e.ledger.RenewOffer(o, s.e.set.Now().Add(max(s.e.set.offers, shortestRenewal)), x); err != nil {
-			return false, err
-		}
-		return true, s.book(x)
+		return true, s.renewOffer(o, untaken)
 	}
 	if reported, err := s.reportIfEnded(o, &ledger.Changes{}); reported || err != nil {
 		return reported, err
 	}
 	return s.reportIf(o, "no run with this id has started", func(f *flow.Flow) bool { return o.Kind != engine.OfferEvent || f.IsWorkflow(o.Actor.Type) })
+}
+
+// renewedUntil returns the next expiry of an offer, a key or a reply that is renewed now.
+func (e *Engine) renewedUntil() time.Time { return e.set.Now().Add(max(e.set.offers, shortestRenewal)) }
+
+// renewOffer renews an offer to an open run. With reports, the same record tells operators that this request waits.
+func (s sweeper) renewOffer(o *ledger.Offer, reports bool) error {
+	x := &ledger.Changes{}
+	if err := s.e.ledger.RenewOffer(o, s.e.renewedUntil(), x); err != nil {
+		return err
+	}
+	if !reports {
+		return s.book(x)
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	s.e.awaitRoom(len(o.Value))
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+		report := f.UntakenReport(o)
+		w.Booked(&x.BookedOp)
+		w.Request(report, engine.ID{}, false)
+		return s.e.recordOp(w, func(at engine.Position) {
+			f.ApplyBooked(&x.BookedOp)
+			f.ApplyRequest(report, 0, engine.ID{}, false, at)
+		})
+	})
+	return err
+}
+
+// keepsKeys reports whether an actor has an open run of edition 2, whose offers keep their keys. A program of edition 1 may use a key again
+// after its lapse.
+func (s sweeper) keepsKeys(a engine.Actor) (keeps bool, _ error) {
+	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) { keeps = p.Request.IsRun() && p.EditionInForce() >= engine.Edition2 })
+	return keeps, err
+}
+
+// renewKey renews the key that lapses with an entry of ledger.Due, if there is one and its run keeps it.
+func (s sweeper) renewKey(due *ledger.DueEntry) (renewed bool, _ error) {
+	key, of, err := s.e.ledger.LapsingKey(due)
+	if key != nil && err == nil {
+		renewed, err = s.keepsKeys(of)
+	}
+	if !renewed || err != nil {
+		return false, err
+	}
+	x := &ledger.Changes{}
+	x.RemoveDue(due)
+	x.RenewOfferKey(key, s.e.renewedUntil())
+	return true, s.book(x)
 }

@@ -235,6 +235,9 @@ func (s *session) LacksReplay() bool { return s.revision.Load() < 4 }
 // LacksLives implements engine.LivesLacker.
 func (s *session) LacksLives() bool { return s.revision.Load() < 5 }
 
+// LacksRequests implements engine.RequestsLacker.
+func (s *session) LacksRequests() bool { return s.revision.Load() < 6 }
+
 // noteRevision keeps the revision of the server that has welcomed the session.
 func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision)) }
 

@@ -23,6 +23,7 @@ type Action struct {
 	Declared Declaration
 
 	showing showing
+	requesting
 
 	attempt    *Attempt
 	step       *replay.Step // nil in a method
@@ -272,6 +273,7 @@ func (a *Action) end(o *engine.Outcome, tries uint32) error {
 	a.free()
 	defer a.leave()
 	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
+	a.doubt = a.doubt || a.hasOpenRequest()
 	c.mu.Lock()
 	g.size += len(o.Value)
 	size := g.size

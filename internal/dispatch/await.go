@@ -22,6 +22,8 @@ type inRun struct {
 	closed  bool            // see Question.Close
 	replied bool            // see Question.Reply
 	taken   *engine.Outcome // the answer, once a wait has returned it
+
+	rejection string // see Question.Reject
 	departing
 }
 

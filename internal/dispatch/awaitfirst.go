@@ -19,6 +19,7 @@ type waits struct {
 	awaits   int // counts the calls of BeginAwait
 	blocked  map[*wait]bool
 	lost     map[string][]*Question // see takeLost
+	rejected []*Question            // see sendRejections
 	sleeps   atomic.Bool            // the attempt has come to a sleep
 	callTurn chan struct{}          // see awaitCall
 }
@@ -181,6 +182,7 @@ func (r *Run) block(ctx context.Context, w *wait) error {
 	if !w.endsAtCancel && attempt.Canceled() != nil {
 		canceled = nil
 	}
+	r.sendRejections()
 	defer r.listen(w)()
 	if err := cmp.Or(r.beginWait(w, poll), attempt.overruled()); err != nil {
 		return err

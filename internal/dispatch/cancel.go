@@ -175,5 +175,8 @@ func (a *Action) abandon() error {
 		return err
 	}
 	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true} // the try of a lost attempt may not be on record
-	return cmp.Or(a.attempt.note(engine.Progress{Results: []engine.Result{inDoubt}, Abandoned: a.id}), err)
+	if refused := a.attempt.note(engine.Progress{Results: []engine.Result{inDoubt}, Abandoned: a.id}); refused != nil {
+		return refused
+	}
+	return cmp.Or(a.settleRequests(), err)
 }

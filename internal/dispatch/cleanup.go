@@ -29,7 +29,9 @@ func (attempt *Attempt) NeedsReplay(what string) error {
 }
 
 // cancelHolds reports whether a cancel holds for the action.
-func (a *Action) cancelHolds() bool { return !a.shielded && a.attempt.e.canceled() != nil }
+func (a *Action) cancelHolds() bool {
+	return !a.shielded && !a.settles && a.attempt.e.canceled() != nil
+}
 
 // Canceled returns ErrCanceled if a cancel holds for the action, and otherwise nil.
 func (a *Action) Canceled() error {
@@ -57,7 +59,7 @@ func (r *Run) onlyCleansUp() bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(r.attempt.progress.Load().waiters, func(a *Action) bool { return !a.shielded })
+	return !slices.ContainsFunc(r.attempt.progress.Load().waiters, func(a *Action) bool { return !a.shielded && (a.awaits == nil || !a.awaits.isWithdrawn()) })
 }
 
 // logRefused logs the first action of an attempt that a cancel keeps from beginning. Code that cleans up mostly drops that error.

@@ -100,6 +100,10 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 
 // record records the outcome of a step.
 func (c *Component) record(attempt *Attempt, v verdict) *entry {
+	if v.Failure != nil && attempt.settleBeforeUndos() != nil {
+		return c.undone(attempt)
+	}
+	attempt.run.sendRejections()
 	attempt.eff = newEffects()
 	if !v.discards {
 		if f := attempt.collect(v.Outcome); f != nil {

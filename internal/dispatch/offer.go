@@ -102,7 +102,7 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 		return attempt.errorf(engine.ErrBadMethod, "only a client can have its offer refused by an ended run: leave the option out, and operators get a report of a late offer")
 	}
 	if o.Kind == engine.OfferRequest {
-		return attempt.errorf(engine.ErrBadMethod, "a request counts at once, whatever becomes of the method: make it inside an action")
+		return attempt.errorf(engine.ErrBadMethod, "a request counts at once, whatever becomes of the method: make it inside an action, or in a workflow")
 	}
 	e, err := attempt.c.effectsOfOffer(ctx, &o, attempt.labels(ctx))
 	if err = cmp.Or(attempt.writable("offer"), err); err != nil {

@@ -25,18 +25,28 @@ func (c *Component) needsLives(ability string) error {
 	return nil
 }
 
-// checkEvent returns an error if an offer has a kind or options that do not fit.
-func (c *Component) checkEvent(o *Offer) error {
-	refuse := func(text string) error {
-		return &engine.Error{Code: engine.ErrBadMethod, Actor: o.Actor.String(), Err: errors.New(text)}
-	}
+func (o *Offer) misused(text string) error {
+	return &engine.Error{Code: engine.ErrBadMethod, Actor: o.Actor.String(), Err: errors.New(text)}
+}
+
+// checkOptions returns an error if the options of an offer do not fit each other, or its kind.
+func checkOptions(o *Offer) error {
 	switch {
 	case o.StartsNext && !o.Starts:
-		return refuse("an offer can only start the next run if it has the input of a start")
+		return o.misused("an offer can only start the next run if it has the input of a start")
 	case o.StartsNext && o.UnlessEnded:
-		return refuse("an ended run cannot both refuse an offer and be followed by the next run: leave one option out")
+		return o.misused("an ended run cannot both refuse an offer and be followed by the next run: leave one option out")
 	case o.Kind == engine.OfferRequest && o.UnlessEnded:
-		return refuse("an ended run refuses each request: leave that option out")
+		return o.misused("an ended run refuses each request: leave that option out")
+	}
+	return nil
+}
+
+// checkEvent returns an error if an offer has options that do not fit, or a kind that its actor or the engine lacks.
+func (c *Component) checkEvent(o *Offer) error {
+	switch err := checkOptions(o); {
+	case err != nil:
+		return err
 	case o.StartsNext:
 		return c.needsLives("an offer that starts the next run")
 	case o.Kind == engine.OfferEvent:
@@ -44,7 +54,7 @@ func (c *Component) checkEvent(o *Offer) error {
 	}
 	for _, t := range c.session.Members().Hosting(o.Actor.Type) {
 		if t.Closed() && t.Method(engine.WorkflowMethod) == nil {
-			return refuse(o.Actor.Type + " is no workflow, and only a workflow can reply to an offer, or have a cancel wait for it")
+			return o.misused(o.Actor.Type + " is no workflow, and only a workflow can reply to an offer, or have a cancel wait for it")
 		}
 	}
 	return c.needsLives("a request, a reply or a cancel that waits")
@@ -62,6 +72,7 @@ func (c *Component) Request(ctx context.Context, o Offer) (*engine.Outcome, erro
 // SendRequest is Request up to the record. The function that it returns waits for the reply, whose commit includes that of the offer.
 // An offer without a key gets one, so that it can be made again in the next incarnation.
 func (c *Component) SendRequest(ctx context.Context, o Offer) (reply func(context.Context) (*engine.Outcome, error), err error) {
+	o.Kind = engine.OfferRequest
 	n, err := c.present(ctx)
 	for err == nil {
 		var p *Wait
@@ -78,12 +89,12 @@ func (c *Component) SendRequest(ctx context.Context, o Offer) (reply func(contex
 	return nil, err
 }
 
-// trySendRequest records a request in this incarnation. No Wait with an error: it did not leave.
+// trySendRequest records a request, or its withdrawal, in this incarnation. No Wait with an error: it did not leave.
 func (c *Component) trySendRequest(ctx context.Context, o *Offer) (*Wait, error) {
 	if err := c.open(); err != nil {
 		return nil, err
 	}
-	if o.Kind = engine.OfferRequest; o.Key == "" {
+	if o.Key == "" {
 		o.Key = c.session.NewID().String()
 	}
 	e, err := c.effectsOfOffer(ctx, o, LabelsOf(ctx))

@@ -25,31 +25,22 @@ const restAfter = 10 * time.Millisecond
 
 // await is pause for an action whose next try has not begun. For announce, see sleep.
 func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool) error {
-	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
-	if err := attempt.announce(); err != nil {
+	if err := a.attempt.announce(); err != nil {
 		return err
 	}
-	_, deadline := ctx.Deadline()
-	c.mu.Lock()
-	a.setActing(false)
-	a.stays = deadline || until == nil
-	g.waiters = append(g.waiters, a)
-	a.wakeIfDue() // TryNow may have come while the action was not among the waiters
-	c.mu.sleepers++
-	if a.share == nil && until != nil {
-		a.share = attempt.countWait(a.permit)
+	if err := a.pauseAsWaiter(ctx, until, announce); err != nil {
+		return err
 	}
-	attempt.run.advance()
-	c.wakeDrain()
+	return a.abandon()
+}
+
+func (a *Action) pauseAsWaiter(ctx context.Context, until <-chan struct{}, announce bool) error {
+	attempt, c := a.attempt, a.attempt.c
+	_, deadline := ctx.Deadline()
+	defer a.becomeWaiter(nil, deadline || until == nil, until != nil)()
+	c.mu.Lock()
 	settles := announce || attempt.mayRest()
 	c.mu.Unlock()
-	defer func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		g.waiters = slices.DeleteFunc(g.waiters, func(x *Action) bool { return x == a })
-		c.mu.sleepers--
-		attempt.run.advance()
-	}()
 	if settles {
 		select {
 		case <-until:
@@ -57,10 +48,32 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 			attempt.settle(announce)
 		}
 	}
-	if err := pause(ctx, attempt, until, a.shielded); err != nil {
-		return err
+	return pause(ctx, attempt, until, a.shielded)
+}
+
+// becomeWaiter adds the action to the waiters of its attempt, until the result is called. It waits for a request unless that is nil. With
+// stays it keeps the attempt in memory, and with counts it takes room among the waits of its method.
+func (a *Action) becomeWaiter(request *exchange, stays, counts bool) (stop func()) {
+	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	a.setActing(false)
+	a.stays, a.awaits = stays, request
+	g.waiters = append(g.waiters, a)
+	a.wakeIfDue() // TryNow may have come while the action was not among the waiters
+	c.mu.sleepers++
+	if a.share == nil && counts {
+		a.share = attempt.countWait(a.permit)
 	}
-	return a.abandon()
+	attempt.run.advance()
+	c.wakeDrain()
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		g.waiters, a.awaits = slices.DeleteFunc(g.waiters, func(x *Action) bool { return x == a }), nil
+		c.mu.sleepers--
+		attempt.run.advance()
+	}
 }
 
 // settle lets an attempt rest if it may. If not, and with announce, it tells the engine that the
@@ -106,9 +119,12 @@ func (attempt *Attempt) idleness() (s replay.Idleness, waits bool) {
 	}
 	s.Now, s.Repeatable = time.Now(), e.actor.typ.ActionsOnly || attempt.c.cfg.Sleepers < 0
 	for _, a := range g.waiters {
-		if a.timer == nil {
+		switch {
+		case a.awaits != nil:
+			s.Pauses = append(s.Pauses, a.awaits.asPause())
+		case a.timer == nil:
 			s.Pauses = append(s.Pauses, replay.Pause{Permit: true, Stays: a.stays || !a.mayRestForPermit()})
-		} else {
+		default:
 			s.Pauses = append(s.Pauses, replay.Pause{Until: cmp.Or(e.history.find(a.id).Next, s.Now), Stays: a.stays})
 		}
 	}

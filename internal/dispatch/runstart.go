@@ -102,6 +102,9 @@ func (r *Run) explainMisfit(f *engine.Failure) *engine.Failure {
 	if r.replay.Last() != nil || !r.replay.Fresh() || r.inherited != nil {
 		return f
 	}
+	if r.replay.Strict && r.attempt.req.Delegation == nil && r.attempt.req.Undo == nil && !f.IsRejectedStart() {
+		return engine.RejectedStart(f)
+	}
 	explained := *f
 	explained.Message += "; " + engine.HowToFreeID(r.attempt.req.Actor)
 	return &explained

@@ -23,6 +23,7 @@ type idleness struct {
 	suspendedFor      []engine.ID
 	suspendedShielded bool      // is engine.Progress.Shielded then
 	suspendedUndo     engine.ID // is engine.Progress.AwaitsUndo then
+	suspendedUntil    time.Time // is engine.Progress.WakeAt then
 }
 
 // patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
@@ -156,7 +157,11 @@ func (r *Run) awaited() (ids []engine.ID) {
 		}
 	}
 	for _, a := range r.attempt.progress.Load().waiters {
-		ids = append(ids, a.id)
+		if a.awaits != nil {
+			ids = append(ids, a.awaits.note)
+		} else {
+			ids = append(ids, a.id)
+		}
 	}
 	return append(ids, joins...)
 }
@@ -171,7 +176,7 @@ func (r *Run) warnOfGoroutines() {
 // beginSuspension ends the attempt of an idle run as a context.
 func (r *Run) beginSuspension() {
 	r.suspendedFor, r.attempt.progress.Load().rests = r.awaited(), true
-	r.suspendedShielded = r.onlyCleansUp()
+	r.suspendedShielded, r.suspendedUntil = r.onlyCleansUp(), r.nextLookAtRequests()
 	r.attempt.close(errRests)
 }
 
@@ -184,7 +189,7 @@ func (c *Component) recordSuspension(attempt *Attempt) *entry {
 		attempt.traceKind(trace.Gone)
 	}
 	r := attempt.run
-	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: r.suspendedFor, Shielded: r.suspendedShielded, AwaitsUndo: r.suspendedUndo})
+	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: r.suspendedFor, Shielded: r.suspendedShielded, AwaitsUndo: r.suspendedUndo, WakeAt: r.suspendedUntil})
 	switch {
 	case err == nil:
 		return c.leave(e, true)
@@ -196,4 +201,4 @@ func (c *Component) recordSuspension(attempt *Attempt) *entry {
 	return c.abandon(e)
 }
 
-func (a *Action) awaitsPermit() bool { return a.timer == nil }
+func (a *Action) awaitsPermit() bool { return a.timer == nil && a.awaits == nil }

@@ -172,8 +172,8 @@ func TestMisuseOfReplies(t *testing.T) {
 			early := q.Reply(ctx, 0)
 			_, _ = q.Wait(ctx)
 			first, second := q.Reply(ctx, 1), q.Reply(ctx, 2)
-			_, inFlow := pawl.Request[int](ctx, aChild.Ref("b"), "add", 1)
-			return fmt.Sprint(errors.Is(early, pawl.ErrBadMethod), first, errors.Is(second, pawl.ErrBadMethod), errors.Is(inFlow, pawl.ErrBadMethod)), nil
+			_, withKey := pawl.Request[int](ctx, aChild.Ref("b"), "add", 1, pawl.Key("k"))
+			return fmt.Sprint(errors.Is(early, pawl.ErrBadMethod), first, errors.Is(second, pawl.ErrBadMethod), errors.Is(withKey, pawl.ErrBadMethod)), nil
 		})
 		wantReply(w, 7, 0, pawl.ErrBadMethod, pawl.UnlessEnded())
 		wantReply(w, 7, 0, pawl.ErrBadMethod, pawl.NextRun())

@@ -202,6 +202,7 @@ func offer(c *coder, m *engine.Offer) {
 	number(c, 8, &m.Kind)
 	nested(c, 9, &m.Question, id)
 	optional(c, 10, &m.NextRun, nextRun)
+	nested(c, 11, &m.Sender, id)
 }
 
 func nextRun(c *coder, m *engine.NextRun) {

@@ -69,7 +69,13 @@ func setSomehow(v reflect.Value) {
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 	case reflect.Struct:
-		setSomehow(v.Field(0))
+		if v.Type() == reflect.TypeFor[time.Time]() {
+			v.Set(reflect.ValueOf(time.Unix(1, 0)))
+		} else {
+			setSomehow(v.Field(0))
+		}
+	case reflect.String:
+		v.SetString("x")
 	case reflect.Bool:
 		v.SetBool(true)
 	default:

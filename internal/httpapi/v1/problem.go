@@ -67,7 +67,7 @@ var meanings = map[engine.Code]Meaning{
 	engine.ErrKeyReused:      {422, ExitUsage, "the idempotency key was used for another request"},
 	engine.ErrExpired:        {410, ExitRefused, "a question had no answer in time"},
 	engine.ErrAnswered:       {409, ExitRefused, "the question has another answer"},
-	engine.ErrNoReply:        {410, ExitFailed, "the run has ended without a reply"},
+	engine.ErrNoReply:        {410, ExitFailed, "the run has made no reply"},
 	engine.ErrOtherGroup:     {422, ExitRefused, "the call leaves its group"},
 	engine.ErrNotFound:       {404, ExitNotFound, "not found"},
 	engine.ErrUnavailable:    {503, ExitNobody, "the engine is not available"},

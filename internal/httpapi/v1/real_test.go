@@ -59,7 +59,7 @@ func boxesWithClient(t *testing.T) (func(status int, method, path, body string, 
 // longestAnswer bounds a request of a test: one that is answered for ever fails it.
 const longestAnswer = time.Minute
 
-func boxesIn(t *testing.T, dir string) (func(status int, method, path, body string, headers ...string) (string, http.Header), *client.Client) {
+func boxesIn(t *testing.T, dir string, more ...func(*pawl.App)) (func(status int, method, path, body string, headers ...string) (string, http.Header), *client.Client) {
 	t.Helper()
 	app, err := pawl.Open(t.Context(), "local:"+dir+"?durability=process",
 		pawl.Config{App: "boxes", Version: "v1", Logger: slog.New(slog.DiscardHandler)})
@@ -76,6 +76,9 @@ func boxesIn(t *testing.T, dir string) (func(status int, method, path, body stri
 		return n + more, q.Reply(ctx, n+more)
 	})
 	pawl.RegisterWorkflow(app, "echo", func(_ context.Context, n int) (int, error) { return n, nil })
+	for _, register := range more {
+		register(app)
+	}
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}

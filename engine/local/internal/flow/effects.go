@@ -234,7 +234,7 @@ func (f *Flow) ApplyEffects(m *Member, p *Pending, by engine.Attempt, ef *Effect
 	}
 	for i := range ef.Offers {
 		o := &ef.Offers[i]
-		if f.offer(o); o.Kind == engine.OfferRequest && p == nil {
+		if f.offer(o); o.Kind.AwaitsReply() && p == nil {
 			f.AwaitReply(f.Origin.ReplyID(o), m)
 		}
 	}

@@ -259,7 +259,7 @@ func (k *Kept) made(ofRun bool) engine.Made {
 		return engine.Made{ID: k.ID.Again()}
 	}
 	m := engine.Made{ID: k.ID, Failed: k.failed(), Doubt: k.doubt, Temporary: k.temporary(), Note: notes[k.kind], When: k.answeredAt()}
-	if k.kind == keptAction || ofRun && k.kind != keptCall {
+	if k.kind == keptAction || k.kind == keptRead || ofRun && k.kind != keptCall {
 		m.Result = k.Outcome
 	}
 	if k.doubt {

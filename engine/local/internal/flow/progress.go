@@ -30,6 +30,7 @@ type owed struct {
 	release string
 	tried   []TriedRelease // see runreleases.go
 	edition engine.Edition // see edition.go
+	refused []string       // see refusednames.go
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
@@ -142,6 +143,7 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 		p.relabel(x)
 		f.applyWorkflow(p, x, at)
 	case record.OpAsk:
+		p.acceptAgain(x.Name)
 		f.dropHastened(p, x.ID)
 		f.Ledger.Questions.Open(x)
 		fallthrough
@@ -203,7 +205,7 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 	case engine.Rests:
 		w.Progress(record.OpResult, record.StepOp(record.Rests, by, f.Now()))
 	}
-	if err := writeAdoptions(w, p, g.Adoptions); err != nil {
+	if err := cmp.Or(writeAdoptions(w, p, g.Adoptions), writeRefusal(w, p, g.Refuses)); err != nil {
 		return err
 	}
 	if u := g.Undo; u != nil && p.LacksUndo(u.Undo.Of) {

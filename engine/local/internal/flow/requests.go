@@ -2,6 +2,7 @@ package flow
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
@@ -43,7 +44,7 @@ func (p *Pending) Replies(reply *engine.Offer) (replies []engine.Offer, _ error)
 	}
 	for _, event := range ledger.Unpack([]byte(k.envelope), nil) {
 		if event.Key != "" {
-			replies = append(replies, engine.Offer{Actor: event.Actor, Name: event.Name, Key: event.Key, Value: reply.Value, Kind: engine.OfferReply})
+			replies = append(replies, engine.Offer{Actor: event.Actor, Name: event.Name, Key: event.Key, Value: reply.Value, Kind: reply.Kind})
 		}
 	}
 	if size := len(replies) * len(reply.Value); len(replies) > 1 && size > engine.AnswersLimit {
@@ -51,4 +52,28 @@ func (p *Pending) Replies(reply *engine.Offer) (replies []engine.Offer, _ error)
 			"the replies to the %d events of the batch have %d bytes, the limit is %d", len(replies), size, engine.AnswersLimit)}
 	}
 	return replies, nil
+}
+
+// HeldRequests returns the id that a request has or would have for each event with a key among the answers of p.
+func (p *Pending) HeldRequests(origin engine.Origin) (ids []engine.ID) {
+	for i := range p.Keeps {
+		if envelope := p.Keeps[i].envelope; envelope != "" {
+			for _, event := range ledger.Unpack([]byte(envelope), nil) {
+				if event.Key != "" {
+					ids = append(ids, origin.ReplyID(&event.Offer))
+				}
+			}
+		}
+	}
+	return ids
+}
+
+// UntakenReport returns the report of a request that has waited for long, and that stays open.
+func (f *Flow) UntakenReport(o *ledger.Offer) *engine.Request {
+	r := f.EventReport(o, "")
+	r.ID = engine.Derive("untaken", r.ID.String())
+	r.Undo.Of, r.After.Name = r.ID, "" // a redo makes no offer of it
+	r.After.Failure.Message = fmt.Sprintf("the request %q of %s (key %q) still waits, and the run does not ask for it. Its value is the input of this report. "+
+		"If the run never will, deploy code that refuses requests with this name. Then skip the report", o.Name, o.Made.UTC().Format(time.RFC3339), o.Key)
+	return r
 }

@@ -217,6 +217,9 @@ func (p *Taken) Encode() []byte {
 	w.Str(fieldLabels, string(labels))
 	w.Str(fieldRelease, release)
 	w.Uint(fieldEdition, uint64(p.Edition()))
+	for _, name := range p.refusedNames() {
+		w.Str(fieldRefused, name)
+	}
 	for _, t := range p.TriedReleases() {
 		w.Progress(fieldTriedRelease, t.op(engine.ID{}))
 	}
@@ -332,6 +335,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().labels = engine.Labels(d.Body)
 		case fieldRelease:
 			p.owing().release = string(d.Body)
+		case fieldRefused:
+			p.addRefused(string(d.Body))
 		case fieldEdition:
 			p.owing().edition = engine.Edition(d.Num)
 		case fieldTriedRelease:

@@ -36,6 +36,14 @@ func (p *Pending) RefusesCorrection(finger uint64) error {
 		"the run with this id is parked, since its input does not fit; " + engine.HowToFreeID(r.Actor))}
 }
 
+// GivesWay reports whether a start with a fingerprint replaces p, since p is a run of edition 2 that has never begun, for its input did not fit.
+func (p *Pending) GivesWay(finger uint64) bool {
+	return p.RefusesCorrection(finger) != nil && p.End.Outcome.Failure.IsRejectedStart() && !p.cut && len(p.Undos()) == 0
+}
+
+// Discard applies the op settled to a run that gives way. Its offers wait for the next run.
+func (f *Flow) Discard(p *Pending) { f.settle(p) }
+
 // spendNextRuns clears engine.Offer.NextRun of the first offer to each run that the same record starts.
 func (ef *Effects) spendNextRuns() {
 	if !slices.ContainsFunc(ef.Offers, func(o engine.Offer) bool { return o.NextRun != nil }) {

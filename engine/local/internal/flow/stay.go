@@ -45,7 +45,7 @@ func (p *Pending) WaitsInMemory(now time.Time) bool {
 	}
 	return !slices.ContainsFunc(awaits, func(id engine.ID) bool {
 		k := p.KeptOf(id)
-		return k != nil && (k.failing == nil || !k.failing.next.After(now))
+		return k != nil && (k.failing == nil || !k.failing.next.After(now)) && p.awaitedRequest(id) == nil
 	})
 }
 

@@ -143,7 +143,7 @@ func (p *Pending) countWait(n *report.RunCounts, awaits []engine.ID, by int) {
 	switch {
 	case p.Setback != nil:
 		n.Retrying += by
-	case slices.ContainsFunc(awaits, func(id engine.ID) bool { return p.OpenAsk(id) != nil }):
+	case slices.ContainsFunc(awaits, func(id engine.ID) bool { return p.OpenAsk(id) != nil || p.KeptOf(id).sentRequest() != nil }):
 		n.Waiting += by
 	default:
 		n.Sleeping += by

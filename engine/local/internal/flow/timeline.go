@@ -41,6 +41,9 @@ func (p *Pending) DescribeSteps(in *engine.Info, origin engine.Origin) {
 	steps, awaits := p.Timeline(origin), map[engine.ID]bool{}
 	if in.Steps = len(steps); p.Suspended() || in.Waits != nil {
 		for _, id := range p.awaits() {
+			if q := p.awaitedRequest(id); q != nil {
+				id = q.Action
+			}
 			awaits[id] = true
 		}
 	}

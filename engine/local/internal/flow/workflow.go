@@ -50,6 +50,8 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
 		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)
+	case record.Refuses:
+		f.refuse(p, x.Name)
 	case record.DropsUndos:
 		p.dropUndos(record.UnpackIDs(x.Body))
 	case record.Suspends, record.RunsAgain:
@@ -58,6 +60,7 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		}
 	case record.Stays:
 		if p.setStay(x); len(x.Body) > 0 { // as in suspend
+			p.stopTries(p.stay().Awaits)
 			p.Lost, p.Setback = 0, p.nextTry()
 		}
 	case record.Closes:
@@ -77,6 +80,8 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 
 // suspend ends the attempt of a run that waits. All its actions are on record, and its component has not died.
 func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
+	awaits := record.UnpackIDs(x.Body)
+	p.stopTries(awaits)
 	p.Attempts, p.rests, p.Lost = max(p.Attempts, x.Attempt), p.rests+1, 0
 	// The actions that a lost attempt has begun unannounced are the first of the run. They may lie behind this wait.
 	p.cut = p.cut && !slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptAction })
@@ -89,8 +94,10 @@ func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 		return
 	}
 	f.useSeries(p, x.ID)
-	awaits := record.UnpackIDs(x.Body)
-	f.sleepIn(p, &suspension{awaits: awaits, until: p.firstDue(awaits)})
+	if !x.Due.IsZero() {
+		f.watchRequests(p, awaits)
+	}
+	f.sleepIn(p, &suspension{awaits: awaits, until: firstOf(p.firstDue(awaits), x.Due)})
 	if len(x.Out.Value) > 0 {
 		f.addChore(ledger.Chore{Kind: ledger.UndoAwaited, Join: x.Invocation, Awaits: record.UnpackIDs(x.Out.Value)})
 	}
@@ -167,6 +174,9 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 		if !g.AwaitsUndo.IsZero() && f.MayWrite(record.OpLives) {
 			w.GuardLives()
 			x.Out.Value = record.PackIDs([]engine.ID{g.AwaitsUndo})
+		}
+		if x.Due = g.WakeAt; !x.Due.IsZero() {
+			w.GuardEditions()
 		}
 		w.Progress(record.OpWorkflow, x)
 		return nil
@@ -280,6 +290,9 @@ func (p *Pending) waits(awaits []engine.ID) (list []engine.Wait) {
 			list = append(list, engine.Wait{Name: a.Name, Until: a.Expires})
 		case k != nil && k.kind == keptSleep && k.failing != nil:
 			list = append(list, engine.Wait{Name: k.name, Sleep: true, Until: k.failing.next})
+		case k.sentRequest() != nil:
+			q := k.sentRequest()
+			list = append(list, engine.Wait{Name: q.Name, From: q.To.String()})
 		}
 	}
 	return list

@@ -73,6 +73,12 @@ const (
 	OfOtherShard ChoreKind = 11
 	// UndoAwaited wakes a run that is suspended until an undo has ended.
 	UndoAwaited ChoreKind = 12
+	// RequestAwaited wakes the run Join if the request in Awaits, for which the run is suspended, has its outcome.
+	RequestAwaited ChoreKind = 13
+	// RequestsLeft ends the requests in Awaits that the run of the slot's actor has received, and can no longer reply to.
+	RequestsLeft ChoreKind = 14
+	// NameRefused ends the unused requests of the slot.
+	NameRefused ChoreKind = 15
 )
 
 // Encode returns the stored form of the chore.

@@ -126,3 +126,36 @@ func (x *Changes) RemoveKeyAt(e *DueEntry, of Slot, end uint64) {
 		x.RemoveOfferKey(&OfferKey{entry: e.entry, number: e.ID.Lo, expires: e.When})
 	}
 }
+
+// LapsingKey returns the key that lapses with an entry of Due, and the actor of its offer. It returns nil for any other entry.
+func (r Reader) LapsingKey(e *DueEntry) (_ *OfferKey, of engine.Actor, err error) {
+	c := engine.Cell{Key: engine.Key{Entry: e.entry}}
+	if e.cell == mapOfferKeys {
+		c.Value, err = r.state.Lookup(e.cell, e.entry)
+	}
+	if c.Value == nil {
+		return nil, of, err
+	}
+	k, err := decodeOfferKey(c)
+	if err != nil || k.number != e.ID.Lo || k.expires.After(e.When) {
+		return nil, of, err
+	}
+	owner, err := leadingActor(e.entry)
+	return k, owner.Actor, err
+}
+
+// RenewOfferKey lets a key last until a later time. The caller removes its entry of Due.
+func (x *Changes) RenewOfferKey(k *OfferKey, until time.Time) {
+	k.expires, x.Guarded = until, true
+	x.setOfferKey(k)
+	x.Set(mapDue, dueKey(until, k.due()), []byte(mapOfferKeys+beforeEntry+k.entry))
+}
+
+// KeyExpiry returns the time at which the key of a request lapses, or the zero time if it has lapsed.
+func (r Reader) KeyExpiry(q *Request) (time.Time, error) {
+	k, err := r.storedKey(&q.Offer)
+	if k == nil {
+		return time.Time{}, err
+	}
+	return k.expires, nil
+}

@@ -31,6 +31,9 @@ type Offer struct {
 
 func (o *Offer) slot() Slot { return Slot{o.Actor, o.Name} }
 
+// isAboutRequest reports whether the offer only concerns the request with its key. No question takes such an offer.
+func (o *Offer) isAboutRequest() bool { return o.Kind.IsReply() || o.Kind == engine.OfferWithdrawal }
+
 // entry returns the offer's key in mapOffers.
 func (o *Offer) entry() string { return o.slot().prefix() + numberKey(o.Number) }
 
@@ -60,7 +63,7 @@ func (s *Offers) Any() bool { return s.any }
 // Add stores an offer. The caller must add the returned chore before any other, since the offer has the chore's number.
 func (s *Offers) Add(made *engine.Offer) Chore {
 	o := &Offer{Offer: *made, Number: s.chores.end}
-	if s.store(o); o.Key != "" && o.Kind != engine.OfferReply {
+	if s.store(o); o.Key != "" && !o.isAboutRequest() {
 		s.due.add(o.Expires, o.key().due(), mapOfferKeys+beforeEntry+o.key().entry)
 	}
 	return Chore{Kind: OfferMade, Slot: o.slot()}
@@ -206,7 +209,7 @@ func (r Reader) ListOffers(ctx context.Context, q *engine.AskQuery) (page []engi
 		switch {
 		case err != nil:
 			return nil, "", err
-		case !q.Selects(&engine.Ask{Actor: o.Actor, Name: o.Name}), o.Kind == engine.OfferReply:
+		case !q.Selects(&engine.Ask{Actor: o.Actor, Name: o.Name}), o.isAboutRequest():
 		case len(page) >= cmp.Or(q.Limit, 100) || size > PageBytes:
 			return page, o.entry(), nil
 		default:

@@ -20,13 +20,20 @@ type Request struct {
 	ID      engine.ID // of engine.Origin.ReplyID
 	Offer             // the first one with the key, without its value. Expires is the time at which the outcome lapses
 	Outcome *engine.Outcome
-	stored  bool
+	// Withdrawn is true if the request is to end as soon as its offer is unused again.
+	Withdrawn bool
+	// Void is true if the outcome says that the offer was removed, so that its key may be used again.
+	Void   bool
+	stored bool
 }
 
 // NewRequest returns the request for the key of an offer, given the number of the first offer with that key.
 func NewRequest(id engine.ID, o *engine.Offer, number uint64) *Request {
-	return &Request{ID: id, Offer: Offer{Offer: engine.Offer{Actor: o.Actor, Name: o.Name, Key: o.Key}, Number: number}}
+	return &Request{ID: id, Offer: Offer{Offer: engine.Offer{Actor: o.Actor, Name: o.Name, Key: o.Key, Sender: o.Sender}, Number: number}}
 }
+
+// Slot returns the slot of the request's offer.
+func (q *Request) Slot() Slot { return q.slot() }
 
 func (q *Request) index() string { return actorKey(q.Actor) + idKey(q.ID) }
 
@@ -38,6 +45,8 @@ func (q *Request) encode() []byte {
 		w.Bytes(3, q.Outcome.Value)
 		w.Failure(4, q.Outcome.Failure)
 	}
+	w.Flag(5, q.Withdrawn)
+	w.Flag(6, q.Void)
 	return w.Buf
 }
 
@@ -45,6 +54,21 @@ func (q *Request) encode() []byte {
 func (x *Changes) OpenRequest(q *Request) {
 	x.Set(mapRequests, idKey(q.ID), q.encode())
 	x.Set(mapUnreplied, q.index(), []byte(idKey(q.ID)))
+}
+
+// UpdateRequest stores the changes of a stored request that has no outcome.
+func (x *Changes) UpdateRequest(q *Request) { x.Set(mapRequests, idKey(q.ID), q.encode()) }
+
+// RenewRequest keeps the outcome of a request until a later time. The caller removes its entry of Due.
+func (x *Changes) RenewRequest(q *Request, until time.Time) {
+	q.Expires = until
+	x.Set(mapRequests, idKey(q.ID), q.encode())
+	x.Set(mapDue, dueKey(until, q.ID), []byte(mapRequests))
+}
+
+// LookAtLeftRequests adds the chore RequestsLeft.
+func (x *Changes) LookAtLeftRequests(run engine.Actor, requests []engine.ID) {
+	x.Chore, x.NeedsEditions = (&Chore{Kind: RequestsLeft, Slot: Slot{Actor: run}, Awaits: requests}).Encode(), true
 }
 
 // CloseRequest gives a request without an outcome its outcome, which is kept until a time.
@@ -84,6 +108,10 @@ func (r Reader) Request(id engine.ID) (*Request, error) {
 			out.Value = d.Bytes()
 		case 4:
 			out.Failure, d.Err = record.DecodeFailure(d.Body, 0)
+		case 5:
+			q.Withdrawn = d.Num != 0
+		case 6:
+			q.Void = d.Num != 0
 		}
 	}
 	return q, d.Err

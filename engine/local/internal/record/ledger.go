@@ -15,6 +15,9 @@ func (w *Encoder) Offer(o *engine.Offer) {
 	if o.Kind != engine.OfferEvent || o.NextRun != nil {
 		w.GuardLives()
 	}
+	if o.Kind == engine.OfferWithdrawal || o.Kind == engine.OfferRejection || !o.Sender.IsZero() {
+		w.GuardEditions()
+	}
 	at := w.Open(OpOffer)
 	w.OfferBody(o)
 	w.Shut(at)
@@ -34,6 +37,8 @@ func (w *Encoder) OfferBody(o *engine.Offer) {
 		w.Bytes(11, next.Input)
 		w.Str(12, string(next.Labels))
 	}
+	w.Uint(13, o.Sender.Hi)
+	w.Uint(14, o.Sender.Lo)
 }
 
 // DecodeOffer reads the op offer.
@@ -64,6 +69,8 @@ func DecodeOffer(b []byte) (o engine.Offer, err error) {
 			next.Input = d.Bytes()
 		case 12:
 			next.Labels = engine.Labels(d.Body)
+		case 13, 14:
+			d.ID(&o.Sender, d.Field-13)
 		}
 	}
 	return o, d.Err
@@ -78,6 +85,8 @@ type BookedOp struct {
 	Guarded bool
 	// NeedsLives is the same for format 43 and the chore.
 	NeedsLives bool
+	// NeedsEditions is the same for format 44.
+	NeedsEditions bool
 }
 
 // Entry is a change of an entry of the ledger. A nil value removes it.
@@ -103,6 +112,9 @@ func (w *Encoder) Booked(x *BookedOp) {
 	}
 	if x.NeedsLives {
 		w.GuardLives()
+	}
+	if x.NeedsEditions {
+		w.GuardEditions()
 	}
 	at := w.Open(OpBooked)
 	for _, e := range x.Entries {

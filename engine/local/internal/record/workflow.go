@@ -24,6 +24,7 @@ const (
 	OpensAny
 	// Suspends: the attempt has ended, and the run waits for the questions, sleeps and actions whose ids Body has. ID, if set,
 	// names the series of parts in which its row is stored. Out.Value has engine.Progress.AwaitsUndo, if the record has the op lives.
+	// Due is engine.Progress.WakeAt, and needs the op editions.
 	Suspends
 	// RunsAgain is Suspends for a run whose wait is over already.
 	RunsAgain
@@ -75,6 +76,9 @@ const (
 
 // RaisesEdition gives a run the edition in Attempt. Its record has the op editions.
 const RaisesEdition WorkflowKind = 50
+
+// Refuses is engine.Progress.Refuses, with the name in Name. Its record has the op editions.
+const Refuses WorkflowKind = 51
 
 // StopsStart marks an op stop that stands in the record of its request.
 const StopsStart WorkflowKind = 60

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -83,16 +84,17 @@ func (t *trader) order() (*engine.Failure, error) {
 	if t.w.noteReply(id, reply); reply.Failure != nil || string(reply.Value) == soldOut {
 		return cmp.Or(reply.Failure, &engine.Failure{Message: soldOut}), nil
 	}
-	if t.meetBug(hasBug); !ships {
+	if !ships {
 		return &engine.Failure{Message: "no carrier"}, nil
 	}
+	t.meetBug(hasBug)
 	if err := t.sleep(stepPack, packs); err != nil {
 		return nil, err
 	}
 	return nil, t.effect(t.try, stepShip, nil, func(string) {})
 }
 
-// request draws the request of an order. In edition 2 some have the wrong shape, and some a name that the stocks refuse.
+// request draws the request of an order. Some have a name that the stocks refuse, and in edition 2 some have the wrong shape.
 func (t *trader) request() dispatch.Offer {
 	o := dispatch.Offer{
 		Offer:  engine.Offer{Actor: stockOf(t.IntN(4) / 3), Name: stepReserve, Value: strconv.AppendQuote(nil, t.try.Self().ID)},
@@ -100,6 +102,9 @@ func (t *trader) request() dispatch.Offer {
 	}
 	if t.IntN(6) == 0 && t.try.Edition() >= engine.Edition2 {
 		o.Value = []byte("[]")
+	}
+	if t.IntN(10) == 0 {
+		o.Name = refusedName
 	}
 	return o
 }
@@ -132,12 +137,18 @@ func (t *trader) effect(ctx context.Context, name string, undo *dispatch.Call, c
 	return action.End(&engine.Outcome{})
 }
 
+// reserveAsStep makes the request as a step, which a third of the orders withdraw after some seconds.
 func (t *trader) reserveAsStep(request dispatch.Offer) (*engine.Outcome, error) {
-	return t.reserveInAction(request)
+	step, err := t.try.Run().NewRequest(request, t.undoOf(stepReserve), time.Duration(t.IntN(3)/2)*t.seconds(8))
+	if err != nil {
+		return nil, err
+	}
+	return step.Outcome(t.try)
 }
 
-// reserveInAction makes the request inside an action, which passes its error on.
+// reserveInAction makes the request inside an action, which passes its error on. A third of the actions give up after their second try.
 func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error) {
+	backoff := &dispatch.Backoff{First: time.Second, Attempts: t.IntN(3) / 2 * 2}
 	action, err := t.try.NewAction(stepReserve, request.Value, t.undoOf(stepReserve))
 	if err != nil {
 		return nil, err
@@ -146,14 +157,24 @@ func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error
 		return action.Kept, err
 	}
 	defer action.Close()
-	ctx, cancel := context.WithCancel(t.try)
-	defer cancel()
-	action.OnCancel(cancel)
 	request.Key = action.Key()
-	reply, err := t.try.Component().Request(ctx, request)
-	if err != nil {
-		return nil, cmp.Or(action.Interrupted(), err)
+	for {
+		var reply *engine.Outcome
+		wait, err := action.SendRequest(t.try, request)
+		if err == nil {
+			reply, err = wait(t.try)
+		}
+		if err != nil || reply.Failure != nil {
+			err = cmp.Or(action.Interrupted(), err)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if reply = new(*reply); !action.MetParkedRun() {
+			return reply, action.End(reply)
+		}
+		if last, err := action.Failed(t.try, backoff, &engine.Failure{Message: "the stock waits for an operator"}, -1); last != nil || err != nil {
+			return last, err
+		}
 	}
-	reply = new(*reply)
-	return reply, action.End(reply)
 }

@@ -120,6 +120,8 @@ type Program struct {
 	Forgets      bool // the engine keeps no outcome in its journal, but only those of runs in its ledger
 	LateSweeps   bool // the sweep lags, as it does with a bank
 
+	RehearsesLess bool // it has so many open runs that the usual rehearsals would take most of its time
+
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }
 

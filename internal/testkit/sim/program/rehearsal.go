@@ -24,7 +24,9 @@ func (w *world) rehearse() error {
 	if w.res.Steps < w.nextRehearsal || w.rollout > 0 {
 		return nil
 	}
-	w.nextRehearsal = w.res.Steps + rehearseEvery
+	if w.nextRehearsal = w.res.Steps + rehearseEvery; w.p.RehearsesLess {
+		w.nextRehearsal += 5 * rehearseEvery
+	}
 	var code dispatch.Config
 	for _, t := range w.p.Types {
 		hosted := (&component{life: w.life}).host(t)

@@ -17,7 +17,7 @@ func TestRequests(t *testing.T) {
 	}
 	var mu sync.Mutex
 	ends := map[string]int{}
-	c := runAll(t, *programs/3, randomOrders, func(t *testing.T, p *program.Program) *program.Result {
+	c := runAll(t, max(*programs/15, 1), randomOrders, func(t *testing.T, p *program.Program) *program.Result {
 		r := program.Record(t, p)
 		mu.Lock()
 		defer mu.Unlock()
@@ -28,7 +28,7 @@ func TestRequests(t *testing.T) {
 	})
 	t.Logf("programs by the ends of their requests: %v", ends)
 	c.require(t, "a redo", c.redos)
-	for _, end := range []engine.Code{"reply", engine.ErrNoReply, engine.ErrBadPayload, engine.ErrCanceled} {
+	for _, end := range []engine.Code{"reply", engine.ErrNoReply, engine.ErrBadPayload, engine.ErrCanceled, engine.ErrExpired, engine.ErrNotFound} {
 		c.require(t, fmt.Sprintf("a request that ends with %q", string(end)), ends[string(end)])
 	}
 }

@@ -20,7 +20,7 @@ const (
 	// shoppingRounds is the number of that client's random acts, after which it only repairs.
 	shoppingRounds = 14
 	// mostShoppingTime bounds the virtual time within which all orders end.
-	mostShoppingTime = 30 * time.Minute
+	mostShoppingTime = 10 * time.Minute
 )
 
 // WithOrders adds orders, stocks and their client to a program without a bank, and returns it.
@@ -30,7 +30,7 @@ func WithOrders(p *Program) *Program {
 	for i := range p.Components {
 		p.Components[i] = append(p.Components[i], len(p.Types)-3, len(p.Types)-2, len(p.Types)-1)
 	}
-	p.Clients = append(p.Clients, []Request{{Verb: Shop}})
+	p.Clients, p.RehearsesLess = append(p.Clients, []Request{{Verb: Shop}}), true
 	for i := range p.Failures { // the orders make the schedule longer
 		p.Failures[i].Step *= 1 + r.IntN(8)
 	}

@@ -13,15 +13,24 @@ import (
 // A stock serves the requests of orders, a few in each step. Three of four steps end with a tail call, and a stock waits for
 // its requests without a limit. So no end of a run hides a request that has got no answer.
 
-const soldOut = "sold out"
+const (
+	soldOut     = "sold out"
+	refusedName = "haggle"
+)
 
 // stockOf returns one of the two stocks. On shards they have different groups.
 func stockOf(n int) engine.Actor { return engine.Actor{Type: stockType, ID: fmt.Sprintf("g%d:s", n)} }
 
 func (t *trader) stock() dispatch.Result {
-	for round := uint64(0); round <= t.seed/4%3; round++ {
+	if t.try.Step() == 1 {
+		if err := t.try.RefuseRequests(refusedName); err != nil {
+			return t.resultOf(nil, err)
+		}
+	}
+	for round, replies := uint64(0), true; replies && round <= t.seed/4%3; round++ { // until its step ends, a run could still reply
 		t.Rand = rand.New(rand.NewPCG(t.seed, round))
-		if err := t.serveOrder(); err != nil {
+		replies = t.IntN(6) > 0
+		if err := t.serveOrder(replies); err != nil {
 			return t.resultOf(nil, err)
 		}
 	}
@@ -31,9 +40,9 @@ func (t *trader) stock() dispatch.Result {
 	return dispatch.Result{Tail: &dispatch.Tail{To: t.try.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, t.Uint32())}}
 }
 
-// serveOrder receives a request, mostly reserves the item, and mostly replies. A bug may come before each of these steps.
-func (t *trader) serveOrder() error {
-	bug, inStock, replies := t.IntN(9), t.IntN(5) > 0, t.IntN(6) > 0
+// serveOrder receives a request, mostly reserves the item, and may reply. A bug may come before each of these steps.
+func (t *trader) serveOrder(replies bool) error {
+	bug, inStock := t.IntN(9), t.IntN(5) > 0
 	pauses := [2]time.Duration{time.Duration(t.IntN(2)) * t.seconds(6), time.Duration(t.IntN(2)) * t.seconds(6)}
 	if err := t.sleep(stepPatience, pauses[0]); err != nil {
 		return err

@@ -1,0 +1,26 @@
+package v1_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl"
+)
+
+func TestARequestOrAStartThatDoesNotFitGetsTheReason(t *testing.T) {
+	do, _ := boxesIn(t, shortDir(t), func(app *pawl.App) { pawl.Edition(app, 2) })
+	rejected := func(method, path, body, reason string, headers ...string) {
+		t.Helper()
+		if got, _ := do(400, method, path, body, headers...); !strings.Contains(got, `"bad_payload"`) || !strings.Contains(got, reason) {
+			t.Errorf("%s: %s", path, got)
+		}
+	}
+	do(202, "POST", "/v1/workflows/sum/a", `"one"`)
+	rejected("GET", "/v1/invocations/sum%2Fa/outcome?wait=30s", "", "has not begun")
+	rejected("POST", "/v1/workflows/sum/b/requests/more", `{"input":"one","value":2}`, "has not begun")
+	do(202, "POST", "/v1/workflows/sum/a", "1")
+	rejected("POST", "/v1/actors/sum/a/requests/more", `"two"`, "want an integer", "Idempotency-Key: k")
+	if got, _ := do(200, "POST", "/v1/actors/sum/a/requests/more", "2", "Idempotency-Key: k"); got != "3" {
+		t.Error(got)
+	}
+}
