@@ -37,6 +37,7 @@ var Abilities = []string{
 	abilityFinally,
 	abilityProgress,
 	abilityReplies,
+	abilityRequests,
 	abilityEdition,
 }
 

@@ -36,7 +36,7 @@ func (m *Message) offer() (dispatch.Offer, error) {
 }
 
 // recordOffer records an offer from outside of methods. The member within bounds the wait for a reply.
-func recordOffer(ctx context.Context, c *dispatch.Component, m *Message) (waiter, error) {
+func recordOffer(ctx context.Context, c *dispatch.Component, m outsideRequest) (waiter, error) {
 	o, err := m.offer()
 	if err != nil {
 		return nil, err
@@ -45,7 +45,11 @@ func recordOffer(ctx context.Context, c *dispatch.Component, m *Message) (waiter
 		committed, err := c.SendOffer(ctx, o)
 		return func(ctx context.Context) (*engine.Outcome, error) { return nil, committed(ctx) }, err
 	}
-	reply, err := c.SendRequest(ctx, o)
+	send := c.SendRequest
+	if m.by != nil {
+		send = m.by.SendRequest
+	}
+	reply, err := send(ctx, o)
 	if m.Within == nil {
 		return reply, err
 	}

@@ -78,7 +78,7 @@ type link struct {
 	mu struct {
 		sync.Mutex
 		runs  map[int64]*run
-		lanes map[engine.Actor][]*Message // see outside
+		lanes map[engine.Actor][]outsideRequest // see outside
 	}
 }
 
@@ -86,7 +86,7 @@ type link struct {
 // closes conn. It returns an error if it has refused the application, which is told why.
 func Serve(ctx context.Context, conn Conn, cfg Config) error {
 	l := &link{cfg: cfg, conn: conn, hosted: map[string]bool{}}
-	l.mu.runs, l.mu.lanes = map[int64]*run{}, map[engine.Actor][]*Message{}
+	l.mu.runs, l.mu.lanes = map[int64]*run{}, map[engine.Actor][]outsideRequest{}
 	l.ctx, l.end = context.WithCancel(ctx)
 	l.wg.Go(l.watch)
 	err := l.read()

@@ -107,7 +107,9 @@ type RareFields struct {
 	Reply   bool   `json:"reply,omitempty"`
 	Cancels bool   `json:"cancels,omitempty"`
 	Batch   *Batch `json:"batch,omitempty"` // of an ask
-	Waits   bool   `json:"waits,omitempty"` // of an ask: the wait for its answer follows at once
+
+	Action string `json:"action,omitempty"` // of an offer with a reply: the key of the action that makes it, in the run Of
+	Waits  bool   `json:"waits,omitempty"`  // of an ask: the wait for its answer follows at once
 
 	Topic string `json:"topic,omitempty"`
 	Map   string `json:"map,omitempty"`

@@ -16,6 +16,12 @@ const maxRequests = 100_000
 // waiter waits for the answer to a request that has been recorded.
 type waiter func(context.Context) (*engine.Outcome, error)
 
+// outsideRequest is a request without a run, and the action whose code has made it, or nil.
+type outsideRequest struct {
+	*Message
+	by *dispatch.Action
+}
+
 // outside takes a request from outside of methods. The requests for one actor or topic form a
 // lane: they are recorded in the order of their lines, and then waited for side by side.
 func (l *link) outside(m *Message) error {
@@ -30,6 +36,7 @@ func (l *link) outside(m *Message) error {
 		l.send(done(m.N, nil, errorf(engine.ErrOverloaded, "%d requests of this process are unanswered: wait for some of them first", maxRequests)))
 		return nil
 	}
+	request := outsideRequest{m, l.actionOf(m)}
 	lane := m.actor()
 	if m.Topic != "" || m.Inv != "" {
 		lane = engine.Actor{ID: m.Topic + m.Inv}
@@ -37,16 +44,16 @@ func (l *link) outside(m *Message) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if queued, busy := l.mu.lanes[lane]; busy {
-		l.mu.lanes[lane] = append(queued, m)
+		l.mu.lanes[lane] = append(queued, request)
 		return nil
 	}
 	l.mu.lanes[lane] = nil
-	l.workers.run(&l.wg, func() { l.answer(lane, m, true) })
+	l.workers.run(&l.wg, func() { l.answer(lane, request, true) })
 	return nil
 }
 
 // answer records the first request of a lane, lets the next one follow, and answers.
-func (l *link) answer(lane engine.Actor, m *Message, alone bool) {
+func (l *link) answer(lane engine.Actor, m outsideRequest, alone bool) {
 	wait, err := l.record(m, alone)
 	l.mu.Lock()
 	if queued := l.mu.lanes[lane]; len(queued) > 0 && l.ctx.Err() == nil {
@@ -68,8 +75,8 @@ func (l *link) answer(lane engine.Actor, m *Message, alone bool) {
 }
 
 // record records a request. It returns no waiter if the request is done.
-func (l *link) record(m *Message, alone bool) (waiter, error) {
-	c := l.client
+func (l *link) record(request outsideRequest, alone bool) (waiter, error) {
+	c, m := l.client, request.Message
 	switch m.Op {
 	case "check":
 		return l.check(m)
@@ -92,7 +99,7 @@ func (l *link) record(m *Message, alone bool) (waiter, error) {
 	case "answer":
 		return nil, answerQuestion(l.ctx, c, m)
 	case "offer":
-		return recordOffer(m.labelled(l.ctx), c, m)
+		return recordOffer(m.labelled(l.ctx), c, request)
 	case "schedule", "unschedule":
 		change, err := m.reminder()
 		if err != nil {

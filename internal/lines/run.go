@@ -163,7 +163,7 @@ func (r *run) take(m *Message) error {
 		r.deferMethod(m)
 	case "find":
 		r.answer(m, findQuestion(r.try.Component(), m))
-	case "close", "reply", "wait", "sleep", "patched", "drop_undos":
+	case "close", "reply", "wait", "sleep", "patched", "drop_undos", "request", "refuse":
 		_, err := r.try.RunFor("use "+m.Op, "continue in another method")
 		r.l.send(done(m.N, nil, err))
 	case "act", "acted", "ask", "await", "answer":

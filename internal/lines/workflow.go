@@ -71,12 +71,13 @@ func (w *workflowRun) take(m *Message) bool {
 	case "idle", "abandon", "park", "delegate", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe":
 	case "ask", "close", "reply", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
 	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result", "event", "members":
+	case "refuse", "reject":
 	case "end":
 		if w.ahead.isOpen() {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
 		}
 		return false
-	case "call", "start", "attach", "wait", "await", "drop_undos":
+	case "call", "start", "attach", "wait", "await", "drop_undos", "request":
 		w.release()
 	case "progress":
 		if m.N == 0 { // the code of an action sends it, so it is no step
@@ -139,6 +140,8 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 		w.steps.NeedsResult()
 	case "event":
 		w.noteEventUse(m)
+	case "reject":
+		w.reject(m)
 	case "members":
 		w.noteDecoded(m)
 	case "waive":
@@ -169,6 +172,8 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 		return w.beginAct(ctx, m)
 	case "call", "start":
 		return w.beginCall(ctx, m)
+	case "request":
+		return w.beginRequestStep(ctx, m)
 	case "wait", "await":
 		return w.beginWait(ctx, m)
 	case "attach":
@@ -192,6 +197,8 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 		return w.ask(ctx, m)
 	case "close", "reply":
 		err = w.onQuestion(m)
+	case "refuse":
+		err = w.try.RefuseRequests(m.Name)
 	case "sleep":
 		return w.sleep(m)
 	case "drop_undos":

@@ -198,6 +198,8 @@ func describe(m *lines.Message) string {
 		return fmt.Sprintf("asks %q", m.Name)
 	case "reply":
 		return "replies with " + brief(m.Value)
+	case "request":
+		return fmt.Sprintf("requests %q from %s/%s: %s", m.Name, m.To[0], m.To[1], brief(m.Value))
 	case "offer":
 		if m.Cancels {
 			return fmt.Sprintf("leaves a cancel for %s/%s", m.To[0], m.To[1])

@@ -173,7 +173,7 @@ func (w *world) pass() error {
 }
 
 // recordedOps are the ops of the application after which the process may die.
-var recordedOps = []string{"end", "call", "start", "act", "acted", "progress", "ask", "answer", "defer", "stop"}
+var recordedOps = []string{"end", "call", "start", "act", "acted", "progress", "ask", "answer", "defer", "stop", "request"}
 
 // recordedInWorkflows are the further ops that the engine records at once for a workflow's run.
 var recordedInWorkflows = []string{"sleep", "wait", "close", "reply", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe"}

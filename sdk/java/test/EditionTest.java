@@ -99,6 +99,29 @@ class EditionTest {
     return settled();
   }
 
+  static class BrokenStock extends Workflow {
+    public void run() {
+      throw new IllegalStateException("a bug");
+    }
+  }
+
+  @Name("order")
+  static class Reservation extends Workflow {
+    public void run() {
+      act("ask", key -> {
+        EFFECTS.add("try");
+        ref(BrokenStock.class, "a").target(BrokenStock::run).startAndRequest("reserve", 1, key, String.class, null);
+      }, null, QUICK);
+    }
+  }
+
+  @Test
+  void theActionOfAWorkflowGoesOnAskingAParkedRun() {
+    deploy("v1", Reservation.class, BrokenStock.class);
+    ref(Order.class, "1").target(Order::run).start();
+    while (EFFECTS.size() < 12) assertFalse(List.of("parked", "failed").contains(runs(Order.class).list().get(0).status()));
+  }
+
   static class Mailer extends Actor {
     public void send(String text) {
       EFFECTS.add(text);

@@ -11,7 +11,7 @@ from ._calls.cancel import cancel, cancel_run, defer
 from ._calls.cleanup import clean_up, drop_undos
 from ._calls.database import Database, outbox, outbox_cancel, outbox_offer
 from ._calls.declaration import KEEP_STEP, READ_STEP, REPEAT_STEP, Declaration
-from ._calls.events import arequest, ask_batch, receive_batch, request
+from ._calls.events import arequest, ask_batch, receive_batch, refuse_requests, request
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
@@ -51,7 +51,7 @@ __all__ = [
     "Declaration", "KEEP_STEP", "READ_STEP", "REPEAT_STEP",
     "commit_progress", "save_progress", "saved_progress",
     "Database", "outbox", "outbox_offer",
-    "arequest", "ask_batch", "cancel_run", "outbox_cancel", "receive_batch", "RejectedEvents", "request",
+    "arequest", "ask_batch", "cancel_run", "outbox_cancel", "receive_batch", "refuse_requests", "RejectedEvents", "request",
     "Rehearsal", "Verdict", "rehearse",
     "ConsoleUser", "web_console",
     "delegate", "offer", "on_all", "on_any",

@@ -88,6 +88,14 @@ test('ten unexpected errors park the run with its undo, and one of them is logge
   assert.ok(lines.some(([level, , details]) => level === 'warn' && details.action === 'charge'), 'the engine has logged the retry')
 })
 
+test('the action of a workflow goes on asking a parked run', async () => {
+  const stock = pawl.workflow('stock', () => Promise.reject(new TypeError('a bug')))
+  const ask = key => (effects.push('try'), pawl.request(stock.ref('a'), 'reserve', 1, { key, orStart: 0 }))
+  const order = await deploy('v1', () => pawl.act('ask', ask, quick), undefined, stock)
+  await pawl.start(order.ref('1'))
+  while (effects.length < 12) assert.ok(!['parked', 'failed'].includes((await order.runs())[0].status))
+})
+
 test('an error of Pawl in an action is no refusal', async () => {
   const once = pawl.backoff({ attempts: 1 })
   assert.equal((await outcome(withSecondCard(failing(new pawl.PawlError('no_reply', 'the run has ended')), once))).status, 'parked')

@@ -7,7 +7,7 @@ import java.util.concurrent.CancellationException;
 /** One try of an action, and its progress. */
 final class ActionTry {
   final long turn; // tells the tries of an action apart
-  private final String key;
+  final String key;
   private final Json saved; // null unless an earlier try has saved progress
   volatile long progressedAt = System.nanoTime();
 

@@ -89,6 +89,7 @@ final class Actions {
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
       if (strayInterrupt() || e instanceof InterruptedException && !run.interrupted) return request(acted().with(Errors.again(e)));
       if (e instanceof Retry) return request(acted(Errors.ending(e, null), e));
+      if (Errors.OF_PARKED_RUN.remove(e)) return request(acted().with(Errors.again(e)));
       if (policy.selects(thrown)) return request(acted(Errors.ending(e, null), e).with("retry", true).with("after", HttpAnswer.retryAfter(e)));
       if (Network.caused(e)) return request(acted(Errors.again(e), e));
       if (run.type().inEdition2() && !Pawl.isRefusal(e) && !Errors.ROLLED_BACK.contains(e)) return undeclared(e);

@@ -18,6 +18,9 @@ final class Errors {
   /** The errors of a database for transactions that have certainly not committed, until their actions report them. */
   static final Set<Throwable> ROLLED_BACK = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+  /** The errors parked of the requests that the actions of workflows have made with a key. Such a request stays open. */
+  static final Set<Throwable> OF_PARKED_RUN = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
   private static final Set<String> MISTAKES = Set.of(
       "bad_payload", "too_large", "bad_method", "no_method", "read_only", "tail_misuse", "not_in_method", "key_reused", "other_group");
   private static final int TEXT_LIMIT = 64 << 10;

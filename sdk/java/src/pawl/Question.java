@@ -123,8 +123,16 @@ public final class Question<T> {
     try {
       return new Result<>(q.name, q.<T>decoded(), null);
     } catch (PawlError e) {
+      q.reportRejection(e);
       return new Result<>(q.name, null, e);
     }
+  }
+
+  /** Lets the sender of a request learn why its event does not decode. */
+  private void reportRejection(PawlError e) {
+    Run reading = Context.get().workflow();
+    if (isDelegate() || reading == null || reading.over || !e.code().equals("bad_payload") || !reading.link.can("requests")) return;
+    reading.effect(Message.of("reject").with("inv", id).with("text", e.getMessage()));
   }
 
   @SuppressWarnings("unchecked") // only askBatch asks for a batch, and its T is a List

@@ -151,10 +151,13 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
 
   /**
    * Makes an {@link #offer} to the run of a workflow, and returns the run's {@link Question#reply}. A request with a known key gets the
-   * first reply to that key, for 7 days. A method makes a request inside an action, with the action's key.
+   * first reply to that key. A method makes a request inside an action, with the action's key.
    *
-   * <p>The error is not_found if the run has ended without receiving the request, no_reply if the run has received it and ended, and
-   * parked while the run waits for an operator.
+   * <p>The error is not_found if the run has ended without receiving the request, bad_payload if the value does not fit, no_reply if the
+   * run has received it and ended or made a tail call, and parked while the run waits for an operator.
+   *
+   * <p>In a workflow a request is a step, and its key is null. The run waits on disk, also while the other run is parked. A cancel withdraws
+   * the request, and so does the timeout, which throws {@link Expired}. If the other run has received the request, the wait goes on.
    *
    * @param timeout the time after which the wait ends with the error outcome_unknown while the request stays open, or null for none
    */
@@ -162,13 +165,36 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     return replyTo(offerOf(name, value, key).with("to", to()), reply, timeout);
   }
 
+  /** The request of a workflow, with an undo that takes back its effect, as for an action. The timeout and the undo may be null. */
+  public <R> R request(String name, Object value, Class<R> reply, Duration timeout, Target<?, ?> undo) {
+    Context.inWorkflow("a request without a key");
+    Message offer = offerOf(name, value, null).with("to", to());
+    return replyTo(offer.with("undo", Target.undoOf(undo, offer.get("value"))), reply, timeout);
+  }
+
   static <R> R replyTo(Message offer, Class<R> reply, Duration timeout) {
     var code = Context.get();
-    if (code.run() != null && code.action() == null) {
-      throw Misuse.refused(new PawlError("bad_method", "a request counts at once, whatever becomes of the method: make it inside act"));
-    }
+    offer.with("within", timeout);
+    if (code.run() != null && code.action() == null) return replyToStep(offer, reply);
+    if (code.own() != null) offer.with("of", code.run().number).with("action", code.own().key);
     App.link().need("replies");
-    return Context.request(offer.with("reply", true).with("within", timeout), null).value(Codec.of(reply), null);
+    boolean isRepeatable = offer.has("key") && code.run() != null && code.run().isWorkflow();
+    try {
+      return Context.request(offer.with("reply", true), null).value(Codec.of(reply), null);
+    } catch (PawlError e) {
+      if (isRepeatable && e.code().equals("parked")) Errors.OF_PARKED_RUN.add(e);
+      throw e;
+    }
+  }
+
+  private static <R> R replyToStep(Message offer, Class<R> reply) {
+    if (!Context.get().run().isWorkflow()) {
+      throw Misuse.refused(new PawlError("bad_method", "a request counts at once, whatever becomes of the method: make it inside act, or in a workflow"));
+    }
+    Run run = Context.inWorkflow("request");
+    run.link.need("requests");
+    OpenTransactions.check(run, "wait for", offer.text("name"));
+    return Context.request(offer.with("op", "request"), run).value(Codec.of(reply), null);
   }
 
   static Message offerOf(String name, Object value, String key) {

@@ -114,6 +114,16 @@ public abstract class Workflow extends Actor {
   }
 
   /**
+   * Refuses the requests with a name, which would otherwise wait for as long as the run is open. The requests that wait, and all later
+   * ones, get the error not_found. That holds over tail calls, until the run asks for the name again. A plain offer still waits.
+   */
+  public static void refuseRequests(String name) {
+    Run run = Context.inWorkflow("refuseRequests");
+    run.link.need("requests");
+    Context.request(Message.of("refuse").with("name", name), run).await();
+  }
+
+  /**
    * Waits until all the questions, timers and delegates have their answers, and returns them in that order, each with its value
    * or its error. Afterwards {@link Question#await} returns each answer at once, with its own type.
    */

@@ -223,6 +223,8 @@ def answer_of(run: Run, question: Question[T], one: Message) -> Answer[T]:
     if not isinstance(question, Delegated):
         readings = [(e.get("value"), REJECTED if a.error else a.value) for e, a in zip(events, answers)]
         report_reading(run, question.id, kind, readings)
+        if answers[0].error and "error" not in one and run.is_workflow and run.link.can("requests"):
+            run.link.notify(run, {"op": "reject", "inv": question.id, "text": str(answers[0].error)})
     return _batch_of(events, answers, one["name"]) if "answers" in one else answers[0]
 
 

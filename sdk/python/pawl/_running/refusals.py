@@ -2,7 +2,7 @@
 
 from .._values.network import of_network, retry_after
 from .._values.sqlstate import class_of, state_of
-from .._wire.errors import PROBLEM, Failure, InDoubt, Mismatch, PawlError, Retry, set_doubt
+from .._wire.errors import OF_PARKED_RUN, PROBLEM, Failure, InDoubt, Mismatch, PawlError, Retry, set_doubt
 from .._wire.messages import Message
 from .backoff import Backoff
 from .edition import Edition
@@ -16,7 +16,7 @@ _MISUSES = (
 
 def is_temporary(e: Exception, policy: Backoff | None) -> bool:
     """Reports whether the action is tried again for as long as its policy allows."""
-    if isinstance(e, Retry) or of_network(e) or (policy and policy.selects(e)):
+    if isinstance(e, Retry) or OF_PARKED_RUN in vars(e) or of_network(e) or (policy and policy.selects(e)):
         return True
     return Edition.is_strict() and retry_after(e) is not None  # code of edition 1 may catch such an error
 

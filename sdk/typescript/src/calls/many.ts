@@ -35,7 +35,7 @@ export function startOf(run: object, input: unknown): Target {
  * Sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
  *
  * The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of those
- * with one key the first counts. Offers and keys last 7 days. In a method, an offer is sent with the outcome.
+ * with one key the first counts. Offers and keys last 7 days, or while their run is open. In a method, an offer is sent with the outcome.
  * An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
  */
 export function offer<A extends object>(actor: A, name: string, value: unknown, options: OfferOptions<A extends Fn ? Parameters<A>[0] : never> = {}): Promise<void> {

@@ -171,7 +171,14 @@ async function valueOf(part: Part, id: string | number, answer: Message): Promis
   if (answer.error) throw errorOf(answer.error)
   if (answer.guess) return placeholder(part.run, answer)
   const eventOf = (one: Message): unknown => received('the answer', restored(one).value)
-  return parsedOnce(part.run, part.validator, answer.answers?.map(eventOf) ?? eventOf(answer), { name: part.name, id: String(id) })
+  const parsing = parsedOnce(part.run, part.validator, answer.answers?.map(eventOf) ?? eventOf(answer), { name: part.name, id: String(id) })
+  if (part.validator) parsing.catch((e: unknown) => reportRejection(part.run, String(id), e))
+  return parsing
+}
+
+/** Lets the sender of a request learn why the schema has rejected its event. */
+function reportRejection(run: Run, question: string, e: unknown): void {
+  if (e instanceof PawlError && e.code === 'bad_payload' && !run.over && run.link.can('requests')) run.effect({ op: 'reject', inv: question, text: e.message })
 }
 
 /** An answer that does not fit its schema must not hide the others. */

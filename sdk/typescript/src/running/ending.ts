@@ -5,7 +5,7 @@ import { problemOf } from '../values/problem.js'
 import { isServerTrouble, retryAfterOf } from '../values/status.js'
 import { knownClass, thrownOf } from '../values/thrown.js'
 import { inEdition2 } from '../wire/edition.js'
-import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, PawlError, Retry, rolledBackWith } from '../wire/errors.js'
+import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, ofParkedRun, PawlError, Retry, rolledBackWith } from '../wire/errors.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
@@ -28,6 +28,7 @@ export function endingOf(run: Run, e: unknown, policy: Backoff | undefined): End
   const cause = ofNetwork(e)
   if (e instanceof Retry) return { members: { error, retry: true, after: e.after ?? retryAfterOf(e.reason) } }
   if (cause) return { members: { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true } }
+  if (ofParkedRun.has(e as object)) return { members: { error, retry: true } }
   if (policy?.selects(e)) return { members: { error, retry: true, after: retryAfterOf(e) } }
   return !inEdition2() || refuses || rolledBackWith.has(e as object) ? passedOn(run, e) : undeclared(run, e)
 }

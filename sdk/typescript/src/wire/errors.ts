@@ -104,6 +104,9 @@ export const doubted = new WeakSet<object>()
 /** @internal The errors of the database for transactions that have certainly not committed. */
 export const rolledBackWith = new WeakSet<object>()
 
+/** @internal The errors `parked` of the requests that the actions of workflows have made with a key. Such a request stays open. */
+export const ofParkedRun = new WeakSet<object>()
+
 /** @internal */
 export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
   if (typeof e === 'object' && e) doubted[unknown ? 'add' : 'delete'](e)
