@@ -25,6 +25,18 @@ func basket(ctx context.Context, price int) (int, error) {
 	return price - 500, coupon.Reply(ctx, "accepted")
 }
 
+// snippet: request-step
+
+const Pickup pawl.Workflow[string, string] = "pickup"
+
+func pickup(ctx context.Context, item string) (string, error) {
+	shelf, err := pawl.Request[string](ctx, Stock.Ref("oslo"), "reserve", item, PutBack.Undo())
+	if err != nil {
+		return "", err
+	}
+	return pawl.ActOn(ctx, "pick", pick, shelf)
+}
+
 // snippet: batch
 
 const Digest pawl.Workflow[string, int] = "digest"
@@ -40,6 +52,29 @@ func digest(ctx context.Context, email string) (int, error) {
 
 // end of snippet
 
+const (
+	Stock   pawl.Workflow[string, string] = "stock"
+	PutBack pawl.UndoFunc[string, string] = "put-back"
+)
+
+var pick = saying[string]("pick")
+
+func hostPickup(app *pawl.App) {
+	pawl.RegisterWorkflow(app, Pickup, pickup)
+	pawl.RegisterWorkflow(app, Stock, func(ctx context.Context, shelf string) (string, error) {
+		reserve := pawl.Ask[string](ctx, "reserve", nil)
+		item, err := reserve.Wait(ctx)
+		if err != nil {
+			return "", err
+		}
+		return item, reserve.Reply(ctx, shelf)
+	})
+	pawl.RegisterUndo(app, PutBack, func(_ context.Context, item, _ string, _ *string) error {
+		say("put back", item)
+		return nil
+	})
+}
+
 func (s stage) events() {
 	s.play("reply", hosting(Basket, basket), func(ctx context.Context, _ *pawltest.World) {
 		clickID := "c1"
@@ -48,6 +83,10 @@ func (s stage) events() {
 			pawl.Key(clickID), Basket.OrStart(2500))
 		// end of snippet
 		say(must(verdict, err))
+	})
+	s.play("request step", hostPickup, func(ctx context.Context, _ *pawltest.World) {
+		check(Stock.Start(ctx, "oslo", "A4").Err())
+		must(Pickup.Start(ctx, "p1", "lamp").Wait(ctx))
 	})
 	s.play("batch", hosting(Digest, digest), func(ctx context.Context, w *pawltest.World) {
 		for _, notes := range [][]string{{"a", "b"}, {"c"}} {

@@ -21,6 +21,14 @@ class Basket extends Workflow {
   }
 }
 
+// snippet: request-step
+class Pickup extends Workflow {
+  public void run(String item) {
+    String shelf = ref(Stock.class, "oslo").request("reserve", item, String.class, null, undo(PutBack.class));
+    actOn("pick", Partners::pick, shelf);
+  }
+}
+
 // snippet: batch
 class Digest extends Workflow {
   public void run(String email) {
@@ -30,6 +38,18 @@ class Digest extends Workflow {
   }
 }
 // end of snippet
+
+class Stock extends Workflow {
+  public void run(String shelf) {
+    Question<String> reserve = ask("reserve", String.class, null, null);
+    reserve.await();
+    reserve.reply(shelf);
+  }
+}
+
+class PutBack extends UndoFunction<String, String> {
+  public void run(String item, String key, String shelf) { Partners.say("put back", item); }
+}
 
 /** Runs the snippets of docs/guides/events.md. */
 class Events {
@@ -42,6 +62,10 @@ class Events {
       // end of snippet
       System.out.println(verdict);
     }, Basket.class);
+    play("request step", () -> {
+      ref(Stock.class, "oslo").start(Stock::run, "A4");
+      ref(Pickup.class, "p1").start(Pickup::run, "lamp").result();
+    }, Pickup.class, Stock.class, PutBack.class);
     play("batch", () -> {
       for (var notes : List.of(List.of("a", "b"), List.of("c"))) {
         for (String note : notes) {

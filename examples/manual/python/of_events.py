@@ -5,6 +5,22 @@ from pawl.testing import advance
 from stand_ins import mail, play, say_if_canceled
 
 
+async def pick(shelf: str, key: str) -> None:
+    print("pick", shelf)
+
+
+@pawl.undo_function
+async def put_back(item: str, key: str) -> None:
+    print("put back", item)
+
+
+@pawl.workflow
+async def stock(shelf: str) -> None:
+    reserve = await pawl.ask("reserve", str)
+    await reserve.aresult()
+    await reserve.reply(shelf)
+
+
 # snippet: reply
 @pawl.workflow
 async def basket(price: int) -> int:
@@ -14,6 +30,13 @@ async def basket(price: int) -> int:
         return price
     await coupon.reply("accepted")
     return price - 500
+
+
+# snippet: request-step
+@pawl.workflow
+async def pickup(item: str) -> None:
+    shelf = await pawl.arequest(stock.ref("oslo"), "reserve", item, str, undo=pawl.undo(put_back))
+    await pawl.act_on("pick", pick, shelf)
 
 
 # snippet: batch
@@ -34,6 +57,11 @@ def main() -> None:
         verdict = pawl.request(basket.ref("b7"), "coupon", "SPRING", str, key=click_id, or_start=(2500,))
         # end of snippet
         print(verdict)
+
+    @play("request step", pickup, stock, put_back)
+    def buys() -> None:
+        pawl.start(stock.ref("oslo"), "A4")
+        pawl.start(pickup.ref("p1"), "lamp").result()
 
     @play("batch", digest)
     def writes() -> None:

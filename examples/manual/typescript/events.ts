@@ -1,8 +1,16 @@
 // The snippets of docs/guides/events.md.
 
-import { actOn, cancelRun, offer, receive, receiveBatch, request, start, workflow } from 'pawl'
+import { actOn, cancelRun, offer, receive, receiveBatch, request, start, undo, undoFunction, workflow } from 'pawl'
 import { advance } from 'pawl/testing'
-import { mail, play, sayIfCanceled } from './partners.js'
+import { mail, play, sayIfCanceled, saying } from './partners.js'
+
+const pick = saying('pick')
+const putBack = undoFunction('putBack', saying('put back'))
+const stock = workflow('stock', async (shelf: string) => {
+  const reserve = receive<string>('reserve')
+  await reserve
+  await reserve.reply(shelf)
+})
 
 // snippet: reply
 const basket = workflow('basket', async (price: number) => {
@@ -13,6 +21,12 @@ const basket = workflow('basket', async (price: number) => {
   }
   await coupon.reply('accepted')
   return price - 500
+})
+
+// snippet: request-step
+const pickup = workflow('pickup', async (item: string) => {
+  const shelf = await request<string>(stock.ref('oslo'), 'reserve', item, { undo: undo(putBack) })
+  return await actOn('pick', pick, shelf)
 })
 
 // snippet: batch
@@ -29,6 +43,10 @@ export async function main(): Promise<void> {
     const verdict = await request<string>(basket.ref('b7'), 'coupon', 'SPRING', { key: clickId, orStart: 2500 })
     // end of snippet
     console.log(verdict)
+  })
+  await play('request step', [pickup, stock, putBack], async () => {
+    await start(stock.ref('oslo'), 'A4')
+    await pickup.ref('p1')('lamp')
   })
   await play('batch', [digest], async () => {
     for (const notes of ['ab', 'c']) {
