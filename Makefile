@@ -177,7 +177,7 @@ evaluation-all: ## all 2,520 failures of docs/reference/evaluation.md (an hour);
 	$(SHIPPING) publish --from chaos-results
 
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test(Programs|Books|Twins|Lives|Releases|Lapses|Requests)$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test(Programs|Books|Twins|Lives|Releases|Lapses|Requests|NextRuns)$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
 
 .PHONY: ordinary
 ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program

@@ -1,6 +1,9 @@
 package engine
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // Progress is what an attempt records about its own invocation before its outcome, by
 // Session.Send. The engine ignores the parts that it has already.
@@ -94,6 +97,20 @@ type Result struct {
 	Note Note `cbor:",omitempty"`
 }
 
+type clearProgressKey struct{}
+
+// WithClearProgress returns a context in which Operator.TryNow, Resume and Redo first clear the saved progress of the actions with
+// some names, in which a * stands for any text. These actions keep their keys. The act is refused if a name fits no such action.
+func WithClearProgress(ctx context.Context, actions []string) context.Context {
+	return context.WithValue(ctx, clearProgressKey{}, actions)
+}
+
+// ClearProgressOf returns the names of WithClearProgress.
+func ClearProgressOf(ctx context.Context) []string {
+	actions, _ := ctx.Value(clearProgressKey{}).([]string)
+	return actions
+}
+
 // Setback is a failed attempt after which the step runs again.
 type Setback struct {
 	Cause *Failure
@@ -143,6 +160,8 @@ type Undo struct {
 	// The undo of a transaction gets only HasResult.
 	Result    []byte `cbor:",omitempty"`
 	HasResult bool   `cbor:",omitempty"`
+	// Progress is what an action in doubt has saved last, or nil.
+	Progress []byte `cbor:",omitempty"`
 	// The undo stays scheduled until the invocations in Awaits have ended, are parked or have taken UndoPatience, and until
 	// the undo Follows has left the schedule. An ended run stands for its own undos and delegates.
 	Awaits  []ID `cbor:",omitempty"`

@@ -151,6 +151,9 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte)
 	if isOfDesks(i.id.Type) {
 		return i.c.life.w.runDesk(try, i.c.build)
 	}
+	if isOfDigests(i.id.Type) {
+		return i.c.life.w.runDigest(try, func() bool { return !i.c.gone.Load() })
+	}
 	if try.Method() == methodRead {
 		return dispatch.Result{Value: i.c.life.w.nextReading()}
 	}

@@ -50,7 +50,7 @@ func (w *world) check() error {
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
-	if err := c.checkDesks(); err != nil {
+	if err := errors.Join(c.checkDesks(), c.checkDigests()); err != nil {
 		return err
 	}
 	if err := c.checkOrders(); err != nil {

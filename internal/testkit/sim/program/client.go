@@ -43,8 +43,13 @@ type asking struct {
 // ask makes the request until it has an answer, or it is not known whether it
 // ever left. It returns false when the world has ended.
 func (a *asking) ask() bool {
-	if a.Verb == Visit {
+	switch a.Verb {
+	case Visit:
 		return a.visit()
+	case SendNotes:
+		return a.sendNotes()
+	case Attend:
+		return a.attend()
 	}
 	if a.Verb == Shop {
 		return a.shop()

@@ -107,6 +107,13 @@ func (c *component) host(t Type) *dispatch.Type {
 		OtherPlaceholders: true,
 		ParkOnPanic:       t.Parks,
 	}
+	if t.Name == digestUndoType {
+		hosted.Methods = map[string]*dispatch.Method{engine.UndoMethod: {Name: engine.UndoMethod}}
+		return hosted
+	}
+	if t.Name == digestType && c.life.w.p.BriefKeep {
+		hosted.Keep = briefKeep
+	}
 	if !c.life.w.p.Bank && !t.Workflow {
 		return hosted
 	}

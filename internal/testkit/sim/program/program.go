@@ -51,6 +51,8 @@
 //
 // With [WithOrders] runs make requests to other runs, as steps and inside actions. Each request ends, and no undo overtakes its effect.
 //
+// With [WithDigests] runs that follow each other share a lock, and poll jobs that an undo stops or whose progress an operator clears.
+//
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in both editions,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // [WithEdition] gives any program edition 2, in which the bank also answers with plain errors.
@@ -121,6 +123,7 @@ type Program struct {
 	LateSweeps   bool // the sweep lags, as it does with a bank
 
 	RehearsesLess bool // it has so many open runs that the usual rehearsals would take most of its time
+	BriefKeep     bool // its digests keep their ids for less time than their undos take: see WithDigests
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }

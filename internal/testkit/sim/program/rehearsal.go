@@ -68,6 +68,9 @@ func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) d
 	if isOfDesks(i.id.Type) {
 		return i.real.runDesk(try, i.build)
 	}
+	if isOfDigests(i.id.Type) {
+		return i.real.runDigest(try, func() bool { return false })
+	}
 	w := newWorld(i.real.p, &Result{Exempted: map[Exemption]int{}})
 	i.c = &component{Component: try.Component(), build: i.build, life: &life{w: w, at: func(sim.Point) error { return nil }}}
 	i.c.gone.Store(true)

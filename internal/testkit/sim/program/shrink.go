@@ -160,7 +160,7 @@ func (p *Program) reachable() []int {
 	var list []int
 	var visit func(n int)
 	visit = func(n int) {
-		if slices.Contains(list, n) { // a run may be started twice
+		if slices.Contains(list, n) || len(p.Scripts) == 0 { // a run may be started twice, and desks and digests have no scripts
 			return
 		}
 		list = append(list, n)

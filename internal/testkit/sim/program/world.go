@@ -47,6 +47,7 @@ type Result struct {
 	HeldResults int // counts the results that desks have got from runs which the engine has forgotten otherwise
 
 	RequestEnds map[string]bool // has "reply" and the code of each error with which a request of an order has ended
+	DigestCounts
 
 	Rehearsed int // counts the replays of rehearsals
 
@@ -73,6 +74,7 @@ type world struct {
 
 	journals journals
 	events   events
+	digests  *digestWorld
 	progress map[string]*progress // by the invocation and the key of an action
 
 	p        *Program
@@ -210,6 +212,7 @@ func newWorld(p *Program, res *Result) *world {
 		choose: rand.New(rand.NewPCG(p.Seed, 2)), began: time.Now(), resumed: map[engine.ID]bool{},
 		exempted: map[exemptedSubject]bool{}, overruled: map[int]bool{}, edited: map[engine.Actor]bool{},
 		holds:       map[string]*hold{},
+		digests:     newDigestWorld(),
 		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
 		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
 		locks: map[string]bool{}, lockKeys: map[string]bool{},
