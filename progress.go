@@ -44,7 +44,23 @@ func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 	if err != nil {
 		return progress, err
 	}
-	saved := a.Saved()
+	return decodeProgress[T](a, "its saved progress", a.Saved())
+}
+
+// UndoneProgress returns, in an undo, the value that the undone action has saved last with [SaveProgress], such as the id of a job
+// to stop. It returns the zero value if that action has saved nothing, or has returned a value.
+//
+// Call it in an undo function, or in an action of another [Undo]. [SavedProgress] there returns the undo's own progress. If the
+// value does not fit T, or in edition 2 would lose a member, the undo is parked.
+func UndoneProgress[T any](ctx context.Context) (progress T, _ error) {
+	a, err := runningAction(ctx, "UndoneProgress")
+	if err != nil || a.try.Request().Undo == nil {
+		return progress, err
+	}
+	return decodeProgress[T](a, "the progress of the undone action", a.try.Request().Undo.Progress)
+}
+
+func decodeProgress[T any](a *action, what string, saved []byte) (progress T, err error) {
 	if saved == nil {
 		return progress, nil
 	}
@@ -52,7 +68,7 @@ func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 		err = losesMember(a.app, saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
-		misfit := misuse(ErrBadMethod, fmt.Errorf("its saved progress does not fit the code: %w", err))
+		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not fit the code: %w", what, err))
 		return progress, &dispatch.ActionFault{Err: a.try.Fault(a.Name(), misfit)}
 	}
 	return progress, nil
