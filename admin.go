@@ -228,8 +228,8 @@ func parseID(id string) (engine.ID, error) {
 	return parsed, nil
 }
 
-// Bar keeps the components with a version from getting runs of workflows, which is the first thing to do after a bad release. A run
-// in their memory goes on until it goes to disk. The bar outlasts restarts. Bar returns [ErrNotFound] for a version that has never joined.
+// Bar keeps the components with a version from getting runs, undos and requests to actors, which is the first thing to do after a bad release. A run
+// in their memory goes on until it goes to disk, and an actor until its queue is empty. The bar outlasts restarts. Bar returns [ErrNotFound] for a version that has never joined.
 func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }
 
 // Unbar ends [Admin.Bar].

@@ -21,7 +21,8 @@ func Cancel[A any](ctx context.Context, of Ref[A], reason string) error {
 	return err
 }
 
-// Cancel cancels the run with an id as [Future.Cancel] does, and reports whether it has found an open run. The option is [OrWait].
+// Cancel cancels the run with an id as [Future.Cancel] does, and reports whether it has found an open run, or in edition 2 offers
+// that were about to start the [NextRun]. The option is [OrWait].
 func (w Workflow[In, Out]) Cancel(ctx context.Context, id, reason string, opts ...CancelOption) (found bool, err error) {
 	o, err := originOf(ctx)
 	if err != nil {

@@ -98,6 +98,9 @@ func (w Workflow[In, Out]) OrStart(in In) TellOption {
 // receiving the offer. The new run takes the place of the ended one, and of its result. An offer starts at most one run.
 //
 //	err := pawl.Offer(ctx, Digest.Ref("ann"), "note", note, Digest.OrStart("ann"), pawl.NextRun())
+//
+// The next run starts when the undos of the ended run have ended. If that run has failed, operators get a report with the code
+// replaced_run. In edition 2 an offer from before a cancel starts no run, and is reported.
 func NextRun() TellOption {
 	return offerOption(func(o *dispatch.Offer, _ *App) error {
 		o.StartsNext = true

@@ -117,6 +117,8 @@ type Reminder struct {
 // next firing stays, and so does an operator's change. So a program can do that at each start. The
 // reminder has a digest of its declaration for that. A reminder that fires once has none, so setting it again puts it off.
 //
+// If a newer release has replaced that declaration before this process started, Schedule takes effect only when no such release is up.
+//
 // In a method the reminder is recorded together with the method's outcome.
 // Outside of methods, Schedule returns once the reminder is committed.
 func Schedule[A, In, Out any](

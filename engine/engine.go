@@ -369,6 +369,7 @@ type Handler interface {
 
 	// TryNow ends the waits that an operator has ended on record, unless they are over already. Waits lists sleeps of a run, or is r.ID
 	// for the waits of r for its next attempt and for the next tries of its actions. An engine of format 43 lists nothing.
+	// Further ids are the keys of actions whose saved progress the operator has cleared.
 	TryNow(r *Request, waits []ID)
 
 	// Pause prevents, or allows again, that requests begin on the actor.

@@ -70,6 +70,9 @@ const CodeNotCleanedUp = "not_cleaned_up"
 // CodeUnusedEvent is the code of the report of an offer or an answer that no run of its workflow has received.
 const CodeUnusedEvent = "unused_event"
 
+// CodeReplacedRun is the code of the report of a failed run whose id the next run has taken: see [Offer.NextRun].
+const CodeReplacedRun = "replaced_run"
+
 // CodeInputDiffers is the code of the report of a run that has used the record of a step with another input.
 const CodeInputDiffers = "input_differs"
 

@@ -34,7 +34,8 @@ type Offer struct {
 	// while the run is open, if both are in one shard.
 	Sender ID `cbor:",omitzero"`
 	// NextRun, if set, is the run that starts if the actor's run has ended, or ends, without receiving the offer. The offer then waits
-	// for that run. An offer starts at most one run, and the start in its own record counts.
+	// for that run. An offer starts at most one run, and the start in its own record counts. The next run starts when the undos of the
+	// ended run have ended. In edition 2, an offer from before a cancel becomes a report instead.
 	NextRun *NextRun `cbor:",omitempty"`
 
 	Made, Expires time.Time // set by the engine

@@ -60,7 +60,8 @@ type Operator interface {
 	Skip(ctx context.Context, id ID) error
 
 	// Holders returns the invocations that a cancel by actor is for: the one that holds the actor, or
-	// is about to, and those whose next step waits there for an answer. It leaves out undos.
+	// is about to, and those whose next step waits there for an answer. It leaves out undos. In edition 2 it also has the id of a
+	// run that an offer is about to start, and a cancel of that id withdraws the offer.
 	Holders(ctx context.Context, a Actor) ([]ID, error)
 
 	// Questions returns a page of open questions, by actor and name, and the cursor of the next
@@ -74,8 +75,8 @@ type Operator interface {
 	// SetLimit replaces the override of a limit; the zero Override removes it. Code that runs
 	// goes on.
 	SetLimit(ctx context.Context, name string, o Override) error
-	// Bar keeps the components of a release from getting runs of workflows, or lets them get runs again. An attempt that is in
-	// memory goes on until its run goes to disk. Bar returns ErrNotFound unless a component with that version has hosted actors.
+	// Bar keeps the components of a release from getting work, or lets them get work again. An attempt that is in memory goes on until its
+	// run goes to disk, and an actor stays until its line is empty. Bar returns ErrNotFound unless a component with that version has hosted actors.
 	Bar(ctx context.Context, version string, on bool) error
 	// PauseReminder stops the firings of a reminder, or lets them go on. One that repeats does not
 	// make up for those of the pause. It returns ErrNotFound if there is no such reminder.

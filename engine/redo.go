@@ -48,6 +48,8 @@ type RedoPlan struct {
 	Why string `json:"why,omitempty"`
 	// Steps lists the steps that the redo changes, in their order.
 	Steps []RedoStep `json:"steps,omitempty"`
+	// Cleared lists the actions that lose their saved progress: see WithClearProgress.
+	Cleared []string `json:"cleared,omitempty"`
 	// Children has the plans of the runs to which the run has delegated, and which are redone with it.
 	Children []RedoPlan `json:"children,omitempty"`
 	// Choices are those with which the plan was made. Only the outermost plan has them.

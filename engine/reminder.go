@@ -59,6 +59,21 @@ type Reminder struct {
 	Edited   bool      // an operator has set it, and the code has not changed it since
 	Paused   bool      // by Operator.PauseReminder; it stays so when it is set again
 	Last     time.Time // when the last firing was due; the engine sets it
+
+	Replaced *Replacement `cbor:",omitempty"` // the engine sets it; nil unless a release has changed the declaration
+}
+
+// Replacement remembers the former declarations of a reminder. While the release By or a newer one is up and not barred, the engine
+// ignores these declarations from the components of older releases that have joined after the change. It is never changed.
+type Replacement struct {
+	By       string   // the version of the component that has made the last change
+	Session  uint64   // the newest session at that time
+	Declared []uint64 // the last few values of Reminder.Declared
+}
+
+// Overrules reports whether r has replaced the declaration of another reminder before a session began.
+func (r *Reminder) Overrules(other *Reminder, session uint64) bool {
+	return r.Replaced != nil && r.Replaced.Session < session && slices.Contains(r.Replaced.Declared, other.Declared)
 }
 
 // ReminderChange sets a reminder, which replaces one of the same name, or removes it.

@@ -249,6 +249,7 @@ func (c *commands) resumeCommand() *cobra.Command {
 	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for runs whose replay differs from their record: a step with another input gets the recorded result (recorded), or runs as a new step (new); a step in the place of a recorded one runs only with new; --dry-run shows the plan")
 	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "for runs that ask about undeclared steps: a step that keeps its result; may be repeated; --dry-run shows the plan")
 	cmd.Flags().StringArrayVar(&in.Repeat, "repeat", nil, "for such runs: a step that runs again; may be repeated")
+	clearProgressFlag(cmd, &in.ClearProgress)
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if in.Accept.Check() != nil {
 			return cli.Usagef("--accept is recorded or new")
@@ -259,13 +260,20 @@ func (c *commands) resumeCommand() *cobra.Command {
 }
 
 func (c *commands) retryCommand() *cobra.Command {
-	return c.bulkCommand(bulk{
+	var in v1.Retry
+	cmd := c.bulkCommand(bulk{
 		verb: "retry", short: "Begin the next try of retrying invocations now, or end the sleep of a workflow", done: "tried now",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
-			return cl.TryNow(cmd.Context(), id)
+			return cl.TryNow(cmd.Context(), id, in.ClearProgress...)
 		},
-		many: func() v1.Many { return v1.Many{} },
+		many: func() v1.Many { return v1.Many{Resume: v1.Resume{Retry: in}} },
 	})
+	clearProgressFlag(cmd, &in.ClearProgress)
+	return cmd
+}
+
+func clearProgressFlag(cmd *cobra.Command, actions *[]string) {
+	cmd.Flags().StringArrayVar(actions, "clear-progress", nil, "an action that begins without its saved progress, such as the id of a lost job; it keeps its key; may be repeated")
 }
 
 func (c *commands) skipCommand() *cobra.Command {

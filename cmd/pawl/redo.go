@@ -28,6 +28,7 @@ func (c *commands) redoCommand() *cobra.Command {
 	cmd.Flags().StringVar(&order.From, "from", "", "the first step that runs again; without it a run is replayed, and goes on where it is")
 	cmd.Flags().StringArrayVar(&order.Keep, "keep", nil, "a step that keeps its result, or a question that keeps its answer; * stands for any text; may be repeated")
 	cmd.Flags().StringArrayVar(&order.Repeat, "repeat", nil, "a step that runs again, or a question that is asked again; likewise")
+	clearProgressFlag(cmd, &order.ClearProgress)
 	cmd.Flags().BoolVar(&order.Again, "again", false, "also redo the runs that were redone from this step already")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would happen again, and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
@@ -124,7 +125,7 @@ var missingFateWords = map[engine.RedoFate]string{
 
 // choicesNote returns the plan of a resume with choices.
 func choicesNote(ctx context.Context, cl *client.Client, in v1.Resume, runs []v1.ActedOn) (string, error) {
-	order := v1.Redo{Keep: in.Keep, Repeat: in.Repeat, DryRun: true}
+	order := v1.Redo{Keep: in.Keep, Repeat: in.Repeat, ClearProgress: in.ClearProgress, DryRun: true}
 	for _, run := range runs {
 		order.IDs = append(order.IDs, run.ID)
 	}
@@ -195,6 +196,9 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not come to it"
 		}
 		fmt.Fprintf(&b, "%sthe %s %s %s\n", indent, s.Kind, cli.Visible(s.Name), fate)
+	}
+	for _, name := range plan.Cleared {
+		fmt.Fprintf(&b, "%sthe action %s loses its saved progress\n", indent, cli.Visible(name))
 	}
 	for i := range plan.Children {
 		workflow, _, _ := strings.Cut(plan.Children[i].Run, "/")

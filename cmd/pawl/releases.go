@@ -23,8 +23,8 @@ func (c *commands) releasesCommand() *cobra.Command {
 		return err
 	}
 	cmd.AddCommand(
-		c.barCommand("bar", "barred", "Give no more runs to a release; those in its memory go on until they go to disk", true),
-		c.barCommand("unbar", "unbarred", "Let a barred release get runs again", false))
+		c.barCommand("bar", "barred", "Give no more work to a release; the runs in its memory and its busy actors go on there", true),
+		c.barCommand("unbar", "unbarred", "Let a barred release get work again", false))
 	return c.Watchable(cmd)
 }
 

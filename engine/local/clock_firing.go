@@ -36,8 +36,8 @@ func (e *Engine) lastFiringWaits(r *flow.Reminder) bool {
 }
 
 // resolveReminders returns ef with its reminders as they are recorded: see
-// engine.Reminder.Replacing. by is their sender, or nil. It calls between before each. mu is held.
-func (e *Engine) resolveReminders(by *flow.Pending, ef *engine.Effects, between func()) (*engine.Effects, error) {
+// engine.Reminder.Replacing. Their sender is the invocation by or the client, and the other is nil. It calls between before each. mu is held.
+func (e *Engine) resolveReminders(by *flow.Pending, client *flow.Member, ef *engine.Effects, between func()) (*engine.Effects, error) {
 	if len(ef.Reminders) == 0 {
 		return ef, nil
 	}
@@ -52,8 +52,11 @@ func (e *Engine) resolveReminders(by *flow.Pending, ef *engine.Effects, between 
 			if !earlier[key].Remove {
 				c.Reminder, changed = c.Replacing(&earlier[key].Reminder)
 			}
+		case old != nil && e.mu.flow.SetsBack(client, &c.Reminder, &old.Reminder):
+			continue
 		case old != nil:
 			c.Reminder, changed = c.Replacing(&old.Reminder)
+			c.Replaced = e.mu.flow.Replacement(client, &c.Reminder, &old.Reminder)
 			if !changed || flow.RemovesFirings(&c, old, by) {
 				break
 			}

@@ -278,6 +278,9 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
+		if _, err := flow.WriteClearProgress(w, p, engine.ClearProgressOf(ctx)); err != nil {
+			return 0, err
+		}
 		if err := f.WriteResumedTrail(w, p, a); err != nil {
 			return 0, err
 		}
@@ -309,7 +312,7 @@ func (o operator) Skip(ctx context.Context, id engine.ID) error {
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")})
 		}
-		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, "skipped by an operator")}, record.FlagOperator)
+		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, flow.SkipReason)}, record.FlagOperator)
 	})
 }
 
@@ -443,11 +446,18 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 		if p, err = o.e.takeIn(p); err != nil {
 			return 0, err
 		}
-		now := o.e.set.Now()
+		w, now := record.NewEncoder(), o.e.set.Now()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		cleared, err := flow.WriteClearProgress(w, p, engine.ClearProgressOf(ctx))
+		if err = cmp.Or(err, o.e.usable()); err != nil {
+			return 0, err
+		}
 		waits := p.WaitsToEnd(now)
-		at, err := o.e.recordProgress(o.as(ctx).call, record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, Kind: record.TriesNow})
+		w.Progress(record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, Kind: record.TriesNow})
+		at, err := o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
 		if err == nil && p.Hosted() {
-			p.Component.Handler.TryNow(p.Request, waits)
+			p.Component.Handler.TryNow(p.Request, append(waits, cleared...))
 		}
 		return at, err
 	})

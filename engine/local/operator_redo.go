@@ -58,7 +58,7 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 		}
 		return review
 	}}
-	x, err := flow.PlanRedo(run, from, engine.RedoOptionsOf(ctx), o.e.origin, o.e.set.Now(), source)
+	x, err := flow.PlanRedo(run, from, engine.RedoOptionsOf(ctx), engine.ClearProgressOf(ctx), o.e.origin, o.e.set.Now(), source)
 	if err = cmp.Or(unanswered, err); err == nil {
 		text, _ := json.Marshal(x.Plan) // it has only strings and a time
 		x.Plan.Digest = engine.Derive("redo", string(text)).String()

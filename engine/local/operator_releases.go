@@ -32,6 +32,7 @@ func (o operator) Bar(ctx context.Context, version string, on bool) error {
 		for _, m := range slices.Clone(o.e.mu.members) {
 			if err == nil && !on && m.Version == version && !m.Gone {
 				o.e.placeWaiting(m)
+				o.e.wakeReaders()
 			}
 		}
 		return at, err

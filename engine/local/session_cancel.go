@@ -3,6 +3,7 @@ package local
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -26,6 +27,7 @@ func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engi
 
 // errStoredAgain says that an invocation has left the memory between its loading and the record of its cancel. The record would not
 // mark the invocation, which could then go on until the sweep brings the cancel.
+// The same holds for a run that has ended or started meanwhile.
 var errStoredAgain = errors.New("a canceled invocation is stored again")
 
 func (s *session) tryCancels(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
@@ -35,12 +37,16 @@ func (s *session) tryCancels(by engine.Attempt, made *engine.Effects, o *engine.
 	if open.Stops, loaded, err = e.cancelable(made.Stops); err != nil {
 		return 0, err
 	}
+	unstarted, err := e.cancelNextRuns(&open, made.Stops)
+	if err != nil {
+		return 0, err
+	}
 	here, crossing, err := s.divide(by, &open, o, made.Stops)
 	if err != nil {
 		return 0, err
 	}
 	ef := new(e.effectsOf(by, here))
-	ef.Now, ef.Canceled = e.set.Now(), loaded
+	ef.Now, ef.Canceled, ef.Unstarted = e.set.Now(), loaded, unstarted
 	at, err := s.recordCrossing(by, ef, crossing, o)
 	if err == nil {
 		e.mu.Lock()
@@ -71,6 +77,25 @@ func (e *Engine) cancelable(stops []engine.Stop) (open []engine.Stop, loaded []*
 		e.shareMutex()
 	}
 	return open, loaded, nil
+}
+
+// cancelNextRuns adds an offer of the kind engine.OfferCancel to ef for each stop that is not among ef.Stops, and whose next run is about
+// to start. It returns the ids of all runs that such stops have missed.
+func (e *Engine) cancelNextRuns(ef *engine.Effects, asked []engine.Stop) (missed []engine.ID, _ error) {
+	for _, x := range asked {
+		if slices.Contains(ef.Stops, x) {
+			continue
+		}
+		a, awaits, err := e.awaitsNextRun(x.ID)
+		if missed = append(missed, x.ID); err != nil {
+			return nil, err
+		}
+		if awaits {
+			reason, _ := json.Marshal(x.Reason) // a string always encodes
+			ef.Offers = append(slices.Clip(ef.Offers), engine.Offer{Actor: a, Name: engine.CancelName, Value: reason, Kind: engine.OfferCancel})
+		}
+	}
+	return missed, nil
 }
 
 // fetchOpen is fetch for an invocation that has not ended. mu is held.

@@ -88,7 +88,7 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 	if err != nil {
 		return 0, nil, err
 	}
-	if slices.ContainsFunc(ef.Canceled, e.mu.flow.HasStored) {
+	if slices.ContainsFunc(ef.Canceled, e.mu.flow.HasStored) || e.mu.flow.MissesRun(ef.Canceled, ef.Unstarted) {
 		return 0, nil, errStoredAgain
 	}
 	var x *record.Ending
@@ -200,7 +200,11 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		}
 	}
 	if len(k.missing) == 0 {
-		ef.Effects, err = s.e.resolveReminders(p, ef.Effects, between)
+		var client *flow.Member
+		if p == nil && s.arrival == nil {
+			client = s.m
+		}
+		ef.Effects, err = s.e.resolveReminders(p, client, ef.Effects, between)
 	}
 	return k, err
 }

@@ -36,11 +36,16 @@ func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler,
 	}
 	e.mu.flow.Placement.Add(m, e.mu.flow.Sessions)
 	e.placeWaiting(m)
+	e.wakeReaders()
+	return e.newSession(m), nil
+}
+
+// wakeReaders lets the read-only calls look again that wait for a host. mu is held.
+func (e *Engine) wakeReaders() {
 	if e.mu.joined != nil {
 		close(e.mu.joined)
 		e.mu.joined = nil
 	}
-	return e.newSession(m), nil
 }
 
 func (e *Engine) newSession(m *flow.Member) *session {

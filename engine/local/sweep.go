@@ -117,6 +117,9 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 	case ledger.RequestsLeft:
 		return s.failLeftRequests(c, n)
 	case ledger.RunEnded:
+		if _, err := s.withdrawOffers(c.Slot.Actor, uint64(c.Index)); err != nil {
+			return err
+		}
 		return s.reportLeftOffers(c.Slot, n, last)
 	case ledger.RunIsOver:
 		return s.followRun(c, n, last)

@@ -49,24 +49,40 @@ func (s sweeper) followRun(c *ledger.Chore, n uint64, last *ledger.Changes) erro
 	if err := s.failRequests(c.Slot.Actor); err != nil {
 		return err
 	}
-	for o, err := range s.e.ledger.Offers(c.Slot) {
-		if err != nil {
-			return err
-		}
-		if o.NextRun != nil && o.Number < n {
-			return s.startNextRun(c, o, last)
-		}
-	}
-	return nil
+	return s.passIDOn(c, n, last)
 }
 
-// startNextRun starts the run of an offer in place of the ended run.
-func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, last *ledger.Changes) error {
+// passIDOn gives the id of an ended run to the next run, or lets the id lapse if its time is over. Both wait for the undos of that run.
+func (s sweeper) passIDOn(c *ledger.Chore, n uint64, last *ledger.Changes) error {
+	next, err := s.e.offerForNextRun(c.Slot.Actor, n)
+	if err != nil {
+		return err
+	}
+	ended, err := s.e.ledger.EndedRun(s.e.origin.RunID(c.Slot.Actor))
+	if overdue := ended != nil && !ended.Lapses().After(s.e.set.Now()); next == nil && !overdue || err != nil {
+		return err
+	}
+	if waits, err := s.awaitAftermath(*c, last); waits || err != nil {
+		return err
+	}
+	if next == nil {
+		last.LetLapse(ended)
+		return nil
+	}
+	return s.startNextRun(c, next, ended, last)
+}
+
+// startNextRun starts the run of an offer in place of the ended run, which is nil if it has lapsed.
+func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, ended *ledger.EndedRun, last *ledger.Changes) error {
 	start := &engine.Request{
 		Frame: engine.Frame{ID: s.e.origin.RunID(o.Actor), Actor: o.Actor}, Step: 1, Kind: engine.KindTell, Keyed: true, Tracked: true,
 		Method: engine.WorkflowMethod, Payload: o.NextRun.Input, Labels: o.NextRun.Labels, Created: s.e.set.Now(),
 	}
 	counted, err := s.e.ledger.Generation(start.ID)
+	if err != nil {
+		return err
+	}
+	report, err := s.e.reportOfReplaced(ended)
 	if err != nil {
 		return err
 	}
@@ -77,9 +93,15 @@ func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, last *ledger.Cha
 	return s.ifRunIsOver(c, last, func(f *flow.Flow) (engine.Position, error) {
 		start.Generation = f.GenerationOf(start, counted)
 		w.Booked(&x.BookedOp)
+		if report != nil {
+			w.Request(report, engine.ID{}, false)
+			s.e.again.Warn("the next run replaces a run that has failed", "actor", o.Actor.String(), "report", report.ID.String())
+		}
 		w.Request(start, engine.ID{}, false)
 		return s.e.recordOp(w, func(at engine.Position) {
-			f.ApplyBooked(&x.BookedOp)
+			if f.ApplyBooked(&x.BookedOp); report != nil {
+				f.ApplyRequest(report, 0, engine.ID{}, false, at)
+			}
 			f.Ledger.Stored.Touch(start.ID)
 			f.ApplyRequest(start, finger, engine.ID{}, false, at)
 		})
@@ -95,7 +117,8 @@ func (e *Engine) waitingCancel(a engine.Actor) (*engine.Offer, error) {
 	return &o.Offer, nil
 }
 
-// admitCancel cancels the open run of a new offer, or reports the offer if its run has ended. Otherwise the offer waits for a start.
+// admitCancel cancels the open run of a new offer, or withdraws the offers for the next run, or reports the offer if its run has ended.
+// Otherwise the offer waits for a start.
 func (s sweeper) admitCancel(o *ledger.Offer, last *ledger.Changes) error {
 	id, failed, open := s.e.origin.RunID(o.Actor), false, false
 	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
@@ -120,12 +143,18 @@ func (s sweeper) admitCancel(o *ledger.Offer, last *ledger.Changes) error {
 		}
 		return at, err
 	})
+	if open || err != nil {
+		return err
+	}
+	withdrawn, err := s.withdrawOffers(o.Actor, o.Number)
 	switch {
-	case open || err != nil:
+	case err != nil:
 	case failed:
 		if err = s.book(last.TakeEntries()); err == nil {
 			_, err = s.reportIf(o, "the run has failed", func(*flow.Flow) bool { return true })
 		}
+	case withdrawn:
+		s.remove(o, last)
 	default:
 		_, err = s.reportIfEnded(o, last)
 	}

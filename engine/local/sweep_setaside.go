@@ -34,7 +34,7 @@ func (s sweeper) watchOpenUndo(c *ledger.Chore, passed int) (bool, error) {
 		if err != nil || f.JoinIsCanceled(c.Join) {
 			return false, err
 		}
-		if p != nil && p.Request.Undo != nil { // another run may have the id of the undo's run
+		if p != nil && (p.Request.Undo != nil || c.Kind == ledger.RunIsOver && p.Request.Delegation != nil) { // another run may have the id of the undo's run
 			f.WatchUndo(id, flow.Watch{Chore: c.Key(), Passed: passed})
 			return true, nil
 		}
@@ -100,6 +100,9 @@ func (s sweeper) requeueIfDue(x flow.Watch) error {
 	}
 	if early, err := s.watchOpenUndo(c, x.Passed); early || err != nil {
 		return err
+	}
+	if c.Kind == ledger.RunIsOver { // it goes behind all chores that the run has caused so far
+		c.Index = int(s.movesOf(c.Slot.Actor))
 	}
 	changes.Requeue(*c)
 	return s.book(changes)

@@ -147,13 +147,20 @@ func (e *Engine) purgeRun(a engine.Actor) error {
 	return e.purgeOne(p)
 }
 
-// addRun adds the run of an actor to ids, unless that has ended.
-func (o operator) addRun(ids []engine.ID, a engine.Actor) ([]engine.ID, error) {
-	err := sweeper{o}.look(o.e.origin.RunID(a), func(p *flow.Pending) {
-		if p.Status != flow.Failed && p.Request.IsRun() {
-			ids = append(ids, p.Request.ID)
-		}
-	})
+// addRun adds the run of an actor to ids if that is open, or if the next run is about to start. It looks for an open run twice, since
+// the next run may start in between.
+func (o operator) addRun(ids []engine.ID, a engine.Actor) (_ []engine.ID, err error) {
+	id, holds := o.e.origin.RunID(a), false
+	look := func(p *flow.Pending) { holds = p.Status != flow.Failed && p.Request.IsRun() }
+	if err = (sweeper{o}).look(id, look); !holds && err == nil {
+		_, holds, err = o.e.awaitsNextRun(id)
+	}
+	if !holds && err == nil {
+		err = sweeper{o}.look(id, look)
+	}
+	if holds {
+		ids = append(ids, id)
+	}
 	return ids, err
 }
 

@@ -34,6 +34,9 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	if err := s.e.doChores(); err != nil { // they report the offers of the run, which a later run must not get
 		return err
 	}
+	if postponed, err := s.postponeLapse(due); postponed || err != nil {
+		return err
+	}
 	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
 		ended, awaited, x, err := s.e.readRemains(due)
 		if err != nil {
@@ -51,6 +54,21 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 		return s.e.recordBooked(x)
 	})
 	return err
+}
+
+// postponeLapse reports whether a run keeps its id for now. If so, it replaces the entry of the lapse by a chore RunIsOver.
+func (s sweeper) postponeLapse(due *ledger.DueEntry) (bool, error) {
+	ended, err := s.e.ledger.EndedRun(due.ID)
+	if ended == nil || !ended.Lapses().Equal(due.When) || !s.e.mayWrite(record.OpLives) {
+		return false, err
+	}
+	if keeps, err := s.e.outlastsKeep(ended); !keeps || err != nil {
+		return false, err
+	}
+	x := &ledger.Changes{}
+	x.RemoveRunEntry(due)
+	x.LookAfterRun(ended.Request.Actor, s.movesOf(ended.Request.Actor))
+	return true, s.book(x)
 }
 
 // startersAgain is the time between two looks at the starters of a run that has lapsed.

@@ -284,6 +284,9 @@ const infosPerReply = 256
 func (a *agent) operate(c *wire.Call) {
 	r := &wire.Reply{}
 	o, ctx := a.sessionOf(c).Operator(), engine.WithCondition(engine.WithPerson(a.ctx, c.Person), c.Condition)
+	if c.Clears != nil {
+		ctx = engine.WithClearProgress(ctx, c.Clears)
+	}
 	var err error
 	switch c.Op {
 	case wire.OpInvocations:

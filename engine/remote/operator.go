@@ -27,8 +27,16 @@ func (o operator) act(ctx context.Context, c *wire.Call) error {
 			return err
 		}
 	}
-	_, err := o.s.ask(ctx, c)
+	_, err := o.askClearing(ctx, c)
 	return err
+}
+
+// askClearing makes a call with the names of engine.WithClearProgress, unless the server would ignore these.
+func (o operator) askClearing(ctx context.Context, c *wire.Call) (wire.Reply, error) {
+	if c.Clears = engine.ClearProgressOf(ctx); len(c.Clears) > 0 && o.s.revision.Load() < 6 {
+		return wire.Reply{}, unavailable("clearing progress needs a newer release of Pawl at the server: upgrade it first")
+	}
+	return o.s.ask(ctx, c)
 }
 
 // askWith makes a call that has a query, unless the server would ignore a part of that query, and so select too much.

@@ -16,7 +16,7 @@ func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*eng
 	if o.s.LacksReplay() {
 		return nil, unavailable(lacksRedo)
 	}
-	r, err := o.s.ask(ctx, &wire.Call{Op: wire.OpPlanRedo, ID: id, From: from, Reason: encodeRedoOptions(ctx)})
+	r, err := o.askClearing(ctx, &wire.Call{Op: wire.OpPlanRedo, ID: id, From: from, Reason: encodeRedoOptions(ctx)})
 	if err != nil {
 		return nil, err
 	}

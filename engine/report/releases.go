@@ -16,7 +16,7 @@ type Releases struct {
 type Release struct {
 	Version    string `json:"version"`    // empty for the components that state none
 	Components int    `json:"components"` // that are up
-	Barred     bool   `json:"barred"`     // it gets no run
+	Barred     bool   `json:"barred"`     // it gets no work
 	Runs       int    `json:"runs"`       // the open and parked runs that it has continued last
 	NeededBy   []Need `json:"needed_by"`  // those of them that another release cannot continue, the most frequent first
 	// Summary says that in a sentence; empty if no run needs the release.

@@ -94,6 +94,22 @@ func load(ctx context.Context, file string) (int, error) {
 	return pawl.ActOn(ctx, "copy", copyRows, file, pawl.Backoff{ProgressTimeout: time.Minute})
 }
 
+// snippet: stop-job
+
+const StopJob pawl.UndoFunc[pawl.None, pawl.None] = "stop-job"
+
+func stopJob(ctx context.Context, _ pawl.None, _ string, _ *pawl.None) error {
+	job, err := pawl.UndoneProgress[string](ctx)
+	if job == "" || err != nil {
+		return err
+	}
+	return stopRendering(ctx, job)
+}
+
+func makeVideo(ctx context.Context, video string) (string, error) {
+	return pawl.ActOn(ctx, "render", submitAndPoll, video, StopJob.Undo())
+}
+
 // snippet: retried
 
 func insist(ctx context.Context, card string) (string, error) {
@@ -133,6 +149,7 @@ func agent(ctx context.Context, task string) (string, error) {
 const (
 	Collect pawl.Workflow[int, string]    = "collect"
 	Load    pawl.Workflow[string, int]    = "load"
+	Video   pawl.Workflow[string, string] = "video"
 	Insist  pawl.Workflow[string, string] = "insist"
 	Agent   pawl.Workflow[string, string] = "agent"
 )
@@ -152,6 +169,14 @@ func (s stage) actions() {
 	})
 	s.play("progress", hosting(Load, load), func(ctx context.Context, _ *pawltest.World) {
 		say(must(Load.Start(ctx, "1", "rows.csv").Wait(ctx)))
+	})
+	s.play("stop job", func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, Video, makeVideo)
+		pawl.RegisterUndo(app, StopJob, stopJob)
+	}, func(ctx context.Context, w *pawltest.World) {
+		run := Video.Start(ctx, "1", "intro")
+		w.Advance(90 * time.Second)
+		check(run.Cancel(ctx, "enough"))
 	})
 	s.play("retried", registerInsist, func(ctx context.Context, w *pawltest.World) {
 		run := Insist.Start(ctx, "1", "visa")

@@ -129,6 +129,16 @@ func copyBatch(_ context.Context, _ string, row int) (next int, more bool, err e
 	return row + 100, row+100 < 300, nil
 }
 
+// submitAndPoll stands for an action whose job never ends.
+func submitAndPoll(ctx context.Context, video string) (string, error) {
+	return "", errors.Join(pawl.CommitProgress(ctx, "job of "+video), pawl.RetryAfter(errors.New("not done"), time.Minute))
+}
+
+func stopRendering(_ context.Context, job string) error {
+	say("stop " + job)
+	return nil
+}
+
 func askModel(_ context.Context, messages []string) (Reply, error) {
 	if len(messages) == 1 {
 		return Reply{Tool: "weather"}, nil

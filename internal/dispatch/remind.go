@@ -24,6 +24,9 @@ func (c *Component) Remind(ctx context.Context, ch engine.ReminderChange) error 
 	}
 	for left := false; ; {
 		sent, err := n.tryRemind(ctx, ch)
+		if err == nil {
+			n.insistIfOverruled(ctx, ch)
+		}
 		if !errors.Is(err, engine.ErrFenced) {
 			return err
 		}

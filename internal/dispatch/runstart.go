@@ -64,7 +64,7 @@ func (attempt *Attempt) holdStart() error {
 		Created: r.Created, NotBefore: r.NotBefore, Within: r.Within, Tracked: r.Tracked, CleansUp: r.CleansUp, Fresh: r.Fresh,
 	}
 	if r.Undo != nil {
-		start.Undo = &engine.Undo{Of: r.Undo.Of, OfTransaction: r.Undo.OfTransaction, Since: r.Undo.Since, HasResult: r.Undo.HasResult}
+		start.Undo = &engine.Undo{Of: r.Undo.Of, OfTransaction: r.Undo.OfTransaction, Since: r.Undo.Since, HasResult: r.Undo.HasResult, Progress: r.Undo.Progress}
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()

@@ -173,6 +173,11 @@ func (c *Component) TryNow(r *engine.Request, waits []engine.ID) {
 	if attempt := e.inv.Load(); attempt != nil {
 		attempt.run.endSleeps(waits)
 	}
+	for _, id := range waits {
+		if m := e.history.find(id); m != nil && m.ID == id {
+			m.Saved = nil
+		}
+	}
 	if len(waits) > 0 && waits[0] != r.ID {
 		return
 	}

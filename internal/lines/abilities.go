@@ -36,6 +36,7 @@ var Abilities = []string{
 	abilityRaces,
 	abilityFinally,
 	abilityProgress,
+	abilityUndoneProgress,
 	abilityReplies,
 	abilityRequests,
 	abilityEdition,

@@ -43,6 +43,7 @@ func (m *Message) detachMarks() *Message {
 	}
 	detach("", "input", m.Input, func(v json.RawMessage) { out.Input = v })
 	detach("", "value", m.Value, func(v json.RawMessage) { out.Value = v })
+	detach("", "progress", m.Progress, func(v json.RawMessage) { out.Progress = v })
 	for name, recorded := range m.State {
 		detach(".", name, recorded, func(v json.RawMessage) { out.State[name] = v })
 	}

@@ -101,6 +101,8 @@ type RareFields struct {
 	Waived  []string `json:"waived,omitempty"`  // of a run: see abilityWaivers
 	Accepts bool     `json:"accepts,omitempty"` // likewise
 
+	Progress json.RawMessage `json:"progress,omitempty"` // of a run: see abilityUndoneProgress
+
 	UnlessEnded bool `json:"unless_ended,omitempty"` // of an offer: see engine.Offer
 
 	NextRun bool   `json:"next_run,omitempty"` // of an offer, like the next two: see abilityReplies

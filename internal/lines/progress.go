@@ -5,6 +5,9 @@ import "context"
 // abilityProgress has the op progress, and the saved progress as the value of a done that allows a try.
 const abilityProgress = "progress"
 
+// abilityUndoneProgress has the member progress in the run of an undo.
+const abilityUndoneProgress = "undone_progress"
+
 // saveProgress records the progress of a running action. Only a request waits for the commit.
 func (r *run) saveProgress(ctx context.Context, m *Message) error {
 	r.mu.Lock()

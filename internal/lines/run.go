@@ -96,6 +96,9 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	if err := describeUndone(m, try.Request()); err != nil {
 		return nil, err
 	}
+	if u := try.Request().Undo; u != nil && r.l.can(abilityUndoneProgress) {
+		m.Progress, _ = inline("the progress", u.Progress) // an undo that does not read it must run, whatever its codec
+	}
 	if m.Retrying = try.Retrying(); r.inst.rehearsal != nil {
 		m.Rehearsal = r.inst.rehearsal.number
 	}

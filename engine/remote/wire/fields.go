@@ -47,6 +47,7 @@ func (m *Call) fields(c *coder) {
 	repeated(c, 43, &m.Unseen, id)
 	rare(c, 45, &m.Condition)
 	repeated(c, 46, &m.Actors, actor)
+	rareList(c, 50, &m.Clears)
 }
 
 func (m *Reply) fields(c *coder) {

@@ -217,6 +217,7 @@ type Call struct {
 	Search  *engine.Search
 
 	Condition *engine.Condition // of an act
+	Clears    []string          // of an act or a plan, from Revision 6: see engine.WithClearProgress
 
 	Permit   *engine.Permit
 	Name     string // of a limit or a reminder; of OpResume, the engine.Acceptance

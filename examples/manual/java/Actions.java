@@ -84,6 +84,19 @@ class Load extends Workflow {
   }
 }
 
+// snippet: stop-job
+class StopJob extends UndoFunction<Void, Void> {
+  public void run(Void input, String key, Void result) {
+    undoneProgress(String.class).ifPresent(Partners::stopRendering);
+  }
+}
+
+class Video extends Workflow {
+  public String run(String video) {
+    return actOn("render", String.class, Partners::submitAndPoll, video, undo(StopJob.class));
+  }
+}
+
 // snippet: retried
 class Insist extends Workflow {
   static final Backoff HOURLY = new Backoff().attempts(3).first(Duration.ofHours(1)).max(Duration.ofDays(1));
@@ -120,6 +133,11 @@ class Actions {
     play("second card", () -> System.out.println(ref(Pay.class, "1").start(Pay::run).result()), Pay.class, Refund.class);
     play("policy", () -> ref(Collect.class, "1").start(Collect::run, 2500), Collect.class);
     play("progress", () -> System.out.println(ref(Load.class, "1").start(Load::run, "rows.csv").result()), Load.class);
+    play("stop job", () -> {
+      var run = ref(Video.class, "1").start(Video::run, "intro");
+      advance(Duration.ofSeconds(90));
+      run.cancel("enough");
+    }, Video.class, StopJob.class);
     play("retried", () -> {
       var run = ref(Insist.class, "1").start(Insist::run, "visa");
       advance(Duration.ofMinutes(90));

@@ -30,6 +30,14 @@ class Partners {
 
   static Copied copyBatch(String file, int row) { return new Copied(row + 100, row + 100 < 300); }
 
+  /** Stands for an action whose job never ends. */
+  static String submitAndPoll(String video, String key) {
+    pawl.Pawl.commitProgress("job of " + video);
+    throw new pawl.Retry("not done", java.time.Duration.ofMinutes(1));
+  }
+
+  static void stopRendering(String job) { System.out.println("stop " + job); }
+
   static Reply askModel(List<String> messages, String key) {
     return messages.size() == 1 ? new Reply(null, "weather") : new Reply("sunny", null);
   }

@@ -2,7 +2,7 @@
 
 import pawl
 from pawl.testing import advance
-from stand_ins import Busy, agency, ask_model, bank, charge_card, copy_batch, play, run_tool
+from stand_ins import Busy, agency, ask_model, bank, charge_card, copy_batch, play, run_tool, stop_rendering, submit_and_poll
 
 
 # snippet: saga
@@ -73,6 +73,18 @@ async def load(file: str) -> int:
     return await pawl.act_on("copy", copy_rows, file, pawl.backoff(progress_timeout="1m"))
 
 
+# snippet: stop-job
+@pawl.undo_function
+async def stop_job() -> None:
+    if job := pawl.undone_progress(str):
+        await stop_rendering(job)
+
+
+@pawl.workflow
+async def video(name: str) -> str:
+    return await pawl.act_on("render", submit_and_poll, name, pawl.undo(stop_job))
+
+
 # snippet: retried
 @pawl.workflow
 @pawl.retried(pawl.backoff(attempts=3, first="1h", max="1d"))
@@ -115,6 +127,12 @@ def main() -> None:
     @play("progress", load)
     def loads() -> None:
         print(pawl.start(load.ref("1"), "rows.csv").result())
+
+    @play("stop job", video, stop_job)
+    def renders() -> None:
+        run = pawl.start(video.ref("1"), "intro")
+        advance("90s")
+        run.cancel("enough")
 
     @play("retried", insist)
     def insists() -> None:

@@ -98,6 +98,16 @@ async def copy_batch(file: str, row: int) -> tuple[int, bool]:
     return row + 100, row + 100 < 300
 
 
+async def submit_and_poll(video: str, key: str) -> str:
+    """Stands for an action whose job never ends."""
+    await pawl.commit_progress(f"job of {video}")
+    raise pawl.Retry("not done", after="1m")
+
+
+async def stop_rendering(job: str) -> None:
+    print("stop", job)
+
+
 @dataclass
 class Reply:
     text: str = ""

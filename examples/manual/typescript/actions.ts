@@ -1,8 +1,8 @@
 // The snippets of the guides to actions, retries and agents.
 
-import { actOn, backoff, Failure, readStep, retry, savedProgress, saveProgress, start, undo, undoFunction, workflow } from 'pawl'
+import { actOn, backoff, Failure, readStep, retry, savedProgress, saveProgress, start, undo, undoFunction, undoneProgress, workflow } from 'pawl'
 import { advance } from 'pawl/testing'
-import { agency, askModel, bank, Busy, chargeCard, copyBatch, play, runTool, saying } from './partners.js'
+import { agency, askModel, bank, Busy, chargeCard, copyBatch, play, runTool, saying, stopRendering, submitAndPoll } from './partners.js'
 
 // snippet: saga
 const unbook = undoFunction('unbook', (_item: string, key) => agency.cancel(key))
@@ -59,6 +59,16 @@ const load = workflow('load', async (file: string) => {
   return await actOn('copy', copyRows, file, backoff({ progressTimeout: '1m' }))
 })
 
+// snippet: stop-job
+const stopJob = undoFunction('stop-job', async () => {
+  const job = undoneProgress<string>()
+  if (job) await stopRendering(job)
+})
+
+const makeVideo = workflow('video', async (video: string) => {
+  return await actOn('render', submitAndPoll, video, undo(stopJob))
+})
+
 // snippet: retried
 const insist = workflow('insist', async (card: string) => {
   try {
@@ -86,6 +96,11 @@ export async function main(): Promise<void> {
   await play('second card', [pay, refund], async () => console.log(await pay.ref('1')()))
   await play('policy', [collect], () => start(collect.ref('1'), 2500))
   await play('progress', [load], async () => console.log(await load.ref('1')('rows.csv')))
+  await play('stop job', [makeVideo, stopJob], async () => {
+    const run = await start(makeVideo.ref('1'), 'intro')
+    await advance('90s')
+    await run.cancel('enough')
+  })
   await play('retried', [insist], async () => {
     const run = await start(insist.ref('1'), 'visa')
     await advance('90m')

@@ -1,6 +1,6 @@
 // The services that the snippets call, and the stage on which they run.
 
-import { edition, Failure, PawlError, type Invocation } from 'pawl'
+import { commitProgress, edition, Failure, PawlError, retry, type Invocation } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
 edition(2)
@@ -37,6 +37,14 @@ export const screen = async (_cents: number): Promise<boolean> => true
 export const complete = async (prompt: string): Promise<string> => prompt.toUpperCase()
 export const copyBatch = async (_file: string, row: number): Promise<[number, boolean]> => [row + 100, row + 100 < 300]
 export const askModel = async (messages: string[]): Promise<{ text?: string; tool?: string }> => (messages.length === 1 ? { tool: 'weather' } : { text: 'sunny' })
+
+export const stopRendering = saying('stop')
+
+/** Stands for an action whose job never ends. */
+export async function submitAndPoll(video: string): Promise<string> {
+  await commitProgress(`job of ${video}`)
+  throw retry('not done', '1m')
+}
 
 export async function mail(notes: string[]): Promise<number> {
   console.log('mail', notes.join(', '))

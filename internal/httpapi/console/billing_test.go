@@ -71,6 +71,7 @@ func billing(t *testing.T) *shop {
 	pawl.Register[Customer](app)
 	pawl.RegisterWorkflow(app, "trial", trial)
 	pawl.RegisterWorkflow(app, "parcel", parcel())
+	pawl.RegisterWorkflow(app, "render", render())
 	s.must(app.Start(t.Context()))
 	server := httptest.NewServer(app.Console())
 	t.Cleanup(server.Close)

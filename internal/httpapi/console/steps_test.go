@@ -32,6 +32,39 @@ func parcel() func(context.Context, string) (string, error) {
 	}
 }
 
+func TestProgressIsCleared(t *testing.T) {
+	for button, confirms := range map[string]string{"Try now": "Try now", "Redo": "Redo 1 run"} {
+		s := billing(t)
+		s.do("POST", "workflows/render/intro", `"intro"`)
+		s.until("invocations/render%2Fintro", `"retrying"`)
+		p := s.open("invocations/render%2Fintro")
+		p.Click(".top button", button)
+		p.Click("dialog label", "Clear the saved progress of render")
+		if button == "Redo" {
+			p.Shows("dialog .plan", "The action render loses its saved progress.")
+		}
+		p.Click("dialog button", confirms)
+		if button == "Redo" { // a redo keeps the wait for the next try
+			p.Shows(".notice", "Redid 1 run.")
+			s.do("POST", "invocations/render%2Fintro/retry", "")
+		}
+		s.until("invocations/render%2Fintro", `"job 2"`)
+	}
+}
+
+// render returns a workflow whose first job is lost.
+func render() func(context.Context, string) (string, error) {
+	var jobs atomic.Int32
+	return func(ctx context.Context, _ string) (string, error) {
+		return pawl.Act(ctx, "render", func(ctx context.Context) (string, error) {
+			if job, _ := pawl.SavedProgress[string](ctx); job == "" && jobs.Add(1) > 1 {
+				return "job 2", nil
+			}
+			return "", errors.Join(pawl.CommitProgress(ctx, "job 1"), pawl.RetryAfter(errors.New("no such job"), time.Hour))
+		})
+	}
+}
+
 func TestStepsOfARun(t *testing.T) {
 	s := billing(t)
 	s.do("POST", "workflows/parcel/ann0", `"ann"`)

@@ -37,10 +37,22 @@ type Resume struct {
 	// Keep and Repeat answer the question of a run that has to go back over undeclared steps.
 	Keep   []string `json:"keep,omitempty"`
 	Repeat []string `json:"repeat,omitempty"`
+	Retry
+}
+
+// Retry is the body of POST /v1/invocations/{inv}/retry.
+type Retry struct {
+	// ClearProgress names the actions whose next tries begin without their saved progress: see engine.WithClearProgress.
+	ClearProgress []string `json:"clear_progress,omitempty"`
+}
+
+func (in *Retry) apply(ctx context.Context, op engine.Operator, id engine.ID) error {
+	return op.TryNow(engine.WithClearProgress(ctx, in.ClearProgress), id)
 }
 
 // apply resumes an invocation. With choices that is the redo of a parked run without a step.
 func (in *Resume) apply(ctx context.Context, op engine.Operator, id engine.ID) error {
+	ctx = engine.WithClearProgress(ctx, in.ClearProgress)
 	choices := engine.RedoChoices{Keep: in.Keep, Repeat: in.Repeat}
 	if choices.Empty() {
 		return op.ResumeAccepting(ctx, id, in.Accept)
@@ -113,8 +125,8 @@ var bulks = map[string]bulk{
 	"resume": {on: isParked, namedReports: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
 		return in.Resume.apply(ctx, op, id)
 	}},
-	"retry": {on: isRetrying, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
-		return op.TryNow(ctx, id)
+	"retry": {on: isRetrying, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+		return in.Retry.apply(ctx, op, id)
 	}},
 	"skip": {on: isParked, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.Skip(ctx, id)

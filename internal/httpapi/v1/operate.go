@@ -54,9 +54,11 @@ func (h *Handler) resume(w http.ResponseWriter, r *http.Request) error {
 
 // tryNow serves POST /v1/invocations/{inv}/retry.
 func (h *Handler) tryNow(w http.ResponseWriter, r *http.Request) error {
-	return h.act(w, r, func(ctx context.Context, op engine.Operator, id engine.ID) error {
-		return op.TryNow(ctx, id)
-	})
+	var in Retry
+	if err := body(r, &in); err != nil {
+		return err
+	}
+	return h.act(w, r, in.apply)
 }
 
 // skip serves POST /v1/invocations/{inv}/skip.

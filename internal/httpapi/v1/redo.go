@@ -20,6 +20,8 @@ type Redo struct {
 	// Keep and Repeat are the operator's choices: see engine.RedoChoices.
 	Keep   []string `json:"keep,omitempty"`
 	Repeat []string `json:"repeat,omitempty"`
+	// ClearProgress names the actions that begin without their saved progress: see engine.WithClearProgress.
+	ClearProgress []string `json:"clear_progress,omitempty"`
 	// Again also redoes the runs that would be in Redone.Already.
 	Again bool `json:"again,omitempty"`
 	// Digests has the digests of a dry run's plans by their ids. A run whose plan has changed since is refused.
@@ -91,7 +93,7 @@ func (h *Handler) redoOne(ctx context.Context, text string, in *Redo) (*engine.R
 	if err != nil {
 		return nil, err
 	}
-	ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{
+	ctx = engine.WithRedoOptions(engine.WithClearProgress(ctx, in.ClearProgress), engine.RedoOptions{
 		RedoChoices: engine.RedoChoices{Keep: in.Keep, Repeat: in.Repeat}, Once: len(in.IDs) != 1 && !in.Again && in.Digests[text] == "",
 	})
 	op := h.rt.Session().Operator()

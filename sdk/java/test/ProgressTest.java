@@ -3,7 +3,9 @@ import static pawl.Pawl.*;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
@@ -49,6 +51,37 @@ class ProgressTest {
       Exploration.of(Copy.class).failures(1).explore(() -> assertEquals(2, ref(Copy.class, "a").call(Copy::run, commits)));
       Exploration.of(Copier.class).failures(1).explore(() -> assertEquals(2, ref(Copier.class, "a").call(Copier::copy, commits)));
     }
+  }
+
+  static final List<String> SEEN = new CopyOnWriteArrayList<>();
+
+  static class Stop extends UndoFunction<Void, Void> {
+    public void run(Void input, String key, Void result) {
+      SEEN.add(undoneProgress(Position.class).map(Position::page).orElse(0) + " " + savedProgress(Position.class).isPresent());
+    }
+  }
+
+  @Checked
+  static class Render extends Workflow {
+    public void run() {
+      for (int page : new int[] {9, 3}) {
+        act("render" + page, String.class, key -> {
+          commitProgress(new Position(page));
+          if (page == 3) throw new Failure("no quota");
+          return "done";
+        }, undo(Stop.class));
+      }
+    }
+  }
+
+  @Test
+  void anUndoReadsTheProgressOfItsActionAndHasItsOwn() {
+    Exploration.of(Render.class, Stop.class).failures(0).explore(() -> {
+      SEEN.clear();
+      assertThrows(Failure.class, () -> ref(Render.class, "a").call(Render::run));
+      Exploration.advance(Duration.ofMinutes(1));
+      assertEquals(List.of("3 false", "0 false"), SEEN);
+    });
   }
 
   @Test

@@ -16,7 +16,7 @@ from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, answer, ask, on_answer, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
 from ._calls.many import delegate, offer, on_all, on_any
-from ._calls.progress import commit_progress, save_progress, saved_progress
+from ._calls.progress import commit_progress, save_progress, saved_progress, undone_progress
 from ._calls.replay import patched, replaying, silent_in_replay
 from ._calls.replay import random as random  # not in __all__, like uuid: `import *` would hide the standard modules
 from ._calls.replay import uuid as uuid
@@ -49,7 +49,7 @@ __all__ = [
     "UndoFunction", "finally_", "undo_function",
     "RunInfo", "StepInfo", "set_label", "RedoPlan", "RedoStep",
     "Declaration", "KEEP_STEP", "READ_STEP", "REPEAT_STEP",
-    "commit_progress", "save_progress", "saved_progress",
+    "commit_progress", "save_progress", "saved_progress", "undone_progress",
     "Database", "outbox", "outbox_offer",
     "arequest", "ask_batch", "cancel_run", "outbox_cancel", "receive_batch", "refuse_requests", "RejectedEvents", "request",
     "Rehearsal", "Verdict", "rehearse",

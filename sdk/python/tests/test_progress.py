@@ -81,6 +81,34 @@ async def stalls_async() -> str:
 
 
 class Progress(unittest.TestCase):
+    def test_an_undo_reads_the_progress_of_its_action_and_has_its_own(self) -> None:
+        seen: list[object] = []
+
+        @pawl.undo_function
+        def stop() -> None:
+            seen.append((pawl.undone_progress(Position), pawl.saved_progress(Position)))
+
+        def finish(key: str) -> None:
+            pawl.commit_progress(Position(9))
+
+        def render(key: str) -> None:
+            pawl.commit_progress(Position(3))
+            raise pawl.Failure("no quota")
+
+        @pawl.workflow(checked=True)
+        def renders() -> None:
+            pawl.act("done", finish, pawl.undo(stop))
+            pawl.act("render", render, pawl.undo(stop))
+
+        def scenario() -> None:
+            seen.clear()
+            with self.assertRaisesRegex(Exception, "no quota"):
+                pawl.start(renders.ref("a")).result()
+            renders.wait_undos("a")
+            self.assertEqual(seen, [(Position(3), None), (None, None)])
+
+        explore([renders, stop], scenario, failures=0)
+
     def test_the_next_try_begins_with_the_saved_value(self):
         for commits in (False, True):
             for kind, target in (

@@ -49,3 +49,21 @@ test('a try that saves no progress is ended and repeated', async t => {
   assert.equal(await stalls.ref('a')(), 'repeated')
   assert.throws(() => pawl.saveProgress(1), { code: 'not_in_method' })
 })
+
+test('an undo reads the progress of its action, and has its own', async () => {
+  let seen
+  const stop = pawl.undoFunction('stop', () => void seen.push([pawl.undoneProgress(), pawl.savedProgress()]))
+  const renders = pawl.workflow('renders', async () => {
+    await pawl.act('done', () => pawl.commitProgress('finished'), pawl.undo(stop))
+    await pawl.act('render', async () => {
+      await pawl.commitProgress({ job: 'j1', since: day })
+      throw new pawl.Failure('no quota')
+    }, pawl.undo(stop))
+  }, { checked: true })
+  await explore([renders, stop], async () => {
+    seen = []
+    await assert.rejects(renders.ref('a')(), /no quota/)
+    await renders.waitUndos('a')
+    assert.deepEqual(seen, [[{ job: 'j1', since: day }, undefined], [undefined, undefined]])
+  }, { failures: 0 })
+})

@@ -30,21 +30,31 @@ type cancelMark struct {
 	due    time.Time // is the time of its entry in ledger.Due
 	// withStart is true if the record of the request has the cancel. No attempt has begun then, whatever a failure has counted.
 	withStart bool
+	// nextOffer is one more than the number of the next offer at the last cancel of a run; 0 for a deadline.
+	nextOffer uint64
 }
 
 // applyCancel applies the op stop. p is nil if the invocation is not in memory.
 func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 	due := x.When.Add(spreadAgainAfter)
 	if p != nil {
-		if m := p.CancelMark; m != nil && m.reason == engine.DeadlineReason && p.Request.IsRun() { // a redo may follow a deadline, but no other cancel
+		var nextOffer uint64
+		if _, end := f.Ledger.Chores.Range(); p.Request.IsRun() && x.Name != engine.DeadlineReason {
+			nextOffer = end + 1
+		}
+		if m := p.CancelMark; m != nil && p.Request.IsRun() {
 			f.Rows.touch(p)
-			p.CancelMark = &cancelMark{x.Name, m.place, m.due, m.withStart}
+			again := *m
+			if again.nextOffer = max(m.nextOffer, nextOffer); m.reason == engine.DeadlineReason { // a redo may follow a deadline, but no other cancel
+				again.reason = x.Name
+			}
+			p.CancelMark = &again
 		}
 		if p.CancelMark != nil || p.Status == Failed {
 			return
 		}
 		f.Rows.touch(p)
-		p.CancelMark = &cancelMark{x.Name, f.Places, due, x.Workflow == record.StopsStart}
+		p.CancelMark = &cancelMark{x.Name, f.Places, due, x.Workflow == record.StopsStart, nextOffer}
 		for _, join := range p.JoinsToCancel() {
 			f.cancelDelegates(join, x.Name)
 		}
@@ -232,6 +242,7 @@ func (s *cancelMark) encode(w *record.Encoder) {
 	w.Uint(2, s.place)
 	w.Time(3, s.due)
 	w.Flag(4, s.withStart)
+	w.Uint(8, s.nextOffer)
 	w.Shut(at)
 }
 
@@ -247,6 +258,8 @@ func decodeCancelMark(b []byte) (*cancelMark, error) {
 			s.due = d.Time()
 		case 4:
 			s.withStart = d.Num != 0
+		case 8:
+			s.nextOffer = d.Num
 		}
 	}
 	return s, d.Err

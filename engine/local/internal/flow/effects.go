@@ -22,6 +22,7 @@ type Effects struct {
 	removed *PurgedPart // firings that end with their reminders; may be nil
 
 	Canceled       []*Pending           // the invocations of Stops, as they were loaded
+	Unstarted      []engine.ID          // the ids of the stops that were left out, since nothing was open under them
 	canceledStarts []*record.ProgressOp // see CancelStart
 
 	Crossing *Crossing // nil unless the record sends parcels, or takes a parcel

@@ -75,7 +75,7 @@ func (f *Flow) leaveEvents(p *Pending, x *record.Ending) {
 		p.replaceKeeps(slices.DeleteFunc(slices.Clone(p.Keeps), func(k Kept) bool { return returned[k.ID] }))
 	}
 	if x.Outcome.Tail == nil {
-		f.addChore(ledger.Chore{Kind: ledger.RunEnded, Slot: ledger.Slot{Actor: p.Request.Actor}})
+		f.addChore(ledger.Chore{Kind: ledger.RunEnded, Slot: ledger.Slot{Actor: p.Request.Actor}, Index: int(f.offersBeforeCancel(p, x))})
 	}
 }
 

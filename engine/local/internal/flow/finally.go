@@ -33,10 +33,17 @@ func (f *Flow) SendFinallys(p *Pending, ef *Effects) {
 // carryUndos prepares the undos of p for the step after a tail call, which has none of the present results. It returns the first
 // entries of that step. The row is touched already.
 func (f *Flow) carryUndos(p *Pending, tail *engine.Request) []Kept {
-	if !slices.ContainsFunc(p.Undos(), func(u *engine.Request) bool { return u.Undo.Finally || p.WithResult(u) != u }) {
+	var awaited []engine.ID
+	if p.CancelMark != nil && p.Request.IsRun() { // it has not waited for them, and the next run with its id must
+		awaited = p.Trail().AwaitedUndos()
+	}
+	if awaited == nil && !slices.ContainsFunc(p.Undos(), func(u *engine.Request) bool { return u.Undo.Finally || p.WithResult(u) != u }) {
 		return nil
 	}
 	trail, sent := &replay.Run{}, map[engine.ID]bool{}
+	for _, id := range awaited {
+		trail.AwaitUndo(id)
+	}
 	for _, u := range p.UndosAt(&engine.Outcome{Tail: tail}) {
 		sent[u.Undo.Of] = true
 		for _, id := range UndoInvocations(u, f.Origin) {

@@ -66,7 +66,7 @@ type undoIndex struct {
 
 // undoBytes is the size with which an undo counts towards engine.UndoLimit.
 func undoBytes(u *engine.Request) int {
-	return len(u.Payload) + len(u.Undo.Result) + len(u.Labels) + len(u.Actor.ID)
+	return len(u.Payload) + len(u.Undo.Result) + len(u.Undo.Progress) + len(u.Labels) + len(u.Actor.ID)
 }
 
 // appendUndo adds an undo behind the others. The row is touched already.

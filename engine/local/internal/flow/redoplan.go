@@ -67,6 +67,7 @@ type redoOrder struct {
 	choices engine.RedoChoices
 	forMany bool            // the operator has not looked at this run
 	chosen  map[string]bool // the names of choices that have found a step
+	clears  *clearing
 }
 
 // Source gives a plan what it needs besides the row of its run.
@@ -80,18 +81,18 @@ type Source struct {
 // ErrNoStep is the error of a redo from a step that neither the run nor one of its children has.
 var ErrNoStep = errors.New("the run has no such step")
 
-// PlanRedo plans the redo of a run from a step, which may be empty.
-func PlanRedo(run *Copy, from string, o engine.RedoOptions, origin engine.Origin, now time.Time, source Source) (*Redo, error) {
+// PlanRedo plans the redo of a run from a step, which may be empty. Clears has the names of engine.WithClearProgress.
+func PlanRedo(run *Copy, from string, o engine.RedoOptions, clears []string, origin engine.Origin, now time.Time, source Source) (*Redo, error) {
 	if at := run.redoneFrom(from); o.Once && !at.IsZero() && !run.Stopped() {
 		return &Redo{Copy: run, Plan: engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Choices: o.RedoChoices, Redone: at}}, nil
 	}
-	x, err := (&redoOrder{origin, now, source, o.RedoChoices, o.Once, map[string]bool{}}).plan(run, from)
+	x, err := (&redoOrder{origin, now, source, o.RedoChoices, o.Once, map[string]bool{}, newClearing(clears)}).plan(run, from)
 	if err != nil {
 		return nil, err
 	}
 	x.Plan.Choices = o.RedoChoices
 	x.remember(from)
-	return x, x.checkChoices()
+	return x, cmp.Or(x.checkChoices(), x.clears.check())
 }
 
 func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
@@ -128,6 +129,9 @@ func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
 	}
 	decisions, err := x.decide(first, named)
 	if err == nil {
+		var cleared []engine.ID
+		cleared, x.Plan.Cleared = x.clears.actionsOf(x.Pending)
+		x.clearProgress(cleared)
 		x.change(first, decisions, resumes)
 	}
 	return x, err

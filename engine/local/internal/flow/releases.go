@@ -12,7 +12,7 @@ type Release struct {
 	Version string
 	Rank    uint64   // the first session that had it
 	Types   []string // that its components have hosted, sorted
-	Barred  bool     // it gets no run
+	Barred  bool     // it gets no work
 }
 
 // Releases has the releases in the order in which they have first joined. Checkpoints and backups have them, so a roll-back is
@@ -54,8 +54,17 @@ func (rs Releases) Hosting(typ string) (versions []string) {
 }
 
 func (rs Releases) bars(version string) bool {
-	r := rs.Find(version)
-	return r != nil && r.Barred
+	for i := range rs {
+		if rs[i].Barred && rs[i].Version == version {
+			return true
+		}
+	}
+	return false
+}
+
+// Unbarred returns those of some hosts whose releases are not barred.
+func (rs Releases) Unbarred(hosts []Hosting) []Hosting {
+	return only(hosts, func(o Hosting) bool { return !rs.bars(o.Member.Version) })
 }
 
 // noteRelease is the part of ApplyJoin for the session's version.

@@ -10,7 +10,7 @@ import (
 )
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
-// that is up. If none fits, the run is parked, and is tried again when another release joins. A barred release gets no run.
+// that is up. If none fits, the run is parked, and is tried again when another release joins. A barred release gets no work.
 // The same holds for an undo function that cannot read its recorded values. In edition 2, each session without a version counts as a release.
 
 // TriedRelease is a release that has had a run, other than the one that has begun it and still fits.
@@ -133,7 +133,7 @@ func writeContinuedBy(w *record.Encoder, p *Pending, begunBy string) {
 func (f *Flow) hostsFor(p *Pending) []Hosting {
 	hosts := f.Placement.Hosts[p.Request.Actor.Type]
 	if !f.hasChoice(p) {
-		return hosts
+		return f.Releases.Unbarred(hosts)
 	}
 	suited := only(hosts, func(o Hosting) bool { return f.suits(o, p) })
 	if len(suited) == 0 {
@@ -164,11 +164,18 @@ func (f *Flow) admits(o Hosting, p *Pending) bool {
 
 func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
 
-// leaveUnsuited ends the placement of a request that is about to be delivered to a component that hostsFor leaves out.
+// leaveUnsuited ends the placement of a request that is about to be delivered to a component that hostsFor leaves out. An actor with
+// state moves only while its component has nothing of it but the instance.
 func (f *Flow) leaveUnsuited(p *Pending) {
 	a := p.Actor
-	if m := a.Component; m != nil && f.hasChoice(p) && !m.Gone && a.Line.Len() == 1 &&
-		!slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m }) {
+	switch m := a.Component; {
+	case m == nil || m.Gone || a.Line.Len() != 1:
+	case f.hasChoice(p):
+		if !slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m }) {
+			f.Unplace(a)
+		}
+	case f.Releases.bars(m.Version) && p.Attempts == 0 && !p.Request.InPlace:
+		a.Forget()
 		f.Unplace(a)
 	}
 }

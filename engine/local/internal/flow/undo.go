@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -33,12 +34,21 @@ func (p *Pending) undoOf(of engine.ID) *engine.Request {
 }
 
 // WithResult returns an undo of p as it is sent: an undo function gets the value of its step, if that is on record.
-// The undo of a transaction learns of its success.
+// The undo of a transaction learns of its success. Any undo gets the progress of an action in doubt.
 func (p *Pending) WithResult(u *engine.Request) *engine.Request {
-	if !wantsResult(u) {
+	k := p.KeptOf(u.Undo.Of)
+	if k == nil {
 		return u
 	}
-	if k := p.KeptOf(u.Undo.Of); k != nil && k.succeeded() {
+	var progress []byte
+	if k.doubt {
+		progress = k.saved
+	}
+	if !bytes.Equal(progress, u.Undo.Progress) {
+		u = SentAs(u, u.Undo.When)
+		u.Undo.Progress = progress
+	}
+	if k.succeeded() {
 		return withResult(u, k.Outcome)
 	}
 	return u

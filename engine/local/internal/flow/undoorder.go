@@ -151,10 +151,16 @@ func (f *Flow) openUndosAmong(facts []keyFact) (ids []engine.ID) {
 // aftermath returns ledger.EndedRun.Aftermath for p, which ends with o.
 func (f *Flow) aftermath(p *Pending, o *engine.Outcome) []engine.ID {
 	var steps []Step
-	if slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptDelegates }) {
-		steps = p.Steps(f.Origin, p.Trail())
-	} else if p.owed == nil {
-		return nil
+	var awaited []engine.ID // by a run that is cut short behind a DropUndos, a tail call or a redo
+	delegates := slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptDelegates })
+	if delegates || p.Request.IsRun() && (o.Failure != nil || p.CancelMark != nil) {
+		trail := p.Trail()
+		if awaited = trail.AwaitedUndos(); delegates {
+			steps = p.Steps(f.Origin, trail)
+		}
 	}
-	return append(f.invocationsOf(p.UndosAt(o)), f.openBelow(p, steps, true)...)
+	if !delegates && p.owed == nil {
+		return awaited
+	}
+	return slices.Concat(f.invocationsOf(p.UndosAt(o)), f.openBelow(p, steps, true), awaited)
 }

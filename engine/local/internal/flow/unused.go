@@ -142,6 +142,7 @@ func SentAs(undo *engine.Request, when engine.UndoWhen) *engine.Request {
 	u, old := *undo, undo.Undo
 	u.Undo = &engine.Undo{
 		Of: old.Of, When: when, Finally: old.Finally, Ordered: old.Ordered, OfTransaction: old.OfTransaction, Since: old.Since, Result: old.Result, HasResult: old.HasResult,
+		Progress: old.Progress,
 	}
 	return &u
 }

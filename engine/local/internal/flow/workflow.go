@@ -54,6 +54,8 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		f.refuse(p, x.Name)
 	case record.DropsUndos:
 		p.dropUndos(record.UnpackIDs(x.Body))
+	case record.ClearsProgress:
+		p.clearProgress(record.UnpackIDs(x.Body))
 	case record.Suspends, record.RunsAgain:
 		if p.Status == InFlow {
 			f.suspend(p, x, at)

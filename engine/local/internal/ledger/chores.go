@@ -40,7 +40,7 @@ func (q *Chores) Remove(n uint64) {
 type Chore struct {
 	Kind ChoreKind
 	Slot Slot      // is set for the chores about offers
-	Join engine.ID // is set for the chores about a join; for UndoAwaited it is the run
+	Join engine.ID // is set for the chores about a join; for UndoAwaited, and for a RunIsOver that was set aside, it is the run
 
 	// Delegate, Index and Failed describe the delegate of a chore DelegateEnded.
 	Delegate engine.ID
@@ -48,7 +48,7 @@ type Chore struct {
 	Failed   bool
 	// Text is the name of that delegate, or the reason of a chore JoinCanceled.
 	Text string
-	// Awaits lists the undos that have to end before a chore DelegateEnded or UndoAwaited is done: see SetAside.
+	// Awaits lists the undos that have to end before a chore DelegateEnded, RunIsOver or UndoAwaited is done: see SetAside.
 	Awaits []engine.ID
 }
 
@@ -65,7 +65,7 @@ const (
 	JoinCanceled  ChoreKind = 6 // the delegates of a join have to be canceled
 	JoinClosed    ChoreKind = 7 // no step waits for a join any longer
 	OfferReturned ChoreKind = 8 // an answer that a run has not received is an offer again
-	RunEnded      ChoreKind = 9 // the offers of a run have to be reported
+	RunEnded      ChoreKind = 9 // the offers of a run have to be reported; those with numbers below Index are from before its cancel
 	// RunIsOver follows the end of a run: its requests without a reply fail, and an offer may start the next run. Index is Stored.Moves
 	// of the run. If that still holds, all chores that the run has caused are done.
 	RunIsOver ChoreKind = 10

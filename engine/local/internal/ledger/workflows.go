@@ -158,6 +158,11 @@ func (x *Changes) RemoveRunEntry(e *DueEntry) {
 	x.Set(mapDue, dueKey(e.When, id), nil)
 }
 
+// LetLapse adds the entry of Due again at which an ended run lapses.
+func (x *Changes) LetLapse(run *EndedRun) {
+	x.Set(mapDue, dueKey(run.Lapses(), lapseID(run.ID)), []byte(dueLapse))
+}
+
 // RemoveEndedRun frees the id of an ended run.
 func (x *Changes) RemoveEndedRun(run engine.ID) {
 	x.Set(mapEndedRuns, idKey(run), nil)

@@ -105,6 +105,13 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 		w.Flag(14, c.Edited)
 		w.Flag(15, c.Paused)
 		w.Time(16, c.Last)
+		if r := c.Replaced; r != nil {
+			w.Str(20, r.By)
+			w.Uint(21, r.Session)
+			for _, digest := range r.Declared {
+				w.Uint(22, digest)
+			}
+		}
 	}
 	w.Shut(at)
 }
@@ -112,6 +119,12 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 // DecodeReminder reads the op reminder.
 func DecodeReminder(b []byte) (c engine.ReminderChange, err error) {
 	d := Decoder{Rest: b}
+	replaced := func() *engine.Replacement {
+		if c.Replaced == nil {
+			c.Replaced = &engine.Replacement{}
+		}
+		return c.Replaced
+	}
 	for d.Next() {
 		switch d.Field {
 		case 1:
@@ -146,6 +159,12 @@ func DecodeReminder(b []byte) (c engine.ReminderChange, err error) {
 			c.Paused = d.Num != 0
 		case 16:
 			c.Last = d.Time()
+		case 20:
+			replaced().By = string(d.Body)
+		case 21:
+			replaced().Session = d.Num
+		case 22:
+			replaced().Declared = append(replaced().Declared, d.Num)
 		}
 	}
 	return c, d.Err

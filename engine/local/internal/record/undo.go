@@ -22,6 +22,7 @@ func (w *Encoder) undo(u *engine.Undo) {
 	w.Buf = putID(w.Buf, 14, u.Follows)
 	w.Flag(16, u.OfTransaction)
 	w.Time(17, u.Since)
+	w.Bytes(21, u.Progress)
 	w.Shut(at)
 }
 
@@ -53,6 +54,8 @@ func decodeUndoField(b []byte) (*engine.Undo, error) {
 			u.OfTransaction = d.Num != 0
 		case 17:
 			u.Since = d.Time()
+		case 21:
+			u.Progress = d.Bytes()
 		}
 	}
 	return u, d.Err

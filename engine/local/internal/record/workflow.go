@@ -80,6 +80,9 @@ const RaisesEdition WorkflowKind = 50
 // Refuses is engine.Progress.Refuses, with the name in Name. Its record has the op editions.
 const Refuses WorkflowKind = 51
 
+// ClearsProgress drops the saved progress of the actions whose keys Body has, also in a method. A build of format 44 may skip it.
+const ClearsProgress WorkflowKind = 54
+
 // StopsStart marks an op stop that stands in the record of its request.
 const StopsStart WorkflowKind = 60
 

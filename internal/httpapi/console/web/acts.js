@@ -7,6 +7,7 @@ import { Check, Field, schemaOf, ValueFields, valueOf } from './form.js'
 import { many, number } from './format.js'
 import { callName, codeName, isOver, methodName, plain } from './names.js'
 import { Act, html, Json } from './parts.js'
+import { clearing, ClearProgress } from './progress.js'
 import { Reach, Undos } from './undos.js'
 
 // An act has the label of its button, the question of its dialog, and the word for the notice afterwards. `ofRuns` replaces its effect for runs.
@@ -83,7 +84,7 @@ function Confirm({ verb, words, found, filter, owed, reach, then }) {
     for (let i = 0; i < ids.length; i += 1000) {
       const part = ids.slice(i, i + 1000)
       const shown = Object.fromEntries(part.map(id => [id, states.get(id)]))
-      const { value } = await request('POST', 'invocations:' + route, { body: { ids: part, if: filter, shown, ...body?.(values) } })
+      const { value } = await request('POST', 'invocations:' + route, { body: { ids: part, if: filter, shown, ...body?.(values), ...clearing(values) } })
       refused.push(...Object.entries(value.refused ?? {}))
     }
     then?.()
@@ -106,6 +107,7 @@ function Confirm({ verb, words, found, filter, owed, reach, then }) {
       ${noun !== 'report' && html`<${Reach} of=${reach} />`}
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
+      ${['retry', 'resume'].includes(verb) && noun === 'run' && html`<${ClearProgress} id=${found[0].id} />`}
       ${verb === 'resume' && found.some(x => x.invocation.differs || x.invocation.error?.detail?.includes('--accept')) && html`<${Accept} plans=${found.map(x => x.invocation.accept)} />`}
     <//>`
 }

@@ -7,6 +7,7 @@ import { Check } from './form.js'
 import { many, number } from './format.js'
 import { plain, stepName } from './names.js'
 import { Act, html } from './parts.js'
+import { ClearProgress } from './progress.js'
 
 const fates = {
   again: 'runs again',
@@ -55,7 +56,10 @@ function Step({ of: s, choices, choose, overrules }) {
 const Plan = ({ of, more, ...choosing }) => html`
   <div class="plan">
     <p><b>${of.run}</b>${more > 0 && ` and ${number(more)} more`}: ${of.from ? `from ${of.from}` : 'replayed up to the present step'}${of.why && `, since ${of.why}`}</p>
-    <ul>${of.steps?.map(s => html`<${Step} of=${s} ...${choosing} />`)}</ul>
+    <ul>
+      ${of.steps?.map(s => html`<${Step} of=${s} ...${choosing} />`)}
+      ${of.cleared?.map(name => html`<li>The action <b>${name}</b> loses its saved progress.</li>`)}
+    </ul>
     ${of.children?.map(child => html`<${Plan} of=${child} ...${choosing} />`)}
   </div>`
 
@@ -84,12 +88,12 @@ function From({ on, from, set }) {
 export const exactStep = unique => (unique === stepName(unique) ? unique + '#1' : unique)
 
 function Redo({ on, from: first = '', then }) {
-  const [wish, setWish] = useState({ from: first, choices: {}, again: false })
+  const [wish, setWish] = useState({ from: first, choices: {}, again: false, clears: [] })
   const [overrules, setOverrules] = useState(false)
   const [shown, setShown] = useState({}) // the answer to a wish
   const [result, setResult] = useState(null)
   const chosen = choice => Object.keys(wish.choices).filter(name => wish.choices[name] === choice)
-  const order = { from: wish.from, keep: chosen('keep'), repeat: chosen('repeat'), again: wish.again }
+  const order = { from: wish.from, keep: chosen('keep'), repeat: chosen('repeat'), again: wish.again, clear_progress: wish.clears.length ? wish.clears : undefined }
   useEffect(() => {
     let current = true
     post({ ...on, ...order, dry_run: true }).then(answer => ({ ...answer, wish }), error => ({ error, wish })).then(answer => current && setShown(answer))
@@ -109,6 +113,7 @@ function Redo({ on, from: first = '', then }) {
   }
   if (result) return html`<${Dialog} title=${result.text}><${Refusals} of=${result.left} /><//>`
   const choose = (name, choice) => setWish({ ...wish, choices: { ...wish.choices, [name]: choice } })
+  const clear = (name, on) => setWish({ ...wish, clears: on ? [...wish.clears, name] : wish.clears.filter(other => other !== name) })
   const isPlanning = shown.wish !== wish
   const count = many(plans.length, 'run')
   const has = is => plans.some(plan => hasStep(plan, is))
@@ -124,6 +129,7 @@ function Redo({ on, from: first = '', then }) {
       ${has(s => s.choose) && html`<p class="plum">Pawl cannot know whether the marked steps should happen again.${' '}
         ${asks ? 'Choose for each.' : 'Without your choice it does as shown, with a report.'}</p>`}
       ${has(s => !s.choose && hasHappened.includes(s.fate)) && html`<${Check} checked=${overrules} onChange=${() => setOverrules(!overrules)} label="Overrule the plan for other steps" />`}
+      <${ClearProgress} id=${on.ids?.[0]} onChange=${clear} />
       ${(shown.already || wish.again) && html`<${Check} checked=${wish.again} onChange=${() => setWish({ ...wish, again: !wish.again })}
         label="Also the ${shown.already ? many(shown.already.length, 'run') : 'runs'} that an earlier redo has begun at this step" />`}
       ${shown.error && html`<p class="red" role="alert">${shown.error.message}</p>`}

@@ -112,9 +112,9 @@ func (c *Client) Resume(ctx context.Context, id string, in v1.Resume) (Act, erro
 	return c.act(ctx, id, "resume", in)
 }
 
-// TryNow begins the next attempt or try of a retrying invocation.
-func (c *Client) TryNow(ctx context.Context, id string) (Act, error) {
-	return c.act(ctx, id, "retry", nil)
+// TryNow begins the next attempt or try of a retrying invocation, after it has cleared the saved progress of some actions.
+func (c *Client) TryNow(ctx context.Context, id string, clearProgress ...string) (Act, error) {
+	return c.act(ctx, id, "retry", v1.Retry{ClearProgress: clearProgress})
 }
 
 // Skip drops a parked step and releases its actor.

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-// Bar keeps a release from getting runs of workflows, or lets it get runs again.
+// Bar keeps a release from getting work, or lets it get work again.
 func (c *Client) Bar(ctx context.Context, version string, on bool) error {
 	verb := "/unbar"
 	if on {

@@ -100,7 +100,7 @@ func (a *asking) attend() bool {
 			a.w.fail("digests: they do not end: %s", a.w.life.pending())
 		}
 	}
-	return true
+	return a.insist(func(context.Context, *dispatch.Component) error { return nil }) // a look may have waited for the sweep, and only a point wakes the schedule
 }
 
 // lookAround acts on the invocations that need it, and reports whether a digest has work, or may get some.

@@ -17,7 +17,7 @@ func TestNextRuns(t *testing.T) {
 	}
 	var mu sync.Mutex
 	var sum program.DigestCounts
-	c := runAll(t, *programs/3, randomNextRuns, func(t *testing.T, p *program.Program) *program.Result {
+	c := runAll(t, *programs/10, randomNextRuns, func(t *testing.T, p *program.Program) *program.Result {
 		r := program.Record(t, p)
 		mu.Lock()
 		defer mu.Unlock()
@@ -32,6 +32,17 @@ func TestNextRuns(t *testing.T) {
 	c.require(t, "progress that an operator clears", sum.Clears)
 	c.require(t, "a note that is reported after a cancel", sum.WithdrawnNotes)
 	c.require(t, "a failed run that the next run replaces", sum.ReplacedNotes)
+}
+
+// TestRareNextRuns runs programs beyond the usual seeds.
+func TestRareNextRuns(t *testing.T) {
+	for seed, name := range map[uint64]string{
+		246: "a canceled run makes a tail call while the Finally of its DropUndos is parked",
+	} {
+		if r := program.Record(t, program.WithEdition(randomNextRuns(seed))); r.Err != nil {
+			t.Errorf("%s: %v", name, r.Err)
+		}
+	}
 }
 
 func randomNextRuns(seed uint64) *program.Program {

@@ -47,11 +47,20 @@ final class ActionTry {
 
   static <T> Optional<T> saved(Codec codec) {
     var c = running("savedProgress");
-    Json saved = c.own().saved;
+    return read(c.run(), "its saved progress", c.own().saved, codec);
+  }
+
+  static <T> Optional<T> undone(Codec codec) {
+    Run run = running("undoneProgress").run();
+    run.link.need("undone_progress");
+    return read(run, "the progress of the undone action", run.message.get("progress"), codec);
+  }
+
+  private static <T> Optional<T> read(Run run, String what, Json saved, Codec codec) {
     try {
-      T value = saved == null ? null : codec.read("its saved progress", saved);
-      List<String> lost = c.run().inEdition2() ? Readings.lost(saved, codec, value, true) : List.of();
-      if (!lost.isEmpty()) throw new IllegalStateException("its saved progress has " + lost.get(0).substring(1) + ", and its type lacks that field: restore the type");
+      T value = saved == null ? null : codec.read(what, saved);
+      List<String> lost = run.inEdition2() ? Readings.lost(saved, codec, value, true) : List.of();
+      if (!lost.isEmpty()) throw new IllegalStateException(what + " has " + lost.get(0).substring(1) + ", and its type lacks that field: restore the type");
       return Optional.ofNullable(value);
     } catch (RuntimeException e) {
       throw new ActionFault(e.getMessage());

@@ -213,6 +213,15 @@ public final class Pawl {
     return ActionTry.saved(Codec.of(type));
   }
 
+  /**
+   * In an undo function, or in an action of another undo: returns the progress that the undone action has saved last, such as the id of a
+   * job to stop. It is empty if that action has saved nothing, or has returned a value. {@link #savedProgress} has the undo's own progress.
+   * If the value does not fit the type, the undo is parked.
+   */
+  public static <T> Optional<T> undoneProgress(Class<T> type) {
+    return ActionTry.undone(Codec.of(type));
+  }
+
   /** The result has a generic type: {@code new TypeOf<List<Receipt>>() {}}. The undo may be null. */
   public static <T> T act(String name, TypeOf<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
     return Actions.perform(name, result.codec(), code, undo, null, options);

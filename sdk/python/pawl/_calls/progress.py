@@ -85,10 +85,25 @@ def saved_progress(of: type[T]) -> T | None:
 
     If the value does not fit the type, or would lose a member, the invocation is parked.
     """
-    saved = _running_try("saved_progress")[2].saved
+    return _decoded("its saved progress", _running_try("saved_progress")[2].saved, of)
+
+
+def undone_progress(of: type[T]) -> T | None:
+    """In an undo function, or in an action of another undo: returns the progress that the undone action has saved last.
+
+    That may be the id of a job to stop. It is None if that action has saved nothing, or has returned a value.
+    `saved_progress` has the undo's own progress. If the value does not fit the type, or in edition 2 would lose a
+    member, the undo is parked.
+    """
+    run = _running_try("undone_progress")[0]
+    run.link.need("undone_progress")
+    return _decoded("the progress of the undone action", run.message.get("progress"), of)
+
+
+def _decoded(what: str, saved: object, of: type[T]) -> T | None:
     decoder = at("the type of the progress", codec, of)
     try:
-        progress: T | None = None if saved is None else at("its saved progress", decoder.decode, saved)
+        progress: T | None = None if saved is None else at(what, decoder.decode, saved)
     except Exception as e:
         raise ActionFault(str(e)) from e
     for lost in lost_by("progress", decoder, saved, progress) if Edition.is_strict() else ():

@@ -64,3 +64,13 @@ export async function commitProgress(progress: unknown): Promise<void> {
 export function savedProgress<T>(): T | undefined {
   return received('the progress', runningTry('savedProgress').own.saved) as T | undefined
 }
+
+/**
+ * In an undo function, or in an action of another undo: returns the progress that the undone action has saved last, such as the id of
+ * a job to stop. It is undefined if that action has saved nothing, or has returned a value. `savedProgress` has the undo's own progress.
+ */
+export function undoneProgress<T>(): T | undefined {
+  const { run } = runningTry('undoneProgress')
+  run.link.need('undone_progress')
+  return received('the progress', run.message.progress) as T | undefined
+}

@@ -70,6 +70,7 @@ export interface Message extends Target {
   level?: string // of a log line
   text?: string
   attributes?: [name: string, value: string][]
+  progress?: unknown // of the action that the run takes back
   quiet?: boolean // the value of this try needs no answer
   labels?: Labels
   can?: string[]

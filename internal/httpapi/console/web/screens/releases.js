@@ -7,10 +7,10 @@ import { Act, ActorLink, commas, html, Status, Table } from '../parts.js'
 
 function bar({ version, barred, summary }) {
   const verb = barred ? 'Unbar' : 'Bar'
-  const submit = () => request('POST', `releases/${segment(version)}/${verb.toLowerCase()}`).then(() => `${version} ${barred ? 'gets runs again' : 'is barred'}.`)
+  const submit = () => request('POST', `releases/${segment(version)}/${verb.toLowerCase()}`).then(() => `${version} ${barred ? 'gets work again' : 'is barred'}.`)
   open(html`<${Dialog} title="${verb} ${version}?" verb=${verb} submit=${submit}>
-    ${barred ? html`<p>Its components get runs again, also the parked runs that they may continue.</p>` : html`
-      <p>Its components get no more runs of workflows. The runs in their memory go on until they go to disk: drain the components to end that at once.</p>
+    ${barred ? html`<p>Its components get work again, also the parked runs that they may continue.</p>` : html`
+      <p>Its components get no more runs, undos or requests to actors. The runs in their memory and their busy actors go on there: drain the components to end that at once.</p>
       ${summary && html`<p class="red">${summary}. They will be parked until a release fits.</p>`}`}
   <//>`)
 }

@@ -10,11 +10,12 @@ import { Empty, html, Pages, Screen, Short, Table, useSteady } from '../parts.js
 const titles = {
   unused_effect: 'an effect that was not used', unused_event: 'an event that no run has received',
   not_cleaned_up: 'something that was not cleaned up', input_differs: 'a step whose input differs',
+  replaced_run: 'a failed run that the next run has replaced',
 }
 
 /** Returns the message of a report without its code, its key, and its advice for the command line. The buttons replace that advice. */
 export const reportText = message => plain(message).replace(/^\w+: /, '').replace(/ \(key [^()]*\)/, '').replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/, clock)
-  .replace(/\. (Resume this report|It has no undo|Its value is the input|Clean up by hand).*/s, '.').replace(/^./, first => first.toUpperCase())
+  .replace(/\. (Resume this report|It has no undo|Its value is the input|Its input and its events|Clean up by hand).*/s, '.').replace(/^./, first => first.toUpperCase())
 
 /** The buttons of reports. `of` is one of them, or their cause. */
 export function ReportButtons({ of, on, calm }) {
