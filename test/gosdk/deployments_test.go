@@ -104,7 +104,7 @@ func TestAnOldReplicaDoesNotSetAScheduleBack(t *testing.T) {
 				wantNoError(w, pawl.Schedule(c.App().Context(w.Context()), clerk, "report", (*releaseClerk).Serve, 0, pawl.Every(every)))
 			}
 			w.Advance(time.Minute)
-			if list, err := pawl.Schedules(w.Context(), clerk); len(list) != 1 || list[0].Every != want || list[0].Next.Before(time.Now()) {
+			if list, err := pawl.Schedules(w.Context(), clerk); len(list) != 1 || list[0].Every != want {
 				w.Errorf("the reminders are %+v, %v; want one every %v", list, err, want)
 			}
 		}

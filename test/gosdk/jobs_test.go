@@ -57,10 +57,10 @@ func (d *farmDesk) Stop(ctx context.Context, _ int) (string, error) {
 	return pawl.Act(ctx, "stop", d.farm.stop)
 }
 
-func hostFarm(w *pawltest.World, edition int, firstJob error, code func(context.Context, *renderFarm) (string, error)) *renderFarm {
+func hostFarm(w *pawltest.World, firstJob error, code func(context.Context, *renderFarm) (string, error)) *renderFarm {
 	f := &renderFarm{keys: map[string]bool{}, firstJob: firstJob}
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, edition)
+		pawl.Edition(app, 2)
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) { return code(ctx, f) })
 		pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, _ int) (string, error) { return pawl.Act(ctx, "stop", f.stop) })
 		pawl.RegisterFunc(app, func(string) *farmDesk { return &farmDesk{f} })
@@ -81,7 +81,7 @@ func TestAnUndoReadsTheProgressOfItsAction(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				f := hostFarm(w, 2, errJobRuns, func(ctx context.Context, f *renderFarm) (string, error) {
+				f := hostFarm(w, errJobRuns, func(ctx context.Context, f *renderFarm) (string, error) {
 					return pawl.Act(ctx, "render", f.render, undo)
 				})
 				aFlow.Start(w.Context(), "a", 0)
@@ -118,7 +118,7 @@ func TestAnOperatorClearsTheProgressOfALostJob(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				f := hostFarm(w, 2, c.answer, c.code)
+				f := hostFarm(w, c.answer, c.code)
 				var id string
 				if c.code != nil {
 					id = aFlow.Start(w.Context(), "a", 0).ID()
