@@ -37,10 +37,8 @@ func (s *session) rejoinRequest(ef *engine.Effects) (repeats bool, _ error) {
 		return false, err
 	}
 	if withdraws {
-		for later, err := range e.ledger.OffersFrom(ledger.Slot{Actor: o.Actor, Name: o.Name}, unswept) {
-			if err != nil || later.Kind == engine.OfferRequest && later.Key == o.Key { // it may use the key of a void request again
-				return false, err
-			}
+		if waits, err := e.hasRequestFrom(unswept, o); waits || err != nil { // it may use the key of a void request again
+			return false, err
 		}
 	}
 	id := e.origin.ReplyID(o)
@@ -49,6 +47,16 @@ func (s *session) rejoinRequest(ef *engine.Effects) (repeats bool, _ error) {
 		return false, err
 	}
 	return true, s.awaitReply(id)
+}
+
+// hasRequestFrom reports whether a request with the name and the key of o has a number from first on. mu is not held.
+func (e *Engine) hasRequestFrom(first uint64, o *engine.Offer) (bool, error) {
+	for later, err := range e.ledger.OffersFrom(ledger.Slot{Actor: o.Actor, Name: o.Name}, first) {
+		if err != nil || later.Kind == engine.OfferRequest && later.Key == o.Key {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }
 
 // wakeSender wakes the run that is suspended for a request, if there is one. It is called before the outcome is recorded, since a crash
