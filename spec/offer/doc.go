@@ -1,9 +1,10 @@
-// Package offer holds two small models of the work that the engine does behind its records: matching offers with
-// questions, and counting the answers of a wait for many. Package retry explores every path of them.
+// Package offer holds three small models of the work that the engine does behind its records: matching offers with
+// questions, counting the answers of a wait for many, and ending a request. Package model explores every path of them.
 // This package is part of Pawl's machinery, and not meant for applications.
 //
-//	Offers  three offers, of which two have one key, and two questions that expire or are withdrawn
-//	Join    a step that waits for two delegates and a question, and is cancelled or purged
+//	Offers   three offers, of which two have one key, and two questions that expire or are withdrawn
+//	Join     a step that waits for two delegates and a question, and is cancelled or purged
+//	Request  an order that asks a stock run for a reservation, and is suspended or canceled
 //
 // A record never reads the ledger. It adds an item to a queue, and one worker takes the items in order. The worker
 // reads first and records later, so other records come in between, and a crash makes it forget what it has read.

@@ -39,3 +39,11 @@ func TestJoin(t *testing.T) {
 	})
 	explored(t, Join{Any: true}, map[model.Mutant]string{DelegateWins: "answer is lost", LosersRun: "not cancelled"})
 }
+
+func TestRequest(t *testing.T) {
+	t.Parallel()
+	explored(t, Request{}, map[model.Mutant]string{
+		ParkedIsRefusal: "reserved for ever", UndoDoesNotWait: "overtakes", ReceivedIsWithdrawn: "reserved for ever",
+		UnknownIsForgotten: "deadlock", WakesAfterOutcome: "deadlock", SuspendsUnseen: "deadlock",
+	})
+}
