@@ -228,6 +228,13 @@ func (c *checker) mayFail(v *invocation, script int) bool {
 	return c.p.stepFails(script) || c.isOverruled(script) || !c.p.Ordered // the last for a deadlock
 }
 
+// wasOverruledAtItsEnd reports whether a call back may have recorded the stamp of a step that an operator has then canceled. Such a step
+// has not completed, so its tells are discarded.
+func (c *checker) wasOverruledAtItsEnd(key string, s *stamp) bool {
+	id, _, _ := strings.Cut(key, "/")
+	return c.p.loose(s.Script) && c.isOverruled(s.Script) && !c.done[id]
+}
+
 // step checks the stamp of a completed step against its callees, its tells and the next
 // step.
 func (c *checker) step(key string, s *stamp) {
@@ -236,7 +243,9 @@ func (c *checker) step(key string, s *stamp) {
 		c.answered(who, x.Script, x.Value, x.Failed)
 	}
 	for _, t := range s.Told {
-		c.ran(who, t, 1)
+		if c.stamps[t.ID+"/1"] != nil || !c.exempt(calledBack, key, c.wasOverruledAtItsEnd(key, s)) {
+			c.ran(who, t, 1)
+		}
 	}
 	for _, script := range s.Set {
 		// A Sync may have recorded it in earlier attempts too.
