@@ -252,7 +252,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("deadline", cli.Moment(in.Deadline))
 	line("began", cli.Moment(in.Began))
 	line("ran", ranText(in.Ran))
-	line("ended", cli.Moment(in.Ended))
+	line(endWord(in.Status), cli.Moment(in.Ended))
 	if by := &in.HeldBy; by.ID != "" {
 		line("held by", cli.Visible(fmt.Sprintf("%s %s (%s)", by.ID, wording.Call(by.Type, by.Actor, by.Method), by.Status)))
 	}
@@ -348,4 +348,12 @@ func (c *commands) tree(t *v1.Tree, depth int) {
 	for i := range t.Children {
 		c.tree(&t.Children[i], depth+1)
 	}
+}
+
+// endWord names the time at which an invocation has stopped.
+func endWord(s engine.Status) string {
+	if s == engine.StatusParked {
+		return "parked"
+	}
+	return "ended"
 }

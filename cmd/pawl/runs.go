@@ -197,11 +197,7 @@ func (c *commands) describeRun(in *v1.Invocation, t *report.Timeline) {
 	line("release", cli.Visible(in.Release))
 	line("started", cli.Moment(in.Created))
 	line("deadline", cli.Moment(in.Deadline))
-	if in.Status == engine.StatusParked {
-		line("parked", cli.Moment(in.Ended))
-	} else {
-		line("ended", cli.Moment(in.Ended))
-	}
+	line(endWord(in.Status), cli.Moment(in.Ended))
 	line("child of", in.DelegateOf)
 	line("id", in.ID)
 	line("input", pretty(in.Input))

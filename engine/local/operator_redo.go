@@ -170,12 +170,13 @@ func (known reviews) of(ctx context.Context, e *Engine, run *flow.Copy) (review 
 	host, complete := e.mu.flow.Reviewer(run.Pending), e.mu.flow.Save(run.Pending, false)
 	e.mu.Unlock()
 	if host != nil {
-		ctx, cancel := context.WithTimeout(ctx, reviewPatience)
+		silent := fmt.Errorf("the component %q has not answered within %v which undos and declarations its code has: try again", host.Name, reviewPatience)
+		ctx, cancel := context.WithTimeoutCause(ctx, reviewPatience, silent)
 		defer cancel()
 		saved, _ := json.Marshal(complete(e.origin)) // a saved run always encodes
 		answer, err := host.Handler.Ask(ctx, &engine.Question{Component: host.Name, Name: replay.ReviewQuestion, Body: saved})
 		if err != nil && ctx.Err() != nil {
-			return nil, fmt.Errorf("the component %q has not answered within %v which undos and declarations its code has: try again", host.Name, reviewPatience)
+			return nil, context.Cause(ctx)
 		}
 		if err != nil || json.Unmarshal(answer, &review) != nil {
 			review = nil

@@ -21,6 +21,8 @@ type Problem struct {
 	Stack   string          `json:"stack,omitempty"`
 	Unknown bool            `json:"unknown,omitempty"` // an action may have happened
 	Thrown  json.RawMessage `json:"thrown,omitempty"`  // from which the SDK makes the same exception again
+
+	verbatim string // of a refusal: Message with the reserved method of a workflow
 }
 
 // asThrown is the message of the cause whose detail is Problem.Thrown.
@@ -82,8 +84,9 @@ func problemOf(f *engine.Failure) *Problem {
 // Refusal returns an error of Pawl for the application.
 func Refusal(err error) *Problem {
 	code := cmp.Or(engine.CodeOf(err), engine.ErrUnavailable)
+	text := strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": ")
 	return &Problem{
-		Code: string(code), Message: wording.Plain(strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": ")), Pawl: true,
+		Code: string(code), Message: wording.Plain(text), verbatim: text, Pawl: true,
 		Unknown: code == engine.ErrCanceled && errors.Is(err, engine.ErrOutcomeUnknown),
 	}
 }

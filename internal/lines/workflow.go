@@ -237,6 +237,9 @@ func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
 	if w.try.Resting() { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
 		return
 	}
+	if p := reply.Error; p != nil && p.verbatim != "" && w.try.Edition() < engine.Edition2 {
+		p.Message = p.verbatim // a run of release 0.6 may have recorded the text as the input of a step, which each replay compares
+	}
 	if w.ahead.checks(h) {
 		w.stamp(reply)
 		h.Delivered()
