@@ -141,6 +141,33 @@ func TestFollowersThatDoNotReadHaveABudget(t *testing.T) {
 	}
 }
 
+// JSON has six bytes for a "<", so no buffer of a connection takes this entry.
+func TestTheBudgetOfFollowersCountsEscapedText(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a test under load")
+	}
+	t.Parallel()
+	const size, followers = 4_000_000, 7
+	url, note := boxConsole(t)
+	note("a", strings.Repeat("x", size))
+	// Go would record the text escaped, unlike the other languages.
+	if put := begin(t, "PUT", url+"/v1/actors/Box/a/state/kept/"+live.Key(1), `"`+strings.Repeat("<", size)+`"`); put.StatusCode != http.StatusNoContent {
+		t.Fatal(put.Status)
+	}
+	statuses, held := make(chan int), 0
+	for range followers {
+		go func() { statuses <- begin(t, "GET", url+boxLog, "").StatusCode }()
+	}
+	for range followers {
+		if <-statuses == http.StatusOK {
+			held += 6 * size
+		}
+	}
+	if held == 0 || held > live.ReaderBytes {
+		t.Errorf("the followers hold %d MiB, and the bound is %d MiB", held>>20, live.ReaderBytes>>20)
+	}
+}
+
 func TestStreamsEndWithTheRightToReadThem(t *testing.T) {
 	t.Parallel()
 	for name, later := range map[string]string{"removed": "", "replaced": "bo viewer fedcba9876543210", "demoted": "bo monitor " + viewerToken, "logout": "bo viewer " + viewerToken} {
