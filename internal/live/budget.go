@@ -13,7 +13,7 @@ import (
 
 // The memory of a hub, in bytes.
 const (
-	// ReaderBytes bounds the updates that readers have received and not finished with. A reader has
+	// ReaderBytes bounds the updates that readers have received and not finished with, including their copies (held.go). A reader has
 	// finished with its updates when it asks for more, or is closed.
 	ReaderBytes = 128 << 20
 	// tailBytes bounds the last entries that feeds keep for their readers.

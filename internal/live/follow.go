@@ -93,17 +93,10 @@ func (f *Follower) next(ctx context.Context, wait bool) (updates []Update, _ err
 		} else {
 			updates = nil
 		}
-		f.room.shrink(sizeOf(updates))
+		f.room.shrink(heldForUpdates(updates))
 		return len(updates) > 0 || !wait && at.next >= v.head.Next, err
 	})
 	return updates, err
-}
-
-func sizeOf(updates []Update) (size int) {
-	for i := range updates {
-		size += len(updates[i].Value) + len(updates[i].Text)
-	}
-	return size
 }
 
 // reserve claims the room for the next updates of a reader, and returns the number of entries that they may have.
@@ -121,7 +114,7 @@ func reserve(ctx context.Context, room *claim, at *cursor, v *logView) (entries 
 		if entries == missing {
 			size += at.unseen(v)
 		}
-		return size
+		return mostHeld(size)
 	}
 	if entries = min(missing, v.head.Page(at.next)); room.try(size(entries)) {
 		return entries, nil

@@ -57,7 +57,7 @@ func (w *Watcher) Next(ctx context.Context) (r *Result, _ error) {
 		if r.Cursor == w.cursor && r.Failure == nil {
 			return false, nil
 		}
-		return true, w.room.take(ctx, len(r.Value))
+		return true, w.room.take(ctx, min(mostHeld(len(r.Value)), heldFor(r.Value)))
 	})
 	if err != nil {
 		return nil, err
