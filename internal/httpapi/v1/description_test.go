@@ -304,6 +304,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "POST", "/v1/session", "/v1/session", `{"token": "x"}`},
 		{204, "DELETE", "/v1/session", "/v1/session", ""},
 		{200, "GET", "/v1/backup", "/v1/backup", ""},
+		{200, "GET", "/v1/profiles/{name}", "/v1/profiles/heap", ""},
 		{400, "GET", "/v1/lines", "/v1/lines", ""},
 		{200, "GET", "/v1/health/live", "/v1/health/live?probe=1", ""},
 		{200, "GET", "/v1/health/ready", "/v1/health/ready", ""},

@@ -26,7 +26,7 @@ type result struct{}
 // 204 if nothing is kept of it.
 type acted struct{}
 
-// records stands for a stream of the records of a backup.
+// records stands for a binary body: the records of a backup, or a profile.
 type records struct{}
 
 // plainText stands for a body that is text.
@@ -131,6 +131,7 @@ func (h *Handler) table() []described {
 		{"POST", "/v1/session", h.login, "Log in: exchange a token for a cookie", "", Login{}, Session{}, 0},
 		{"DELETE", "/v1/session", h.logout, "Log out", "", nil, nil, 204},
 		{"GET", "/v1/backup", h.backup, "A copy of all that the engine keeps, for pawl backup", "", nil, records{}, 0},
+		{"GET", "/v1/profiles/{name}", h.profile, "A profile of this process for go tool pprof: cpu, heap, allocs or goroutine", "seconds", nil, records{}, 0},
 		{"GET", "/v1/health/live", h.live, "The process answers", anyQuery, nil, map[string]string{}, 0},
 		{"GET", "/v1/health/ready", h.ready, "It is a member and its engine records", anyQuery, nil, map[string]string{}, 0},
 		{"GET", "/v1/openapi.json", h.openAPI, "This description", "", nil, object{}, 0},
