@@ -355,13 +355,12 @@ func (e *Engine) commitWithin(ctx context.Context, p engine.Position) error {
 }
 
 // recordProgress records and applies ops of one kind. mu is held.
-func (e *Engine) recordProgress(call *record.SessionOp, op protowire.Number, xs ...*record.ProgressOp) (engine.Position, error) {
+func (e *Engine) recordProgress(op protowire.Number, xs ...*record.ProgressOp) (engine.Position, error) {
 	if err := e.usable(); err != nil {
 		return 0, err
 	}
 	w := record.NewEncoder()
 	defer w.Free()
-	w.Call = call
 	for _, x := range xs {
 		w.Progress(op, x)
 	}

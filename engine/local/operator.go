@@ -112,7 +112,7 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
 	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && !force {
 		if p.Status == flow.Parked && p.WakesForCancel() { // its code must not get any further before it sees the cancel
-			if _, err := e.recordProgress(nil, record.OpStop, flow.CancelOp(engine.Stop{ID: p.Request.ID, Reason: flow.CauseOf(f).Message}, e.set.Now())); err != nil {
+			if _, err := e.recordProgress(record.OpStop, flow.CancelOp(engine.Stop{ID: p.Request.ID, Reason: flow.CauseOf(f).Message}, e.set.Now())); err != nil {
 				return 0, nil, err
 			}
 		}

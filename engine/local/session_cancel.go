@@ -151,7 +151,7 @@ func (e *Engine) spread(p *flow.Pending) error {
 		}
 	}
 	if replies != nil {
-		if _, err := e.recordProgress(nil, record.OpReply, replies...); err != nil {
+		if _, err := e.recordProgress(record.OpReply, replies...); err != nil {
 			return err
 		}
 		e.searchDeadlock(p)
@@ -244,7 +244,7 @@ func (e *Engine) interruptTree(p *flow.Pending) error {
 func (e *Engine) cancelDue(x engine.Stop, due time.Time) (engine.Position, error) {
 	p, err := e.fetchOpen(x.ID)
 	if p != nil && p.CancelMark == nil && err == nil {
-		_, err = e.recordProgress(nil, record.OpStop, flow.CancelOp(x, e.set.Now()))
+		_, err = e.recordProgress(record.OpStop, flow.CancelOp(x, e.set.Now()))
 	}
 	if p != nil && err == nil {
 		err = e.spread(p)
@@ -252,7 +252,7 @@ func (e *Engine) cancelDue(x engine.Stop, due time.Time) (engine.Position, error
 	if err != nil {
 		return 0, err
 	}
-	return e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: x.ID, Due: due})
+	return e.recordProgress(record.OpLapsed, &record.ProgressOp{ID: x.ID, Due: due})
 }
 
 // Holders implements engine.Operator. It looks for the holder twice, since an invocation may go to

@@ -218,6 +218,6 @@ func (e *Engine) outliveCaller(p *flow.Pending) error {
 	again := flow.Independent(p.Request)
 	again.ID, again.Step, again.InPlace = again.ID.Again(), 1, false
 	again.Undo.When = engine.UndoOnError // a deferred method keeps the failure that it has
-	_, err := e.recordProgress(nil, record.OpUndo, record.UndoOp(p.Request.ID, again))
+	_, err := e.recordProgress(record.OpUndo, record.UndoOp(p.Request.ID, again))
 	return err
 }

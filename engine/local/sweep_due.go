@@ -122,7 +122,7 @@ func (s sweeper) doDue(due *ledger.DueEntry) error {
 		if due.Kind == ledger.CancelIsDue {
 			return s.e.cancelDue(engine.Stop{ID: due.ID, Reason: due.Reason}, due.When)
 		}
-		return s.e.recordProgress(nil, record.OpLapsed, &record.ProgressOp{ID: due.ID, Due: due.When})
+		return s.e.recordProgress(record.OpLapsed, &record.ProgressOp{ID: due.ID, Due: due.When})
 	})
 	return err
 }

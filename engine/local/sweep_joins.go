@@ -250,7 +250,7 @@ func (s sweeper) cancelDelegate(join, id engine.ID, reason string) error {
 		if p, err = s.e.fetchOpen(id); p == nil || err != nil {
 			return 0, err
 		}
-		if _, err := s.e.recordProgress(nil, record.OpStop, flow.CancelOp(engine.Stop{ID: id, Reason: reason}, s.e.set.Now())); err != nil {
+		if _, err := s.e.recordProgress(record.OpStop, flow.CancelOp(engine.Stop{ID: id, Reason: reason}, s.e.set.Now())); err != nil {
 			return 0, err
 		}
 		return 0, s.e.spread(p)

@@ -19,7 +19,7 @@ func (e *Engine) wake(p *flow.Pending) error {
 	if !p.Suspended() {
 		return nil
 	}
-	_, err := e.recordProgress(nil, record.OpWorkflow, e.mu.flow.WakeOp(p))
+	_, err := e.recordProgress(record.OpWorkflow, e.mu.flow.WakeOp(p))
 	return err
 }
 

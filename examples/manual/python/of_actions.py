@@ -2,7 +2,18 @@
 
 import pawl
 from pawl.testing import advance
-from stand_ins import Busy, agency, ask_model, bank, charge_card, copy_batch, play, run_tool, stop_rendering, submit_and_poll
+from stand_ins import (
+    Busy,
+    agency,
+    ask_model,
+    bank,
+    charge_card,
+    copy_batch,
+    play,
+    run_tool,
+    stop_rendering,
+    submit_and_poll,
+)
 
 
 # snippet: saga

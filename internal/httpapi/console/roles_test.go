@@ -49,7 +49,7 @@ func TestReadingRoles(t *testing.T) {
 				for _, person := range []string{"bo", "cy"} { // in this order, so that a shared answer would leak
 					resp, text := s.send(strings.ToUpper(method), path+query, "{}", "Authorization", "Bearer token-of-"+person+"-0000", "Cache-Control", "max-age=60")
 					closed := method != "get" || route == "/v1/backup" || route == "/v1/profiles/{name}" || route == "/v1/lines" || strings.Contains(route, "/watch/") // it runs a method
-					closed = closed || strings.HasSuffix(route, "/saved")                                                            // like a backup, it has the secret behind the ids of questions
+					closed = closed || strings.HasSuffix(route, "/saved")                                                                                              // like a backup, it has the secret behind the ids of questions
 					switch has := strings.Contains(text, secret); {
 					case closed && (resp.StatusCode != 403 || !strings.Contains(text, `"read_only"`)), !closed && person == "bo" && resp.StatusCode == 403,
 						has && person == "cy", strings.Contains(text, question):
