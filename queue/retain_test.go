@@ -252,3 +252,35 @@ func TestDeletedIsTheLastEvent(t *testing.T) {
 		}
 	}
 }
+
+// An index behind the last entry of a cycle still names that cycle, so its deletion must not stop a reader that has missed nothing.
+func TestReadersBehindTheLastEntryOfACycle(t *testing.T) {
+	dir := t.TempDir()
+	q := mustOpen(t, dir, small())
+	end := mustAppend(t, q, "a") + 1
+	if err := q.Roll(); err != nil {
+		t.Fatal(err)
+	}
+	mustAppend(t, q, "b")
+	billing := mustNamed(t, q, "billing", PositionOptions{HoldBack: true})
+	mustNext(t, billing, "a")
+	if err := errors.Join(billing.Commit(), billing.Close(), q.ReleaseBefore(q.Last())); err != nil {
+		t.Fatal(err)
+	}
+	mustClose(t, q)
+	q = mustOpen(t, dir, small())
+	billing = mustNamed(t, q, "billing", PositionOptions{HoldBack: true})
+	mustNext(t, billing, "b")
+
+	if err := errors.Join(billing.Commit(), q.ReleaseBefore(q.Last())); err != nil || q.First() != q.Last() {
+		t.Fatalf("the first entry is %v: %v", q.First(), err)
+	}
+	if _, payloads := all(t, q, end); !slices.Equal(payloads, []string{"b"}) {
+		t.Errorf("a tailer from %v reads %q", end, payloads)
+	}
+	missing := q.NewTailer(end - 1)
+	defer missing.Close()
+	if _, _, _, err := missing.TryNext(); !errors.Is(err, ErrReleased) {
+		t.Errorf("a tailer that has missed an entry gets %v", err)
+	}
+}
