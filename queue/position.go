@@ -14,8 +14,8 @@ type PositionOptions struct {
 	// Start is the position of a new name: 0 is the start of the queue, Last()+1
 	// its end. It is ignored if the name has a position already.
 	Start Index
-	// HoldBack keeps retention and ReleaseBefore from deleting a cycle with
-	// entries at or behind the position. It is stored with the position and
+	// HoldBack keeps retention and ReleaseBefore from deleting the cycle of the
+	// position, and all later cycles. It is stored with the position and
 	// applies while the position is closed too: remove a position that is no
 	// longer needed (RemovePosition), or the disk fills up.
 	HoldBack bool

@@ -148,7 +148,7 @@ func TestKill9(t *testing.T) {
 			checked = is[len(is)-1] + 1
 		}
 		if k%10 == 9 {
-			if err := q.ReleaseBefore(checked); err != nil {
+			if err := q.ReleaseBefore(checked - 1); err != nil { // the next round continues from the last entry
 				t.Fatal(err)
 			}
 		}

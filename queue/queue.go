@@ -59,6 +59,8 @@ type Queue struct {
 		segs  map[uint32]*segment
 		first uint32 // lowest cycle kept; 0: none
 		top   uint32 // highest cycle
+
+		released Index // the last entry of the cycle that this Queue has deleted last; 0: none
 	}
 
 	opened struct { // cycles opened for readers, in that order

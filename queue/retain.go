@@ -52,9 +52,10 @@ func (q *Queue) retain(now time.Time) error {
 }
 
 // ReleaseBefore deletes the sealed cycles whose entries all lie below i, oldest
-// first. It stops at a cycle with entries that a position holds back. Tailers
-// inside a deleted cycle read it to its end. It deletes whole cycles only, so
-// entries below i may remain.
+// first. It stops at the cycle of a position with HoldBack. Tailers inside a
+// deleted cycle read it to its end. It deletes whole cycles only, so entries below
+// i may remain. If i follows the last entry of a deleted cycle, only this Queue can
+// still begin a tailer at i: pass i-1 to keep i for a later process.
 func (q *Queue) ReleaseBefore(i Index) error {
 	if q.readOnly {
 		return fmt.Errorf("release cycles of queue %s: %w", q.path, ErrReadOnly)
@@ -78,7 +79,7 @@ func (q *Queue) ReleaseBefore(i Index) error {
 			}
 			asked = true
 		}
-		if !s.below(held) {
+		if s.cycle >= held.Cycle() { // also behind its last entry, which a later process could not tell from a missed entry
 			return nil
 		}
 		if err := q.deleteCycle(s); err != nil {
@@ -90,12 +91,19 @@ func (q *Queue) ReleaseBefore(i Index) error {
 // below reports whether all entries of a sealed cycle lie below i.
 func (s *segment) below(i Index) bool { return s.cycle < i.Cycle() || s.last() < i }
 
+// endsDeletedCycle reports whether i follows the last entry of the cycle that this Queue has deleted last.
+func (q *Queue) endsDeletedCycle(i Index) bool {
+	q.set.RLock()
+	defer q.set.RUnlock()
+	return q.set.released != 0 && i > q.set.released && i.Cycle() == q.set.released.Cycle()
+}
+
 // deleteCycle deletes the first cycle durably, before the next one is deleted: a
 // power cut must not leave a gap.
 func (q *Queue) deleteCycle(s *segment) error {
 	q.set.Lock()
 	delete(q.set.segs, s.cycle)
-	q.set.first = s.cycle + 1
+	q.set.first, q.set.released = s.cycle+1, s.last()
 	q.set.Unlock()
 	q.letGo(s)
 	if err := q.dir.Remove(s.name); err != nil {

@@ -169,8 +169,12 @@ func (t *Tailer) enter() (bool, error) {
 			t.left = nil
 		}
 	}
-	if errors.Is(err, ErrNotFound) {
+	switch {
+	case errors.Is(err, ErrNotFound):
 		return false, nil
+	case errors.Is(err, ErrReleased) && t.q.endsDeletedCycle(t.want):
+		t.want = NewIndex(cycle+1, 0)
+		return t.enter()
 	}
 	return err == nil, err
 }
