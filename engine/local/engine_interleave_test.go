@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
 // interleaver runs a function between the decision of a writer and its record. Every writer asks the brake there, without the mutex.
@@ -80,6 +81,41 @@ func TestACancelHoldsForAnInvocationThatIsStoredMeanwhile(t *testing.T) {
 	between.beforeNextRecord(func() { w.finish(s, attempt(r, 1), nil, waitForAny(s, r, question)) })
 	w.cancel(s, r.ID)
 	if open, err := w.e.ledger.Question(question.ID); open != nil || err != nil {
+		t.Errorf("the cancel has returned, and the question can still be answered: %v", err)
+	}
+}
+
+// readsAfter is a ledger that runs a function before each lookup. No reader holds the mutex there.
+type readsAfter struct {
+	ledger.State
+	do func()
+}
+
+func (r readsAfter) Lookup(cell, key string) ([]byte, error) {
+	r.do()
+	return r.State.Lookup(cell, key)
+}
+
+func TestACancelHoldsForAnInvocationThatIsStoredWhileItSpreads(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, _ := w.join("c", "A")
+	r := tell(s, "A", "a")
+	w.send(s, engine.Attempt{}, r)
+	question := askOf(r, "approved", time.Time{})
+	_, err := s.Send(attempt(r, 1), &engine.Effects{Progress: &engine.Progress{Ask: question}})
+	w.succeeds(err)
+	w.finish(s, attempt(r, 1), nil, waitForAny(s, r, question))
+	w.swept()
+	w.e.mu.Lock()
+	w.e.ledger = ledger.NewReader(readsAfter{ledgerState{w.e}, func() { _ = sweeper{operator{e: w.e}}.storeAgain(r.ID) }})
+	w.e.mu.flow.Sweeping = true // so only the cancel itself reads
+	w.e.mu.Unlock()
+	w.cancel(s, r.ID)
+	open, err := w.e.ledger.Question(question.ID)
+	w.e.mu.Lock()
+	w.e.mu.flow.Sweeping = false
+	w.e.mu.Unlock()
+	if open != nil || err != nil {
 		t.Errorf("the cancel has returned, and the question can still be answered: %v", err)
 	}
 }
