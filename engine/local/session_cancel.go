@@ -140,8 +140,9 @@ func (e *Engine) spread(p *flow.Pending) error {
 		if err := cmp.Or(e.cancelJoin(join, m.Reason), e.interruptDelegates(join)); err != nil {
 			return err
 		}
-		if e.mu.flow.Requests[p.Request.ID] != p { // it has ended meanwhile, or is stored again
-			return nil
+		var err error
+		if p, err = e.reloadCanceled(p); p == nil || err != nil {
+			return err
 		}
 	}
 	var replies []*record.ProgressOp
@@ -165,6 +166,19 @@ func (e *Engine) spread(p *flow.Pending) error {
 	}
 	e.shareMutex()
 	return nil
+}
+
+// reloadCanceled returns p after the mutex was released, and loads p if the sweep has stored it meanwhile. It returns nil if p has ended.
+// mu is held.
+func (e *Engine) reloadCanceled(p *flow.Pending) (*flow.Pending, error) {
+	if e.mu.flow.Requests[p.Request.ID] == p {
+		return p, nil
+	}
+	loaded, err := e.fetchOpen(p.Request.ID)
+	if loaded == nil || err != nil || e.mu.flow.CancelOf(loaded) == nil { // a later run may have the id
+		return nil, err
+	}
+	return loaded, nil
 }
 
 // wakeForCancel lets a run enter the flow again if it is suspended or parked. mu is held.
