@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/bench/internal/memory"
 	_ "github.com/pawl-go/pawl/engine/kafka"    // for --engine
 	_ "github.com/pawl-go/pawl/engine/postgres" // likewise
 )
@@ -43,7 +44,7 @@ func child(job func(context.Context, load) (result, error)) func([]string) error
 		if err != nil {
 			return err
 		}
-		r.PeakMiB = peak()
+		r.PeakMiB = memory.PeakMiB()
 		if err := json.NewEncoder(os.Stdout).Encode(r); err != nil {
 			return err
 		}
@@ -127,13 +128,4 @@ func drain(ctx context.Context, l load) (r result, err error) {
 		r.Quiet, r.Longest = float64(calls[len(calls)*99/100].Microseconds()), float64(calls[len(calls)-1].Microseconds())
 	}
 	return r, nil
-}
-
-// peak returns the most resident memory that this process has had, in MiB; 0 on other systems than Linux.
-func peak() float64 {
-	status, _ := os.ReadFile("/proc/self/status")
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	var kib float64
-	_, _ = fmt.Sscan(rest, &kib)
-	return kib / 1024
 }

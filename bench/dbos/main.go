@@ -46,6 +46,7 @@ type options struct {
 	json       bool
 	beside     string
 	worker     string
+	flood      string
 	server     *server // nil with SQLite
 }
 
@@ -65,6 +66,7 @@ func main() {
 	flag.IntVar(&o.ops, "ops", 0, "number of operations, instead of duration")
 	flag.BoolVar(&o.json, "json", false, "print JSON")
 	flag.StringVar(&o.worker, "worker", "", "URL of a PostgreSQL: be a worker of bench/aged")
+	flag.StringVar(&o.flood, "flood", "", "with --worker: take this load of bench/overload instead")
 	flag.Parse()
 	if err := run(ctx, &o, os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "dbos:", err)
@@ -74,6 +76,9 @@ func main() {
 }
 
 func run(ctx context.Context, o *options, w io.Writer) error {
+	if o.flood != "" {
+		return takeFlood(ctx, o.worker, o.flood)
+	}
 	if o.worker != "" {
 		return work(ctx, o.worker)
 	}

@@ -30,17 +30,26 @@ func paidOrder(c dbos.Context, _ string) (string, error) {
 	return reserved + charged + payment + shipped, err
 }
 
-// work is a worker of bench/aged, with the default settings of DBOS.
-func work(ctx context.Context, url string) error {
+// launch hosts a workflow, with the default settings of DBOS.
+func launch(ctx context.Context, url string, workflow dbos.Workflow[string, string]) (dbos.Context, error) {
 	c, err := dbos.NewContext(ctx, dbos.Config{
 		AppName: "bench", DatabaseURL: url, ExecutorID: fmt.Sprint("worker-", os.Getpid()), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
-		return fmt.Errorf("open dbos: %w", err)
+		return nil, fmt.Errorf("open dbos: %w", err)
 	}
-	dbos.RegisterWorkflow(c, paidOrder)
+	dbos.RegisterWorkflow(c, workflow)
 	if err := dbos.Launch(c); err != nil {
-		return fmt.Errorf("launch dbos: %w", err)
+		return nil, fmt.Errorf("launch dbos: %w", err)
+	}
+	return c, nil
+}
+
+// work is a worker of bench/aged.
+func work(ctx context.Context, url string) error {
+	c, err := launch(ctx, url, paidOrder)
+	if err != nil {
+		return err
 	}
 	defer dbos.Shutdown(c, time.Second)
 	return worker.Serve(ctx, func(id string) (func() (string, error), error) {
