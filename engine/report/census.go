@@ -77,6 +77,9 @@ type RunCounts struct {
 	Waiting  int // for an answer or a delegate
 	Retrying int // for the next try of an action; a census leaves out those that are among its calls
 	Overdue  int // the wait has been over for OverdueAfter, and the run has not gone on
+	// Held counts the runs that have not begun, and wait on disk until there is room. The oldest has waited for HeldFor.
+	Held    int
+	HeldFor time.Duration
 }
 
 // OverdueAfter is the delay from which a run counts as overdue.
