@@ -274,6 +274,9 @@ type Delivery struct {
 	FromNewer bool
 	// Edition is that of a run, or zero if the run has none above edition 1.
 	Edition Edition
+	// Crowded is true for a new run if many others have recorded nothing yet. The run then announces its first action too
+	// (Effects.Announces), since the engine cannot otherwise tell a slow action from a component that lags.
+	Crowded bool
 	// Paused is true if an operator has paused the actor: begin no request until
 	// Pause(false).
 	Paused bool

@@ -60,6 +60,19 @@ var stressTables = []*table{{
 	columns: []column{peak, takeOver, {"wakes/s", "ops_per_s"}, {"slowest event", "max_us"}},
 	rows:    []row{{"50,000 runs sleep", "sleeping"}, {"20,000 runs wake at once", "waking"}},
 }, {
+	name: "overload", seconds: 240, command: "bench/overload --json --duration 10s", runs: 3, quick: "--duration 100ms",
+	columns: []column{{"runs ended/s", "ops_per_s"}, {"of the best rate", "of_best"}, peak, {"event and child, p99", "p99_us"}},
+	details: []column{{"starts/s", "starts_per_s"}, factor},
+	rows: []row{
+		{"**Embedded:** 64 clients that wait", "local, steady"},
+		{"3 times that rate", "local, 3 times"},
+		{"10 times", "local, 10 times"},
+		{"**PostgreSQL:** 64 clients that wait", "postgres, steady"},
+		{"3 times that rate", "postgres, 3 times"},
+		{"DBOS under the same load", "DBOS"},
+		{"10 times", "postgres, 10 times"},
+	},
+}, {
 	name: "large", seconds: 110, command: "bench/large --on postgres --divide 8", runs: 3, quick: "--divide 500",
 	columns: []column{{"reads each", "reads"}, rate},
 	details: []column{{"read each", "read_bytes"}},

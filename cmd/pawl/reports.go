@@ -59,7 +59,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
 		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodName(p.Name), cli.Ago(p.Since), tries, next, wording.Plain(p.Error))
 	}
-	if all.Dying || all.OnDisk+all.Overdue > 0 {
+	if all.Dying || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
 		l.Empty = ""
 	}
 	for _, p := range all.Suspects {
@@ -93,6 +93,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	}
 	if all.Overdue > 0 {
 		l.Say("%d run(s) have not gone on a minute after the end of their wait: pawl waits shows what holds them up", all.Overdue)
+	}
+	if all.HeldStarts > 0 {
+		l.Say("%d run(s) wait to begin, the oldest for %s: their workers or the engine do not keep up", all.HeldStarts, cli.Short(all.HeldFor))
 	}
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")

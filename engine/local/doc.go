@@ -24,6 +24,8 @@
 //	              retain_bytes is given, one with an idempotency key is kept for the whole time
 //	keys          how long idempotency keys are kept at least, whatever retain and retain_bytes
 //	              say (0s). The journal of that time is kept for it: mind the disk
+//	forget_ids    the age at which the small entry is deleted that each id of a run leaves; never
+//	              by default. A run that is repeated after a restore may then get new idempotency keys
 //	offers        how long an unused offer, and the key of any offer, lasts (7d)
 //	offers_bytes  the size of all unused offers at which those from outside are refused (1GiB)
 //	history, history_bytes   how long ended invocations can be looked up after they have left

@@ -41,6 +41,8 @@ type settings struct {
 	keys            time.Duration // but for so long at least, since their idempotency keys go with them
 	bytesBoundKeys  bool          // retain_bytes was given: the default removes no key before its time
 
+	forgetIDs time.Duration // after the end of a run, the counter of its id is kept for so long; 0: for ever
+
 	offers      time.Duration // how long an offer and its key last
 	offersBytes int64         // bounds the size of all unused offers
 
@@ -108,6 +110,12 @@ var parameters = map[string]func(s *settings, v string) error{
 	},
 	"keys": func(s *settings, v string) (err error) {
 		s.keys, err = engine.ParseAge(v)
+		return err
+	},
+	"forget_ids": func(s *settings, v string) (err error) {
+		if s.forgetIDs, err = engine.ParseAge(v); err == nil && s.forgetIDs <= 0 {
+			err = errors.New("the age must be more than 0; without the parameter, ids are never forgotten")
+		}
 		return err
 	},
 	"offers": func(s *settings, v string) (err error) {

@@ -2,6 +2,7 @@ package local
 
 import (
 	"runtime"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -147,4 +148,46 @@ func runsKeepTheirKeys(t *testing.T, hasEra bool) {
 			t.Errorf("the run %s, which the restore has undone, has the keys of %v when it is repeated, and had those of %v", id, got, want)
 		}
 	}
+}
+
+func TestForgottenIDsLeaveNothingAndSendNoOldKey(t *testing.T) {
+	const day = 24 * time.Hour
+	w, sent := newTimed(t), map[engine.ID]bool{}
+	w.url += "&forget_ids=30d"
+	on := func(d time.Duration) {
+		w.set(d * day)
+		w.awake()
+		w.crash()
+		w.s, w.p = w.join("c", "A")
+	}
+	run := func(ids ...string) {
+		for _, id := range ids {
+			key := w.runOnce("A", id)
+			if sent[key] {
+				t.Errorf("on day %d the run %s has the keys of an earlier run", w.e.set.Now().Sub(w.start)/day, id)
+			}
+			sent[key] = true
+		}
+	}
+	wantCounters := func(want ...string) {
+		t.Helper()
+		for _, id := range []string{"once", "twice", "late"} {
+			n, err := w.e.ledger.Generation(w.s.Origin().RunID(engine.Actor{Type: "A", ID: id}))
+			if w.succeeds(err); (n > 0) != slices.Contains(want, id) {
+				t.Errorf("on day %d the counter of %s is %d", w.e.set.Now().Sub(w.start)/day, id, n)
+			}
+		}
+	}
+	on(0)
+	run("once", "twice", "late")
+	on(8)
+	run("twice")
+	on(29)
+	wantCounters("once", "twice", "late")
+	run("late") // has its id when the counter of its predecessor is due
+	on(31)
+	wantCounters("twice", "late")
+	on(60)
+	wantCounters()
+	run("once", "twice", "late")
 }

@@ -54,7 +54,7 @@ func (e *Engine) listRetrying() (ids []engine.ID, _ error) {
 // released meanwhile.
 func (e *Engine) recountStoredRuns(sum *flow.StoredRuns) (retrying []engine.ID, _ error) {
 	frozen, err := e.freezeLedger(func() bool { return e.mayBeStored(&engine.Query{Status: engine.StatusWaiting}) })
-	if sum.Counts, sum.PutBack = (report.RunCounts{}), 0; frozen != nil {
+	if sum.Counts, sum.PutBack, sum.Held = (report.RunCounts{}), 0, nil; frozen != nil {
 		err = e.unlocked(func() error {
 			defer frozen.close()
 			return forEach(ledger.NewReader(frozen).Rows(e.lease.patience), func(row []byte) error {
@@ -86,7 +86,7 @@ func (e *Engine) countUnwoken(c *report.Census, firstDue int64) error {
 		if examined++; err != nil || due.When.After(late) || examined > report.MostStored {
 			return err
 		}
-		if due.Kind == ledger.RunWakes {
+		if due.Kind == ledger.RunWakes && !due.Held {
 			c.Runs.Overdue++
 		}
 	}
@@ -97,7 +97,7 @@ func (s source) KeepsRuns(typ string) (bool, error) {
 	s.e.mu.Lock()
 	f := s.e.mu.flow
 	isActorType := len(f.Placement.Hosts[typ]) > 0 && !f.IsWorkflow(typ)
-	stored, mayHaveEnded := f.StoredRuns.Counts != report.RunCounts{}, f.Ledger.Due.Next() != 0 // each ended run has the time of its lapse there
+	stored, mayHaveEnded := f.StoredRuns.Counts != report.RunCounts{} || f.StoredRuns.PutBack > 0, f.Ledger.Due.Next() != 0 // each ended run has the time of its lapse there
 	s.e.mu.Unlock()
 	if isActorType || stored || !mayHaveEnded {
 		return stored && !isActorType, nil

@@ -119,6 +119,8 @@ func (e *Engine) readForEntry(due *ledger.DueEntry) {
 		e.readInvocation(due.ID)
 	case ledger.RunLapses:
 		_, _ = e.ledger.EndedRun(due.ID)
+	case ledger.IDLapses:
+		_, _ = e.ledger.Generation(due.ID)
 	case ledger.OfferLapses:
 		_, _ = e.ledger.Lapse(due, &ledger.Changes{})
 	}

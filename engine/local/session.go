@@ -179,6 +179,7 @@ func (s *session) follow(ef *flow.Effects, written *flow.ActorEntry, calls []*en
 		s.e.searchDeadlock(moved)
 	}
 	if ef.MayGrowBacklog() {
+		_, _ = s.e.putBackSurplus(time.Time{}) // the clock would fall behind many senders. After an error it tries again
 		s.e.keepPace(written == nil)
 	}
 }
@@ -220,7 +221,7 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*flow.Pending, 
 				return nil, err
 			}
 		}
-		all := f.Count[flow.InFlow] - f.Woken.Len() + f.Ledger.Backlog.Queued.Count
+		all := f.Count[flow.InFlow] - f.Woken.Len() + f.Ledger.Backlog.Queued.Count + f.StoredRuns.AllHeld()
 		if all >= s.e.set.Pending {
 			return nil, overloaded(r, all, s.e.set.Pending, "in the application")
 		}

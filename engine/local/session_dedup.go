@@ -76,7 +76,7 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 // if d is nil.
 func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcome, w *record.Encoder, looked map[engine.ID]*found, d *flow.Draft) (at engine.Position, missing []*engine.Request, err error) {
 	e := s.e
-	e.mu.lockFor(&ef, o)
+	s.lockFor(by, &ef, o)
 	defer e.mu.Unlock()
 	p, err := s.author(by, ef.Effects, o)
 	if err == nil && d != nil && (o == nil || p.Ending == nil) {

@@ -90,7 +90,7 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.mu.flow.Sweeping = false
+	e.mu.flow.Sweeping, e.mu.flow.Intake.OldestHeld = false, e.agenda.firstHeld()
 	e.mu.flow.Ledger.Due.SetSkipped(e.agenda.firstSkipped())
 	if e.mu.swept != nil {
 		close(e.mu.swept)
@@ -109,6 +109,8 @@ func (s sweeper) doDue(due *ledger.DueEntry) error {
 		return s.wakeRun(due)
 	case ledger.RunLapses:
 		return s.lapseRun(due)
+	case ledger.IDLapses:
+		return s.forgetID(due)
 	case ledger.OfferLapses:
 		return s.lapseOffer(due)
 	case ledger.BatchIsDue:

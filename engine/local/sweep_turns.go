@@ -18,6 +18,8 @@ const (
 	turnShare = 64
 	// skippedPerShare entries of other lanes are read in about the time in which one entry is done.
 	skippedPerShare = 64
+	// leastStarts is the number of held starts that a turn wakes while chores wait for the next turn.
+	leastStarts = 4
 )
 
 // lane names the entries of ledger.Due that keep their order.
@@ -32,16 +34,48 @@ const (
 	lapses     laneWork = iota // of answers, offers and ended runs
 	timeLimits                 // of questions and invocations
 	wakes
+	starts // that are held
 )
 
 func laneOf(due *ledger.DueEntry) lane {
 	switch due.Kind {
 	case ledger.RunWakes:
+		if due.Held {
+			return lane{starts, due.Type}
+		}
 		return lane{wakes, due.Type}
 	case ledger.QuestionExpires, ledger.CancelIsDue, ledger.BatchIsDue:
 		return lane{timeLimits, due.Type}
 	}
 	return lane{work: lapses}
+}
+
+// hasRoom reports whether the components can take up another run of the lane. mu is held.
+func (l lane) hasRoom(f *flow.Flow) bool {
+	switch l.work {
+	case wakes:
+		return f.HasRoomToWake(l.typ)
+	case starts:
+		return f.HasRoomToBegin(l.typ)
+	}
+	return true
+}
+
+// review frees the room of the runs that do not wait for their components. mu is held.
+func (l lane) review(f *flow.Flow, now time.Time) {
+	if l.work == starts {
+		f.ReviewIntake(l.typ, now)
+	} else {
+		f.ReviewWindow(l.typ, now)
+	}
+}
+
+// shareOf returns the lane's part of a turn. Starts cause chores, so their part does not grow with the chores.
+func (l lane) shareOf(share int) int {
+	if l.work == starts {
+		return min(share, turnShare)
+	}
+	return share
 }
 
 // lag is the range of keys in which a lane has entries that a pass has skipped.
@@ -84,6 +118,16 @@ func (a *agenda) firstSkipped() (first int64) {
 	return first
 }
 
+// firstHeld is firstSkipped for the held starts.
+func (a *agenda) firstHeld() (first int64) {
+	for _, x := range a.lags {
+		if x.work == starts {
+			first = ledger.Sooner(first, x.first.Time())
+		}
+	}
+	return first
+}
+
 // untilNextTurn returns the time until a pass or a lane that lags can go on. mu is held.
 func (a *agenda) untilNextTurn(f *flow.Flow, now time.Time) time.Duration {
 	wait := never
@@ -91,10 +135,10 @@ func (a *agenda) untilNextTurn(f *flow.Flow, now time.Time) time.Duration {
 		wait = 0
 	}
 	for _, x := range a.lags {
-		if x.work == wakes && !f.HasRoomToWake(x.typ) {
-			f.ReviewWindow(x.typ, now)
+		if !x.hasRoom(f) {
+			x.review(f, now)
 		}
-		if x.work != wakes || f.HasRoomToWake(x.typ) {
+		if x.hasRoom(f) {
 			wait = 0
 		} else if len(f.Placement.Hosts[x.typ]) > 0 {
 			wait = min(wait, flow.StartingFor/10)
@@ -107,7 +151,7 @@ func (a *agenda) untilNextTurn(f *flow.Flow, now time.Time) time.Duration {
 func (s sweeper) takeTurn(share int) error {
 	a := &s.e.agenda
 	for _, x := range a.lags {
-		if err := s.catchUp(x, share); err != nil {
+		if err := s.catchUp(x, x.shareOf(share)); err != nil {
 			return err
 		}
 	}
@@ -120,7 +164,7 @@ func (s sweeper) takeTurn(share int) error {
 
 // mayDo reports whether an entry of a lane may be done now. A run does not wake before an earlier time limit of it is recorded.
 func (s sweeper) mayDo(l lane, key ledger.DueKey) bool {
-	if l.work != wakes {
+	if l.work != wakes && l.work != starts {
 		return true
 	}
 	if x := s.e.agenda.lagOf(lane{timeLimits, l.typ}); x != nil && x.first <= min(key, x.last) {
@@ -128,7 +172,13 @@ func (s sweeper) mayDo(l lane, key ledger.DueKey) bool {
 	}
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	return s.e.mu.flow.HasRoomToWake(l.typ)
+	return l.hasRoom(s.e.mu.flow)
+}
+
+func (s sweeper) choresWait() bool {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	return s.e.mu.flow.HasChores()
 }
 
 // catchUp does a share of the skipped entries of a lane.
@@ -152,7 +202,9 @@ func (s sweeper) catchUp(x *lag, share int) error {
 			if err := s.doDue(due); err != nil {
 				return err
 			}
-			left -= skippedPerShare
+			if left -= skippedPerShare; x.work == starts && s.choresWait() {
+				left -= (turnShare/leastStarts - 1) * skippedPerShare
+			}
 		}
 	}
 	x.last = ""
@@ -173,7 +225,7 @@ func (s sweeper) continuePass(share int) error {
 		switch l := laneOf(due); {
 		case skipped == share*skippedPerShare:
 			return nil
-		case a.lagOf(l) != nil || done[l] == share || !s.mayDo(l, due.Key):
+		case a.lagOf(l) != nil || done[l] == l.shareOf(share) || !s.mayDo(l, due.Key):
 			a.skip(due)
 			skipped++
 		default:

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
@@ -45,7 +47,7 @@ func (s sweeper) wakeRun(due *ledger.DueEntry) error {
 	return s.book(x)
 }
 
-// putBackSurplus moves the runs to disk again that have woken without room. mu is held.
+// putBackSurplus moves the runs to disk that have woken or started without room. mu is held.
 func (e *Engine) putBackSurplus(time.Time) (time.Duration, error) {
 	f := e.mu.flow
 	for range len(f.Woken.Surplus) {
@@ -53,8 +55,8 @@ func (e *Engine) putBackSurplus(time.Time) (time.Duration, error) {
 			break
 		}
 		p := f.Woken.Surplus[0]
-		if op := f.PutBackOp(p); op != nil && e.mayWrite(record.OpRuns) {
-			if err := e.putBack(op); err != nil {
+		if op := f.PutBackOp(p); op != nil && e.mayWrite(p.NeedsToPutBack()) {
+			if err := e.putBack(op, p.NeedsToPutBack()); err != nil {
 				return 0, err
 			}
 		} else if p.Status == flow.InFlow && p.Component == nil {
@@ -66,13 +68,15 @@ func (e *Engine) putBackSurplus(time.Time) (time.Duration, error) {
 	return never, nil
 }
 
-func (e *Engine) putBack(op *record.ProgressOp) error {
+func (e *Engine) putBack(op *record.ProgressOp, needs protowire.Number) error {
 	if err := e.usable(); err != nil {
 		return err
 	}
 	w := record.NewEncoder()
 	defer w.Free()
-	w.GuardRuns()
+	if w.GuardRuns(); needs == record.OpEditions {
+		w.GuardEditions()
+	}
 	w.Progress(record.OpWorkflow, op)
 	_, err := e.recordOp(w, func(at engine.Position) { e.mu.flow.ApplyProgress(w, at) })
 	return err

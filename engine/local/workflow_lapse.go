@@ -46,6 +46,7 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 			if x.RemoveEndedRun(due.ID); awaited {
 				x.HoldResult(ended)
 			}
+			s.e.planToForget(x, ended)
 			f.Ledger.Stored.Touch(due.ID)
 			if f.Ledger.Chores.Any() && s.e.mayWrite(record.OpLives) { // an offer for the next run may have found the id taken
 				x.LookAfterRun(ended.Request.Actor, f.Ledger.Stored.Moves(due.ID))

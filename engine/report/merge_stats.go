@@ -94,6 +94,7 @@ func mergeTotals(_ *engine.Inquiry, parts []Totals) *Totals {
 		sum.Tries, sum.Longest = max(sum.Tries, p.Tries), max(sum.Longest, p.Longest)
 		r := &sum.Runs
 		r.Sleeping, r.Waiting, r.Retrying, r.Overdue = r.Sleeping+p.Runs.Sleeping, r.Waiting+p.Runs.Waiting, r.Retrying+p.Runs.Retrying, r.Overdue+p.Runs.Overdue
+		r.Held, r.HeldFor = r.Held+p.Runs.Held, max(r.HeldFor, p.Runs.HeldFor)
 	}
 	return sum
 }

@@ -129,6 +129,7 @@ func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 	for _, p := range parts {
 		sum.Parked, sum.Reports, sum.Runs, sum.OnDisk = sum.Parked+p.Parked, sum.Reports+p.Reports, sum.Runs+p.Runs, sum.OnDisk+p.OnDisk
 		sum.Retrying, sum.Stalled, sum.Overdue = sum.Retrying+p.Retrying, sum.Stalled+p.Stalled, sum.Overdue+p.Overdue
+		sum.HeldStarts, sum.HeldFor = sum.HeldStarts+p.HeldStarts, max(sum.HeldFor, p.HeldFor)
 		sum.Dying, sum.Deaths = sum.Dying || p.Dying, max(sum.Deaths, p.Deaths) // each shard sees the same deaths
 		sum.Causes = max(sum.Causes, p.Causes)
 		parked.add(p.Items)

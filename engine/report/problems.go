@@ -28,6 +28,9 @@ type Problems struct {
 	Stalled int        `json:"stalled,omitempty"` // runs of workflows whose code neither goes on nor waits for Pawl
 	Stalls  []*Problem `json:"stalls,omitempty"`  // the 100 largest causes of those
 	Overdue int        `json:"overdue,omitempty"` // see RunCounts
+
+	HeldStarts int           `json:"held_starts,omitempty"` // runs that have not begun, and wait on disk until workers and engine keep up
+	HeldFor    time.Duration `json:"held_for_ns,omitempty"` // the wait of the oldest of those
 }
 
 // Problem is the invocations that have one cause. Name and Error are those of the oldest.
@@ -79,6 +82,7 @@ func (x *Call) failing() bool {
 // Problems groups the parked, the stalled and the failing invocations.
 func (c *Census) Problems() *Problems {
 	out, parked, failing := &Problems{OnDisk: c.ParkedOnDisk, Retrying: c.Runs.Retrying, Overdue: c.Runs.Overdue}, map[string]*Problem{}, map[string]*Problem{}
+	out.HeldStarts, out.HeldFor = c.Runs.Held, c.Runs.HeldFor
 	stalls := map[string]*Problem{}
 	of := make([]*Problem, len(c.Calls))
 	for i := len(c.Calls) - 1; i >= 0; i-- {

@@ -149,7 +149,7 @@ func (attempt *Attempt) forgetOpen(id engine.ID) {
 // announcesActions reports whether an action is recorded before it begins. A repetition of a call records each action, since the
 // engine reports the effects of earlier repetitions only if it knows of a new one, however the repetition ends.
 func (attempt *Attempt) announcesActions() bool {
-	return attempt.announcing.Load() != 0 || attempt.hasLazyResults() || attempt.req.KeyScope != 0
+	return attempt.announcing.Load() != 0 || attempt.hasLazyResults() || attempt.req.KeyScope != 0 || attempt.e.d.Crowded
 }
 
 // announce makes the attempt's first record, if it has made none. It is called before a wait.

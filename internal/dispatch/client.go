@@ -201,7 +201,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 		c.mu.Unlock()
 	}
 	e := effectsOfCall(r, &call)
-	at, err := c.sendOutside(ctx, &e.Effects)
+	at, err := c.sendInTurn(ctx, r, &e.Effects)
 	e.free()
 	if err != nil && kind != engine.KindTell {
 		c.dropWait(p)

@@ -52,6 +52,7 @@ type Component struct {
 	crowded   atomic.Bool // the sweeper has fallen behind; see makeRoom
 	inline    inlineCallers
 	previews  previews
+	starts    startsUnderWay
 
 	mu struct {
 		sync.Mutex

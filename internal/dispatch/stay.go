@@ -24,6 +24,7 @@ type stallWatch struct {
 	runs  map[*Run]struct{}
 	tries map[*Action]int // the tries that run, with the looks until they are slow
 	timer *time.Timer     // nil while none runs
+	due   time.Time       // of the next look
 }
 
 // A run is examined at the third look after its last change, which is after 60 to 90 s.
@@ -31,6 +32,9 @@ const (
 	stallLookEvery = 30 * time.Second
 	stallLooks     = 3
 )
+
+// mostLag is the delay of a look above which the process counts as overloaded, so that the look blames no code.
+const mostLag = time.Second
 
 // setStay tells the engine of a change in the background. Component.mu is held.
 func (attempt *Attempt) setStay(s *engine.Stay) {
@@ -61,6 +65,7 @@ func (c *Component) watchStalls() *stallWatch {
 	w := &c.mu.stalls
 	if w.timer == nil {
 		w.runs, w.tries, w.timer = map[*Run]struct{}{}, map[*Action]int{}, time.AfterFunc(stallLookEvery, c.lookForStalls)
+		w.due = time.Now().Add(stallLookEvery)
 	}
 	return w
 }
@@ -83,9 +88,40 @@ func (r *Run) unwatch() {
 }
 
 func (c *Component) lookForStalls() {
+	if lag := c.lagOfLook(); lag > mostLag {
+		c.log.Warn("the process is overloaded, and its runs are slow: give it more processor time, or add workers", "lag", lag.Round(time.Second))
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.mu.stalls.lookLater()
+		return
+	}
 	for r, why := range c.findStalls() {
 		c.log.Warn("the run of a workflow is stalled", "actor", r.attempt.req.Actor, "invocation", r.attempt.req.ID, "why", why)
 	}
+}
+
+// lagOfLook returns the time for which a look has waited for a processor and for the engine, or 0 if no run seems stalled. A run that
+// waits for either looks like a run whose code hangs.
+func (c *Component) lagOfLook() time.Duration {
+	c.mu.Lock()
+	due, suspects := c.mu.stalls.due, false
+	for r := range c.mu.stalls.runs {
+		if suspects = r.looksLeft == 1 && r.stall() != ""; suspects {
+			break
+		}
+	}
+	c.mu.Unlock()
+	if !suspects {
+		return 0
+	}
+	c.session.Release() // has no effect, and queues behind the calls that wait for an engine in this process
+	return time.Since(due)
+}
+
+// lookLater sets the timer for the next look. Component.mu is held.
+func (w *stallWatch) lookLater() {
+	w.due = time.Now().Add(stallLookEvery)
+	w.timer.Reset(stallLookEvery)
 }
 
 // findStalls tells the engine of the stalled runs, and returns those that are not logged yet.
@@ -109,7 +145,7 @@ func (c *Component) findStalls() map[*Run]string {
 	if w.findSlowTries(); len(w.runs)+len(w.tries) == 0 {
 		*w = stallWatch{}
 	} else {
-		w.timer.Reset(stallLookEvery)
+		w.lookLater()
 	}
 	return found
 }

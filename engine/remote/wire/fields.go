@@ -251,6 +251,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	rareList(c, 50, &m.UndoDigests)
 	c.flag(51, &m.FromNewer)
 	number(c, 52, &m.Edition)
+	c.flag(53, &m.Crowded)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }

@@ -75,6 +75,8 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		gauge{"pawl_runs_sleeping", "Runs of workflows that only wait for a time.", float64(t.Runs.Sleeping)},
 		gauge{"pawl_runs_waiting", "Runs of workflows that wait for an answer or a delegate.", float64(t.Runs.Waiting)},
 		gauge{"pawl_runs_overdue", "Runs of workflows that have not gone on a minute after the end of their wait.", float64(t.Runs.Overdue)},
+		gauge{"pawl_runs_held", "Runs of workflows that have not begun, and wait on disk until workers and engine keep up.", float64(t.Runs.Held)},
+		gauge{"pawl_runs_held_seconds", "Wait of the oldest of those runs.", t.Runs.HeldFor.Seconds()},
 		gauge{"pawl_dying", "1 if processes die repeatedly: three times during one request, or five times in 10 minutes.", dying},
 		gauge{"pawl_unhosted_calls", "Calls that wait because no component has a type or method.", float64(t.Unhosted)},
 	)

@@ -58,8 +58,9 @@ func (f *Flow) enter(p *Pending) {
 	f.adopt(p)
 	p.markStandIn()
 	p.Actor = f.Entry(p.Request.Actor)
-	f.line(p)
-	f.deliver(p)
+	if f.line(p); !f.holdsStart(p) {
+		f.deliver(p)
+	}
 }
 
 // Begin applies the op begin: an attempt after the first, or one that
@@ -93,6 +94,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	f.Reminders.forgetFiring(p)
 	f.countRun(p, false)
 	f.forgetWoken(p)
+	f.leaveIntake(p)
 	if t.Generation != p.Request.Generation || t.Within != p.Request.Within { // a component of format 37 has made it
 		t.Generation, t.Within = p.Request.Generation, p.Request.Within
 	}
@@ -247,6 +249,9 @@ func (f *Flow) complete(r *engine.Request, at engine.Position) {
 func (f *Flow) tally(p *Pending, s Status, by int) {
 	f.Count[s] += by
 	f.Bytes[s] += by * len(p.Request.Payload)
+	if by < 0 {
+		f.leaveIntake(p)
+	}
 	if by < 0 && f.Woken.Len() > 0 {
 		f.forgetWoken(p)
 	} else if by > 0 && s == InFlow && p.rests > 0 && p.Request.IsRun() {

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -16,7 +17,9 @@ func (f *Flow) TakeCensus(census *report.Census, between func()) {
 	c.Backlog, c.ParkedOnDisk, c.OnDisk, c.Changes = f.Ledger.Backlog.Queued.Count, f.Ledger.Failed.Len(), f.Ledger.Stored.Len(), f.Comings
 	walk := f.BeginWalk(engine.Cursor{})
 	defer walk.End()
-	f.StoredRuns.addTo(census, between)
+	if f.StoredRuns.addTo(census, between); c.Runs.Held > 0 && f.Intake.OldestHeld != 0 {
+		c.Runs.HeldFor = max(0, c.At.Sub(time.Unix(0, f.Intake.OldestHeld)))
+	}
 	for p, _ := walk.Next(); p != nil; p, _ = walk.Next() {
 		switch {
 		case p.Status == Ended:

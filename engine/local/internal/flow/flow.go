@@ -117,6 +117,8 @@ type volatile struct {
 	Watches Watches
 	// Woken decides how many suspended runs enter the flow.
 	Woken Woken
+	// Intake decides how many new runs do so.
+	Intake Intake
 	// Awaited has the open questions for which a running attempt waits, each with its rivals.
 	Awaited map[engine.ID][]engine.ID
 	// Nudged lists the slots of such questions, in which the next sweep has to look for offers. A slot without a name

@@ -39,6 +39,8 @@ type Pending struct {
 	// plain is true for a tell that stands alone, until any op changes it. Only a plain request may go to the backlog, so a
 	// new feature need not exclude its own requests.
 	plain bool
+	// admission says whether a new run is in the intake of its workflow.
+	admission admission
 
 	// Begun is true if the beginning of an attempt is on record, and its end is not.
 	Begun bool

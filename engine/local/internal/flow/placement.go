@@ -162,7 +162,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		Paused:     f.still(p.Request.Actor),
 		Placed:     placed,
 	}
-	d.UndoDigests, d.FromNewer, d.Edition = p.undoDigests(), f.isFromNewer(p), p.Edition()
+	d.UndoDigests, d.FromNewer, d.Edition, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.Edition(), p.admission == admittedCrowded
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
 			d.Await = append(d.Await, c.Request.ID)

@@ -181,6 +181,7 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 // there already is appended to answers.
 func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
 	f.started(f.Woken.runs[p])
+	f.leaveIntake(p)
 	if p.Request.IsRun() {
 		WriteEdition(w, p)
 	}

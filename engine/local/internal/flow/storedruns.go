@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -20,6 +21,8 @@ type StoredRuns struct {
 	Counts report.RunCounts
 	// PutBack counts those.
 	PutBack int
+	// Held counts the held starts among those, by workflow. It has no entry with 0.
+	Held map[string]int
 
 	failing map[engine.ID]*failingRun // at most MostFailing of the retrying runs; nil until a census needs them
 
@@ -59,11 +62,31 @@ func (s *StoredRuns) NoteFailing(p *Pending) {
 
 // Count adds a suspended run to the counts (by = 1), or takes it away (by = -1).
 func (s *StoredRuns) Count(p *Pending, by int) {
+	if p.IsHeld() {
+		s.countHeld(p.Request.Actor.Type, by)
+	}
 	if p.IsPutBack() && p.Setback == nil {
 		s.PutBack += by
 	} else {
 		p.countWait(&s.Counts, p.owed.suspension.awaits, by)
 	}
+}
+
+func (s *StoredRuns) countHeld(typ string, by int) {
+	if s.Held == nil {
+		s.Held = map[string]int{}
+	}
+	if s.Held[typ] += by; s.Held[typ] == 0 {
+		delete(s.Held, typ)
+	}
+}
+
+// AllHeld returns the number of the held starts of all workflows.
+func (s *StoredRuns) AllHeld() (n int) {
+	for _, held := range s.Held {
+		n += held
+	}
+	return max(n, 0)
 }
 
 // countStored notes an invocation that enters the ledger (by = 1), or leaves it (by = -1).
@@ -84,6 +107,9 @@ func (f *Flow) countStored(p *Pending, by int) {
 // fieldStoredRuns is the field of EncodeLedger for the counts.
 const fieldStoredRuns = 14
 
+// fieldHeld is the field of the counts for an entry of Held.
+const fieldHeld = 10
+
 // saved returns the counts in the order of their fields.
 func (s *StoredRuns) saved() []*int {
 	return []*int{&s.Counts.Sleeping, &s.Counts.Waiting, &s.Counts.Retrying, &s.PutBack}
@@ -94,14 +120,19 @@ func (s *StoredRuns) encode(w *record.Encoder) {
 	for i, n := range s.saved() {
 		w.Uint(protowire.Number(i+1), uint64(*n))
 	}
+	for _, typ := range slices.Sorted(maps.Keys(s.Held)) {
+		w.Bytes(fieldHeld, append(protowire.AppendVarint(nil, uint64(s.Held[typ])), typ...))
+	}
 	w.Shut(at)
 }
 
 func (s *StoredRuns) decode(b []byte) error {
 	d, counts := record.Decoder{Rest: b}, s.saved()
-	for s.Unknown = false; d.Next(); {
+	for s.Unknown, s.Held = false, nil; d.Next(); {
 		if i := int(d.Field) - 1; i >= 0 && i < len(counts) {
 			*counts[i] = int(d.Num)
+		} else if n, size := protowire.ConsumeVarint(d.Body); d.Field == fieldHeld && size > 0 {
+			s.countHeld(string(d.Body[size:]), int(n))
 		}
 	}
 	return d.Err
@@ -121,7 +152,7 @@ func (s *StoredRuns) addTo(c *report.Census, between func()) {
 	}
 	var uncounted []*failingRun
 	s.censuses, s.uncounted, c.Runs = s.censuses+1, &uncounted, s.Counts
-	c.Runs.Retrying -= len(s.failing)
+	c.Runs.Retrying, c.Runs.Held = c.Runs.Retrying-len(s.failing), s.AllHeld()
 	for _, x := range s.failing {
 		if x.census != s.censuses {
 			x.census, c.Calls = s.censuses, append(c.Calls, x.Call)

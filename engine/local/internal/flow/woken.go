@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
@@ -28,7 +30,7 @@ const (
 type Woken struct {
 	// Bytes is the size of their arguments. The limits on pending work leave these runs out, since they were admitted before.
 	Bytes int
-	// Surplus lists the runs that have woken without room, and were not delivered.
+	// Surplus lists the runs that have woken or started without room, and were not delivered.
 	Surplus []*Pending
 
 	runs    map[*Pending]*wokenRun
@@ -127,8 +129,8 @@ func (f *Flow) ReviewWindow(typ string, now time.Time) {
 
 func (f *Flow) awaitsComponent(r *wokenRun, now time.Time) bool {
 	p := r.p
-	switch root, _ := p.Actor.Line.Root(); {
-	case root != p || p.Actor.holder != nil || p.Child != nil || f.still(p.Request.Actor):
+	switch {
+	case f.waitsForOthers(p):
 		return false
 	case f.Limits.Limiter.Awaited(p.Request.ID) != "":
 		return r.window.woken > mostLimited
@@ -136,6 +138,12 @@ func (f *Flow) awaitsComponent(r *wokenRun, now time.Time) bool {
 		return now.Sub(time.Unix(0, p.Timing.Entered)).Abs() < StartingFor
 	}
 	return true
+}
+
+// waitsForOthers reports whether p waits for another invocation, or for an operator.
+func (f *Flow) waitsForOthers(p *Pending) bool {
+	root, _ := p.Actor.Line.Root()
+	return root != p || p.Actor.holder != nil || p.Child != nil || f.still(p.Request.Actor)
 }
 
 // isSurplus reports whether there is no room for p, which has just woken. A run that an event or a person has woken passes
@@ -165,11 +173,19 @@ func (p *Pending) wakesByTime(x *record.ProgressOp) bool {
 
 // PutBackOp returns the op that puts back a run of Woken.Surplus, or nil if the run has to stay in the flow.
 func (f *Flow) PutBackOp(p *Pending) *record.ProgressOp {
-	if f.Woken.runs[p] == nil || p.Component != nil || p.idle != engine.Suspends || p.Ending != nil || p.StaysInMemory() ||
-		p.Actor.Line.Len() > 1 || f.Purging[p.Request.Actor] > 0 {
+	woken, started := f.Woken.runs[p] != nil && p.idle == engine.Suspends, p.admission == toBeHeld && p.isNewStart()
+	if !woken && !started || p.Component != nil || p.Ending != nil || p.StaysInMemory() || p.Actor.Line.Len() > 1 || f.Purging[p.Request.Actor] > 0 {
 		return nil
 	}
 	return &record.ProgressOp{Invocation: p.Request.ID, When: f.Now(), Workflow: record.PutsBack}
+}
+
+// NeedsToPutBack returns the op that all hosts must read before the engine puts p back.
+func (p *Pending) NeedsToPutBack() protowire.Number {
+	if p.admission == toBeHeld {
+		return record.OpEditions
+	}
+	return record.OpRuns
 }
 
 // IsPutBack reports whether p is a suspended run that only waits for room.

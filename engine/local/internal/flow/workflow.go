@@ -117,17 +117,19 @@ func (f *Flow) leaveLine(p *Pending, at engine.Position) {
 
 // sleepIn suspends a run that has left its line.
 func (f *Flow) sleepIn(p *Pending, s *suspension) {
-	if !s.until.IsZero() {
-		f.Ledger.Workflows.WakeAt(s.until, p.Request)
+	if p.owing().suspension = s; !s.until.IsZero() {
+		f.Ledger.Workflows.WakeAt(s.until, p.Request, p.IsHeld())
 	}
-	p.owing().suspension = s
 	f.sleep(p)
 }
 
 // wake delivers an invocation that is asleep in memory, if there is room (woken.go).
 func (f *Flow) wake(p *Pending, when time.Time, byTime bool, at engine.Position) {
 	p.Timing.Entered = record.Nanos(when)
-	if f.rouse(p, at); f.isSurplus(p, byTime) {
+	held := p.IsHeld()
+	if f.rouse(p, at); held {
+		f.releaseStart(p)
+	} else if f.isSurplus(p, byTime) {
 		f.Woken.Surplus = append(f.Woken.Surplus, p)
 		f.Alarm()
 		return

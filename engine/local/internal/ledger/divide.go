@@ -80,7 +80,7 @@ func ownerOfDue(e record.Entry) (Owner, error) {
 		return Owner{}, err
 	case due.Kind == OfferLapses:
 		return leadingActor(due.entry)
-	case due.Kind == DepartureLapses, due.Kind == AnswerLapses && due.cell == mapAnswered:
+	case due.Kind == DepartureLapses, due.Kind == IDLapses, due.Kind == AnswerLapses && due.cell == mapAnswered:
 		return Owner{}, nil
 	case due.Kind == AnswerLapses:
 		return Owner{}, fmt.Errorf("this release cannot divide a due entry for %q", due.cell)

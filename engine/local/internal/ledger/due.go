@@ -103,6 +103,7 @@ const (
 	BatchIsDue                     // the batch of the question ID may be complete
 	ReplyLapses                    // the outcome of the request ID is forgotten
 	DepartureLapses                // the key of the Departure ID may have lapsed
+	IDLapses                       // the counter of the run ID is deleted, if it still has the Generation
 )
 
 // DueEntry is an entry of Due.
@@ -113,6 +114,9 @@ type DueEntry struct {
 	Kind   DueKind
 	ID     engine.ID
 	Reason string
+	Held   bool // the run that wakes is a held start
+
+	Generation uint64
 
 	cell, entry string // name the offer or the key that lapses
 }
@@ -143,8 +147,10 @@ func decodeDue(c engine.Cell) (*DueEntry, error) {
 	switch {
 	case value == mapOpen:
 		e.Kind = QuestionExpires
-	case value == dueWake:
-		e.Kind, e.ID = RunWakes, wakeID(e.ID)
+	case value == dueWake, value == dueBegin:
+		e.Kind, e.ID, e.Held = RunWakes, wakeID(e.ID), value == dueBegin
+	case strings.HasPrefix(value, dueID) && len(value) == len(dueID)+numberSize:
+		e.Kind, e.ID, e.Generation = IDLapses, forgetID(e.ID), lastNumber(value)
 	case value == dueBatch:
 		e.Kind, e.ID = BatchIsDue, wakeID(e.ID)
 	case value == mapRequests:

@@ -21,15 +21,20 @@ type Workflows struct {
 // inverts a half of the run's id in its key.
 const (
 	dueWake  = "wake"
+	dueBegin = "begin" // the wake of a held start
 	dueLapse = "lapse"
 )
 
 func wakeID(run engine.ID) engine.ID  { return engine.ID{Hi: ^run.Hi, Lo: run.Lo} }
 func lapseID(run engine.ID) engine.ID { return engine.ID{Hi: run.Hi, Lo: ^run.Lo} }
 
-// WakeAt has the sweep wake a run at a time.
-func (s *Workflows) WakeAt(t time.Time, run *engine.Request) {
-	s.due.add(t, wakeID(run.ID), withType(run.Actor.Type, dueWake))
+// WakeAt has the sweep wake a run at a time. Held is true if the run has not begun.
+func (s *Workflows) WakeAt(t time.Time, run *engine.Request, held bool) {
+	value := dueWake
+	if held {
+		value = dueBegin
+	}
+	s.due.add(t, wakeID(run.ID), withType(run.Actor.Type, value))
 }
 
 // Woken undoes WakeAt.

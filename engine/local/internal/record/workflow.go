@@ -57,6 +57,7 @@ const (
 const Redoes WorkflowKind = 24
 
 // PutsBack suspends a woken run again, since its components have no room. The run is due at When. Its record has the op runs.
+// With the op editions, the run may be a start that has not begun.
 const PutsBack WorkflowKind = 28
 
 // Restates marks an op loaded with the whole row of a run that is in memory, and whose step is about to end.

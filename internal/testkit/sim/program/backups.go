@@ -36,6 +36,9 @@ func (w *world) alone(do func(engine.Engine, engine.Archive) error) error {
 		return w.aloneOnServers(do)
 	}
 	o := sim.Options{Options: programOptions, Durability: w.p.Durability, Settings: []string{"cycle=512KiB", "retain=" + mostTime.String()}}
+	if w.p.forgetsIDs() {
+		o.Settings = append(o.Settings, "forget_ids="+engine.DefaultKeep.String())
+	}
 	eng, err := sim.Open(w.disk, o)
 	if err != nil {
 		return err

@@ -27,6 +27,10 @@ func WithLapses(p *Program) *Program {
 	return p
 }
 
+// forgetsIDs reports whether the engine deletes the counters of the runs' ids at the end of Keep. The keys must pass the same checks, since
+// no counter is deleted while the program runs.
+func (p *Program) forgetsIDs() bool { return p.Lapses && p.Seed%2 == 0 }
+
 // runAfterKeep is called when the first time has passed its checks, and its processes have ended.
 func (w *world) runAfterKeep() error {
 	r := rand.New(rand.NewPCG(w.p.Seed, 0x1a95))

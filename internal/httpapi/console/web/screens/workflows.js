@@ -1,7 +1,7 @@
 // Workflows: the causes of stopped runs, and the runs of each workflow by status.
 import { link, parameters, query } from '../address.js'
 import { useLive } from '../api.js'
-import { number, sum } from '../format.js'
+import { many, nanoseconds, number, sum } from '../format.js'
 import { workflowLink } from '../names.js'
 import { Empty, html, Screen, Table, Tabs } from '../parts.js'
 import { Spark } from '../plot.js'
@@ -45,6 +45,8 @@ export function Workflows() {
       ${(calls > 0 || problems?.dying || problems?.stalled > 0) && html`<p class="banner">
         <span>${problems.dying ? 'Processes keep dying.' : calls > 0 ? `Also parked: ${number(calls)} of the undos and the calls of actors.` : `Stalled runs: ${number(problems.stalled)}.`}</span>
         <a class="button" href=${link('problems')}>Problems</a></p>`}
+      ${problems?.held_starts > 0 && html`<p class="banner">
+        <span>${many(problems.held_starts, 'run waits', 'runs wait')} to begin, the oldest for ${nanoseconds(problems.held_for_ns ?? 0)}: their workers or the engine do not keep up.</span></p>`}
       <${Causes} of=${causes.slice(0, 4)} named />
       ${causes.length > 4 && html`<p class="second">The pages of the workflows have ${number(causes.length - 4)} more causes.</p>`}
       ${all.items.length ? html`<section>
