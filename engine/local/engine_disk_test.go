@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -259,9 +260,26 @@ func TestClosingOnAFailingDisk(t *testing.T) {
 				if n := strings.Count(w.logs.String(), "\n"); n > 10 || tries.Load() == 0 && errno != 0 {
 					t.Errorf("%d lines in the log, %d writes:\n%s", n, tries.Load(), w.logs)
 				}
-				close(answers)
+				if close(answers); errno == 0 {
+					w.awaitLateClose()
+				}
 			})
 		}
+	}
+}
+
+// awaitLateClose returns when an engine whose Close has given up has freed its directory. Until then the engine may create files there.
+func (w *world) awaitLateClose() {
+	for {
+		h, err := engine.Open(w.t.Context(), w.url, w.opts)
+		if err == nil {
+			w.succeeds(h.Close())
+			return
+		}
+		if _, locked := errors.AsType[*queue.LockedError](err); !locked {
+			w.t.Fatal(err)
+		}
+		runtime.Gosched()
 	}
 }
 
