@@ -67,7 +67,7 @@ func (s site) await(event <-chan struct{}) {
 	s.Helper()
 	select {
 	case <-event:
-	case <-time.After(2 * rig.Patience):
+	case <-time.After(rig.Patience):
 		s.Fatal("the fault does not strike")
 	}
 }

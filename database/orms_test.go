@@ -44,7 +44,7 @@ func TestORMs(t *testing.T) {
 			if words[0] == "node" {
 				installORMs(t)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 5*rig.Patience)
+			ctx, cancel := context.WithTimeout(t.Context(), rig.Patience)
 			defer cancel()
 			cmd := exec.CommandContext(ctx, command[0], words[1:]...)
 			cmd.Dir, cmd.WaitDelay = ormsDir, rig.Patience

@@ -222,7 +222,7 @@ func (s site) reset() {
 // settle waits until no invocation of Writer is pending, and requires that none is parked.
 func (s site) settle() {
 	s.Helper()
-	ctx, cancel := context.WithTimeout(s.Context(), 2*rig.Patience)
+	ctx, cancel := context.WithTimeout(s.Context(), rig.Patience)
 	defer cancel()
 	for ; ; <-time.After(10 * time.Millisecond) {
 		pending := false

@@ -177,7 +177,7 @@ send Order.Place
     send Depot.Ship
       Depot.Ship nothing left for acme`
 	got := ""
-	for end := time.Now().Add(2 * rig.Patience); got != want && time.Now().Before(end); <-time.After(20 * time.Millisecond) {
+	for end := time.Now().Add(rig.Patience); got != want && time.Now().Before(end); <-time.After(20 * time.Millisecond) {
 		got = tree(spansIn(t, file), parentID, "\n")
 	}
 	if t.Log(got); got != want {

@@ -28,6 +28,16 @@ func (w *world) interleave() *interleaver {
 
 func (i *interleaver) beforeNextRecord(f func()) { i.next.Store(&f) }
 
+// interleavedTell returns a world with an interleaver, and with a request that a session has sent.
+func interleavedTell(t *testing.T) (*world, *interleaver, engine.Session, *engine.Request) {
+	w := newWorld(t, "durability=process")
+	between := w.interleave()
+	s, _ := w.join("c", "A")
+	r := tell(s, "A", "a")
+	w.send(s, engine.Attempt{}, r)
+	return w, between, s, r
+}
+
 // waitForAny returns the outcome with which r waits for the first answer to some questions.
 func waitForAny(s engine.Session, r *engine.Request, questions ...*engine.Ask) *engine.Outcome {
 	next := r.Tail(r.Actor, "Next", nil, false)
@@ -39,11 +49,7 @@ func waitForAny(s engine.Session, r *engine.Request, questions ...*engine.Ask) *
 }
 
 func TestAWaitForAnyThatBeginsDuringAMatchTakesTheOldestOffer(t *testing.T) {
-	w := newWorld(t, "durability=process")
-	between := w.interleave()
-	s, _ := w.join("c", "A")
-	r := tell(s, "A", "a")
-	w.send(s, engine.Attempt{}, r)
+	w, between, s, r := interleavedTell(t)
 	paid, refused := askOf(r, "paid", time.Time{}), askOf(r, "refused", time.Time{})
 	for _, a := range []*engine.Ask{paid, refused} {
 		_, err := s.Send(attempt(r, 1), &engine.Effects{Progress: &engine.Progress{Ask: a}})
@@ -70,11 +76,7 @@ func (w *world) nudge(a *engine.Ask) {
 }
 
 func TestACancelHoldsForAnInvocationThatIsStoredMeanwhile(t *testing.T) {
-	w := newWorld(t, "durability=process")
-	between := w.interleave()
-	s, _ := w.join("c", "A")
-	r := tell(s, "A", "a")
-	w.send(s, engine.Attempt{}, r)
+	w, between, s, r := interleavedTell(t)
 	question := askOf(r, "approved", time.Time{})
 	_, err := s.Send(attempt(r, 1), &engine.Effects{Progress: &engine.Progress{Ask: question}})
 	w.succeeds(err)

@@ -24,7 +24,7 @@ var (
 	children     = flag.Int("children", 400, "the children of TestCrowd")
 	pace         = flag.Int("pace", 1, "multiplies the sleeps of 50 to 300 ms")
 	suspendAfter = flag.String("suspend-after", "0", "PAWL_SUSPEND_AFTER of the players")
-	patience     = flag.Duration("patience", rig.Patience, "the time without a payment after which open runs count as stopped")
+	patience     = flag.Duration("patience", time.Minute, "the time without a payment after which open runs count as stopped")
 )
 
 // scenario is what happens to a player while its programs run.

@@ -78,7 +78,7 @@ func (s *shell) start(line string) (kill func()) {
 // until repeats a command until its output contains a text.
 func (s *shell) until(line, want string) {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(s.t.Context(), 5*time.Minute)
 	defer cancel()
 	for {
 		out, _ := s.command(line).CombinedOutput()

@@ -144,7 +144,7 @@ func get[T any](s *shop, path string) (v T) {
 // until waits for an answer of /v1 that contains a text.
 func (s *shop) until(path, want string) {
 	s.Helper()
-	for late := time.After(2 * time.Minute); !strings.Contains(s.do("GET", path, ""), want); {
+	for late := time.After(5 * time.Minute); !strings.Contains(s.do("GET", path, ""), want); {
 		select {
 		case <-late:
 			s.Fatalf("%s lacks %s: %.2000s", path, want, s.do("GET", path, ""))

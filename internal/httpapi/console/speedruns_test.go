@@ -51,7 +51,7 @@ func (s *store) fill(open, ended int) {
 		s.settle("type=order&at=bill", 0) // the results of the invoices have reached their orders
 	}
 	inParallel(ended-open, func(i int) {
-		ctx, cancel := context.WithTimeout(s.ctx, time.Minute)
+		ctx, cancel := context.WithTimeout(s.ctx, 5*time.Minute)
 		defer cancel()
 		if _, err := invoice.Start(ctx, fmt.Sprint("i", i), i).Wait(ctx); err != nil {
 			s.Error(err)

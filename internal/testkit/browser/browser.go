@@ -25,7 +25,7 @@ import (
 )
 
 // patience bounds every wait.
-const patience = 90 * time.Second
+const patience = 5 * time.Minute
 
 // Page is the one tab of a browser. It must be used by the goroutine of its test.
 type Page struct {

@@ -10,9 +10,9 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
-// Patience is how long the rig waits for a process to say or do something. It is
-// generous: a test that waits for it has failed.
-const Patience = 60 * time.Second
+// Patience is how long a test waits for another process to say or do something. Its only purpose is to end a test that hangs.
+// Beside other suites a process may get a twentieth of a processor, and a Java server then takes minutes to start.
+const Patience = 6 * time.Minute
 
 // App describes an application that has reported that it is ready.
 type App = spawn.App
@@ -71,11 +71,10 @@ func (p *Process) Ready() App {
 	return a
 }
 
-// Listening waits until the process takes connections at a Unix socket or a TCP address. It has more patience than
-// the other waits, since Spring computes for seconds before it listens, and may get a tenth of a processor.
+// Listening waits until the process takes connections at a Unix socket or a TCP address.
 func (p *Process) Listening(socket string) {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), 4*Patience)
+	ctx, cancel := p.patient()
 	defer cancel()
 	if err := p.p.Listening(ctx, socket); err != nil {
 		p.t.Fatal(err)

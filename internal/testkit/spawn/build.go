@@ -99,7 +99,7 @@ func exclusive(ctx context.Context, dir string) (io.Closer, error) {
 }
 
 // installTime bounds an installation, whose registry may not answer.
-const installTime = 10 * time.Minute
+const installTime = 20 * time.Minute
 
 // install runs a command in dir that makes the directory into from the files of the pattern
 // lock, unless it was made from the same ones.

@@ -25,7 +25,7 @@ var names = [...]string{"one", "two", "three"}
 
 // patience is the maximum time for a host to start, and then to take over: another host
 // whose promise it needs may still be starting.
-const patience = 20 * time.Second
+const patience = 2 * time.Minute
 
 // Hosts manages three hosts. Its methods must be called on one goroutine.
 type Hosts struct {
