@@ -16,6 +16,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/errcodec"
 	"github.com/pawl-go/pawl/internal/sqlstate"
 )
 
@@ -267,7 +268,7 @@ func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown
 // undecidedBy reports whether an error leaves it open if the action has happened. wait is the
 // time until the next try; negative for that of the backoff.
 func undecidedBy(err error, b *dispatch.Backoff) (wait time.Duration, open bool) {
-	if v, after := judge(err, maxCauses); v != undecided || err == nil {
+	if v, after := judge(err, errcodec.MaxCauses); v != undecided || err == nil {
 		return after, v == again || v == asked
 	}
 	if e, ok := errors.AsType[net.Error](err); ok {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errcodec"
 )
 
 // The error of a workflow's action is recorded with the types and fields of all errors in its tree, registered or not. So errors.Is
@@ -31,7 +32,7 @@ func (a *action) failureOf(err error) *engine.Failure {
 		return f
 	}
 	var list []returnedError
-	for open := []error{err}; len(open) > 0 && len(list) < maxCauses; open = slices.Concat(unwrap(open[0]), open[1:]) {
+	for open := []error{err}; len(open) > 0 && len(list) < errcodec.MaxCauses; open = slices.Concat(errcodec.Unwrap(open[0]), open[1:]) {
 		if e := open[0]; e != nil {
 			fields, _ := json.Marshal(e) // without fields it is still found by errors.Is
 			if len(fields) > mostErrorBytes {
@@ -58,7 +59,7 @@ func (e *AppError) returned() (list []returnedError) {
 // Is lets errors.Is find an unregistered error that the action of a workflow has returned, by its type and its message.
 func (e *AppError) Is(target error) bool {
 	return slices.ContainsFunc(e.returned(), func(x returnedError) bool {
-		return x.Type == errorTypeName(reflect.TypeOf(target)) && hasMessage(target, x.Message) && registeredAs(target) == nil
+		return x.Type == errorTypeName(reflect.TypeOf(target)) && hasMessage(target, x.Message) && errcodec.RegisteredAs(target) == nil
 	})
 }
 

@@ -9,7 +9,9 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/errcodec"
 	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // actorType is a registered actor type.
@@ -20,8 +22,8 @@ type actorType struct {
 	newActor func(id string) any
 	codec    Codec // encodes the state
 	rt       dispatch.Type
-	cells    []cellSpec
-	keys     map[string]keyOwner // state keys of the cells, without maps
+	cells    []scan.Cell
+	keys     map[string]scan.KeyOwner // state keys of the cells, without maps
 
 	retryErrors bool // whether RetryErrors was set
 
@@ -72,7 +74,7 @@ func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
 
 // retryOf returns the retry that err asks for, or nil.
 func (t *actorType) retryOf(try *dispatch.Attempt, err error) *dispatch.Retry {
-	v, after := judge(err, maxCauses)
+	v, after := judge(err, errcodec.MaxCauses)
 	if v == undecided && (t.retryErrors || selects(try.Backoff(), err)) {
 		v, after = asked, -1
 	}
@@ -172,7 +174,7 @@ func recovered(v any) (dispatch.Result, bool) {
 }
 
 // badState returns the error for recorded state that cannot be decoded.
-func (i *instance) badState(s *cellSpec, size int, err error) *Error {
+func (i *instance) badState(s *scan.Cell, size int, err error) *Error {
 	return &Error{
 		Code: ErrBadState, Actor: i.t.actor(i.id).String(),
 		Err: fmt.Errorf("decode %d bytes of %v: %w", size, s, err),

@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"sync"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errcodec"
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
@@ -49,21 +49,6 @@ type PanicError struct {
 // Error returns "panic: " and the value, without the stack.
 func (e *PanicError) Error() string { return "panic: " + e.Value }
 
-// registered is an entry in the table of registered errors.
-type registered struct {
-	code     string
-	sentinel error                              // of RegisterError
-	typ      reflect.Type                       // of RegisterErrorType
-	decode   func(detail []byte) (error, error) // of RegisterErrorType
-}
-
-var knownErrors struct {
-	sync.RWMutex
-	byCode    map[string]*registered
-	sentinels map[error]*registered
-	types     map[reflect.Type]*registered
-}
-
 // RegisterError registers an error value under a code, so that errors.Is finds it in errors
 // from other processes. Choose a code that will not change, such as "shop.no_stock", and
 // register it in every program that returns or examines the error. If an action returns a registered
@@ -75,7 +60,7 @@ func RegisterError(code string, sentinel error) {
 	if sentinel == nil || !reflect.TypeOf(sentinel).Comparable() {
 		panic(fmt.Sprintf("pawl: register error %q: the sentinel is nil or cannot be compared", code))
 	}
-	register(&registered{code: code, sentinel: sentinel})
+	errcodec.Register(&errcodec.Registered{Code: code, Sentinel: sentinel})
 }
 
 // RegisterErrorType registers the error type E under a code, so that errors.As finds values of
@@ -92,69 +77,37 @@ func RegisterErrorType[E error](code string) {
 	if drops := exactjson.Mistakes(t); len(drops) > 0 {
 		panic(fmt.Sprintf("pawl: register error type %q: %v", code, drops[0]))
 	}
-	register(&registered{code: code, typ: t, decode: func(detail []byte) (error, error) {
+	errcodec.Register(&errcodec.Registered{Code: code, Type: t, Decode: func(detail []byte) (error, error) {
 		var e E
 		err := exactjson.Unmarshal(detail, &e)
 		return e, err
 	}})
 }
 
-func register(r *registered) {
-	knownErrors.Lock()
-	defer knownErrors.Unlock()
-	if knownErrors.byCode == nil {
-		knownErrors.byCode = map[string]*registered{}
-		knownErrors.sentinels = map[error]*registered{}
-		knownErrors.types = map[reflect.Type]*registered{}
-	}
-	if r.code == "" || len(r.code) > engine.NameLimit {
-		panic(fmt.Sprintf("pawl: register error %q: a code has 1 to %d bytes", r.code, engine.NameLimit))
-	}
-	if knownErrors.byCode[r.code] != nil {
-		panic(fmt.Sprintf("pawl: register error %q: the code is taken", r.code))
-	}
-	if r.sentinel != nil {
-		if knownErrors.sentinels[r.sentinel] != nil {
-			panic(fmt.Sprintf("pawl: register error %q: the error %q is registered", r.code, r.sentinel))
+func failureOf(err error) *engine.Failure { return errorCodec.FailureOf(err) }
+func errorOf(f *engine.Failure) error     { return errorCodec.ErrorOf(f) }
+
+var errorCodec = errcodec.Codec{
+	Encode: func(err error) (*engine.Failure, []error) {
+		switch e := err.(type) { //nolint:errorlint // one level at a time is the point
+		case *AppError:
+			return &engine.Failure{Code: e.Code, Message: e.Message, Detail: e.Detail, Invocation: e.invocation, Actor: e.actor, Method: e.method}, e.causes
+		case *PanicError:
+			return &engine.Failure{Kind: engine.FailurePanic, Message: e.Value, Detail: []byte(e.Stack)}, nil
 		}
-		knownErrors.sentinels[r.sentinel] = r
-	} else {
-		if knownErrors.types[r.typ] != nil {
-			panic(fmt.Sprintf("pawl: register error type %q: %v is registered", r.code, r.typ))
+		return nil, nil
+	},
+	Marked: func(err error) (error, bool) {
+		switch e := err.(type) { //nolint:errorlint // likewise
+		case *retryError:
+			return e.err, false
+		case *finalError:
+			return e.err, true
 		}
-		knownErrors.types[r.typ] = r
-	}
-	knownErrors.byCode[r.code] = r
-}
-
-// registeredAs returns the entry for err itself, without looking at the errors that it wraps.
-func registeredAs(err error) *registered {
-	t := reflect.TypeOf(err)
-	knownErrors.RLock()
-	defer knownErrors.RUnlock()
-	if r := knownErrors.types[t]; r != nil {
-		return r
-	}
-	if t.Comparable() {
-		return lookupSentinel(err)
-	}
-	return nil
-}
-
-// lookupSentinel returns the entry for an error value. It returns nil if comparing the error
-// panics, which happens if an interface field of it holds a value that is not comparable.
-func lookupSentinel(err error) (r *registered) {
-	defer func() { _ = recover() }()
-	return knownErrors.sentinels[err]
-}
-
-func registeredCode(code string) *registered {
-	knownErrors.RLock()
-	defer knownErrors.RUnlock()
-	return knownErrors.byCode[code]
-}
-
-// where copies the place of a failure.
-func (e *AppError) where(f *engine.Failure) {
-	e.invocation, e.actor, e.method = f.Invocation, f.Actor, f.Method
+		return nil, false
+	},
+	AppError: func(f *engine.Failure, known error, causes []error) error {
+		return &AppError{Code: f.Code, Message: f.Message, Detail: f.Detail, known: known, causes: causes, invocation: f.Invocation, actor: f.Actor, method: f.Method}
+	},
+	PanicError: func(f *engine.Failure) error { return &PanicError{Value: f.Message, Stack: string(f.Detail)} },
 }

@@ -192,3 +192,26 @@ func argumentAs[In any](i *instance, try *dispatch.Attempt, payload []byte) (In,
 	err := i.argument(try, payload, &in)
 	return in, err
 }
+
+// expectationOf returns the engine.Ask.Example for answers of a type: nil if the codec is not JSON.
+func expectationOf(t reflect.Type, c Codec) ([]byte, error) {
+	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
+		return nil, nil
+	}
+	return exactjson.Expectation(t)
+}
+
+// knowAnswerOf notes the type of the answer if a method takes a [Result]. A new process then knows
+// it for the questions that are open.
+func knowAnswerOf(argument reflect.Type) {
+	if r, ok := reflect.TypeAssert[answered](reflect.New(argument)); ok {
+		exactjson.Schema(r.answerType())
+	} else if r := resultIn(argument); r != nil {
+		exactjson.Schema(r.answerType())
+	}
+}
+
+// tryAnswer answers engine.InquiryAnswer.
+func tryAnswer(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+	return nil, exactjson.TryAnswer(body)
+}

@@ -171,8 +171,8 @@ func (r *request) applyTell(opts []TellOption) error {
 		return nil
 	}
 	for _, o := range opts {
-		if _, ok := o.(offerOption); ok {
-			return r.about(misuse(ErrBadMethod, errors.New("UnlessEnded and OrStart are options of Offer")))
+		if own, ok := o.(offerOption); ok {
+			return r.about(misuse(ErrBadMethod, errors.New(own.name+" is an option of Offer and Request only")))
 		}
 		r.call = o.tellOption(r.call)
 	}

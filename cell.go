@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // Value is a durable cell of an actor: a field whose value survives failures. [Register] finds
@@ -45,7 +46,7 @@ func (*noCopy) Unlock() {}
 type cell struct {
 	self *cell // the address at which the cell was bound, to detect copies
 	inst *instance
-	spec *cellSpec
+	spec *scan.Cell
 	// The recorded bytes, which are shared and never changed. A slice would make a cell 16 bytes larger.
 	recData *byte
 	recLen  uint32
@@ -68,11 +69,11 @@ const (
 func (c *cell) is(f cellFlags) bool { return c.flags&f != 0 }
 
 // in returns the cell in the actor at the address base.
-func (s *cellSpec) in(base unsafe.Pointer) durable {
-	return reflect.NewAt(s.typ, unsafe.Add(base, s.offset)).Interface().(durable)
+func cellIn(s *scan.Cell, base unsafe.Pointer) durable {
+	return reflect.NewAt(s.Type, unsafe.Add(base, s.Offset)).Interface().(durable)
 }
 
-func (c *cell) bind(i *instance, s *cellSpec) error {
+func (c *cell) bind(i *instance, s *scan.Cell) error {
 	if c.self != nil {
 		return i.usedActor()
 	}
@@ -177,7 +178,7 @@ func (c *Value[T]) decode() error {
 	}
 	c.v = v
 	c.flags |= decoded
-	if c.spec.refs {
+	if c.spec.Refs {
 		c.inst.decoded = append(c.inst.decoded, c)
 	}
 	return nil
@@ -187,7 +188,7 @@ func (c *Value[T]) decode() error {
 func (c *Value[T]) load(rec []byte, key string) error {
 	c.setRec(rec)
 	c.flags |= hasRec | present
-	if key != c.spec.name {
+	if key != c.spec.Name {
 		c.flags |= fromOld
 	}
 	if err := c.decode(); err != nil {
@@ -225,14 +226,14 @@ func (c *Value[T]) encoded(dst []write) ([]write, []byte, error) {
 	if c.is(hasRec) && !c.is(fromOld) && bytes.Equal(b, c.rec()) {
 		return dst, c.rec(), nil
 	}
-	dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.name}, Value: b})
+	dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.Name}, Value: b})
 	return c.migrated(dst), b, nil
 }
 
 // deleted appends the write that removes the recorded value, if there is one.
 func (c *cell) deleted(dst []write) []write {
 	if c.is(hasRec) && !c.is(fromOld) {
-		dst = append(dst, write{Op: engine.Delete, Key: engine.Key{Cell: c.spec.name}})
+		dst = append(dst, write{Op: engine.Delete, Key: engine.Key{Cell: c.spec.Name}})
 		return c.withoutFormer(dst) // a value that this one hides must not return
 	}
 	return c.migrated(dst)
@@ -247,7 +248,7 @@ func (c *cell) migrated(dst []write) []write {
 }
 
 func (c *cell) withoutFormer(dst []write) []write {
-	for _, old := range c.spec.was {
+	for _, old := range c.spec.Was {
 		dst = append(dst, write{Op: engine.Delete, Key: engine.Key{Cell: old}})
 	}
 	return dst
@@ -260,7 +261,7 @@ func (c *Value[T]) recorded(rec []byte) {
 		c.setRec(rec)
 		c.flags |= hasRec
 	}
-	if c.spec.refs {
+	if c.spec.Refs {
 		c.forget()
 	}
 }
@@ -298,4 +299,30 @@ func (c *Value[T]) undecode() {
 	if c.is(hasRec) {
 		c.flags |= present
 	}
+}
+
+// durable is implemented by pointers to cells.
+type durable interface {
+	bind(i *instance, s *scan.Cell) error
+	// encoded appends the writes for the cell's changes, and returns its encoded value.
+	encoded(dst []write) ([]write, []byte, error)
+	recorded(rec []byte)
+	discard()
+	// forget drops a decoded value to which the application may still have a reference.
+	forget()
+	// touched reports whether a decoded value was changed in place.
+	touched() bool
+	// contents returns the types that the codec has to encode.
+	contents() []reflect.Type
+	isMap() bool
+}
+
+// cellTypeOf is scan.Cells.TypeOf.
+func cellTypeOf(t reflect.Type) *scan.CellType {
+	if t.Kind() != reflect.Struct || !reflect.PointerTo(t).Implements(reflect.TypeFor[durable]()) {
+		return nil
+	}
+	cell := reflect.New(t).Interface().(durable)
+	_, isLog := cell.(interface{ isLog() })
+	return &scan.CellType{Contents: cell.contents(), InMap: cell.isMap(), Log: isLog}
 }

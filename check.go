@@ -18,6 +18,7 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/fit"
 	"github.com/pawl-go/pawl/internal/live"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // MisfitError is the error of an [App.Check] that has found something.
@@ -101,16 +102,16 @@ func (g *registry) judge(typ string, uses []*report.Use) (misfits []string) {
 }
 
 func (t *actorType) judgeCell(u *report.Use) string {
-	i := slices.IndexFunc(t.cells, func(c cellSpec) bool { return c.name == u.Name || slices.Contains(c.was, u.Name) })
+	i := slices.IndexFunc(t.cells, func(c scan.Cell) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
 	switch {
 	case i < 0:
 		return fit.Gone("cell", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
-	case t.cells[i].log && u.Kind == report.UseCell:
+	case t.cells[i].Log && u.Kind == report.UseCell:
 		return t.judgeValues(u, func(b []byte) error { _, err := live.ParseHead(b); return err })
-	case t.cells[i].inMap != (u.Kind == report.UseMap):
+	case t.cells[i].InMap != (u.Kind == report.UseMap):
 		return fmt.Sprintf("%s.%s has changed between Value and Map, and would not find %s", t.rt.Name, u.Name, u.Where)
 	}
-	held := reflect.New(t.cells[i].typ).Interface().(durable).contents()[0]
+	held := reflect.New(t.cells[i].Type).Interface().(durable).contents()[0]
 	return t.judgeValues(u, func(b []byte) error { return decodeStrictly(t.codec, b, held) })
 }
 

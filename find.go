@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // Found is an actor that [Find] has found.
@@ -126,16 +127,16 @@ func searchFor(value any) (s engine.Search, err error) {
 }
 
 // addIndex declares the index of a cell.
-func (r *registration) addIndex(s *cellSpec, contents reflect.Type) {
+func (r *registration) addIndex(s *scan.Cell, contents reflect.Type) {
 	switch {
-	case s.inMap || !isScalar(contents):
-		r.mistake("field %s: an index needs a pawl.Value of a string, a number, a bool or a time", s.path)
+	case s.InMap || !isScalar(contents):
+		r.mistake("field %s: an index needs a pawl.Value of a string, a number, a bool or a time", s.Path)
 	case r.t.codec.ContentType() != exactjson.Codec{}.ContentType():
-		r.mistake("field %s: an index needs state in JSON, not %s", s.path, r.t.codec.ContentType())
+		r.mistake("field %s: an index needs state in JSON, not %s", s.Path, r.t.codec.ContentType())
 	case len(r.t.rt.Indexes) == engine.IndexLimit:
-		r.mistake("field %s: a type has at most %d indexes", s.path, engine.IndexLimit)
+		r.mistake("field %s: a type has at most %d indexes", s.Path, engine.IndexLimit)
 	default:
-		r.t.rt.Indexes = append(r.t.rt.Indexes, engine.Index{Name: s.name, Cells: append([]string{s.name}, s.was...)})
+		r.t.rt.Indexes = append(r.t.rt.Indexes, engine.Index{Name: s.Name, Cells: append([]string{s.Name}, s.Was...)})
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/live"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // UpdateForm tells what a client does with an [Update].
@@ -137,7 +138,7 @@ func (a *App) codecOfLog(typ, log string) (Codec, error) {
 	switch {
 	case t == nil:
 		return a.cfg.Codec, nil
-	case !slices.ContainsFunc(t.cells, func(c cellSpec) bool { return c.log && c.name == log }):
+	case !slices.ContainsFunc(t.cells, func(c scan.Cell) bool { return c.Log && c.Name == log }):
 		return nil, misuse(ErrBadMethod, fmt.Errorf("%s has no pawl.Log with the state key %q", typ, log))
 	}
 	return t.codec, nil

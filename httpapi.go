@@ -19,18 +19,18 @@ func (g *registry) checkWrite(typ string, w *engine.Write) error {
 	}
 	for i := range t.cells {
 		c := &t.cells[i]
-		if c.name != w.Key.Cell {
+		if c.Name != w.Key.Cell {
 			continue
 		}
-		if c.inMap != w.Key.InMap {
-			if c.inMap {
-				return fmt.Errorf("%s is a map: name an entry of it", c.path)
+		if c.InMap != w.Key.InMap {
+			if c.InMap {
+				return fmt.Errorf("%s is a map: name an entry of it", c.Path)
 			}
-			return fmt.Errorf("%s is no map: it has no entries", c.path)
+			return fmt.Errorf("%s is no map: it has no entries", c.Path)
 		}
-		for _, in := range reflect.New(c.typ).Interface().(durable).contents() {
+		for _, in := range reflect.New(c.Type).Interface().(durable).contents() {
 			if err := decode(t.codec, w.Value, reflect.New(in).Interface()); err != nil {
-				return fmt.Errorf("%s cannot hold this value: %w", c.path, err)
+				return fmt.Errorf("%s cannot hold this value: %w", c.Path, err)
 			}
 		}
 	}

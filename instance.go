@@ -66,7 +66,7 @@ func (i *instance) Load(cells []engine.Cell) (err error) {
 
 // at returns the n-th cell of the actor.
 func (i *instance) at(n int) durable {
-	return i.t.cells[n].in(reflect.ValueOf(i.actor).UnsafePointer())
+	return cellIn(&i.t.cells[n], reflect.ValueOf(i.actor).UnsafePointer())
 }
 
 // make calls the application's constructor.
@@ -98,15 +98,15 @@ func (i *instance) spread(cells []engine.Cell, bound []durable) error {
 			i.t.orphan(c.Cell, i.id)
 			continue
 		}
-		if b := best[owner.cell]; b != 0 {
+		if b := best[owner.Cell]; b != 0 {
 			loser := n
-			if i.t.keys[cells[b-1].Cell].rank > owner.rank {
-				best[owner.cell], loser = n+1, b-1
+			if i.t.keys[cells[b-1].Cell].Rank > owner.Rank {
+				best[owner.Cell], loser = n+1, b-1
 			}
-			i.t.conflict(cells[best[owner.cell]-1].Cell, cells[loser].Cell, i.id)
+			i.t.conflict(cells[best[owner.Cell]-1].Cell, cells[loser].Cell, i.id)
 			continue
 		}
-		best[owner.cell] = n + 1
+		best[owner.Cell] = n + 1
 	}
 	for n, b := range best {
 		if b == 0 {

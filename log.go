@@ -118,7 +118,7 @@ func (c *Log[T]) Preview(ctx context.Context, text string) {
 		panic(misuse(ErrNotInMethod, fmt.Errorf("preview %v: %w", c.spec, errNeedsAction)))
 	}
 	turn, _ := ctx.Value(turnKey{}).(int)
-	a.Preview(turn, c.spec.name, text)
+	a.Preview(turn, c.spec.Name, text)
 }
 
 var errNeedsAction = errors.New("the context is not that of an action of its actor: call Preview inside Act")
@@ -160,7 +160,7 @@ type pendingHead struct {
 
 func (p pendingHead) encoded(dst []write) ([]write, []byte, error) {
 	if c := p.log; c.head != c.recordedHead {
-		dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.name}, Value: c.head.Encode()})
+		dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.Name}, Value: c.head.Encode()})
 	}
 	return dst, nil, nil
 }

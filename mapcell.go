@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/overlay"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // Map is a durable map of an actor. Each entry is read and written separately, so a map may be
@@ -34,11 +35,11 @@ type Entry[K ~string, V any] struct {
 type mapCell struct {
 	self    *mapCell
 	inst    *instance
-	spec    *cellSpec
+	spec    *scan.Cell
 	pending *overlay.Map // changes that are not recorded yet; nil if there are none
 }
 
-func (c *mapCell) bind(i *instance, s *cellSpec) error {
+func (c *mapCell) bind(i *instance, s *scan.Cell) error {
 	if c.self != nil {
 		return i.usedActor()
 	}
@@ -59,7 +60,7 @@ func (c *mapCell) reader(ctx context.Context) *entries {
 	try := c.inst.enter(ctx, c.spec)
 	return &entries{
 		inst: c.inst, try: try,
-		names:   slices.Concat([]string{c.spec.name}, c.spec.was),
+		names:   slices.Concat([]string{c.spec.Name}, c.spec.Was),
 		overlay: func() *overlay.Map { return c.pending },
 	}
 }
@@ -176,7 +177,7 @@ type pendingMap struct{ *mapCell }
 func (pendingMap) contents() []reflect.Type { return nil }
 
 func (c *mapCell) encoded(dst []write) ([]write, []byte, error) { //nolint:unparam // as durable has it
-	return mapWrites(dst, c.pending, c.spec.name, c.spec.was), nil, nil
+	return mapWrites(dst, c.pending, c.spec.Name, c.spec.Was), nil, nil
 }
 
 // mapWrites appends the writes for the changes o of a map with the state key cell and the

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"iter"
 	"time"
@@ -48,10 +47,10 @@ func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOpti
 	offer.Actor, offer.Name = to, name
 	var call dispatch.Call
 	for _, opt := range opts {
-		if apply, ok := opt.(offerOption); ok {
-			err = cmp.Or(err, apply(&offer, app))
-		} else if call = opt.tellOption(call); call.Once != "" || call.Within != 0 || call.Undo != nil || !call.NotBefore.IsZero() {
-			return offer, misuse(ErrBadMethod, errors.New("the only options of an offer are Key, UnlessEnded, OrStart, NextRun and a Declaration"))
+		if own, ok := opt.(offerOption); ok {
+			err = cmp.Or(err, own.apply(&offer, app))
+		} else if call = opt.tellOption(call); optionOfCalls(&call) != "" {
+			return offer, misuse(ErrBadMethod, fmt.Errorf("an offer cannot have the option %s: it takes Key, UnlessEnded, OrStart, NextRun and a Declaration", optionOfCalls(&call)))
 		}
 	}
 	if offer.Key, offer.Declared = call.Key, call.Declared; err != nil {
@@ -63,8 +62,26 @@ func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOpti
 	return offer, nil
 }
 
+// optionOfCalls names an option in c that no offer takes, or returns "".
+func optionOfCalls(c *dispatch.Call) string {
+	switch {
+	case c.Once != "":
+		return "Once"
+	case c.Within != 0:
+		return "Within"
+	case c.Undo != nil:
+		return "Undo or Finally"
+	case !c.NotBefore.IsZero():
+		return "After or At"
+	}
+	return ""
+}
+
 // offerOption is an option that only Offer takes.
-type offerOption func(*dispatch.Offer, *App) error
+type offerOption struct {
+	name  string
+	apply func(*dispatch.Offer, *App) error
+}
 
 // tellOption changes nothing: request.applyTell refuses the option.
 func (offerOption) tellOption(c dispatch.Call) dispatch.Call { return c }
@@ -73,17 +90,14 @@ func (offerOption) tellOption(c dispatch.Call) dispatch.Call { return c }
 // received an offer with that name and [Key], there is no error. So a sender that repeats its offer after the run's end learns
 // whether the run has received it. The option is for clients: in a method the error is [ErrBadMethod].
 func UnlessEnded() TellOption {
-	return offerOption(func(o *dispatch.Offer, _ *App) error {
-		o.UnlessEnded = true
-		return nil
-	})
+	return offerOption{"UnlessEnded", func(o *dispatch.Offer, _ *App) error { o.UnlessEnded = true; return nil }}
 }
 
 // OrStart lets an [Offer] start its run with the argument in, unless there is a run, in the same commit:
 //
 //	err := pawl.Offer(ctx, Trial.Ref("ann"), "paid", payment, pawl.Key(event.ID), Trial.OrStart("ann@example.org"))
 func (w Workflow[In, Out]) OrStart(in In) TellOption {
-	return offerOption(func(o *dispatch.Offer, app *App) (err error) {
+	return offerOption{"OrStart", func(o *dispatch.Offer, app *App) (err error) {
 		if o.Starts = true; o.Actor.Type != string(w) {
 			return misuse(ErrBadMethod, fmt.Errorf("the offer goes to %v, so it cannot start the workflow %s", o.Actor, w))
 		}
@@ -91,7 +105,7 @@ func (w Workflow[In, Out]) OrStart(in In) TellOption {
 			return badPayload("encode", "argument", in, err)
 		}
 		return nil
-	})
+	}}
 }
 
 // NextRun lets an [Offer] with [Workflow.OrStart] start the next run with this id, if the present run has ended or ends without
@@ -102,10 +116,7 @@ func (w Workflow[In, Out]) OrStart(in In) TellOption {
 // The next run starts when the undos of the ended run have ended. If that run has failed, operators get a report with the code
 // replaced_run. In edition 2 an offer from before a cancel starts no run, and is reported.
 func NextRun() TellOption {
-	return offerOption(func(o *dispatch.Offer, _ *App) error {
-		o.StartsNext = true
-		return nil
-	})
+	return offerOption{"NextRun", func(o *dispatch.Offer, _ *App) error { o.StartsNext = true; return nil }}
 }
 
 // UnusedOffer describes an offer that no question has taken yet. The HTTP API and the command line show the same fields.

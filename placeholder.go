@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 )
 
 // placeholderFor returns the value for a new step in a dry pass, if that is what an outcome stands for. The run may be nil.
@@ -14,8 +15,8 @@ func placeholderFor[T any](ctx context.Context, run *dispatch.Run, o *engine.Out
 	if run == nil {
 		return out, false
 	}
-	kind := dispatch.PlaceholderOf(o)
-	if kind == dispatch.OtherPlaceholder && reflect.TypeFor[T]().Size() > 0 && !dispatch.InCleanUp(ctx) {
+	kind := rehearsal.PlaceholderOf(o)
+	if kind == rehearsal.OtherPlaceholder && reflect.TypeFor[T]().Size() > 0 && !dispatch.InCleanUp(ctx) {
 		other := new(T) // out would escape to the heap in each call
 		if run.UsesPlaceholder(true); !fillOther(reflect.ValueOf(other).Elem(), placeholderDepth) {
 			run.NeedsResult()
@@ -23,7 +24,7 @@ func placeholderFor[T any](ctx context.Context, run *dispatch.Run, o *engine.Out
 		}
 		out = *other
 	}
-	return out, kind != dispatch.NoPlaceholder
+	return out, kind != rehearsal.NoPlaceholder
 }
 
 // placeholderDepth bounds the levels of a placeholder, since a type may contain itself.

@@ -102,7 +102,7 @@ func (i *instance) reportTouched() {
 	}
 	for n := range i.t.cells {
 		if i.at(n).touched() {
-			i.t.app.probe.Touched(i.running, i.t.cells[n].path)
+			i.t.app.probe.Touched(i.running, i.t.cells[n].Path)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // A release may change a type whose values are on record. If a recorded value then lost a member, the code would go on with a zero in
@@ -27,7 +28,7 @@ func losesMember(app *App, value []byte, t reflect.Type) error {
 // hasJSONMembers reports whether the app encodes a type as JSON that may have structs.
 func (a *App) hasJSONMembers(t reflect.Type) bool {
 	_, isJSON := a.cfg.Codec.(exactjson.Codec)
-	return isJSON && t != reflect.TypeFor[None]() && hasMembers(t)
+	return isJSON && t != reflect.TypeFor[None]() && scan.HasMembers(t)
 }
 
 // noteDecoded tells a run which members of some values their type T lacks. The values are the answers to a question, or the run's input if
@@ -60,7 +61,7 @@ func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Typ
 // parkIfInputLossy parks a run that a newer release has started, if In would lose a member of its input.
 func parkIfInputLossy[In any](try *dispatch.Attempt) {
 	run, t := try.Run(), reflect.TypeFor[In]()
-	if !run.FromNewer() || !hasMembers(t) {
+	if !run.FromNewer() || !scan.HasMembers(t) {
 		return
 	}
 	if member := exactjson.LostMember(args.AsValue(try.Request().Payload), t, false); member != "" {
@@ -74,7 +75,7 @@ func parkIfInputLossy[In any](try *dispatch.Attempt) {
 // that a release has removed a field, since the compiler has found all uses of that field.
 func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, onlyRenamed bool) error {
 	t := reflect.TypeFor[T]()
-	if run == nil || !hasMembers(t) || decodeStrictly(app.cfg.Codec, value, t) == nil {
+	if run == nil || !scan.HasMembers(t) || decodeStrictly(app.cfg.Codec, value, t) == nil {
 		return nil
 	}
 	member := exactjson.LostMemberExcept(value, t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })

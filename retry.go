@@ -3,6 +3,8 @@ package pawl
 import (
 	"errors"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/errcodec"
 )
 
 // retryError is an error that asks for another attempt.
@@ -54,7 +56,7 @@ func Final(err error) error {
 // [ErrOverloaded], [ErrUnavailable] and [ErrOutcomeUnknown], and is not marked [Final]. An
 // [AppError], which is the outcome of another invocation, is never temporary.
 func Temporary(err error) bool {
-	v, _ := judge(err, maxCauses)
+	v, _ := judge(err, errcodec.MaxCauses)
 	return v == again || v == asked
 }
 
@@ -94,7 +96,7 @@ func judge(err error, depth int) (v verdict, after time.Duration) {
 	case Code:
 		return judgeCode(e), -1
 	}
-	for _, below := range unwrap(err) {
+	for _, below := range errcodec.Unwrap(err) {
 		switch bv, d := judge(below, depth-1); {
 		case bv == never:
 			return never, 0

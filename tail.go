@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/errcodec"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -143,7 +144,7 @@ func (t *tailCall) misused(how string) dispatch.Result {
 // foreignTail returns a failure if err contains a tail call of another attempt, and nil
 // otherwise.
 func foreignTail(err error) *engine.Failure {
-	t := findTail(err, maxCauses)
+	t := findTail(err, errcodec.MaxCauses)
 	if t == nil {
 		return nil
 	}
@@ -156,7 +157,7 @@ func findTail(err error, depth int) *tailCall {
 	if t, ok := err.(*tailCall); ok || depth == 0 { //nolint:errorlint // one level at a time is the point
 		return t
 	}
-	for _, below := range unwrap(err) {
+	for _, below := range errcodec.Unwrap(err) {
 		if t := findTail(below, depth-1); t != nil {
 			return t
 		}

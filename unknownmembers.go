@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/scan"
 )
 
 // A recorded value may have members that its type lacks: those of a newer release that was rolled back
@@ -14,8 +15,8 @@ import (
 
 // noteUnknownMembers notes and logs, once for each cell, that v lacks a member of the recorded value
 // from which it was decoded.
-func noteUnknownMembers[T any](i *instance, s *cellSpec, rec []byte, v *T) {
-	if !s.members || len(rec) == 0 {
+func noteUnknownMembers[T any](i *instance, s *scan.Cell, rec []byte, v *T) {
+	if !s.Members || len(rec) == 0 {
 		return
 	}
 	if _, known := i.t.orphans.Load(s); known {
@@ -27,22 +28,22 @@ func noteUnknownMembers[T any](i *instance, s *cellSpec, rec []byte, v *T) {
 	if err := decodeStrictly(i.t.codec, rec, reflect.TypeFor[T]()); err != nil {
 		i.t.orphans.Store(s, true)
 		i.t.app.cfg.Logger.Warn("a recorded value has a member that its type lacks. Writes keep the member, unless PAWL_CHECK_IGNORE names the cell",
-			"type", i.t.rt.Name, "key", s.name, "first_seen_at", i.id, "error", err)
+			"type", i.t.rt.Name, "key", s.Name, "first_seen_at", i.id, "error", err)
 	}
 }
 
 // keepsUnknownMembers reports whether a write of a cell has to look for members that its type lacks.
-func (t *actorType) keepsUnknownMembers(s *cellSpec) bool {
-	if !s.members {
+func (t *actorType) keepsUnknownMembers(s *scan.Cell) bool {
+	if !s.Members {
 		return false
 	}
 	_, seen := t.orphans.Load(s)
-	return seen && !slices.Contains(changedOnPurpose(), t.rt.Name+"."+s.name)
+	return seen && !slices.Contains(changedOnPurpose(), t.rt.Name+"."+s.Name)
 }
 
 // withUnknownMembers returns next, the encoding of a T that replaces rec, with the members of rec that
 // T lacks. It returns ErrBadState, which parks the invocation, if their place is unknown.
-func withUnknownMembers[T any](t *actorType, s *cellSpec, rec, next []byte) ([]byte, error) {
+func withUnknownMembers[T any](t *actorType, s *scan.Cell, rec, next []byte) ([]byte, error) {
 	known := recoded[T](t.codec, rec)
 	if known == nil || decodeStrictly(t.codec, rec, reflect.TypeFor[T]()) == nil {
 		return next, nil
@@ -50,7 +51,7 @@ func withUnknownMembers[T any](t *actorType, s *cellSpec, rec, next []byte) ([]b
 	kept, err := exactjson.Keep(rec, known, next)
 	if err != nil {
 		return nil, &Error{Code: ErrBadState, Err: fmt.Errorf("%v has a recorded member that its type lacks, and %w: "+
-			"restore the field, or set PAWL_CHECK_IGNORE=%s.%s to drop the member", s, err, t.rt.Name, s.name)}
+			"restore the field, or set PAWL_CHECK_IGNORE=%s.%s to drop the member", s, err, t.rt.Name, s.Name)}
 	}
 	if !bytes.Equal(recoded[T](t.codec, kept), recoded[T](t.codec, next)) { // the type's own decoder reads such a member
 		return next, nil
@@ -66,17 +67,4 @@ func recoded[T any](c Codec, b []byte) []byte {
 	}
 	b, _ = encode(c, v)
 	return b
-}
-
-// hasMembers reports whether the values of a type can contain structs.
-func hasMembers(t reflect.Type) bool {
-	for range 8 { // a type such as []T may contain itself
-		switch t.Kind() {
-		case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-			t = t.Elem()
-		default:
-			return t.Kind() == reflect.Struct && t.PkgPath() != "time"
-		}
-	}
-	return true
 }

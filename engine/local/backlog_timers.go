@@ -37,10 +37,7 @@ func (e *Engine) startPager() {
 	}
 	f.Pages.Limit, _ = e.inMemory()
 	f.Pages.Wake = func() {
-		select {
-		case p.wake <- struct{}{}:
-		default:
-		}
+		signal(p.wake)
 	}
 	e.owned.Go(e.keepPaging)
 }

@@ -54,12 +54,7 @@ func (v *saver) exclude() (end func()) {
 	return func() { <-v.busy }
 }
 
-func (v *saver) due() {
-	select {
-	case v.wake <- struct{}{}:
-	default:
-	}
-}
+func (v *saver) due() { signal(v.wake) }
 
 // keepSaving makes checkpoints until the engine is closed.
 func (e *Engine) keepSaving() {

@@ -23,13 +23,16 @@ const (
 	firePause    = 5 * time.Millisecond
 )
 
-// wakeClock makes the clock check for due work.
-func (e *Engine) wakeClock() {
+// signal wakes the goroutine that receives from c, a channel of size 1.
+func signal(c chan<- struct{}) {
 	select {
-	case e.alarm <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }
+
+// wakeClock makes the clock check for due work.
+func (e *Engine) wakeClock() { signal(e.alarm) }
 
 // keepTime does the due work until the engine is closed. It sleeps until the next thing is
 // due; of a wall clock that may be set no longer than lookEvery.

@@ -43,6 +43,8 @@
 //	internal/flow     the rules: the effect of each record, placement and deliveries; no goroutine and no I/O
 //	internal/ledger   the work that waits outside of memory: questions, offers, joins, failed tells, the backlog
 //	internal/views    lists, events, histories and stories, on interfaces that only read
+//	internal/agenda   the order in which the sweep does the work that is due
+//	internal/export   the records of a backup
 //	internal/store    the files of checkpoints and indexes
 //	internal/divide   the restore of a copy into shards
 //	internal/parcels  which records the components of a shard may learn of

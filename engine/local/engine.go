@@ -13,6 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/agenda"
 	"github.com/pawl-go/pawl/engine/local/internal/board"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
@@ -134,7 +135,9 @@ type Engine struct {
 	// batchCounts remembers the batches that are not complete. Only the sweep uses it.
 	batchCounts batchCounts
 	// agenda is the progress of the sweep among the entries that are due.
-	agenda agenda
+	agenda agenda.Agenda
+	// ownChores is the number of the first chore that is certainly of this process. It is nil before the first sweep.
+	ownChores *uint64
 	// offerBytes counts the bytes of the unused offers. Only the sweep changes it.
 	offerBytes offerBytes
 

@@ -114,9 +114,4 @@ func (e *Engine) loadErased() error {
 }
 
 // wakeEraser tells keepErasing of new marks.
-func (e *Engine) wakeEraser() {
-	select {
-	case e.erasing <- struct{}{}:
-	default:
-	}
-}
+func (e *Engine) wakeEraser() { signal(e.erasing) }

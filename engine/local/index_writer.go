@@ -33,12 +33,7 @@ type indexer struct {
 	taken []store.TakenNotes // not written yet, the oldest first
 }
 
-func (r *indexer) due() {
-	select {
-	case r.wake <- struct{}{}:
-	default:
-	}
-}
+func (r *indexer) due() { signal(r.wake) }
 
 // keepIndexing updates and builds the indexes until the engine is closed.
 func (e *Engine) keepIndexing() {

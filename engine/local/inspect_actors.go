@@ -253,3 +253,55 @@ func (e *Engine) indexedCells(typ string, ids [][]byte) ([][]report.Indexed, err
 	}
 	return all, nil
 }
+
+// These methods implement views.Data.
+
+func (s source) Cells(a engine.Actor) ([]engine.Cell, error) { return s.e.load(a) }
+func (s source) MapNames(a engine.Actor) ([]string, error)   { return s.e.mapNames(a) }
+
+func (s source) ActorsFrom(typ, from string, limit int) ([]string, error) {
+	return s.e.actorsFrom(typ, from, limit)
+}
+
+func (s source) Entries(a engine.Actor, name, from string, limit int) ([]engine.Cell, error) {
+	return s.e.scan(a, name, from, limit)
+}
+
+func (s source) EachStored(ctx context.Context, visit func(row []byte) error) error {
+	return forEach(s.e.ledger.Rows(ctx), visit)
+}
+
+func (s source) EachInMemory(visit func(*engine.Request, []*engine.Request)) {
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	for p := range s.e.requests {
+		r, undos := p.Request, p.Undos()
+		s.e.mu.Unlock()
+		visit(r, undos)
+		s.e.mu.Lock()
+	}
+}
+
+func (s source) EachReminder(typ string, visit func(*engine.Reminder)) error {
+	for it, err := range s.e.storedReminders(engine.Actor{Type: typ}) {
+		if err != nil {
+			return err
+		}
+		visit(&it.Reminder.Reminder)
+	}
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	for a, byName := range s.e.mu.flow.Reminders.ByActor {
+		s.e.shareMutex()
+		if a.Type != typ {
+			continue
+		}
+		for _, r := range byName {
+			now := r.Reminder
+			s.e.mu.Unlock()
+			visit(&now)
+			s.e.mu.Lock()
+		}
+	}
+	return nil
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
@@ -72,7 +73,7 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 	case engine.SubjectSaved:
 		return e.savedRun(q.Invocation)
 	case engine.SubjectUses:
-		return e.uses(ctx, q.Query.Type)
+		return views.Uses(ctx, source{operator{e: e}}, q.Query.Type)
 	case engine.SubjectMembers:
 		e.mu.Lock()
 		defer e.mu.Unlock()

@@ -388,7 +388,7 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 // pausedActors lists the actors that an operator has paused.
 func (e *Engine) pausedActors() []engine.Actor {
 	list := slices.Concat(e.collectPaused()...)
-	slices.SortFunc(list, compareActors)
+	slices.SortFunc(list, flow.CompareActors)
 	return list
 }
 
@@ -400,10 +400,6 @@ func (e *Engine) collectPaused() (list flow.Batches[engine.Actor]) {
 		e.shareMutex()
 	}
 	return list
-}
-
-func compareActors(x, y engine.Actor) int {
-	return cmp.Or(cmp.Compare(x.Type, y.Type), cmp.Compare(x.ID, y.ID))
 }
 
 // commitIndex is the newest record that counts.

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/agenda"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
@@ -22,10 +23,10 @@ type readAhead struct {
 	readers atomic.Int32
 
 	// Only the sweep uses these.
-	misses uint64                 // is Disk.Misses at the last item
-	need   uint64                 // see needPerMiss
-	chores uint64                 // the chores with lower numbers were read for
-	due    map[lane]ledger.DueKey // the last entry of each lane that was read for
+	misses uint64                        // is Disk.Misses at the last item
+	need   uint64                        // see needPerMiss
+	chores uint64                        // the chores with lower numbers were read for
+	due    map[agenda.Lane]ledger.DueKey // the last entry of each lane that was read for
 }
 
 // readEach calls read for the items in other goroutines, and does not wait. It does nothing while too many read.

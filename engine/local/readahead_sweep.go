@@ -2,6 +2,7 @@ package local
 
 import (
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/agenda"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
@@ -91,20 +92,20 @@ func (e *Engine) readQuestion(id engine.ID) {
 
 // readForDue reads ahead for the due entries that follow an entry in its lane, as many as one turn does.
 func (e *Engine) readForDue(first *ledger.DueEntry) {
-	l := laneOf(first)
+	l := agenda.LaneOf(first)
 	if !e.sweepReadsAhead() || first.Key <= e.ahead.due[l] {
 		return
 	}
 	if e.ahead.due == nil {
-		e.ahead.due = map[lane]ledger.DueKey{}
+		e.ahead.due = map[agenda.Lane]ledger.DueKey{}
 	}
 	var later []*ledger.DueEntry
-	now, left := e.set.Now(), 4*turnShare // entries of all lanes
+	now, left := e.set.Now(), 4*agenda.TurnShare // entries of all lanes
 	for due, err := range e.ledger.DueFrom(first.Key) {
-		if left--; err != nil || due.When.After(now) || len(later) == turnShare-1 || left == 0 {
+		if left--; err != nil || due.When.After(now) || len(later) == agenda.TurnShare-1 || left == 0 {
 			break
 		}
-		if e.ahead.due[l] = due.Key; due.Key != first.Key && laneOf(due) == l {
+		if e.ahead.due[l] = due.Key; due.Key != first.Key && agenda.LaneOf(due) == l {
 			later = append(later, due)
 		}
 	}

@@ -160,12 +160,7 @@ func (b *border) recorded(to, from uint16, at engine.Position) {
 	})
 }
 
-func (n *neighbor) nudge() {
-	select {
-	case n.wake <- struct{}{}:
-	default:
-	}
-}
+func (n *neighbor) nudge() { signal(n.wake) }
 
 // fault returns why the application has stopped, or nil. The border may be nil.
 func (b *border) fault() error {

@@ -50,10 +50,7 @@ func (e *Engine) holdDeliveries() {
 		if e.lease.Leased() {
 			return true
 		}
-		select {
-		case held <- struct{}{}:
-		default:
-		}
+		signal(held)
 		return false
 	}
 }

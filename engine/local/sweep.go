@@ -26,8 +26,8 @@ func (e *Engine) doChores() (err error) {
 	f.Nudged = nil
 	e.mu.Unlock()
 	s := sweeper{operator{e: e}}
-	if a := &e.agenda; !a.hasSwept {
-		a.hasSwept, a.ownFrom = true, end
+	if e.ownChores == nil {
+		e.ownChores = new(end)
 	}
 	if next < end {
 		err = e.countOffers(next)

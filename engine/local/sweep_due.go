@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/agenda"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -44,20 +45,20 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	if f.Sweeping || e.mu.closing {
 		return never, nil
 	}
-	wait, delay := a.untilNextTurn(f, now), e.set.disk.SweepDelay
+	wait, delay := a.UntilNextTurn(f, now), e.set.disk.SweepDelay
 	if wait == 0 {
 		delay = 0
 	}
 	if next := due.NextPass(); next > record.Nanos(now) {
 		wait = min(wait, time.Duration(next-record.Nanos(now)))
-	} else if next != 0 && a.passAt == "" {
-		a.passAt, a.passUntil, wait = due.BeginPass(), now, 0
+	} else if next != 0 && a.BeginPass(due, now) {
+		wait = 0
 	}
 	if wait > 0 && !f.HasChores() {
 		return wait, nil
 	}
 	first, end := f.Ledger.Chores.Range()
-	share := max(min(turnShare, f.Pages.Limit), int(end-first)) // so that many chores do not starve the lanes
+	share := max(min(agenda.TurnShare, f.Pages.Limit), int(end-first)) // so that many chores do not starve the lanes
 	f.Sweeping = true
 	e.owned.Go(func() { e.sweep(delay, share) })
 	return never, nil
@@ -79,7 +80,7 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 		err = sweeper{operator{e: e}}.requeueChores()
 	}
 	if err == nil {
-		err = sweeper{operator{e: e}}.takeTurn(share)
+		err = e.agenda.TakeTurn(dueSweep{e}, share)
 	}
 	if err != nil {
 		select {
@@ -90,8 +91,8 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.mu.flow.Sweeping, e.mu.flow.Intake.OldestHeld = false, e.agenda.firstHeld()
-	e.mu.flow.Ledger.Due.SetSkipped(e.agenda.firstSkipped())
+	e.mu.flow.Sweeping = false
+	e.agenda.NoteSkipped(e.mu.flow)
 	if e.mu.swept != nil {
 		close(e.mu.swept)
 		e.mu.swept = nil
@@ -99,8 +100,17 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 	e.wakeClock()
 }
 
-// doDue does the work of an entry whose time has come.
-func (s sweeper) doDue(due *ledger.DueEntry) error {
+// dueSweep implements agenda.Sweep.
+type dueSweep struct{ e *Engine }
+
+func (d dueSweep) Lock()                 { d.e.mu.Lock() }
+func (d dueSweep) Unlock()               { d.e.mu.Unlock() }
+func (d dueSweep) Flow() *flow.Flow      { return d.e.mu.flow }
+func (d dueSweep) Ledger() ledger.Reader { return d.e.ledger }
+
+// Do does the work of an entry whose time has come.
+func (d dueSweep) Do(due *ledger.DueEntry) error {
+	s := sweeper{operator{e: d.e}}
 	s.e.readForDue(due)
 	switch due.Kind {
 	case ledger.QuestionExpires:

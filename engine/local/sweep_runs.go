@@ -34,7 +34,7 @@ func (s sweeper) ifRunIsOver(c *ledger.Chore, last *ledger.Changes, do func(*flo
 
 // followRun does the chore RunIsOver, which has the number n.
 func (s sweeper) followRun(c *ledger.Chore, n uint64, last *ledger.Changes) error {
-	if n < s.e.agenda.ownFrom { // each process counts the moves in its own way
+	if n < *s.e.ownChores { // each process counts the moves in its own way
 		last.LookAfterRun(c.Slot.Actor, s.movesOf(c.Slot.Actor))
 		return nil
 	}

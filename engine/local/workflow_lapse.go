@@ -10,8 +10,8 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// readRemains returns the entry of an ended run as it is at the return, or nil after a purge. It also returns the results of keepForStarters,
-// as they are then. mu is held, and released meanwhile.
+// readRemains reads the entry of an ended run, which is nil after a purge, and calls keepForStarters. It repeats both if the run
+// changes meanwhile, so the results are current at the return. mu is held, and released meanwhile.
 func (e *Engine) readRemains(due *ledger.DueEntry) (ended *ledger.EndedRun, awaited bool, x *ledger.Changes, err error) {
 	stored := &e.mu.flow.Ledger.Stored
 	for outdated := true; outdated && err == nil; {
@@ -28,10 +28,10 @@ func (e *Engine) readRemains(due *ledger.DueEntry) (ended *ledger.EndedRun, awai
 	return ended, awaited, x, err
 }
 
-// lapseRun frees the id of an ended run whose time is over, and removes all that the run has left but the count of its
-// generations, and the result that its starters may still ask for. After a purge the id may belong to a later run.
+// lapseRun frees the id of an ended run after its Keep. It deletes the run's steps and result, and keeps the counter that its next
+// idempotency keys need. The result stays too while a run that has started this run is open. After a purge the id may belong to a later run.
 func (s sweeper) lapseRun(due *ledger.DueEntry) error {
-	if err := s.e.doChores(); err != nil { // they report the offers of the run, which a later run must not get
+	if err := s.e.doChores(); err != nil { // the chores report the unused events of this run, which a later run must not get
 		return err
 	}
 	if postponed, err := s.postponeLapse(due); postponed || err != nil {
@@ -57,7 +57,7 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	return err
 }
 
-// postponeLapse reports whether a run keeps its id for now. If so, it replaces the entry of the lapse by a chore RunIsOver.
+// postponeLapse reports whether a run has to keep its id beyond its Keep. If so, the chore RunIsOver frees the id later.
 func (s sweeper) postponeLapse(due *ledger.DueEntry) (bool, error) {
 	ended, err := s.e.ledger.EndedRun(due.ID)
 	if ended == nil || !ended.Lapses().Equal(due.When) || !s.e.mayWrite(record.OpLives) {
@@ -72,11 +72,11 @@ func (s sweeper) postponeLapse(due *ledger.DueEntry) (bool, error) {
 	return true, s.book(x)
 }
 
-// startersAgain is the time between two looks at the starters of a run that has lapsed.
+// startersAgain is the time between two checks of whether the result of a deleted run is still needed.
 const startersAgain = 24 * time.Hour
 
-// keepForStarters reports whether a starter of a run is still open, and adds the changes that follow from that. mu is held, and
-// released meanwhile.
+// keepForStarters reports whether a run that has started this run is still open, and so may ask for the result. If so, it plans
+// the next check. Otherwise it deletes the result. mu is held, and released meanwhile.
 func (e *Engine) keepForStarters(x *ledger.Changes, due *ledger.DueEntry) (awaited bool, _ error) {
 	var starters []ledger.Starter
 	err := e.unlocked(func() error {
@@ -96,7 +96,7 @@ func (e *Engine) keepForStarters(x *ledger.Changes, due *ledger.DueEntry) (await
 		if err != nil {
 			return false, err
 		}
-		if awaited = p != nil && p.Request.Step == s.Step || p == nil && e.isOpenElsewhere(s); awaited { // the next look finds the others
+		if awaited = p != nil && p.Request.Step == s.Step || p == nil && e.isOpenElsewhere(s); awaited { // the next check examines the other starters
 			x.LookAtStarters(e.set.Now().Truncate(startersAgain).Add(startersAgain), due.ID)
 			return true, nil
 		}
@@ -106,7 +106,7 @@ func (e *Engine) keepForStarters(x *ledger.Changes, due *ledger.DueEntry) (await
 	return false, nil
 }
 
-// SkipFirstEra gives the new runs of a workflow the generations that they have in data of format 43. Tests use it.
+// SkipFirstEra makes the new runs of a workflow derive their idempotency keys as format 43 does. Tests use it.
 func (e *Engine) SkipFirstEra(workflow string) error {
 	_, err := operator{e: e}.locked(func(f *flow.Flow) (engine.Position, error) {
 		return e.recordBooked(f.Ledger.Eras.SkipFirst(workflow))

@@ -29,10 +29,7 @@ import (
 
 // SocketName is the name of the socket for components in a data directory that
 // is served.
-const SocketName = "engine.sock"
-
-// httpSocketName is the socket of the HTTP API in the same directory. Either socket names the server.
-const httpSocketName = "pawl.sock"
+const SocketName = socket.EngineName
 
 // defaultRejoin is for how long a component tries to join again when its server
 // went away.
@@ -258,8 +255,8 @@ func (c *Client) dialAddress(ctx context.Context) (net.Conn, error) {
 		path := c.addr
 		if fi, err := os.Stat(path); err == nil && fi.IsDir() { // it may be made while we wait
 			path = filepath.Join(path, SocketName)
-		} else if filepath.Base(path) == httpSocketName {
-			path = filepath.Join(filepath.Dir(path), SocketName)
+		} else {
+			path, _ = socket.Beside(path, SocketName)
 		}
 		return socket.Dial(ctx, path)
 	}

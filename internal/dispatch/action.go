@@ -38,7 +38,7 @@ type Action struct {
 	named      int            // those of them after which the provider has named the wait
 	unexpected int            // those of them that Unexpected has taken
 	doubt      bool           // an earlier try may have happened
-	shielded   bool           // see cleanup.go
+	shielded   bool           // see workflow_cleanup.go
 	acting     bool           // it counts in progress.acting
 	ended      bool           // it has a value or a refusal
 	permit     *engine.Permit // that each try needs; nil without a limit

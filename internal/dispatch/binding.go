@@ -28,7 +28,7 @@ type Config struct {
 	// Sleepers is the number of actions that wait in memory before the methods that may rest do so (rest.go);
 	// default 1,000. If it is negative, as in tests, every method rests at every wait.
 	Sleepers int
-	// Linger is the longest wait for which the run of a workflow stays in memory (suspend.go); default 2 min.
+	// Linger is the longest wait for which the run of a workflow stays in memory (workflow_suspend.go); default 2 min.
 	Linger time.Duration
 	// Groups keeps each tree of invocations in its group, also if the engine has no shards.
 	Groups bool

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -36,7 +37,7 @@ type Component struct {
 	trace    trace.Recorder   // the engine's; nil: off
 	joined   chan struct{}    // closed when session is set
 
-	rehearsal *rehearsal // nil unless the component is that of a Rehearser
+	rehearsal *rehearsal.Pass // nil unless the component is that of a Rehearser
 
 	warnedOfMax atomic.Bool   // see backoffWait
 	ended       chan struct{} // closed when the component leaves or is fenced

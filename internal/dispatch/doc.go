@@ -20,16 +20,19 @@
 //
 // # Workflows
 //
-// A Run drives package replay, which has the rules.
+// The files workflow*.go drive the run of a workflow with package replay, which has the rules. A reader of the actors can skip them:
+// Attempt.run is nil for the method of an actor, and the other files then call only those methods of Run that do nothing for nil.
 //
-//	workflow.go, runstart.go     the steps of a run, its end, and its start
-//	handover.go, branches.go     the code gets one end at a time
-//	notes.go, runcalls.go        tells; calls and reads
-//	await.go, awaitfirst.go      sleeps and questions; delegations.go has the delegates
-//	proof.go, judgement.go       a new step before the frontier waits for a rehearsal (rehearser.go)
-//	survey.go                    all differences of a replay, and the plan of --accept
-//	adoption.go, formernames.go  a release corrects an undo, or renames a step
-//	suspend.go                   when a run goes to disk
+//	workflow.go, _start       the steps of a run, its end, and its start
+//	_handover, _branches      the code gets one result at a time
+//	_notes, _calls            tells; calls and reads
+//	_await, _delegations      sleeps and questions; delegates
+//	_proof, _survey           a new step before the frontier waits for package rehearsal, whose seam is in _rehearsed
+//	_adoption, _formernames   a release corrects an undo, or renames a step
+//	_suspend                  when a run goes to disk
+//
+// These files are no package of their own, because a step of a run is an Action, a Wait or a Question. In one hold of Component.mu
+// such a step changes its own state, the history of the attempt and the replay.
 //
 // # The actor lock, turns and goroutines
 //
@@ -45,8 +48,8 @@
 //
 // # Locks
 //
-// Component.mu guards the table, the mailboxes and the waits. It is held for
-// short, never across a call of the session, the binding or a channel; but outcomes are
+// Component.mu guards the table, the mailboxes, the waits and the runs. It is held
+// briefly, never across a call of the session, the binding or a channel; but outcomes are
 // posted with it (engine.Poster), which does not block. An engine
 // may hold its own locks when it calls the handler, so the order is: the
 // engine's locks, then Component.mu.

@@ -49,7 +49,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 		end = ending{how: rests}
 	}
 	if c.rehearsal != nil {
-		return c.rehearsal.finish(attempt, end)
+		return c.finishRehearsed(attempt, end)
 	}
 	overruling, err := attempt.join()
 	attempt.run.prove()

@@ -77,8 +77,12 @@ func (attempt *Attempt) checkDelegate(name string, call *Call) error {
 	switch {
 	case name == "" || !utf8.ValidString(name):
 		return attempt.errorf(engine.ErrBadMethod, "a delegate needs a name in UTF-8, such as the id of its item, and has %q", name)
-	case call.Key != "" || call.Once != "" || call.AtOnce || call.Immediately:
-		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts with the outcome, exactly once: it takes no key and no name of a call made once", name)
+	case call.Key != "":
+		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts exactly once by itself: leave out the option Key", name)
+	case call.Once != "":
+		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts exactly once by itself: leave out the option Once", name)
+	case call.AtOnce || call.Immediately:
+		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts with the outcome: leave out the option Immediately", name)
 	}
 	for above := attempt.req.Caller; above != nil; above = above.Caller {
 		if above.Actor == call.To {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
@@ -38,10 +39,10 @@ func (c *Component) adviseEdition(t *Type) {
 }
 
 // warnOfSkippedEffect warns if a run that is not checked makes a new step, although its code leaves out a recorded effect.
-func (r *Run) warnOfSkippedEffect(j *judgement) {
-	if req := r.attempt.req; j.Kind == Differs && j.doubt == "" && len(j.admitted) > 0 && !r.Checked() {
+func (r *Run) warnOfSkippedEffect(j *rehearsal.Judgement) {
+	if req := r.attempt.req; j.Kind == rehearsal.Differs && j.Doubt == "" && len(j.Admitted) > 0 && !r.Checked() {
 		r.c.log.Warn("a run makes a new step although its replay differs, so a renamed step happens twice. Edition 2 parks such a run",
-			"actor", req.Actor, "invocation", req.ID, "new_step", j.admitted[0].name, "difference", j.Detail)
+			"actor", req.Actor, "invocation", req.ID, "new_step", j.Admitted[0].Name, "difference", j.Detail)
 	}
 }
 

@@ -99,7 +99,7 @@ func (attempt *Attempt) quiet() bool {
 	return attempt.out.Load() == 0 && !attempt.waiting && attempt.progress.Load().asking == 0
 }
 
-// mayRest reports whether the attempt of a method may leave memory now. A run decides that later (suspend.go).
+// mayRest reports whether the attempt of a method may leave memory now. A run decides that later (workflow_suspend.go).
 func (attempt *Attempt) mayRest() bool {
 	c, g := attempt.c, attempt.progress.Load()
 	if attempt.run != nil || c.mu.sleepers <= c.cfg.Sleepers || attempt.repeats.Load() || g.unfinished || g.stays || attempt.e.under != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -32,15 +33,15 @@ type Run struct {
 	lanes     map[string]*agentLanes // by the name of the adapter
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
-	hasRecord    bool               // an earlier attempt has left a trail
-	unproven     bool               // the attempt has ended at a new step: see proof.go
-	unprovenStep string             // the name of that step
-	keptDoubt    *keptDoubt         // or at this patch or step: see keptsteps.go
-	differsAt    *string            // the step at which the replay differs, or nil
-	conflict     *replay.Conflict   // nil unless one is the reason
-	plan         *engine.AcceptPlan // see survey.go
-	asksOperator bool               // the run is parked for a decision that no other release would make
-	defaults     []byte             // see Describe
+	hasRecord    bool                 // an earlier attempt has left a trail
+	unproven     bool                 // the attempt has ended at a new step: see workflow_proof.go
+	unprovenStep string               // the name of that step
+	keptDoubt    *rehearsal.KeptDoubt // or at this patch or step: see rehearsal.KeptDoubt
+	differsAt    *string              // the step at which the replay differs, or nil
+	conflict     *replay.Conflict     // nil unless one is the reason
+	plan         *engine.AcceptPlan   // see workflow_survey.go
+	asksOperator bool                 // the run is parked for a decision that no other release would make
+	defaults     []byte               // see Describe
 
 	adoptions
 	waivers
@@ -96,7 +97,9 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	if r.hasRecord {
 		r.replay.NoteUnbegun(r.isRecorded)
 	}
-	c.rehearsal.begin(r)
+	if c.rehearsal != nil {
+		c.rehearsal.Begin(rehearsedRun{r}, r.replay, r.inherited != nil)
+	}
 	r.loadLabels()
 	r.loadWaivers()
 	r.prepareToGoBack()
@@ -179,13 +182,13 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 		return nil, attempt.Check()
 	case errors.Is(err, replay.ErrMayReplace):
 		step := replay.Step{Kind: kind, Name: r.recordedName(kind, name)}
-		r.unproven, r.keptDoubt, err = true, &keptDoubt{step: newStep{kind, step.CommonName()}}, replay.ErrAgain
+		r.unproven, r.keptDoubt, err = true, &rehearsal.KeptDoubt{Step: rehearsal.Step{Kind: kind, Name: step.CommonName()}}, replay.ErrAgain
 	case errors.Is(err, replay.ErrUnproven):
 		r.unproven, r.unprovenStep, err = true, name, replay.ErrAgain
 	case err == nil:
 		r.replay.BeginsAt(s, time.Now)
 		r.noteFormerName(s)
-		r.c.rehearsal.meet(r, s, kind)
+		r.c.rehearsal.Meet(s, kind)
 		r.advance()
 		return s, nil
 	case errors.Is(err, replay.ErrAmbiguous):
@@ -237,7 +240,7 @@ func withUndo(in replay.Input, undo *Call) replay.Input {
 func (r *Run) halt(why error) {
 	var f *engine.Failure
 	if !errors.Is(why, replay.ErrAgain) && !r.attempt.over.Load() {
-		r.c.rehearsal.halts(why)
+		r.c.rehearsal.Halts(why)
 		r.noteDifference(why)
 		f = engine.Fail(engine.ErrBadState, why.Error())
 		if c, ok := errors.AsType[*replay.CleanedUp](why); ok {
@@ -283,9 +286,9 @@ func (r *Run) conclude(end ending) {
 	r.c.mu.Lock()
 	g := r.attempt.progress.Load()
 	if s := r.replay.Unreached(); end.Failure != nil && (s != nil || r.inherits()) {
-		g.fault = cmp.Or(g.fault, failedBefore(s, end.Failure))
+		g.fault = cmp.Or(g.fault, replay.FailedBefore(s, end.Failure))
 	} else if s := r.skippedWait(end); s != nil {
-		g.fault, r.differsAt = failedBefore(s, end.Failure), new(s.CommonName())
+		g.fault, r.differsAt = replay.FailedBefore(s, end.Failure), new(s.CommonName())
 	} else if err := r.replay.Finish(); err != nil {
 		r.noteDifference(err)
 		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, err.Error()))
@@ -301,18 +304,6 @@ func (r *Run) skippedWait(end ending) *replay.Step {
 		return nil
 	}
 	return r.replay.UnreachedWait()
-}
-
-// failedBefore returns the reason to park a run whose code has failed before a recorded step, which is nil in a run of format 42.
-func failedBefore(s *replay.Step, cause *engine.Failure) *engine.Failure {
-	step := "its last recorded step"
-	if s != nil {
-		step = s.String()
-	}
-	f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay has failed before %s, which an earlier attempt has reached: %s. "+
-		"Correct the code and resume the run, or skip the run to send its undos", step, cause.Text()))
-	f.Causes = []*engine.Failure{cause}
-	return f
 }
 
 // parksFor reports whether the error with which a run ends is a bug, and no decision of its code. The run may be nil.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 )
 
 // atOnce is the number of runs that a rehearsal has in memory.
@@ -34,7 +34,7 @@ func ParseSample(text string) (int, error) {
 
 // Release is code whose workflows are rehearsed.
 type Release struct {
-	Code *dispatch.Rehearser
+	Code *rehearsal.Rehearser
 	// Sample bounds the open runs of each workflow that are replayed, and likewise the parked ones; 0 for all.
 	Sample int
 	// Ignore lists the workflows ("order") that are left out, and the steps ("order.audit") that are no misfits.
@@ -59,7 +59,7 @@ func (r *Release) RehearseFile(ctx context.Context, file []byte) (*Rehearsal, er
 // Rehearse replays the open and parked runs of an engine, which it only reads.
 func (r *Release) Rehearse(ctx context.Context, op engine.Operator) (*Rehearsal, error) {
 	var t tally
-	for _, workflow := range r.Code.Workflows() {
+	for _, workflow := range r.Code.Workflows {
 		if slices.Contains(r.Ignore, workflow) {
 			continue
 		}
@@ -132,7 +132,7 @@ func (r *Release) replayAll(ctx context.Context, op engine.Operator, ids []engin
 				} else if !errors.Is(err, engine.ErrNotFound) { // else the run has ended meanwhile
 					fail(err)
 				}
-				if forecast.Kind == dispatch.Stalls {
+				if forecast.Kind == rehearsal.Stalls {
 					stalls++
 				}
 			}
@@ -143,7 +143,7 @@ func (r *Release) replayAll(ctx context.Context, op engine.Operator, ids []engin
 	return context.Cause(ctx)
 }
 
-func (r *Release) replay(ctx context.Context, op engine.Operator, id engine.ID) (saved *engine.SavedRun, f dispatch.Forecast, err error) {
+func (r *Release) replay(ctx context.Context, op engine.Operator, id engine.ID) (saved *engine.SavedRun, f rehearsal.Forecast, err error) {
 	b, err := op.Report(ctx, engine.Inquiry{Subject: engine.SubjectSaved, Invocation: id})
 	if err == nil {
 		saved, err = engine.ParseSavedRun(b)

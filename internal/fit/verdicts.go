@@ -9,8 +9,9 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/rehearsal"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Rehearsal is the result of a rehearsal. pawl.Rehearsal describes the fields.
@@ -44,7 +45,7 @@ type tally struct {
 // mostNamed bounds the verdicts of a workflow in a summary, and the misfits.
 const mostNamed = 20
 
-func (t *tally) add(run *engine.SavedRun, f dispatch.Forecast) {
+func (t *tally) add(run *engine.SavedRun, f rehearsal.Forecast) {
 	if t.verdicts == nil {
 		t.verdicts = map[string]*Verdict{}
 	}
@@ -106,19 +107,19 @@ func (v *Verdict) unnamed(ignore []string) []string {
 		return nil
 	}
 	steps := slices.Clone(v.Added)
-	if verbs[dispatch.ForecastKind(v.Forecast)] != "" && !slices.Contains(v.Added, v.Step) {
+	if verbs[rehearsal.ForecastKind(v.Forecast)] != "" && !slices.Contains(v.Added, v.Step) {
 		steps = append(steps, v.Step)
 	}
 	return slices.DeleteFunc(steps, func(step string) bool { return isIgnored(v.Workflow, step, ignore) })
 }
 
 // verbs has the kinds of forecasts with which a run does not simply go on.
-var verbs = map[dispatch.ForecastKind]string{
-	dispatch.Differs: "would go on with a difference",
-	dispatch.Parks:   "would park",
-	dispatch.Fails:   "would fail",
-	dispatch.Stalls:  "would stall",
-	dispatch.Unknown: "cannot be followed",
+var verbs = map[rehearsal.ForecastKind]string{
+	rehearsal.Differs: "would go on with a difference",
+	rehearsal.Parks:   "would park",
+	rehearsal.Fails:   "would fail",
+	rehearsal.Stalls:  "would stall",
+	rehearsal.Unknown: "cannot be followed",
 }
 
 // clause returns `12 would park at "charge": the input differs`.
@@ -129,7 +130,7 @@ func (v *Verdict) clause() string {
 	} else if len(v.Added) > 1 {
 		parts = append(parts, "would run the new steps "+quoted(v.Added))
 	}
-	if verb := verbs[dispatch.ForecastKind(v.Forecast)]; verb != "" && v.Step != "" {
+	if verb := verbs[rehearsal.ForecastKind(v.Forecast)]; verb != "" && v.Step != "" {
 		parts = append(parts, fmt.Sprintf("%s at %q", verb, v.Step))
 	} else if verb != "" {
 		parts = append(parts, verb+" before the first step")
@@ -156,14 +157,14 @@ func (v *Verdict) misfit(names []string) string {
 	}
 	ignore := "pass " + quoted(names) + " to the check as a name to ignore"
 	advice := "If you mean that, " + ignore
-	if dispatch.ForecastKind(v.Forecast) == dispatch.Parks {
+	if rehearsal.ForecastKind(v.Forecast) == rehearsal.Parks {
 		advice = "Keep the old code for these runs under a patch. To deploy and let them park, " + ignore
 	}
-	if v.Reason == dispatch.ReasonError && v.Step != "" {
+	if v.Reason == rehearsal.ReasonError && v.Step != "" {
 		advice = "The error may lie in the code behind that step. " + advice
 	}
-	if v.Reason == dispatch.ReasonRenamed {
-		advice = "If the step is only renamed, declare its former name: " + dispatch.FormerNameOptions + ". " + advice
+	if v.Reason == rehearsal.ReasonRenamed {
+		advice = "If the step is only renamed, declare its former name: " + replay.FormerNameOptions + ". " + advice
 	}
 	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), human.Visible(example, ""), advice)
 }

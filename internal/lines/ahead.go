@@ -103,7 +103,7 @@ func (w *workflowRun) describeUpcoming(u dispatch.Upcoming, names map[engine.ID]
 			name = q.Name()
 		}
 		if f := u.Result.Failure; name != "" && (f == nil || !f.Is(engine.ErrCanceled)) { // a cancel is an error of the wait
-			m = &Message{Op: "wait", RareFields: RareFields{Name: id, Answers: describeAnswers([]engine.Answered{{Name: name, Outcome: *u.Result}})}}
+			m = &Message{Op: "wait", Body: Body{Name: id, Answers: describeAnswers([]engine.Answered{{Name: name, Outcome: *u.Result}})}}
 		}
 	}
 	return m
@@ -115,7 +115,7 @@ func (w *workflowRun) askIdle() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.mu.list == nil || a.mu.unsent != nil {
-		w.l.send(&Message{Op: "idle", Run: w.number, RareFields: RareFields{Ahead: a.mu.unsent}})
+		w.l.send(&Message{Op: "idle", Run: w.number, Body: Body{IdleOp: IdleOp{Ahead: a.mu.unsent}}})
 		a.mu.unsent = nil
 	}
 }

@@ -27,7 +27,7 @@ func (l *link) tryAnswer(ctx context.Context, _ *dispatch.Component, body []byte
 	number, verdict := l.numbers.Add(1), make(chan *Message, 1)
 	l.decodes.Store(number, verdict)
 	defer l.decodes.Delete(number)
-	l.send(&Message{Op: "decode", Run: number, Value: answer, RareFields: RareFields{Name: shape.Decoder}})
+	l.send(&Message{Op: "decode", Run: number, Value: answer, Body: Body{Name: shape.Decoder}})
 	select {
 	case m := <-verdict:
 		switch {

@@ -5,7 +5,8 @@
 // A connection is one life of a component: [Serve] joins the engine at the application's
 // hello, and the component fails if the connection ends without a leave.
 //
-//	message.go, conn.go   the messages, and reading and writing them; quick.go decodes the frequent ones
+//	message.go, ops.go    the messages, and the members of each op; quick.go decodes the frequent messages
+//	conn.go               reading and writing them
 //	link.go, hello.go     one connection, and the types that it hosts
 //	outside.go            requests from outside of methods
 //	instance.go, maps.go  an actor in the application's memory, and its unrecorded writes

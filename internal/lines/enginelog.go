@@ -64,7 +64,7 @@ func (h logRelay) Handle(ctx context.Context, r slog.Record) error {
 }
 
 func (h logRelay) message(r slog.Record) *Message {
-	m := &Message{Op: "log", RareFields: RareFields{Level: "warning", Text: r.Message}}
+	m := &Message{Op: "log", Body: Body{LogOp: LogOp{Level: "warning"}, Text: r.Message}}
 	if r.Level >= slog.LevelError {
 		m.Level = "error"
 	}

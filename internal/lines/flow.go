@@ -215,11 +215,11 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 		m.Error.Stack = "" // with a stack it would be a panic
 	case m.RolledBack: // a later attempt could not rebuild the exception from a record, so it runs the action again
 		a.RolledBack()
-		return &Message{Op: "done", N: m.N, RareFields: RareFields{Unknown: a.InDoubt()}}
+		return &Message{Op: "done", N: m.N, Body: Body{DoneOp: DoneOp{Unknown: a.InDoubt()}}}
 	case r.workflow != nil && (m.Error.Code == "" || m.Error.Pawl && m.Error.Code != string(engine.ErrEnded) && !engine.Code(m.Error.Code).Retryable()):
 		return endInDoubt(m, a.Action)
 	case m.Error.Code == "" || m.Error.Pawl:
-		return &Message{Op: "done", N: m.N, RareFields: RareFields{Unknown: true}}
+		return &Message{Op: "done", N: m.N, Body: Body{DoneOp: DoneOp{Unknown: true}}}
 	}
 	refusal := &engine.Outcome{Failure: m.Error.failure()}
 	err := a.End(refusal)

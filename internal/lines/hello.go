@@ -97,7 +97,7 @@ func (l *link) hello(m *Message) error {
 			return err
 		}
 	}
-	l.send(&Message{Op: "hello", RareFields: RareFields{V: Version, Can: Abilities}})
+	l.send(&Message{Op: "hello", Body: Body{HelloOp: HelloOp{V: Version, Can: Abilities}}})
 	return nil
 }
 

@@ -21,7 +21,7 @@ type instance struct {
 	number int64
 	top    atomic.Pointer[run] // the innermost run that has not ended
 
-	rehearsal *rehearsal // nil for an instance that is hosted
+	rehearsal *rehearsedCode // nil for an instance that is hosted
 
 	// The turn of the actor guards these.
 	state map[string]json.RawMessage // not sent yet

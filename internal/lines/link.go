@@ -93,7 +93,7 @@ func Serve(ctx context.Context, conn Conn, cfg Config) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, engine.ErrUnavailable) || l.ctx.Err() != nil {
 		err = nil // the application may connect again
 	} else {
-		l.send(&Message{Op: "bye", RareFields: RareFields{Error: Refusal(err)}})
+		l.send(&Message{Op: "bye", Body: Body{Error: Refusal(err)}})
 	}
 	l.end()
 	l.close(ctx.Err() == nil && len(l.hosted) > 0 && !l.left.Load())

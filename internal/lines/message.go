@@ -35,131 +35,7 @@ type Message struct {
 	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run, in Unix milliseconds
 	Replays bool   `json:"replays,omitempty"` // an earlier attempt has run the code that follows
 	Seed    string `json:"seed,omitempty"`    // of the run's random values
-	RareFields
-}
-
-// RareFields holds the fields that the messages of plain calls and actions leave empty, so that encoding skips them at once.
-type RareFields struct {
-	State  map[string]json.RawMessage `json:"state,omitzero"`
-	Set    map[string]json.RawMessage `json:"set,omitempty"`
-	Unset  []string                   `json:"unset,omitempty"`
-	Read   bool                       `json:"read,omitempty"`
-	Error  *Problem                   `json:"error,omitempty"`
-	Tail   *Target                    `json:"tail,omitempty"`
-	Retry  bool                       `json:"retry,omitempty"`
-	Name   string                     `json:"name,omitempty"`
-	Undo   *Undo                      `json:"undo,omitempty"`
-	Under  *Limit                     `json:"under,omitempty"`
-	Shape  json.RawMessage            `json:"shape,omitempty"`
-	Answer bool                       `json:"answer,omitempty"`
-	Labels map[string]string          `json:"labels,omitempty"`
-	Marks  map[string]string          `json:"marks,omitempty"` // only on the wire; see args.WithMarks
-
-	Unknown  bool `json:"unknown,omitempty"`  // the action whose error was reported may have happened
-	Happened bool `json:"happened,omitempty"` // the error is about the result of the action
-
-	Deferred bool `json:"deferred,omitempty"` // the run is that of a deferred method
-	Retrying bool `json:"retrying,omitempty"` // an action of the run may have to wait for its next try
-
-	Root string `json:"root,omitempty"` // of a run that a caller may repeat with the same keys
-
-	Owner       string `json:"owner,omitempty"`       // of the keys that the transactions of a run write
-	RolledBack  bool   `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
-	Prefix      string `json:"prefix,omitempty"`      // of those keys, in an exploration
-	Transaction bool   `json:"transaction,omitempty"` // the action commits its key
-	Committed   bool   `json:"committed,omitempty"`   // see dispatch.Undone
-	Since       string `json:"since,omitempty"`       // likewise
-
-	After   *Seconds  `json:"after,omitempty"`
-	At      time.Time `json:"at,omitzero"`
-	Every   Seconds   `json:"every,omitempty"`
-	Within  *Within   `json:"within,omitempty"`
-	Cron    string    `json:"cron,omitempty"`
-	Zone    string    `json:"zone,omitempty"`
-	Misfire string    `json:"misfire,omitempty"`
-
-	Invs   []string `json:"invs,omitempty"`
-	Reason string   `json:"reason,omitempty"`
-
-	Declared declaration `json:"declared,omitempty"`
-
-	Backoff   *Backoff          `json:"backoff,omitempty"`
-	Also      []Limit           `json:"also,omitempty"`     // the limits of an action besides Under
-	CleanUp   bool              `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
-	Stay      bool              `json:"stay,omitempty"`     // the method must not rest
-	Months    int               `json:"months,omitempty"`
-	Due       time.Time         `json:"due,omitzero"`
-	All       []json.RawMessage `json:"all,omitzero"`
-	Any       []json.RawMessage `json:"any,omitzero"`
-	Answers   []Answered        `json:"answers,omitzero"`
-	First     *int              `json:"first,omitempty"`   // the position of the answer to a wait for any
-	Suspended bool              `json:"rests,omitempty"`   // of a cancel: the workflow is suspended, and its run leaves memory
-	Of        int64             `json:"of,omitempty"`      // the request that is abandoned, or has taken an answer
-	Ahead     []json.RawMessage `json:"ahead,omitempty"`   // of an idle: see abilityAhead
-	Threads   bool              `json:"threads,omitempty"` // of an idle: the run has threads that Pawl has not started
-
-	Waived  []string `json:"waived,omitempty"`  // of a run: see abilityWaivers
-	Accepts bool     `json:"accepts,omitempty"` // likewise
-
-	Progress json.RawMessage `json:"progress,omitempty"` // of a run: see abilityUndoneProgress
-
-	UnlessEnded bool `json:"unless_ended,omitempty"` // of an offer: see engine.Offer
-
-	NextRun bool   `json:"next_run,omitempty"` // of an offer, like the next two: see abilityReplies
-	Reply   bool   `json:"reply,omitempty"`
-	Cancels bool   `json:"cancels,omitempty"`
-	Batch   *Batch `json:"batch,omitempty"` // of an ask
-
-	Action string `json:"action,omitempty"` // of an offer with a reply: the key of the action that makes it, in the run Of
-	Waits  bool   `json:"waits,omitempty"`  // of an ask: the wait for its answer follows at once
-
-	Topic string `json:"topic,omitempty"`
-	Map   string `json:"map,omitempty"`
-	Limit int    `json:"limit,omitempty"`
-
-	Position int64  `json:"position,omitempty"` // in a log
-	Reader   int64  `json:"reader,omitempty"`   // numbers a follow or a watch
-	Text     string `json:"text,omitempty"`     // of a preview or a log
-
-	Numbers bool `json:"numbers,omitempty"` // the keys of a scan are integers
-	Serving bool `json:"serving,omitempty"` // a check is that of serve
-
-	Rehearsal int64    `json:"rehearsal,omitempty"` // numbers the code of a check or a rehearse, for its runs
-	Without   []string `json:"without,omitempty"`   // the types of those that the application cannot run
-	Sample    string   `json:"sample,omitempty"`
-	File      *string  `json:"file,omitempty"`  // the text of a saved run
-	Guess     bool     `json:"guess,omitempty"` // the step has a placeholder: see dispatch.Placeholder
-
-	Other     bool            `json:"other,omitempty"` // with Guess: it is dispatch.OtherPlaceholder
-	Used      bool            `json:"used,omitempty"`  // of a uses_placeholder or an event
-	Dry       bool            `json:"dry,omitempty"`   // the run is a dry pass of a worker
-	FromNewer bool            `json:"from_newer,omitempty"`
-	Describes bool            `json:"describes,omitempty"` // the steps of the run are to have Defaults
-	Defaults  json.RawMessage `json:"defaults,omitempty"`  // see replay.Input
-	Stack     string          `json:"stack,omitempty"`     // stands for the place of a patched
-
-	Edition    engine.Edition `json:"edition,omitempty"`    // of a run; see abilityEdition, also for the next three
-	Unexpected bool           `json:"unexpected,omitempty"` // of an acted with Retry
-	Lost       []string       `json:"lost,omitempty"`       // of the op members: see replay.Run.Decoded
-	Renamed    bool           `json:"renamed,omitempty"`    // likewise: the type has a member that the value lacks
-
-	Type   string          `json:"type,omitempty"`
-	From   json.RawMessage `json:"from,omitempty"`
-	Below  json.RawMessage `json:"below,omitempty"`
-	Cursor string          `json:"cursor,omitempty"`
-	Place  bool            `json:"place,omitempty"` // of a follow: a reader without a position gets its cursor at once
-
-	Level      string      `json:"level,omitempty"`      // of a log: warning or error
-	Attributes [][2]string `json:"attributes,omitempty"` // of a log: names and values, in their order
-
-	V      int              `json:"v,omitempty"`
-	SDK    string           `json:"sdk,omitempty"`
-	Can    []string         `json:"can,omitempty"`
-	Types  map[string]*Type `json:"types,omitempty"`
-	Build  string           `json:"version,omitempty"`
-	Ignore []string         `json:"ignore,omitempty"`
-	Runs   int              `json:"runs,omitempty"`
-	Where  string           `json:"where,omitempty"` // file and line, in an exploration
+	Body
 }
 
 // Seconds is a duration on the wire.
@@ -289,11 +165,11 @@ func (m *Message) Append(b []byte) []byte {
 		b = append(b, `,"replays":true`...)
 	}
 	text(`,"seed":`, m.Seed)
-	return append(m.RareFields.append(b), '}', '\n')
+	return append(m.Body.append(b), '}', '\n')
 }
 
 // append appends the members of r, each behind a comma.
-func (r *RareFields) append(b []byte) []byte {
+func (r *Body) append(b []byte) []byte {
 	others := *r
 	if r.State != nil && len(r.State) == 0 { // that of a new actor
 		b, others.State = append(b, `,"state":{}`...), nil
@@ -310,8 +186,8 @@ func (r *RareFields) append(b []byte) []byte {
 
 // isBlank reports whether all bytes of r are zero, so that it has no member. Reflection over its
 // fields would cost more than the rest of a message.
-func (r *RareFields) isBlank() bool {
-	type memory = [unsafe.Sizeof(RareFields{})]byte
+func (r *Body) isBlank() bool {
+	type memory = [unsafe.Sizeof(Body{})]byte
 	return *(*memory)(unsafe.Pointer(r)) == memory{}
 }
 

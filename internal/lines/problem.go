@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -96,8 +96,8 @@ func done(n int64, o *engine.Outcome, err error) *Message {
 	m := &Message{Op: "done", N: n}
 	switch {
 	case err != nil || o == nil:
-	case dispatch.PlaceholderOf(o) != dispatch.NoPlaceholder:
-		m.Guess, m.Other = true, dispatch.PlaceholderOf(o) == dispatch.OtherPlaceholder
+	case rehearsal.PlaceholderOf(o) != rehearsal.NoPlaceholder:
+		m.Guess, m.Other = true, rehearsal.PlaceholderOf(o) == rehearsal.OtherPlaceholder
 	case o.Failure != nil:
 		m.Error = problemOf(o.Failure)
 	default:

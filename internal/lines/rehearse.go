@@ -13,15 +13,15 @@ import (
 // abilityRehearse has the op rehearse, and the members rehearsal and sample of a check.
 const abilityRehearse = "rehearse"
 
-// rehearsal has the runs of one request. They are like any others for the application, but have the code that it has named.
-type rehearsal struct {
+// rehearsedCode has the runs of one request. They are like any others for the application, but have the code that it has named.
+type rehearsedCode struct {
 	number int64
 	slots  *slots
 }
 
 // release returns the types of a check or a rehearse. It leaves out the workflows that the application cannot run.
 func (l *link) release(m *Message) (*fit.Release, error) {
-	of := &rehearsal{number: m.Rehearsal, slots: newSlots(defaultRuns)}
+	of := &rehearsedCode{number: m.Rehearsal, slots: newSlots(defaultRuns)}
 	var types []*dispatch.Type
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
 		t, err := l.typeOf(name, m.Types[name])

@@ -33,7 +33,7 @@ func (r *run) attend() *Message {
 			case <-r.wake:
 			case <-over:
 				over = nil
-				r.l.send(&Message{Op: "cancel", Run: r.number, RareFields: RareFields{Suspended: r.workflow != nil && r.try.Resting()}})
+				r.l.send(&Message{Op: "cancel", Run: r.number, Body: Body{CancelOp: CancelOp{Suspended: r.workflow != nil && r.try.Resting()}}})
 			case <-r.l.ctx.Done():
 				return nil
 			}

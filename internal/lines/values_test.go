@@ -20,7 +20,7 @@ func TestMarksTravelAsWhiteSpace(t *testing.T) {
 	if plain := encode([]json.RawMessage{in.Value, in.Set["a"], in.Tail.Input}); string(plain) != `["1",[2],4]` {
 		t.Errorf("other readers see %s", plain)
 	}
-	out := &Message{Op: "run", Target: Target{Input: in.Tail.Input}, Value: in.Value, RareFields: RareFields{State: in.Set}}
+	out := &Message{Op: "run", Target: Target{Input: in.Tail.Input}, Value: in.Value, Body: Body{State: in.Set}}
 	const want = `{"op":"run","input":4,"value":"1","state":{"a":[2],"b":3},"marks":{".a":"0S,1é","input":"0z","value":"0i"}}` + "\n"
 	for range 2 { // Append does not change the message
 		if got := string(out.Append(nil)); got != want {

@@ -3,6 +3,8 @@ package replay
 import (
 	"cmp"
 	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
 )
 
 // Conflict is a difference between the code and the trail, for which a run is parked or reported.
@@ -149,4 +151,16 @@ func (c *Conflict) NewStep() string { return c.other }
 // Missing reports whether the conflict is about a record that the code does not reach, and not about a changed one.
 func (c *Conflict) Missing() bool {
 	return c.Reason == NotReached || c.Reason == Renamed || c.Reason == MayBeReplaced
+}
+
+// FailedBefore returns the reason to park a run whose code has failed before a recorded step, which is nil in a run of format 42.
+func FailedBefore(s *Step, cause *engine.Failure) *engine.Failure {
+	step := "its last recorded step"
+	if s != nil {
+		step = s.String()
+	}
+	f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay has failed before %s, which an earlier attempt has reached: %s. "+
+		"Correct the code and resume the run, or skip the run to send its undos", step, cause.Text()))
+	f.Causes = []*engine.Failure{cause}
+	return f
 }

@@ -39,6 +39,9 @@ const (
 // LongestOwnWait is the longest wait of the default back-off.
 const LongestOwnWait = time.Minute
 
+// Patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
+const Patience = time.Second
+
 // Grace returns the time for which a run is idle before it may leave memory.
 func Grace(suspendAfter time.Duration) time.Duration { return min(suspendAfter, time.Second) }
 

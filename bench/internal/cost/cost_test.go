@@ -20,34 +20,13 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/bench/internal/order"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/tape"
 )
 
 const workers, standbys = 4, 2
-
-const orders pawl.Workflow[pawl.None, string] = "order"
-
-func echo(_ context.Context, text string) (string, error) { return text, nil }
-
-// order is the workflow of bench/aged.
-func order(ctx context.Context, _ pawl.None) (string, error) {
-	reserved, err := pawl.ActOn(ctx, "reserve", echo, "reserve")
-	if err != nil {
-		return "", err
-	}
-	charged, err := pawl.ActOn(ctx, "charge", echo, "charge")
-	if err != nil {
-		return "", err
-	}
-	payment, err := pawl.Receive[string](ctx, "payment", pawl.Within(30*24*time.Hour))
-	if err != nil {
-		return "", err
-	}
-	shipped, err := pawl.ActOn(ctx, "ship", echo, "ship")
-	return reserved + charged + payment + shipped, err
-}
 
 // load is a way to place orders, with the most of each count that one order may cause on average.
 type load struct {
@@ -90,7 +69,7 @@ func (l load) check(t *testing.T, edition int) {
 	for i := range workers {
 		fleet = append(fleet, startWorker(t, fmt.Sprint("worker-", i), func(app *pawl.App) {
 			pawl.Edition(app, edition)
-			pawl.RegisterWorkflow(app, orders, order)
+			pawl.RegisterWorkflow(app, order.Workflow, order.Run)
 		}))
 	}
 	load{clients: 64, orders: 16}.place(t, fleet, "first") // from then on the workers release the actors of ended runs
@@ -110,9 +89,9 @@ func (l load) place(t *testing.T, fleet []context.Context, series string) {
 		clients.Go(func() {
 			for n := range l.orders {
 				ctx, id := fleet[(client+n*len(fleet)/l.orders)%len(fleet)], fmt.Sprintf("%s-%02d-%03d", series, client, n)
-				run := orders.Start(ctx, id, pawl.None{})
+				run := order.Workflow.Start(ctx, id, pawl.None{})
 				pass(l.paysAfter)
-				if err := pawl.Offer(ctx, orders.Ref(id), "payment", "paid"); err != nil {
+				if err := pawl.Offer(ctx, order.Workflow.Ref(id), "payment", "paid"); err != nil {
 					t.Error(err)
 				}
 				if receipt, err := run.Wait(ctx); receipt != "reservechargepaidship" || err != nil {

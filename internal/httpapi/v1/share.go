@@ -12,7 +12,7 @@ import (
 )
 
 // SocketName is the name of the socket in a data directory.
-const SocketName = "pawl.sock"
+const SocketName = socket.APIName
 
 // sharings are the open sockets of this process, by data directory.
 var sharings struct {

@@ -154,7 +154,7 @@ func (a *attempt) describeAnswers(wait, m *lines.Message) string {
 		} else if answer.Answers != nil {
 			texts = append(texts, fmt.Sprintf("%q gives a batch of %d", answer.Name, len(answer.Answers)))
 		} else {
-			texts = append(texts, fmt.Sprintf("%q gives %s", answer.Name, result(&lines.Message{Value: answer.Value, RareFields: lines.RareFields{Error: answer.Error}})))
+			texts = append(texts, fmt.Sprintf("%q gives %s", answer.Name, result(&lines.Message{Value: answer.Value, Body: lines.Body{Error: answer.Error}})))
 		}
 	}
 	return listed(texts)

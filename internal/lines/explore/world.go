@@ -98,7 +98,7 @@ func (w *world) boot(op string) (err error) {
 	// The application repeats its requests, but not its verdict.
 	w.fromApp, w.toApp = slices.DeleteFunc(w.fromApp, func(m *lines.Message) bool { return m.Op != "verdict" }), nil
 	w.parties = newParties(!w.passed && len(w.fromApp) == 0)
-	w.app.Send(&lines.Message{Op: op, RareFields: lines.RareFields{At: time.Now()}})
+	w.app.Send(&lines.Message{Op: op, Body: lines.Body{At: time.Now()}})
 	hello, err := w.app.until("hello", func(m *lines.Message) {
 		if m.Op == "verdict" {
 			w.heard(m)

@@ -127,3 +127,18 @@ func shorten(path string) (short string, release func(), err error) {
 	}
 	return short, release, nil
 }
+
+// The sockets of a server in its data directory. Either socket names the server.
+const (
+	APIName    = "pawl.sock"   // for the HTTP API
+	EngineName = "engine.sock" // for the components in Go
+)
+
+// Beside returns the path of the socket with a name, and true, if path is that of either socket of a server.
+func Beside(path, name string) (string, bool) {
+	dir, base := filepath.Split(path)
+	if base == APIName || base == EngineName {
+		return dir + name, true
+	}
+	return path, false
+}

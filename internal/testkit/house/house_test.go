@@ -48,13 +48,14 @@ var arrows = map[string][]string{
 	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system", "internal/sys/ports"},
 	"conformance":              {"spec/check", "internal/testkit/rig"},
 	"internal/replay":          {"engine", "internal/args", "internal/rewind"},
+	"internal/rehearsal":       {"engine", "internal/replay"},
 	"internal/rewind":          {},
 	"spec/workflow":            {"engine", "internal/replay", "spec/..."}, // it explores the real code
-	"internal/dispatch":        {"internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
+	"internal/dispatch":        {"internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},
-	"internal/testkit/sim":     {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/report", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/fit", "internal/testkit/sim/...", "queue", "spec/check"},
+	"internal/testkit/sim":     {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/report", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/fit", "internal/rehearsal", "internal/testkit/sim/...", "queue", "spec/check"},
 	"internal/sqlstate":        {},
 	"internal/release":         {},
 	"internal/sys/secret":      {"internal/human"},
@@ -99,10 +100,12 @@ var arrows = map[string][]string{
 
 	"internal/live":          {"engine", "internal/dispatch", "internal/overlay"},
 	"internal/cron":          {},
+	"internal/errcodec":      {"engine", "internal/exactjson"},
+	"internal/scan":          {"engine", "internal/exactjson"},
 	"internal/exactjson":     {"engine"},
 	"internal/dev":           {"engine", "internal/lines", "internal/sys/system"},
-	"internal/fit":           {"engine", "engine/report", "internal/dispatch", "internal/human", "internal/topics"},
-	"internal/lines":         {"internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/topics", "internal/wording"},
+	"internal/fit":           {"engine", "engine/report", "internal/dispatch", "internal/human", "internal/rehearsal", "internal/replay", "internal/topics"},
+	"internal/lines":         {"internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/rehearsal", "internal/topics", "internal/wording"},
 	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
 	"internal/outboxfeed":    {"engine", "internal/dispatch"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
@@ -140,6 +143,21 @@ func TestArrows(t *testing.T) {
 				t.Errorf("%s imports %s: not an arrow of %q", file, imp, row)
 			}
 		}
+	}
+}
+
+// In the dispatcher, the rules of workflows stay in the files workflow*.go. These other files make steps of runs too, or ask a rehearsal.
+func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
+	want := strings.Fields("action actiondoubt backoff call cancelrequest component offer olddefaults once question read repetition request requestwait rest wait")
+	var got []string
+	sources(t, func(file string, text []byte) {
+		name, ok := strings.CutPrefix(strings.TrimSuffix(file, ".go"), "internal/dispatch/")
+		if ok && !strings.HasPrefix(name, "workflow") && regexp.MustCompile(`/internal/(replay|rehearsal)"`).Match(text) {
+			got = append(got, name)
+		}
+	})
+	if !slices.Equal(got, want) {
+		t.Errorf("these files of the dispatcher import replay or rehearsal:\n%v, want only\n%v", got, want)
 	}
 }
 

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -220,4 +221,9 @@ func (f *Flow) GoLive() {
 			f.Decided = append(f.Decided, p)
 		}
 	}
+}
+
+// CompareActors orders actors by type and id.
+func CompareActors(x, y engine.Actor) int {
+	return cmp.Or(cmp.Compare(x.Type, y.Type), cmp.Compare(x.ID, y.ID))
 }

@@ -32,16 +32,16 @@ type Intake struct {
 
 // intake is the intake of one workflow.
 type intake struct {
-	count   int
-	order   []newRun // has all runs of the intake, and may have others
-	mayPass int      // the number of new starts that may pass the held ones
-	wanted  bool     // the sweep waits for room
+	room[newRun]
+	mayPass int // the number of new starts that may pass the held ones
 }
 
 type newRun struct {
 	p       *Pending
 	entered time.Time
 }
+
+func (r newRun) isInRoom() bool { return r.p.admission.inIntake() }
 
 // admission says how a run stands to the intake.
 type admission uint8
@@ -112,10 +112,7 @@ func (f *Flow) releaseStart(p *Pending) {
 // enterIntake adds p to an intake. A first action is not recorded in advance, so a slow action would look like lag. Therefore only a
 // quarter of the intake has runs that may save that record.
 func (f *Flow) enterIntake(x *intake, p *Pending) {
-	if len(x.order) > 2*x.count {
-		x.order = slices.DeleteFunc(x.order, func(r newRun) bool { return !r.p.admission.inIntake() })
-	}
-	x.count, x.order = x.count+1, append(x.order, newRun{p, f.Now()})
+	x.enter(newRun{p, f.Now()})
 	if p.admission = admitted; x.count > f.intakeSize(p.Request.Actor.Type)/4 {
 		p.admission = admittedCrowded
 	}
@@ -129,11 +126,7 @@ func (f *Flow) leaveIntake(p *Pending) {
 	}
 	typ := p.Request.Actor.Type
 	x := f.Intake.byType[typ]
-	if x.count--; x.wanted && x.count <= f.intakeSize(typ)/4 {
-		x.wanted = false
-		f.Alarm()
-	}
-	if x.count == 0 { // frees the inputs of the runs
+	if x.leave(f, f.intakeSize(typ)/4); x.count == 0 { // frees the inputs of the runs
 		x.order = slices.Delete(x.order, 0, len(x.order))
 	}
 }
@@ -146,20 +139,10 @@ func (f *Flow) HasRoomToBegin(typ string) bool {
 	return !x.wanted
 }
 
-// ReviewIntake takes the runs out of the intake of a workflow that wait for something else than their component and the engine. It looks
-// at a part of a large intake, and at the next part in the next call.
+// ReviewIntake takes the runs out of the intake of a workflow that wait for something else than their component and the engine.
 func (f *Flow) ReviewIntake(typ string, now time.Time) {
-	if len(f.Placement.Hosts[typ]) == 0 {
-		return
-	}
-	x := f.intakeOf(typ)
-	for left := min(len(x.order), PerHold); left > 0 && len(x.order) > 0; left-- {
-		r := x.order[0]
-		if x.order = x.order[1:]; r.p.admission.inIntake() && f.awaitsFirstRecord(r, now) {
-			x.order = append(x.order, r)
-		} else if r.p.admission.inIntake() {
-			f.leaveIntake(r.p)
-		}
+	if len(f.Placement.Hosts[typ]) > 0 {
+		f.intakeOf(typ).review(func(r newRun) bool { return f.awaitsFirstRecord(r, now) }, func(r newRun) { f.leaveIntake(r.p) })
 	}
 }
 

@@ -9,18 +9,18 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// A parked call made once can go on in two ways: an operator resumes it, or a caller repeats it. Both together would do its work
-// twice, so the first of the two decides:
+// A call with Once that is parked can go on in two ways: an operator resumes it, or its caller makes the call again. Both together
+// would do the work twice, so whichever comes first decides:
 //
-//   - After a repetition of the call, or of a call above it, the parked call never runs again.
-//   - After a resume, a repetition only stands in for the call (standin.go), unless the call has failed or is parked again.
-//     A repetition of a call above it is refused until the call has ended.
+//   - If the call, or a call that led to it, is made again, the parked call never runs again.
+//   - After a resume, a repeated call runs no code, and waits for the result of the resumed call (standin.go). It runs normally if that
+//     call has failed or is parked again. A call that led to the resumed call cannot be repeated until the resumed call has ended.
 
-// parkedCall is what such a call keeps of the callers that it has lost. It is never changed.
+// parkedCall links such a call with its former callers, which no longer wait for it. A change makes a new value.
 type parkedCall struct {
-	callers  []engine.ID // the invocations that have its keyFact, or get it when their callee ends
-	repeated bool        // one of them has made the call again, or a call above it
-	standsIn bool        // this invocation was not parked, but stands in for such a call
+	callers  []engine.ID // each has a keyFact for the call, or gets one when its callee ends
+	repeated bool        // a caller has repeated the call, or a call that led to it
+	standsIn bool        // this invocation is the repeated call, and waits for the resumed call
 }
 
 // ErrRepeated is the reason why a repeated call that holds undos cannot be resumed. A resume ends any other repeated call.
@@ -36,7 +36,7 @@ func (p *Pending) parkedCall() *parkedCall {
 // Repeated reports whether p is a parked call that must not run again.
 func (p *Pending) Repeated() bool { return p.parkedCall() != nil && p.parkedCall().repeated }
 
-// FormerCallers returns the invocations whose rows a resume of p changes. The stored ones have to be loaded first.
+// FormerCallers returns the invocations that a resume of p changes. Those on disk have to be loaded first.
 func (p *Pending) FormerCallers() []engine.ID {
 	if c := p.parkedCall(); c != nil {
 		return c.callers
@@ -44,7 +44,7 @@ func (p *Pending) FormerCallers() []engine.ID {
 	return nil
 }
 
-// anySpent reports whether a tree of facts has a key that a repetition would replace.
+// anySpent reports whether a tree of facts has an idempotency key that is used up, so that a repeated call would get a new key.
 func anySpent(facts []keyFact) bool {
 	return slices.ContainsFunc(facts, func(x keyFact) bool { return x.state == keySpent || anySpent(x.below) })
 }
@@ -54,7 +54,7 @@ func anyResumed(facts []keyFact) bool {
 	return slices.ContainsFunc(facts, func(x keyFact) bool { return x.resumed || anyResumed(x.below) })
 }
 
-// linkParked links a call that is being parked with its callers, which have just got its keyFact. The row is touched already.
+// linkParked links a call that is being parked with its callers, which have just got its keyFact. The caller has marked p as changed.
 func (p *Pending) linkParked() {
 	if p.Parent == nil || !p.repeatable() || p.Request.Undo != nil {
 		return
@@ -122,8 +122,8 @@ func (p *Pending) MayRepeat(call *engine.Request) error {
 	return nil
 }
 
-// MayRenew returns an error if a call of the last row p was parked, and has been resumed since. A delegate that has ended learns
-// nothing of its calls, so there is a report for each such call that has ended too. p may be nil.
+// MayRenew decides whether the failed delegate p, which may be nil, may run again. It returns an error if an operator has resumed a parked
+// call of p that is still open. For each such call that has ended it returns a report, since p has not learnt the result and repeats the call.
 func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 	if p == nil {
 		return nil, nil
@@ -147,7 +147,8 @@ func (f *Flow) noteResumed(p *Pending) {
 	f.amendCallers(p, func(x *keyFact) { x.resumed = true })
 }
 
-// bequeathResumed is bequeath for a call that was resumed, and now ends or is parked again. The row is touched already.
+// bequeathResumed passes the keys and the result of a resumed call to its former callers, when the call ends or is parked again.
+// The caller has marked p as changed.
 func (f *Flow) bequeathResumed(p *Pending, end *record.Ending, undone []*engine.Request, parks bool) {
 	if p.parkedCall() == nil {
 		return

@@ -46,10 +46,45 @@ type wokenRun struct {
 
 // window has the woken runs of one type.
 type window struct {
-	woken, starting int
-	bytes           int         // of the starting runs
-	order           []*wokenRun // has all starting runs, and may have others
-	wanted          bool        // the sweep waits for room
+	room[*wokenRun] // has the starting runs
+	woken           int
+	bytes           int // of the starting runs
+}
+
+func (r *wokenRun) isInRoom() bool { return r.starting }
+
+// room has the runs of one workflow that wait for their components. R is the entry of a run.
+type room[R interface{ isInRoom() bool }] struct {
+	count  int
+	order  []R  // has all these runs, and may have others
+	wanted bool // the sweep waits for room
+}
+
+func (x *room[R]) enter(r R) {
+	if len(x.order) > 2*x.count {
+		x.order = slices.DeleteFunc(x.order, func(r R) bool { return !r.isInRoom() })
+	}
+	x.count, x.order = x.count+1, append(x.order, r)
+}
+
+// leave counts a run out. If the sweep waits for room, the clock gets an alarm when only some runs are left.
+func (x *room[R]) leave(f *Flow, alarmAt int) {
+	if x.count--; x.wanted && x.count <= alarmAt {
+		x.wanted = false
+		f.Alarm()
+	}
+}
+
+// review calls remove for the runs that no longer wait. It looks at a part of a large room, and at the next part in the next call.
+func (x *room[R]) review(waits func(R) bool, remove func(R)) {
+	for left := min(len(x.order), PerHold); left > 0 && len(x.order) > 0; left-- {
+		r := x.order[0]
+		if x.order = x.order[1:]; r.isInRoom() && waits(r) {
+			x.order = append(x.order, r)
+		} else if r.isInRoom() {
+			remove(r)
+		}
+	}
 }
 
 // Len returns the number of woken runs in the flow.
@@ -65,12 +100,10 @@ func (w *Woken) add(p *Pending) {
 		x = &window{}
 		w.windows[p.Request.Actor.Type] = x
 	}
-	if len(x.order) > 2*x.starting {
-		x.order = slices.DeleteFunc(x.order, func(r *wokenRun) bool { return !r.starting })
-	}
 	r := &wokenRun{p: p, window: x, bytes: len(p.Request.Payload), starting: true}
 	w.runs[p], w.Bytes = r, w.Bytes+r.bytes
-	x.woken, x.starting, x.bytes, x.order = x.woken+1, x.starting+1, x.bytes+r.bytes, append(x.order, r)
+	x.woken, x.bytes = x.woken+1, x.bytes+r.bytes
+	x.enter(r)
 }
 
 // forgetWoken notes that p leaves the flow, or ends its step.
@@ -89,11 +122,8 @@ func (f *Flow) started(r *wokenRun) {
 		return
 	}
 	x, size := r.window, f.windowSize(r.p.Request.Actor.Type)
-	r.starting, r.p, x.starting, x.bytes = false, nil, x.starting-1, x.bytes-r.bytes
-	if x.wanted && x.starting <= size/2 {
-		x.wanted = false
-		f.Alarm()
-	}
+	r.starting, r.p, x.bytes = false, nil, x.bytes-r.bytes
+	x.leave(f, size/2)
 }
 
 func (f *Flow) windowSize(typ string) int {
@@ -106,24 +136,14 @@ func (f *Flow) HasRoomToWake(typ string) bool {
 	if x == nil {
 		return true
 	}
-	x.wanted = x.starting >= f.windowSize(typ) || x.bytes >= startingBytes
+	x.wanted = x.count >= f.windowSize(typ) || x.bytes >= startingBytes
 	return !x.wanted
 }
 
-// ReviewWindow takes the runs out of the window of a type that wait for something else than their component. It looks at a
-// part of a large window, and at the next part in the next call.
+// ReviewWindow takes the runs out of the window of a type that wait for something else than their component.
 func (f *Flow) ReviewWindow(typ string, now time.Time) {
-	x := f.Woken.windows[typ]
-	if x == nil || len(f.Placement.Hosts[typ]) == 0 {
-		return
-	}
-	for range min(len(x.order), PerHold) {
-		r := x.order[0]
-		if x.order = x.order[1:]; r.starting && f.awaitsComponent(r, now) {
-			x.order = append(x.order, r)
-		} else {
-			f.started(r)
-		}
+	if x := f.Woken.windows[typ]; x != nil && len(f.Placement.Hosts[typ]) > 0 {
+		x.review(func(r *wokenRun) bool { return f.awaitsComponent(r, now) }, f.started)
 	}
 }
 
@@ -157,7 +177,7 @@ func (f *Flow) isSurplus(p *Pending, byTime bool) bool {
 	if !byTime && len(f.Placement.Hosts[typ]) > 0 {
 		most, bytes = most+f.Pages.Limit, 2*bytes
 	}
-	return r.window.starting > most || r.window.bytes-r.bytes >= bytes
+	return r.window.count > most || r.window.bytes-r.bytes >= bytes
 }
 
 // wakesByTime reports whether an op that wakes p is the end of a sleep, of a question's time or of the deadline.

@@ -10,10 +10,11 @@ import (
 
 // This file has the entries for batches, for cancels that wait, and for offers that start the next run.
 
-// fieldOfBatch is the field of the envelope of a batch for the envelope of each event.
+// The envelope of an offer has all its fields but the value, so that an unused answer can become an offer again. The envelope of
+// a batch repeats the field fieldOfBatch, with the envelope of each event.
 const fieldOfBatch = 20
 
-// Pack returns the answer of a question for some offers, and its envelope. A question that takes no batch gets one offer.
+// Pack turns offers into the answer to a question, with its envelope. A question that takes no batch gets only the first offer.
 func Pack(a *engine.Ask, offers []*Offer) (value, envelope []byte) {
 	if !a.TakesBatch() {
 		return offers[0].Value, offers[0].Envelope()
@@ -27,8 +28,8 @@ func Pack(a *engine.Ask, offers []*Offer) (value, envelope []byte) {
 	return engine.EncodeAnswers(values), w.Buf
 }
 
-// Unpack undoes Pack, and returns at least one offer. Without a value the offers have none. An envelope that cannot be read gives
-// an offer without a name, which is never taken, and lapses.
+// Unpack undoes Pack, and returns at least one offer. With a nil value the offers have no values. A damaged envelope gives
+// an offer without a name, which no question takes, and which is deleted when its time is over.
 func Unpack(envelope, value []byte) (offers []*Offer) {
 	for d := (record.Decoder{Rest: envelope}); d.Next() && d.Field == fieldOfBatch; {
 		o := &Offer{}
@@ -49,10 +50,11 @@ func Unpack(envelope, value []byte) (offers []*Offer) {
 	return offers
 }
 
-// dueBatch is the value of an entry of Due of the kind BatchIsDue. Its key has wakeID of the question, whose expiry may be at the same time.
+// dueBatch is the value of an entry of Due of the kind BatchIsDue. Its key has wakeID of the question, so that it differs
+// from the key of an expiry at the same time.
 const dueBatch = "batch"
 
-// LookAtBatch has the sweep look at the batch of a question at a time.
+// LookAtBatch makes the sweep check at the time t whether the batch of a question is complete.
 func (x *Changes) LookAtBatch(a *engine.Ask, t time.Time) {
 	x.Set(mapDue, dueKey(t, wakeID(a.ID)), []byte(withType(a.Actor.Type, dueBatch)))
 }
@@ -60,7 +62,7 @@ func (x *Changes) LookAtBatch(a *engine.Ask, t time.Time) {
 // RemoveDue removes an entry of Due.
 func (x *Changes) RemoveDue(e *DueEntry) { x.Set(mapDue, string(e.Key), nil) }
 
-// cancelPart ends the prefix of each slot with engine.CancelName.
+// cancelPart is the part of an offer's key that marks a cancel which waits for its run.
 var cancelPart = partsKey(engine.CancelName)
 
 // count adds the offer with a key in mapOffers to the counts (by = 1), or takes it away (by = -1).
@@ -73,7 +75,7 @@ func (s *Offers) count(entry string, by int) {
 // AnyCancels reports whether a cancel may wait for its run.
 func (s *Offers) AnyCancels() bool { return s.cancels > 0 }
 
-// WaitingCancel returns the oldest cancel that waits for the run of an actor, or nil. A cancel whose key is known does not count.
+// WaitingCancel returns the oldest cancel that waits for the run of an actor, or nil. It skips a cancel that repeats the idempotency key of an earlier cancel.
 func (r Reader) WaitingCancel(a engine.Actor) (*Offer, error) {
 	for o, err := range r.Offers(Slot{a, engine.CancelName}) {
 		if err != nil {
@@ -94,10 +96,11 @@ func (x *Changes) SpendNextRun(o *Offer, run engine.ID) {
 	x.RemoveEndedRun(run)
 }
 
-// LookAfterRun adds the chore RunIsOver. Moves is Stored.Moves of the actor's run, read before this call.
+// LookAfterRun adds the chore RunIsOver, which starts the next run or frees the id. Moves is the present Stored.Moves of the run:
+// by it the sweep notices that the run has changed since.
 func (x *Changes) LookAfterRun(a engine.Actor, moves uint32) {
 	x.Chore, x.NeedsLives = (&Chore{Kind: RunIsOver, Slot: Slot{Actor: a}, Index: int(moves)}).Encode(), true
 }
 
-// Touch changes Moves for a run, so that a start which has read the ledger reads it again.
+// Touch marks a run as changed, so that a start which is reading the ledger reads it again.
 func (s *Stored) Touch(run engine.ID) { s.moves[stripe(run)]++ }

@@ -32,6 +32,7 @@
 //	timeline                     the steps of a run
 //	events                       records as events
 //	history, story, tree         one invocation or actor over time; reading caches these
+//	uses                         the names that recorded data need, for the check of a release
 //	search                       the search box of the console
 //	records, scan, split         reading the journal and the history; catalog and excerpt make their filters
 package views

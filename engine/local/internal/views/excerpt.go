@@ -15,11 +15,12 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Before a cycle of the journal is deleted, its ops about invocations go into the history (package chronicle), without
-// the values of cells. They keep their positions, so the code that reads the journal reads them too (history_read.go).
-// Nothing that runs depends on the history. A row for each invocation would show only its last step.
+// Before a file of the journal (a cycle) is deleted, its ops about invocations are copied into the history (package chronicle),
+// without the values of cells. The ops keep their positions, so the same code reads the journal and the history (records.go). The history
+// has ops, and not one row for each invocation, since a row would show only the last step. Only operators read the history.
 
-// The keys of a block. An id marks every op about it; the others mark the end of an invocation.
+// Each block of the history has a filter of keys, so that a search skips most blocks. A block has the key of each id in its ops.
+// For an invocation that ends in it, the block also has the keys of the type, the actor and the method, and these:
 var (
 	pastFailed  = chronicle.KeyOf('f', "")
 	pastUnnamed = chronicle.KeyOf('u', "") // the names of an invocation were not looked up
@@ -32,7 +33,7 @@ func pastNames(typ, id, method string) [3]chronicle.Key {
 	return [...]chronicle.Key{chronicle.KeyOf('t', typ), chronicle.KeyOf('a', id), chronicle.KeyOf('m', method)}
 }
 
-// pastLookups bounds the requests that are read from earlier cycles for the outcomes of one cycle.
+// pastLookups bounds the reads in earlier cycles that find the names of the invocations which end in one cycle.
 const pastLookups = 500
 
 // ExcerptOf reads a cycle of the journal, and returns the part that belongs into the history.
@@ -88,7 +89,7 @@ func (x *excerpt) record(at queue.Index, b []byte) error {
 			fallthrough
 		case d.Field == record.OpReminder, d.Field == record.OpAdvanced:
 			storyKeys(d.Field, d.Body, func(k chronicle.Key) { x.Mark(k) })
-		case d.Field != record.OpSession || x.kept.Empty(): // that op comes last, with the time of the others
+		case d.Field != record.OpSession || x.kept.Empty(): // the op session ends a record, and has the time of its other ops
 			continue
 		}
 		x.kept.Bytes(d.Field, d.Body)
@@ -174,7 +175,7 @@ func (x *excerpt) remember(id engine.ID, r *engine.Request) {
 func (x *excerpt) ended(id engine.ID, asked engine.Position, when time.Time, failed bool) {
 	if _, known := x.steps[id]; !known && asked != 0 && x.lookups < pastLookups {
 		x.lookups++
-		r, _ := x.v.readRequest(id, asked) // else it is unnamed
+		r, _ := x.v.readRequest(id, asked) // after an error the block gets pastUnnamed
 		x.remember(id, r)
 	}
 	step, known := x.steps[id]

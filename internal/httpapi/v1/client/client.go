@@ -60,9 +60,6 @@ func (u *Unreachable) Error() string { return "nobody answers at " + u.Engine + 
 // Unwrap gives the cause.
 func (u *Unreachable) Unwrap() error { return u.Err }
 
-// engineSocketName is the socket for Go's components, beside that of the HTTP API. Either socket names the server.
-const engineSocketName = "engine.sock"
-
 // Open makes a Client of unix:PATH, a data directory, http(s)://HOST:PORT, or the URL of an
 // engine in a program: local:DIR, pawl:DIR and pawl://HOST:PORT, where /v1 answers too. The
 // parameters ?ca=FILE&cert=FILE&key=FILE of https and pawl are the authority of the
@@ -77,20 +74,20 @@ func Open(name string) (*Client, error) {
 		if err := c.overTCP(name); err != nil {
 			return nil, fmt.Errorf("open %s: %w", c.engine, err)
 		}
-	case scheme == "unix" && filepath.Base(port) == engineSocketName:
-		c.overSocket(filepath.Join(filepath.Dir(port), v1.SocketName))
 	case scheme == "unix":
-		c.overSocket(port)
+		path, _ := socket.Beside(port, v1.SocketName)
+		c.overSocket(path)
 	case scheme == "local" || scheme == "pawl" || scheme == "pawl+unix":
 		dir, _, _ := strings.Cut(port, "?")
 		dir, err := url.PathUnescape(dir)
 		if err != nil {
 			return nil, fmt.Errorf("open %s: %w", c.engine, err)
 		}
-		if name := filepath.Base(dir); name == v1.SocketName || name == engineSocketName {
-			dir = filepath.Dir(dir)
+		path, isSocket := socket.Beside(dir, v1.SocketName)
+		if !isSocket {
+			path = filepath.Join(dir, v1.SocketName)
 		}
-		c.overSocket(filepath.Join(dir, v1.SocketName))
+		c.overSocket(path)
 	case atPort:
 		return nil, fmt.Errorf("open %s: nobody answers /v1 by %s://; use unix:PATH, a data directory, http(s)://HOST:PORT or pawl://HOST:PORT", c.engine, scheme)
 	default:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 )
 
 // The limits of a program with a bank. An operator may pause them.
@@ -117,7 +118,7 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 			return r.interrupted(err)
 		}
 	}
-	if dispatch.PlaceholderOf(outcome) != dispatch.NoPlaceholder { // a dry pass or a cancel passes over an added charge
+	if rehearsal.PlaceholderOf(outcome) != rehearsal.NoPlaceholder { // a dry pass or a cancel passes over an added charge
 		return nil, nil
 	}
 	if (outcome.Failure != nil || a.Verb == Stretch) && r.w.isBorrowed(r, action.Key(), debt) {

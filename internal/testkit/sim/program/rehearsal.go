@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/fit"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
@@ -41,9 +42,9 @@ func (w *world) rehearse() error {
 		return err
 	}
 	for _, v := range found.Verdicts {
-		failsAgain := v.Parked && v.Forecast == string(dispatch.Fails) && v.Detail == scriptFails // at its frontier, for a final refusal
-		failsAgain = failsAgain || strings.Contains(v.Detail, "with --keep")                      // it asks an operator, since the script lacks a declaration
-		if w.res.Rehearsed += v.Count; v.Forecast != string(dispatch.GoesOn) && !failsAgain {
+		failsAgain := v.Parked && v.Forecast == string(rehearsal.Fails) && v.Detail == scriptFails // at its frontier, for a final refusal
+		failsAgain = failsAgain || strings.Contains(v.Detail, "with --keep")                       // it asks an operator, since the script lacks a declaration
+		if w.res.Rehearsed += v.Count; v.Forecast != string(rehearsal.GoesOn) && !failsAgain {
 			return fmt.Errorf("a rehearsal: the unchanged code gives %+v", v)
 		}
 	}

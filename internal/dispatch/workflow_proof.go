@@ -4,32 +4,28 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // A replay proves itself before it acts. An attempt that comes to a new step before its frontier ends there, as if it rested. The run is
-// then rehearsed on the same code (judgement.go). If the code fits, the next attempt runs the step; otherwise the replay differs. The
+// then rehearsed on the same code (package rehearsal). If the code fits, the next attempt runs the step; otherwise the replay differs. The
 // first attempt does not wait for the rehearsal, since its code may hold a lock that the rehearsed code needs.
 
 // proofs has the new steps that the rehearsals of a delivery have admitted.
 type proofs struct {
-	admitted  map[newStep]bool
+	admitted  map[rehearsal.Step]bool
 	count     int
-	admitsAll bool // see judgement.admitsAll
+	admitsAll bool // see rehearsal.Judgement
 	// isSettled is true if the last judgement lets the code go on, and rolledBack is then that of the judgement.
 	isSettled  bool
 	rolledBack []string
-	// heldPatches says for each judged patch whether it stays false: see keptsteps.go.
+	// heldPatches says for each judged patch whether it stays false: see rehearsal.KeptDoubt.
 	heldPatches map[string]bool
-}
-
-// newStep names the steps that one judgement covers, such as all rounds of a loop.
-type newStep struct {
-	kind replay.Kind
-	name string
 }
 
 const (
@@ -54,7 +50,7 @@ func (r *Run) isProven(kind replay.Kind, name string) bool {
 	if r.attempt.e.canceled() != nil && !r.replay.HasRecordsAhead() { // no new step runs but a clean-up
 		return true
 	}
-	return p != nil && (p.admitsAll || p.admitted[newStep{kind, name}])
+	return p != nil && (p.admitsAll || p.admitted[rehearsal.Step{Kind: kind, Name: name}])
 }
 
 // prove judges the new step at which the attempt of a run, which may be nil, has ended. The code has returned.
@@ -65,40 +61,40 @@ func (r *Run) prove() {
 	e := r.attempt.e
 	r.attempt.noteProgress()
 	j, err := r.judge()
-	if j.doubt != "" {
-		_ = r.reportDoubt("patch", j.doubt) // if it is refused, so is the next attempt
+	if j.Doubt != "" {
+		_ = r.reportDoubt("patch", j.Doubt) // if it is refused, so is the next attempt
 	}
 	r.warnOfSkippedEffect(&j)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[newStep]bool{}, heldPatches: map[string]bool{}})
+	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[rehearsal.Step]bool{}, heldPatches: map[string]bool{}})
 	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
 		e.proofs.count = mostProofs
 	}
-	if e.proofs.count >= mostProofs && j.failure == nil && r.replay.Strict && err == nil && e.canceled() == nil {
+	if e.proofs.count >= mostProofs && j.Failure == nil && r.replay.Strict && err == nil && e.canceled() == nil {
 		j = tooManyProofs(r.unprovenStep)
 	}
-	e.proofs.admitsAll = j.admitsAll || e.proofs.count >= mostProofs && !r.replay.Strict
+	e.proofs.admitsAll = j.AdmitsAll || e.proofs.count >= mostProofs && !r.replay.Strict
 	if r.keptDoubt == nil {
-		e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.failure == nil, j.rolledBack
-	} else if patch := r.keptDoubt.patch; patch != "" && err == nil {
-		e.proofs.heldPatches[patch] = j.holdsPatch
+		e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.Failure == nil, j.RolledBack
+	} else if patch := r.keptDoubt.Patch; patch != "" && err == nil {
+		e.proofs.heldPatches[patch] = j.HoldsPatch
 	}
-	for _, s := range j.admitted {
+	for _, s := range j.Admitted {
 		e.proofs.admitted[s] = true
 	}
-	if j.failure != nil {
+	if j.Failure != nil {
 		g := r.attempt.progress.Load()
-		g.fault, r.differsAt, r.conflict = cmp.Or(g.fault, j.failure), &j.Step, j.conflict
+		g.fault, r.differsAt, r.conflict = cmp.Or(g.fault, j.Failure), &j.Step, j.Conflict
 	}
 }
 
-func (r *Run) judge() (j judgement, err error) {
-	err = r.rehearse(func(ctx context.Context, x *Rehearser, saved *engine.SavedRun) (err error) {
+func (r *Run) judge() (j rehearsal.Judgement, err error) {
+	err = r.rehearse(func(ctx context.Context, x *rehearsal.Rehearser, saved *engine.SavedRun) (err error) {
 		if r.keptDoubt != nil {
-			j, err = x.judgeKept(ctx, saved, r.keptDoubt)
+			j, err = x.JudgeKept(ctx, saved, r.keptDoubt, proofStallsAfter)
 		} else {
-			j, err = x.judge(ctx, saved, proofStallsAfter)
+			j, err = x.Judge(ctx, saved, proofStallsAfter)
 		}
 		return err
 	})
@@ -106,7 +102,7 @@ func (r *Run) judge() (j judgement, err error) {
 }
 
 // rehearse calls passes with the record of the run, and a context that ends with the component.
-func (r *Run) rehearse(passes func(context.Context, *Rehearser, *engine.SavedRun) error) error {
+func (r *Run) rehearse(passes func(context.Context, *rehearsal.Rehearser, *engine.SavedRun) error) error {
 	c := r.c
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -131,6 +127,28 @@ func (r *Run) rehearse(passes func(context.Context, *Rehearser, *engine.SavedRun
 	}
 	saved.Attempts, saved.Rests = r.attempt.n-1, r.attempt.e.d.Rests
 	return passes(ctx, c.Rehearser(c.cfg.Types), saved)
+}
+
+// turns is replay.Run.Turns. It ends the attempt if the patch has not been judged. Component.mu is held.
+func (r *Run) turns(patch string) bool {
+	e := r.attempt.e
+	if e.proofs != nil {
+		if held, judged := e.proofs.heldPatches[patch]; judged || e.proofs.count >= mostProofs {
+			return judged && !held
+		}
+	}
+	if e.canceled() == nil && !r.attempt.over.Load() {
+		r.unproven, r.keptDoubt = true, &rehearsal.KeptDoubt{Patch: patch}
+		r.halt(replay.ErrAgain)
+	}
+	return false
+}
+
+// tooManyProofs returns the judgement of edition 2 for a run that has used up mostProofs.
+func tooManyProofs(step string) rehearsal.Judgement {
+	return rehearsal.Judgement{Forecast: rehearsal.Forecast{Kind: rehearsal.Parks, Step: step}, Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf(
+		"the replay differs from the run's record: %d trial replays have each found further new steps, the last of them %q. The code must take the same "+
+			"steps in each replay. Put added steps under Patched", mostProofs, step))}
 }
 
 // noteDifference is called with each reason to park a run. Component.mu is held.

@@ -1,7 +1,6 @@
-package pawl
+package exactjson
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,21 +8,16 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-var expectations sync.Map // the results of expectationOf, by type
+var expectations sync.Map // the results of Expectation, by type
 
-// expectationOf returns the engine.Ask.Example for answers of a type: nil if the codec is not JSON.
-func expectationOf(t reflect.Type, c Codec) ([]byte, error) {
-	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
-		return nil, nil
-	}
+// Expectation returns the engine.Ask.Example for answers of a type.
+func Expectation(t reflect.Type) ([]byte, error) {
 	if b, known := expectations.Load(t); known {
 		return b.([]byte), nil
 	}
-	shape, opaque := exactjson.Schema(t)
+	shape, opaque := Schema(t)
 	if opaque {
 		decoders.Store(string(shape), t)
 	}
@@ -37,41 +31,31 @@ func expectationOf(t reflect.Type, c Codec) ([]byte, error) {
 // decoders holds the types of answers in which a part decodes itself, by their shapes.
 var decoders sync.Map
 
-// knowAnswerOf notes the type of the answer if a method takes a [Result]. A new process then knows
-// it for the questions that are open.
-func knowAnswerOf(argument reflect.Type) {
-	if r, ok := reflect.TypeAssert[answered](reflect.New(argument)); ok {
-		exactjson.Schema(r.answerType())
-	} else if r := resultIn(argument); r != nil {
-		exactjson.Schema(r.answerType())
-	}
-}
-
-// tryAnswer answers engine.InquiryAnswer.
-func tryAnswer(_ context.Context, _ *dispatch.Component, body []byte) (_ []byte, err error) {
+// TryAnswer decodes an engine.ProposedAnswer, and returns the error of its type.
+func TryAnswer(body []byte) (err error) {
 	var p engine.ProposedAnswer
 	if err := json.Unmarshal(body, &p); err != nil {
-		return nil, err
+		return err
 	}
 	t, known := decoders.Load(string(p.Shape))
 	if !known {
-		return nil, &Error{Code: ErrNotFound, Err: errors.New("this component has no type of that shape")}
+		return &engine.Error{Code: engine.ErrNotFound, Err: errors.New("this component has no type of that shape")}
 	}
 	defer func() {
 		if v := recover(); v != nil {
-			err = &Error{Code: ErrBadPayload, Err: fmt.Errorf("the decoder of %v panics: %v", t, v)}
+			err = &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf("the decoder of %v panics: %v", t, v)}
 		}
 	}()
 	if member, err := refusedMember(t.(reflect.Type), p.Answer); err != nil {
-		return nil, &Error{Code: ErrBadPayload, Err: fmt.Errorf("%s%w", member, err)}
+		return &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf("%s%w", member, err)}
 	}
-	return nil, nil
+	return nil
 }
 
 // refusedMember decodes JSON into a type. After an error it returns the path to the member that has
 // caused it, which the error of a type's own decoder does not tell, with a colon.
 func refusedMember(t reflect.Type, text []byte) (path string, err error) {
-	if err = exactjson.Unmarshal(text, reflect.New(t).Interface()); err == nil {
+	if err = Unmarshal(text, reflect.New(t).Interface()); err == nil {
 		return "", nil
 	}
 	const deepest = 8
@@ -82,7 +66,7 @@ func refusedMember(t reflect.Type, text []byte) (path string, err error) {
 		found := false
 		for name, value := range members {
 			key, _ := json.Marshal(name) // a string always encodes
-			alone := exactjson.Unmarshal(fmt.Appendf(nil, "%s{%s:%s}%s", before, key, value, after), reflect.New(t).Interface())
+			alone := Unmarshal(fmt.Appendf(nil, "%s{%s:%s}%s", before, key, value, after), reflect.New(t).Interface())
 			if found = alone != nil && alone.Error() == err.Error(); found {
 				path, text, before, after = path+"."+name, value, before+"{"+string(key)+":", "}"+after
 				break

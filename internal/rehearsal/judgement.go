@@ -1,4 +1,4 @@
-package dispatch
+package rehearsal
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 )
 
 // A rehearsal that meets new steps before the frontier judges them by up to three dry passes. The check before a deployment and a
-// worker's own replay (proof.go) both use this file, so they cannot disagree.
+// worker's own replay both use this file, so they cannot disagree.
 //
 //	emptyResults   each new step gets an empty placeholder. If the code then fits the record, the steps were added
 //	otherResults   each gets another placeholder. If the code fits, they were added. If it meets the same difference as before,
@@ -34,14 +34,14 @@ const (
 
 // findings is what a pass has found about the new steps.
 type findings struct {
-	met          []newStep      // before the frontier, in their order
+	met          []Step         // before the frontier, in their order
 	metSteps     []*replay.Step // the same, with their records
 	metEarly     int            // counts those of met that have more than an open wait ahead
-	unjudged     []newStep      // before the frontier, and no dry pass can judge them: the trail lacks their order
+	unjudged     []Step         // before the frontier, and no dry pass can judge them: the trail lacks their order
 	firstPlace   int            // in the trail, of the first of met
 	decisive     int            // counts those up to the first placeholder for a result; 0 without one
 	placeholders int
-	used         bool // see Run.UsesPlaceholder
+	used         bool // see Pass.UsesPlaceholder
 
 	fits            bool
 	misfit          *misfit // nil unless the pass has ended with a difference
@@ -58,20 +58,26 @@ type misfit struct {
 	digest   uint64           // of an input that differs; else 0
 }
 
-// judgement is a Forecast, with the consequences for the attempt that waits for it.
-type judgement struct {
-	Forecast
-	failure    *engine.Failure  // with which the run is parked; nil unless the replay differs
-	conflict   *replay.Conflict // the reason of that failure, if it is a conflict
-	admitted   []newStep
-	admitsAll  bool     // the run is canceled, and goes on here
-	doubt      string   // for a report
-	rolledBack []string // see replay.Run.SettlePatches
-	holdsPatch bool     // see judgeKept
+// Step names the new steps that one judgement covers, such as all rounds of a loop.
+type Step struct {
+	Kind replay.Kind
+	Name string
 }
 
-func (m *misfit) judgement() judgement {
-	return judgement{Forecast: m.Forecast, failure: m.failure, conflict: m.conflict}
+// Judgement is a Forecast, with the consequences for the attempt that waits for it.
+type Judgement struct {
+	Forecast
+	Failure    *engine.Failure  // with which the run is parked; nil unless the replay differs
+	Conflict   *replay.Conflict // the reason of that failure, if it is a conflict
+	Admitted   []Step
+	AdmitsAll  bool     // the run is canceled, and goes on here
+	Doubt      string   // for a report
+	RolledBack []string // see replay.Run.SettlePatches
+	HoldsPatch bool     // see JudgeKept
+}
+
+func (m *misfit) judgement() Judgement {
+	return Judgement{Forecast: m.Forecast, Failure: m.failure, Conflict: m.conflict}
 }
 
 // recursIn reports whether a pass with other placeholders has shown that the difference does not depend on them. Nobody sees a zero
@@ -81,30 +87,31 @@ func (m *misfit) recursIn(other *findings) bool {
 	return o != nil && o.Step == m.Step && o.Reason == m.Reason && o.failure.Message == m.failure.Message && o.digest == m.digest && (!other.used || m.digest != 0)
 }
 
-func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (judgement, error) {
+// Judge decides whether the new steps of a run may begin.
+func (x *Rehearser) Judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (Judgement, error) {
 	owned := map[int]bool{}
-	pass := func(kind passKind) (*rehearsal, error) {
-		return x.pass(ctx, &rehearsal{saved: saved, stallAfter: stallAfter, kind: kind, owned: owned})
+	pass := func(kind passKind) (*Pass, error) {
+		return x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, kind: kind, owned: owned})
 	}
 	first, err := pass(emptyResults)
 	if err != nil {
-		return judgement{}, err
+		return Judgement{}, err
 	}
 	canceled := saved.Mark != nil
 	if first.strict && len(first.met) == 0 && first.misfit != nil && first.misfit.conflict != nil { // the first new step may be the conflict
 		return first.misfit.judgement(), nil //nolint:nilerr // the conflict is the judgement
 	}
 	if len(first.met) == 0 || canceled && (first.fits || !first.strict && !(first.checked && saved.Untried)) {
-		j := judgement{Forecast: first.result(), admitted: slices.Concat(first.met, first.unjudged), admitsAll: canceled}
+		j := Judgement{Forecast: first.result(), Admitted: slices.Concat(first.met, first.unjudged), AdmitsAll: canceled}
 		if j.Kind == GoesOn {
-			for _, p := range x.newerPatches(first) {
-				j.rolledBack = append(j.rolledBack, p.Name)
+			for _, patch := range x.newerPatches(first) {
+				j.RolledBack = append(j.RolledBack, patch.Name)
 			}
 		}
 		return j, nil
 	}
 	if newer := x.newerPatches(first); len(newer) > 0 {
-		return lacksPatch(&newer[0], first.met[0].name), nil
+		return lacksPatch(&newer[0], first.met[0].Name), nil
 	}
 	if first.renamedBack != nil {
 		return misfitOf(first.renamedBack).judgement(), nil //nolint:nilerr // the conflict is the judgement
@@ -112,10 +119,10 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	if first.fits {
 		return x.added(first), nil
 	}
-	second := &rehearsal{}
-	if first.placeholders > 0 && first.c.types[saved.Workflow].OtherPlaceholders && !canceled { // a cancel gives the code empty results
+	second := &Pass{}
+	if first.placeholders > 0 && x.Types[saved.Workflow].OtherPlaceholders && !canceled { // a cancel gives the code empty results
 		if second, err = pass(otherResults); err != nil {
-			return judgement{}, err
+			return Judgement{}, err
 		}
 		if second.fits {
 			return x.added(second), nil
@@ -124,7 +131,7 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	if first.checked && (first.misfit != nil || first.placeholders > 0) {
 		third, err := pass(lentResults)
 		if err != nil {
-			return judgement{}, err
+			return Judgement{}, err
 		}
 		if third.renamed != nil {
 			return third.renamed.judgement(), nil
@@ -134,46 +141,39 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 		return m.judgement(), nil
 	}
 	if p := removedPatch(first, second); p != nil && first.checked {
-		return lacksPatch(p, first.met[0].name), nil
+		return lacksPatch(p, first.met[0].Name), nil
 	}
 	if first.strict || canceled {
 		return notShownToFit(first), nil
 	}
-	return judgement{Forecast: first.result(), admitted: slices.Concat(first.met[:cmp.Or(first.decisive, len(first.met))], first.unjudged)}, nil
+	return Judgement{Forecast: first.result(), Admitted: slices.Concat(first.met[:cmp.Or(first.decisive, len(first.met))], first.unjudged)}, nil
 }
 
 // notShownToFit returns the judgement for a new step behind which no dry pass has come to all that has happened.
-func notShownToFit(h *rehearsal) judgement {
-	step := h.met[0].name
+func notShownToFit(p *Pass) Judgement {
+	step := p.met[0].Name
 	detail := fmt.Sprintf("the code has the new step %q before the run's present place, and without the result of that step it does not come to all that has happened", step)
-	if m := h.misfit; m != nil && m.conflict == nil {
+	if m := p.misfit; m != nil && m.conflict == nil {
 		firstLine, _, _ := strings.Cut(m.Detail, "\n")
 		detail = fmt.Sprintf("the code has the new step %q before the run's present place, and with an empty result of that step it fails: %s", step, firstLine)
 	}
-	return judgement{
+	return Judgement{
 		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code needs the result of this new step, or no longer reaches a recorded step", Detail: detail},
-		failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s. Put an added step whose result the code needs under Patched, "+
+		Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s. Put an added step whose result the code needs under Patched, "+
 			"or declare the former name of a renamed step, and deploy that correction", detail)),
 	}
 }
 
-// tooManyProofs returns the judgement of edition 2 for a run that has used up mostProofs.
-func tooManyProofs(step string) judgement {
-	return judgement{Forecast: Forecast{Kind: Parks, Step: step}, failure: engine.Fail(engine.ErrBadState, fmt.Sprintf(
-		"the replay differs from the run's record: %d trial replays have each found further new steps, the last of them %q. The code must take the same "+
-			"steps in each replay. Put added steps under Patched", mostProofs, step))}
-}
-
 // newerPatches returns the patches of newer releases for which the code has not asked.
-func (x *Rehearser) newerPatches(h *rehearsal) []replay.UnaskedPatch {
-	own := slices.Index(h.saved.Releases, x.cfg.Version)
-	return slices.DeleteFunc(slices.Clone(h.patches), func(p replay.UnaskedPatch) bool {
-		return own < 0 || slices.Index(h.saved.Releases, p.Release) <= own
+func (x *Rehearser) newerPatches(p *Pass) []replay.UnaskedPatch {
+	own := slices.Index(p.saved.Releases, x.Version)
+	return slices.DeleteFunc(slices.Clone(p.patches), func(patch replay.UnaskedPatch) bool {
+		return own < 0 || slices.Index(p.saved.Releases, patch.Release) <= own
 	})
 }
 
 // removedPatch returns a patch whose place the code has passed without asking, in the first pass and in the second, or nil.
-func removedPatch(first, second *rehearsal) *replay.UnaskedPatch {
+func removedPatch(first, second *Pass) *replay.UnaskedPatch {
 	for i, p := range first.patches {
 		isIt := func(q replay.UnaskedPatch) bool { return q.Name == p.Name }
 		if p.Passed && (second.met == nil || slices.ContainsFunc(second.patches, isIt)) {
@@ -184,29 +184,29 @@ func removedPatch(first, second *rehearsal) *replay.UnaskedPatch {
 }
 
 // lacksPatch returns the judgement for a new step that may be the very one that a patch has replaced or removed.
-func lacksPatch(p *replay.UnaskedPatch, step string) judgement {
+func lacksPatch(p *replay.UnaskedPatch, step string) Judgement {
 	detail := fmt.Sprintf("the release %s has recorded the patch %q, for which this code does not ask", cmp.Or(p.Release, "without a version"), p.Name)
-	return judgement{
+	return Judgement{
 		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code lacks a patch that the run has recorded", Detail: detail},
-		failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s, so the new step %q does not run. "+
+		Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s, so the new step %q does not run. "+
 			"Deploy a release with that patch, or resume the run with --accept new to run the step", detail, step)),
 	}
 }
 
 // added returns the judgement for a pass that fits. Without versions nothing tells a retired patch from a roll-back, and versions
 // do not tell it from a revert.
-func (x *Rehearser) added(h *rehearsal) judgement {
-	if h.strict && len(h.patches) > 0 {
-		return lacksPatch(&h.patches[0], h.met[0].name)
+func (x *Rehearser) added(p *Pass) Judgement {
+	if p.strict && len(p.patches) > 0 {
+		return lacksPatch(&p.patches[0], p.met[0].Name)
 	}
-	j := judgement{Forecast: h.result(), admitted: slices.Concat(h.met, h.unjudged)}
-	if i := slices.IndexFunc(h.patches, func(p replay.UnaskedPatch) bool {
-		return p.Release == "" || x.cfg.Version == "" && h.saved.Releases == nil
+	j := Judgement{Forecast: p.result(), Admitted: slices.Concat(p.met, p.unjudged)}
+	if i := slices.IndexFunc(p.patches, func(patch replay.UnaskedPatch) bool {
+		return patch.Release == "" || x.Version == "" && p.saved.Releases == nil
 	}); i >= 0 {
-		j.doubt = fmt.Sprintf("the run has recorded the patch %q, for which the code does not ask, and the new step %q runs at a place that the run has passed. "+
-			"If the code is older than the patch, that step should not run", h.patches[i].Name, h.met[0].name)
-		j.Kind, j.Step, j.Reason, j.Detail = Differs, h.met[0].name, "the code does not ask for a recorded patch, and no version says which is newer", j.doubt
-		j.doubt += ": check its effect, and then skip this report. With PAWL_APP_VERSION such a run waits for the newer release"
+		j.Doubt = fmt.Sprintf("the run has recorded the patch %q, for which the code does not ask, and the new step %q runs at a place that the run has passed. "+
+			"If the code is older than the patch, that step should not run", p.patches[i].Name, p.met[0].Name)
+		j.Kind, j.Step, j.Reason, j.Detail = Differs, p.met[0].Name, "the code does not ask for a recorded patch, and no version says which is newer", j.Doubt
+		j.Doubt += ": check its effect, and then skip this report. With PAWL_APP_VERSION such a run waits for the newer release"
 	}
 	return j
 }
@@ -223,29 +223,29 @@ func misfitOf(c *replay.Conflict) *misfit {
 	return m
 }
 
-// examine completes the findings of a pass that has its forecast. Component.mu is held.
-func (h *rehearsal) examine() {
-	if h.run == nil {
+// examine completes the findings of a pass that has its forecast. The host's mutex is held.
+func (p *Pass) examine() {
+	if p.run == nil {
 		return
 	}
-	trail := h.run.replay
-	h.strict, h.checked = trail.Strict, trail.Checked
-	h.search.examine(trail)
-	if h.survey != nil {
-		h.survey.examine(trail)
+	trail := p.trail
+	p.strict, p.checked = trail.Strict, trail.Checked
+	p.search.examine(trail)
+	if p.survey != nil {
+		p.survey.examine(trail)
 		return
 	}
-	if h.patches = trail.UnaskedPatches(); len(h.met) == 0 && h.kind != lentResults {
+	if p.patches = trail.UnaskedPatches(); len(p.met) == 0 && p.kind != lentResults {
 		return
 	}
-	if h.renamedBack = trail.RenamedBack(h.metSteps); h.strict && h.kind != lentResults {
-		h.fits = h.misfit == nil && trail.ReachesAll(h.firstPlace)
+	if p.renamedBack = trail.RenamedBack(p.metSteps); p.strict && p.kind != lentResults {
+		p.fits = p.misfit == nil && trail.ReachesAll(p.firstPlace)
 	} else {
-		h.fits = h.misfit == nil && trail.Fits()
+		p.fits = p.misfit == nil && trail.Fits()
 	}
 	if x := trail.Renames; x == nil {
-		trail.Reached(h.owned)
-	} else if h.fits && h.forecast.Kind == GoesOn && trail.Unreached() == nil && x.First != nil {
-		h.renamed = misfitOf(x.First)
+		trail.Reached(p.owned)
+	} else if p.fits && p.forecast.Kind == GoesOn && trail.Unreached() == nil && x.First != nil {
+		p.renamed = misfitOf(x.First)
 	}
 }

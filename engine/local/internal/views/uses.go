@@ -1,4 +1,4 @@
-package local
+package views
 
 import (
 	"cmp"
@@ -10,44 +10,41 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 )
 
+// Data is all that the engine has recorded, for Uses. Each method takes the engine's mutex itself.
+type Data interface {
+	// EachInMemory calls visit, without the mutex, for each invocation in memory with its undos.
+	EachInMemory(visit func(r *engine.Request, undos []*engine.Request))
+	// EachStored calls visit for the row of each invocation on disk.
+	EachStored(ctx context.Context, visit func(row []byte) error) error
+	EachReminder(typ string, visit func(*engine.Reminder)) error
+	ActorsFrom(typ, from string, limit int) (ids []string, _ error)
+	Cells(engine.Actor) ([]engine.Cell, error)
+	MapNames(engine.Actor) ([]string, error)
+	Entries(a engine.Actor, name, from string, limit int) ([]engine.Cell, error)
+}
+
 // survey finds the names of one actor type in all recorded data, while the engine goes on.
 type survey struct {
 	report.Uses
-	e   *Engine
-	typ string // "": it finds the types that invocations and their undos name
+	data Data
+	typ  string // "": it finds the types that invocations and their undos name
 }
 
-func (e *Engine) uses(ctx context.Context, typ string) ([]*report.Use, error) {
-	s := &survey{e: e, typ: typ}
-	s.flow()
-	err := s.stored(ctx)
-	if err == nil && typ != "" {
-		err = cmp.Or(s.reminders(), s.state(ctx))
-	}
-	return s.All(), err
-}
-
-// flow reads the invocations in memory. Requests do not change, so they are read without mu.
-func (s *survey) flow() {
-	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
-	for p := range s.e.requests {
-		r, undos := p.Request, p.Undos()
-		s.e.mu.Unlock()
-		s.invocation(r, undos)
-		s.e.mu.Lock()
-	}
-}
-
-// stored reads the invocations that wait in the store.
-func (s *survey) stored(ctx context.Context) error {
-	return forEach(s.e.ledger.Rows(ctx), func(row []byte) error {
+// Uses returns the methods, cells and maps of a type that the data need.
+func Uses(ctx context.Context, data Data, typ string) ([]*report.Use, error) {
+	s := &survey{data: data, typ: typ}
+	data.EachInMemory(s.invocation)
+	err := data.EachStored(ctx, func(row []byte) error {
 		p, err := flow.DecodeStored(row)
 		if err == nil {
 			s.invocation(p.Request, p.Undos())
 		}
 		return err
 	})
+	if err == nil && typ != "" {
+		err = cmp.Or(data.EachReminder(typ, s.reminder), s.state(ctx))
+	}
+	return s.All(), err
 }
 
 func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
@@ -79,30 +76,6 @@ func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
 	}
 }
 
-func (s *survey) reminders() error {
-	for it, err := range s.e.storedReminders(engine.Actor{Type: s.typ}) {
-		if err != nil {
-			return err
-		}
-		s.reminder(&it.Reminder.Reminder)
-	}
-	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
-	for a, byName := range s.e.mu.flow.Reminders.ByActor {
-		s.e.shareMutex()
-		if a.Type != s.typ {
-			continue
-		}
-		for _, r := range byName {
-			now := r.Reminder
-			s.e.mu.Unlock()
-			s.reminder(&now)
-			s.e.mu.Lock()
-		}
-	}
-	return nil
-}
-
 func (s *survey) reminder(r *engine.Reminder) {
 	s.Add(report.UseMethod, r.Method, fmt.Sprintf("the schedule %q of %v", r.Name, r.Actor), r.Payload)
 }
@@ -112,7 +85,7 @@ const surveyPage = 100_000
 
 func (s *survey) state(ctx context.Context) error {
 	for from := ""; ; {
-		ids, err := s.e.actorsFrom(s.typ, from, surveyPage)
+		ids, err := s.data.ActorsFrom(s.typ, from, surveyPage)
 		if err != nil {
 			return err
 		}
@@ -129,7 +102,7 @@ func (s *survey) state(ctx context.Context) error {
 }
 
 func (s *survey) actor(ctx context.Context, a engine.Actor) error {
-	cells, err := s.e.load(a)
+	cells, err := s.data.Cells(a)
 	if err != nil {
 		return err
 	}
@@ -137,7 +110,7 @@ func (s *survey) actor(ctx context.Context, a engine.Actor) error {
 	for _, c := range cells {
 		s.Add(report.UseCell, c.Cell, where, c.Value)
 	}
-	names, err := s.e.mapNames(a)
+	names, err := s.data.MapNames(a)
 	for _, name := range names {
 		if err := s.entries(ctx, a, name); err != nil {
 			return err
@@ -150,7 +123,7 @@ func (s *survey) actor(ctx context.Context, a engine.Actor) error {
 func (s *survey) entries(ctx context.Context, a engine.Actor, name string) error {
 	const page = 32
 	for from := ""; ; {
-		cells, err := s.e.scan(a, name, from, page)
+		cells, err := s.data.Entries(a, name, from, page)
 		for _, c := range cells {
 			s.Add(report.UseMap, name, fmt.Sprintf("the entry %q of %v", c.Entry, a), c.Value)
 			from = c.Entry + "\x00"

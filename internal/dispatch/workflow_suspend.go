@@ -11,11 +11,10 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// A run is suspended when its code is idle, and all that it has begun waits for long (replay.Idleness). Its attempt then
-// ends like one that rests, and the engine takes the request to disk. An open call keeps the run in memory, since the callee
-// refers to its caller.
+// A run is suspended when its code only waits, and no wait will end soon (replay.Idleness). Its attempt then ends without an
+// outcome, and the engine moves the run to disk. An open call keeps the run in memory, since the callee refers to its caller.
 
-// idleness times how long a run has only waited.
+// idleness measures how long a run has only waited, and has the data for the record that suspends the run.
 type idleness struct {
 	idleSince time.Time
 	timer     *time.Timer
@@ -26,31 +25,28 @@ type idleness struct {
 	suspendedUntil    time.Time // is engine.Progress.WakeAt then
 }
 
-// patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
-const patience = time.Second
-
-// graceInCrowd replaces replay.Grace for a long sleep in a crowded process. A burst of starts would otherwise hold all runs of a
+// graceInCrowd replaces replay.Grace for a long sleep if more than Config.Sleepers runs wait in memory. A burst of starts would otherwise hold all runs of a
 // second in memory, each with two goroutines.
 const graceInCrowd = 50 * time.Millisecond
 
 // mostInStay bounds engine.Stay.Awaits, which a run with thousands of delegates records again after each answer.
 const mostInStay = 512
 
-// saveAfter is the time after which a run that waits for a call records the ends that it has seen since its last record.
+// saveAfter is the time after which a run that waits for a call records the order of the results that it has got since its last record.
 const saveAfter = time.Second
 
 func (r *Run) suspendAfter() time.Duration {
 	return cmp.Or(r.attempt.e.actor.typ.Linger, r.c.cfg.Linger)
 }
 
-// watchIdleness begins the idle time anew. Component.mu is held, as for stopWatching.
+// watchIdleness restarts the timer after which leaveIfIdle looks at the run. Component.mu is held, as for stopWatching.
 func (r *Run) watchIdleness() {
 	r.attempt.setStay(nil)
 	r.watchForStall()
 	after := replay.Grace(r.suspendAfter())
 	switch {
 	case r.replay.Expects():
-		after = patience
+		after = replay.Patience
 	case len(r.blocked)+len(r.attempt.progress.Load().waiters) == 0:
 		if after = saveAfter; !r.replay.Unsaved() {
 			r.stopWatching()
@@ -68,7 +64,7 @@ func (r *Run) watchIdleness() {
 	}
 }
 
-// onlySleepsLong reports whether each wait of the run is a sleep for which it will leave memory.
+// onlySleepsLong reports whether each wait of the run is a sleep that is long enough to suspend the run.
 func (r *Run) onlySleepsLong() bool {
 	for w := range r.blocked {
 		if w.questions != nil || time.Until(w.until) <= r.suspendAfter()+time.Second {
@@ -84,7 +80,7 @@ func (r *Run) stopWatching() {
 	}
 }
 
-// leaveIfIdle ends the attempt of a run that only waits. A run that stays in memory records its trail.
+// leaveIfIdle ends the attempt of a run that only waits. If the run has to stay in memory, it records the order of its steps.
 func (r *Run) leaveIfIdle() {
 	attempt := r.attempt
 	r.sendForOpenWaits()
@@ -97,7 +93,7 @@ func (r *Run) leaveIfIdle() {
 		attempt.beginRest()
 	case again > 0:
 		r.timer.Reset(again)
-	case r.replay.Expects() && time.Since(r.idleSince) >= patience:
+	case r.replay.Expects() && time.Since(r.idleSince) >= replay.Patience:
 		r.replay.StopWaiting()
 		r.advance()
 	}
@@ -116,7 +112,7 @@ func (r *Run) leaveIfIdle() {
 	}
 }
 
-// whereabouts returns what replay.Idleness.Where returns. Component.mu is held, as for the functions that follow.
+// whereabouts decides whether the run stays in memory, and when to ask again. Component.mu is held, as for the functions that follow.
 func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
 	s, waits := r.attempt.idleness()
 	if !waits || !r.onlyWaits() || r.owesDelegates() {
@@ -146,7 +142,7 @@ func (r *Run) onlyWaits() bool {
 		!r.returned && !r.attempt.over.Load() && !r.replay.Expects()
 }
 
-// awaited returns the sleeps, questions, joins and actions for which the run waits. The waits for only delegates are last.
+// awaited returns the sleeps, questions, joins and actions for which the run waits. Waits for nothing but delegates come last.
 func (r *Run) awaited() (ids []engine.ID) {
 	var joins []engine.ID
 	for _, w := range r.blockedInOrder() {
@@ -173,14 +169,14 @@ func (r *Run) warnOfGoroutines() {
 	}
 }
 
-// beginSuspension ends the attempt of an idle run as a context.
+// beginSuspension notes what an idle run waits for, and cancels the context of its attempt.
 func (r *Run) beginSuspension() {
 	r.suspendedFor, r.attempt.progress.Load().rests = r.awaited(), true
 	r.suspendedShielded, r.suspendedUntil = r.onlyCleansUp(), r.nextLookAtRequests()
 	r.attempt.close(errRests)
 }
 
-// recordSuspension hands the request of a suspended attempt, whose code has returned, back to the engine.
+// recordSuspension tells the engine to move the run to disk. The code has returned.
 func (c *Component) recordSuspension(attempt *Attempt) *entry {
 	e := attempt.e
 	attempt.discard()

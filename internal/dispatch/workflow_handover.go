@@ -11,7 +11,7 @@ import (
 )
 
 // The code of a run gets the ends of its steps one at a time, each when the code is idle (package replay, rule 1). Code in
-// this process is idle when all its goroutines wait in a Handover (branches.go). Code elsewhere is asked (Host).
+// this process is idle when all its goroutines wait in a Handover (workflow_branches.go). Code elsewhere is asked (Host).
 
 // handovers is the part of a Run that knows whether its code is idle.
 type handovers struct {
@@ -129,7 +129,7 @@ func (r *Run) advance() {
 			r.halt(err)
 		case w != nil:
 			w.Owner.(*Handover).goOn()
-		case r.c.rehearsal.watch(r):
+		case r.c.rehearsal.Watch():
 		default:
 			if r.host != nil && !r.host.Unordered && r.replay.NeedsIdle() {
 				r.askIdle()

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// This file has the wait for the first of some parts, from which await.go makes all others.
+// This file has the wait for the first of some parts, from which workflow_await.go makes all others.
 
 // waits is the part of a Run that knows what it waits for.
 type waits struct {

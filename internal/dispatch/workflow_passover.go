@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -12,7 +13,7 @@ import (
 // not come to the recorded steps behind it, nor to their clean-up. So that step does not run, and the code gets an empty result.
 
 // passedOver is the outcome of such a step.
-var passedOver = placeholders[EmptyPlaceholder]
+var passedOver = rehearsal.EmptyPlaceholder.Outcome()
 
 // passOver reports whether the run, which may be nil, passes over a step without a result. It then records that for later attempts.
 func (r *Run) passOver(ctx context.Context, s *replay.Step) bool {
@@ -31,7 +32,7 @@ func (r *Run) passOver(ctx context.Context, s *replay.Step) bool {
 
 // mayPassOver bounds the steps, since a loop may repeat one until it has a real result. Component.mu is held.
 func (r *Run) mayPassOver(s *replay.Step) bool {
-	return s.Added() && r.replay.CatchingUp() && !s.HasRecordedEnd() && r.passes < sparePlaceholders+len(r.attempt.e.history)
+	return s.Added() && r.replay.CatchingUp() && !s.HasRecordedEnd() && r.passes < rehearsal.SparePlaceholders+len(r.attempt.e.history)
 }
 
 // passOverLater begins the replay again if a cancel has cut off an added step, so that the next attempt passes over it.

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// The delegates of a run leave in joins (departures.go). A note in the same record lists their names, so a later attempt finds
+// The delegates of a run leave in joins (workflow_departures.go). A note in the same record lists their names, so a later attempt finds
 // each delegate by its name, also if a release has changed the wait. A renewed delegate leaves again, in a new join.
 
 // delegations knows the delegates of a run.
@@ -55,7 +55,7 @@ func (r *Run) addDelegate(q *Question) {
 	if q.delegate.Keyed {
 		r.replay.StartsRun(q.step, q.delegate.ID)
 	}
-	q.placeholder = r.c.rehearsal.placeholderOfDelegate(q.step)
+	q.placeholder = r.c.rehearsal.PlaceholderOfDelegate(q.step)
 	q.number, r.made = len(r.made), append(r.made, q)
 	for _, d := range r.departures()[q.step.Unique] {
 		q.join = d.join

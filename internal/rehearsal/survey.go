@@ -1,7 +1,6 @@
-package dispatch
+package rehearsal
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -16,17 +15,17 @@ import (
 // A replay stops at its first difference. An operator who accepts that difference must know of the others. So a further dry pass, the
 // survey, goes on as an accepted replay would, and lists them all. They are added to the message, and are the plan of a resume with --accept.
 
-// survey is the part of a rehearsal for that pass.
+// survey is the state of that pass.
 type survey struct {
 	concluded bool // the code has come to its frontier or to its end, so it does not reach the other records
-	differences
+	Differences
 
-	undos    map[int]*replay.ReviewedUndo // nil unless the survey is a review: see review.go
+	undos    map[int]*replay.ReviewedUndo // nil unless the survey is a review
 	reviewed map[int]replay.ReviewedStep
 }
 
-// differences has the lists of an engine.AcceptPlan, with a name for each step.
-type differences engine.AcceptPlan
+// Differences has the lists of an engine.AcceptPlan, with a name for each step.
+type Differences engine.AcceptPlan
 
 // examine is called at the end of the pass.
 func (s *survey) examine(trail *replay.Run) {
@@ -36,7 +35,7 @@ func (s *survey) examine(trail *replay.Run) {
 	}
 	certain := len(trail.Accepted())
 	_ = trail.Finish() // the survey accepts each conflict
-	s.differences = differences{}
+	s.Differences = Differences{}
 	for i, c := range trail.Accepted() {
 		switch name := c.Step.NameInPlan(); {
 		case !c.Missing():
@@ -49,30 +48,49 @@ func (s *survey) examine(trail *replay.Run) {
 	}
 }
 
-// differences surveys a run. It tries the other placeholders if the code does not go on with the empty ones.
-func (x *Rehearser) differences(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (*differences, error) {
+// Differences surveys a run. It tries the other placeholders if the code does not go on with the empty ones.
+func (x *Rehearser) Differences(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (*Differences, error) {
 	var best *survey
 	for _, kind := range []passKind{emptyResults, otherResults} {
-		h, err := x.pass(ctx, &rehearsal{saved: saved, stallAfter: stallAfter, kind: kind, owned: map[int]bool{}, survey: &survey{}})
+		p, err := x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, kind: kind, owned: map[int]bool{}, survey: &survey{}})
 		if err != nil {
 			return nil, err
 		}
-		h.result()
-		for _, s := range h.met {
-			h.survey.Runs = append(h.survey.Runs, s.name)
+		p.result()
+		for _, s := range p.met {
+			p.survey.Runs = append(p.survey.Runs, s.Name)
 		}
-		if best == nil || h.survey.concluded && (!best.concluded || len(h.survey.Abandons) < len(best.Abandons)) {
-			best = h.survey
+		if best == nil || p.survey.concluded && (!best.concluded || len(p.survey.Abandons) < len(best.Abandons)) {
+			best = p.survey
 		}
-		if h.placeholders == 0 || !h.c.types[saved.Workflow].OtherPlaceholders || best.concluded && best.Abandons == nil {
+		if p.placeholders == 0 || !x.Types[saved.Workflow].OtherPlaceholders || best.concluded && best.Abandons == nil {
 			break
 		}
 	}
-	return &best.differences, nil
+	return &best.Differences, nil
 }
 
-// include adds a conflict, which may be nil, if the survey has not come to it.
-func (d *differences) include(c *replay.Conflict) {
+// Review surveys a run for a redo: it reports the undos and declarations that the code has for the recorded steps.
+func (x *Rehearser) Review(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (*replay.Review, error) {
+	s := &survey{undos: map[int]*replay.ReviewedUndo{}}
+	p, err := x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, owned: map[int]bool{}, survey: s})
+	if err != nil {
+		return nil, err
+	}
+	p.result()
+	return &replay.Review{Edition: x.Types[saved.Workflow].Edition, Steps: s.reviewed, Complete: s.concluded}, nil
+}
+
+// ReviewedUndos returns the map in which a review collects the undos of the code, by the numbers of their steps. It is nil in other passes.
+func (p *Pass) ReviewedUndos() map[int]*replay.ReviewedUndo {
+	if p.survey == nil {
+		return nil
+	}
+	return p.survey.undos
+}
+
+// Include adds a conflict, which may be nil, if the survey has not come to it.
+func (d *Differences) Include(c *replay.Conflict) {
 	if c == nil {
 		return
 	}
@@ -93,8 +111,8 @@ func (d *differences) include(c *replay.Conflict) {
 	}
 }
 
-// addedTo returns a message with sentences for all differences, unless the message or the further names have each step already.
-func (d *differences) addedTo(message string, named []string) string {
+// AddedTo returns a message with sentences for all differences, unless the message or the further names have each step already.
+func (d *Differences) AddedTo(message string, named []string) string {
 	if !slices.ContainsFunc(slices.Concat(d.Runs, d.Changed, d.Abandons, d.Unproven), func(name string) bool {
 		return name != replay.InputInPlan && !strings.Contains(message, strconv.Quote(name)) && !slices.Contains(named, name)
 	}) {
@@ -110,7 +128,7 @@ func (d *differences) addedTo(message string, named []string) string {
 		{"Steps that have happened, and may no longer be reached", d.Unproven},
 	} {
 		if len(list.names) > 0 {
-			message += ". " + list.title + ": " + counted(list.names)
+			message += ". " + list.title + ": " + Counted(list.names)
 		}
 	}
 	return message
@@ -122,8 +140,8 @@ const (
 	mostPlanBytes  = 1800
 )
 
-// counted returns `"aml", "collect" (3 times)`.
-func counted(names []string) string {
+// Counted returns `"aml", "collect" (3 times)`.
+func Counted(names []string) string {
 	times := map[string]int{}
 	for _, name := range names {
 		times[name]++
@@ -150,8 +168,8 @@ func distinct(names []string) []string {
 	})
 }
 
-// plan returns the first names of each list. A run of edition 2 is parked again for the others.
-func (d *differences) plan() *engine.AcceptPlan {
+// Plan returns the first names of each list. A run of edition 2 is parked again for the others.
+func (d *Differences) Plan() *engine.AcceptPlan {
 	first := func(names []string) []string {
 		names, size := distinct(names), 0
 		for i, name := range names {
@@ -162,51 +180,4 @@ func (d *differences) plan() *engine.AcceptPlan {
 		return names
 	}
 	return &engine.AcceptPlan{Runs: first(d.Runs), Abandons: first(d.Abandons), Changed: first(d.Changed), Unproven: first(d.Unproven)}
-}
-
-// survey completes the reason to park a run, which may be nil, whose replay differs. The code has returned.
-func (r *Run) survey() {
-	if r == nil {
-		return
-	}
-	g := r.attempt.progress.Load()
-	r.c.mu.Lock()
-	differs := r.differsAt != nil && g.fault != nil && !r.asksOperator
-	r.c.mu.Unlock()
-	if !differs {
-		return
-	}
-	r.attempt.noteProgress()
-	all := &differences{}
-	_ = r.rehearse(func(ctx context.Context, x *Rehearser, saved *engine.SavedRun) error { // without a survey the plan has the first difference
-		found, err := x.differences(ctx, saved, proofStallsAfter)
-		all = cmp.Or(found, all)
-		return err
-	})
-	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
-	all.include(r.conflict)
-	r.plan, g.fault = all.plan(), new(*g.fault)
-	g.fault.Message = all.addedTo(g.fault.Message, nil)
-}
-
-// reportAbandoned tells operators at once of the effects that an accepted replay has left behind, if the run, which may be nil,
-// stays open. The engine reports each of them, with its undo, when the run ends.
-func (r *Run) reportAbandoned(end ending) {
-	if r == nil {
-		return
-	}
-	var names []string
-	r.c.mu.Lock()
-	for _, c := range r.replay.Accepted() {
-		if c.Missing() {
-			names = append(names, c.Step.NameInPlan())
-		}
-	}
-	staysOpen := end.how == rests || end.Retry != nil
-	r.c.mu.Unlock()
-	if names != nil && staysOpen {
-		_ = r.attempt.reportEffect(r.idOf("abandoned", names[0]), fmt.Sprintf("an operator has accepted a replay that differs, and the run goes on "+
-			"without these effects, which have happened: %s. Check whether a new step has repeated one, and then skip this report", counted(names))) // if it is refused, so is the attempt
-	}
 }

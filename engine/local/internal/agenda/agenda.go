@@ -1,0 +1,257 @@
+// Package agenda decides in which order the sweep does the entries of ledger.Due.
+//
+// The sweep works in turns, so that nothing waits for all of many entries that are due together. A *pass* reads the due entries
+// in the order of their times, and does them. A lane that has used up its share of a turn, or has no room for its runs,
+// *lags*: the pass skips its entries, and each turn does a share of them. See decision 170.
+package agenda
+
+import (
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+const (
+	// TurnShare is the number of entries of one lane that a turn does.
+	TurnShare = 64
+	// skippedPerShare entries of other lanes are read in about the time in which one entry is done.
+	skippedPerShare = 64
+	// leastStarts is the number of held starts that a turn wakes while chores wait for the next turn.
+	leastStarts = 4
+)
+
+// Lane names the entries of ledger.Due that keep their order.
+type Lane struct {
+	work laneWork
+	typ  string // is empty for lapses, and for the entries of earlier releases
+}
+
+type laneWork uint8
+
+const (
+	lapses     laneWork = iota // of answers, offers and ended runs
+	timeLimits                 // of questions and invocations
+	wakes
+	starts // that are held
+)
+
+// LaneOf returns the lane of an entry.
+func LaneOf(due *ledger.DueEntry) Lane {
+	switch due.Kind {
+	case ledger.RunWakes:
+		if due.Held {
+			return Lane{starts, due.Type}
+		}
+		return Lane{wakes, due.Type}
+	case ledger.QuestionExpires, ledger.CancelIsDue, ledger.BatchIsDue:
+		return Lane{timeLimits, due.Type}
+	}
+	return Lane{work: lapses}
+}
+
+// hasRoom reports whether the components can take up another run of the lane. The mutex is held.
+func (l Lane) hasRoom(f *flow.Flow) bool {
+	switch l.work {
+	case wakes:
+		return f.HasRoomToWake(l.typ)
+	case starts:
+		return f.HasRoomToBegin(l.typ)
+	}
+	return true
+}
+
+// review frees the room of the runs that do not wait for their components. The mutex is held.
+func (l Lane) review(f *flow.Flow, now time.Time) {
+	if l.work == starts {
+		f.ReviewIntake(l.typ, now)
+	} else {
+		f.ReviewWindow(l.typ, now)
+	}
+}
+
+// shareOf returns the lane's part of a turn. Starts cause chores, so their part does not grow with the chores.
+func (l Lane) shareOf(share int) int {
+	if l.work == starts {
+		return min(share, TurnShare)
+	}
+	return share
+}
+
+// lag is the range of keys in which a lane has entries that a pass has skipped.
+type lag struct {
+	Lane
+	first, last ledger.DueKey
+}
+
+// Sweep is the engine as the agenda sees it.
+type Sweep interface {
+	sync.Locker       // the engine's mutex
+	Flow() *flow.Flow // needs the mutex
+	Ledger() ledger.Reader
+	Do(*ledger.DueEntry) error
+}
+
+// Agenda is the progress of the sweep in ledger.Due. Only the sweep uses it, or the clock while no sweep runs.
+type Agenda struct {
+	sweep     Sweep         // of the present turn
+	passAt    ledger.DueKey // is empty between passes
+	passUntil time.Time
+	lags      []*lag
+}
+
+// BeginPass begins a pass over the entries that are due, and reports false if one is under way. The mutex is held.
+func (a *Agenda) BeginPass(due *ledger.Due, now time.Time) bool {
+	if a.passAt != "" {
+		return false
+	}
+	a.passAt, a.passUntil = due.BeginPass(), now
+	return true
+}
+
+// NoteSkipped tells the flow the times of the earliest skipped entry and of the oldest held start. The mutex is held.
+func (a *Agenda) NoteSkipped(f *flow.Flow) {
+	var first, held int64
+	for _, x := range a.lags {
+		if first = ledger.Sooner(first, x.first.Time()); x.work == starts {
+			held = ledger.Sooner(held, x.first.Time())
+		}
+	}
+	f.Intake.OldestHeld = held
+	f.Ledger.Due.SetSkipped(first)
+}
+
+func (a *Agenda) lagOf(l Lane) *lag {
+	if i := slices.IndexFunc(a.lags, func(x *lag) bool { return x.Lane == l }); i >= 0 {
+		return a.lags[i]
+	}
+	return nil
+}
+
+// skip leaves an entry to the turns of its lane.
+func (a *Agenda) skip(due *ledger.DueEntry) {
+	if x := a.lagOf(LaneOf(due)); x != nil {
+		x.first, x.last = min(x.first, due.Key), max(x.last, due.Key)
+	} else {
+		a.lags = append(a.lags, &lag{LaneOf(due), due.Key, due.Key})
+	}
+}
+
+// UntilNextTurn returns the time until a pass or a lane that lags can go on. The mutex is held.
+func (a *Agenda) UntilNextTurn(f *flow.Flow, now time.Time) time.Duration {
+	wait := time.Duration(math.MaxInt64)
+	if a.passAt != "" {
+		wait = 0
+	}
+	for _, x := range a.lags {
+		if !x.hasRoom(f) {
+			x.review(f, now)
+		}
+		if x.hasRoom(f) {
+			wait = 0
+		} else if len(f.Placement.Hosts[x.typ]) > 0 {
+			wait = min(wait, flow.StartingFor/10)
+		}
+	}
+	return wait
+}
+
+// TakeTurn does a share of the due entries of each lane.
+func (a *Agenda) TakeTurn(s Sweep, share int) error {
+	a.sweep = s
+	for _, x := range a.lags {
+		if err := a.catchUp(x, x.shareOf(share)); err != nil {
+			return err
+		}
+	}
+	a.lags = slices.DeleteFunc(a.lags, func(x *lag) bool { return x.first > x.last })
+	if a.passAt == "" {
+		return nil
+	}
+	return a.continuePass(share)
+}
+
+// mayDo reports whether an entry of a lane may be done now. A run does not wake before an earlier time limit of it is recorded.
+func (a *Agenda) mayDo(l Lane, key ledger.DueKey) bool {
+	if l.work != wakes && l.work != starts {
+		return true
+	}
+	if x := a.lagOf(Lane{timeLimits, l.typ}); x != nil && x.first <= min(key, x.last) {
+		return false
+	}
+	a.sweep.Lock()
+	defer a.sweep.Unlock()
+	return l.hasRoom(a.sweep.Flow())
+}
+
+func (a *Agenda) choresWait() bool {
+	a.sweep.Lock()
+	defer a.sweep.Unlock()
+	return a.sweep.Flow().HasChores()
+}
+
+// catchUp does a share of the skipped entries of a lane.
+func (a *Agenda) catchUp(x *lag, share int) error {
+	if !a.mayDo(x.Lane, x.first) {
+		return nil
+	}
+	left := share * skippedPerShare
+	for due, err := range a.sweep.Ledger().DueFrom(x.first) {
+		if err != nil {
+			return err
+		}
+		switch x.first = due.Key; {
+		case x.first > x.last || left <= 0:
+			return nil
+		case LaneOf(due) != x.Lane:
+			left--
+		case !a.mayDo(x.Lane, due.Key):
+			return nil
+		default:
+			if err := a.sweep.Do(due); err != nil {
+				return err
+			}
+			if left -= skippedPerShare; x.work == starts && a.choresWait() {
+				left -= (TurnShare/leastStarts - 1) * skippedPerShare
+			}
+		}
+	}
+	x.last = ""
+	return nil
+}
+
+// continuePass does or skips the next entries of the pass.
+func (a *Agenda) continuePass(share int) error {
+	done, skipped, next := map[Lane]int{}, 0, int64(0)
+	for due, err := range a.sweep.Ledger().DueFrom(a.passAt) {
+		if err != nil {
+			return err
+		}
+		if a.passAt = due.Key; due.Key.Time() > record.Nanos(a.passUntil) {
+			next = due.Key.Time()
+			break
+		}
+		switch l := LaneOf(due); {
+		case skipped == share*skippedPerShare:
+			return nil
+		case a.lagOf(l) != nil || done[l] == l.shareOf(share) || !a.mayDo(l, due.Key):
+			a.skip(due)
+			skipped++
+		default:
+			if err := a.sweep.Do(due); err != nil {
+				return err
+			}
+			done[l]++
+		}
+	}
+	a.sweep.Lock()
+	defer a.sweep.Unlock()
+	a.passAt = ""
+	a.NoteSkipped(a.sweep.Flow())
+	a.sweep.Flow().Ledger.Due.EndPass(next)
+	return nil
+}

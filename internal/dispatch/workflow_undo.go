@@ -1,0 +1,153 @@
+package dispatch
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// undoable is an action or a call of a run that has an undo.
+type undoable struct {
+	id   engine.ID
+	step *replay.Step
+}
+
+// finally is a Finally that a run has not sent yet.
+type finally struct {
+	step        *replay.Step
+	of          engine.ID
+	invocations []engine.ID // that do its work
+	succeeded   func() bool // reports whether the code has got the value of its step; Component.mu is held
+}
+
+// noteUndo remembers a step of a run, which may be nil, if it has an undo.
+func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
+	if r == nil || undo == nil {
+		return
+	}
+	r.noteFinally(id, s, undo, s.Succeeded)
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.undoable = append(r.undoable, undoable{id, s})
+}
+
+// noteFinally remembers an undo of a run, which may be nil, if that is a Finally.
+func (r *Run) noteFinally(of engine.ID, s *replay.Step, undo *Call, succeeded func() bool) {
+	if r == nil || !undo.Finally {
+		return
+	}
+	ids := []engine.ID{UndoID(of)}
+	if undo.Method == engine.WorkflowMethod {
+		ids = append(ids, r.c.session.Origin().RunID(r.undoTarget(undo)))
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.finallys = append(r.finallys, finally{s, of, ids, succeeded})
+}
+
+// takeFinallys returns the invocations of the Finallys that a DropUndos sends, in their order. Component.mu is held.
+func (r *Run) takeFinallys() (ids []engine.ID) {
+	for _, x := range slices.Backward(r.finallys) {
+		if x.succeeded() {
+			ids = append(ids, x.invocations...)
+			r.replay.Free(x.step)
+		}
+	}
+	r.forgetFinallys()
+	return ids
+}
+
+// forgetFinallys removes the Finallys that a DropUndos has sent, in this attempt or an earlier one. Component.mu is held.
+func (r *Run) forgetFinallys() {
+	r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.succeeded() && x.step.Freed() })
+}
+
+// DropUndos drops the undos of the steps whose successes the code has got, and those from before a tail call. It sends the Finallys
+// among them, and returns when those have ended. Where a release has added it before the frontier it leaves the Finallys to the next
+// DropUndos, since the recorded steps behind it may rely on a lock. It drops nothing once a cancel has passed over a step.
+func (r *Run) DropUndos() error {
+	if err := r.attempt.NeedsReplay("dropping undos"); err != nil {
+		return err
+	}
+	r.noteGoroutine()
+	if r.attempt.undosNeedResults.Load() {
+		r.attempt.RecordResults()
+	}
+	n, err := r.beginNote(replay.DropUndos, "undos", nil)
+	if err == nil && n.Result == nil {
+		err = r.recordAdoptions() // the engine drops only the undos that it has
+	}
+	if err != nil {
+		return err
+	}
+	g := engine.Progress{Results: []engine.Result{{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead}}}
+	var sent []engine.ID
+	r.c.mu.Lock()
+	switch {
+	case n.Result != nil:
+		r.forgetFinallys()
+	case r.inherits(), n.step.Added() && r.passes > 0:
+	case n.step.Added():
+		g.DropUndos = &engine.DropUndos{Except: append(r.openUndos(), r.undosInUse()...)}
+	default:
+		sent = r.takeFinallys()
+		g.DropUndos = &engine.DropUndos{Except: r.openUndos()}
+		for _, id := range sent { // an attempt that does not see their ends leaves the wait to the next one
+			r.replay.AwaitUndo(id)
+		}
+	}
+	r.c.mu.Unlock()
+	if n.Result != nil || g.DropUndos != nil && n.step.Added() {
+		r.forgetAdoptions()
+	}
+	if n.Result != nil {
+		return nil
+	}
+	if err := r.sendNoted(engine.Effects{}, g); err != nil || sent == nil || r.c.rehearsal != nil {
+		return err
+	}
+	return r.awaitEnds(sent)
+}
+
+// openUndos returns engine.DropUndos.Except. Component.mu is held.
+func (r *Run) openUndos() (ids []engine.ID) {
+	r.undoable = slices.DeleteFunc(r.undoable, func(u undoable) bool {
+		m := r.attempt.e.history.find(u.id)
+		return u.step.Succeeded() || m != nil && m.Failed && !m.Doubt
+	})
+	for _, u := range r.undoable {
+		ids = append(ids, u.id)
+	}
+	for _, q := range r.made {
+		if q.taken == nil && q.delegate.Delegation.Undo != nil {
+			ids = append(ids, q.ID())
+		}
+	}
+	for _, s := range r.replay.Loose() { // a redo has kept these steps, and the code has not come to them again
+		ids = append(ids, r.newestTry(s.FirstID(0, r.attempt.req))) // only questions depend on the origin
+	}
+	return ids
+}
+
+// undosInUse returns the further exceptions of a DropUndos before the frontier: the Finallys, the recorded steps behind it, and the
+// results that going back has replaced. Component.mu is held, as for newestTry.
+func (r *Run) undosInUse() (ids []engine.ID) {
+	for _, x := range r.finallys {
+		ids = append(ids, x.of)
+	}
+	for _, s := range r.replay.EffectsAhead() {
+		ids = append(ids, r.newestTry(s.FirstID(0, r.attempt.req)))
+	}
+	for _, id := range r.replay.Retired(r.attempt.req) {
+		ids = append(ids, r.newestTry(id))
+	}
+	return ids
+}
+
+func (r *Run) newestTry(first engine.ID) engine.ID {
+	if m := r.attempt.e.history.find(first); m != nil {
+		return m.ID
+	}
+	return first
+}

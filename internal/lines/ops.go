@@ -1,0 +1,212 @@
+package lines
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Body has the members that plain calls and actions leave empty, so that encoding skips them at once. Each op has a type for
+// its own members. Those that several ops share follow.
+type Body struct {
+	HelloOp
+	CheckOp
+	RunOp
+	EndOp
+	DoneOp
+	CancelOp
+	StepOp
+	ActOp
+	ActedOp
+	AskOp
+	WaitOp
+	OfferOp
+	ScheduleOp
+	IdleOp
+	PatchedOp
+	MembersOp
+	EntriesOp
+	SelectOp
+	FollowOp
+	LogOp
+
+	State     map[string]json.RawMessage `json:"state,omitzero"`  // of a run, and after a call that came back to the actor
+	Set       map[string]json.RawMessage `json:"set,omitempty"`   // the changed fields of the actor, with any message of its run
+	Unset     []string                   `json:"unset,omitempty"` // likewise
+	Error     *Problem                   `json:"error,omitempty"`
+	Retry     bool                       `json:"retry,omitempty"` // of an end or an acted
+	Name      string                     `json:"name,omitempty"`
+	Labels    map[string]string          `json:"labels,omitempty"`
+	Where     string                     `json:"where,omitempty"` // file and line, in an exploration
+	Marks     map[string]string          `json:"marks,omitempty"` // only on the wire; see args.WithMarks
+	After     *Seconds                   `json:"after,omitempty"`
+	At        time.Time                  `json:"at,omitzero"`
+	Within    *Within                    `json:"within,omitempty"`
+	Reason    string                     `json:"reason,omitempty"`    // of a cancel, also in an offer
+	Stay      bool                       `json:"stay,omitempty"`      // of an act or an idle: the method must not rest
+	Answers   []Answered                 `json:"answers,omitzero"`    // of a run, or the done of a wait
+	Of        int64                      `json:"of,omitempty"`        // the request that is abandoned, or has taken an answer
+	Topic     string                     `json:"topic,omitempty"`     // of a publish, a subscribe or an unsubscribe
+	Map       string                     `json:"map,omitempty"`       // the name of a map or a log
+	Limit     int                        `json:"limit,omitempty"`     // of the entries of a map, a log or an index
+	Text      string                     `json:"text,omitempty"`      // of a preview, a log or a reject
+	Rehearsal int64                      `json:"rehearsal,omitempty"` // numbers the code of a check or a rehearse, for its runs
+	Used      bool                       `json:"used,omitempty"`      // of a uses_placeholder or an event
+	Cursor    string                     `json:"cursor,omitempty"`    // of a select, a count, a follow or a watch
+	Types     map[string]*Type           `json:"types,omitempty"`     // of a hello, a check or a rehearse
+}
+
+// HelloOp has the members of hello, which each side sends first.
+type HelloOp struct {
+	V     int      `json:"v,omitempty"`
+	SDK   string   `json:"sdk,omitempty"`
+	Can   []string `json:"can,omitempty"`
+	Build string   `json:"version,omitempty"`
+	Runs  int      `json:"runs,omitempty"`
+}
+
+// CheckOp has the members of check and rehearse.
+type CheckOp struct {
+	Serving bool     `json:"serving,omitempty"` // the check is that of serve
+	Without []string `json:"without,omitempty"` // the types that the application cannot run
+	Sample  string   `json:"sample,omitempty"`
+	File    *string  `json:"file,omitempty"` // the text of a saved run
+	Ignore  []string `json:"ignore,omitempty"`
+}
+
+// RunOp has the members of run, with which the engine begins an attempt.
+type RunOp struct {
+	Read      bool            `json:"read,omitempty"`
+	Answer    bool            `json:"answer,omitempty"`
+	Deferred  bool            `json:"deferred,omitempty"`  // the method was deferred
+	Retrying  bool            `json:"retrying,omitempty"`  // an action of the run may have to wait for its next try
+	Root      string          `json:"root,omitempty"`      // a caller may repeat the run with the same keys
+	Owner     string          `json:"owner,omitempty"`     // of the keys that its transactions write
+	Prefix    string          `json:"prefix,omitempty"`    // of those keys, in an exploration
+	Committed bool            `json:"committed,omitempty"` // see dispatch.Undone
+	Since     string          `json:"since,omitempty"`     // likewise
+	Due       time.Time       `json:"due,omitzero"`
+	Waived    []string        `json:"waived,omitempty"`   // see abilityWaivers
+	Accepts   bool            `json:"accepts,omitempty"`  // likewise
+	Progress  json.RawMessage `json:"progress,omitempty"` // see abilityUndoneProgress
+	Dry       bool            `json:"dry,omitempty"`      // a dry pass of a worker
+	FromNewer bool            `json:"from_newer,omitempty"`
+	Describes bool            `json:"describes,omitempty"` // the steps are to have Defaults
+	Edition   engine.Edition  `json:"edition,omitempty"`   // see abilityEdition
+}
+
+// EndOp has the member of end, with which the application ends an attempt.
+type EndOp struct {
+	Tail *Target `json:"tail,omitempty"`
+}
+
+// DoneOp has the members of done, which answers a request.
+type DoneOp struct {
+	Unknown bool `json:"unknown,omitempty"` // the action may have happened; in a decoded, the decoder is unknown
+	First   *int `json:"first,omitempty"`   // the position of the answer to a wait for any
+	Guess   bool `json:"guess,omitempty"`   // the step has a placeholder: see rehearsal.Placeholder
+	Other   bool `json:"other,omitempty"`   // with Guess: it is rehearsal.OtherPlaceholder
+}
+
+// CancelOp has the members of cancel, from either side.
+type CancelOp struct {
+	Invs      []string `json:"invs,omitempty"`
+	Suspended bool     `json:"rests,omitempty"` // the workflow is suspended, and its run leaves memory
+}
+
+// StepOp has the members that act, call, tell, delegate and the other steps have in common.
+type StepOp struct {
+	Undo     *Undo           `json:"undo,omitempty"`
+	Declared declaration     `json:"declared,omitempty"`
+	CleanUp  bool            `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
+	Defaults json.RawMessage `json:"defaults,omitempty"` // see replay.Input
+}
+
+// ActOp has the members of act, which begins an action.
+type ActOp struct {
+	Under       *Limit   `json:"under,omitempty"`
+	Also        []Limit  `json:"also,omitempty"` // the limits of an action besides Under
+	Backoff     *Backoff `json:"backoff,omitempty"`
+	Transaction bool     `json:"transaction,omitempty"` // the action commits its key
+}
+
+// ActedOp has the members of acted, which ends a try of an action.
+type ActedOp struct {
+	Happened   bool `json:"happened,omitempty"`    // the error is about the result of the action
+	RolledBack bool `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
+	Unexpected bool `json:"unexpected,omitempty"`  // with Retry: the program has not declared the error
+}
+
+// AskOp has the members of ask.
+type AskOp struct {
+	Shape json.RawMessage `json:"shape,omitempty"`
+	Batch *Batch          `json:"batch,omitempty"`
+	Waits bool            `json:"waits,omitempty"` // the wait for the answer follows at once
+}
+
+// WaitOp has the members of wait, and of a tail call after a wait.
+type WaitOp struct {
+	All []json.RawMessage `json:"all,omitzero"`
+	Any []json.RawMessage `json:"any,omitzero"`
+}
+
+// OfferOp has the members of offer and request.
+type OfferOp struct {
+	UnlessEnded bool   `json:"unless_ended,omitempty"` // see engine.Offer
+	NextRun     bool   `json:"next_run,omitempty"`     // see abilityReplies, also for the next two
+	Reply       bool   `json:"reply,omitempty"`
+	Cancels     bool   `json:"cancels,omitempty"`
+	Action      string `json:"action,omitempty"` // with Reply: the key of the action that makes the request, in the run Of
+}
+
+// ScheduleOp has the members of schedule.
+type ScheduleOp struct {
+	Every   Seconds `json:"every,omitempty"`
+	Months  int     `json:"months,omitempty"`
+	Cron    string  `json:"cron,omitempty"`
+	Zone    string  `json:"zone,omitempty"`
+	Misfire string  `json:"misfire,omitempty"`
+}
+
+// IdleOp has the members of idle, from either side.
+type IdleOp struct {
+	Ahead   []json.RawMessage `json:"ahead,omitempty"`   // see abilityAhead
+	Threads bool              `json:"threads,omitempty"` // the run has threads that Pawl has not started
+}
+
+// PatchedOp has the member of patched.
+type PatchedOp struct {
+	Stack string `json:"stack,omitempty"` // stands for the place of the patch
+}
+
+// MembersOp has the members of the op members, which says how a value fits its type.
+type MembersOp struct {
+	Lost    []string `json:"lost,omitempty"`    // see replay.Run.Decoded
+	Renamed bool     `json:"renamed,omitempty"` // the type has a member that the value lacks
+}
+
+// EntriesOp has the members of scan and entries, which read a map and a log.
+type EntriesOp struct {
+	Numbers  bool  `json:"numbers,omitempty"`  // the keys of a scan are integers
+	Position int64 `json:"position,omitempty"` // in a log
+}
+
+// SelectOp has the members of select and count, which read an index.
+type SelectOp struct {
+	Type  string          `json:"type,omitempty"`
+	From  json.RawMessage `json:"from,omitempty"`
+	Below json.RawMessage `json:"below,omitempty"`
+}
+
+// FollowOp has the members of follow, watch and forget.
+type FollowOp struct {
+	Reader int64 `json:"reader,omitempty"` // numbers a follow or a watch
+	Place  bool  `json:"place,omitempty"`  // a reader without a position gets its cursor at once
+}
+
+// LogOp has the members of log, which carries a message of the engine's logger.
+type LogOp struct {
+	Level      string      `json:"level,omitempty"`      // warning or error
+	Attributes [][2]string `json:"attributes,omitempty"` // names and values, in their order
+}

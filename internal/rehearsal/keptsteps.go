@@ -1,0 +1,95 @@
+package rehearsal
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// This file has the dry passes that go on beyond the frontier of a redone run, and look for the steps that the redo has kept
+// (replay.Run.KeptAhead). They decide two things:
+//
+//	a patch       turns true unless the code then misses a kept step to which it comes without the patch
+//	a new effect  runs if the code comes to all kept effects behind it. Otherwise the run is parked
+
+// KeptDoubt is the patch, or else the new step, at which an attempt has ended for these passes.
+type KeptDoubt struct {
+	Patch string
+	Step  Step
+}
+
+// keptSearch is the state of such a pass.
+type keptSearch struct {
+	turned string // the only patch that turns true while the run has kept steps ahead; the others have their own judgements
+
+	missed       map[int]bool // the numbers of the kept steps to which the code has not come
+	missedEffect *replay.Step // the first of those that a new step may replace, or nil
+	contested    *replay.Step // a kept step to which the code has come with another input, or nil
+}
+
+// JudgeKept makes the passes for a doubt.
+func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt *KeptDoubt, stallAfter time.Duration) (Judgement, error) {
+	pass := func(turned string) (*keptSearch, error) {
+		p, err := x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, owned: map[int]bool{}, search: &keptSearch{turned: turned}})
+		if err != nil {
+			return nil, err
+		}
+		return p.search, nil
+	}
+	with, err := pass(doubt.Patch)
+	switch {
+	case err != nil:
+		return Judgement{}, err
+	case doubt.Patch == "" && with.missedEffect != nil:
+		return misfitOf(replay.Replacement(with.missedEffect, doubt.Step.Name)).judgement(), nil
+	case doubt.Patch == "":
+		return Judgement{Admitted: []Step{doubt.Step}}, nil
+	case len(with.missed) == 0:
+		return Judgement{}, nil
+	}
+	without, err := pass("")
+	if err != nil || without.missed == nil {
+		return Judgement{}, err
+	}
+	return Judgement{HoldsPatch: slices.ContainsFunc(slices.Collect(maps.Keys(with.missed)), func(n int) bool { return !without.missed[n] })}, nil
+}
+
+// passBeyond gives a new step at the frontier its placeholder, and reports whether the pass looks for kept steps.
+func (p *Pass) passBeyond(s *replay.Step) bool {
+	if p.search == nil || !s.IsNew() || len(p.trail.KeptAhead()) == 0 {
+		return false
+	}
+	id := s.FirstID(p.saved.Origin, p.run.Request())
+	switch m := p.run.Find(id); {
+	case m == nil:
+		if s.Kind == replay.Sleep {
+			s.EndInPlace()
+		}
+		p.fill(s, id)
+	case p.isUnanswered(s, m): // a kept step in doubt, behind which the pass must go on too
+		p.fill(s, m.ID)
+	}
+	return true
+}
+
+// examine notes the kept steps that a pass has missed. The search may be nil.
+func (k *keptSearch) examine(trail *replay.Run) {
+	if k == nil {
+		return
+	}
+	k.missed = map[int]bool{}
+	for _, s := range trail.KeptAhead() {
+		if s != k.contested {
+			k.missed[s.Number()] = true
+		}
+	}
+	for _, s := range trail.Replaceable() {
+		if s != k.contested { // the first in the run's order is the last in the list
+			k.missedEffect = s
+		}
+	}
+}

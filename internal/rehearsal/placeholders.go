@@ -1,0 +1,95 @@
+package rehearsal
+
+import (
+	"bytes"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// In a dry pass a new step gets a placeholder in place of its result, so that the recorded steps behind it are rehearsed too.
+
+// Placeholder says which value a binding gives to the code for such an outcome.
+type Placeholder uint8
+
+// The placeholders.
+const (
+	NoPlaceholder    Placeholder = iota
+	EmptyPlaceholder             // the zero value, or the language's null
+	OtherPlaceholder             // a value that differs from that in each respect, or an object that notices its use
+)
+
+// placeholders has the outcomes that stand for them. No codec makes these values.
+var placeholders = [...]*engine.Outcome{
+	EmptyPlaceholder: {Value: []byte("\x00the empty placeholder")},
+	OtherPlaceholder: {Value: []byte("\x00the other placeholder")},
+}
+
+// Outcome returns the outcome that stands for the placeholder.
+func (p Placeholder) Outcome() *engine.Outcome { return placeholders[p] }
+
+// PlaceholderOf returns the placeholder for which an outcome stands.
+func PlaceholderOf(o *engine.Outcome) Placeholder {
+	for p := EmptyPlaceholder; p <= OtherPlaceholder; p++ {
+		if bytes.Equal(o.Value, placeholders[p].Value) {
+			return p
+		}
+	}
+	return NoPlaceholder
+}
+
+// UsesPlaceholder says whether the end of the pass may depend on an OtherPlaceholder.
+func (p *Pass) UsesPlaceholder(used bool) { p.used = used }
+
+// NeedsResult ends a pass whose code cannot go on with a placeholder.
+func (p *Pass) NeedsResult() {
+	p.decideBy(Differs, p.trail.Borrowed())
+	p.decide(lacksResult)
+	p.run.Halt()
+	p.run.Advance()
+}
+
+// SparePlaceholders and the length of the record bound the placeholders, since a loop may repeat a step until it has a real result.
+const SparePlaceholders = 16
+
+// fill gives a new step its placeholder. A question gets none. The host's mutex is held.
+func (p *Pass) fill(s *replay.Step, id engine.ID) {
+	o := placeholders[EmptyPlaceholder]
+	if p.kind == otherResults {
+		o = placeholders[OtherPlaceholder]
+	}
+	switch s.Kind {
+	case replay.Sleep:
+		if s.Added() {
+			p.run.Note(engine.Made{ID: id, Result: &engine.Outcome{}, Note: engine.NoteSleep})
+		}
+		return
+	case replay.Action, replay.ActionWithInput, replay.ReadOnlyCall, replay.Call, replay.Delegate:
+	default:
+		return
+	}
+	if p.decisive == 0 {
+		p.decisive = len(p.met)
+	}
+	if p.placeholders >= SparePlaceholders+len(p.saved.Made) {
+		return
+	}
+	p.placeholders++
+	p.beyond = p.beyond || !s.Added()
+	switch s.EndInPlace(); s.Kind {
+	case replay.Call:
+		p.calls[id] = o
+	case replay.Delegate:
+		p.delegates[s.Unique] = o
+	default:
+		p.run.Note(engine.Made{ID: id, Result: o})
+	}
+}
+
+// PlaceholderOfDelegate returns nil unless a delegate is new in a dry pass. The pass may be nil.
+func (p *Pass) PlaceholderOfDelegate(s *replay.Step) *engine.Outcome {
+	if p == nil {
+		return nil
+	}
+	return p.delegates[s.Unique]
+}
