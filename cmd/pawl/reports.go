@@ -95,7 +95,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 		l.Say("%d run(s) have not gone on a minute after the end of their wait: pawl waits shows what holds them up", all.Overdue)
 	}
 	if all.HeldStarts > 0 {
-		l.Say("%d run(s) wait to begin, the oldest for %s: their workers or the engine do not keep up", all.HeldStarts, cli.Short(all.HeldFor))
+		l.Say("%d run(s) wait to begin, the oldest for %s: their workers or the engine do not keep up. If that lasts, see pawl waits, and add workers", all.HeldStarts, cli.Short(all.HeldFor))
 	}
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")

@@ -127,6 +127,16 @@ func TestFailingRunsAreInEachView(t *testing.T) {
 	s.reaches(`canceled +200\n`, "invocations count")
 }
 
+// No component has the workflow. With in_memory=1 one run waits for it in memory, and the others on disk.
+func TestHeldStartsAreShown(t *testing.T) {
+	s := openSubscriptions(t, freshEngine(t)+"&in_memory=1", "v1")
+	for _, id := range []string{"a", "b", "c", "d"} {
+		succeeds(t, pawl.Workflow[int, int]("import").Start(s.app.Context(t.Context()), id, 1).Err())
+	}
+	s.reaches(`3 run\(s\) wait to begin, the oldest for .*pawl waits`, "problems")
+	s.serves("/metrics", "pawl_runs_held 3\n")
+}
+
 func TestActAppliesOnlyAsShown(t *testing.T) {
 	for _, line := range []string{"retry --status retrying", "retry --type subscription", "retry --id 0", "cancel --status retrying", "cancel --soft --at mail"} {
 		t.Run(line, func(t *testing.T) {

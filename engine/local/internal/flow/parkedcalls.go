@@ -13,7 +13,7 @@ import (
 // would do the work twice, so whichever comes first decides:
 //
 //   - If the call, or a call that led to it, is made again, the parked call never runs again.
-//   - After a resume, a repeated call runs no code, and waits for the result of the resumed call (standin.go). It runs normally if that
+//   - After a resume, a repeated call runs no code, and gets the result of the resumed call (standin.go). It runs normally if that
 //     call has failed or is parked again. A call that led to the resumed call cannot be repeated until the resumed call has ended.
 
 // parkedCall links such a call with its former callers, which no longer wait for it. A change makes a new value.
