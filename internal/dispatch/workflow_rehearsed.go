@@ -65,20 +65,22 @@ func (h rehearsalHost) Close(ctx context.Context) error {
 // rehearsedRun implements rehearsal.Run.
 type rehearsedRun struct{ r *Run }
 
-func (x rehearsedRun) Request() *engine.Request { return x.r.attempt.req }
-func (x rehearsedRun) IsUnderWay() bool {
-	return x.r.attempt.e.inv.Load() != nil && x.r.c.find(x.Request()) != nil
-}
-func (x rehearsedRun) Code() replay.Code               { return x.r.code() }
-func (x rehearsedRun) Fault() *engine.Failure          { return x.r.attempt.progress.Load().fault }
-func (x rehearsedRun) Canceled() bool                  { return x.r.attempt.e.canceled() != nil }
-func (x rehearsedRun) Inherits() bool                  { return x.r.inherits() }
-func (x rehearsedRun) HasSent(s *replay.Step) bool     { return x.r.departures()[s.Unique] != nil }
-func (x rehearsedRun) Find(id engine.ID) *engine.Made  { return x.r.attempt.e.history.find(id).try() }
+func (x rehearsedRun) Request() *engine.Request       { return x.r.attempt.req }
+func (x rehearsedRun) Code() replay.Code              { return x.r.code() }
+func (x rehearsedRun) Fault() *engine.Failure         { return x.r.attempt.progress.Load().fault }
+func (x rehearsedRun) Canceled() bool                 { return x.r.attempt.e.canceled() != nil }
+func (x rehearsedRun) Inherits() bool                 { return x.r.inherits() }
+func (x rehearsedRun) HasSent(s *replay.Step) bool    { return x.r.departures()[s.Unique] != nil }
+func (x rehearsedRun) Find(id engine.ID) *engine.Made { return x.r.attempt.e.history.find(id).try() }
+
 func (x rehearsedRun) Reach(id engine.ID) *engine.Made { return x.r.attempt.e.history.reach(id).try() }
 func (x rehearsedRun) Note(m engine.Made)              { x.r.attempt.e.history.note(m) }
 func (x rehearsedRun) Halt()                           { x.r.halt(replay.ErrAgain) }
 func (x rehearsedRun) Advance()                        { x.r.advance() }
+
+func (x rehearsedRun) IsUnderWay() bool {
+	return x.r.attempt.e.inv.Load() != nil && x.r.c.find(x.Request()) != nil
+}
 
 func (x rehearsedRun) AskIdle() {
 	if x.r.host != nil {

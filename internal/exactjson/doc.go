@@ -3,5 +3,6 @@
 //
 // [Codec] is the default codec of the Go SDK. [Mistakes] finds at registration what no value of
 // a type could keep, [Marshal] finds what one value would lose, and [Schema] describes the texts
-// that decode into a type whole. Plain values take a faster path with the same bytes (plain.go).
+// that decode into a type whole. answers.go checks the answer to a question by that schema.
+// Plain values take a faster path with the same bytes (plain.go).
 package exactjson
