@@ -57,19 +57,38 @@ func (w *world) repairDesk(in *engine.Info) {
 	case hasFailed && acts, in.GivenUp && in.Outcome.Failure.Kind == engine.FailurePanic && w.buildOf(0) != 1:
 		w.note("an operator resumes %v: %v", in.Request.Actor, op.Resume(context.Background(), id))
 	case hasFailed, w.p.DeskRepairs && acts && !in.Status.Over() && w.deskRedos < mostDeskRedos:
-		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{"*"}}})
+		choices := engine.RedoChoices{Keep: []string{"*"}}
+		if start := w.parcelStartOf(id); start != "" && w.choose.IntN(2) == 0 {
+			from, choices = start, w.choicesForStart(id, start)
+		}
+		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: choices})
 		plan, err := op.PlanRedo(ctx, id, from)
 		if err != nil {
 			return
 		}
 		w.deskRedos++
+		accepted := w.promiseParcel(plan)
 		w.aside(func() { // a run in memory has to go to disk first
 			err := op.Redo(ctx, id, from, plan.Digest)
 			if w.note("an operator redoes %+v: %v", *plan, err); err == nil {
-				w.mu.Lock()
-				defer w.mu.Unlock()
-				w.res.Redos++
+				accepted()
 			}
 		})
 	}
+}
+
+// choicesForStart returns the choices for a redo from the start of a parcel. The operator mostly repeats that start, and keeps all other steps.
+func (w *world) choicesForStart(id engine.ID, start string) engine.RedoChoices {
+	keepAll := engine.RedoChoices{Keep: []string{"*"}}
+	plan, err := w.life.checker.Operator().PlanRedo(engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: keepAll}), id, start)
+	if err != nil || w.choose.IntN(4) == 0 {
+		return keepAll
+	}
+	c := engine.RedoChoices{Repeat: []string{start}}
+	for _, s := range plan.Steps {
+		if s.Name != start {
+			c.Keep = append(c.Keep, s.Name)
+		}
+	}
+	return c
 }

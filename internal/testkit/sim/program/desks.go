@@ -44,7 +44,7 @@ type desk struct {
 // runDesk is the code of the desks and of their parcels.
 func (w *world) runDesk(try *dispatch.Attempt, release int) dispatch.Result {
 	if try.Self().Type == parcelType {
-		return dispatch.Result{Value: try.Request().Payload}
+		return w.runParcel(try)
 	}
 	if strings.HasPrefix(try.Self().ID, withdrawnDesk) && !try.Rehearsed() {
 		w.fail("events: the code of %v has begun, although a cancel has waited for it", try.Self())

@@ -31,8 +31,8 @@ func TestDeskLives(t *testing.T) {
 		t.Skip("a further kind of random programs")
 	}
 	c := runAll(t, *programs/10, program.RandomDeskLives, program.Record)
-	if c.programs >= fewPrograms && min(c.replies, c.batched, c.nextRuns, c.redos, c.heldResults) == 0 {
-		t.Errorf("the programs lack a reply, a batch, a next run, a redo or a held result: %s", c.summary())
+	if c.programs >= fewPrograms && min(c.replies, c.batched, c.nextRuns, c.redos, c.heldResults, c.repeatedStarts) == 0 {
+		t.Errorf("the programs lack a reply, a batch, a next run, a redo, a held result or a repeated start: %s", c.summary())
 	}
 }
 

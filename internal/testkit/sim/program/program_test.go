@@ -43,6 +43,7 @@ type tally struct {
 	failed                            bool
 	replies, batched, nextRuns        int
 	heldResults, choices              int
+	repeatedStarts                    int
 	exempted                          map[program.Exemption]int
 }
 
@@ -56,6 +57,7 @@ func (c *tally) add(r *program.Result) {
 	c.lives += r.Lives
 	c.replies, c.batched, c.nextRuns = c.replies+r.Replies, c.batched+r.Batched, c.nextRuns+r.NextRuns
 	c.heldResults += r.HeldResults
+	c.repeatedStarts += r.RepeatedStarts
 	c.redos, c.choices = c.redos+r.Redos, c.choices+r.Choices
 	c.finallys += r.Holds
 	c.relocks += r.Relocks
@@ -100,8 +102,8 @@ func (c *tally) summary() string {
 		lines = append(lines, fmt.Sprintf("%d restores; %d actions have run again after the end of Keep, and %d after a loss", c.restores, c.newKeys, c.sameKeys))
 	}
 	if c.replies > 0 {
-		lines = append(lines, fmt.Sprintf("%d requests have got a reply; desks: %d events in batches, %d next runs, %d held results",
-			c.replies, c.batched, c.nextRuns, c.heldResults))
+		lines = append(lines, fmt.Sprintf("%d requests have got a reply; desks: %d events in batches, %d next runs, %d held results, %d repeated starts",
+			c.replies, c.batched, c.nextRuns, c.heldResults, c.repeatedStarts))
 	}
 	for _, e := range slices.Sorted(maps.Keys(c.exempted)) {
 		lines = append(lines, fmt.Sprintf("%7d exempted: %s", c.exempted[e], e))

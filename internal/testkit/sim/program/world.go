@@ -44,7 +44,8 @@ type Result struct {
 	Batched  int // counts the events that desks have received together with others
 	NextRuns int // counts the runs of desks that have followed another run
 
-	HeldResults int // counts the results that desks have got from runs which the engine has forgotten otherwise
+	RepeatedStarts int // counts the redos that start a parcel again
+	HeldResults    int // counts the results that desks have got from runs which the engine has forgotten otherwise
 
 	RequestEnds map[string]bool // has "reply" and the code of each error with which a request of an order has ended
 	DigestCounts
@@ -68,6 +69,7 @@ type Result struct {
 type world struct {
 	resends int // counts the requests of runs that the plans of redos have shown as repeated
 
+	parcels   parcels
 	deskRedos int // counts the redos of desks that an operator has begun
 
 	warehouse warehouse
