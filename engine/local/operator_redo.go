@@ -52,7 +52,7 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 		return nil, fmt.Errorf("its parent has got its error: redo the parent %v, which takes the same name of a step", run.Request.Delegation.For)
 	}
 	var unanswered error
-	source := flow.Source{Read: o.e.copyOf, Review: func(run *flow.Copy) (review *replay.Review) {
+	source := flow.Source{Read: o.e.copyOf, IsFree: o.e.isFree, Review: func(run *flow.Copy) (review *replay.Review) {
 		if unanswered == nil {
 			review, unanswered = known.of(ctx, o.e, run)
 		}
@@ -88,6 +88,19 @@ func (e *Engine) copyOf(id engine.ID) (*flow.Copy, error) {
 	}
 	c.SetEnd(&ended.Ending)
 	return c, nil
+}
+
+// isFree implements flow.Source.IsFree. A run keeps its id also if the ledger lacks its steps. mu is not held.
+func (e *Engine) isFree(run engine.Actor) (bool, error) {
+	if own := e.set.Shard; run.Shard(own.Count) != own.Index {
+		return false, fmt.Errorf("the redo cannot see whether %v keeps its id, since that run is in another shard: keep the start, and start that run by hand", run)
+	}
+	id := e.origin.RunID(run)
+	if open, err := e.copyOf(id); open != nil || err != nil {
+		return false, err
+	}
+	ended, err := e.ledger.EndedRun(id)
+	return ended == nil, err
 }
 
 // findRow is find, and also returns the present or the last row. mu is held, and released meanwhile.

@@ -141,6 +141,21 @@ func fatesOf(plan *pawl.RedoPlan) string {
 	return strings.Join(fates, " ")
 }
 
+func TestARedoDoesNotRepeatTheStartOfARunWithoutSteps(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		w.Host(func(app *pawl.App) {
+			pawl.RegisterWorkflow(app, aChild, func(context.Context, int) (string, error) { return "", nil })
+			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) { return "", aChild.Start(ctx, "c/1", 0).Err() })
+		})
+		run, start := aFlow.Start(w.Context(), "a", 0), string(aChild)+"/c/1.@workflow"
+		w.Advance(time.Hour)
+		_, err := w.Admin().PlanRedoWith(w.Context(), run.ID(), start, pawl.RedoChoices{Repeat: []string{start}})
+		if err == nil || !strings.Contains(err.Error(), "its id would find the run") {
+			w.Errorf("a plan that repeats the start gives %v", err)
+		}
+	})
+}
+
 func TestARedoOverAStartAndALabel(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o, mended := &outside{}, new(atomic.Bool)

@@ -165,13 +165,11 @@ func (x *Redo) keepStart(s Step, e *rewind.Entry, isNamed bool) error {
 		e.Chosen = rewind.Keep
 		return nil
 	}
-	id, err := engine.ParseID(string(s.Kept.Outcome.Value))
-	if err != nil {
-		return err
-	}
-	run, err := x.Read(id)
-	if run != nil {
-		return fmt.Errorf("%v cannot happen again, since its id would find the run %v: redo that run, or purge it first", s.Step, run.Request.Actor)
+	var run engine.Actor
+	run.Type, run.ID, _ = strings.Cut(strings.TrimSuffix(s.Name, "."+engine.WorkflowMethod), "/")
+	isFree, err := x.IsFree(run)
+	if err == nil && !isFree {
+		return fmt.Errorf("%v cannot happen again, since its id would find the run %v: redo that run, or purge it first", s.Step, run)
 	}
 	return err
 }

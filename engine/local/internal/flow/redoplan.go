@@ -74,6 +74,8 @@ type redoOrder struct {
 type Source struct {
 	// Read returns the row of a delegate, or nil.
 	Read func(engine.ID) (*Copy, error)
+	// IsFree reports whether a start would begin a new run, since no run has or keeps its id. It returns an error if it cannot know.
+	IsFree func(run engine.Actor) (bool, error)
 	// Review asks the deployed code about a run. It returns nil if no component answers.
 	Review func(*Copy) *replay.Review
 }
