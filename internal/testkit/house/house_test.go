@@ -161,6 +161,22 @@ func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
 	}
 }
 
+// Each further caller of rewind.Rewind is a further translation of the record, with blind spots of its own. docs/internals/books.md says why
+// the component has four.
+func TestWhoDecidesOnGoingBack(t *testing.T) {
+	want := strings.Fields(`engine/local/internal/flow/redofates.go engine/local/internal/flow/reopensteps.go engine/local/internal/flow/rewind.go
+		internal/dispatch/refusals.go internal/dispatch/repetition.go internal/replay/goback.go internal/replay/refusals.go`)
+	var got []string
+	sources(t, func(file string, text []byte) {
+		if strings.Contains(string(text), "rewind.Rewind(") {
+			got = append(got, file)
+		}
+	})
+	if slices.Sort(got); !slices.Equal(got, want) {
+		t.Errorf("these files call rewind.Rewind:\n%v, want only\n%v", got, want)
+	}
+}
+
 func TestConfinedModules(t *testing.T) {
 	for _, p := range tree(t) {
 		for imp, file := range p.imports {
