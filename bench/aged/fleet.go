@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/pawl-go/pawl/bench/internal/worker"
@@ -45,38 +44,38 @@ func (f fleet) stop() {
 	}
 }
 
-// do gives each worker the task, and returns the sum of their orders.
-func (f fleet) do(t worker.Task) (placed int64, err error) {
+// do gives each worker the task, and returns the durations of all orders in microseconds.
+func (f fleet) do(t worker.Task) (took []float64, err error) {
 	for _, w := range f {
 		if err := json.NewEncoder(w.In).Encode(t); err != nil {
-			return 0, fmt.Errorf("send a task to a worker: %w", err)
+			return nil, fmt.Errorf("send a task to a worker: %w", err)
 		}
 	}
 	for _, w := range f {
+		var own []float64
 		line, _ := w.Next()
-		n, err := strconv.ParseInt(line, 10, 64)
-		if err != nil {
-			return 0, fmt.Errorf("a worker has failed: %w", err)
+		if err := json.Unmarshal([]byte(line), &own); err != nil {
+			return nil, fmt.Errorf("a worker has failed: %w", err)
 		}
-		placed += n
+		took = append(took, own...)
 	}
-	return placed, nil
+	return took, nil
 }
 
 // load divides the clients among the workers. A lone client spends an equal part of the time in each worker,
 // since only one of Pawl's workers is the keeper.
-func (f fleet) load(clients int, d time.Duration) (placed int64, err error) {
+func (f fleet) load(clients int, d time.Duration) (took []float64, err error) {
 	if clients > 1 {
 		return f.do(worker.Task{Clients: clients / len(f), Seconds: d.Seconds()})
 	}
 	for _, w := range f {
-		n, err := fleet{w}.do(worker.Task{Clients: 1, Seconds: d.Seconds() / float64(len(f))})
+		own, err := fleet{w}.do(worker.Task{Clients: 1, Seconds: d.Seconds() / float64(len(f))})
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
-		placed += n
+		took = append(took, own...)
 	}
-	return placed, nil
+	return took, nil
 }
 
 // cpu returns the processor time of the workers with their children, and of the server.
@@ -107,14 +106,16 @@ func (f fleet) settle(ctx context.Context, s *server, limit time.Duration) {
 func (f fleet) side(name string, s *server, clients int, d time.Duration) rounds.Side {
 	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) {
 		cpu, keeper, begun := f.cpu(s), f.keeperCPU(), time.Now()
-		placed, err := f.load(clients, d)
+		took, err := f.load(clients, d)
 		if err != nil {
 			return rounds.Figure{}, err
 		}
+		placed := int64(len(took))
 		rate := float64(placed) / time.Since(begun).Seconds()
 		f.settle(ctx, s, 2*d)
 		each := func(d time.Duration) float64 { return float64(d.Microseconds()) / float64(placed) }
-		figure := rounds.Figure{Ops: placed, OpsPerS: rate, CPUPerOp: each(f.cpu(s) - cpu)}
+		slices.Sort(took)
+		figure := rounds.Figure{Ops: placed, OpsPerS: rate, P50: took[placed/2], P99: took[placed*99/100], CPUPerOp: each(f.cpu(s) - cpu)}
 		if name != peerName {
 			figure.CPUParts = map[string]float64{"keeper": each(f.keeperCPU() - keeper)}
 		}

@@ -4,7 +4,7 @@ package main
 var peerTables = []*table{{
 	name: "aged", seconds: 900, command: "bench/aged --json --rounds 5 --duration 3s", quick: oneRound + " --ended 100 --waiting 10",
 	columns: []column{orders, factor},
-	details: []column{cpu, {"of the keeper", "cpu_us_of_keeper"}},
+	details: []column{p99, cpu, {"of the keeper", "cpu_us_of_keeper"}},
 	rows: []row{
 		{"**Go, 1 client:** Pawl", "go, clients 1 / pawl"},
 		{"DBOS", "go, clients 1 / DBOS"},

@@ -17,18 +17,18 @@ Pay = Callable[[], Awaitable[str]]
 async def serve(start: Callable[[str], Awaitable[Pay]]) -> None:
     """Does the tasks of the standard input. `start` starts an order, and returns the function that pays it and gets its result."""
 
-    async def client(clients: int, seconds: float, orders: int, unpaid: bool) -> int:
-        placed, end = 0, perf_counter() + seconds
-        while placed < max(orders // clients, 1) or perf_counter() < end:
+    async def client(clients: int, seconds: float, orders: int, unpaid: bool) -> list[int]:
+        took: list[int] = []
+        end = perf_counter() + seconds
+        while len(took) < max(orders // clients, 1) or perf_counter() < end:
+            began = perf_counter()
             pay = await start(f"{random.getrandbits(63):016x}")
             if not unpaid and (receipt := await pay()) != RECEIPT:
                 raise ValueError(f"an order has the receipt {receipt!r}")
-            placed += 1
-        return placed
+            took.append(round((perf_counter() - began) * 1e6))
+        return took
 
     while line := await asyncio.to_thread(sys.stdin.readline):
         task = json.loads(line)
-        print(
-            sum(await asyncio.gather(*[client(**task) for _ in range(task["clients"])])),
-            flush=True,
-        )
+        lists = await asyncio.gather(*[client(**task) for _ in range(task["clients"])])
+        print(json.dumps([micros for took in lists for micros in took]), flush=True)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/bench/measure"
@@ -23,7 +24,7 @@ const (
 // receipt is the result of an order: the results of its actions, and the event.
 const receipt = "reserve" + "charge" + Payment + "ship"
 
-// Task is a line of a worker's standard input. The worker answers with a line that has the number of orders it has placed.
+// Task is a line of a worker's standard input. The worker answers with a line that has the duration of each order in microseconds, as a JSON list.
 type Task struct {
 	Clients int     `json:"clients"`
 	Seconds float64 `json:"seconds"`
@@ -42,11 +43,19 @@ func Serve(ctx context.Context, start Start) error {
 			return fmt.Errorf("read a task: %w", err)
 		}
 		load := measure.Load{Clients: t.Clients, Duration: time.Duration(t.Seconds * float64(time.Second)), Ops: t.Orders, Warm: -1, Untimed: true}
-		r, err := load.Run(ctx, func(int, int) error { return t.place(start) })
+		took := make([][]int64, t.Clients)
+		_, err := load.Run(ctx, func(client, _ int) error {
+			began := time.Now()
+			err := t.place(start)
+			took[client] = append(took[client], time.Since(began).Microseconds())
+			return err
+		})
+		if err == nil {
+			err = json.NewEncoder(os.Stdout).Encode(slices.Concat(took...))
+		}
 		if err != nil {
 			return err
 		}
-		fmt.Fprintln(os.Stdout, r.Ops)
 	}
 	return nil
 }
