@@ -41,7 +41,7 @@ type Effects struct {
 	Requests  []*Request
 	Stops     []Stop    // they come first
 	Offers    []Offer   // at most OfferLimit
-	Progress  *Progress // for Send by an attempt only; it comes first in the record
+	Progress  *Progress // of an attempt; it comes first in the record. With an outcome it has only results that were sent lazily
 	// Announces is true if the record has all that the attempt has begun so far, and the attempt will record
 	// each further action before it begins. A crash then leaves only those actions in doubt that are on
 	// record without an answer. With attempt number 0 it says that the first attempt has not begun, and

@@ -318,6 +318,9 @@ func (s *session) returned(by engine.Attempt) {
 // the guarantee AllOrNone.
 func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
 	e := s.e
+	if made.Progress != nil {
+		return s.finishWithResults(by, *made, o)
+	}
 	if t := o.Tail; t != nil && t.After != nil && t.After.Join != nil {
 		if err := e.placeDelegates(by, made); err != nil {
 			return 0, err

@@ -190,6 +190,11 @@ func (a *agent) call(c *wire.Call) error {
 
 // send performs a call of OpSend, and answers it.
 func (a *agent) send(c *wire.Call) {
+	if impliesStart(c) {
+		if _, isKnown := a.Begun(&engine.Request{Frame: engine.Frame{ID: c.By.ID}, Step: c.By.Step}); !isKnown {
+			a.starts(c.By)
+		}
+	}
 	a.s.awaitOutcome(c.Effects)
 	at, err := a.sessionOf(c).Send(c.By, c.Effects)
 	if g := c.Effects.Progress; g != nil && (g.Idle == engine.Rests || g.Idle == engine.Suspends) {

@@ -26,7 +26,6 @@ const mostNotes = 64
 
 // holdNote keeps lazy results, and wakes the writer.
 func (s *session) holdNote(by engine.Attempt, e *engine.Effects) {
-	s.reportStarts(&wire.Call{Op: wire.OpNote, By: by})
 	s.notes.mu.Lock()
 	s.notes.held = append(s.notes.held, note{by, e})
 	full := len(s.notes.held) >= mostNotes
@@ -53,14 +52,16 @@ func (s *session) sendNotes(before *wire.Call) {
 		case n.isRepeatedBy(before):
 			return true
 		}
-		s.queue(&wire.Call{Op: wire.OpNote, By: n.by, Effects: n.effects})
+		c := &wire.Call{Op: wire.OpNote, By: n.by, Effects: n.effects}
+		s.reportStarts(c)
+		s.queue(c)
 		return true
 	})
 }
 
 // isRepeatedBy reports whether a call records all results of the note.
 func (n note) isRepeatedBy(c *wire.Call) bool {
-	if c.Op != wire.OpSend || c.By != n.by || c.Effects.Progress == nil {
+	if c.Op != wire.OpSend && c.Op != wire.OpFinish || c.By != n.by || c.Effects.Progress == nil {
 		return false
 	}
 	for i := range n.effects.Progress.Results {

@@ -22,12 +22,13 @@ func TestNotesPrecedeTheCallsThatDoNotRepeatThem(t *testing.T) {
 		next wire.Call
 		want []wire.Op
 	}{
-		"repeated":            {wire.Call{Op: send, By: by, Effects: results("charge", "ship")}, []wire.Op{send}},
-		"not repeated":        {wire.Call{Op: send, By: by, Effects: results("ship")}, []wire.Op{note, send}},
-		"an outcome":          {wire.Call{Op: wire.OpFinish, By: by, Effects: &engine.Effects{}}, []wire.Op{note, wire.OpFinish}},
-		"leaving":             {wire.Call{Op: wire.OpLeave}, []wire.Op{note, wire.OpLeave}},
-		"of another attempt":  {wire.Call{Op: send, By: other, Effects: results("charge")}, []wire.Op{send, note}},
-		"request of a client": {wire.Call{Op: send, Effects: &engine.Effects{}}, []wire.Op{send, note}},
+		"repeated":               {wire.Call{Op: send, By: by, Effects: results("charge", "ship")}, []wire.Op{send}},
+		"not repeated":           {wire.Call{Op: send, By: by, Effects: results("ship")}, []wire.Op{note, send}},
+		"an outcome":             {wire.Call{Op: wire.OpFinish, By: by, Effects: &engine.Effects{}}, []wire.Op{note, wire.OpFinish}},
+		"repeated by an outcome": {wire.Call{Op: wire.OpFinish, By: by, Effects: results("charge")}, []wire.Op{wire.OpFinish}},
+		"leaving":                {wire.Call{Op: wire.OpLeave}, []wire.Op{note, wire.OpLeave}},
+		"of another attempt":     {wire.Call{Op: send, By: other, Effects: results("charge")}, []wire.Op{send, note}},
+		"request of a client":    {wire.Call{Op: send, Effects: &engine.Effects{}}, []wire.Op{send, note}},
 	} {
 		s := &session{}
 		s.out.stream = s.newStream(&wire.Welcome{})

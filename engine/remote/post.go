@@ -13,9 +13,10 @@ const maxPosted = 64 << 10
 
 // draft is an outcome that is ready to be posted: engine.Draft.
 type draft struct {
-	s    *session
-	by   engine.Attempt
-	body []byte
+	s       *session
+	by      engine.Attempt
+	effects *engine.Effects
+	body    []byte
 }
 
 // Posts implements engine.Poster.
@@ -29,7 +30,7 @@ func (s *session) Draft(by engine.Attempt, of engine.Actor, e *engine.Effects, o
 	if err != nil || len(body) > maxPosted {
 		return nil
 	}
-	return &draft{s, by, body}
+	return &draft{s, by, e, body}
 }
 
 // Post implements engine.Draft.
@@ -38,7 +39,7 @@ func (d *draft) Post(upon bool, answered func(engine.Answer)) {
 	if upon {
 		kind = wire.KindPostUpon
 	}
-	d.s.sendNotes(&wire.Call{Op: wire.OpFinish, By: d.by})
+	d.s.sendNotes(&wire.Call{Op: wire.OpFinish, By: d.by, Effects: d.effects})
 	d.s.starts.ended(d.by)
 	d.s.out.keep(kept{kind: kind, op: wire.OpFinish, body: d.body, answered: answered})
 }

@@ -56,13 +56,27 @@ func isClientRequest(c *wire.Call) bool {
 
 // reportStarts queues the starts before a call that may depend on them.
 func (s *session) reportStarts(before *wire.Call) {
-	if isClientRequest(before) {
+	if isClientRequest(before) || before.Op == wire.OpAttach {
 		return
 	}
 	s.starts.mu.Lock()
 	defer s.starts.mu.Unlock()
-	s.sendStarts(true)
+	if impliesStart(before) && !s.LacksRequests() { // a server of 0.6 needs the message
+		delete(s.starts.attempts, before.By)
+	}
+	if _, isDue := s.starts.attempts[before.By]; isDue || !isProgress(before) {
+		s.sendStarts(true)
+	}
 }
+
+// isProgress reports whether a call has nothing but progress of its attempt, so that it depends on no other attempt.
+func isProgress(c *wire.Call) bool {
+	e := c.Effects
+	return (c.Op == wire.OpSend || c.Op == wire.OpNote) && e.Progress != nil && len(e.Requests)+len(e.Stops)+len(e.Offers) == 0
+}
+
+// impliesStart reports whether a call is the first record of an attempt, from which the server learns that the attempt has begun.
+func impliesStart(c *wire.Call) bool { return c.Op == wire.OpSend && c.Effects.Announces && c.By.N > 0 }
 
 // sendStarts queues the starts. starts.mu is held, so that none follows its outcome.
 func (s *session) sendStarts(lazy bool) {

@@ -88,6 +88,23 @@ func (attempt *Attempt) unrecorded(sends bool) (due []engine.Result, lazy int) {
 	return due, lazy
 }
 
+// lastResult returns the lazy result that the outcome of a run takes along, or nil. That result then needs no message and no record of its own.
+func (attempt *Attempt) lastResult(o *engine.Outcome) *engine.Progress {
+	g := attempt.progress.Load()
+	if attempt.run == nil || g == nil || o.Failure != nil || o.Tail != nil || attempt.c.lacksRequests(attempt.req.Actor) { // a keeper of 0.6 would ignore it
+		return nil
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	if len(g.unsure) != 1 || len(g.unsure[0].Outcome.Value) > mostTakenAlong {
+		return nil
+	}
+	return &engine.Progress{Results: g.unsure, Lazy: true}
+}
+
+// mostTakenAlong bounds that result in bytes, so that it cannot make the outcome too large.
+const mostTakenAlong = 4 << 10
+
 // hasLazyResults reports whether results were sent lazily, and may be lost.
 func (attempt *Attempt) hasLazyResults() bool {
 	attempt.c.mu.Lock()

@@ -137,6 +137,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	}
 	attempt.eff.Unreached = slices.Concat(attempt.eff.Unreached, attempt.run.unusedDelegates(), inDoubt)
 	if c.poster != nil {
+		attempt.eff.Progress = attempt.lastResult(v.Outcome)
 		if next, over := c.post(attempt, v); over {
 			return next
 		}

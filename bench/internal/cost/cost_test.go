@@ -39,13 +39,13 @@ type load struct {
 // docs/performance.md explains these counts. The store is read for none of the loads.
 var loads = []load{
 	{name: "one client", clients: 1, orders: 256, most: map[string]float64{
-		commits: 6.3, records: 8.2, loggedBytes: 1650, frames: 21.3, sentBytes: 2700, writes: 18, standbyReads: 0.2,
+		commits: 6.3, records: 7.2, loggedBytes: 1650, frames: 19.3, sentBytes: 2600, writes: 18, standbyReads: 0.2,
 	}},
 	{name: "one client that pays when the run waits", clients: 1, orders: 128, paysAfter: 3 * time.Millisecond, most: map[string]float64{
-		commits: 7.2, records: 8.2, loggedBytes: 1650, frames: 21.3, sentBytes: 2700, writes: 19, standbyReads: 0.25,
+		commits: 7.2, records: 7.2, loggedBytes: 1650, frames: 19.3, sentBytes: 2600, writes: 19, standbyReads: 0.25,
 	}},
 	{name: "64 clients", clients: 64, orders: 8, most: map[string]float64{
-		commits: 0.25, records: 8.2, loggedBytes: 1650, frames: 21.3, sentBytes: 2700, writes: 2.5, standbyReads: 0.02,
+		commits: 0.25, records: 7.2, loggedBytes: 1650, frames: 19.3, sentBytes: 2600, writes: 2.5, standbyReads: 0.02,
 	}},
 }
 

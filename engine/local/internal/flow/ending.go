@@ -65,6 +65,12 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	return leftovers
 }
 
+// SettlesNothing reports whether p is a run that ends with a value, and for which Settle will not look at the results of actions.
+func (f *Flow) SettlesNothing(p *Pending, made *engine.Effects, o *engine.Outcome) bool {
+	return p.Request.IsRun() && o.Failure == nil && o.Tail == nil && p.Ending == nil && f.CancelOf(p) == nil &&
+		len(made.Unreached) == 0 && p.Request.KeyScope == 0 && len(p.UndosAt(o)) == 0
+}
+
 // Unheard reports whether x ends p with an error that no caller receives, and that no cancel has asked for.
 func (p *Pending) Unheard(x *record.Ending) bool {
 	r, fail := p.Request, x.Outcome.Failure
