@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/pace"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -108,8 +109,13 @@ func (e *Engine) keepTrimming() {
 // pastAtClosing bounds the bytes of journal that an engine moves into the history while it closes.
 const pastAtClosing = 32 << 20
 
+// longestPastRests bounds the time for which addPast delays the next checkpoint by its rests.
+const longestPastRests = 5 * time.Second
+
+// addPast takes a processor for seconds, and calls would slow down meanwhile. So it rests, but for at most an eighth of the time in which the
+// cycle was written, so that the history keeps up with the journal.
 func (e *Engine) addPast(c queue.CycleInfo) error {
-	excerpt, err := e.views.ExcerptOf(c)
+	excerpt, err := e.views.ExcerptOf(c, pace.Spread(min(c.Ended.Sub(c.Created)/8, longestPastRests), e.quit))
 	if err != nil {
 		return err
 	}

@@ -76,9 +76,10 @@ func (d *database) with(ctx context.Context, f func(*pgx.Conn) error) error {
 }
 
 // session makes commits durable whatever the default of the server is or becomes at a reload, lets the warning for
-// noteWarning through, and keeps a plan that was made for an empty table from scanning a full one.
+// noteWarning through, and keeps a plan that was made for an empty table from scanning a full one. It also has the
+// pages of the store's files written out as they come. The server's next checkpoint would flush hundreds of megabytes at once, and commits would wait.
 const session = `SELECT set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), false);
-	SET client_min_messages = warning; SET default_transaction_isolation = 'read committed'; SET enable_seqscan = off; SET jit = off`
+	SET client_min_messages = warning; SET default_transaction_isolation = 'read committed'; SET enable_seqscan = off; SET jit = off; SET backend_flush_after = '256kB'`
 
 // pool returns connections that are opened on demand, and only to complete tables. Check, unless it is nil, is called for each new one.
 func (d *database) pool(size int32, check func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {

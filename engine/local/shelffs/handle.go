@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"slices"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -105,9 +106,9 @@ const footerBytes = 2 << 10
 func (h *handle) Write(p []byte) (int, error) {
 	x := h.fs
 	x.mu.Lock()
-	h.file.tail = append(h.file.tail, p...)
+	h.file.tail = appendDoubling(h.file.tail, p)
 	if n := len(x.pending); n > 0 && x.pending[n-1].Data != nil && x.pending[n-1].ID == h.file.id && len(x.pending[n-1].Data)+len(p) <= chunk {
-		x.pending[n-1].Data = append(x.pending[n-1].Data, p...)
+		x.pending[n-1].Data = appendDoubling(x.pending[n-1].Data, p)
 	} else if len(p) > 0 {
 		x.change(shelf.Change{ID: h.file.id, Data: append([]byte(nil), p...)})
 	}
@@ -117,6 +118,14 @@ func (h *handle) Write(p []byte) (int, error) {
 		return len(p), x.flush()
 	}
 	return len(p), nil
+}
+
+// appendDoubling is append for large slices, which append grows by only a quarter, and so copies five times.
+func appendDoubling(b, more []byte) []byte {
+	if len(b)+len(more) > cap(b) {
+		b = slices.Grow(b, len(b)+len(more))
+	}
+	return append(b, more...)
 }
 
 // WriteAt implements vfs.File.

@@ -37,3 +37,22 @@ func (p *Pacer) Each(i int) {
 		p.Step()
 	}
 }
+
+// Spread returns a function that a long piece of work calls often. After each 10 ms of work it rests twice as long, until the rests
+// add up to a total or quit is closed. Unlike a yield, a rest also leaves the processor to other processes.
+func Spread(total time.Duration, quit <-chan struct{}) (rest func()) {
+	const slice = 10 * time.Millisecond
+	since := time.Now()
+	return func() {
+		if total <= 0 || time.Since(since) < slice {
+			return
+		}
+		select {
+		case <-time.After(2 * slice):
+			total -= 2 * slice
+		case <-quit:
+			total = 0
+		}
+		since = time.Now()
+	}
+}

@@ -36,12 +36,13 @@ func pastNames(typ, id, method string) [3]chronicle.Key {
 // pastLookups bounds the reads in earlier cycles that find the names of the invocations which end in one cycle.
 const pastLookups = 500
 
-// ExcerptOf reads a cycle of the journal, and returns the part that belongs into the history.
-func (v *Views) ExcerptOf(c queue.CycleInfo) (*chronicle.Writer, error) {
+// ExcerptOf reads a cycle of the journal, and returns the part that belongs into the history. It calls rest before each record.
+func (v *Views) ExcerptOf(c queue.CycleInfo, rest func()) (*chronicle.Writer, error) {
 	x := &excerpt{v: v, Writer: chronicle.NewWriter(c.Number, c.Created, c.Ended), steps: map[engine.ID]pastStep{}}
 	t := v.src.NewTailer(c.First)
 	defer t.Close()
 	for {
+		rest()
 		i, b, ok, err := t.TryNext()
 		if err != nil {
 			return nil, fmt.Errorf("read journal: %w", err)
