@@ -167,6 +167,7 @@ func (e *Engine) commitToDisk(at engine.Position) error {
 // checkpoint in progress.
 type checkpointing struct {
 	marker engine.Position
+	origin engine.Origin
 	mark   []byte // of a shared journal at the marker
 	actors []*flow.ActorEntry
 	rows   *flow.Snapshot
@@ -179,7 +180,7 @@ func (e *Engine) beginCheckpoint() *checkpointing {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.mu.flow
-	c := &checkpointing{marker: f.Last, actors: f.Dirty, bytes: e.saver.bytes}
+	c := &checkpointing{marker: f.Last, origin: f.Origin, actors: f.Dirty, bytes: e.saver.bytes}
 	f.Dirty, f.Pages.Unsaved = nil, 0
 	e.saver.bytes = 0
 	e.st.Empty = false
@@ -205,7 +206,8 @@ func (e *Engine) saveRows(c *checkpointing) error {
 	if err := store.SaveRows(b, c.rows); err != nil {
 		return err
 	}
-	if err := store.WriteAhead(b, max(c.ahead, c.upto)); err != nil {
+	c.ahead = max(c.ahead, c.upto)
+	if err := e.writeAhead(b, c, nil); err != nil {
 		return err
 	}
 	if err := e.commitToDisk(c.upto); err != nil {

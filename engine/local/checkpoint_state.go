@@ -1,13 +1,17 @@
 package local
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -30,7 +34,7 @@ func (e *Engine) saveActors(c *checkpointing) error {
 	}
 	for part := range slices.Chunk(todo, savedAtOnce) {
 		if err == nil { // the writes of earlier parts are harmless: they are older than the journal
-			err = e.writeChanges(part, c.ahead)
+			err = e.writeChanges(part, c)
 		}
 		e.endChanges(part, err)
 	}
@@ -75,21 +79,30 @@ func (e *Engine) fold(u *unsaved) {
 }
 
 // writeChanges writes some of them into the store, which then is ahead of its marker.
-func (e *Engine) writeChanges(part []unsaved, ahead engine.Position) error {
+func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 	b := e.st.DB.NewBatch()
 	defer func() { _ = b.Close() }()
-	if err := store.WriteAhead(b, ahead); err != nil {
-		return err
-	}
+	var ofLedger *flow.Changes
 	for _, u := range part {
+		if u.actor.Actor() == ledger.Actor {
+			ofLedger = u.Changes
+		}
 		if err := store.SaveChanges(b, u.actor.Actor(), u.Changes); err != nil {
 			return err
 		}
+	}
+	if err := e.writeAhead(b, c, ofLedger); err != nil {
+		return err
 	}
 	if err := e.showCells(b); err != nil {
 		return err
 	}
 	return b.Commit(pebble.NoSync)
+}
+
+// writeAhead completes a batch of a checkpoint, which has some changes of the ledger or nil.
+func (e *Engine) writeAhead(b *pebble.Batch, c *checkpointing, ofLedger *flow.Changes) error {
+	return errors.Join(store.WriteAhead(b, c.ahead), runindex.Save(e.st.DB, b, ofLedger, c.ahead, views.DescribeForIndex(c.origin)))
 }
 
 // endChanges lets go of changes that were saved, or puts them back: those made since lie

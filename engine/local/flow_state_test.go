@@ -146,7 +146,7 @@ func (m *stateMachine) save(*rapid.T) {
 	if m.taken == nil || m.saved {
 		m.rt.Skip()
 	}
-	if err := m.e.writeChanges(m.taken, 0); err != nil {
+	if err := m.e.writeChanges(m.taken, &checkpointing{}); err != nil {
 		m.rt.Fatal(err)
 	}
 	m.saved = true

@@ -5,7 +5,9 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 )
 
 // frozenLedger implements ledger.State with the ledger.ListedMaps of one moment.
@@ -13,6 +15,8 @@ type frozenLedger struct {
 	mu   sync.Mutex
 	maps map[string]*glance // nil once it is closed
 	stop func() bool
+
+	endedRuns *runindex.View
 }
 
 // freezeLedger returns the ledger as it is at the return, or nil unless it is needed then. mu is held, and may be shared.
@@ -28,6 +32,11 @@ func (e *Engine) freezeLedger(needed func() bool) (*frozenLedger, error) {
 		}
 		l.maps[name] = g
 	}
+	var changes *flow.Changes
+	if x := e.settled(ledger.Actor); x != nil {
+		changes = x.Changes
+	}
+	l.endedRuns = runindex.NewView(e.st.DB, changes)
 	l.stop = context.AfterFunc(e.lease.patience, l.release) // the application's loop over a list must not hold up Close
 	return l, nil
 }
@@ -38,6 +47,7 @@ func (l *frozenLedger) close() {
 }
 
 func (l *frozenLedger) release() {
+	l.endedRuns.Close()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, g := range l.maps {

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 	"github.com/pawl-go/pawl/engine/local/internal/views"
 )
 
@@ -73,6 +74,8 @@ func (s *snapshot) At() engine.Position { return s.at }
 func (s *snapshot) HasStored() bool     { return s.stored }
 
 func (s *snapshot) Ledger() (r ledger.Reader, rows int) { return ledger.NewReader(s.frozen), s.rows }
+
+func (s *snapshot) EndedRuns() *runindex.View { return s.frozen.endedRuns }
 
 func (s *snapshot) Close() {
 	if s.frozen != nil {

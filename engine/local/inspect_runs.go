@@ -1,11 +1,14 @@
 package local
 
 import (
+	"cmp"
 	"iter"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -103,6 +106,29 @@ func (s source) KeepsRuns(typ string) (bool, error) {
 		return stored && !isActorType, nil
 	}
 	return s.e.ledger.AnyEndedRun()
+}
+
+// endedRunsAtOnce is the number of ended runs for which IndexEndedRuns holds up checkpoints.
+const endedRunsAtOnce = 10_000
+
+func (s source) IndexEndedRuns() error {
+	e := s.e
+	if err := e.enterRead(); err != nil {
+		return err
+	}
+	defer e.reads.Done()
+	isBuilt, err := runindex.IsBuilt(e.st.DB)
+	for !isBuilt && err == nil {
+		var end func()
+		if end, err = e.excludeCheckpoints(e.lease.patience); err != nil {
+			break
+		}
+		if err = cmp.Or(e.lease.patience.Err(), e.st.Healthy(), e.st.RoomFor(e.set.checkpointBytes)); err == nil {
+			isBuilt, err = runindex.Build(e.st.DB, endedRunsAtOnce, views.DescribeForIndex(e.origin))
+		}
+		end()
+	}
+	return err
 }
 
 func (s source) Workflows() (names []string) {

@@ -9,17 +9,21 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/memdisk"
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/pawltest"
+	"github.com/pawl-go/pawl/queue"
 )
 
 var anOperator = pawl.WithLogin(func(*http.Request) (string, string) { return "ann", "operator" })
@@ -194,4 +198,68 @@ func TestRunIsAtTheStepThatHasStoppedIt(t *testing.T) {
 			})
 		})
 	}
+}
+
+// diskOfMinutes is the disk of the engine "minutes:", which outlasts that engine.
+var diskOfMinutes *memdisk.Disk
+
+func init() {
+	engine.Register("minutes", func(_ context.Context, _ *url.URL, o engine.Options) (engine.Engine, error) {
+		return diskOfMinutes.Open(queue.Process, o)
+	})
+}
+
+// The index of the ended runs has a bucket for each minute, so these runs end over an hour, and some are saved by a restart.
+func TestEndedRunsOfManyMinutes(t *testing.T) {
+	const runs, every, keep = 90, 40 * time.Second, 45 * time.Minute
+	lasts := func(n int) time.Duration { return time.Duration(n%4*n%5) * 50 * time.Second }
+	synctest.Test(t, func(t *testing.T) {
+		diskOfMinutes = memdisk.NewLarge(1)
+		open := func() (*pawl.App, http.Handler) {
+			app, err := pawl.Open(t.Context(), "minutes:", pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) { return "", pawl.Sleep(ctx, "work", lasts(n)) }, pawl.Keep(keep))
+			if err := app.Start(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			return app, app.Console(anOperator)
+		}
+		app, api := open()
+		began := time.Now() //nolint:forbidigo // the time is virtual
+		for n := range runs {
+			aFlow.Start(app.Context(t.Context()), strconv.Itoa(n), n)
+			if <-time.After(every); n%25 == 24 {
+				_ = app.Close()
+				app, api = open()
+			}
+		}
+		defer app.Close()
+		<-time.After(5*time.Minute + time.Second)
+		now := began.Add(runs*every + 5*time.Minute + time.Second)
+		flow := getFrom[report.Workflows](t, api, "workflows")
+		var started, done [report.RatePoints]int
+		kept, lately := 0, 0
+		for n := range runs {
+			start := began.Add(time.Duration(n) * every)
+			if end := start.Add(lasts(n)); now.Sub(end) < keep {
+				kept++
+				done[end.Sub(flow.From)/flow.Interval]++
+				started[start.Sub(flow.From)/flow.Interval]++
+				if now.Sub(end) < 1234*time.Second {
+					lately++
+				}
+			}
+		}
+		if got := flow.Items[0]; got.ByStatus[engine.StatusDone] != kept || got.Started != started || got.Done != done {
+			t.Errorf("the workflow has %v, the starts %v and the ends %v, want %d, %v and %v", got.ByStatus, got.Started, got.Done, kept, started, done)
+		}
+		wantCount(t, api, "only=runs&since=1234s", lately)
+		wantPages(t, api, "only=runs&since=1234s", lately)
+		list := getFrom[v1.Page[v1.Invocation]](t, api, "invocations?only=runs&limit=100").Items
+		if len(list) != kept || !slices.IsSortedFunc(list, func(x, y v1.Invocation) int { return y.Ended.Compare(x.Ended) }) {
+			t.Errorf("the list has %d of %d runs, or not the last ended first", len(list), kept)
+		}
+	})
 }

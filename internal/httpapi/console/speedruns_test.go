@@ -67,7 +67,7 @@ func liveHeap() int64 {
 }
 
 // TestSpeedOfWorkflowPages measures the requests of each page one after the other, without the answers that viewers share. It
-// also measures the first request after a start, which builds the index of the runs. With -pictures it shows the pages.
+// also measures the first request after a start, which reads the open runs. With -pictures it shows the pages.
 func TestSpeedOfWorkflowPages(t *testing.T) {
 	if !*speed {
 		t.Skip("needs -speed")
@@ -83,7 +83,10 @@ func TestSpeedOfWorkflowPages(t *testing.T) {
 	s.deploy("v42")
 	before, elapsed := liveHeap(), stopwatch()
 	s.do("GET", "workflows", "")
-	t.Logf("the first request takes %v, and %d MiB for the index and the cache of the store", elapsed(), (liveHeap()-before)>>20)
+	t.Logf("the first request takes %v, and %d MiB for the open runs and the cache of the store", elapsed(), (liveHeap()-before)>>20)
+	elapsed = stopwatch()
+	s.do("GET", "releases", "")
+	t.Logf("the releases take %v", elapsed())
 
 	list := func(filter string) []string {
 		return []string{"invocations?only=runs" + filter, "invocations:count?only=runs" + filter}

@@ -2,7 +2,7 @@ package ledger
 
 import "github.com/pawl-go/pawl/engine"
 
-// Moved notes the invocations whose rows or ended runs have changed, so that a copy of these need not read the whole ledger again.
+// Moved notes the invocations whose rows have changed, so that a copy of these need not read the whole ledger again.
 // It notes nothing before the first Take. It is not saved.
 type Moved struct {
 	ids map[engine.ID]struct{} // nil while nothing is noted
@@ -24,17 +24,11 @@ func (m *Moved) Stop() { m.ids = nil }
 // noting returns a setter that also takes the notes.
 func (m *Moved) noting(set setter) setter {
 	return func(cell, key string, value []byte) {
-		if m.ids != nil && (cell == mapStored || cell == mapEndedRuns || cell == mapEndedRows) {
+		if m.ids != nil && cell == mapStored {
 			if m.ids[firstID(key)] = struct{}{}; len(m.ids) > mostMoved {
 				m.Stop()
 			}
 		}
 		set(cell, key, value)
 	}
-}
-
-// AnyEndedRun reports whether an ended run keeps its id.
-func (r Reader) AnyEndedRun() (bool, error) {
-	first, err := r.scan(mapEndedRuns, "", "", 1)
-	return len(first) > 0, err
 }

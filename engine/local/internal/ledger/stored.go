@@ -58,7 +58,7 @@ func (r Reader) Row(id engine.ID) ([]byte, error) {
 	return r.withParts(row)
 }
 
-// ListedMaps are the maps that Row, Rows, Recent, EndedRuns and EndedRow read.
+// ListedMaps are the maps that Row, Rows, Recent, EndedRun and EndedRow read.
 var ListedMaps = []string{mapStored, mapParts, mapRecent, mapQueued, mapEndedRuns, mapEndedRows}
 
 // Rows yields the rows of all stored invocations, in no order.

@@ -114,9 +114,13 @@ func (r Reader) EndedRun(id engine.ID) (*EndedRun, error) {
 	return decodeEndedRun(id, b)
 }
 
-// EndedRuns yields the ended runs that still have their ids, in no order.
-func (r Reader) EndedRuns(ctx context.Context) iter.Seq2[*EndedRun, error] {
-	return each(ctx, r, mapEndedRuns, "", "", largePage, func(c engine.Cell) (*EndedRun, error) { return decodeEndedRun(firstID(c.Entry), c.Value) })
+// EndedMaps are the maps that EndedRun and EndedRow read. Their keys are the ids of the runs.
+var EndedMaps = [...]string{mapEndedRuns, mapEndedRows}
+
+// AnyEndedRun reports whether an ended run keeps its id.
+func (r Reader) AnyEndedRun() (bool, error) {
+	first, err := r.scan(mapEndedRuns, "", "", 1)
+	return len(first) > 0, err
 }
 
 func decodeEndedRun(id engine.ID, b []byte) (*EndedRun, error) {

@@ -26,7 +26,7 @@ func WriteAhead(b *pebble.Batch, at engine.Position) error {
 
 // RecordsOf returns the records of a state: the one at which the journal goes on, 0 if there
 // is no state, and the newest one of which it has something.
-func RecordsOf(db *pebble.DB) (marker, newest engine.Position, err error) {
+func RecordsOf(db pebble.Reader) (marker, newest engine.Position, err error) {
 	var ahead engine.Position
 	for key, at := range map[byte]*engine.Position{flow.RowMarker: &marker, flow.RowAhead: &ahead} {
 		v, err := get(db, []byte{keys.Flow, key}, false)

@@ -2,7 +2,7 @@
 // indexes. It is a Pebble database whose own log is switched off, since the engine's journal is its log.
 //
 // The first byte of a key says what it is. Package keys has the keys of state, internal/flow/rows.go those of the flow,
-// and index_rows.go those of the indexes.
+// and index_rows.go those of the indexes. Package runindex has the index of the ended runs.
 //
 // # Invariants
 //

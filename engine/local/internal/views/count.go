@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -103,29 +104,45 @@ func (v *Views) eachOnDisk(ctx context.Context, s Snapshot, q *engine.Query, bou
 func (v *Views) eachCallWithIndex(ctx context.Context, q *engine.Query, bounds *report.Counts, take takeCall, many takeMany) error {
 	var unsure indexedSnapshot
 	var indexedRows int
-	onlyIndexed := needsIndex(q) || q.OnlyRuns || q.Method == engine.WorkflowMethod
-	s, err := v.readIndex(ctx, q, false, func(s Snapshot) {
-		indexedRows, onlyIndexed = v.runs.stored, onlyIndexed || v.runs.hasRunsOf(q.Type)
+	onlyIndexed, give := needsIndex(q) || q.OnlyRuns || q.Method == engine.WorkflowMethod, take.entries()
+	var whole takeBucket
+	if many != nil {
+		counts := map[*runGroup]int{}
+		give = func(_ *runEntry, g *runGroup) { counts[g]++ }
+		whole = func(b *runindex.Bucket, g *runGroup, isSelected bool) bool {
+			if isSelected {
+				counts[g] += b.Count
+			}
+			return isSelected
+		}
+		defer func() {
+			for g, n := range counts {
+				many(&report.Call{Request: g.Request, Status: g.Status}, n)
+			}
+		}()
+	}
+	s, err := v.readIndex(ctx, q, false, func() {
+		indexedRows, onlyIndexed = len(v.runs.entries), onlyIndexed || v.runs.hasRunsOf(q.Type)
 		if needsRow(q) {
-			unsure.collect(v, s, q)
+			unsure.collect(v, q)
 		} else {
-			v.runs.eachCall(q, v.src.Origin(), take, many)
+			v.runs.eachCandidate(q, v.src.Origin(), give)
 		}
 	})
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	unsure.Snapshot = s
-	for _, list := range []iter.Seq2[*engine.Info, error]{unsure.Stored(ctx, engine.Cursor{}), v.describeEndedRuns(s, q, unsure.ended)} {
-		for in, err := range list {
-			if err != nil {
-				return err
-			}
-			if q.Selects(in, v.src.Origin()) {
-				take.info(in)
-			}
-		}
+	if unsure.Snapshot = s; needsRow(q) {
+		err = v.eachSelected(q, take, unsure.Stored(ctx, engine.Cursor{}), v.listEndedRuns(ctx, s, q, q.Behind))
+	} else {
+		err = v.eachEndedRun(ctx, s, q, whole, give)
+	}
+	if err == nil && !onlyIndexed && q.Type != "" {
+		err = v.eachEndedRun(ctx, s, &engine.Query{Type: q.Type}, func(*runindex.Bucket, *runGroup, bool) bool { onlyIndexed = true; return true }, nil)
+	}
+	if err != nil {
+		return err
 	}
 	err = v.eachInMemory(s, q, take)
 	if _, rows := s.Ledger(); err == nil && !onlyIndexed && rows > indexedRows {
@@ -135,6 +152,20 @@ func (v *Views) eachCallWithIndex(ctx context.Context, q *engine.Query, bounds *
 		return err
 	}
 	return v.eachEndedBesideRuns(s, q, bounds, take, onlyIndexed)
+}
+
+func (v *Views) eachSelected(q *engine.Query, take takeCall, lists ...iter.Seq2[*engine.Info, error]) error {
+	for _, list := range lists {
+		for in, err := range list {
+			if err != nil {
+				return err
+			}
+			if q.Selects(in, v.src.Origin()) {
+				take.info(in)
+			}
+		}
+	}
+	return nil
 }
 
 // eachEndedBesideRuns is eachNewestEnded without the runs that keep their ids. If a query for runs cannot get all the

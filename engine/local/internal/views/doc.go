@@ -19,7 +19,7 @@
 //	V2 A view never delays calls: it holds the engine's mutex only inside a method of Source, in short holds. The
 //	   mutexes of this package are taken before the engine's mutex, and no call of the application takes them.
 //	V3 All that this package keeps is a cache, which may be dropped at any time. The exceptions are the pictures of the
-//	   last ten minutes' waits, and the marks in [Erased]. Each cache is bounded, except for the index of the runs.
+//	   last ten minutes' waits, and the marks in [Erased]. Each cache is bounded, except for the index of the open runs.
 //	V4 Every record is read through [Erased.Strip], so no view shows erased data.
 //	V5 A list or a count reads one [Snapshot], so it has each invocation once, whether that is in memory or on disk.
 //
@@ -27,7 +27,8 @@
 //
 //	invocations, order, census   lists, counts, waits and problems
 //	count, stored, endedruns     the parts of these that read the ledger
-//	runindex, runselect          the runs and reports of the ledger, in memory while operators ask for them
+//	runtable, runselect          the open runs and reports of the ledger, in memory while operators ask for them
+//	runbuckets                   the ended runs, from their index in the store
 //	workflows, workflowsteps     the runs of each workflow by status, release, cause and step
 //	timeline                     the steps of a run
 //	events                       records as events

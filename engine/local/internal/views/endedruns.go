@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 )
 
 // The ledger has the labels and the release of an ended run for as long as the run keeps its id. So a query that filters
@@ -47,9 +48,10 @@ func (v *Views) addFailedSteps(in *engine.Info) error {
 }
 
 // describeKept is the description of an ended run of a snapshot's ledger. It returns nil for an erased run.
-func (v *Views) describeKept(r ledger.Reader, x *ledger.EndedRun) (*engine.Info, error) {
+func describeKept(r ledger.Reader, id engine.ID, origin engine.Origin) (*engine.Info, error) {
+	x, err := r.EndedRun(id)
 	if x == nil || isErased(x.Outcome.Failure) {
-		return nil, nil
+		return nil, err
 	}
 	in := infoOfEndedRun(x)
 	if in.Cursor.At = x.At; in.Status != engine.StatusFailed {
@@ -61,33 +63,9 @@ func (v *Views) describeKept(r ledger.Reader, x *ledger.EndedRun) (*engine.Info,
 	}
 	p, err := flow.DecodeStored(row)
 	if p != nil {
-		p.DescribeSteps(in, v.src.Origin())
+		p.DescribeSteps(in, origin)
 	}
 	return in, err
-}
-
-// describeEndedRuns yields those of some ended runs of a followed snapshot that q selects.
-func (v *Views) describeEndedRuns(s Snapshot, q *engine.Query, runs []ledger.Listed) iter.Seq2[*engine.Info, error] {
-	return func(yield func(*engine.Info, error) bool) {
-		r, _ := s.Ledger()
-		for run := range newestFirst(runs) {
-			var in *engine.Info
-			x, err := r.EndedRun(run.ID)
-			if err == nil {
-				in, err = v.describeKept(r, x)
-			}
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			if in == nil || !q.Selects(in, v.src.Origin()) {
-				continue
-			}
-			if in.Cursor = run.Cursor; !yield(in, nil) {
-				return
-			}
-		}
-	}
 }
 
 // olderEndedRuns ends a list that has searched the journal, and perhaps the history, down to a record. It yields the ended runs
@@ -127,7 +105,10 @@ func (v *Views) yieldOlderRuns(ctx context.Context, q *engine.Query, reached eng
 
 // endedRunsBefore returns the ended runs of a list whose places are before a record. The caller must call done after their use.
 func (v *Views) endedRunsBefore(ctx context.Context, q *engine.Query, end engine.Position) (_ iter.Seq2[*engine.Info, error], done func(), _ error) {
-	before := func(c engine.Cursor) bool { return c.At < end && (q.Behind.IsZero() || c.Behind(q.Behind)) }
+	behind := engine.Cursor{At: end}
+	if !q.Behind.IsZero() && q.Behind.Behind(behind) {
+		behind = q.Behind
+	}
 	if q.Type != "" && q.ID != "" { // one run needs no index
 		x, err := v.src.EndedRun(v.src.Origin().RunID(engine.Actor{Type: q.Type, ID: q.ID}))
 		return func(yield func(*engine.Info, error) bool) {
@@ -135,42 +116,58 @@ func (v *Views) endedRunsBefore(ctx context.Context, q *engine.Query, end engine
 				return
 			}
 			in := infoOfEndedRun(x)
-			if in.Cursor = v.placer(v.src.Applied())(x.ID, x.At, x.Ended.UnixNano()); before(in.Cursor) && q.Selects(in, v.src.Origin()) {
+			if in.Cursor = v.placer(v.src.Applied()).place(x.ID, x.At, x.Ended.UnixNano()); in.Cursor.Behind(behind) && q.Selects(in, v.src.Origin()) {
 				yield(in, v.addFailedSteps(in))
 			}
 		}, func() {}, err
 	}
-	var runs []ledger.Listed
-	s, err := v.readIndex(ctx, q, false, func(s Snapshot) {
-		place := v.placer(s.At())
-		v.runs.eachCandidate(q, v.src.Origin(), func(e *runEntry, g *runGroup) {
-			if c := place(e.id, e.at, e.changed); g.Status.Over() && before(c) {
-				runs = append(runs, ledger.Listed{ID: e.id, Cursor: c})
-			}
-		})
-	})
+	s, err := v.readIndex(ctx, q, false, func() {})
 	if err != nil {
 		return nil, nil, err
 	}
-	return v.describeEndedRuns(s, q, runs), s.Close, nil
+	return v.listEndedRuns(ctx, s, q, behind), s.Close, nil
 }
 
 // firstPosition is that of the first record of any journal.
 const firstPosition engine.Position = 1 << 32
 
-// placer returns the function that gives an ended run its place in lists. The position of an outcome that is older than all records
-// may be that of another journal, before a restore. The second of its end then serves as a position before firstPosition.
-func (v *Views) placer(newest engine.Position) func(id engine.ID, at engine.Position, ended int64) engine.Cursor {
-	var oldest int64
+// placer gives ended runs their places in lists. The position of an outcome that is older than all records may be that of another
+// journal, before a restore. The second of its end then serves as a position before firstPosition.
+type placer struct {
+	newest engine.Position
+	oldest int64 // the time of the oldest record
+}
+
+func (v *Views) placer(newest engine.Position) placer {
+	p := placer{newest: newest}
 	if segments := v.past.Segments(); len(segments) > 0 {
-		oldest = segments[0].Began * 1e9
+		p.oldest = segments[0].Began * 1e9
 	} else if cycles := v.src.Cycles(); len(cycles) > 0 {
-		oldest = cycles[0].Created.UnixNano()
+		p.oldest = cycles[0].Created.UnixNano()
 	}
-	return func(id engine.ID, at engine.Position, ended int64) engine.Cursor {
-		if at == 0 || at > newest || ended < oldest {
-			at = min(engine.Position(max(1, ended/1e9)), firstPosition-1)
-		}
-		return engine.Cursor{At: at, N: uint32(id.Hi) >> 1}
+	return p
+}
+
+func (p placer) place(id engine.ID, at engine.Position, ended int64) engine.Cursor {
+	if at == 0 || at > p.newest || ended < p.oldest {
+		at = positionOfTime(ended)
 	}
+	return engine.Cursor{At: at, N: uint32(id.Hi) >> 1}
+}
+
+func positionOfTime(t int64) engine.Position {
+	return min(engine.Position(max(1, t/1e9)), firstPosition-1)
+}
+
+// bounds returns positions between which all runs of a bucket have their places.
+func (p placer) bounds(b *runindex.Bucket) (first, last engine.Position) {
+	first, last = positionOfTime(b.Ended.First), positionOfTime(b.Ended.Last)
+	firstAt, lastAt := engine.Position(b.At.First), engine.Position(b.At.Last)
+	switch {
+	case b.Ended.Last < p.oldest || firstAt > p.newest:
+		return first, last
+	case firstAt > 0 && lastAt <= p.newest && b.Ended.First >= p.oldest:
+		return firstAt, lastAt
+	}
+	return min(first, firstAt), max(last, min(lastAt, p.newest))
 }

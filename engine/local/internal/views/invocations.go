@@ -39,8 +39,8 @@ func (v *Views) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engin
 // each calls give for every invocation that q selects, newest first, until it returns false. It leaves out the stored ones.
 func (v *Views) each(ctx context.Context, s Snapshot, q *engine.Query, give func(*engine.Info) bool) error {
 	open, ended := &openList{v: v, s: s, q: q}, v.endedInfos(ctx, s, q)
-	if indexed, ok := s.(*indexedSnapshot); ok {
-		ended = v.describeEndedRuns(s, q, indexed.ended)
+	if _, isIndexed := s.(*indexedSnapshot); isIndexed {
+		ended = v.listEndedRuns(ctx, s, q, q.Behind)
 	}
 	for in, err := range ended {
 		if err != nil {

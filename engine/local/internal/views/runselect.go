@@ -29,31 +29,38 @@ func (v *Views) mayKeepRunsOf(q *engine.Query) (bool, error) {
 }
 
 // eachCandidate calls give for the entries that q selects, and for further ones if needsRow.
-func (t *runTable) eachCandidate(q *engine.Query, origin engine.Origin, give func(*runEntry, *runGroup)) {
-	shared := engine.Query{Type: q.Type, Method: q.Method, Status: q.Status, Kinds: q.Kinds, OnlyRuns: q.OnlyRuns || q.Labels != "", Only: q.Only, At: q.At, Release: q.Release}
+func (t *runTable) eachCandidate(q *engine.Query, origin engine.Origin, give takeEntry) {
 	selected := make([]bool, len(t.groups))
 	for i := range t.groups {
-		g := &t.groups[i]
-		selected[i] = shared.Selects(&g.Info, origin) && (q.Error == "" || g.cause != "") &&
-			(q.Cause == "" || q.Cause == cmp.Or(g.cause, engine.CauseOf(g.Request, nil)))
+		selected[i] = t.groups[i].isSelected(q, origin)
 	}
-	own := ownConditionsOf(q)
+	own := ownConditionsOf(q, origin)
 	for i := range t.entries {
-		e := &t.entries[i]
-		if selected[e.group] && own.holdFor(e, &t.groups[e.group]) && (q.Key == "" || origin.HasKey(e.id, q.Key)) {
+		if e := &t.entries[i]; selected[e.group] && own.holdFor(e, &t.groups[e.group]) {
 			give(e, &t.groups[e.group])
 		}
 	}
+}
+
+// takeEntry takes an entry, which is valid during the call.
+type takeEntry func(*runEntry, *runGroup)
+
+// isSelected reports whether the conditions of q on the fields of a group hold.
+func (g *runGroup) isSelected(q *engine.Query, origin engine.Origin) bool {
+	shared := engine.Query{Type: q.Type, Method: q.Method, Status: q.Status, Kinds: q.Kinds, OnlyRuns: q.OnlyRuns || q.Labels != "", Only: q.Only, At: q.At, Release: q.Release}
+	return shared.Selects(&g.Info, origin) && (q.Error == "" || g.cause != "") && (q.Cause == "" || q.Cause == cmp.Or(g.cause, engine.CauseOf(g.Request, nil)))
 }
 
 // ownConditions are the conditions of a query on the fields of a runEntry.
 type ownConditions struct {
 	prefixes, labels []string
 	since, until     int64
+	key              string
+	origin           engine.Origin
 }
 
-func ownConditionsOf(q *engine.Query) *ownConditions {
-	c := &ownConditions{since: math.MinInt64, until: math.MaxInt64}
+func ownConditionsOf(q *engine.Query, origin engine.Origin) *ownConditions {
+	c := &ownConditions{since: math.MinInt64, until: math.MaxInt64, key: q.Key, origin: origin}
 	if q.Prefix != "" {
 		c.prefixes = append(c.prefixes, q.Prefix)
 	}
@@ -87,7 +94,7 @@ func (c *ownConditions) holdFor(e *runEntry, g *runGroup) bool {
 			return false
 		}
 	}
-	return true
+	return c.key == "" || c.origin.HasKey(e.id, c.key)
 }
 
 // ended returns engine.Info.Ended, or 0.
@@ -102,30 +109,20 @@ func (t *runTable) hasRunsOf(typ string) bool {
 	return slices.ContainsFunc(t.groups, func(g runGroup) bool { return g.Request.IsRun() && g.Request.Actor.Type == typ })
 }
 
-// eachCall is the part of Views.eachCall for the index.
-func (t *runTable) eachCall(q *engine.Query, origin engine.Origin, take takeCall, many takeMany) {
-	if many == nil {
-		x := report.Call{Request: &engine.Request{}}
-		t.eachCandidate(q, origin, func(e *runEntry, g *runGroup) {
-			x.Request.ID, x.Request.Actor, x.Request.Created = e.id, engine.Actor{Type: g.Request.Actor.Type, ID: e.actor()}, time.Unix(0, e.created)
-			x.Status, x.Ended = g.Status, e.ended(g)
-			take(&x, 0)
-		})
-		return
-	}
-	counts := make([]int, len(t.groups))
-	t.eachCandidate(q, origin, func(e *runEntry, _ *runGroup) { counts[e.group]++ })
-	for i, n := range counts {
-		if n > 0 {
-			many(&report.Call{Request: t.groups[i].Request, Status: t.groups[i].Status}, n)
-		}
+// entries passes entries on to take.
+func (take takeCall) entries() takeEntry {
+	x := report.Call{Request: &engine.Request{}}
+	return func(e *runEntry, g *runGroup) {
+		x.Request.ID, x.Request.Actor, x.Request.Created = e.id, engine.Actor{Type: g.Request.Actor.Type, ID: e.actor()}, time.Unix(0, e.created)
+		x.Status, x.Ended = g.Status, e.ended(g)
+		take(&x, 0)
 	}
 }
 
 // indexedSnapshot is a snapshot that reads only those rows of the ledger which the index has found.
 type indexedSnapshot struct {
 	Snapshot
-	stored, ended []ledger.Listed
+	stored []ledger.Listed
 }
 
 // snapshotForList returns an indexedSnapshot if that has all which q selects.
@@ -134,28 +131,15 @@ func (v *Views) snapshotForList(ctx context.Context, q *engine.Query) (Snapshot,
 		return v.src.Snapshot(q, true)
 	}
 	x := &indexedSnapshot{}
-	s, err := v.readIndex(ctx, q, true, func(s Snapshot) { x.collect(v, s, q) })
+	s, err := v.readIndex(ctx, q, true, func() { x.collect(v, q) })
 	x.Snapshot = s
 	return x, err
 }
 
-// collect takes the candidates of a query from the index, which has the ledger of s.
-func (x *indexedSnapshot) collect(v *Views, s Snapshot, q *engine.Query) {
-	place := v.placer(s.At())
-	var last engine.Cursor // the limit is reached before this place
-	v.runs.eachCandidate(q, v.src.Origin(), func(e *runEntry, g *runGroup) {
-		if !g.Status.Over() {
-			x.stored = append(x.stored, ledger.Listed{ID: e.id, Cursor: engine.Cursor{At: e.at, N: e.n}})
-			return
-		}
-		c := place(e.id, e.at, e.changed)
-		if c.Behind(last) || !q.Behind.IsZero() && !c.Behind(q.Behind) {
-			return
-		}
-		if x.ended = append(x.ended, ledger.Listed{ID: e.id, Cursor: c}); len(x.ended) == 2*q.Limit && !needsRow(q) {
-			slices.SortFunc(x.ended, byNewest)
-			x.ended, last = x.ended[:q.Limit], x.ended[q.Limit-1].Cursor
-		}
+// collect takes the candidates of a query from the index, which has the ledger of the snapshot.
+func (x *indexedSnapshot) collect(v *Views, q *engine.Query) {
+	v.runs.eachCandidate(q, v.src.Origin(), func(e *runEntry, _ *runGroup) {
+		x.stored = append(x.stored, ledger.Listed{ID: e.id, Cursor: engine.Cursor{At: e.at, N: e.n}})
 	})
 }
 

@@ -12,16 +12,17 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/pace"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 )
 
-// runIndex has the fields by which filters select the runs and reports of the ledger, in 64 bytes and a text for each. The first inquiry
-// reads the whole ledger, and each later one only the entries that have changed. So a run costs no further write, and no memory
+// runIndex has the fields by which filters select the open runs and reports of the ledger, in 64 bytes and a text for each. The first inquiry
+// reads all their rows, and each later one only the rows that have changed. So a run costs no further write, and no memory
 // unless an operator is looking.
 type runIndex struct {
 	turn chan struct{} // is full during an inquiry, which may wait for the disk
 	runTable
-	stored int       // counts the entries that are not ended runs
-	used   time.Time // is zero while the index is not built
+	unsaved runindex.Cache
+	used    time.Time // is zero while the index is not built
 }
 
 // indexIdle is the time without an inquiry after which the index is dropped.
@@ -36,7 +37,7 @@ type runTable struct {
 
 type runEntry struct {
 	id      engine.ID
-	at      engine.Position // with n the place in lists; for an ended run, see Views.placer
+	at      engine.Position // with n the place in lists; for an ended run, see placer
 	n       uint32
 	group   uint32
 	created int64
@@ -60,12 +61,20 @@ type runGroup struct {
 // isIndexed reports whether the index has a stored invocation.
 func isIndexed(r *engine.Request) bool { return r.Method == engine.WorkflowMethod || r.IsReport() }
 
-func (t *runTable) add(in *engine.Info) {
+func groupOf(in *engine.Info) groupKey {
 	r := in.Request
-	key := groupKey{r.Actor.Type, r.Method, in.Release, strings.Join(in.At, "\x00"), "", in.Status, r.Kind, r.IsRun(), r.IsReport(), in.GivenUp}
+	key := groupKey{r.Actor.Type, r.Method, in.Release, strings.Join(in.At, stepMark), "", in.Status, r.Kind, r.IsRun(), r.IsReport(), in.GivenUp}
 	if in.LastError != nil {
 		key.cause = engine.CauseOf(r, in.LastError)
 	}
+	return key
+}
+
+// stepMark separates the steps in groupKey.at.
+const stepMark = "\x00"
+
+func (t *runTable) add(in *engine.Info) {
+	r, key := in.Request, groupOf(in)
 	n, known := t.numbers[key]
 	if !known {
 		if n = uint32(len(t.groups)); t.numbers == nil {
@@ -109,13 +118,16 @@ func (e *runEntry) actor() string {
 }
 
 // readIndex calls read while the index has the ledger of a new snapshot, which the caller must close.
-func (v *Views) readIndex(ctx context.Context, q *engine.Query, details bool, read func(Snapshot)) (Snapshot, error) {
+func (v *Views) readIndex(ctx context.Context, q *engine.Query, details bool, read func()) (Snapshot, error) {
 	x := &v.runs
 	select {
 	case x.turn <- struct{}{}:
 		defer func() { <-x.turn }()
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
+	}
+	if err := v.src.IndexEndedRuns(); err != nil {
+		return nil, err
 	}
 	s, moved, err := v.src.FollowedSnapshot(q, details)
 	if err != nil {
@@ -127,16 +139,19 @@ func (v *Views) readIndex(ctx context.Context, q *engine.Query, details bool, re
 	} else {
 		err = v.updateIndex(r, moved)
 	}
+	if err == nil {
+		err = s.EndedRuns().Load(&x.unsaved, DescribeForIndex(v.src.Origin()))
+	}
 	if x.used = v.now(); err != nil {
 		x.drop()
 		s.Close()
 		return nil, err
 	}
-	read(s)
+	read()
 	return s, nil
 }
 
-func (x *runIndex) drop() { x.runTable, x.stored, x.used = runTable{}, 0, time.Time{} }
+func (x *runIndex) drop() { x.runTable, x.unsaved, x.used = runTable{}, runindex.Cache{}, time.Time{} }
 
 // DropIdleIndex frees the index of the runs if no inquiry has used it for some time.
 func (v *Views) DropIdleIndex() {
@@ -151,7 +166,7 @@ func (v *Views) DropIdleIndex() {
 	}
 }
 
-// buildIndex reads the whole ledger. It outlasts an impatient client, so that the next request finds the index.
+// buildIndex reads all rows. It outlasts an impatient client, so that the next request finds the index.
 func (v *Views) buildIndex(r ledger.Reader) error {
 	var pacer pace.Pacer
 	v.runs.drop()
@@ -160,14 +175,6 @@ func (v *Views) buildIndex(r ledger.Reader) error {
 			return err
 		}
 		if err := v.indexRow(row); err != nil {
-			return err
-		}
-	}
-	for run, err := range r.EndedRuns(v.life) {
-		if pacer.Step(); err != nil {
-			return err
-		}
-		if err := v.indexEndedRun(r, run); err != nil {
 			return err
 		}
 	}
@@ -188,18 +195,14 @@ func (v *Views) updateIndex(r ledger.Reader, moved map[engine.ID]struct{}) error
 		if mayHaveMoved[uint16(e.id.Hi)] {
 			_, hasMoved = moved[e.id]
 		}
-		if hasMoved && !x.groups[e.group].Status.Over() {
-			x.stored--
-		}
 		return hasMoved
 	})
 	var pacer pace.Pacer
 	for id := range moved {
 		pacer.Step()
 		row, err := r.Row(id)
-		run, err2 := r.EndedRun(id)
-		if err = cmp.Or(err, err2); err == nil {
-			err = cmp.Or(v.indexRow(row), v.indexEndedRun(r, run))
+		if err == nil {
+			err = v.indexRow(row)
 		}
 		if err != nil {
 			return err
@@ -219,18 +222,5 @@ func (v *Views) indexRow(row []byte) error {
 		p.DescribeSteps(&in, v.src.Origin())
 	}
 	v.runs.add(&in)
-	v.runs.stored++
 	return nil
-}
-
-// indexEndedRun adds an ended run, unless that is nil, erased, or a delegate that is no run.
-func (v *Views) indexEndedRun(r ledger.Reader, run *ledger.EndedRun) error {
-	if run == nil || !run.Request.IsRun() {
-		return nil
-	}
-	in, err := v.describeKept(r, run)
-	if in != nil {
-		v.runs.add(in)
-	}
-	return err
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Source is the engine as the views see it. No method changes anything. Each method takes the engine's mutex itself, and only
+// Source is the engine as the views see it. No method changes anything but a cache. Each method takes the engine's mutex itself, and only
 // in short holds. Results are copies, or values that never change, such as requests.
 type Source interface {
 	Journal
@@ -70,6 +71,8 @@ type Unended interface {
 	// call. These are nil if the engine has not followed the changes all the time, as after StopFollowing.
 	FollowedSnapshot(q *engine.Query, details bool) (s Snapshot, moved map[engine.ID]struct{}, err error)
 	StopFollowing()
+	// IndexEndedRuns builds the index of the ended runs if the store lacks it, as after an upgrade. It outlasts an impatient client.
+	IndexEndedRuns() error
 	// KeepsRuns reports whether the ledger may have waiting or ended runs of a type, or of any type if that is empty.
 	KeepsRuns(typ string) (bool, error)
 	// Workflows returns the workflows that components host, in no order.
@@ -105,6 +108,8 @@ type Snapshot interface {
 	Describe(stored iter.Seq2[ledger.Listed, error]) iter.Seq2[*engine.Info, error]
 	// Ledger returns the ledger.ListedMaps of a followed snapshot, and the number of the stored invocations.
 	Ledger() (r ledger.Reader, rows int)
+	// EndedRuns returns the ended runs of a followed snapshot.
+	EndedRuns() *runindex.View
 	Close()
 }
 

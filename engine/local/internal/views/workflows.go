@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/human"
 )
@@ -27,17 +28,20 @@ type groupSum struct {
 // Workflows sums up the runs of all workflows, or those of one with its steps.
 func (v *Views) Workflows(ctx context.Context, name string, window time.Duration) (*report.Workflows, error) {
 	q, interval := &engine.Query{Type: name, Only: engine.KeptRuns}, max(cmp.Or(window, time.Hour)/report.RatePoints, time.Second)
-	all := &workflowSums{byName: map[string]*report.Workflow{}, interval: interval, from: v.now().Truncate(interval).Add(-(report.RatePoints - 1) * interval)}
-	s, err := v.readIndex(ctx, q, true, func(Snapshot) { all.add(&v.runs.runTable, q, v.src.Origin()) })
+	all := &workflowSums{byName: map[string]*report.Workflow{}, byGroup: map[*runGroup]*groupSum{}, interval: interval, from: v.now().Truncate(interval).Add(-(report.RatePoints - 1) * interval)}
+	s, err := v.readIndex(ctx, q, true, func() { v.runs.eachCandidate(q, v.src.Origin(), all.add) })
 	if err != nil {
 		return nil, err
 	}
 	var inMemory runTable
 	_, err = (&openList{v: v, s: s, q: q}).give(engine.Cursor{}, func(in *engine.Info) bool { inMemory.add(in); return true })
+	if err == nil {
+		err = v.eachEndedRun(ctx, s, q, all.addBucket, all.add)
+	}
 	if s.Close(); err != nil {
 		return nil, err
 	}
-	all.add(&inMemory, q, v.src.Origin())
+	inMemory.eachCandidate(q, v.src.Origin(), all.add)
 	for _, hosted := range v.src.Workflows() {
 		if name == "" || hosted == name {
 			all.workflow(hosted).Hosted = true
@@ -58,6 +62,7 @@ func (v *Views) Workflows(ctx context.Context, name string, window time.Duration
 type workflowSums struct {
 	byName   map[string]*report.Workflow
 	groups   []*groupSum
+	byGroup  map[*runGroup]*groupSum
 	from     time.Time
 	interval time.Duration
 }
@@ -69,31 +74,50 @@ func (all *workflowSums) workflow(name string) *report.Workflow {
 	return all.byName[name]
 }
 
-// add adds the runs of a table that q selects.
-func (all *workflowSums) add(t *runTable, q *engine.Query, origin engine.Origin) {
-	sums, from := make([]*groupSum, len(t.groups)), all.from.UnixNano()
-	count := func(series *[report.RatePoints]int, at int64) {
-		if at >= from {
-			series[min((at-from)/int64(all.interval), report.RatePoints-1)]++
+// add adds a run.
+func (all *workflowSums) add(e *runEntry, g *runGroup) {
+	sum := all.byGroup[g]
+	if sum == nil {
+		sum = &groupSum{runGroup: *g, workflow: all.workflow(g.Request.Actor.Type), first: e.changed}
+		all.byGroup[g], all.groups = sum, append(all.groups, sum)
+	}
+	if e.changed >= sum.last {
+		sum.last, sum.newest = e.changed, *e
+	}
+	all.count(sum, 1, e.created, e.changed)
+}
+
+// addBucket adds a bucket as a whole, unless it may have the newest run of its group, or spans several points of a series.
+func (all *workflowSums) addBucket(b *runindex.Bucket, g *runGroup, _ bool) bool {
+	sum := all.byGroup[g]
+	if sum == nil || b.Ended.Last >= sum.last || all.point(b.Created.First) != all.point(b.Created.Last) || all.point(b.Ended.First) != all.point(b.Ended.Last) {
+		return false
+	}
+	all.count(sum, b.Count, b.Created.Last, b.Ended.First)
+	return true
+}
+
+func (all *workflowSums) count(sum *groupSum, runs int, created, changed int64) {
+	sum.count, sum.first, sum.started = sum.count+runs, min(sum.first, changed), max(sum.started, created)
+	add := func(series *[report.RatePoints]int, at int64) {
+		if i := all.point(at); i >= 0 {
+			series[i] += runs
 		}
 	}
-	t.eachCandidate(q, origin, func(e *runEntry, g *runGroup) {
-		sum := sums[e.group]
-		if sum == nil {
-			sum = &groupSum{runGroup: *g, workflow: all.workflow(g.Request.Actor.Type), first: e.changed}
-			sums[e.group], all.groups = sum, append(all.groups, sum)
-		}
-		if sum.count++; e.changed >= sum.last {
-			sum.last, sum.newest = e.changed, *e
-		}
-		sum.first, sum.started = min(sum.first, e.changed), max(sum.started, e.created)
-		switch count(&sum.workflow.Started, e.created); g.Status {
-		case engine.StatusDone:
-			count(&sum.workflow.Done, e.changed)
-		case engine.StatusFailed, engine.StatusParked:
-			count(&sum.workflow.Stopped, e.changed)
-		}
-	})
+	switch add(&sum.workflow.Started, created); sum.Status {
+	case engine.StatusDone:
+		add(&sum.workflow.Done, changed)
+	case engine.StatusFailed, engine.StatusParked:
+		add(&sum.workflow.Stopped, changed)
+	}
+}
+
+// point returns the point of a series at which a time counts, or -1.
+func (all *workflowSums) point(at int64) int {
+	if from := all.from.UnixNano(); at >= from {
+		return int(min((at-from)/int64(all.interval), report.RatePoints-1))
+	}
+	return -1
 }
 
 // describeWorkflow fills a workflow from the sums of its groups.
