@@ -1,14 +1,18 @@
 package pawl
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/scan"
 )
 
@@ -101,4 +105,118 @@ func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out 
 		}
 	}
 	return resultOf[T](app, o)
+}
+
+// placeholderFor returns the value for a new step in a dry pass, if that is what an outcome stands for. The run may be nil.
+func placeholderFor[T any](ctx context.Context, run *dispatch.Run, o *engine.Outcome) (out T, is bool) {
+	if run == nil {
+		return out, false
+	}
+	kind := rehearsal.PlaceholderOf(o)
+	if kind == rehearsal.OtherPlaceholder && reflect.TypeFor[T]().Size() > 0 && !dispatch.InCleanUp(ctx) {
+		other := new(T) // out would escape to the heap in each call
+		if run.UsesPlaceholder(true); !fillOther(reflect.ValueOf(other).Elem(), placeholderDepth) {
+			run.NeedsResult()
+			run.LeaveIfResting()
+		}
+		out = *other
+	}
+	return out, kind != rehearsal.NoPlaceholder
+}
+
+// placeholderDepth bounds the levels of a placeholder, since a type may contain itself.
+const placeholderDepth = 6
+
+// fillOther makes each part of a zero value differ from zero. It returns false if a part, such as a map, would still give the code zeros.
+func fillOther(v reflect.Value, depth int) bool {
+	switch kind := v.Kind(); {
+	case depth == 0:
+		return false
+	case v.Type() == reflect.TypeFor[time.Time]():
+		v.Set(reflect.ValueOf(time.Unix(1, 0)))
+	case kind == reflect.Bool:
+		v.SetBool(true)
+	case v.CanInt():
+		v.SetInt(1)
+	case v.CanUint():
+		v.SetUint(1)
+	case v.CanFloat():
+		v.SetFloat(1)
+	case kind == reflect.String:
+		v.SetString("placeholder")
+	case kind == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		return fillOther(v.Elem(), depth-1)
+	case kind == reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		return fillOther(v.Index(0), depth-1)
+	case kind == reflect.Struct:
+		for _, field := range v.Fields() {
+			if !field.CanSet() || !fillOther(field, depth-1) {
+				return false
+			}
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+// A recorded value may have members that its type lacks: those of a newer release that was rolled back
+// or runs beside this one, or of a field that was renamed by mistake. A write of the value keeps them.
+
+// noteUnknownMembers notes and logs, once for each cell, that v lacks a member of the recorded value
+// from which it was decoded.
+func noteUnknownMembers[T any](i *instance, s *scan.Cell, rec []byte, v *T) {
+	if !s.Members || len(rec) == 0 {
+		return
+	}
+	if _, known := i.t.orphans.Load(s); known {
+		return
+	}
+	if b, err := encode(i.t.codec, *v); err == nil && bytes.Equal(b, rec) {
+		return
+	}
+	if err := decodeStrictly(i.t.codec, rec, reflect.TypeFor[T]()); err != nil {
+		i.t.orphans.Store(s, true)
+		i.t.app.cfg.Logger.Warn("a recorded value has a member that its type lacks. Writes keep the member, unless PAWL_CHECK_IGNORE names the cell",
+			"type", i.t.rt.Name, "key", s.Name, "first_seen_at", i.id, "error", err)
+	}
+}
+
+// keepsUnknownMembers reports whether a write of a cell has to look for members that its type lacks.
+func (t *actorType) keepsUnknownMembers(s *scan.Cell) bool {
+	if !s.Members {
+		return false
+	}
+	_, seen := t.orphans.Load(s)
+	return seen && !slices.Contains(changedOnPurpose(), t.rt.Name+"."+s.Name)
+}
+
+// withUnknownMembers returns next, the encoding of a T that replaces rec, with the members of rec that
+// T lacks. It returns ErrBadState, which parks the invocation, if their place is unknown.
+func withUnknownMembers[T any](t *actorType, s *scan.Cell, rec, next []byte) ([]byte, error) {
+	known := recoded[T](t.codec, rec)
+	if known == nil || decodeStrictly(t.codec, rec, reflect.TypeFor[T]()) == nil {
+		return next, nil
+	}
+	kept, err := exactjson.Keep(rec, known, next)
+	if err != nil {
+		return nil, &Error{Code: ErrBadState, Err: fmt.Errorf("%v has a recorded member that its type lacks, and %w: "+
+			"restore the field, or set PAWL_CHECK_IGNORE=%s.%s to drop the member", s, err, t.rt.Name, s.Name)}
+	}
+	if !bytes.Equal(recoded[T](t.codec, kept), recoded[T](t.codec, next)) { // the type's own decoder reads such a member
+		return next, nil
+	}
+	return kept, nil
+}
+
+// recoded returns the encoding of the T that b decodes into, or nil after an error.
+func recoded[T any](c Codec, b []byte) []byte {
+	v, err := decodeAs[T](c, b)
+	if err != nil {
+		return nil
+	}
+	b, _ = encode(c, v)
+	return b
 }

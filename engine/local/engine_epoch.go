@@ -1,6 +1,12 @@
 package local
 
 import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -49,4 +55,56 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 		f.GoLive()
 	}
 	return at, nil
+}
+
+// The origin of the data is the identity of an application. A component that has known another origin
+// waits for its data, and asks again at least once a second. The engine reports such components to operators.
+
+const (
+	strangerFor   = 5 * time.Second // after its last try, a component is reported for so long
+	mostStrangers = 100
+)
+
+const otherDataAdvice = "if a disk is not mounted, or the directory or database is the wrong one, stop the servers and start them on the right data: " +
+	"work that they acknowledge meanwhile will not be there. If the other data are given up, restart the components"
+
+// strangers are the components that have known other data, with the time of their last try.
+type strangers struct {
+	mu   sync.Mutex
+	last map[string]time.Time
+}
+
+// present forgets the components that have stopped trying, and returns the others. mu is held.
+func (s *strangers) present(now time.Time) []string {
+	maps.DeleteFunc(s.last, func(_ string, last time.Time) bool { return now.Sub(last) > strangerFor })
+	return slices.Sorted(maps.Keys(s.last))
+}
+
+// Recognizes implements remote.Identified.
+func (e *Engine) Recognizes(component string, known engine.Origin) bool {
+	if known == e.origin {
+		return true
+	}
+	s, now := &e.strangers, time.Now()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.present(now)) == 0 {
+		s.last = map[string]time.Time{}
+		e.set.Logger.Error("a component refuses this engine, since it has worked with other data: "+otherDataAdvice, "component", component)
+	}
+	if _, listed := s.last[component]; listed || len(s.last) < mostStrangers {
+		s.last[component] = now
+	}
+	return false
+}
+
+// examineIdentity reports the components that refuse this engine.
+func (e *Engine) examineIdentity() []engine.Finding {
+	e.strangers.mu.Lock()
+	defer e.strangers.mu.Unlock()
+	names := e.strangers.present(time.Now())
+	if len(names) == 0 {
+		return nil
+	}
+	return []engine.Finding{engine.Found("identity", engine.Warning, "components that have worked with other data refuse this engine (%s): %s", strings.Join(names, ", "), otherDataAdvice)}
 }

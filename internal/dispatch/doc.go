@@ -27,7 +27,7 @@
 //	_handover, _branches      the code gets one result at a time
 //	_notes, _calls            tells; calls and reads
 //	_await, _delegations      sleeps and questions; delegates
-//	_proof, _survey           a new step before the frontier waits for package rehearsal, whose seam is in _rehearsed
+//	_proof                    a new step before the frontier waits for package rehearsal, whose seam is in _rehearsed
 //	_adoption, _formernames   a release corrects an undo, or renames a step
 //	_suspend                  when a run goes to disk
 //

@@ -39,7 +39,7 @@ type Run struct {
 	keptDoubt    *rehearsal.KeptDoubt // or at this patch or step: see rehearsal.KeptDoubt
 	differsAt    *string              // the step at which the replay differs, or nil
 	conflict     *replay.Conflict     // nil unless one is the reason
-	plan         *engine.AcceptPlan   // see workflow_survey.go
+	plan         *engine.AcceptPlan   // see workflow_proof.go
 	asksOperator bool                 // the run is parked for a decision that no other release would make
 	defaults     []byte               // see Describe
 

@@ -11,7 +11,7 @@ import (
 )
 
 // The engine is told why a run is in memory and makes no step (engine.Stay): it only waits, or it is stalled. One timer of
-// the component looks for the stalled runs, and for the tries of actions that make no progress (slowtries.go).
+// the component looks for the stalled runs, and for the tries of actions that make no progress (tries.go).
 
 // staying is the part of a Run for the look at it.
 type staying struct {

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -142,4 +144,36 @@ func (w *workflowRun) note(m *Message) (*engine.Outcome, error) {
 		return m.Value, nil
 	})
 	return &engine.Outcome{Value: value}, err
+}
+
+// abilityAgentRuns has the op agent_run.
+const abilityAgentRuns = "agent_runs"
+
+// beginAgentRun returns the lane of the run of an agent.
+func (w *workflowRun) beginAgentRun(m *Message) (*engine.Outcome, error) {
+	var in struct{ Agent, Prompt, Shown string }
+	if err := json.Unmarshal(m.Input, &in); err != nil {
+		return nil, errorf(engine.ErrBadPayload, "the input of an agent_run has the texts agent, prompt and shown: %v", err)
+	}
+	lane, err := w.steps.BeginAgentRun(m.Name, in.Agent, in.Prompt, in.Shown)
+	return valued(lane), err
+}
+
+// abilityDeclare is the member declared of an act, a call, a tell, an offer or a delegate.
+const abilityDeclare = "declare"
+
+// declaration is a dispatch.Declaration as a word.
+type declaration dispatch.Declaration
+
+var declarationWords = []string{dispatch.ReadStep: "read", dispatch.RepeatStep: "repeat", dispatch.KeepStep: "keep", dispatch.CallbackStep: "callback"}
+
+func (d declaration) MarshalText() ([]byte, error) { return []byte(declarationWords[d]), nil }
+
+func (d *declaration) UnmarshalText(word []byte) error {
+	i := slices.Index(declarationWords, string(word))
+	if i < 0 {
+		return fmt.Errorf("a step is declared as %q: use one of %q", word, declarationWords[1:])
+	}
+	*d = declaration(i)
+	return nil
 }

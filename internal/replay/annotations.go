@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"strings"
+	"time"
 )
 
 // An annotation is an entry that a release of format 43 can ignore, so that its workers continue the run during an upgrade. It is
@@ -17,7 +18,7 @@ import (
 //	former   name              the name that older code has for the step
 //	decoded  flag, digests     the code has decoded the step's answer for the first time: see readings.go
 //	input    flag, digests     the same for the run's input
-//	began    time              the time of the world at which the step has begun: see worldtime.go
+//	began    time              the time of the world at which the step has begun, which only the timeline shows
 //	ended    time              the same for its end
 const (
 	annotationMark    = "\x00"
@@ -123,4 +124,28 @@ func (l *loader) readPatch(name string, n int) {
 			l.steps[n].Input.target, l.steps[n].Input.value = target, d.rest
 		}
 	}
+}
+
+// The clock of a run moves only with the ends that its code gets, and stands still for a step that a release has added. Where the
+// clock is not the time of the world, the trail has that time too. Only the timeline reads it.
+
+// clockMayLag is the lag of the clock, in milliseconds, up to which the time of the world is not recorded.
+const clockMayLag = 1000
+
+// BeginsAt is called when the code has come to a step.
+func (r *Run) BeginsAt(s *Step, now func() time.Time) {
+	if s.IsNamed() && (s.IsNew() || s.renewed && s.added) {
+		r.noteWorldTime(annotationBegan, s, now())
+	}
+}
+
+func (r *Run) noteWorldTime(kind string, s *Step, now time.Time) {
+	if t := now.UnixMilli(); t-r.clock > clockMayLag {
+		r.annotate(kind, string(binary.AppendUvarint(nil, uint64(t))), s.number)
+	}
+}
+
+func timeIn(body string) int64 {
+	t, _ := binary.Uvarint([]byte(body))
+	return int64(t)
 }

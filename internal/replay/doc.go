@@ -23,7 +23,6 @@
 //	rehearsal.go what a replay without effects asks
 //	upcoming.go  the ends that code in another process may take without a round trip
 //	trail.go     the stored form, which load.go reads; annotations.go has the entries that older releases skip
-//	worldtime.go the times that only the timeline shows
 //	input.go     the digest of an input
 //
 // The trail is stored in pages, each of which is a note (engine.NoteRead) in a record that the run makes anyway. So the

@@ -87,7 +87,7 @@ type Step struct {
 	dry              bool   // see EndInPlace
 	formerName       string // see Run.NoteFormerName
 	reading          reading
-	beganAt, endedAt int64 // see worldtime.go
+	beganAt, endedAt int64 // see annotations.go
 
 	run         engine.ID // see Run.StartsRun
 	keepsEffect bool      // it is loose, and known to have happened

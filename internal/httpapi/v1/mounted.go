@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"path"
 	"strings"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/access"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
 )
@@ -124,4 +126,17 @@ func (b *buffer) Write(p []byte) (int, error) {
 func (b *buffer) Flush() {
 	b.refused = true
 	b.stop()
+}
+
+// CodeForbidden: the request is, or may be, that of a stranger's web page.
+const CodeForbidden engine.Code = "forbidden"
+
+// Serve begins to answer requests on l with h, a [Handler] or a wrapper of one. It is
+// [web.Serve], whose refusals become problems.
+func Serve(l net.Listener, h http.Handler, cfg web.Config) *web.Server {
+	cfg.Refuse = func(w http.ResponseWriter, _ *http.Request, why error) {
+		p := problem(CodeForbidden, "%s", why)
+		write(w, p.Status, "application/problem+json", p)
+	}
+	return web.Serve(l, h, cfg)
 }

@@ -3,6 +3,7 @@ package v1
 import (
 	"context"
 	"errors"
+	"net/http"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -27,4 +28,18 @@ func releaseOf(ctx context.Context, s engine.Session, component string) string {
 		return ReleaseUnstated
 	}
 	return string(b)
+}
+
+// bar serves POST /v1/releases/{version}/bar and unbar.
+func (h *Handler) bar(on bool) serve {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if err := h.needAllShards(r.Context()); err != nil {
+			return err
+		}
+		if err := h.rt.Session().Operator().Bar(r.Context(), r.PathValue("version"), on); err != nil {
+			return err
+		}
+		w.WriteHeader(http.StatusNoContent)
+		return nil
+	}
 }

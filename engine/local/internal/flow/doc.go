@@ -61,7 +61,7 @@
 //	undowatches                      the runs and the results of children that wait for the end of an undo
 //	questions, offers, joins, asleep waits for answers; chores, the work that they leave to the sweep
 //	workflow                         the notes, suspensions and outcomes of runs
-//	reminders, firings, beside       timers, and the requests beside the flow; failed, purge
+//	reminders, firings, beside       timers, and the requests beside the flow; purge
 //	backlog, backlog_gates           which tells wait on disk, and how their order is kept
 //	shard, parcels                   which shard the data are, and the messages to and from the others
 //	rows, rowtracker, snapshot       checkpoints; import and format, backups

@@ -42,7 +42,7 @@ type keyFact struct {
 	noEffect bool            // the call has succeeded, and has only returned a value
 	calls    []byte          // the note engine.StandingCalls of a failed call, or nil
 	deferred bool            // that call has had a deferred method
-	link     *engine.Request // see lastlink.go
+	link     *engine.Request // see repetition.go
 
 	// parked is the id of the call while it must not run beside a repetition: see parkedcalls.go.
 	parked  engine.ID

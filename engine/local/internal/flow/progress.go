@@ -30,7 +30,7 @@ type owed struct {
 	release string
 	tried   []TriedRelease // see runreleases.go
 	edition engine.Edition // see edition.go
-	refused []string       // see refusednames.go
+	refused []string       // see requests.go
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.

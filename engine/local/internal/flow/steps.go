@@ -39,3 +39,33 @@ func (p *Pending) indexKeeps() {
 		p.reindex(0)
 	}
 }
+
+// Save copies a run for a rehearsal, and changes nothing. The result does the longer part of the work, and needs no mutex. With
+// asResumed, a stopped run is saved as a resume would leave it.
+func (f *Flow) Save(p *Pending, asResumed bool) func(engine.Origin) *engine.SavedRun {
+	r := p.Request
+	s := &engine.SavedRun{
+		Format: engine.SavedRunFormat, Workflow: r.Actor.Type, ID: []byte(r.Actor.ID), Parked: p.Status == Parked || p.Status == Failed,
+		Step: r.Step, Generation: r.Generation, Payload: r.Payload, Created: r.Created, NotBefore: r.NotBefore, Labels: []byte(r.Labels), Undo: r.Undo,
+		Attempts: p.Attempts, Rests: p.rests, Undos: len(p.Undos()) > 0, Release: r.Release, Releases: f.Releases.Hosting(r.Actor.Type),
+		Cut: p.wasCut(), Edition: p.Edition(), Untried: p.Component != nil && f.hasUntriedRelease(p),
+	}
+	if p.Status != Failed { // its cancel and its deadline have ended with it
+		s.Mark = f.CancelOf(p)
+	}
+	run := f.CopyOf(p)
+	return func(origin engine.Origin) *engine.SavedRun {
+		if s.Origin = origin; s.Parked && asResumed {
+			run.indexKeeps()
+			stay := engine.SetOf(run.StayAtResume())
+			run.renew(func(k *Kept) bool { return !stay[k.ID] })
+		}
+		s.Made = run.made()
+		for _, k := range run.Keeps {
+			if k.kind == keptCall && k.Outcome != nil && !k.again {
+				s.Calls = append(s.Calls, engine.Made{ID: k.ID, Result: k.Outcome})
+			}
+		}
+		return s
+	}
+}

@@ -25,7 +25,7 @@
 //
 // # The files
 //
-//	invocations, order, census   lists, counts, waits and problems
+//	invocations, census          lists, counts, waits and problems
 //	count, stored, endedruns     the parts of these that read the ledger
 //	runtable, runselect          the open runs and reports of the ledger, in memory while operators ask for them
 //	runbuckets                   the ended runs, from their index in the store
