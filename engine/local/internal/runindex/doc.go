@@ -12,8 +12,9 @@
 //	'r' 'h'                     -> the head: the newest record of the store, and how far the index is built
 //	'r' 'b' minute group        -> the Bucket
 //	'r' 'e' minute group run    -> the Run
+//	'r' 't' term minute group run  -> nothing
 //
-// Minutes are inverted, so the newest comes first. A group is a digest of Run.Group and of the minutes that the run has taken.
+// Minutes are inverted, so the newest comes first. A term is the digest of one of Run.Terms. A group is a digest of Run.Group and of the minutes that the run has taken.
 //
 // # Invariants
 //

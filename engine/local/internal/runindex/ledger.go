@@ -149,14 +149,14 @@ type difference map[place]*bucketChange
 type bucketChange struct {
 	Bucket  // of added
 	added   []*Run
-	removed []engine.ID // in order
+	removed []*Run // in the order of their ids
 }
 
 // note adds a change. The changes come in the order of their ids.
 func (d difference) note(c change) {
 	if c.before != nil {
 		x := d.at(c.before)
-		x.removed = append(x.removed, c.before.ID)
+		x.removed = append(x.removed, c.before)
 	}
 	if c.after != nil {
 		x := d.at(c.after)

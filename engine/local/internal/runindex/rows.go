@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"hash/fnv"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -19,6 +20,8 @@ type Run struct {
 	Created, Ended int64
 	// Group has what many runs share, and Text the rest. The index does not look into either.
 	Group, Text string
+	// Terms has the texts by which View.Each finds the run without reading others. View.Each does not return them.
+	Terms []string
 }
 
 // Describe returns the ended run with an id, or nil if the index should not have it. Equal entries of the ledger must give equal runs.
@@ -57,6 +60,7 @@ const (
 	rowOfBucket = 'b'
 	rowOfRun    = 'e'
 	rowOfHead   = 'h'
+	rowOfTerm   = 't'
 )
 
 // place is the minute and the group in a key.
@@ -77,8 +81,17 @@ func placeOf(r *Run) (p place) {
 
 func (p place) key(row byte) []byte { return append([]byte{keys.Runs, row}, p[:]...) }
 
-func (p place) keyOfRun(id engine.ID) []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(p.key(rowOfRun), id.Hi), id.Lo)
+// keyOfRun returns the key of a run behind the prefix runRows, or behind that of a term.
+func (p place) keyOfRun(prefix []byte, id engine.ID) []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(slices.Concat(prefix, p[:]), id.Hi), id.Lo)
+}
+
+var runRows = []byte{keys.Runs, rowOfRun}
+
+func termRows(term string) []byte {
+	digest := fnv.New64a()
+	digest.Write([]byte(term))
+	return digest.Sum([]byte{keys.Runs, rowOfTerm})
 }
 
 // encode returns some numbers of 8 bytes each, and a text.
@@ -113,7 +126,7 @@ func (b *Bucket) decode(value []byte) error {
 
 func (r *Run) encode() []byte { return encode(r.Text, int64(r.At), r.Created, r.Ended) }
 
-// decode fills all fields but Group.
+// decode fills all fields but Group and Terms.
 func (r *Run) decode(key, value []byte) error {
 	var at int64
 	err := decode(value, &r.Text, &at, &r.Created, &r.Ended)

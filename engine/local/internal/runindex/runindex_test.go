@@ -74,7 +74,7 @@ func (s *site) end(id engine.ID, workflow string, at time.Duration) {
 }
 
 func (s *site) runOf(x *ledger.EndedRun, row string) Run {
-	return Run{ID: x.ID, At: x.At, Created: 1, Ended: x.Ended.UnixNano(), Group: s.release + x.Request.Actor.Type + row, Text: x.Request.Actor.ID}
+	return Run{ID: x.ID, At: x.At, Created: 1, Ended: x.Ended.UnixNano(), Group: s.release + x.Request.Actor.Type + row, Text: x.Request.Actor.ID, Terms: []string{fmt.Sprint(x.At % 3)}}
 }
 
 func (s *site) describe(r ledger.Reader, id engine.ID) (*Run, error) {
@@ -113,23 +113,35 @@ func (s *site) view() *View {
 }
 
 func (s *site) check() {
-	want, got, counted := map[engine.ID]Run{}, map[engine.ID]Run{}, 0
-	for id, x := range s.runs {
-		want[id] = s.runOf(x, s.rows[id])
-	}
 	v := s.view()
 	defer v.Close()
+	for _, term := range []string{"", "0", "1"} {
+		s.checkTerm(v, term)
+	}
+}
+
+func (s *site) checkTerm(v *View, term string) {
+	show := func(r Run) string { return fmt.Sprint(r.ID, r.At, r.Created, r.Ended, r.Group, r.Text) }
+	want, got, counted := map[engine.ID]string{}, map[engine.ID]string{}, 0
+	for id, x := range s.runs {
+		if r := s.runOf(x, s.rows[id]); term == "" || term == r.Terms[0] {
+			want[id] = show(r)
+		}
+	}
 	var bucket Bucket
-	s.must(v.Each(s.Context(), func(b *Bucket) bool {
+	s.must(v.Each(s.Context(), term, func(b *Bucket) bool {
 		bucket, counted = *b, counted+b.Count
 		return true
 	}, func(r *Run) {
+		if term != "" && r.Terms != nil && r.Terms[0] != term { // it is not saved
+			return
+		}
 		_, isTwice := got[r.ID]
-		if got[r.ID] = *r; isTwice || r.Ended < bucket.Ended.First || r.Ended > bucket.Ended.Last || int64(r.At) < bucket.At.First || int64(r.At) > bucket.At.Last {
+		if got[r.ID] = show(*r); isTwice || r.Ended < bucket.Ended.First || r.Ended > bucket.Ended.Last || int64(r.At) < bucket.At.First || int64(r.At) > bucket.At.Last {
 			s.Fatalf("%+v comes twice, or lies outside %+v", r, bucket)
 		}
 	}))
-	if !maps.Equal(got, want) || counted != len(want) {
+	if !maps.Equal(got, want) || term == "" && counted != len(want) {
 		s.Fatalf("the index counts %d runs, and has\n%v, want\n%v", counted, got, want)
 	}
 }
@@ -177,7 +189,7 @@ func TestCountReadsNoSavedRun(t *testing.T) {
 	s.described = 0
 	v, buckets, runs := s.view(), 0, 0
 	defer v.Close()
-	s.must(v.Each(t.Context(), func(b *Bucket) bool {
+	s.must(v.Each(t.Context(), "", func(b *Bucket) bool {
 		buckets, runs = buckets+1, runs+b.Count
 		return false
 	}, nil))

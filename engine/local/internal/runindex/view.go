@@ -118,9 +118,10 @@ func (v *View) read(do func(saved) error) error {
 }
 
 // Each passes each bucket to opens, mostly the newest first. If opens returns true, Each passes the runs of that bucket to take, in no
-// order. The arguments are valid during the call. A minute and a group may have several buckets.
-func (v *View) Each(ctx context.Context, opens func(*Bucket) bool, take func(*Run)) error {
-	return v.read(func(runs saved) error {
+// order. With a term, it may leave out the runs without that term. The arguments are valid during the call. A minute and a group may have
+// several buckets.
+func (v *View) Each(ctx context.Context, term string, opens func(*Bucket) bool, take func(*Run)) error {
+	return v.read(func(rows saved) error {
 		for _, p := range v.changes.places() {
 			if x := v.changes[p]; x.Count > 0 && opens(&x.Bucket) {
 				for _, r := range x.added {
@@ -131,37 +132,84 @@ func (v *View) Each(ctx context.Context, opens func(*Bucket) bool, take func(*Ru
 		if v.isStale {
 			return nil
 		}
-		buckets, err := openSaved(v.snapshot)
+		index, err := openSaved(v.snapshot)
 		if err != nil {
 			return err
 		}
-		var b Bucket
-		return errors.Join(buckets.each(ctx, []byte{keys.Runs, rowOfBucket}, func(key, value []byte) error {
-			p, err := place(key[2:]), b.decode(value)
-			x := cmp.Or(v.changes[p], unchanged)
-			if b.Count -= len(x.removed); err != nil || b.Count <= 0 || !opens(&b) {
-				return err
-			}
-			return runs.eachRun(ctx, p, b.Group, x.removed, take)
-		}), buckets.it.Close())
+		w := &walk{changes: v.changes, rows: rows, opens: opens, take: take}
+		if term == "" {
+			err = index.each(ctx, []byte{keys.Runs, rowOfBucket}, func(key, value []byte) error { return w.visitBucket(ctx, key, value) })
+		} else {
+			err = index.each(ctx, termRows(term), w.visitTerm)
+		}
+		return errors.Join(err, index.it.Close())
 	})
+}
+
+// walk is the part of View.Each for the store.
+type walk struct {
+	changes difference
+	rows    saved
+	opens   func(*Bucket) bool
+	take    func(*Run)
+
+	place   place // of the present bucket, as are the other fields
+	bucket  Bucket
+	isOpen  bool
+	removed []*Run
+	run     Run
+}
+
+func (w *walk) enter(p place, bucket []byte) error {
+	err := w.bucket.decode(bucket)
+	w.place, w.removed, w.run.Group = p, cmp.Or(w.changes[p], unchanged).removed, w.bucket.Group
+	w.bucket.Count -= len(w.removed)
+	w.isOpen = err == nil && w.bucket.Count > 0 && w.opens(&w.bucket)
+	return err
 }
 
 var unchanged = &bucketChange{}
 
-// eachRun passes on the runs of a bucket, except for some that are in order.
-func (s saved) eachRun(ctx context.Context, p place, group string, except []engine.ID, take func(*Run)) error {
-	r := Run{Group: group}
-	return s.each(ctx, p.key(rowOfRun), func(key, value []byte) error {
-		err := r.decode(key, value)
-		if _, isRemoved := slices.BinarySearchFunc(except, r.ID, compareIDs); err == nil && !isRemoved {
-			take(&r)
-		}
+func (w *walk) visitBucket(ctx context.Context, key, value []byte) error {
+	if err := w.enter(place(key[2:]), value); !w.isOpen {
 		return err
-	})
+	}
+	return w.rows.each(ctx, w.place.key(rowOfRun), w.visitRun)
 }
 
-func compareIDs(x, y engine.ID) int { return cmp.Or(cmp.Compare(x.Hi, y.Hi), cmp.Compare(x.Lo, y.Lo)) }
+func (w *walk) visitRun(key, value []byte) error {
+	err := w.run.decode(key, value)
+	if _, isRemoved := slices.BinarySearchFunc(w.removed, w.run.ID, compareID); err == nil && !isRemoved {
+		w.take(&w.run)
+	}
+	return err
+}
+
+func compareID(r *Run, id engine.ID) int {
+	return cmp.Or(cmp.Compare(r.ID.Hi, id.Hi), cmp.Compare(r.ID.Lo, id.Lo))
+}
+
+func (w *walk) visitTerm(key, _ []byte) error {
+	rest := key[len(key)-len(place{})-idSize:]
+	if p := place(rest); p != w.place {
+		bucket, err := w.rows.get(p.key(rowOfBucket))
+		if bucket == nil {
+			return err
+		}
+		if err := w.enter(p, bucket); err != nil {
+			return err
+		}
+	}
+	if !w.isOpen {
+		return nil
+	}
+	key = slices.Concat(runRows, rest)
+	value, err := w.rows.get(key)
+	if value == nil {
+		return err
+	}
+	return w.visitRun(key, value)
+}
 
 // each visits the rows with a prefix.
 func (s saved) each(ctx context.Context, prefix []byte, visit func(key, value []byte) error) error {

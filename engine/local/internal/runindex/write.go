@@ -93,11 +93,17 @@ func (x *bucketChange) write(s saved, b *pebble.Batch, p place, isNew bool) (fit
 	if sum.Count -= len(x.removed); sum.Count < 0 || err != nil {
 		return false, err
 	}
-	for _, id := range x.removed {
-		err = errors.Join(err, b.Delete(p.keyOfRun(id), nil))
+	for _, r := range x.removed {
+		err = errors.Join(err, b.Delete(p.keyOfRun(runRows, r.ID), nil))
+		for _, term := range r.Terms {
+			err = errors.Join(err, b.Delete(p.keyOfRun(termRows(term), r.ID), nil))
+		}
 	}
 	for _, r := range x.added {
-		err = errors.Join(err, b.Set(p.keyOfRun(r.ID), r.encode(), nil))
+		err = errors.Join(err, b.Set(p.keyOfRun(runRows, r.ID), r.encode(), nil))
+		for _, term := range r.Terms {
+			err = errors.Join(err, b.Set(p.keyOfRun(termRows(term), r.ID), nil, nil))
+		}
 	}
 	if sum.merge(&x.Bucket); sum.Count == 0 {
 		return true, errors.Join(err, b.Delete(p.key(rowOfBucket), nil))

@@ -19,9 +19,11 @@ func DescribeForIndex(origin engine.Origin) runindex.Describe {
 		if in == nil || !in.Request.IsRun() || err != nil {
 			return nil, err
 		}
-		return &runindex.Run{
+		run := &runindex.Run{
 			ID: id, At: in.Cursor.At, Created: record.Nanos(in.Request.Created), Ended: record.Nanos(in.Ended), Group: groupOf(in).encode(), Text: textOf(in),
-		}, nil
+		}
+		run.Terms = slices.Collect(labelTexts(in))
+		return run, nil
 	}
 }
 
@@ -65,7 +67,11 @@ func (v *Views) eachEndedRun(ctx context.Context, s Snapshot, q *engine.Query, w
 	onlyTimes := len(own.prefixes)+len(own.labels) == 0 && own.key == ""
 	var g *runGroup
 	var e runEntry
-	return s.EndedRuns().Each(ctx, func(b *runindex.Bucket) bool {
+	var term string
+	if len(own.labels) > 0 {
+		term = strings.TrimPrefix(own.labels[0], labelMark)
+	}
+	return s.EndedRuns().Each(ctx, term, func(b *runindex.Bucket) bool {
 		var isKnown bool
 		if g, isKnown = selected[b.Group]; !isKnown {
 			if g = decodeGroup(b.Group); !g.isSelected(q, own.origin) {

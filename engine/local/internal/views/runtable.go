@@ -3,6 +3,7 @@ package views
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -98,18 +99,24 @@ const labelMark = "\xff\x00"
 
 func labelText(key, value string) string { return key + "\xfe" + value + labelMark }
 
-func textOf(in *engine.Info) string {
-	var b strings.Builder
-	b.WriteString(in.Request.Actor.ID + labelMark)
-	for key, value := range in.Labels.All {
-		b.WriteString(labelText(key, value))
-	}
-	for key, value := range in.Request.Labels.All {
-		if in.Labels.Get(key) == "" {
-			b.WriteString(labelText(key, value))
+// labelTexts yields the labelText of each label by which filters find an invocation.
+func labelTexts(in *engine.Info) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for key, value := range in.Labels.All {
+			if !yield(labelText(key, value)) {
+				return
+			}
+		}
+		for key, value := range in.Request.Labels.All {
+			if in.Labels.Get(key) == "" && !yield(labelText(key, value)) {
+				return
+			}
 		}
 	}
-	return strings.Clone(b.String())
+}
+
+func textOf(in *engine.Info) string {
+	return in.Request.Actor.ID + labelMark + strings.Join(slices.Collect(labelTexts(in)), "")
 }
 
 func (e *runEntry) actor() string {
