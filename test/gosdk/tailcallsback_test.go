@@ -184,3 +184,27 @@ func TestARedoOverAStartAndALabel(t *testing.T) {
 		}
 	})
 }
+
+func TestAServedEventIsNotReportedAsUnusedAfterARedo(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
+			if err := pawl.Sleep(ctx, "open", time.Hour); err != nil {
+				return "", err
+			}
+			if _, err := pawl.Receive[string](ctx, "order"); err != nil {
+				return "", err
+			}
+			_ = o.act(ctx, "serve", pawl.KeepStep)
+			return "", pawl.Sleep(ctx, "close", day)
+		})
+		wantNoError(w, pawl.Offer(w.Context(), aFlow.Ref("a"), "order", "tea"))
+		w.Advance(2 * time.Hour)
+		redo(w, run, "open", "open:again order:keeps_answer serve:keeps_result close:again")
+		wantNoError(w, run.Cancel(w.Context(), "enough"))
+		w.Advance(time.Hour)
+		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(fmt.Sprint(reports[0].Err), `"serve" has happened`) {
+			w.Errorf("the reports are %+v, want only that of the action", reports)
+		}
+	})
+}

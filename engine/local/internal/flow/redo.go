@@ -99,8 +99,11 @@ func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
 			x.drop(s, d.Fate)
 		}
 	}
-	for _, s := range x.steps { // the replay says again which answers the code gets, and which questions it closes
-		if x.trail.SetReceived(s.ID, false); s.Kind == replay.Question && s.Kept != nil && s.Kept.kind == keptJoin {
+	for i, s := range x.steps { // the replay says again which answers the code gets, and which questions it closes
+		if i < first || !x.staysServed(i, decisions) {
+			x.trail.SetReceived(s.ID, false)
+		}
+		if s.Kind == replay.Question && s.Kept != nil && s.Kept.kind == keptJoin {
 			x.dropped[s.ID] = true
 		}
 	}
@@ -109,6 +112,16 @@ func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
 	x.trail.Redo(from, keeps)
 	x.trail.RedoneAt(x.now, from, keeps)
 	slices.Reverse(x.Requests)
+}
+
+// staysServed reports whether a step keeps its answer, and the first effect behind it keeps its result. If the run does not come to these steps
+// again, that effect is reported. The event must not be offered again as well, since the next run or an operator would serve it twice.
+func (x *Redo) staysServed(i int, decisions []engine.RedoStep) bool {
+	if decisions[i].Fate != engine.RedoKeepsAnswer {
+		return false
+	}
+	next := slices.IndexFunc(x.steps[i:], func(s Step) bool { return x.entryOf(s).Stands() })
+	return next >= 0 && decisions[i+next].Fate == engine.RedoKeepsResult
 }
 
 // clearLabels removes the labels that the run has set since its last tail call. The replay sets those again to which its code still comes.

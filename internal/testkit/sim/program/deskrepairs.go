@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -63,7 +64,7 @@ func (w *world) repairDesk(in *engine.Info) {
 		}
 		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: choices})
 		plan, err := op.PlanRedo(ctx, id, from)
-		if err != nil {
+		if err != nil || asksBeforeKeptStep(plan) {
 			return
 		}
 		w.deskRedos++
@@ -75,6 +76,13 @@ func (w *world) repairDesk(in *engine.Info) {
 			}
 		})
 	}
+}
+
+// asksBeforeKeptStep reports whether a plan asks an unanswered question again, and keeps a later stepServe. A new event would meet the
+// record of that step, and Pawl would park the desk for an operator's decision on that difference.
+func asksBeforeKeptStep(plan *engine.RedoPlan) bool {
+	asks := slices.IndexFunc(plan.Steps, func(s engine.RedoStep) bool { return s.Kind == "question" && s.Fate == engine.RedoAgain })
+	return asks >= 0 && slices.ContainsFunc(plan.Steps[asks:], func(s engine.RedoStep) bool { return engine.StepName(s.Name) == stepServe })
 }
 
 // choicesForStart returns the choices for a redo from the start of a parcel. The operator mostly repeats that start, and keeps all other steps.
