@@ -100,7 +100,7 @@ func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
 		}
 	}
 	for i, s := range x.steps { // the replay says again which answers the code gets, and which questions it closes
-		if i < first || !x.staysServed(i, decisions) {
+		if !x.staysServed(i, decisions) {
 			x.trail.SetReceived(s.ID, false)
 		}
 		if s.Kind == replay.Question && s.Kept != nil && s.Kept.kind == keptJoin {

@@ -59,7 +59,7 @@ func (w *world) repairDesk(in *engine.Info) {
 		w.note("an operator resumes %v: %v", in.Request.Actor, op.Resume(context.Background(), id))
 	case hasFailed, w.p.DeskRepairs && acts && !in.Status.Over() && w.deskRedos < mostDeskRedos:
 		choices := engine.RedoChoices{Keep: []string{"*"}}
-		if start := w.parcelStartOf(id); start != "" && w.choose.IntN(2) == 0 {
+		if start := w.parcelStartOf(id); start != "" && w.mayRedoStart(in) && w.choose.IntN(2) == 0 {
 			from, choices = start, w.choicesForStart(id, start)
 		}
 		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: choices})
@@ -68,6 +68,7 @@ func (w *world) repairDesk(in *engine.Info) {
 			return
 		}
 		w.deskRedos++
+		w.parcels.redone = append(w.parcels.redone, in.Request.Created)
 		accepted := w.promiseParcel(plan)
 		w.aside(func() { // a run in memory has to go to disk first
 			err := op.Redo(ctx, id, from, plan.Digest)
@@ -76,6 +77,12 @@ func (w *world) repairDesk(in *engine.Info) {
 			}
 		})
 	}
+}
+
+// mayRedoStart reports whether a desk is sure to come again to all steps that a redo from its start keeps. Pawl would otherwise park the desk
+// for an operator's decision. That can happen before the last release, and in a run that has been redone already.
+func (w *world) mayRedoStart(in *engine.Info) bool {
+	return (w.p.Walk == nil || w.buildOf(0) == w.p.Walk[len(w.p.Walk)-1]) && !slices.ContainsFunc(w.parcels.redone, in.Request.Created.Equal)
 }
 
 // asksBeforeKeptStep reports whether a plan asks an unanswered question again, and keeps a later stepServe. A new event would meet the

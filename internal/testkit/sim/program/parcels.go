@@ -26,6 +26,7 @@ type parcels struct {
 	sent map[string]int // counts the times that the code of a parcel has run, by its id
 	// promised has that count at the time of a redo whose plan has said that the start of the parcel is repeated.
 	promised map[string]int
+	redone   []time.Time // when the desks were started that an operator has begun to redo
 }
 
 func (w *world) runParcel(try *dispatch.Attempt) dispatch.Result {
