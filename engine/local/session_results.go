@@ -32,7 +32,7 @@ func (s *session) finishInOneRecord(by engine.Attempt, made *engine.Effects, res
 	defer e.mu.Unlock()
 	p, err := s.finisher(by, o)
 	if err != nil || !e.mu.flow.SettlesNothing(p, made, o) || e.mu.flow.WriteProgress(w, p, by, results, new([]engine.Response)) != nil {
-		return 0, false, nil //nolint:nilerr // the two records meet the error again
+		return 0, false, nil // the two records meet any error again
 	}
 	x, written := new(endingOf(by, made, o, e.set.Now())), p.Actor
 	flow.WriteEffects(w, by.ID, ef)
