@@ -317,3 +317,46 @@ func TestCodeThatDoesNotFitLetsNoRunGoBack(t *testing.T) {
 		o.want(w, "lock", "work", "unlock")
 	})
 }
+
+// One branch fails under its lock and cleans up. The other branch has an effect before the run is parked.
+func TestABranchDoesNotGoOnWithoutItsLock(t *testing.T) {
+	t.Parallel()
+	for _, declares := range []bool{false, true} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			o := &outsideLog{bug: true, declares: declares}
+			host := w.Host(func(app *pawl.App) {
+				pawl.Edition(app, 2)
+				pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) {
+					var bug any
+					g := pawl.Branches[string](ctx, 0)
+					g.Go(func(ctx context.Context) (string, error) {
+						defer func() { bug = recover() }()
+						return o.play(ctx, "*lock -unlock bug work")
+					})
+					g.Go(func(ctx context.Context) (string, error) {
+						if err := pawl.Sleep(ctx, "pause", time.Second); err != nil {
+							return "", err
+						}
+						return o.play(ctx, "=mail")
+					})
+					_, err := g.Wait()
+					if bug != nil {
+						panic(bug)
+					}
+					return "done", err
+				})
+			})
+			run := scripted.Start(w.Context(), "a", "")
+			wantParkedFor(w, run, "a typo")
+			o.change(func() { o.bug = false })
+			for range 2 {
+				resumeRun(w, run)
+				wantParkedFor(w, run, `has cleaned up with the action "unlock"`)
+				o.want(w, "lock unlock mail", 1)
+			}
+			postToConsole(w, host, "/v1/invocations/"+run.ID()+"/resume", `{"repeat": ["lock"], "keep": ["mail"]}`)
+			o.want(w, "lock unlock mail lock work unlock", 0)
+			wantScriptDone(w)
+		})
+	}
+}

@@ -41,6 +41,22 @@ func (d *checkoutDesk) Checkout(ctx context.Context, script string) (_ string, e
 			_, err = pawl.Call(ctx, theWallet, (*debitedWallet).Debit, 1, pawl.Once(step))
 		case "=debit":
 			_, err = pawl.Call(ctx, theWallet, (*debitedWallet).Debit, 1, pawl.Once(step), pawl.KeepStep)
+		case "?debit": // a later release declares it
+			opts := []pawl.CallOption{pawl.Once(step)}
+			d.log.change(func() {
+				if d.log.declares {
+					opts = append(opts, pawl.KeepStep)
+				}
+			})
+			_, err = pawl.Call(ctx, theWallet, (*debitedWallet).Debit, 1, opts...)
+		case "bug":
+			d.log.change(func() {
+				if d.log.bug {
+					err = pawl.ErrBadState
+				}
+			})
+		case "tell":
+			err = pawl.Tell(ctx, theWallet, (*debitedWallet).Debit, 1)
 		case "more":
 			_, err = pawl.Call(ctx, theWallet, (*debitedWallet).Debit, d.calls, pawl.Once(step))
 		case "look":
@@ -66,6 +82,9 @@ func (d *checkoutDesk) Checkout(ctx context.Context, script string) (_ string, e
 func hostCheckout(w *pawltest.World, o *outsideLog) {
 	desks := map[string]*checkoutDesk{"c": {log: o}, "below": {log: o}}
 	w.Host(func(app *pawl.App) {
+		if o.edition != 0 {
+			pawl.Edition(app, o.edition)
+		}
 		pawl.Register[debitedWallet](app)
 		pawl.RegisterFunc(app, func(string) *outsideDesk { return &outsideDesk{o} })
 		pawl.RegisterFunc(app, func(id string) *checkoutDesk { return desks[id] })

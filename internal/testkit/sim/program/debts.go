@@ -74,7 +74,8 @@ func (c *checker) checkWrites() {
 	}
 }
 
-// isSettled reports whether a call, or a caller of it, was undone or reported. The repetitions of a call share one report.
+// isSettled reports whether a call, or a caller of it, was undone or reported. The repetitions of a call share one report, which is no
+// excuse in edition 2.
 func (c *checker) isSettled(v *invocation) bool {
 	if v == nil {
 		return false
@@ -84,5 +85,5 @@ func (c *checker) isSettled(v *invocation) bool {
 			return true // a repetition that has succeeded stands for the failed ones, whose calls it has kept
 		}
 	}
-	return c.reported[engine.ID{Hi: v.once}.String()] || v.wasCall && c.isSettled(v.origin)
+	return c.p.Editions[0] != engine.Edition2 && c.reported[engine.ID{Hi: v.once}.String()] || v.wasCall && c.isSettled(v.origin)
 }
