@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
@@ -22,13 +23,17 @@ func (s *session) renew(by engine.Attempt, sent *engine.Effects) (engine.Positio
 	}
 }
 
-// tryRenew returns errOutdated if the ledger has changed since the row of the delegate was read.
+// tryRenew returns errOutdated if the ledger has changed, or a parked call of the delegate has ended, since the row of the delegate was read.
 func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Position, error) {
 	e, r, join := s.e, sent.Requests[0], sent.Progress.Join
 	e.mu.Lock()
 	moves := e.mu.flow.Ledger.Stored.Moves(r.ID)
 	e.mu.Unlock()
+	var openCalls []engine.ID
 	ended, err := e.lastRow(r.ID)
+	if err == nil {
+		openCalls, err = e.learnResumedCalls(ended)
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -49,7 +54,7 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	if err != nil {
 		return 0, err
 	}
-	if moves != e.mu.flow.Ledger.Stored.Moves(r.ID) {
+	if moves != e.mu.flow.Ledger.Stored.Moves(r.ID) || slices.ContainsFunc(openCalls, e.hasLeftFlow) {
 		return 0, errOutdated
 	}
 	if err := e.mu.flow.WriteProgress(w, p, by, sent.Progress, new([]engine.Response)); err != nil {
@@ -88,6 +93,28 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 		returnEvents()
 	})
 }
+
+// learnResumedCalls calls LearnResumedCalls of a last row, and returns its parked calls that have not ended. mu is not held.
+func (e *Engine) learnResumedCalls(ended *flow.Pending) (open []engine.ID, err error) {
+	err = ended.LearnResumedCalls(func(call engine.ID) (*engine.Outcome, error) {
+		e.mu.Lock()
+		hasEnded := e.hasLeftFlow(call)
+		e.mu.Unlock()
+		if !hasEnded {
+			open = append(open, call)
+			return nil, nil
+		}
+		l, err := e.views.LookBack(call)
+		if err != nil {
+			return nil, err
+		}
+		return l.Outcome, nil
+	})
+	return open, err
+}
+
+// hasLeftFlow reports whether an invocation is no longer in memory. mu is held.
+func (e *Engine) hasLeftFlow(id engine.ID) bool { return e.mu.flow.Requests[id] == nil }
 
 // openUndos returns the invocations that still have to take back the effects of a last row, which may be nil. For a run it also returns
 // the ended undos that are workflows, whose ids the next undos must avoid. mu is not held.

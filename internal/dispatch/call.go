@@ -97,7 +97,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 			c.mu.Unlock()
 		}
 		if err = about(err, &p.req); step != nil && engine.CodeOf(err) == engine.ErrParked {
-			return nil, attempt.parkAtCall(err)
+			return nil, attempt.parkAtCall(failureOf(err))
 		}
 		return nil, err
 	}
@@ -120,8 +120,7 @@ func (attempt *Attempt) request(p *Wait, call *Call) error {
 	if err := attempt.tooDeep(p.req.Depth); err != nil {
 		return err
 	}
-	attempt.once(p, call)
-	return nil
+	return attempt.once(p, call)
 }
 
 func (attempt *Attempt) tooDeep(depth int32) error {
@@ -147,7 +146,7 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	if attempt.run != nil {
 		return attempt.run.tell(ctx, &call, &p.req)
 	}
-	attempt.once(p, &call)
+	_ = attempt.once(p, &call) // only a nested call can be refused
 	if call.AtOnce || call.Immediately {
 		if err := attempt.repeat(); err != nil {
 			return engine.ID{}, err

@@ -12,10 +12,10 @@ import (
 // once gives a request that is made once its id: the same in every attempt of the step,
 // so that a retry finds the outcome. If that was an error, and the code has asked for
 // another attempt, it is that of the next try.
-func (attempt *Attempt) once(p *Wait, call *Call) {
+func (attempt *Attempt) once(p *Wait, call *Call) error {
 	r, known := attempt.req, true
 	if call.Once == "" && (!r.Once || !p.req.Nested()) {
-		return
+		return nil
 	}
 	if call.Once != "" {
 		p.req.Once, p.req.ID = true, engine.OnceID(r.Scope(), r.Step, call.Once)
@@ -32,8 +32,9 @@ func (attempt *Attempt) once(p *Wait, call *Call) {
 	}
 	attempt.c.mu.Unlock()
 	if p.id = p.req.ID; !known {
-		attempt.meetEarlierCall(p, call)
+		return attempt.meetEarlierCall(p, call)
 	}
+	return nil
 }
 
 // firstKey returns the key of an action of which the step has nothing on record, and whether it is in doubt.

@@ -106,13 +106,14 @@ func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
 }
 
 // meetEarlierCall is called before a repetition first sends a call made once. If an earlier repetition has made that call, it either
-// records the earlier result, with which the engine then answers, or reports that the call happens again.
-func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) {
+// records the earlier result, with which the engine then answers, or lets the call happen again. If nothing says that this is right,
+// edition 2 ends the attempt with an error, and edition 1 reports the call.
+func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 	attempt.c.mu.Lock()
 	earlier, found := attempt.earlierCall(p)
 	attempt.c.mu.Unlock()
 	if !found {
-		return
+		return nil
 	}
 	declared := call.Declared.choice()
 	entries := []rewind.Entry{{State: rewind.Stands, Declared: declared}, {Failed: earlier.Stays}}
@@ -128,13 +129,19 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) {
 		why, s.Unknown = "its result was too large to keep", declared != rewind.Read && declared != rewind.Repeat
 	default: // if this record or the report is refused, so is the call
 		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: p.id, Name: call.Method, Note: engine.NoteRead, Outcome: engine.Outcome{Value: earlier.Value}}}})
-		return
+		return nil
 	}
-	if s.Unknown { // all repetitions share one report
-		_ = attempt.reportEffect(engine.ID{Hi: p.id.Hi}, fmt.Sprintf(
-			"the call %q of %s has succeeded, and happens again since its caller has failed and is repeated: %s. "+
-				"Take the first effect back by hand if it is not wanted, and then skip this report", call.Once, nameOf(call.To, call.Method), why))
+	what := fmt.Sprintf("the call %q of %s has succeeded", call.Once, nameOf(call.To, call.Method))
+	switch {
+	case s.Unknown && attempt.Edition() >= engine.Edition2:
+		attempt.listStandingCalls(true)
+		return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("%s, and would happen again since its caller has failed and is repeated: %s. "+
+			"Declare the call, with RepeatStep (repeatStep, REPEAT_STEP) only if it may happen twice. Then deploy that, and resume", what, why)))
+	case s.Unknown: // all repetitions share one report
+		_ = attempt.reportEffect(engine.ID{Hi: p.id.Hi}, fmt.Sprintf("%s, and happens again since its caller has failed and is repeated: %s. "+
+			"Take the first effect back by hand if it is not wanted, and then skip this report", what, why))
 	}
+	return nil
 }
 
 // towardsLastLink returns nil unless the attempt must skip its step: see engine.LastLink. The keys of actions depend on the number of

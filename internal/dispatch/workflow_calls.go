@@ -31,13 +31,14 @@ func (r *Run) beginCall(call *Call) (s *replay.Step, err error) {
 	return s, err
 }
 
-// parkAtCall parks a run whose call the engine has refused, since an earlier call still runs. The refusal has no record, so the code
-// must not act on it: a replay could make the call after the clean-ups that the refusal has led to.
-func (attempt *Attempt) parkAtCall(refusal error) error {
+// parkAtCall ends the attempt at a call that needs an operator, and parks the invocation. The error has no record, so the code
+// must not act on it: a replay could make the call after the clean-ups that the error has led to.
+func (attempt *Attempt) parkAtCall(why *engine.Failure) error {
 	attempt.c.mu.Lock()
-	attempt.stopToPark(failureOf(refusal))
+	attempt.progressing()
+	attempt.stopToPark(why)
 	attempt.c.mu.Unlock()
-	return cmp.Or(attempt.Check(), refusal)
+	return attempt.Check()
 }
 
 // replaysCall settles the wait for a call, and returns true, if the history has its value. The run may be nil.
@@ -73,6 +74,9 @@ func (r *Run) AwaitCall(p *Wait) Pending {
 	return Pending{h, func(ctx context.Context) (o *engine.Outcome, err error) {
 		err = h.do(ctx, stored, func(ctx context.Context) (_ replay.End, err error) {
 			o, err = r.awaitCall(ctx, p)
+			if err == nil && replay.LacksDeclaration(o.Failure) && !p.step.HasRecordedEnd() && r.attempt.e.canceled() == nil { // each retry would park a further call
+				o, err = nil, r.attempt.parkAtCall(engine.Fail(engine.ErrBadState, o.Failure.Message))
+			}
 			end := r.endOf(p.id, o, stored)
 			if end.How == replay.Refused && p.resp.LeavesEffect {
 				end.How = replay.RefusedInDoubt

@@ -116,7 +116,7 @@ func (r *Run) FirstUnwound() *Step {
 // HasCleanedUp reports whether GoBack has to be called before each Begin. It is called before the replay.
 func (r *Run) HasCleanedUp() bool {
 	r.cleanUps = r.lastCleanUps()
-	return len(r.cleanUps) > 0
+	return len(r.cleanUps) > 0 || r.Strict && slices.ContainsFunc(r.steps, (*Step).takesBack)
 }
 
 // CleanedUp says that a run would go on without something that its clean-up may have taken back.
@@ -128,6 +128,8 @@ type CleanedUp struct {
 	Steps  []string
 	next   string
 	strict bool
+	// inBranch is true if the run cannot go back by itself, whatever its code declares: see checkCleanUpOfBranch.
+	inBranch bool
 }
 
 func (c *CleanedUp) Error() string {
@@ -136,8 +138,10 @@ func (c *CleanedUp) Error() string {
 			"such as a lock, and does not run again. Check the effects of the run, and then skip this report", c.CleanUp, c.next)
 	}
 	text := fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for each step that "+
-		"the clean-up takes back, such as a lock, and with --keep for the others: %q. Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP), and resume the run",
-		c.CleanUp, c.next, c.Steps)
+		"the clean-up takes back, such as a lock, and with --keep for the others: %q", c.CleanUp, c.next, c.Steps)
+	if !c.inBranch {
+		text += ". Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP), and resume the run"
+	}
 	if !c.strict {
 		text += ". Any other resume lets the run go on without them"
 	}
@@ -153,7 +157,10 @@ func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
 	marked := last.traits&unwound != 0
 	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }
 	if !slices.ContainsFunc(steps, isAhead) || r.findsRecord(kind, name, marked) {
-		return nil
+		if canceled || isDry {
+			return nil
+		}
+		return r.checkCleanUpOfBranch(kind, name)
 	}
 	if !canceled && r.isAddedBeforeCleanUps(kind, name) && (isDry || r.needsProof(kind, name)) {
 		return nil
@@ -181,8 +188,14 @@ func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
 
 // isAddedBeforeCleanUps reports whether a step with a name has no record, while the replay has other records than the last clean-ups before it.
 func (r *Run) isAddedBeforeCleanUps(kind Kind, text string) bool {
-	n, next := r.names[nameKey{kind.String(), text}], r.Unreached()
-	return (&Step{Kind: kind, Name: text}).IsNamed() && next != nil && !slices.Contains(r.cleanUps, next) && (n == nil || !slices.ContainsFunc(n.records, func(s *Step) bool { return !s.begin.done }))
+	next := r.Unreached()
+	return (&Step{Kind: kind, Name: text}).IsNamed() && next != nil && !slices.Contains(r.cleanUps, next) && !r.hasFreeRecord(kind, text)
+}
+
+// hasFreeRecord reports whether a name has a record to which the code has not come.
+func (r *Run) hasFreeRecord(kind Kind, text string) bool {
+	n := r.names[nameKey{kind.String(), text}]
+	return n != nil && slices.ContainsFunc(n.records, func(s *Step) bool { return !s.begin.done })
 }
 
 // waive moves the frontier before some steps.

@@ -81,6 +81,14 @@ func (r *Run) NoteEffectsBelow(stands func(call engine.ID) bool) {
 	}
 }
 
+// LacksDeclaration reports whether f, which may be nil, is the error of a repeated method that is parked before an undeclared call, or
+// passes that error on. A run is parked too, and its code does not get the error, so a resume always renews it.
+func LacksDeclaration(f *engine.Failure) bool {
+	return f != nil && slices.ContainsFunc(f.Causes, func(cause *engine.Failure) bool {
+		return f.Is(engine.ErrParked) && cause.Is(engine.CodeUndeclared) || LacksDeclaration(cause)
+	})
+}
+
 // KeptAtRetry returns the refusals that a retry by the code does not renew, which are the final ones. If that would renew
 // nothing, the retry would never end. As in format 42, a run that is not checked then renews the refusals since its last
 // wait, unless a later step has the name of the refused one. Waited has RefusalsBeforeWait of the attempt.

@@ -58,8 +58,8 @@ func (e Entry) Stands() bool {
 	return e.State == Stands || e.State == InDoubt || e.State == NoEffect && slices.ContainsFunc(e.Below, Entry.Stands)
 }
 
-// takesBack reports whether the entry is a clean-up that has happened.
-func (e Entry) takesBack() bool { return e.CleanUp && e.Declared != Read && e.Stands() }
+// TakesBack reports whether the entry is a clean-up that has happened.
+func (e Entry) TakesBack() bool { return e.CleanUp && e.Declared != Read && e.Stands() }
 
 // choice returns the choice of the operator, or else that of the code. A delegate without one has the choice of all its steps.
 func (e Entry) choice() Choice {

@@ -140,7 +140,7 @@ func fateOf(e Entry, why Reason) Step {
 		return Step{}
 	case e.HasUndo && why == Redo:
 		return Step{Fate: Undo}
-	case e.takesBack() && why != Repetition: // see repeatBeforeCleanUp
+	case e.TakesBack() && why != Repetition: // see repeatBeforeCleanUp
 		return Step{Fate: repeats, Unknown: e.Chosen == Undeclared}
 	case e.Beside && e.Chosen == Undeclared, choice == Keep:
 		return Step{}
@@ -155,14 +155,14 @@ func fateOf(e Entry, why Reason) Step {
 // repeatBeforeCleanUp applies if a clean-up has happened since the beginning. Nothing says what it has taken back, so all earlier
 // steps that may be repeated run again, and so do the clean-ups behind them. Without such a step, any other may be missing.
 func (p *Plan) repeatBeforeCleanUp(entries []Entry, why Reason) {
-	if why == Repetition || !slices.ContainsFunc(entries[p.Begin:], Entry.takesBack) {
+	if why == Repetition || !slices.ContainsFunc(entries[p.Begin:], Entry.TakesBack) {
 		return
 	}
 	retaken := false
 	for i, e := range entries {
 		switch s := &p.Steps[i]; {
 		case e.Chosen == Keep:
-		case e.takesBack():
+		case e.TakesBack():
 			if retaken && e.HasUndo && why == Redo && i >= p.Begin { // also in doubt, since it gets a new key
 				*s = Step{Fate: Undo}
 			} else if retaken {

@@ -27,7 +27,9 @@ func TestARepeatedMethodStopsBeforeAnUndeclaredCall(t *testing.T) {
 				w.Host(func(app *pawl.App) {
 					pawl.Edition(app, 2)
 					pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
-						result, err := checkOut(ctx, script)
+						call := pawl.Go(ctx, pawl.Actor[*checkoutDesk]("c"), (*checkoutDesk).Checkout, script)
+						_, _ = o.play(ctx, "mail") // it is recorded behind the call, and has not followed its error
+						result, err := call.Wait(ctx)
 						if err != nil {
 							return "", pawl.Retry(err)
 						}

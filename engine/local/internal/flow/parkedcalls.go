@@ -122,8 +122,29 @@ func (p *Pending) MayRepeat(call *engine.Request) error {
 	return nil
 }
 
+// LearnResumedCalls gives the last row of a failed delegate, which may be nil, the results of its parked calls that have succeeded since
+// its end. OutcomeOf returns nil for a call that is open, or whose outcome is no longer kept.
+func (p *Pending) LearnResumedCalls(outcomeOf func(engine.ID) (*engine.Outcome, error)) error {
+	if p == nil {
+		return nil
+	}
+	for call := range (&keyFact{below: p.ownKeys()}).parkedBelow {
+		o, err := outcomeOf(call.parked)
+		if err != nil {
+			return err
+		}
+		if o != nil && o.Failure == nil {
+			keys := amended(p.ownKeys(), call.parked, func(x *keyFact) {
+				x.state, x.result, x.resumed, x.parked = keyStands, &engine.Outcome{Value: o.Value}, false, engine.ID{}
+			})
+			p.owing().keys = keys
+		}
+	}
+	return nil
+}
+
 // MayRenew decides whether the failed delegate p, which may be nil, may run again. It returns an error if an operator has resumed a parked
-// call of p that is still open. For each such call that has ended it returns a report, since p has not learnt the result and repeats the call.
+// call of p that is still open. For each such call that has ended without a known result it returns a report, since p repeats the call.
 func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 	if p == nil {
 		return nil, nil

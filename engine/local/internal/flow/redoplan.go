@@ -146,7 +146,7 @@ func (x *Redo) beginning(first int, from string) int {
 			first, x.Plan.Why = i, why
 		}
 	}
-	if cleanUp := x.trail.FirstUnwound(); from == "" && (len(x.choices.Repeat) > 0 || x.asksForChoices()) {
+	if cleanUp := x.trail.AskedCleanUp(); from == "" && (len(x.choices.Repeat) > 0 || x.asksForChoices()) {
 		moveTo("the run has cleaned up with this step", func(s Step) bool { return s.Step == cleanUp })
 	}
 	moveTo("the deadline of the run has ended this step", func(s Step) bool {
