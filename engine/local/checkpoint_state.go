@@ -80,7 +80,13 @@ func (e *Engine) fold(u *unsaved) {
 
 // writeChanges writes some of them into the store, which then is ahead of its marker.
 func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
-	b := e.st.DB.NewBatch()
+	size := 0
+	for _, u := range part {
+		size += store.PutBytes(u.actor.Actor(), u.Changes)
+	}
+	// A batch that grows by doubling needs up to three times its size, at the peak of the engine's memory. The added quarter is for
+	// deletions and the index of runs.
+	b := e.st.DB.NewBatchWithSize(size + size/4)
 	defer func() { _ = b.Close() }()
 	var ofLedger *flow.Changes
 	for _, u := range part {

@@ -61,6 +61,21 @@ func SaveChanges(b *pebble.Batch, a engine.Actor, c *flow.Changes) error {
 	return nil
 }
 
+// PutBytes estimates the bytes that SaveChanges adds to a batch for the values that are written.
+func PutBytes(a engine.Actor, c *flow.Changes) (n int) {
+	const perEntry = 12 // the kind, the lengths, and the separators in the key
+	add := func(cell string, m *overlay.Map) {
+		for name, value := range m.Puts("") {
+			n += len(a.Type) + len(a.ID) + len(cell) + len(name) + len(value) + perEntry
+		}
+	}
+	add("", &c.Flat)
+	for cell, m := range c.Maps.From("") {
+		add(cell, m)
+	}
+	return n
+}
+
 // savePart puts the changes of a part, whose keys begin with prefix, into a batch. It uses the room behind prefix.
 func savePart(b *pebble.Batch, prefix []byte, m *overlay.Map) error {
 	key := func(name string) []byte { return append(prefix, name...) }
