@@ -31,6 +31,12 @@ public final class Question<T> {
     return new Question<>(name, Context.request(m, Context.running("ask")).id(), answer, null, null, 0);
   }
 
+  /** Asks and waits at once, so that the question shares the record of its wait. */
+  static <T> T receive(String name, Codec answer, Json schema, Duration within) {
+    var m = Message.of("ask").with("name", name).with("within", within).with("shape", schema).with("waits", true);
+    return new Question<T>(name, Context.request(m, Context.running("ask")).id(), answer, null, null, 0).await();
+  }
+
   static <T> Question<List<T>> askBatch(String name, Class<T> event, Batch batch, Duration within) {
     Run run = Context.inWorkflow("receiveBatch");
     run.link.need("replies");

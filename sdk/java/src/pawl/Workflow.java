@@ -84,7 +84,7 @@ public abstract class Workflow extends Actor {
    * @throws Expired if no answer has come in time
    */
   public static <T> T receive(String name, Class<T> answer, Duration within) {
-    return Pawl.ask(name, answer, null, within).await();
+    return Question.receive(name, Codec.of(answer), AnswerSchema.of(answer), within);
   }
 
   public static <T> T receive(String name, Class<T> answer) {
@@ -93,7 +93,7 @@ public abstract class Workflow extends Actor {
 
   /** The answer has a generic type: {@code new TypeOf<List<Seat>>() {}}. */
   public static <T> T receive(String name, TypeOf<T> answer, Duration within) {
-    return Pawl.ask(name, answer, null, within).await();
+    return Question.receive(name, answer.codec(), AnswerSchema.ofAnswer(answer.shape()), within);
   }
 
   /**

@@ -74,7 +74,9 @@ export function receive<T = unknown>(name: string, options: AskOptions<T> = {}):
   const run = runningWorkflow('receive', 'write return onAnswer(await ask(name), this.method)')
   if (typeof options !== 'object' || !options || '~standard' in options) throw new TypeError(`receive takes a name and options: write receive(name, { within: '7d', schema })`)
   for (const other in options) if (!['within', 'schema', 'example'].includes(other)) throw new TypeError(`receive has the option ${other}: use within, schema and example`)
-  return countListeners(begin(run, 'receive', questionOf(run, name, undefined, options), validatorOf(options.schema)))
+  // The question then shares the record of its wait. Beside open work, the run might go to disk before that wait, and lose the time limit.
+  const waits = run.hasOpenWork() ? undefined : true
+  return countListeners(begin(run, 'receive', { ...questionOf(run, name, undefined, options), waits }, validatorOf(options.schema)))
 }
 
 /** Something for which `all` and `any` can wait: the result of `sleep`, `receive`, `delegate` or `await ask`. */

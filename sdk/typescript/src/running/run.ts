@@ -227,6 +227,11 @@ export abstract class Run {
     return this.track(String(m['op']), this.link.value(m, this))
   }
 
+  /** Reports whether some tracked work has not ended, or is not awaited yet. */
+  hasOpenWork(): boolean {
+    return Boolean(this.open?.size)
+  }
+
   /** Returns a promise that fails the method unless it is awaited. After the end of the step it never settles. */
   track<T>(what: string, promise: Promise<T>, action = false, begun = this.places.note()): Promise<T> {
     const work: Work = { what, action, begun, promise, awaited: false, settled: false }
