@@ -62,10 +62,20 @@ func (f *Flow) Save(p *Pending, asResumed bool) func(engine.Origin) *engine.Save
 		}
 		s.Made = run.made()
 		for _, k := range run.Keeps {
-			if k.kind == keptCall && k.Outcome != nil && !k.again {
+			if k.kind == keptCall && k.Outcome != nil && !k.again && !run.stopsAt(&k) {
 				s.Calls = append(s.Calls, engine.Made{ID: k.ID, Result: k.Outcome})
 			}
 		}
 		return s
 	}
+}
+
+// stopsAt reports whether the run is parked at a call, and its code does not get the error. A rehearsal takes that call for open, since the
+// rehearsed code is not at fault, and may even bring the missing declaration.
+func (p *Pending) stopsAt(call *Kept) bool {
+	if !replay.LacksDeclaration(call.Outcome.Failure) {
+		return false
+	}
+	_, isSeen := p.Trail().Refusals()[call.ID]
+	return !isSeen
 }

@@ -19,9 +19,9 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 		run    runner
 		seeds  []uint64
 	}{
-		{"TestBooks", randomBooks, program.Record, []uint64{1328, 2032, 6160, 7694}},
+		{"TestBooks", randomBooks, program.Record, []uint64{366, 1328, 2032, 6160, 7694}},
 		{"TestReleases", randomReleases, program.Record, []uint64{194, 340, 343, 510, 561, 779, 1125, 1293, 1570, 2056, 2774}},
-		{"TestLives", randomLives, program.Record, []uint64{2289, 2562, 2621, 2876, 4016, 4930}},
+		{"TestLives", randomLives, program.Record, []uint64{117, 2289, 2562, 2621, 2876, 4016, 4930}},
 		{"TestLapses", randomLapses, program.Record, []uint64{52, 598}},
 		{"TestRequests", randomOrders, program.Record, []uint64{404}},
 		{"TestTwins", randomTwins, program.RunTwins, []uint64{896, 3760}},
