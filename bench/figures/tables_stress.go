@@ -60,9 +60,9 @@ var stressTables = []*table{{
 	columns: []column{peak, takeOver, {"wakes/s", "ops_per_s"}, {"slowest event", "max_us"}},
 	rows:    []row{{"50,000 runs sleep", "sleeping"}, {"20,000 runs wake at once", "waking"}},
 }, {
-	name: "overload", seconds: 240, command: "bench/overload --json --duration 10s", runs: 3, quick: "--duration 100ms",
-	columns: []column{{"runs ended/s", "ops_per_s"}, {"of the best rate", "of_best"}, peak, {"event and child, p99", "p99_us"}},
-	details: []column{{"starts/s", "starts_per_s"}, factor},
+	name: "overload", seconds: 990, command: "bench/overload --json --duration 1m", runs: 3, quick: "--duration 100ms",
+	columns: []column{{"runs ended/s", "ops_per_s"}, {"of the best rate", "of_best"}, peak, {"an event, p99", "event_p99_us"}, {"a child's result, p99", "child_p99_us"}},
+	details: []column{{"whole run, p99", "p99_us"}, {"starts/s", "starts_per_s"}, factor},
 	rows: []row{
 		{"**Embedded:** 64 clients that wait", "local, steady"},
 		{"3 times that rate", "local, 3 times"},

@@ -76,8 +76,8 @@ func (o *options) run(ctx context.Context, w io.Writer) error {
 	all := map[string]figure{}
 	show := func(name string, f figure) {
 		if all[name] = f; !o.json {
-			fmt.Fprintf(w, "%-20s %7.0f starts/s %7.0f ends/s (%.2f of the best)  peak %5.0f MiB  event and child: p99 %.0f ms\n",
-				name, f.Started, f.Ended, f.OfBest, f.PeakMiB, f.P99/1e3)
+			fmt.Fprintf(w, "%-20s %7.0f starts/s %7.0f ends/s (%.2f of the best)  peak %5.0f MiB  p99 of an event %.0f ms, of a child's result %.0f ms, of the whole run %.0f ms\n",
+				name, f.Started, f.Ended, f.OfBest, f.PeakMiB, f.EventP99/1e3, f.ChildP99/1e3, f.P99/1e3)
 		}
 	}
 	for on := range strings.SplitSeq(o.on, ",") {

@@ -20,18 +20,20 @@ import (
 )
 
 const (
-	orders  pawl.Workflow[pawl.None, string] = "order"
-	returns pawl.Workflow[string, string]    = "return" // waits for an event, and then for an order as its child
+	orders  pawl.Workflow[bool, string]   = "order"  // its input is true for a child
+	returns pawl.Workflow[string, string] = "return" // waits for an event, and then for an order as its child
 )
 
 var (
 	ended atomic.Int64
 	work  time.Duration // is flood.Load.Work
+
+	events, childResults flood.Stopwatch
 )
 
 func echo(_ context.Context, text string) (string, error) { return text, nil }
 
-func order(ctx context.Context, _ pawl.None) (receipt string, _ error) {
+func order(ctx context.Context, isChild bool) (receipt string, _ error) {
 	for began := time.Now(); work > 0 && time.Since(began) < work; {
 		continue
 	}
@@ -42,7 +44,9 @@ func order(ctx context.Context, _ pawl.None) (receipt string, _ error) {
 		}
 		receipt += done
 	}
-	ended.Add(1)
+	if ended.Add(1); isChild {
+		childResults.Start()
+	}
 	return receipt, nil
 }
 
@@ -50,7 +54,10 @@ func replace(ctx context.Context, id string) (string, error) {
 	if _, err := pawl.Receive[pawl.None](ctx, "arrived"); err != nil {
 		return "", err
 	}
-	return pawl.Delegate(ctx, "replacement", orders.Ref("for-"+id), orders.Run, pawl.None{}).Wait(ctx)
+	events.Stop()
+	receipt, err := pawl.Delegate(ctx, "replacement", orders.Ref("for-"+id), orders.Run, true).Wait(ctx)
+	childResults.Stop()
+	return receipt, err
 }
 
 func roles() spawn.Roles { return spawn.Roles{"steady": role(steady), "flood": role(overload)} }
@@ -78,6 +85,7 @@ func role(job func(context.Context, flood.Load) (flood.Result, error)) func([]st
 		if err != nil {
 			return err
 		}
+		r.EventP99, r.ChildP99 = events.P99(), childResults.P99()
 		return json.NewEncoder(os.Stdout).Encode(r)
 	}
 }
@@ -87,7 +95,7 @@ func steady(ctx context.Context, l flood.Load) (flood.Result, error) {
 	var placed atomic.Int64
 	load := measure.Load{Clients: 64, Duration: l.Duration, Untimed: true}
 	r, err := load.Run(ctx, func(int, int) error {
-		_, err := orders.Start(ctx, strconv.FormatInt(placed.Add(1), 10), pawl.None{}).Wait(ctx)
+		_, err := orders.Start(ctx, strconv.FormatInt(placed.Add(1), 10), false).Wait(ctx)
 		return err
 	})
 	if err != nil {
@@ -106,13 +114,14 @@ func overload(ctx context.Context, l flood.Load) (flood.Result, error) {
 	return l.Run(ctx, flood.System{
 		Ended: &ended,
 		Start: func(id string) error {
-			err := orders.Start(ctx, id, pawl.None{}).Err()
+			err := orders.Start(ctx, id, false).Err()
 			if errors.Is(err, pawl.ErrOverloaded) {
 				return fmt.Errorf("%w: %w", flood.ErrRefused, err)
 			}
 			return err
 		},
 		Probe: func(n int) error {
+			events.Start()
 			if err := pawl.Offer(ctx, returns.Ref(strconv.Itoa(n)), "arrived", pawl.None{}); err != nil {
 				return err
 			}

@@ -51,6 +51,9 @@ type Result struct {
 	Ended   float64 `json:"ops_per_s"`
 	P99     float64 `json:"p99_us,omitempty"` // of the probes
 	PeakMiB float64 `json:"peak_mib"`
+	// EventP99 and ChildP99 are two parts of Pawl's probes: from an offer, and from the end of a child's code, until the waiting code goes on.
+	EventP99 float64 `json:"event_p99_us,omitempty"`
+	ChildP99 float64 `json:"child_p99_us,omitempty"`
 }
 
 // Run sends the starts. It returns at the end of the duration, and leaves the work that is under way to the end of the process.
@@ -74,40 +77,52 @@ func (l Load) Run(ctx context.Context, s System) (Result, error) {
 			}
 		}()
 	}
-	probes := &probes{}
+	probes := &Stopwatch{}
 	if s.Probe != nil {
 		go probes.run(ctx, s.Probe, fail)
 	}
 	<-ctx.Done()
 	seconds := time.Since(began).Seconds()
-	r := Result{Started: float64(started.Load()) / seconds, Ended: float64(s.Ended.Load()-ended) / seconds, P99: probes.p99(), PeakMiB: memory.PeakMiB()}
+	r := Result{Started: float64(started.Load()) / seconds, Ended: float64(s.Ended.Load()-ended) / seconds, P99: probes.P99(), PeakMiB: memory.PeakMiB()}
 	return r, *cmp.Or(failure.Load(), new(error))
 }
 
-// probes has the durations of the probes.
-type probes struct {
+// Stopwatch has the durations of probes that follow each other. It is safe for concurrent use.
+type Stopwatch struct {
 	mu    sync.Mutex
 	took  []time.Duration
 	began time.Time // of the probe that is under way; zero for none
 }
 
-func (p *probes) run(ctx context.Context, probe func(int) error, fail func(error)) {
+// Start begins a probe.
+func (p *Stopwatch) Start() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.began = time.Now()
+}
+
+// Stop ends the probe that is under way, if there is one: a replay may call Stop again.
+func (p *Stopwatch) Stop() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.began.IsZero() {
+		p.took, p.began = append(p.took, time.Since(p.began)), time.Time{}
+	}
+}
+
+func (p *Stopwatch) run(ctx context.Context, probe func(int) error, fail func(error)) {
 	for n := 0; ctx.Err() == nil; n++ {
-		p.mu.Lock()
-		p.began = time.Now()
-		p.mu.Unlock()
+		p.Start()
 		if err := probe(n); err != nil {
 			fail(err)
 		}
-		p.mu.Lock()
-		p.took, p.began = append(p.took, time.Since(p.began)), time.Time{}
-		p.mu.Unlock()
+		p.Stop()
 		time.Sleep(probeEvery)
 	}
 }
 
-// p99 returns microseconds. A probe that has not ended counts with its time so far.
-func (p *probes) p99() float64 {
+// P99 returns microseconds. A probe that has not ended counts with its time so far.
+func (p *Stopwatch) P99() float64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	took := slices.Clone(p.took)
