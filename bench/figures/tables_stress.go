@@ -60,7 +60,7 @@ var stressTables = []*table{{
 	columns: []column{peak, takeOver, {"wakes/s", "ops_per_s"}, {"slowest event", "max_us"}},
 	rows:    []row{{"50,000 runs sleep", "sleeping"}, {"20,000 runs wake at once", "waking"}},
 }, {
-	name: "overload", seconds: 990, command: "bench/overload --json --duration 1m", runs: 3, quick: "--duration 100ms",
+	name: "overload", seconds: 540, command: "bench/overload --json --duration 30s", runs: 3, quick: "--duration 100ms",
 	columns: []column{{"runs ended/s", "ops_per_s"}, {"of the best rate", "of_best"}, peak, {"an event, p99", "event_p99_us"}, {"a child's result, p99", "child_p99_us"}},
 	details: []column{{"whole run, p99", "p99_us"}, {"starts/s", "starts_per_s"}, factor},
 	rows: []row{

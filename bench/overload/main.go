@@ -4,6 +4,7 @@
 //
 //	go run ./bench/overload --duration 2m
 //	go run ./bench/overload --on local --times 3 --work 1ms
+//	go run ./bench/overload --on local --times 3 --hang 2s
 package main
 
 import (
@@ -30,7 +31,7 @@ import (
 type options struct {
 	on, times  string
 	duration   time.Duration
-	work       time.Duration
+	work, hang time.Duration
 	peer, json bool
 }
 
@@ -48,6 +49,7 @@ func main() {
 	flag.StringVar(&o.times, "times", "3,10", "rates of the starts, as multiples of the best rate")
 	flag.DurationVar(&o.duration, "duration", 10*time.Second, "duration of a load")
 	flag.DurationVar(&o.work, "work", 0, "processor time of the code of an order, so that the worker lags and not the engine")
+	flag.DurationVar(&o.hang, "hang", 0, "time for which the orders hang at first, so that the load meets a backlog on disk")
 	flag.BoolVar(&o.peer, "dbos", true, "give DBOS Transact the first load on PostgreSQL too")
 	flag.BoolVar(&o.json, "json", false, "print JSON")
 	flag.Parse()
@@ -110,13 +112,13 @@ func (o *options) measure(ctx context.Context, on, dir string, factors []float64
 	}
 	show(on+", steady", figure{Result: best})
 	for i, factor := range factors {
-		load := encode(flood.Load{PerS: factor * best.Ended, Duration: o.duration, Work: o.work})
+		load := encode(flood.Load{PerS: factor * best.Ended, Duration: o.duration, Work: o.work, Hang: o.hang})
 		r, err := resultOf(spawn.Command(ctx, "flood", urlOf(fmt.Sprint("flood", i)), load))
 		if err != nil {
 			return err
 		}
 		show(fmt.Sprintf("%s, %v times", on, factor), figure{Result: r, OfBest: r.Ended / best.Ended})
-		if i == 0 && server != "" && o.peer && o.work == 0 {
+		if i == 0 && server != "" && o.peer && o.work+o.hang == 0 {
 			theirs, err := floodPeer(ctx, dir, server, load)
 			if err != nil {
 				return err

@@ -25,8 +25,9 @@ const (
 )
 
 var (
-	ended atomic.Int64
-	work  time.Duration // is flood.Load.Work
+	ended      atomic.Int64
+	work       time.Duration // is flood.Load.Work
+	hangsUntil time.Time     // see flood.Load.Hang
 
 	events, childResults flood.Stopwatch
 )
@@ -34,6 +35,9 @@ var (
 func echo(_ context.Context, text string) (string, error) { return text, nil }
 
 func order(ctx context.Context, isChild bool) (receipt string, _ error) {
+	if !isChild {
+		time.Sleep(time.Until(hangsUntil))
+	}
 	for began := time.Now(); work > 0 && time.Since(began) < work; {
 		continue
 	}
@@ -111,6 +115,7 @@ func overload(ctx context.Context, l flood.Load) (flood.Result, error) {
 			return flood.Result{}, err
 		}
 	}
+	hangsUntil = time.Now().Add(l.Hang)
 	return l.Run(ctx, flood.System{
 		Ended: &ended,
 		Start: func(id string) error {

@@ -30,6 +30,8 @@ type Load struct {
 	Duration time.Duration `json:"duration"`
 	// Work is the processor time that each of Pawl's orders spends before its first step.
 	Work time.Duration `json:"work"`
+	// Hang is the time from the beginning of the load in which none of Pawl's new orders comes to its first step.
+	Hang time.Duration `json:"hang"`
 }
 
 // Probes returns the largest number of probes that the load makes.
