@@ -106,8 +106,8 @@ type Engine struct {
 
 	// alarm wakes the clock. One slot is enough, since the clock then looks at everything.
 	alarm chan struct{}
-	// starting is held by a client that waits for mu in order to start a run, while many others wait for mu too.
-	starting sync.Mutex
+	// startTurn has an element while the start of a client has its turn: see session_starts.go.
+	startTurn chan struct{}
 	// quit is closed when the engine is being closed.
 	quit chan struct{}
 	// over is closed when the engine has failed.

@@ -2,7 +2,6 @@ package local
 
 import (
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -158,17 +157,4 @@ func (e *Engine) requests(yield func(*flow.Pending) bool) {
 		}
 		e.shareMutex()
 	}
-}
-
-// longQueue is the number of goroutines that wait for the mutex above which starts take turns.
-const longQueue = 64
-
-// lockFor is guarded.lockFor for the record of a session. While many goroutines wait for the mutex, the clients that start runs join
-// them one at a time. Otherwise each record of an open run, and each step of the sweep, would wait behind all those clients.
-func (s *session) lockFor(by engine.Attempt, ef *flow.Effects, o *engine.Outcome) {
-	if e := s.e; e.mu.Waiting.Load() > longQueue && by.ID.IsZero() && slices.ContainsFunc(ef.Requests, (*engine.Request).IsRun) {
-		e.starting.Lock()
-		defer e.starting.Unlock()
-	}
-	s.e.mu.lockFor(ef, o)
 }

@@ -100,6 +100,16 @@ func (f *Flow) holdsStart(p *Pending) bool {
 	return false
 }
 
+// OutrunsSweep reports whether a start of a client would be held although the components have room, since the sweep has not yet woken the
+// starts that it would pass. It is false behind a server, where the component bounds its starts itself.
+func (f *Flow) OutrunsSweep(from *Member, typ string) bool {
+	if from.distant || f.StoredRuns.Held[typ] == 0 {
+		return false
+	}
+	x := f.intakeOf(typ)
+	return x.mayPass == 0 && x.count < f.intakeSize(typ)/4
+}
+
 // releaseStart notes that a held start has entered the flow.
 func (f *Flow) releaseStart(p *Pending) {
 	if typ := p.Request.Actor.Type; f.Live {
