@@ -212,7 +212,7 @@ func (s *Session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome
 	}
 	return s.step(p, func() (engine.Position, error) {
 		at, err := s.Session.Finish(by, e, o)
-		s.over(by)
+		s.overUnlessRepeated(by, err)
 		return at, err
 	})
 }
@@ -221,7 +221,7 @@ func (s *Session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome
 func (s *Session) Park(by engine.Attempt, f *engine.Failure) (engine.Position, error) {
 	return s.step(s.by(Park, by), func() (engine.Position, error) {
 		at, err := s.Session.Park(by, f)
-		s.over(by)
+		s.overUnlessRepeated(by, err)
 		return at, err
 	})
 }
@@ -229,6 +229,13 @@ func (s *Session) Park(by engine.Attempt, f *engine.Failure) (engine.Position, e
 // Postpone implements engine.Session.
 func (s *Session) Postpone(by engine.Attempt) (engine.Position, error) {
 	return s.step(s.by(Postpone, by), func() (engine.Position, error) { return s.Session.Postpone(by) })
+}
+
+// overUnlessRepeated is over, unless the component keeps the request and tries its record again, as on a full disk.
+func (s *Session) overUnlessRepeated(by engine.Attempt, err error) {
+	if engine.CodeOf(err) != engine.ErrUnavailable {
+		s.over(by)
+	}
 }
 
 // over forgets the request of a step that has ended.
