@@ -84,4 +84,5 @@ var releases = []release{
 		"python":     {"test_a_refused_undo_is_parked"},
 		"java":       {"aRefusedUndoIsParkedAndHoldsUpNoOther"},
 	}},
+	{commit: "ab6a1a8b", goTests: "test/gosdk"},
 }

@@ -76,6 +76,9 @@ func hasCharters(t *testing.T) bool {
 	return hasVoyages(t) && !regexp.MustCompile("624c154e|a6e1fcd9|ae02bb2f").MatchString(t.Name())
 }
 
+// hasFerries is hasVoyages for ferries.
+func hasFerries(t *testing.T) bool { return hasCharters(t) && !strings.Contains(t.Name(), "e06e65ad") }
+
 // bequeath leaves unfinished work of every kind that the test's release has.
 func bequeath(t *testing.T, engineURL, id string) {
 	bequeathEstate(t, engineURL, id)
@@ -84,6 +87,9 @@ func bequeath(t *testing.T, engineURL, id string) {
 	}
 	if hasCharters(t) {
 		bequeathCharters(t, engineURL, id)
+	}
+	if hasFerries(t) {
+		bequeathFerries(t, engineURL, id)
 	}
 }
 
@@ -112,6 +118,9 @@ func inherit(t *testing.T, engineURL string, ids ...string) {
 	}
 	if hasCharters(t) {
 		inheritCharters(t, engineURL, ids...)
+	}
+	if hasFerries(t) {
+		inheritFerries(t, engineURL, ids...)
 	}
 }
 

@@ -54,6 +54,7 @@ func bequeathShards(t *testing.T, url, backup string, logged func(text []byte) b
 	leave := func(tenant string) {
 		bequeathEstate(t, url+"keeper=no", tenant)
 		bequeathCharters(t, url+"keeper=no", tenant)
+		bequeathFerries(t, url+"keeper=no", tenant)
 	}
 	server := goldenKeeper(t, url)
 	leave(goldenTenants[0])
@@ -84,6 +85,9 @@ func inheritShards(t *testing.T, url, signals string) {
 	defer goldenKeeper(t, url).Kill()
 	inheritEstates(t, url+"keeper=no", goldenTenants...)
 	inheritCharters(t, url+"keeper=no", goldenTenants...)
+	if hasFerries(t) {
+		inheritFerries(t, url+"keeper=no", goldenTenants...)
+	}
 	f := hostVoyages(t, url+"keeper=no", true)
 	defer f.Close()
 	f.reads(goldenTenants[2], signals)

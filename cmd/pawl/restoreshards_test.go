@@ -70,5 +70,8 @@ func TestRestoreIntoShards(t *testing.T) {
 		if hasCharters(t) {
 			inheritCharters(t, shards("8"), "saved", "logged")
 		}
+		if hasFerries(t) {
+			inheritFerries(t, shards("8"), "saved", "logged")
+		}
 	})
 }

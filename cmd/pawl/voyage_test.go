@@ -22,9 +22,13 @@ type harbor struct {
 }
 
 func (h *harbor) note(ctx context.Context, action string) (tries int) {
+	return h.noteKey(action, pawl.StepID(ctx))
+}
+
+func (h *harbor) noteKey(action, key string) (tries int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.keys[action] = append(h.keys[action], pawl.StepID(ctx))
+	h.keys[action] = append(h.keys[action], key)
 	return len(h.keys[action])
 }
 
@@ -205,7 +209,7 @@ func (v *Voyage) Signal(ctx context.Context, to string) (pawl.None, error) {
 	return pawl.None{}, pawl.Tell(ctx, pawl.Actor[*Voyage](to), (*Voyage).Write, "signal-of-"+v.id)
 }
 
-// fleet is a component that hosts voyages or charters.
+// fleet is a component that hosts voyages, charters or ferries.
 type fleet struct {
 	*pawl.App
 	t      *testing.T

@@ -14,6 +14,7 @@ func EachGolden(t *testing.T, folder, newRelease string, write func(dir string),
 	if newRelease != "" {
 		dir := t.TempDir()
 		write(dir)
+		must(t, os.MkdirAll(folder, 0o755))
 		f, err := os.Create(filepath.Join(folder, newRelease+".zip"))
 		must(t, err)
 		z := zip.NewWriter(f)
