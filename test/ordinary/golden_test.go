@@ -25,11 +25,21 @@ var golden = flag.String("golden", "", "write the golden data of this release, s
 //	ledger            the effects so far
 //	unfinished.json   the programs
 func TestGoldenRuns(t *testing.T) {
-	eachLanguage(t, programPlayers, func(t *testing.T, language string, player []string) {
-		rig.EachGolden(t, "testdata/"+language, *golden,
-			func(dir string) { leaveRuns(newStage(t, dir, player)) },
-			func(t *testing.T, dir string) { finishRuns(newStage(t, dir, player)) })
+	eachLanguage(t, programPlayers, func(t *testing.T, language string, player commands) {
+		eachEdition(t, func(t *testing.T, edition int) {
+			rig.EachGolden(t, goldenFolder("testdata", language, edition), *golden,
+				func(dir string) { leaveRuns(newStage(t, dir, player, edition)) },
+				func(t *testing.T, dir string) { finishRuns(newStage(t, dir, player, edition)) })
+		})
 	})
+}
+
+// goldenFolder returns the folder of the archives of a player. Those of edition 2 are in a subfolder.
+func goldenFolder(testdata, language string, edition int) string {
+	if edition == 2 {
+		return filepath.Join(testdata, language, "edition2")
+	}
+	return filepath.Join(testdata, language)
 }
 
 func leaveRuns(s *stage) {

@@ -7,16 +7,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
 
@@ -30,7 +26,7 @@ var typedVerbs = map[string][]lives.Verb{
 
 // TestLives leads random workflows through their releases, and judges them by their worlds.
 func TestLives(t *testing.T) {
-	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player []string) {
+	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player commands) {
 		for round := range *rounds {
 			for i, r := range rollouts {
 				names := lives.Names(*seed+(round*len(rollouts)+i)**each, *each)
@@ -38,10 +34,6 @@ func TestLives(t *testing.T) {
 					names = strings.Split(*only, ",")
 				}
 				t.Run(r.name, func(t *testing.T) {
-					rotation.OneOf(t, len(rollouts), slices.Index(languages, language)+i)
-					if language == "java" && r.editions[1] == 2 {
-						r.newer = javaInEdition2(t)
-					}
 					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Strict: r.editions[1] == 2, Typed: typedVerbs[language]})
 				})
 			}
@@ -49,19 +41,7 @@ func TestLives(t *testing.T) {
 	})
 }
 
-// javaInEdition2 compiles a copy of the player with the annotation, and returns its command.
-func javaInEdition2(t *testing.T) []string {
-	dir := t.TempDir()
-	for _, name := range []string{"Player.java", "Play.java"} {
-		source, err := os.ReadFile(filepath.Join(lifePlayers, name))
-		succeeds(t, err)
-		annotated := strings.Replace(string(source), "public class Player", "@Edition(2)\npublic class Player", 1)
-		succeeds(t, os.WriteFile(filepath.Join(dir, name), []byte(annotated), 0o600))
-	}
-	return append(rig.Java(t, dir, rig.Maven(t, "../../sdk/java")), "Player")
-}
-
-func (r rollout) play(t *testing.T, player, names []string, setting lives.Setting) {
+func (r rollout) play(t *testing.T, player commands, names []string, setting lives.Setting) {
 	var all []*lives.Life
 	for _, name := range names {
 		l, err := lives.Generate(name, setting)

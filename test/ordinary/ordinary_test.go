@@ -44,17 +44,21 @@ var scenarios = []scenario{
 	{name: "takeovers", postgres: true, kills: 2},
 }
 
+var editionsOfSets = []int{1, 2, 2}
+
+// TestOrdinary plays each scenario with three sets of programs: the first in edition 1, and the other two in edition 2.
 func TestOrdinary(t *testing.T) {
-	eachLanguage(t, programPlayers, func(t *testing.T, language string, player []string) {
+	eachLanguage(t, programPlayers, func(t *testing.T, language string, player commands) {
 		for round := range *rounds {
 			for i, sc := range scenarios {
-				names := ordinary.Names(*seed+(round*len(scenarios)+i)**each, *each)
-				if *only != "" {
-					names = []string{*only}
-				}
 				t.Run(sc.name, func(t *testing.T) {
-					takeTurns(t, language, i)
-					sc.play(t, language, player, names)
+					for set, edition := range editionsOfSets {
+						names := ordinary.Names(*seed+((round*len(editionsOfSets)+set)*len(scenarios)+i)**each, *each)
+						if *only != "" {
+							names = []string{*only}
+						}
+						t.Run(fmt.Sprint("edition", edition), func(t *testing.T) { sc.play(newStage(t, t.TempDir(), player, edition), language, names) })
+					}
 				})
 			}
 		}
@@ -63,23 +67,25 @@ func TestOrdinary(t *testing.T) {
 
 // TestCrowd kills the player while a run awaits each of its many children alone.
 func TestCrowd(t *testing.T) {
-	eachLanguage(t, programPlayers, func(t *testing.T, _ string, player []string) {
-		p := ordinary.Crowd(*children)
-		p.Steps = append(p.Steps, ordinary.Step{Verb: ordinary.Ask, Name: "last", Debt: "crowd.last", Items: []ordinary.Step{}, Branches: [][]ordinary.Step{}})
-		w := &world{stage: newStage(t, t.TempDir(), player), programs: []ordinary.Program{p}, ignored: []string{"crowd.last"}}
-		w.start(w.programs)
-		if !w.playUntil(*patience, func(context.Context) bool { return len(w.paid) > *children/2 }) {
-			t.Errorf("only %d children have paid", len(w.paid))
-		}
-		w.kill()
-		w.ignored, w.mailRead = nil, 0 // the run cannot have ended before the kill
-		w.start(w.programs)
-		w.judge(w.settled)
+	eachLanguage(t, programPlayers, func(t *testing.T, _ string, player commands) {
+		eachEdition(t, func(t *testing.T, edition int) {
+			p := ordinary.Crowd(*children)
+			p.Steps = append(p.Steps, ordinary.Step{Verb: ordinary.Ask, Name: "last", Debt: "crowd.last", Items: []ordinary.Step{}, Branches: [][]ordinary.Step{}})
+			w := &world{stage: newStage(t, t.TempDir(), player, edition), programs: []ordinary.Program{p}, ignored: []string{"crowd.last"}}
+			w.start(w.programs)
+			if !w.playUntil(*patience, func(context.Context) bool { return len(w.paid) > *children/2 }) {
+				t.Errorf("only %d children have paid", len(w.paid))
+			}
+			w.kill()
+			w.ignored, w.mailRead = nil, 0 // the run cannot have ended before the kill
+			w.start(w.programs)
+			w.judge(w.settled)
+		})
 	})
 }
 
-func (sc scenario) play(t *testing.T, language string, player, names []string) {
-	w := &world{stage: newStage(t, t.TempDir(), player)}
+func (sc scenario) play(s *stage, language string, names []string) {
+	t, w := s.t, &world{stage: s}
 	if sc.postgres {
 		w.engine = rig.Postgres(t, "").URL() + "?schema=ordinary"
 	}

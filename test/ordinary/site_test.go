@@ -17,8 +17,6 @@ type rollout struct {
 	name     string
 	versions [lives.Tour]string
 	editions [lives.Tour]int // zero stands for edition 1
-	// newer is the command of the player for edition 2, in a language whose edition is fixed when it is compiled.
-	newer    []string
 	postgres bool
 	// sideBySide keeps the first release up until the last one has joined.
 	sideBySide bool
@@ -35,7 +33,6 @@ var (
 	rising   = [lives.Tour]string{"v1", "v2", "v3", "v4", "v5", "v6"}
 	rollBack = [lives.Tour]string{"v1", "v2", "v1", "v3", "v4", "v5"}
 	edition2 = [lives.Tour]int{2, 2, 2, 2, 2, 2}
-	// The editions alternate, so that each commit plays edition 2 in two languages.
 	rollouts = []rollout{
 		{name: "rising", versions: rising, kills: true},
 		{name: "unversioned", editions: edition2, kills: true},
@@ -50,17 +47,17 @@ var (
 type site struct {
 	rollout
 	*outside
-	t       *testing.T
-	engine  string
-	command []string
-	players map[int]*spawn.Process // by release
-	api     *client.Client
-	killed  int
+	t        *testing.T
+	engine   string
+	commands commands
+	players  map[int]*spawn.Process // by release
+	api      *client.Client
+	killed   int
 }
 
 // newSite returns a site without players. An embedded engine has its data in dir, and a player is its keeper.
-func newSite(t *testing.T, r rollout, o *outside, dir string, player []string) *site {
-	s := &site{rollout: r, outside: o, t: t, engine: localURL(dir) + r.parameters, command: player, players: map[int]*spawn.Process{}}
+func newSite(t *testing.T, r rollout, o *outside, dir string, player commands) *site {
+	s := &site{rollout: r, outside: o, t: t, engine: localURL(dir) + r.parameters, commands: player, players: map[int]*spawn.Process{}}
 	o.editions = r.editions
 	if r.postgres {
 		url := rig.Postgres(t, "").URL() + "?schema=lives"
@@ -102,10 +99,7 @@ func (s *site) deploy(release int) {
 }
 
 func (s *site) start(release int) {
-	command := s.command
-	if s.newer != nil && s.rollout.editions[release] == 2 {
-		command = s.newer
-	}
+	command := s.commands[max(1, s.rollout.editions[release])]
 	player, err := spawn.Start("the player", []string{
 		fmt.Sprint("LIVES=", s.url, "/", release), "PAWL_ENGINE=" + s.engine, "PAWL_APP=lives", "PAWL_APP_VERSION=" + s.versions[release],
 		fmt.Sprint("LIVES_EDITION=", s.rollout.editions[release]), "PAWL_SUSPEND_AFTER=" + *suspendAfter, "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),

@@ -4,16 +4,16 @@ package ordinary_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/test/ordinary"
 	lifeplayers "github.com/pawl-go/pawl/test/ordinary/lives/players"
@@ -32,34 +32,52 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-var languages = []string{"go", "python", "java", "typescript"}
+// commands has the command of a player for each edition. Only Java has two, since its edition is fixed when it is compiled.
+type commands map[int][]string
 
-// takeTurns skips two of three scenarios of a language, with their programs. The languages are a turn apart, so each commit
-// plays each scenario in some language, and three consecutive commits play all of them in all languages.
-func takeTurns(t *testing.T, language string, scenario int) {
-	t.Helper()
-	rotation.OneOf(t, 3, slices.Index(languages, language)+scenario)
-}
+func inBothEditions(command ...string) commands { return commands{1: command, 2: command} }
 
-// eachLanguage runs a parallel subtest with the command of each player in a folder.
-func eachLanguage(t *testing.T, folder string, test func(t *testing.T, language string, player []string)) {
-	for language, player := range map[string]func(t *testing.T) []string{
-		"go":     func(t *testing.T) []string { return spawn.Command(t.Context(), folder).Args },
-		"python": func(t *testing.T) []string { return []string{rig.Python(t), folder + "/player.py"} },
-		"java": func(t *testing.T) []string {
-			return append(rig.Java(t, folder, rig.Maven(t, "../../sdk/java")), "Player")
+// eachLanguage runs a parallel subtest with each player in a folder.
+func eachLanguage(t *testing.T, folder string, test func(t *testing.T, language string, player commands)) {
+	for language, player := range map[string]func(t *testing.T) commands{
+		"go":     func(t *testing.T) commands { return inBothEditions(spawn.Command(t.Context(), folder).Args...) },
+		"python": func(t *testing.T) commands { return inBothEditions(rig.Python(t), folder+"/player.py") },
+		"java": func(t *testing.T) commands {
+			compile := func(dir string) []string { return append(rig.Java(t, dir, rig.Maven(t, "../../sdk/java")), "Player") }
+			return commands{1: compile(folder), 2: compile(copyInEdition2(t, folder))}
 		},
-		"typescript": func(t *testing.T) []string {
+		"typescript": func(t *testing.T) commands {
 			rig.Node(t)
 			_, err := spawn.TypeScript(t.Context(), folder)
 			succeeds(t, err)
-			return []string{"node", folder + "/player.mjs"}
+			return inBothEditions("node", folder+"/player.mjs")
 		},
 	} {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			test(t, language, player(t))
 		})
+	}
+}
+
+var outerClass = regexp.MustCompile(`(?m)^(public )?class `)
+
+// copyInEdition2 returns a directory with the Java files of a folder, whose classes declare edition 2.
+func copyInEdition2(t *testing.T, folder string) string {
+	dir := t.TempDir()
+	files, _ := filepath.Glob(folder + "/*.java")
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		succeeds(t, err)
+		succeeds(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), outerClass.ReplaceAll(source, []byte("@pawl.Edition(2) $0")), 0o600))
+	}
+	return dir
+}
+
+// eachEdition runs the subtests edition1 and edition2.
+func eachEdition(t *testing.T, test func(t *testing.T, edition int)) {
+	for edition := 1; edition <= 2; edition++ {
+		t.Run(fmt.Sprint("edition", edition), func(t *testing.T) { test(t, edition) })
 	}
 }
 
@@ -76,6 +94,7 @@ type stage struct {
 	dir     string
 	engine  string
 	command []string
+	edition int
 	player  *spawn.Process
 	api     *client.Client
 
@@ -86,11 +105,11 @@ type stage struct {
 }
 
 // newStage returns a stage with an embedded engine in dir, which may hold the data and the ledger of an earlier stage.
-func newStage(t *testing.T, dir string, player []string) *stage {
+func newStage(t *testing.T, dir string, player commands, edition int) *stage {
 	ledger, err := os.OpenFile(filepath.Join(dir, "ledger"), os.O_CREATE|os.O_RDONLY, 0o600)
 	succeeds(t, err)
 	t.Cleanup(func() { ledger.Close() })
-	s := &stage{t: t, dir: dir, engine: localURL(dir), command: player, ledger: ledger, paid: map[string]bool{}}
+	s := &stage{t: t, dir: dir, engine: localURL(dir), command: player[edition], edition: edition, ledger: ledger, paid: map[string]bool{}}
 	s.readLedger()
 	return s
 }
@@ -104,7 +123,7 @@ func (s *stage) start(programs []ordinary.Program) {
 	writeJSON(s.t, filepath.Join(s.dir, "programs.json"), code)
 	player, err := spawn.Start("the player", []string{
 		"ORDINARY=" + s.dir, "PAWL_ENGINE=" + s.engine, "PAWL_APP=ordinary", "PAWL_SUSPEND_AFTER=" + *suspendAfter,
-		"PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
+		fmt.Sprint("ORDINARY_EDITION=", s.edition), "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
 	}, s.command[0], s.command[1:]...)
 	succeeds(s.t, err)
 	s.player = player

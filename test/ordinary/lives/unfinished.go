@@ -41,22 +41,22 @@ var leavings = map[string]struct {
 
 // Leave returns a life for each state in which a run can be left, and for each shape of a program. Further lives in the style Taught are
 // left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step.
-func Leave() (left []Unfinished) {
+func Leave(setting Setting) (left []Unfinished) {
 	for _, state := range slices.Sorted(maps.Keys(leavings)) {
 		for form := range tailing + 1 {
-			left = append(left, leave(fmt.Sprint(state, "-", form), state, form, Plain))
+			left = append(left, leave(fmt.Sprint(state, "-", form), state, form, Plain, setting))
 		}
 	}
 	for _, state := range []string{"parked", "retrying", "redone", "approved"} {
 		for _, form := range []shape{line, tailing} {
-			left = append(left, leave(fmt.Sprint(state, "_taught-", form), state, form, Taught))
+			left = append(left, leave(fmt.Sprint(state, "_taught-", form), state, form, Taught, setting))
 		}
 	}
 	return left
 }
 
-func leave(name, state string, form shape, style Style) Unfinished {
-	m := newMaker(name, Setting{})
+func leave(name, state string, form shape, style Style, setting Setting) Unfinished {
+	m := newMaker(name, setting)
 	m.Style, m.Kinds, m.shape = style, []string{state}, form
 	if style == Taught {
 		m.span = overAll

@@ -10,7 +10,8 @@ class Children {
       receive("ready", Boolean.class);
       try {
         return child.await();
-      } catch (Player.Declined e) {
+      } catch (RuntimeException e) {
+        if (!Player.isDeclined(e)) throw e;
         throw new Retry("the courier has failed", Duration.ofMillis(bill.millis()));
       }
     }

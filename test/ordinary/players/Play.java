@@ -99,7 +99,8 @@ class Play {
   private void fallback(Step step) {
     try {
       charge(step.decided("first").withoutUndo(), Player::refuseOnce);
-    } catch (Player.Declined e) {
+    } catch (RuntimeException e) {
+      if (!Player.isDeclined(e)) throw e;
       decide(step, "second");
     }
   }
@@ -239,7 +240,8 @@ class Play {
       sleep(step);
       try {
         payer.act("card " + step.name, Player::refuse, step.withoutUndo().bill());
-      } catch (Player.Declined e) {
+      } catch (RuntimeException e) {
+        if (!Player.isDeclined(e)) throw e;
         decide(step, books.size());
       }
     });

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import pawl.*;
 
-/** Hosts the programs of package ordinary, with the bank and the actor that they use. */
+/** Hosts the programs of package ordinary, with the bank and the actor that they use. For edition 2 the test compiles a copy with that annotation. */
 public class Player {
   record Bill(String debt, long millis, boolean undo) {
     Target<?, ?> refund() {
@@ -31,6 +31,11 @@ public class Player {
   static final Set<String> TRIED = ConcurrentHashMap.newKeySet();
   static Map<String, List<Play.Step>> programs;
   static PrintStream ledger;
+
+  /** Also true for a refusal that follows a kill, which edition 2 gives to the code as an error in doubt. */
+  static boolean isDeclined(RuntimeException e) {
+    return e instanceof Declined || Player.class.isAnnotationPresent(Edition.class) && Pawl.outcomeUnknown(e) && e.getMessage().contains("declined");
+  }
 
   static void note(String kind, String debt, String key) {
     ledger.print(kind + " " + debt + " " + key + "\n");

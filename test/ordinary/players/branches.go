@@ -2,7 +2,6 @@ package players
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"sync/atomic"
 
@@ -92,7 +91,7 @@ func (p *play) decline(ctx context.Context, s ordinary.Step) error {
 		}
 		return err
 	})
-	if !errors.Is(err, errDeclined) {
+	if !isDeclined(err) {
 		return err
 	}
 	p.mu.Lock()

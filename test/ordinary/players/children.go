@@ -3,7 +3,6 @@ package players
 import (
 	"cmp"
 	"context"
-	"errors"
 	"sync"
 
 	"github.com/pawl-go/pawl"
@@ -21,7 +20,7 @@ func runForeman(ctx context.Context, bill Bill) (string, error) {
 		return "", err
 	}
 	receipt, err := child.Wait(ctx)
-	if errors.Is(err, errDeclined) {
+	if isDeclined(err) {
 		err = pawl.RetryAfter(err, bill.Time)
 	}
 	return receipt, err

@@ -72,7 +72,7 @@ func (p *play) retry(ctx context.Context, s ordinary.Step) error {
 func (p *play) fallback(ctx context.Context, s ordinary.Step) error {
 	first := decided(s, "first")
 	first.Undo = false
-	if err := p.chargeBy(ctx, first, p.refuseOnce); !errors.Is(err, errDeclined) {
+	if err := p.chargeBy(ctx, first, p.refuseOnce); !isDeclined(err) {
 		return err
 	}
 	return p.charge(ctx, decided(s, "second"))

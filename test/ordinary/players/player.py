@@ -43,6 +43,10 @@ class Step:
         return replace(self, debt=f"{self.debt}={decision}", millis=0)
 
 
+IN_EDITION_2 = os.environ.get("ORDINARY_EDITION") == "2"
+if IN_EDITION_2:
+    pawl.edition(2)
+
 FOLDER = Path(os.environ["ORDINARY"])
 PROGRAMS = json.loads((FOLDER / "programs.json").read_text(), object_hook=lambda o: Step(**o) if "verb" in o else o)
 LEDGER = os.open(FOLDER / "ledger", os.O_WRONLY | os.O_APPEND)
@@ -51,6 +55,13 @@ Bank = Callable[[Bill, str], Awaitable[str]]
 
 
 class Declined(pawl.Failure): ...
+
+
+def is_declined(error: BaseException) -> bool:
+    """Also true for a refusal that follows a kill, which edition 2 gives to the code as an error in doubt."""
+    if isinstance(error, BaseExceptionGroup):
+        return all(map(is_declined, error.exceptions))
+    return isinstance(error, Declined) or (IN_EDITION_2 and pawl.outcome_unknown(error) and "declined" in str(error))
 
 
 async def note(kind: str, debt: str, key: str) -> None:
@@ -98,6 +109,9 @@ async def act_on(name: str, bank: Bank, bill: Bill, *options: Any) -> str:
 
 class Desk(pawl.Actor):
     async def book(self, bill: Bill) -> str:
+        if IN_EDITION_2:
+            receipt: str = await pawl.act_on(self, "book", pay, bill, *filter(None, [refund_of(bill)]))
+            return receipt
         return await act("book", pay, bill)
 
     async def refund(self, debt: str) -> None:
@@ -113,7 +127,9 @@ async def foreman(bill: Bill) -> str:
     await pawl.receive("ready", bool)
     try:
         return await child.aresult()
-    except Declined as error:
+    except Exception as error:
+        if not is_declined(error):
+            raise
         raise pawl.Retry("the courier has failed", after=bill.millis / 1000) from error
 
 
@@ -187,7 +203,9 @@ class Play:
     async def fallback(self, step: Step) -> None:
         try:
             await self.charge(replace(step.decided("first"), undo=False), refuse_once)
-        except Declined:
+        except Exception as error:
+            if not is_declined(error):
+                raise
             await self.charge(step.decided("second"))
 
     async def timeout(self, step: Step) -> None:
@@ -348,7 +366,9 @@ class Play:
                     group.create_task(self.block(branch))
                 await self.sleep(step)
                 await self.act(f"card {step.name}", refuse, Bill(step.debt, 0, False))
-        except* Declined:
+        except* Exception as errors:
+            if not is_declined(errors):
+                raise
             await self.charge(step.decided(len(self.books)))
 
 

@@ -2,6 +2,7 @@
 // files are the player for Go.
 //
 // A player reads programs.json in the directory that the variable ORDINARY names, and appends to the file ledger there.
+// With ORDINARY_EDITION=2 it is written for that edition.
 // The golden data hold runs of the workflows plain and errand, so the names and the order of their steps must stay.
 package players
 
@@ -26,6 +27,8 @@ const (
 	errand  pawl.Workflow[Bill, string]           = "errand"
 )
 
+var inEdition2 = os.Getenv("ORDINARY_EDITION") == "2"
+
 // Serve is the player for Go. It returns after SIGTERM.
 func Serve() error {
 	dir := os.Getenv("ORDINARY")
@@ -47,6 +50,9 @@ func Serve() error {
 	}
 	defer app.Close()
 
+	if inEdition2 {
+		pawl.Edition(app, 2)
+	}
 	b := &bank{ledger: ledger}
 	pawl.RegisterError("declined", errDeclined)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{b} })
