@@ -22,6 +22,20 @@ func calls(first, next string) program {
 	}
 }
 
+// checkedRules has the rules under which a replay that differs is parked.
+var checkedRules = []rules{edition2, checked}
+
+// holds explores a program under each of checkedRules.
+func holds(t *testing.T, name string, p program, o *operator, mayPark bool) {
+	t.Helper()
+	for _, r := range checkedRules {
+		paths, parked, err := explore(p, r, 0, o)
+		if t.Logf("%s, %s: %d paths, %d parked", name, r, paths, parked); err != nil || parked > 0 && !mayPark {
+			t.Errorf("%s, %s: %d parked, %v", name, r, parked, err)
+		}
+	}
+}
+
 func TestOrderOfEnds(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -64,15 +78,34 @@ func TestOrderOfEnds(t *testing.T) {
 		"a release removes a call": {refutes: core.LoansUnsettled, program: calls("abc", "bc"), mayPark: true},
 		"the order of a map":       {refutes: core.LoansUnsettled, program: calls("abcd", "dcab"), mayPark: true},
 	} {
-		paths, parked, err := explore(c.program, true, 0, nil)
-		if t.Logf("%s: %d paths, %d parked", name, paths, parked); err != nil || parked > 0 && !c.mayPark {
-			t.Errorf("%s: %d parked, %v", name, parked, err)
-		}
-		if _, _, err := explore(c.program, false, 0, nil); err != nil && !c.mayPark {
+		holds(t, name, c.program, nil, c.mayPark)
+		if _, _, err := explore(c.program, unchecked, 0, nil); err != nil && !c.mayPark {
 			t.Errorf("%s, not checked: %v", name, err)
 		}
-		if _, _, err := explore(c.program, c.mayPark, c.refutes, nil); err == nil {
+		if _, _, err := explore(c.program, map[bool]rules{false: unchecked, true: checked}[c.mayPark], c.refutes, nil); err == nil {
 			t.Errorf("%s: the mutant %d is not refuted", name, c.refutes)
 		}
+		// In edition 2 a wrong order parks the run before it pays, so a needless stop refutes a mutant too.
+		if _, parked, err := explore(c.program, edition2, c.refutes, nil); err == nil && (parked == 0 || c.mayPark) {
+			t.Errorf("%s: the mutant %d is not refuted in edition 2", name, c.refutes)
+		}
+	}
+}
+
+// A release puts a closure before a recorded closure with the same name. Edition 1 then pays the recorded debt again.
+func TestAddedNamesakeStopsInEdition2(t *testing.T) {
+	t.Parallel()
+	addsNamesake := func(a *attempt, _ bool) {
+		steps := []step{closure("a"), nap("wait"), nap("end")}
+		if len(a.ended) >= 2 { // the release comes during the last sleep
+			steps = append([]step{closure("x")}, steps...)
+		}
+		a.sequence(nothing, steps...)
+	}
+	if _, parked, err := explore(addsNamesake, edition2, 0, nil); err != nil || parked == 0 {
+		t.Errorf("%d parked, %v", parked, err)
+	}
+	if _, _, err := explore(addsNamesake, checked, 0, nil); err == nil {
+		t.Error("the program does not tell the editions apart")
 	}
 }

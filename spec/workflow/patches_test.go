@@ -33,11 +33,10 @@ func changesBank(a *attempt, later bool) {
 
 func TestTwoPlacesAgreeOnAPatch(t *testing.T) {
 	t.Parallel()
-	paths, parked, err := explore(changesBank, true, 0, nil)
-	if t.Logf("%d paths", paths); err != nil || parked > 0 {
-		t.Errorf("%d parked, %v", parked, err)
-	}
-	if _, _, err := explore(changesBank, true, core.PatchTurnsAnywhere, nil); err == nil {
-		t.Error("a patch that turns at any place is not refuted")
+	holds(t, "a patch", changesBank, nil, false)
+	for _, r := range checkedRules {
+		if _, _, err := explore(changesBank, r, core.PatchTurnsAnywhere, nil); err == nil {
+			t.Errorf("%s: a patch that turns at any place is not refuted", r)
+		}
 	}
 }

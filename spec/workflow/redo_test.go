@@ -27,12 +27,11 @@ func TestRedo(t *testing.T) {
 		"branches with closures": {program: branches(closure), refutes: operator{trustsClosures: true}},
 		"branches with inputs":   {program: branches(withInput), refutes: operator{dropsDoubt: true}, mayPark: true},
 	} {
-		paths, parked, err := explore(c.program, true, 0, &operator{})
-		if t.Logf("%s: %d paths, %d parked", name, paths, parked); err != nil || parked > 0 && !c.mayPark {
-			t.Errorf("%s: %d parked, %v", name, parked, err)
-		}
-		if _, _, err := explore(c.program, true, 0, &c.refutes); err == nil {
-			t.Errorf("%s: the fault %+v is not refuted", name, c.refutes)
+		holds(t, name, c.program, &operator{}, c.mayPark)
+		for _, r := range checkedRules {
+			if _, _, err := explore(c.program, r, 0, &c.refutes); err == nil {
+				t.Errorf("%s, %s: the fault %+v is not refuted", name, r, c.refutes)
+			}
 		}
 	}
 }
