@@ -10,7 +10,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/spec/check"
 )
@@ -33,10 +32,8 @@ func serveOn(t *testing.T, e *servers.Fleet) *servers.Servers {
 // the trace. Where a component can keep the engine, the cases also run without pawl serve.
 func TestSDKsOnManyHosts(t *testing.T) {
 	t.Parallel()
-	names := servers.FleetNames()
-	for i, name := range names {
+	for _, name := range servers.FleetNames() {
 		t.Run(name, func(t *testing.T) {
-			rotation.OneOf(t, len(names), i)
 			t.Parallel()
 			e := rig.Fleet(t, name)
 			servers := serveOn(t, e)

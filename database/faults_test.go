@@ -14,7 +14,6 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 const (
@@ -24,15 +23,12 @@ const (
 	waitsForKey  = "EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'transactionid')"
 )
 
-// eachDriver runs a test for each driver. The drivers of a language take turns, so that three consecutive commits run all.
+// eachDriver runs a test for each driver.
 func eachDriver(t *testing.T, drivers []string, test func(s site)) {
 	t.Parallel()
 	server := startPostgres(t)
 	for _, driver := range drivers {
-		language := strings.Fields(driver)[0]
-		peers := slices.DeleteFunc(slices.Clone(drivers), func(other string) bool { return !strings.HasPrefix(other, language+" ") })
 		t.Run(driver, func(t *testing.T) {
-			rotation.OneOf(t, min(len(peers), 3), slices.Index(peers, driver))
 			t.Parallel()
 			test(newSite(t, server, driver))
 		})

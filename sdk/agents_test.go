@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -26,24 +25,18 @@ func TestAgentFrameworks(t *testing.T) {
 	for _, folder := range []string{dir, filepath.Join(dir, "patterns"), "python/pawl/agents", "../docs/guides", "../docs/reference", "../examples/guides/conversation"} {
 		os.ReadDir(folder) // go test then notices their changes
 	}
-	// Each language has two variants, which take turns. A commit runs the patterns of one adapter for Python, and the scenarios of the other.
-	for turn, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
+	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
 		inParallel(t, framework, func(t *testing.T) {
-			rotation.OneOf(t, 2, turn)
 			run(t, dir, env, rig.Python(t), "scenarios.py", framework)
 		})
 	}
-	for turn, framework := range []string{"openai_agents", "pydantic_ai"} {
+	for _, framework := range []string{"openai_agents", "pydantic_ai", "vercel_ai"} {
 		inParallel(t, "patterns/"+framework, func(t *testing.T) {
-			rotation.OneOf(t, 2, turn)
 			run(t, dir, env, rig.Python(t), "-m", "patterns.compare", framework)
 		})
 	}
-	inParallel(t, "patterns/vercel_ai", func(t *testing.T) { run(t, dir, env, rig.Python(t), "-m", "patterns.compare", "vercel_ai") })
-	recorded := []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}}
-	for i, old := range recorded {
+	for _, old := range []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}} {
 		inParallel(t, "upgrade/"+old.commit, func(t *testing.T) {
-			rotation.OneOf(t, len(recorded), i)
 			run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
 		})
 	}

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -28,13 +27,13 @@ type release struct {
 }
 
 // TestReleases runs the tutorials and the package tests of each release, from the history of git, against
-// the packages and the engine of this checkout. Each language takes the releases in turns.
+// the packages and the engine of this checkout.
 func TestReleases(t *testing.T) {
 	t.Parallel()
-	for i, r := range releases {
+	for _, r := range releases {
 		t.Run(r.commit, func(t *testing.T) {
 			t.Parallel()
-			for j, part := range []struct {
+			for _, part := range []struct {
 				language, needs string
 				test            func(t *testing.T, tree string, leftOut []string)
 			}{
@@ -44,7 +43,6 @@ func TestReleases(t *testing.T) {
 				{"java", "sdk/java", testOldJava},
 			} {
 				t.Run(part.language, func(t *testing.T) {
-					rotation.OneOf(t, len(releases), i+j)
 					t.Parallel()
 					tree := r.checkOut(t)
 					if !exists(tree, part.needs) {

@@ -3,22 +3,18 @@
 package sdk
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/bench/rounds"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -72,18 +68,18 @@ func conform(t *testing.T, dir string, env []string, command ...string) {
 	t.Log(run(t, dir, env, append([]string{rig.Build(t, "./sdk/conform")}, command...)...))
 }
 
-// eachVersion runs a test once for each version among programs. The versions take turns by commit.
+// eachVersion runs a test once for each version among programs. The subtest of the first program is named default, and the others by their versions.
 func eachVersion(t *testing.T, programs []string, test func(t *testing.T, program string)) {
-	byVersion := map[string]string{}
-	for _, program := range programs {
-		version := regexp.MustCompile(`\d+(\.\d+)?`).FindString(run(t, "", nil, program, "--version"))
-		byVersion[version] = cmp.Or(byVersion[version], program)
-	}
-	for i, version := range slices.Sorted(maps.Keys(byVersion)) {
-		t.Run(version, func(t *testing.T) {
-			rotation.OneOf(t, len(byVersion), i)
-			test(t, byVersion[version])
-		})
+	seen := map[string]bool{}
+	for i, program := range programs {
+		name := regexp.MustCompile(`\d+(\.\d+)?`).FindString(run(t, "", nil, program, "--version"))
+		if seen[name] {
+			continue
+		}
+		if seen[name] = true; i == 0 {
+			name = "default"
+		}
+		t.Run(name, func(t *testing.T) { test(t, program) })
 	}
 }
 

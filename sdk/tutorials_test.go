@@ -15,18 +15,13 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
-
-// tutorials is the number of languages, whose tutorials take turns by commit.
-const tutorials = 4
 
 // testTutorials follows the tutorials of Go, TypeScript and Python. Their blocks of sh install Pawl from a checkout,
 // in place of which the test installs the packages that it has built.
 func testTutorials(t *testing.T, packages string) {
 	root := rig.Root(t)
 	t.Run("go", func(t *testing.T) {
-		rotation.OneOf(t, tutorials, 0)
 		p := newProject(t, "bin")
 		p.sh("mkdir bin && ln -s " + rig.Pawl(t) + " bin/pawl")
 		// In a workspace Pawl's packages keep their build ids. With a replace directive they would be compiled again.
@@ -34,14 +29,12 @@ func testTutorials(t *testing.T, packages string) {
 		newReader(p, "go mod tidy && ", "", "go build", "go build -ldflags=-s", "go test", "go test -ldflags=-s -vet=off").follow("go")
 	})
 	t.Run("typescript", func(t *testing.T) {
-		rotation.OneOf(t, tutorials, 1)
 		p := newProject(t, "node_modules/.bin")
 		p.sh("npm i --offline --no-audit --no-fund --cache ../cache " + packages + "/*.tgz && npm pkg set type=module")
 		p.sh("ln -s " + root + "/sdk/typescript/node_modules ..") // Express and tsx
 		newReader(p).follow("typescript")
 	})
 	t.Run("python", func(t *testing.T) {
-		rotation.OneOf(t, tutorials, 2)
 		p := newProject(t, "venv/bin")
 		p.installWheel(packages)
 		p.env = append(p.env, rig.PIP(t, filepath.Join(root, "sdk", "python")))
@@ -52,7 +45,6 @@ func testTutorials(t *testing.T, packages string) {
 // testJavaTutorial compiles the tutorial and runs its test. With -long it follows the whole page, which builds four times
 // and starts Spring five times.
 func testJavaTutorial(t *testing.T, packages, version string) {
-	rotation.OneOf(t, tutorials, 3)
 	p := newJavaProject(t)
 	defer p.sh("rm -rf ~/.m2/repository/io/github/pawl-go/*/" + version)
 	p.sh("mkdir bin && ln -s " + rig.Pawl(t) + " bin/pawl")

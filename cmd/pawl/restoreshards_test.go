@@ -3,10 +3,8 @@
 package main
 
 import (
-	"maps"
 	"os"
 	"path"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,7 +12,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 // The backup of each release goes into four shards, and from there into eight. Its voyages span groups, so they end on one log first.
@@ -26,7 +23,6 @@ func TestRestoreIntoShards(t *testing.T) {
 	defer db.Close(t.Context())
 	rig.EachGolden(t, "testdata/golden", "", nil, func(t *testing.T, dir string) {
 		commit := strings.TrimSuffix(path.Base(t.Name()), ".zip")
-		rotation.OneOf(t, len(releases), slices.Index(slices.Sorted(maps.Keys(releases)), commit))
 		release := "r" + commit
 		shards := func(n string) string {
 			return server + "?keys=876000h&offers=876000h&shards=" + n + "&schema=" + release + "_" + n

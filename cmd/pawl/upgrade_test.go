@@ -21,23 +21,17 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 // releases are the released commits with several hosts, and their formats.
 var releases = map[string]int{"7d67aab": 37, "624c154e": 40, "a6e1fcd9": 42, "ae02bb2f": 43, "e06e65ad": 44, "ab6a1a8b": 45}
 
-// eachRelease runs a test for the releases with at least this format. The newest release runs at every commit, and the others in turns.
+// eachRelease runs a test for the releases with at least this format.
 func eachRelease(t *testing.T, leastFormat int, test func(t *testing.T, commit string, format int)) {
 	commits := slices.SortedFunc(maps.Keys(releases), func(a, b string) int { return releases[a] - releases[b] })
 	commits = slices.DeleteFunc(commits, func(commit string) bool { return releases[commit] < leastFormat })
-	for i, commit := range commits {
-		t.Run(commit, func(t *testing.T) {
-			if older := len(commits) - 1; i < older {
-				rotation.OneOf(t, older, i)
-			}
-			test(t, commit, releases[commit])
-		})
+	for _, commit := range commits {
+		t.Run(commit, func(t *testing.T) { test(t, commit, releases[commit]) })
 	}
 }
 

@@ -17,7 +17,6 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/keeper/keepertest"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
@@ -83,7 +82,6 @@ func TestRealServers(t *testing.T) {
 		keepertest.Rejects(t, url, "set min.insync.replicas=2")
 	})
 	t.Run("Conformance", func(t *testing.T) {
-		rotation.OneOf(t, 2, 1) // in turns with PostgreSQL
 		keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, empty(t)) })
 	})
 	t.Run("BadDays", func(t *testing.T) { keepertest.BadDays(t, empty) })

@@ -5,7 +5,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/engine/local/localtest"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 // TestConformance holds the local engine to the suite that every engine must
@@ -18,7 +17,6 @@ func TestConformanceWithoutFlushes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further variant of the engine suite")
 	}
-	rotation.EngineSuite(t, rotation.LocalWithoutFlushes)
 	enginetest.Run(t, func(*testing.T) enginetest.Harness { return localtest.New("process") })
 }
 
@@ -27,7 +25,6 @@ func TestConformanceWithBacklog(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further variant of the engine suite")
 	}
-	rotation.EngineSuite(t, rotation.LocalWithBacklog)
 	enginetest.Run(t, func(*testing.T) enginetest.Harness { return localtest.New("process&in_memory=1") })
 }
 

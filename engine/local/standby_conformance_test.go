@@ -8,7 +8,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"
@@ -20,7 +19,6 @@ func TestReplicatedConformance(t *testing.T) {
 	if testing.Short() {
 		t.Skip("three hosts for each test of the suite")
 	}
-	rotation.EngineSuite(t, rotation.ThreeHosts)
 	enginetest.Run(t, func(t *testing.T) enginetest.Harness { return &copiesHarness{hosts: newThreeHosts(t, cutOffNever)} })
 }
 

@@ -23,7 +23,6 @@ import (
 	_ "github.com/pawl-go/pawl/engine/postgres"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
@@ -56,7 +55,6 @@ func psql(t *testing.T, p *servers.Postgres) func(statement string) string {
 }
 
 func TestConformance(t *testing.T) {
-	rotation.OneOf(t, 2, 0) // in turns with Kafka
 	p := rig.Postgres(t, "")
 	keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, emptyURL(p.Addr())) })
 }

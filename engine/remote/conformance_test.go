@@ -13,7 +13,6 @@ import (
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/sys/socket"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 // harness is a local engine behind a server: enginetest.Harness.
@@ -118,11 +117,8 @@ func TestConformanceOfOtherServers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further variant of the engine suite")
 	}
-	for variant, c := range map[int]struct{ network, durability string }{
-		rotation.SocketWithFlushes: {"unix", "disk"}, rotation.TCPWithoutFlushes: {"tcp", "process"}, rotation.TCPWithFlushes: {"tcp", "disk"},
-	} {
+	for _, c := range []struct{ network, durability string }{{"unix", "disk"}, {"tcp", "process"}, {"tcp", "disk"}} {
 		t.Run(c.network+" "+c.durability, func(t *testing.T) {
-			rotation.EngineSuite(t, variant)
 			enginetest.Run(t, func(*testing.T) enginetest.Harness { return newHarness(c.network, c.durability) })
 		})
 	}

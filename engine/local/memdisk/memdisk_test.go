@@ -9,7 +9,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/engine/local/memdisk"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -91,9 +90,8 @@ func TestConformanceInMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further variant of the engine suite")
 	}
-	for d, variant := range map[queue.Durability]int{queue.Process: rotation.MemoryWithoutFlushes, queue.Disk: rotation.MemoryWithFlushes} {
+	for _, d := range []queue.Durability{queue.Process, queue.Disk} {
 		t.Run(d.String(), func(t *testing.T) {
-			rotation.EngineSuite(t, variant)
 			enginetest.Run(t, func(*testing.T) enginetest.Harness { return &harness{durability: d} })
 		})
 	}

@@ -12,7 +12,6 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/testkit/browser"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 // Each screen opens by its address without an error or a violation of the content policy, fits the
@@ -33,15 +32,12 @@ func TestScreens(t *testing.T) {
 	accessible(t, p, "dialog")
 }
 
-// accessible checks a screen in a narrow and a wide window, which take turns by commit. The length of the name spreads the turns.
+// accessible checks a screen in a narrow and a wide window.
 func accessible(t *testing.T, p *browser.Page, name string) {
-	for i, look := range []struct {
+	for _, look := range []struct {
 		scheme string
 		width  int
 	}{{"dark", 500}, {"light", 1440}} {
-		if !rotation.IsDue(t, 2, i+len(name)) {
-			continue
-		}
 		p.Size(look.width, 900)
 		other := map[string]string{"dark": "light", "light": "dark"}[look.scheme]
 		for scheme, options := range map[string]string{look.scheme: "", other: `runOnly: ["color-contrast"]`} {

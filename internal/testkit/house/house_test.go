@@ -96,7 +96,7 @@ var arrows = map[string][]string{
 	"mesh/soak":                {"internal/testkit/spawn", "mesh"},
 	"test/crash/hosts":         {"test/crash", "internal/sys/ports", "internal/sys/system", "queue/replica", "queue/replica/config", "queue/replica/control"}, // it is the operator
 
-	"internal/testkit/rotation": {},
+	"internal/testkit/suites": {},
 
 	"internal/live":          {"engine", "internal/dispatch", "internal/overlay"},
 	"internal/cron":          {},

@@ -12,7 +12,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -63,9 +62,8 @@ func TestConformanceWhenWatched(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further variant of the engine suite")
 	}
-	for d, variant := range map[queue.Durability]int{queue.Process: rotation.WatchedWithoutFlushes, queue.Disk: rotation.WatchedWithFlushes} {
+	for _, d := range []queue.Durability{queue.Process, queue.Disk} {
 		t.Run(d.String(), func(t *testing.T) {
-			rotation.EngineSuite(t, variant)
 			enginetest.Run(t, func(*testing.T) enginetest.Harness {
 				return &harness{durability: d, at: func(sim.Point) error { return nil }}
 			})

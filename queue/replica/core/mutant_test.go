@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 )
 
 // mutants break a rule of the core each. The simulation must refute every one of
@@ -50,9 +48,8 @@ func TestMutants(t *testing.T) {
 	if testing.Short() || os.Getenv("PAWL_MUTANT") != "" {
 		t.Skip("builds the package once for each mutant")
 	}
-	for i, m := range mutants {
+	for _, m := range mutants {
 		t.Run(m.name, func(t *testing.T) {
-			rotation.OneOf(t, 3, i)
 			t.Parallel() // most of it is building
 			text, err := os.ReadFile(m.file)
 			if err != nil {

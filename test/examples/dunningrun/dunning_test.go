@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -63,12 +62,11 @@ func TestWorkflowIsShort(t *testing.T) {
 func TestBooksAreExact(t *testing.T) {
 	var all sync.WaitGroup
 	defer all.Wait()
-	for i, l := range languages {
+	for _, l := range languages {
 		env, command := l.server(t)
-		for j, engine := range []string{"embedded", "postgres"} {
+		for _, engine := range []string{"embedded", "postgres"} {
 			all.Go(func() {
 				t.Run(l.name+"/"+engine, func(t *testing.T) {
-					rotation.OneOf(t, 2, i+j) // each commit runs both languages and both engines
 					at := t.TempDir()
 					if engine == "postgres" {
 						at = rig.Postgres(t, "").URL()

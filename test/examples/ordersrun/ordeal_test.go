@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rotation"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -45,9 +44,8 @@ func TestOrdeal(t *testing.T) {
 
 // The shop moves from one log to four shards while orders are open. Then keepers and a server of the shards are killed.
 func TestOrdealOnShards(t *testing.T) {
-	for i, system := range []string{"postgres", "kafka"} {
+	for _, system := range []string{"postgres", "kafka"} {
 		t.Run(system, func(t *testing.T) {
-			rotation.OneOf(t, 2, i)
 			var logs bytes.Buffer
 			file, err := os.Create(filepath.Join(t.TempDir(), "log"))
 			if err != nil {
