@@ -20,8 +20,8 @@ const (
 	repay     pawl.UndoFunc[string, pawl.None] = "repay"
 )
 
-// passengers is the number of starts that wait for a component. With goldenFlags all but three are held on disk.
-const passengers = 8
+// passengers is the number of starts behind a worker that lags. With goldenFlags all but the first few are held on disk.
+const passengers = 40
 
 // ferries has the status in which each run is left, by the end of its id.
 var ferries = map[string]pawl.Status{
@@ -108,15 +108,19 @@ func (h *harbor) ferry(ctx context.Context, run string) (string, error) {
 	return "", err
 }
 
-// board is the code of passenger. The last passenger has got an event while its start was held.
-func board(ctx context.Context, seat int) (string, error) {
+// board is the code of passenger. It records nothing, except for the heir. The last passenger gets an event while its start is held.
+func (h *harbor) board(ctx context.Context, seat int) (string, error) {
+	if !h.heir {
+		<-ctx.Done()
+		return "", ctx.Err()
+	}
 	if seat == passengers-1 {
 		return pawl.Receive[string](ctx, "seat")
 	}
 	return fmt.Sprint("seat ", seat), nil
 }
 
-// hostFerries starts a component of edition 2. Only the heir has the workflow passenger.
+// hostFerries starts a component of edition 2.
 func hostFerries(t *testing.T, engineURL string, heir bool) *fleet {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "ferries", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
@@ -128,9 +132,7 @@ func hostFerries(t *testing.T, engineURL string, heir bool) *fleet {
 		h.noteKey(action+" repaid", key)
 		return nil
 	})
-	if heir {
-		pawl.RegisterWorkflow(app, passenger, board)
-	}
+	pawl.RegisterWorkflow(app, passenger, h.board, pawl.Keep(century))
 	succeeds(t, app.Start(t.Context()))
 	return &fleet{App: app, t: t, ctx: app.Context(t.Context()), harbor: h}
 }

@@ -71,6 +71,11 @@ func leave(name string, verb Verb, wait time.Duration, stops ...int) (u Unfinish
 			prolong(s, wait.Milliseconds())
 		}
 	}
+	for s := range Walk(u.After.Steps) { // the time of a child is a part of its input, which a replay compares
+		if slices.Contains(u.Held, s.Debt) && (verb == Delegate || verb == First) {
+			prolong(s, wait.Milliseconds())
+		}
+	}
 	return u
 }
 
