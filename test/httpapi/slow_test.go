@@ -1,4 +1,4 @@
-package v1_test
+package httpapi_test
 
 import (
 	"io"
