@@ -110,7 +110,7 @@ var arrows = map[string][]string{
 	"internal/outboxfeed":    {"engine", "internal/dispatch"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 
-	"internal/testkit/servers": {"engine", "internal/sys/ports", "internal/testkit/spawn", "internal/httpapi/v1/client"},
+	"internal/testkit/servers": {"engine", "internal/sys/ports", "internal/testkit/spawn"},
 	"test/failover":            {"", "engine/...", "examples/...", "test/...", "internal/testkit/spawn", "internal/dispatch", "internal/testkit/servers", "internal/probe", "spec/check"}, // it counts the runs of methods
 }
 

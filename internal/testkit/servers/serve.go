@@ -2,8 +2,10 @@ package servers
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,7 +13,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
@@ -117,21 +118,44 @@ func (s *Servers) Keeper(ctx context.Context) (int, error) {
 	}
 }
 
+// listedKeeper is a keeper or a candidate in the answer of /v1/components.
+type listedKeeper struct {
+	Role    engine.KeeperRole
+	Address string
+}
+
+// askForKeepers does without the client of /v1, which imports the dispatcher. The tests of the queue and the mesh import this
+// package, and would otherwise lose their cached results with each change of the dispatcher.
+func askForKeepers(ctx context.Context, addr string) ([]listedKeeper, error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/v1/components", nil)
+	if err != nil {
+		return nil, err
+	}
+	r.Close = true
+	answer, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+	if answer.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("get %s: %s", r.URL, answer.Status)
+	}
+	var components struct{ Keepers []listedKeeper }
+	err = json.NewDecoder(answer.Body).Decode(&components)
+	return components.Keepers, err
+}
+
 // look asks the server that was started last, so that it has joined when it returns nil.
 func (s *Servers) look(ctx context.Context) (keeper int, err error) {
 	addr := s.Addrs[s.newest]
-	cl, err := client.Open("http://" + addr)
+	keepers, err := askForKeepers(ctx, addr)
 	if err != nil {
-		return 0, err
-	}
-	all, err := cl.Components(ctx)
-	if cl.Close(); err != nil {
 		return 0, err
 	}
 	candidates := 0
 	keeper = -1
-	for _, k := range all.Keepers {
-		switch engine.KeeperRole(k.Role) {
+	for _, k := range keepers {
+		switch k.Role {
 		case engine.RoleKeeper:
 			keeper = slices.Index(s.doors, k.Address)
 		case engine.RoleCandidate:
@@ -139,7 +163,7 @@ func (s *Servers) look(ctx context.Context) (keeper int, err error) {
 		}
 	}
 	if keeper < 0 || candidates != count-1 {
-		return 0, fmt.Errorf("%s knows of %+v", addr, all.Keepers)
+		return 0, fmt.Errorf("%s knows of %+v", addr, keepers)
 	}
 	return keeper, nil
 }
