@@ -68,7 +68,7 @@ func TestTwoCharges(t *testing.T) {
 		if err != nil || len(seen) != 2 || got != strings.Join(seen, " ") || len(seen[1]) > 64 || notes(w) != "once" {
 			w.Errorf("result %q, %v; the bank has seen %q; notes %q", got, err, keys, notes(w))
 		}
-	}, pawltest.Failures(2), pawltest.Within(time.Hour))
+	}, pawltest.Failures(2))
 }
 
 func TestErrorsOfActions(t *testing.T) {

@@ -40,7 +40,7 @@ func TestRefusalAfterATimeOut(t *testing.T) {
 		if len(slices.Compact(keys)) != 1 || notes(w) != "undone" {
 			w.Errorf("the bank has seen %q; notes %q", keys, notes(w))
 		}
-	}, pawltest.Failures(1), pawltest.Within(time.Hour))
+	}, pawltest.Failures(1))
 }
 
 func TestOutcomeUnknownOfActions(t *testing.T) {

@@ -2,6 +2,9 @@ package pawltest
 
 import (
 	"fmt"
+	"math"
+	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -28,8 +31,17 @@ type config struct {
 	explores    bool // it is that of Explore
 }
 
+// defaultWithin returns the default of [Within]. In Pawl's own modules only the count bounds an exploration, so that a
+// busy machine runs the same schedules as an idle one.
+func defaultWithin() time.Duration {
+	if build, ok := debug.ReadBuildInfo(); ok && strings.HasPrefix(build.Main.Path+"/", "github.com/pawl-go/pawl/") {
+		return math.MaxInt64
+	}
+	return time.Minute
+}
+
 func newConfig(opts []Option, short bool) (config, error) {
-	c := config{seed: 1, failures: 2, schedules: 2000, within: time.Minute}
+	c := config{seed: 1, failures: 2, schedules: 2000, within: defaultWithin()}
 	if short {
 		c.failures = 1
 	}

@@ -56,7 +56,7 @@ func TestRefundedOnceWhateverDies(t *testing.T) {
 		if err == nil || len(a.booked) != 2 || !slices.Equal(booked, refunded) {
 			w.Errorf("%v: booked %v, refunded %v", err, a.booked, refunded)
 		}
-	}, pawltest.Failures(2), pawltest.Within(time.Hour))
+	}, pawltest.Failures(2))
 }
 
 func TestOnlyAPaidTripStays(t *testing.T) {

@@ -2,7 +2,6 @@ package walk
 
 import (
 	"testing"
-	"time"
 
 	"github.com/pawl-go/pawl/spec/journal"
 )
@@ -13,7 +12,7 @@ func TestJournal(t *testing.T) {
 	if testing.Short() {
 		t.Skip("an exhaustive search")
 	}
-	for _, c := range Journaled(Config{MaxStates: 300_000, Timeout: time.Minute}) {
+	for _, c := range Journaled(Config{MaxStates: 300_000}) {
 		if n := c.Program.Name; (n == "main-task" || n == "tells") && len(c.Journal.Outside) == 0 {
 			continue // takes a minute: "make spec" runs them
 		}

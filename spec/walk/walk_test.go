@@ -15,7 +15,7 @@ import (
 // bounded returns a walk with one failure less than the program survives, to keep the
 // test fast; "make spec" uses all.
 func bounded(p *program.Program) Config {
-	return Config{Program: p, Failures: min(p.Failures, max(1, p.Failures-1)), MaxStates: 100_000, Timeout: time.Minute}
+	return Config{Program: p, Failures: min(p.Failures, max(1, p.Failures-1)), MaxStates: 100_000}
 }
 
 func TestPrograms(t *testing.T) {
