@@ -4,16 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -178,11 +177,11 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 		all = append(all, contender{karClient, nil, append(sidecar, "node", file("with_kar.mjs"))})
 	}
 	if !o.Alone && durability == measure.Disk {
-		port, err := ports.Free(3)
-		if err != nil {
-			return nil, err
+		if command, err := withoutNetwork(ctx, "node", file("with_restate.mjs"), filepath.Join(dir, "restate")); err != nil {
+			slog.Warn("Restate is left out, since its server would look for updates on the internet", "error", err)
+		} else {
+			all = append(all, contender{"Restate", []string{"RESTATE_LOGGING=ERROR"}, command})
 		}
-		all = append(all, contender{"Restate", []string{"RESTATE_LOGGING=ERROR"}, []string{"node", file("with_restate.mjs"), filepath.Join(dir, "restate"), strconv.Itoa(port)}})
 	}
 	_, err := spawn.TypeScript(ctx, file(""))
 	return all, err
@@ -194,7 +193,11 @@ func (o *LanguagesOptions) round(ctx context.Context, p *spawn.Process, clients 
 	if err != nil {
 		return f, err
 	}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", fmt.Sprint("127.0.0.1:", app.Port))
+	network, address := "tcp", fmt.Sprint("127.0.0.1:", app.Port)
+	if app.Socket != "" {
+		network, address = "unix", app.Socket
+	}
+	conn, err := new(net.Dialer).DialContext(ctx, network, address)
 	if err == nil {
 		defer conn.Close()
 		defer context.AfterFunc(ctx, p.KillGroup)()

@@ -32,11 +32,12 @@ async function round(call, clients, seconds) {
   return { ops: took.length, ops_per_s, p50_us: took[took.length >> 1] * 1000, p99_us: took[Math.floor(took.length * 0.99)] * 1000 }
 }
 
-export function measure(add, place) {
+/** Serves the rounds on loopback, or on a Unix socket if its path is given. */
+export function measure(add, place, socket) {
   const server = createServer(c => c.once('data', async line => {
     const [clients, seconds, job] = String(line).trim().split(' ')
     const call = job === 'order' ? () => order(place) : client => count(add, client)
     c.end(JSON.stringify(await round(call, Number(clients), Number(seconds))))
   }))
-  server.listen(0, '127.0.0.1', () => console.log('ready', JSON.stringify({ pid: process.pid, app: server.address().port })))
+  server.listen(socket ?? { port: 0, host: '127.0.0.1' }, () => console.log('ready', JSON.stringify({ pid: process.pid, app: server.address().port, socket })))
 }

@@ -1,4 +1,5 @@
-// Restate's server with its default durability, on loopback. The arguments are its directory and the first of three ports.
+// Restate's server with its default durability. The argument is its directory. The server looks for updates on the internet
+// when it starts, so this program runs only in a network namespace with nothing but loopback, where all ports are free.
 // The calls use node:http with connections that stay open, which costs less than fetch.
 
 import { spawn } from 'node:child_process'
@@ -6,9 +7,12 @@ import { once } from 'node:events'
 import { Agent, request } from 'node:http'
 import { createServer } from 'node:http2'
 import { createRequire } from 'node:module'
+import { networkInterfaces } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import * as restate from '@restatedev/restate-sdk'
 import { measure, steps } from './load.mjs'
+
+if (Object.keys(networkInterfaces()).join() !== 'lo') throw new Error('this program needs a network namespace with only loopback: run pawl bench languages')
 
 // The SDK needs this function of Node 22.
 Promise.withResolvers ??= () => {
@@ -41,7 +45,7 @@ const order = restate.object({
 const endpoint = createServer(restate.createEndpointHandler({ services: [counter, order] })).listen(0, '127.0.0.1')
 await once(endpoint, 'listening')
 
-const [node, ingress, admin] = [0, 1, 2].map(i => Number(process.argv[3]) + i)
+const [node, ingress, admin] = [5122, 8080, 9070]
 const program = createRequire(import.meta.url).resolve(`@restatedev/restate-server-${process.platform}-${process.arch}/bin/restate-server`)
 spawn(program, ['--base-dir', process.argv[2], '--no-logo', '--log-filter', 'error'], {
   stdio: 'inherit',
@@ -72,4 +76,4 @@ for (let tries = 600; ; await setTimeout(100)) {
     if (--tries === 0) throw e
   }
 }
-measure(id => post(ingress, `/Counter/${id}/add`, 1), id => post(ingress, `/Order/${id}/place`, null))
+measure(id => post(ingress, `/Counter/${id}/add`, 1), id => post(ingress, `/Order/${id}/place`, null), `${process.argv[2]}.sock`)

@@ -128,6 +128,8 @@ type App struct {
 	PID     int `json:"pid"`     // of the application, not of its runtime
 	Port    int `json:"app"`     // where it listens for its runtime
 	Runtime int `json:"runtime"` // where its runtime listens for it
+
+	Socket string `json:"socket"` // a Unix socket in place of Port, for an application in another network namespace
 }
 
 // KAR is the address of the runtime's API for applications.
