@@ -6,17 +6,19 @@ KILLS  ?= 1000
 SEED   ?=
 ROUNDS ?= 20
 PROGRAMS ?= 10000
+FROM    = 1
+TESTS   = Programs|Books|Twins|Lives|Releases|Lapses|Requests|NextRuns
 FAILOVER = $(GO) run ./test/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
 
-# Tests, linters and releases compile with the same settings, and so share Go's build cache.
+# Tests, demos and linters compile with the same settings, and so share Go's build cache. They leave out DWARF, which only a debugger reads.
 # With GOGC=400 the compiler and the linker take about a quarter less time; their output is the same.
 export CGO_ENABLED ?= 0
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath '-toolexec=env GOGC=400'
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all test-race build demo demo20 test test-long test-systems test-packages test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
+.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-keepers release clean
 
-USUAL := build demo shop agent test test-long test-all lint fmt bench packages help-all
+USUAL := build demo shop agent test test-release lint fmt bench packages help-all
 LIST = awk -v usual=" $(USUAL) " 'BEGIN {FS = ":.*\#\# "} /^[a-z0-9-]+:.*\#\# / && (index(usual, " " $$1 " ") > 0) == $(1) {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 help:
@@ -26,7 +28,7 @@ help-all: ## the other targets: further tests, soaks, examples, measurements, an
 	@$(call LIST,0)
 
 build: ## the command line: bin/pawl
-	$(GO) build -o bin/pawl ./cmd/pawl
+	$(GO) build -gcflags=all= -o bin/pawl ./cmd/pawl
 
 demo: ## an airline with 20,000 flights is killed 20 times, and its books are checked; STAY=1 keeps it running; ENGINE=hosts, kafka or postgres
 ifdef ENGINE
@@ -48,26 +50,27 @@ demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
 		echo "$$d, seed $$s: $$(tail -n 1 bin/airline.out)"; \
 	done; done
 
-test: ## the quick tests that need only Go; installs nothing, and repeats no test whose inputs are unchanged
-	@tools/test go
+SUITES = $(GO) run ./internal/testkit/suites
 
-test-long: ## the other tests that need only Go: further variants of the engine suite, deep explorations, soaks, and programs that are built
-	@tools/test long
+test: ## the quick tests of the core, which need only Go; installs nothing, and repeats no test whose inputs are unchanged
+	@$(SUITES) gate core
 
-test-systems: ## the tests on PostgreSQL, Kafka and Redis, mutants and benchmarks; installs what they need, after a question
-	@tools/needs systems
-	@tools/test systems
-	@$(MAKE) --no-print-directory mutants plainfiles
+test-gate: ## the tests of .ci/run; PARTS='quick sdks' for some; installs what they need, after a question
+	@tools/needs gate
+	@$(SUITES) gate $(PARTS)
 
-test-packages: ## the tests of the SDKs, KAR's clients, the console, the release and the site; installs what they need, after a question
-	@tools/needs packages
-	@tools/test packages
+test-release: ## every test in every variant, without the parts that have passed at this commit; PARTS='engines kafka' for some; installs what they need, after a question
+	@tools/needs
+	@$(SUITES) release $(PARTS)
 
+test-release-status: ## the parts of test-release, each with its last result and the commit of that result
+	@$(SUITES) status
+
+RACED = ./engine/local/... ./test/dispatch ./internal/dispatch/... ./internal/replay/...
 test-race: ## the quick tests of the dispatcher, the replay and the local engine, with the race detector; needs a C compiler
-	CGO_ENABLED=1 GOGC=400 $(GO) test -race -vet=off -short -timeout 30m ./internal/dispatch/... ./internal/replay/... ./engine/local/...
+	CGO_ENABLED=1 GOGC=400 $(GO) test -race -vet=off -short -timeout 30m $(RACED)
 
-test-all: export PAWL_ROTATION = all
-test-all: test test-long test-systems test-packages cross ## every suite with every variant and release, and what takes hours: data races, every path of the semantics, fuzzing, and hundreds of processes killed
+test-all: test-release cross ## test-release, and what takes further hours: data races, every path of the semantics, fuzzing, and hundreds of processes killed
 	$(GO) test -tags systems -count=1 -timeout 20m ./engine/kafka -long -run 'TestLeaderKilled|TestRealServers/broker_killed'
 	$(GO) test -count=1 -timeout 20m ./engine/local -v -run TestQuestionsTakeDisk -questions 1000000
 	cd examples/uploads && $(GO) test . -mib 1024
@@ -76,7 +79,7 @@ test-all: test test-long test-systems test-packages cross ## every suite with ev
 	cd deploy/test && $(GO) test -tags packages -count=1 -timeout 25m -run TestPods . -long
 	$(MAKE) spec
 	$(MAKE) race
-	$(MAKE) sim sim-keepers PROGRAMS=2000
+	$(MAKE) sim-keepers
 	$(MAKE) fuzz FUZZTIME=1m
 	$(MAKE) soak histories soak-queue KILLS=300
 	$(MAKE) soak-mesh demo shop orders otel philosophers
@@ -94,14 +97,10 @@ plainfiles: ## the queue and the engine suite without mapped files, as on Window
 race: ## all tests with the race detector; needs a C compiler
 	CGO_ENABLED=1 $(GO) test -race -tags systems,packages -timeout 20m ./...
 
-# CI compiles ahead while it waits for installations and for other tests.
-.PHONY: compile compile-rest
-COMPILE = $(GO) list -export -test -deps >/dev/null
-compile:
-	$(COMPILE) ./...
-compile-rest:
-	for m in otelpawl examples/uploads $(dir $(wildcard bench/*/go.mod)) deploy/test tools/release tools/site; do \
-		(cd $$m && $(COMPILE) -tags systems,packages ./...) || exit 1; done
+# CI compiles ahead while it waits for other tests.
+.PHONY: compile-race
+compile-race:
+	CGO_ENABLED=1 $(GO) list -race -export -test -deps $(RACED) >/dev/null
 
 SYSTEMS := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 # Code for another system is not run, and compiles faster without optimization.
@@ -176,11 +175,11 @@ evaluation-all: ## all 2,520 failures of docs/reference/evaluation.md (an hour);
 	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e $(if $(SITTINGS),--sittings $(SITTINGS)) $(if $(PARALLEL),--parallel $(PARALLEL)) --commit "$$(git rev-parse --short=8 HEAD)" || exit 1; done
 	$(SHIPPING) publish --from chaos-results
 
-sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; SEED=42 tells of one program
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test(Programs|Books|Twins|Lives|Releases|Lapses|Requests|NextRuns)$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS))
+sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; TESTS=Books FROM=5001: a part; SEED=42 tells of one program
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test($(TESTS))$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS) -from $(FROM))
 
 .PHONY: ordinary
-ordinary: ## ROUNDS=20 times 225 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program
+ordinary: ## ROUNDS=20 times 765 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program
 	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestOrdinary/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
 
 .PHONY: lives
@@ -223,7 +222,7 @@ site: ## the guides and examples as HTML, with generated references, a search an
 	cd tools/site && $(GO) run . --out $(CURDIR)/dist/site
 
 golden: ## VERSION=v0.1.0: records the names, data, messages and routes of this release, which later builds must understand
-	$(GO) test -tags systems,packages -count=1 ./api ./cmd/pawl ./engine/remote/wire ./test/ordinary -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
+	$(GO) test -tags systems,packages -count=1 -timeout 30m ./api ./cmd/pawl ./engine/remote/wire ./test/ordinary -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
 
 .PHONY: packages npm wheel jars
 PACK = $(GO) run ./sdk/pack $(if $(VERSION),--version $(VERSION))

@@ -1,4 +1,4 @@
-//go:build systems
+//go:build peers
 
 package main
 

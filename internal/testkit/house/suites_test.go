@@ -22,16 +22,13 @@ var (
 	skipsIfShort = regexp.MustCompile(`\btesting\.Short\(|\brig\.(Pawl|Build|Released)\(`)
 )
 
-// shorteners are the files other than tests that look at the flag -short. tools/tests.awk knows their functions.
-var shorteners = []string{"pawltest/explore.go", "internal/testkit/rig/build.go"}
-
 // foreignTests are the folders with tests in other languages, which the tests of package sdk run.
 var foreignTests = []string{"sdk/python/tests", "sdk/typescript/test", "sdk/java/test", "sdk/java/spring/test", "sdk/java/spring/jpa", "examples/spring/src/test"}
 
 var foreignTest = regexp.MustCompile(`(^test_.*\.py|\.test\.[cm]?[jt]s|Tests?\.java)$`)
 
-// TestEveryTestHasASuite checks that make test, make test-systems or make test-packages runs each
-// test file of each module, and that make test needs nothing but Go.
+// TestEveryTestHasASuite checks that each test file of each module has build tags that a suite sets, and that
+// the quick tests need nothing but Go. Package suites checks that each test is in a part.
 func TestEveryTestHasASuite(t *testing.T) {
 	makefile, counts := read(t, "Makefile"), map[string]int{}
 	err := filepath.WalkDir("../../..", func(file string, d fs.DirEntry, err error) error {
@@ -53,6 +50,8 @@ func TestEveryTestHasASuite(t *testing.T) {
 			switch call := beyondGo.FindString(text); {
 			case suite == "":
 				t.Errorf("%s is in no suite: its build tags never hold", file)
+			case suite == "peers" && !below(file, "bench"):
+				t.Errorf("%s has the tag peers, which no suite sets, and is no benchmark", file)
 			case suite == "go" && call != "":
 				t.Errorf("%s calls %s), so it needs the build tag systems or packages", file, call)
 			case suite == "go" && hiddenInputs.MatchString(text) && !skipsIfShort.MatchString(text):
@@ -60,8 +59,6 @@ func TestEveryTestHasASuite(t *testing.T) {
 			case suite == "mutants" && !regexp.MustCompile(`-tags mutants .*\./`+path.Dir(file)+` `).MatchString(makefile):
 				t.Errorf("make mutants does not run %s", file)
 			}
-		case strings.HasSuffix(name, ".go") && !slices.Contains(shorteners, file) && skipsIfShort.MatchString(read(t, file)):
-			t.Errorf("%s depends on -short, and make test-long would miss the tests that use it: add its functions to tools/tests.awk", file)
 		}
 		return nil
 	})
@@ -69,14 +66,14 @@ func TestEveryTestHasASuite(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, suite := range []string{"go", "systems", "packages"} {
-		if counts[suite] == 0 || !strings.Contains(makefile, "tools/test "+suite+"\n") {
-			t.Errorf("the suite %s has %d files, or no target runs it", suite, counts[suite])
+		if counts[suite] == 0 {
+			t.Errorf("the suite %s has no files", suite)
 		}
 	}
 }
 
-// suiteOf returns the first suite that compiles a Go file on Linux, or "". The mutants belong to
-// make test-systems; a file for the race detector only sets the constants of other tests.
+// suiteOf returns the first suite that compiles a Go file on Linux, or "". The tag peers is for benchmarks that start the
+// server of another product; a file for the race detector only sets the constants of other tests.
 func suiteOf(t *testing.T, text string) string {
 	first, _, _ := strings.Cut(text, "\n")
 	if !constraint.IsGoBuild(first) {
@@ -86,7 +83,7 @@ func suiteOf(t *testing.T, text string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, suite := range []string{"go", "systems", "packages", "mutants", "race"} {
+	for _, suite := range []string{"go", "systems", "packages", "mutants", "peers", "race"} {
 		if holds.Eval(func(tag string) bool { return slices.Contains([]string{suite, "linux", "unix"}, tag) }) &&
 			(suite != "race" || !strings.Contains(text, "\nfunc Test")) {
 			return suite
@@ -103,12 +100,4 @@ func isRunByGo(t *testing.T, file string) bool {
 	}
 	runner := read(t, "sdk/sdk_test.go")
 	return !strings.Contains(file, ".test.") || strings.Contains(runner, path.Base(file)) || strings.Contains(runner, "*.test"+path.Ext(file))
-}
-
-func TestCIRunsEverySuite(t *testing.T) {
-	for _, target := range []string{"test", "test-long", "test-systems", "test-packages", "test-race"} {
-		if !strings.Contains(read(t, ".ci/run"), "\nstep make "+target+"\n") {
-			t.Errorf(".ci/run does not run make %s", target)
-		}
-	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
-// Pawl returns the path of the command pawl: the one that tools/test has built for all packages,
+// Pawl returns the path of the command pawl: the one that the command suites has built for all packages,
 // or else one that is built once for this test binary.
 func Pawl(t testing.TB) string {
 	t.Helper()

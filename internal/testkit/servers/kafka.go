@@ -153,7 +153,7 @@ func (k *Kafka) Brokers() string { return strings.Join(k.addrs, ",") }
 // Start starts a broker that does not run. It takes some seconds until it answers.
 func (k *Kafka) Start(i int) (err error) {
 	args := []string{"-Xms96m", "-Xmx320m", "-XX:+UseSerialGC", "-cp", k.jars, "kafka.Kafka", k.file(i)}
-	if os.Getenv("PAWL_TEST_BIN") != "" { // tools/test runs: a test needs a quick start, and a benchmark the best code
+	if os.Getenv("PAWL_TEST_BIN") != "" { // a suite runs: a test needs a quick start, and a benchmark the best code
 		args = slices.Concat(spawn.QuickJVM, args)
 	}
 	k.running[i], err = spawn.Start(fmt.Sprintf("broker %d", i+1), nil, "java", args...)

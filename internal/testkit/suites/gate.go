@@ -1,0 +1,27 @@
+package main
+
+// newestRelease is the last row of the table in docs/compatibility.md.
+const newestRelease = "ab6a1a8b"
+
+// gate has the tests that .ci/run runs for every commit. The part core is make test.
+var gate = []part{
+	{name: "core", tests: []selection{{quick: true, folders: `internal/testkit/sim test/gosdk engine/local engine/remote engine/keeper mesh queue
+		sidecar test/dispatch pawltest engine .`}}},
+	{name: "quick", tests: []selection{{quick: true, folders: `cmd bench test spec examples internal/testkit internal/httpapi internal/chaos
+		internal/backup internal/dev internal/webhook api sdk`}}},
+	{name: "seeds", tests: []selection{{folders: "internal/testkit/sim/program", names: "TestRareSeedsOfMakeSim"}}}, // the other rare seeds are in core
+	// The part quick has the names of the commands, and the golden data of the embedded engine and of three hosts.
+	{name: "released", tests: []selection{{
+		folders: "test/ordinary cmd/pawl api",
+		names: `TestNamesInGo TestNamesInTypeScript TestNamesInPython TestNamesInJava TestGoldenSystems TestGoldenShards TestGoldenRuns TestGoldenLives
+			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease,
+	}}},
+	{name: "servers", tests: []selection{{folders: "engine/postgres test/failover", names: "TestConformance TestFailOver TestKills/kafka"}}},
+	// The rollouts unversioned and together are those of edition 2, embedded and on PostgreSQL.
+	{name: "sdks", tests: []selection{{
+		folders: "sdk test/ordinary",
+		names: `TestTypeScript/default TestPython/default TestJava/default TestLives/go/together
+			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned`,
+	}}},
+	{name: "console", tests: []selection{{folders: "internal/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},
+}

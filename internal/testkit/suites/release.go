@@ -1,0 +1,55 @@
+package main
+
+// release has every Go test without -short, in every variant, and the full simulation. Split a part that takes more than
+// 20 minutes on two processors, and name each part in CONTRIBUTING.md.
+var release = []part{
+	{name: "core", tests: append(in("pawltest spec test/dispatch test/httpapi ."), modules("otelpawl")...)},
+	{name: "go-sdk", tests: in("test/gosdk")},
+	{name: "engines", tests: in("engine")},
+	{name: "postgres", tests: in("engine/postgres outbox")},
+	{name: "kafka", tests: in("engine/kafka")},
+	{name: "queue", tests: in("queue mesh service"), make: "plainfiles"},
+	{name: "mutants", make: "mutants"},
+	{name: "command", tests: in("cmd")},
+	{name: "upgrades", tests: named("cmd/pawl", "TestUpgradeOfHosts TestUpgradeOnPostgres TestEmptyDirectoryAmongOlderHosts TestRestoreIntoShards")},
+	{name: "kills", tests: in("test")},
+	{name: "examples", tests: append(in("examples"), modules("examples/uploads")...), make: "evaluation"},
+	{name: "console", tests: in("internal/httpapi/console internal/testkit/browser")},
+	{name: "sidecar", tests: in("conformance sidecar")},
+	{name: "database", tests: in("database")},
+
+	{name: "ordinary", tests: in("test/ordinary")},
+	{name: "lives", tests: named("test/ordinary", "TestLives")},
+	{name: "sdks", tests: in("sdk")},
+	{name: "python", tests: named("sdk", "TestPython")},
+	{name: "packages", tests: named("sdk", "TestPackages TestInstallFromGit")},
+	{name: "agents", tests: named("sdk", "TestAgentFrameworks")},
+	{name: "programs-early", tests: named("sdk", "TestReleases")},
+	{name: "programs-middle", tests: named("sdk", "TestReleases/ae02bb2f TestReleases/e06e65ad")},
+	{name: "programs-newest", tests: named("sdk", "TestReleases/"+newestRelease)},
+
+	{name: "sim", tests: in("internal/testkit/sim")},
+	{name: "sim-programs", make: "sim TESTS=Programs|Lapses|Requests|NextRuns"},
+	{name: "sim-books-1", make: "sim TESTS=Books PROGRAMS=5000"},
+	{name: "sim-books-2", make: "sim TESTS=Books PROGRAMS=5000 FROM=5001"},
+	{name: "sim-twins", make: "sim TESTS=Twins"},
+	{name: "sim-lives", make: "sim TESTS=Lives"},
+	{name: "sim-releases", make: "sim TESTS=Releases"},
+
+	{name: "bench", tests: append(in("bench"), modules("bench/dbos", "bench/protoactor", "bench/wals")...)},
+	{name: "deploy", tests: modules("deploy/test")},
+	{name: "tools", tests: modules("tools/release", "tools/site")},
+	{name: "macos", make: "cross/darwin/arm64"},
+	{name: "windows", make: "cross/windows/amd64"},
+}
+
+func in(folders string) []selection { return []selection{{folders: folders}} }
+
+func named(folder, names string) []selection { return []selection{{folders: folder, names: names}} }
+
+func modules(folders ...string) (all []selection) {
+	for _, folder := range folders {
+		all = append(all, selection{module: folder, folders: "."})
+	}
+	return all
+}
