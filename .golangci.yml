@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  timeout: 30m
+  timeout: 90m # .ci/run gives the linter only the processor time that the tests leave
   build-tags: [systems, packages]
 
 linters:
