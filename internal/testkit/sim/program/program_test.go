@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -286,12 +287,12 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 		t.Logf("seed %d is allowed: %d points in %d lives\n%v\n%s", *seed, r.Steps, r.Lives, p, strings.Join(r.Points, "\n"))
 		return c
 	}
-	workers := runtime.GOMAXPROCS(0)
+	var taken atomic.Int64 // the workers share one counter, since the programs of even seeds take much longer
 	t.Run("all", func(t *testing.T) {
-		for w := range workers {
+		for w := range runtime.GOMAXPROCS(0) {
 			t.Run(fmt.Sprint(w), func(t *testing.T) {
 				t.Parallel()
-				for i := w; i < n && (*survey || !c.stop()); i += workers {
+				for i := taken.Add(1) - 1; i < int64(n) && (*survey || !c.stop()); i = taken.Add(1) - 1 {
 					p := program.WithEdition(random(*from + uint64(i)))
 					r := run(t, p)
 					switch c.add(r); {
