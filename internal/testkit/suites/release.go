@@ -22,6 +22,7 @@ var release = []part{
 	{name: "lives", tests: named("test/ordinary", "TestLives")},
 	{name: "sdks", tests: in("sdk")},
 	{name: "python", tests: named("sdk", "TestPython")},
+	{name: "java", tests: named("sdk", "TestJava")},
 	{name: "packages", tests: named("sdk", "TestPackages TestInstallFromGit")},
 	{name: "agents", tests: named("sdk", "TestAgentFrameworks")},
 	{name: "programs-early", tests: named("sdk", "TestReleases")},
@@ -29,7 +30,8 @@ var release = []part{
 	{name: "programs-newest", tests: named("sdk", "TestReleases/"+newestRelease)},
 
 	{name: "sim", tests: in("internal/testkit/sim")},
-	{name: "sim-programs", make: "sim TESTS=Programs|Lapses|Requests|NextRuns"},
+	{name: "sim-programs", make: "sim TESTS=Programs|Requests|NextRuns"},
+	{name: "sim-lapses", make: "sim TESTS=Lapses"},
 	{name: "sim-books-1", make: "sim TESTS=Books PROGRAMS=5000"},
 	{name: "sim-books-2", make: "sim TESTS=Books PROGRAMS=5000 FROM=5001"},
 	{name: "sim-twins", make: "sim TESTS=Twins"},
