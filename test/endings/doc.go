@@ -1,0 +1,13 @@
+// Package endings leads one list of the ways in which a try can end through all four languages, through their transactions, and through
+// each adapter for agents. It judges by the requests that a bank receives.
+//
+// Each player hosts the workflow "order", which reserves and then charges, each with an undo. The charge posts its idempotency key to the
+// bank, whose answer names the ending that the player then produces, such as "declined" or "sql 23505". The input of an order has:
+//
+//	place     where the charge runs: "action", "transact", "locked out" (a transaction whose role cannot log in), or the name of a framework
+//	catches   the code catches each error of the charge, and returns "refused", "failed" or "in doubt"; an agent calls its tool again
+//	attempts  of the charge's policy; 0 for no bound
+//	no_undo   the charge has no undo
+//
+// Run it with go test -tags packages ./test/endings.
+package endings

@@ -1,0 +1,85 @@
+//go:build packages
+
+package endings
+
+// fate is what the world sees of an ending, with a policy of three attempts.
+type fate struct {
+	tries   int
+	escapes string // the story of an order whose code has no handler
+	caught  string // and of one whose code catches every error
+}
+
+// A parked order is resumed twice: while the bank still fails, and then when it pays. Its twin is skipped.
+const stops = "parked; resumed: parked; resumed: paid with 1 key; skipped: release, refund"
+
+var (
+	recorded       = fate{1, "paid with 1 key", "paid with 1 key"}
+	refused        = fate{1, "failed: release", "refused with 1 key"}
+	refusedInDoubt = fate{2, "failed: release, refund", "in doubt with 1 key, reported"}
+	rolledBack     = fate{1, "failed: release", "failed with 1 key"}
+	unanswered     = fate{3, "failed: release, refund", "in doubt with 1 key, reported"}
+	unexpected     = fate{3, stops, "parked"}
+	reachesTheCode = fate{1, stops, "in doubt with 1 key, reported"}
+)
+
+// A tool has no undo. If the agent catches the error, its model calls the tool once more, and then answers "failed".
+const toolStops = "parked; resumed: parked; resumed: paid with 1 key; skipped: release, reported"
+
+// ending is a row of the list.
+type ending struct {
+	place, script string
+	only          string // the players that have the row; all if empty
+	want          fate
+}
+
+var list = []ending{
+	{"action", "paid", "", recorded},
+	{"action", "declined", "", refused},
+	{"action", "network, declined", "", refusedInDoubt},
+	{"action", "network", "", unanswered},
+	{"action", "time-out", "", unanswered},
+	{"action", "wait", "", unanswered},
+	{"action", "selected", "", unanswered},
+	{"action", "unknown", "", unexpected},
+	{"action", "unknown, paid", "", fate{2, recorded.escapes, recorded.caught}},
+	{"action", "sql 40001", "", unanswered},
+	{"action", "sql 55P03", "", unexpected},
+	{"action", "sql 42P01", "go python", reachesTheCode},
+	{"action", "sql 23505", "go python", reachesTheCode},
+	{"action", "sql 42P01", "typescript java", unexpected},
+	{"action", "sql 23505", "typescript java", unexpected},
+	{"action", "misuse", "go typescript java", fate{1, stops, "parked"}},
+	{"action", "misuse", "python", reachesTheCode},
+
+	{"action", "axios 402", "typescript", refused},
+	{"action", "axios 503", "typescript", unexpected},
+	{"action", "axios hang", "typescript", unanswered},
+	{"action", "axios garble", "typescript", unanswered},
+
+	{"future", "paid", "java", recorded},
+	{"future", "declined", "java", refused},
+	{"future", "network", "java", unanswered},
+	{"future", "unknown", "java", unexpected},
+	{"future of a lambda", "declined", "java", refused},
+	{"future as an object", "declined", "java", refused},
+
+	{"transact", "paid", "", recorded},
+	{"transact", "declined", "", refused},
+	{"transact", "unknown", "", unexpected},
+	{"transact", "sql 55P03", "", unanswered},
+	{"transact", "sql 22003", "", rolledBack},
+	{"transact", "sql 23505", "", rolledBack},
+	{"transact", "sql P0001", "", rolledBack},
+	{"transact", "sql 42P01", "", fate{1, stops, "failed with 1 key"}},
+	{"transact", "network, sql 42P01", "", fate{2, stops, reachesTheCode.caught}},
+
+	{"tool", "paid", "", recorded},
+	{"tool", "declined", "", fate{1, "failed: release", "failed with 2 keys"}},
+	{"tool", "network", "", fate{3, "failed: release, reported", "failed with 1 key, reported"}},
+	{"tool", "unknown", "", fate{1, toolStops, "failed with 1 key, reported"}},
+	{"tool", "network, unknown", "", fate{2, toolStops, "failed with 1 key, reported"}},
+	{"pydantic_ai", "signal, paid", "python", fate{2, "paid with 2 keys", "paid with 2 keys"}},
+}
+
+// frameworks has the places for which "tool" stands.
+var frameworks = map[string][]string{"python": {"pydantic_ai", "openai_agents"}, "typescript": {"vercel_ai"}}

@@ -1,0 +1,91 @@
+"""The player in Python. See ../doc.go."""
+
+import os
+import urllib.request
+
+import frameworks
+import pawl
+import psycopg_pool
+import pydantic_ai
+from pawl.agents import tool_key
+
+pawl.edition(2)
+
+pool = psycopg_pool.ConnectionPool(os.environ["DATABASE"], open=True)
+locked_out = psycopg_pool.NullConnectionPool(os.environ["LOCKED_OUT"], open=True)
+databases = {"transact": pawl.Database(pool), "locked out": pawl.Database(locked_out)}
+
+
+class Declined(pawl.Failure): ...
+
+
+class Selected(Exception): ...
+
+
+def post(verb, order="", key="", timeout=None):
+    with urllib.request.urlopen(f"{os.environ['BANK']}/{verb}?order={order}&key={key}", b"", timeout) as response:
+        return response.read().decode()
+
+
+@pawl.undo_function
+def release(order, key):
+    post("release", order, key)
+
+
+@pawl.undo_function
+def refund(order, key):
+    post("refund", order, key)
+
+
+def charge(order, key, tx=None) -> str:
+    match post("charge", order, key).split():
+        case ["declined"]:
+            raise Declined("declined")
+        case ["network"]:
+            post("drop")
+        case ["time-out"]:
+            post("hang", timeout=0.01)
+        case ["wait"]:
+            raise pawl.Retry("busy", after="1ms")
+        case ["selected"]:
+            raise Selected("selected")
+        case ["unknown"]:
+            post("503")
+        case ["signal"]:
+            raise pydantic_ai.ModelRetry("ask again")
+        case ["misuse"]:
+            pawl.act("inner", lambda _: None)
+        case ["sql", state]:
+            with pool.connection() as connection:
+                (tx or connection).execute("SELECT fail(%s)", [state])
+    return "paid"
+
+
+def charge_in(tx, order) -> str:
+    return charge(order, tx.execute("SELECT key FROM pawl_transactions WHERE result = 'open'").fetchone()[0], tx)
+
+
+async def pay(place, catches, attempts, no_undo):
+    policy = pawl.backoff(attempts=attempts or None, first="1ms", on=Selected)
+    order, options = pawl.workflow_id(), [policy] if no_undo else [policy, pawl.undo(refund)]
+    if place == "action":
+        return await pawl.act_on("charge", charge, order, *options)
+    if place in databases:
+        return await databases[place].transact_on("charge", charge_in, order, *options)
+    return await getattr(frameworks, f"with_{place}")(lambda: charge(order, tool_key()), catches, policy)
+
+
+@pawl.workflow
+async def order(input: dict) -> str:
+    await pawl.act_on("reserve", lambda id, key: post("reserve", id, key), pawl.workflow_id(), pawl.undo(release))
+    try:
+        return await pay(**input)
+    except Exception as e:
+        if not input["catches"]:
+            raise
+        return "refused" if pawl.is_refusal(e) else "in doubt" if pawl.outcome_unknown(e) else "failed"
+
+
+pawl.serve(order, release, refund)
+print("the player is ready", flush=True)
+pawl.wait()
