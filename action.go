@@ -3,21 +3,15 @@ package pawl
 import (
 	"cmp"
 	"context"
-	"database/sql/driver"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"reflect"
-	"slices"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/errcodec"
-	"github.com/pawl-go/pawl/internal/sqlstate"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // Act runs f, an action on the outside world, and records its result under a name. If the method or workflow runs again, Act
@@ -43,12 +37,13 @@ import (
 // the action has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
 // unless a [Backoff] says otherwise. If Act gives up, the action is in doubt.
 //
-// An error that is marked [Final] or registered ([RegisterError]), and a final error of a database, is a refusal: it says that
+// An error that is marked [Final] or registered ([RegisterError]) is a refusal: it says that
 // nothing has happened. It is recorded like a result, and Act returns it as an [AppError]. If the method then returns [Retry], the
 // action runs again with a new key. No error is a refusal once ctx has ended, as it does in an errgroup: Act then gives up.
 //
 // After any other error, such as a plain 503, f runs again with the same key. After ten tries, or the Attempts of a [Backoff], the
-// invocation is parked with its undos, and its code never sees that error.
+// invocation is parked with its undos, and its code never sees that error. Only a final error of a database, such as a violated constraint,
+// is returned at once. The action is then in doubt, and an invocation that passes the error on is treated as after a panic.
 //
 // The action is in doubt once a try has ended without an answer, or an attempt that may have begun
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
@@ -149,7 +144,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	}
 	defer scope.Close()
 	if a.Action, err = a.try.NewAction(name, a.input, undo); err == nil {
-		a.Declared = a.declared
+		a.Declared, a.Backoff, a.Language = a.declared, a.backoff, fate.Go
 		err = a.Begin(ctx, a.limits...)
 	}
 	if err != nil {
@@ -173,7 +168,6 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		if err := a.try.Returned(); err != nil {
 			return nil, err
 		}
-		n := a.Try()
 		inCode = true
 		v, err := a.once(a.withTurn(inner), f)
 		if inCode = false; err != nil {
@@ -184,32 +178,38 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		if stop := a.try.Returned(); stop != nil {
 			return nil, stop
 		}
-		// Many clients report the end of their context with an error of their own, which looks like a refusal.
-		wait, open := undecidedBy(err, &a.backoff)
-		if a.MetParkedRun() && !open && passesOnParked(err) {
-			wait, open = -1, true
+		if err == nil {
+			return a.end(v)
 		}
-		if !open && err != nil && ctx.Err() == nil && a.isUnexpected(err) {
-			if stop := a.Unexpected(ctx, &a.backoff, failureOf(err)); stop != nil {
-				return a.giveUp(ctx, stop)
-			}
-			continue
+		if o, err := a.failed(ctx, name, err); o != nil || err != nil {
+			return o, err
 		}
-		if !open && (err == nil || ctx.Err() == nil) {
-			return a.end(v, err)
-		}
-		if ctx.Err() == nil {
-			switch last, stop := a.Failed(ctx, &a.backoff, failureOf(err), wait); {
-			case stop != nil:
-				return a.giveUp(ctx, stop)
-			case last == nil:
-				continue
-			case a.run() != nil:
-				return last, nil
-			}
-		}
-		return a.giveUp(ctx, Final(fmt.Errorf("give up the action %q after try %d: %w", name, n, unanswered{err})))
 	}
+}
+
+// failed takes the error of a try. It returns the end of the action, or nothing when the next try may run.
+func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
+	ending, err := a.describe(err)
+	givenUp := Final(fmt.Errorf("give up the action %q after try %d: %w", name, a.Try(), unanswered{err}))
+	if ctx.Err() != nil { // many clients report that with an error of their own, which looks like a refusal
+		return a.giveUp(ctx, givenUp)
+	}
+	if fault, ok := errors.AsType[*dispatch.ActionFault](err); ok && !Temporary(err) {
+		return nil, a.try.Fault(a.Name(), fault.Err)
+	}
+	cause := failureOf(err)
+	f := a.Decide(ending, cause)
+	if f.Next == fate.Give && f.Form != fate.GivenUp {
+		return a.Follow(ctx, f, a.failureOf(err))
+	}
+	last, stop := a.Follow(ctx, f, cause)
+	switch {
+	case stop != nil:
+		return a.giveUp(ctx, stop)
+	case last != nil && a.run() == nil:
+		return nil, givenUp
+	}
+	return last, nil
 }
 
 // giveUp ends an action without an answer. If the workflow has ended ctx itself, it may go on, and so records the error.
@@ -246,17 +246,13 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	return v, err
 }
 
-// end records the result of the action's code.
-func (a *action) end(v any, err error) (*engine.Outcome, error) {
-	if fault, ok := errors.AsType[*dispatch.ActionFault](err); ok {
-		return nil, a.try.Fault(a.Name(), fault.Err)
-	}
-	o := &engine.Outcome{}
+// end records the value of the action's code.
+func (a *action) end(v any) (*engine.Outcome, error) {
+	value, err := encode(a.app.cfg.Codec, v)
 	if err != nil {
-		o.Failure = a.failureOf(err)
-	} else if o.Value, err = encode(a.app.cfg.Codec, v); err != nil {
 		return nil, a.try.Fault(a.Name(), badPayload("encode", "result", v, err))
 	}
+	o := &engine.Outcome{Value: value}
 	return o, a.End(o)
 }
 
@@ -264,44 +260,6 @@ func (a *action) end(v any, err error) (*engine.Outcome, error) {
 type unanswered struct{ error }
 
 func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown} }
-
-// undecidedBy reports whether an error leaves it open if the action has happened. wait is the
-// time until the next try; negative for that of the backoff.
-func undecidedBy(err error, b *dispatch.Backoff) (wait time.Duration, open bool) {
-	if v, after := judge(err, errcodec.MaxCauses); v != undecided || err == nil {
-		return after, v == again || v == asked
-	}
-	if e, ok := errors.AsType[net.Error](err); ok {
-		if _, bare := e.(syscall.Errno); !bare { // the error of any file is a net.Error by this cause
-			return -1, true
-		}
-	}
-	if class := sqlstate.ClassOf(err); class == sqlstate.Conflict || class == sqlstate.Outage {
-		return -1, true
-	}
-	return -1, selects(b, err) || slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
-}
-
-// passesOnParked reports whether the code of an action has returned the error of a parked run without a decision of its own.
-func passesOnParked(err error) bool {
-	_, final := errors.AsType[*finalError](err)
-	return errors.Is(err, ErrParked) && !final
-}
-
-// isUnexpected reports whether edition 2 takes an error for no refusal, since nothing declares it as one.
-func (a *action) isUnexpected(err error) bool {
-	if a.try.Edition() < engine.Edition2 {
-		return false
-	}
-	_, final := errors.AsType[*finalError](err)
-	_, fault := errors.AsType[*dispatch.ActionFault](err)
-	f := failureOf(err)
-	registered := f.Kind == engine.FailureApp && f.Code != ""
-	return !final && !fault && !registered && (sqlstate.Of(err) == "" || sqlstate.ClassOf(err) != sqlstate.Final)
-}
-
-// interruptions are errors of a connection that has ended before the answer.
-var interruptions = []error{io.EOF, io.ErrUnexpectedEOF, context.Canceled, driver.ErrBadConn, syscall.ECONNRESET, syscall.ECONNREFUSED, syscall.EPIPE}
 
 type actionKey struct{}
 

@@ -69,6 +69,9 @@ func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
 			return dispatch.Result{Retry: r}
 		}
 	}
+	if isFinal(err) {
+		return dispatch.Result{Failure: dispatch.AsDeclared(failureOf(err))}
+	}
 	return dispatch.Result{Failure: failureOf(err)}
 }
 

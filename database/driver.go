@@ -3,6 +3,8 @@ package database
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
+	"errors"
 )
 
 // DB is a pool of connections whose transactions have the type Tx. It is safe for concurrent use.
@@ -25,7 +27,7 @@ type Row interface{ Scan(dest ...any) error }
 // those of pgx and lib/pq do.
 func New(pool *sql.DB) *DB[*sql.Tx] {
 	return &DB[*sql.Tx]{begin: func(ctx context.Context) (*sql.Tx, *control, error) {
-		tx, err := pool.BeginTx(ctx, nil)
+		conn, tx, err := beginOnConn(ctx, pool)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -34,10 +36,36 @@ func New(pool *sql.DB) *DB[*sql.Tx] {
 			queryRow: func(ctx context.Context, query string, args ...any) Row {
 				return tx.QueryRowContext(ctx, query, args...)
 			},
-			commit:   func(context.Context) error { return tx.Commit() },
-			rollback: func(context.Context) error { return tx.Rollback() },
+			commit:   func(ctx context.Context) error { return commitOnConn(ctx, conn, tx) },
+			rollback: func(context.Context) error { defer conn.Close(); return tx.Rollback() },
 		}, nil
 	}}
+}
+
+// beginOnConn is pool.BeginTx, and also returns the connection. Like that function it passes over idle connections that have died.
+func beginOnConn(ctx context.Context, pool *sql.DB) (*sql.Conn, *sql.Tx, error) {
+	for idle := pool.Stats().Idle; ; idle-- {
+		conn, err := pool.Conn(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		tx, err := conn.BeginTx(ctx, nil)
+		if err == nil {
+			return conn, tx, nil
+		}
+		if _ = conn.Close(); idle < 0 || !errors.Is(err, driver.ErrBadConn) {
+			return nil, nil, err
+		}
+	}
+}
+
+func commitOnConn(ctx context.Context, conn *sql.Conn, tx *sql.Tx) error {
+	var watch *noticeWatch
+	_ = conn.Raw(func(native any) error { watch = watchNotices(native); return nil }) // it fails if the connection is closed, and so does the commit
+	if err := tx.Commit(); err != nil || watch != nil {
+		return watch.verdict(err)
+	}
+	return awaitReplicas(ctx, conn)
 }
 
 // PgxPool is a pool of pgx: a *pgxpool.Pool.
@@ -63,7 +91,7 @@ func NewPgx[Tx PgxTx[Tag, R], Tag any, R Row](pool PgxPool[Tx]) *DB[Tx] {
 		return tx, &control{
 			exec:     func(ctx context.Context, query string) error { _, err := tx.Exec(ctx, query); return err },
 			queryRow: func(ctx context.Context, query string, args ...any) Row { return tx.QueryRow(ctx, query, args...) },
-			commit:   tx.Commit,
+			commit:   func(ctx context.Context) error { return watchNotices(tx).verdict(tx.Commit(ctx)) },
 			rollback: tx.Rollback,
 		}, nil
 	}}

@@ -3,23 +3,38 @@
 package database_test
 
 import (
+	"database/sql"
+	"database/sql/driver"
 	"fmt"
 	"testing"
 
+	"github.com/jackc/pgx/v5/stdlib"
+
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
+
+// wrapped hides pgx and its notices, as lib/pq and the wrappers for tracing do.
+type wrapped struct{}
+
+func (wrapped) Open(name string) (driver.Conn, error) {
+	conn, err := stdlib.GetDefaultDriver().Open(name)
+	return struct{ driver.Conn }{conn}, err
+}
+
+func init() { sql.Register("wrapped", wrapped{}) }
 
 // PostgreSQL answers a canceled wait for its synchronous replica with success, although a fail-over would lose the commit.
 func TestACanceledCommitIsUnanswered(t *testing.T) {
 	t.Parallel()
-	for _, driver := range drivers {
+	for _, driver := range append([]string{"go wrapped"}, drivers...) {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, startPostgres(t), driver)
+			s := newSite(t, rig.Postgres(t, "", "fsync=off", "client_min_messages=error"), driver)
 			s.serve()
 			s.host()
 			s.requireReplica("absent")
-			id := s.begin("a", "write", Job{SQL: insert("x", "set_config('client_min_messages', 'error', true) <> ''")})
+			id := s.begin("a", "write", Job{SQL: insert("x", "true")})
 			s.cancelCommits(id, 3)
 			s.requireReplica("")
 			_, err := s.outcome(id)

@@ -20,8 +20,9 @@ var errClosed = pawl.Final(errors.New("the key of the transaction is closed: its
 // If f commits, or rolls back and returns no error, the invocation is parked.
 // f may run several times, so it should have no effect outside of tx. It runs
 // again after a serialization failure, a deadlock, a time-out and a lost connection. Each error rolls the
-// transaction back. A final error of the database, such as a violated constraint, is the refusal of the action, and so is an
-// error that is registered or marked [pawl.Final]. Any other error is tried again as in Act. If an earlier try has had no answer,
+// transaction back. Bad data, a violated constraint and a trigger's exception are refusals, and so is an
+// error that is registered or marked [pawl.Final]. The error of a wrong statement, such as for a missing table, is returned too, but
+// passing it on counts as a panic. Any other error is tried again as in Act. If an earlier try has had no answer,
 // the caller gets an error in doubt ([pawl.OutcomeUnknown]) in place of the refusal, since the earlier try may still commit.
 //
 // The options are those of Act. The method that a [pawl.Undo] names should call [Revert].
@@ -49,7 +50,7 @@ func commitOnce[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(
 		}
 		result, err := exactjson.Marshal(out, exactjson.SameType)
 		if err != nil {
-			return pawl.Final(fmt.Errorf("encode the result %T of the transaction %q: %w", out, name, err))
+			return fmt.Errorf("encode the result %T of the transaction %q: %w", out, name, err)
 		}
 		return key.store(ctx, string(result))
 	})

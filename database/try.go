@@ -1,6 +1,7 @@
 package database
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -19,16 +20,29 @@ const conflictRuns = 10
 // try makes one try of an action: it runs work in a transaction that holds the row of a key. An error counts only when a
 // second transaction has found no row, since the code may have committed before it failed.
 func (db *DB[Tx]) try(ctx context.Context, key string, work func(Tx, *keyRow) error) error {
-	err := db.runPastConflicts(ctx, key, work)
-	if err == nil || isFault(err) || pawl.Temporary(err) || ctx.Err() != nil {
-		return err
-	}
-	return db.runPastConflicts(ctx, key, func(tx Tx, row *keyRow) error {
-		if row.state == stateNew {
-			return err
-		}
+	worked, rolledBack := false, false
+	err := db.runPastConflicts(ctx, key, func(tx Tx, row *keyRow) error {
+		worked = true
 		return work(tx, row)
 	})
+	switch first := err; {
+	case errors.Is(err, errUnconfirmed): // the notice may be that of a deferred trigger, which does not fire again
+		err = db.runPastConflicts(ctx, key, func(tx Tx, row *keyRow) error {
+			return cmp.Or(work(tx, row), ownError("silence notices", row.tx.exec(ctx, "SET LOCAL client_min_messages = warning")))
+		})
+	case err != nil && !isFault(err) && !pawl.Temporary(err) && sqlstate.ClassOf(err) == sqlstate.Final && ctx.Err() == nil:
+		err = db.runPastConflicts(ctx, key, func(tx Tx, row *keyRow) error {
+			if row.state != stateNew {
+				return work(tx, row)
+			}
+			rolledBack = worked && sqlstate.Of(first) != ""
+			return first
+		})
+	}
+	if err == nil {
+		return nil
+	}
+	return &dispatch.TransactionError{Err: err, RolledBack: rolledBack}
 }
 
 func (db *DB[Tx]) runPastConflicts(ctx context.Context, key string, work func(Tx, *keyRow) error) (err error) {
@@ -36,9 +50,6 @@ func (db *DB[Tx]) runPastConflicts(ctx context.Context, key string, work func(Tx
 		if err = db.run(ctx, key, work); sqlstate.ClassOf(err) != sqlstate.Conflict {
 			break
 		}
-	}
-	if sqlstate.ClassOf(err) != sqlstate.Final {
-		return pawl.Retry(err)
 	}
 	return err
 }
@@ -48,7 +59,7 @@ func (db *DB[Tx]) run(ctx context.Context, key string, work func(Tx, *keyRow) er
 	if err != nil {
 		return ownError("begin the transaction", err)
 	}
-	defer func() { _ = c.rollback(ctx) }() // for errors and panics; it does nothing after the end of the transaction
+	defer func() { _ = c.rollback(ctx) }() // for errors and panics; after a commit it only frees the connection
 	if db.isolation != sql.LevelDefault {
 		if err := c.exec(ctx, "SET TRANSACTION ISOLATION LEVEL "+strings.ToUpper(db.isolation.String())); err != nil {
 			return ownError("set the isolation level "+db.isolation.String(), err)

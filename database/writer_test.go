@@ -155,12 +155,12 @@ func (a *actor) Note(ctx context.Context, told string) (pawl.None, error) {
 	return pawl.None{}, a.driver.note(ctx)
 }
 
-// hostWriter is the program in Go. Its argument is sql or pgx.
+// hostWriter is the program in Go. Its argument is sql, wrapped or pgx.
 func hostWriter(args []string) error {
 	ctx, url := context.Background(), os.Getenv("DATABASE")
 	var template actor
-	if args[0] == "sql" {
-		pool, err := sql.Open("pgx", url)
+	if args[0] != "pgx" {
+		pool, err := sql.Open(strings.Replace(args[0], "sql", "pgx", 1), url)
 		if err != nil {
 			return err
 		}

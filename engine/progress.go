@@ -86,7 +86,7 @@ type Result struct {
 	Unexpected uint32 `cbor:",omitempty"`
 	// Doubt is true if a try without an answer may have happened, so that the action keeps its undo
 	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
-	// that do not know Doubt.
+	// that do not know Doubt. If that refusal is not Failure.InDoubt, no try has happened, and the action only keeps its undo and its key.
 	//
 	// An action is announced as a result in doubt without an outcome, which its answer replaces. An announcement with a
 	// value saves the progress of the action, which lasts as long as the action may run again under this key.

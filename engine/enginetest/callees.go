@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 var callees = []test{
@@ -32,7 +33,8 @@ var callees = []test{
 				if name == "refused" || s.arg != "1" {
 					decline(a)
 				} else {
-					_, _ = a.Failed(s.try, &dispatch.Backoff{Attempts: 1}, &engine.Failure{Message: "time-out"}, 0)
+					a.Backoff.Attempts = 1
+					_, _ = a.Failed(s.try, fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "time-out"})
 				}
 				a.Close()
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // hourly is a policy whose tries begin only when an operator says so.
@@ -21,7 +22,8 @@ func (s *Scene) failing(b *dispatch.Backoff) string {
 	o := a.Kept
 	for o == nil {
 		s.Say("try %d", a.Try())
-		if o, err = a.Failed(s.try, b, &engine.Failure{Message: "503"}, -1); err != nil {
+		a.Backoff = *b
+		if o, err = a.Failed(s.try, fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "503"}); err != nil {
 			return "?" + string(engine.CodeOf(err))
 		}
 	}

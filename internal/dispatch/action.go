@@ -3,10 +3,10 @@ package dispatch
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -19,29 +19,30 @@ type Action struct {
 	// Handover is the wait of a run's code for the action; nil in a method.
 	Handover *Handover
 
-	// Declared says what going back does with the action. The binding sets it before Begin.
-	Declared Declaration
+	// The binding sets these before Begin.
+	Declared Declaration // says what going back does with the action
+	Backoff  Backoff
+	Language fate.Language
 
 	showing showing
 	requesting
 
-	attempt    *Attempt
-	step       *replay.Step // nil in a method
-	id         engine.ID
-	name       string
-	undo       *Call
-	input      []byte
-	next       time.Time       // when its first try in this attempt is due
-	outcome    *engine.Outcome // once it is recorded
-	began      time.Time
-	tries      int            // that have ended without an answer
-	named      int            // those of them after which the provider has named the wait
-	unexpected int            // those of them that Unexpected has taken
-	doubt      bool           // an earlier try may have happened
-	shielded   bool           // see workflow_cleanup.go
-	acting     bool           // it counts in progress.acting
-	ended      bool           // it has a value or a refusal
-	permit     *engine.Permit // that each try needs; nil without a limit
+	attempt  *Attempt
+	step     *replay.Step // nil in a method
+	id       engine.ID
+	name     string
+	undo     *Call
+	input    []byte
+	next     time.Time       // when its first try in this attempt is due
+	outcome  *engine.Outcome // once it is recorded
+	began    time.Time
+	failed   fate.Counts
+	ofAgent  bool           // see fate.Agent
+	doubt    bool           // an earlier try may have happened
+	shielded bool           // see workflow_cleanup.go
+	acting   bool           // it counts in progress.acting
+	ended    bool           // it has a value or a refusal
+	permit   *engine.Permit // that each try needs; nil without a limit
 
 	// Guarded by Component.mu.
 	claim  *claim      // of the present try
@@ -88,7 +89,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	}
 	a := &Action{
 		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
-		doubt: m.Doubt, tries: int(m.Tries), named: int(m.NamedWaits), unexpected: int(m.Unexpected),
+		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected)},
 	}
 	if undo == nil && attempt.listsKeys() {
 		attempt.noteWithoutUndo(a)
@@ -181,7 +182,7 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if attempt.c.rehearsal != nil {
 		return a.neverBegin(ctx)
 	}
-	if a.unexpected == noTryLeft {
+	if a.failed.Unexpected == noTryLeft {
 		return a.park(errOfLastTry)
 	}
 	if time.Until(next) > 0 {
@@ -247,78 +248,9 @@ func (a *Action) release() bool {
 	return !again
 }
 
-// GiveUp records that an action of a run has ended without an answer, and returns its outcome. Otherwise the next
-// attempt would run the action again, and might take another way.
-func (a *Action) GiveUp(cause *engine.Failure) (*engine.Outcome, error) {
-	a.doubt = true
-	o := &engine.Outcome{Failure: cause}
-	return o, a.end(o, uint32(a.Try()))
-}
-
 // Key returns the action's idempotency key, of 26 characters. It changes only when the record shows that
 // the old key has no standing effect: the action was refused without doubt, or its undo was sent.
 func (a *Action) Key() string { return a.id.String() }
 
 // Name returns the action's name. In a run, that of a later use of the name has its number: "remind#2".
 func (a *Action) Name() string { return a.name }
-
-// End records the outcome of the action's code. A failure is a refusal, which drops the undo. If
-// an earlier try may have happened, the undo stays, and End adds the cause ErrOutcomeUnknown to o. In edition 2 it also
-// takes the type of the refusal from o.
-// A value is not waited for, so that it shares the commit of the attempt's next record.
-func (a *Action) End(o *engine.Outcome) error { return a.end(o, 0) }
-
-// end is End. If the action is given up, tries is their number.
-func (a *Action) end(o *engine.Outcome, tries uint32) error {
-	a.free()
-	defer a.leave()
-	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
-	a.doubt = a.doubt || a.hasOpenRequest()
-	c.mu.Lock()
-	g.size += len(o.Value)
-	size := g.size
-	a.doubt = a.doubt || a.saved
-	c.mu.Unlock()
-	if err := attempt.Check(); err != nil {
-		return err
-	}
-	err := cmp.Or(
-		engine.CheckSize("the result of the action "+a.name, len(o.Value), c.cfg.PayloadLimit),
-		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
-	if err != nil {
-		return attempt.Fault(a.name, err)
-	}
-	r, refused := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Tries: tries}, tries == 0
-	if o.Failure = c.shortened(o.Failure); o.Failure != nil && a.doubt {
-		if refused && attempt.Edition() >= engine.Edition2 {
-			o.Failure = a.noRefusal(o.Failure)
-		}
-		o.Failure, r.Doubt, r.Next = o.Failure.Doubted(), true, time.Now()
-	}
-	r.Outcome = *o
-	results := []engine.Result{r}
-	if o.Failure != nil {
-		results = append(a.repeatSaved(), r)
-	}
-	lazy := c.poster != nil && o.Failure == nil
-	if lazy {
-		attempt.sendLazily(results)
-	} else if err := attempt.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
-		return attempt.Fault(a.name, err)
-	} else if err != nil {
-		return err
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if lazy {
-		g.unsure = append(g.unsure, results...)
-	}
-	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: tries})
-	a.ended, a.outcome = tries == 0, o
-	return nil
-}
-
-func (attempt *Attempt) sendLazily(results []engine.Result) {
-	_, _ = attempt.Session().Send(attempt.ref(), effectsOf(engine.Progress{Results: results, Lazy: true})) // it may be lost
-}

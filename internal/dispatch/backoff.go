@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -40,12 +40,12 @@ var (
 // release has accepted it. A test world fails on such an entry.
 const LogMistake = "mistake"
 
-// backoffWait returns the wait of a policy after failure n. It warns once of a maximum below the first wait.
-func (c *Component) backoffWait(b *Backoff, n int) time.Duration {
+// spread shortens a wait of a policy at random. It warns once of a maximum below the first wait.
+func (c *Component) spread(b *Backoff, wait time.Duration) time.Duration {
 	if why := b.contradiction(); why != "" && !c.warnedOfMax.Swap(true) {
 		c.log.Warn("a retry policy contradicts itself", LogMistake, why)
 	}
-	return b.wait(n, c.cfg.Jitter)
+	return b.shortened(wait, c.cfg.Jitter)
 }
 
 // contradiction returns "" unless the maximum of a policy, which may be nil, is below its first wait. Edition 2 refuses such a policy.
@@ -86,23 +86,21 @@ func (b *Backoff) Check() error {
 	return nil
 }
 
-func (b *Backoff) spent(n int) bool { return b.Attempts > 0 && n >= b.Attempts }
+func (b *Backoff) policy() fate.Policy {
+	return fate.Policy{First: b.First, Max: b.Max, Attempts: b.Attempts}
+}
 
-// wait returns the time between failure n, counted from 1, and the next attempt. It is shortened by
-// a random part of up to a tenth, so that requests which failed together do not return together.
+// wait returns the time between failure n, counted from 1, and the next attempt.
 func (b *Backoff) wait(n int, jitter func(time.Duration) time.Duration) time.Duration {
-	d, part := cmp.Or(max(b.First, 0), 100*time.Millisecond), time.Duration(10)
-	most := cmp.Or(max(b.Max, 0), max(replay.LongestOwnWait, d))
-	if mutant.Is(mutant.FirstBelowMax) {
-		most = cmp.Or(b.Max, time.Minute)
-	}
+	return b.shortened(b.policy().Wait(n), jitter)
+}
+
+// shortened takes a random part of up to a tenth from a wait, so that requests which failed together do not return together.
+func (b *Backoff) shortened(d time.Duration, jitter func(time.Duration) time.Duration) time.Duration {
+	part := time.Duration(10)
 	if b.halved {
 		part = 2
 	}
-	for i := 1; i < n && d < most; i++ {
-		d += min(d, most-d)
-	}
-	d = min(d, most)
 	if d >= part {
 		d -= jitter(d / part)
 	}
@@ -134,7 +132,7 @@ func (attempt *Attempt) Retry(cause error, after time.Duration, asked bool) *Ret
 	if mutant.Is(mutant.RestartsAreFailures) {
 		failures = int(attempt.n - attempt.e.d.Rests)
 	}
-	if b := attempt.Backoff(); b != nil && asked && b.spent(failures) {
+	if b := attempt.Backoff(); b != nil && asked && b.policy().Spent(failures) {
 		return nil
 	}
 	return &Retry{Cause: cause, After: after, NamedWait: after >= 0, Unasked: !asked}
@@ -145,8 +143,8 @@ func (attempt *Attempt) wait(r *Retry) time.Duration {
 	if r.After >= 0 {
 		return r.After
 	}
-	d := &attempt.e.d
-	return attempt.c.backoffWait(cmp.Or(attempt.Backoff(), &withoutPolicy), int(d.Failures-min(d.NamedWaits, d.Failures))+1)
+	d, b := &attempt.e.d, cmp.Or(attempt.Backoff(), &withoutPolicy)
+	return attempt.c.spread(b, b.policy().Wait(int(d.Failures-min(d.NamedWaits, d.Failures))+1))
 }
 
 // timeout ends an attempt as a context.

@@ -59,13 +59,14 @@ var mistakes = []engine.Code{
 	engine.ErrTailMisuse, engine.ErrNotInMethod, engine.ErrKeyReused, engine.ErrOtherGroup,
 }
 
-// isBug reports whether f is a panic or a mistake, or passes on that of a callee. A callee that is
+// isBug reports whether f is a panic, a mistake or the undeclared error of an action, or passes on that of a callee. A callee that is
 // parked does not count: a caller that is resumed would make the call a second time.
-func isBug(f *engine.Failure) bool {
-	return f.Kind == engine.FailurePanic || slices.ContainsFunc(mistakes, f.Is) || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isBug)
+func isBug(f *engine.Failure) bool { return isPanic(f) || isMistake(f) || IsUndeclared(f) }
+
+func isPanic(f *engine.Failure) bool {
+	return f.Kind == engine.FailurePanic || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isPanic)
 }
 
-// isMistake is isBug without the panics.
 func isMistake(f *engine.Failure) bool {
 	return slices.ContainsFunc(mistakes, f.Is) || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isMistake)
 }

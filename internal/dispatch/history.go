@@ -19,6 +19,11 @@ type made struct {
 	order     int  // counts the entries that were made before it
 }
 
+// mayHaveHappened reports whether an action is in doubt, and does not only keep its key (fate.Fate.KeepsKey).
+func (m *made) mayHaveHappened() bool {
+	return m.Doubt && (m.Result == nil || m.Result.Failure == nil || m.Result.Failure.InDoubt())
+}
+
 func historyOf(list []engine.Made) (h history) {
 	for _, m := range list {
 		h.note(m)

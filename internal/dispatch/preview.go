@@ -126,7 +126,7 @@ func (ps *previews) of(id engine.Actor, log string) *preview {
 // tryChanged notes that a try begins or ends. Only the text of one with a value stays. Component.mu is held.
 func (a *Action) tryChanged(begins bool) {
 	if begins {
-		a.showing.attempt.Store(int64(a.tries) + 1)
+		a.showing.attempt.Store(int64(a.failed.Tries) + 1)
 		return
 	}
 	if a.showing.turn.Add(1); !a.showing.shown.Load() {

@@ -40,7 +40,7 @@ type progress struct {
 
 	stay      *engine.Stay // the newest word to the engine (workflow_stay.go); nil while the attempt goes on
 	telling   bool         // a goroutine sends stay
-	slowTries []*Action    // see tries.go
+	slowTries []*Action    // see slowtries.go
 
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
 	stays      bool                    // see Stay

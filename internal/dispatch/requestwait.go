@@ -138,7 +138,7 @@ func (x *exchange) end(stop <-chan struct{}) (*engine.Outcome, error) {
 		case x.isParked:
 		case engine.CodeOf(err).Retryable():
 			failures++
-			wait = x.attempt.c.backoffWait(&Backoff{First: 100 * time.Millisecond, Max: time.Minute}, failures)
+			wait = new(Backoff).wait(failures, x.attempt.c.cfg.Jitter)
 		default:
 			return o, err
 		}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // Each failed try of an action is recorded with its number and the time of the next one, and is
@@ -15,7 +15,7 @@ import (
 // or a resume drops these records, so that the count begins again.
 
 // Try returns the number of the present try, from 1. It counts over restarts.
-func (a *Action) Try() int { return a.tries + 1 }
+func (a *Action) Try() int { return a.failed.Tries + 1 }
 
 // Retrying reports whether an action of the step has failed tries, and no outcome yet.
 func (attempt *Attempt) Retrying() bool {
@@ -33,41 +33,15 @@ func (attempt *Attempt) Retrying() bool {
 }
 
 // GivenUp reports whether Kept is the failure of an action whose tries were spent.
-func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil && a.tries > 0 }
-
-// Failed takes a try that has ended without an answer, and returns when the next one may run. A
-// negative wait is that of b. If the tries of b are spent, Failed records and returns the outcome
-// of the action instead.
-func (a *Action) Failed(ctx context.Context, b *Backoff, cause *engine.Failure, wait time.Duration) (*engine.Outcome, error) {
-	if !b.spent(a.Try()) {
-		if wait < 0 {
-			wait = a.attempt.c.backoffWait(b, a.Try()-a.named)
-		} else {
-			a.named++
-		}
-		return nil, a.Again(ctx, cause, wait)
-	}
-	a.tries, a.doubt, cause = a.Try(), true, cause.Shortened(briefFailure)
-	f := &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, a.tries, cause.Text()), Causes: []*engine.Failure{cause}}
-	o := &engine.Outcome{Failure: f}
-	return o, a.end(o, uint32(a.tries))
-}
-
-// unexpectedTries is the number of unexpected errors that park the invocation, unless the policy bounds all tries. With
-// the default waits they take about 50 seconds.
-const unexpectedTries = 10
+func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil && a.failed.Tries > 0 }
 
 // LogParkingError is the key of a log attribute with the error of an action that parks its invocation. An exploration fails on such an entry.
 const LogParkingError = "parks"
 
-// Unexpected is Failed for an error that edition 2 does not take for a refusal, and that no rule has tried again. It returns nil when the
-// next try may run. After the last try, and after a misuse of Pawl, it ends the attempt and parks the invocation. The action stays in doubt.
-func (a *Action) Unexpected(ctx context.Context, b *Backoff, cause *engine.Failure) error {
-	a.unexpected++
-	if isLast := b.spent(a.Try()) || b.Attempts == 0 && a.unexpected >= unexpectedTries; !isLast && !isMistake(cause) {
-		return a.Again(ctx, cause, a.attempt.c.backoffWait(b, a.Try()-a.named))
-	}
-	cause, a.unexpected = cause.Shortened(briefFailure/4), noTryLeft
+// parkAfter records the last try of an action, which stays in doubt, and parks the invocation.
+func (a *Action) parkAfter(f fate.Fate, cause *engine.Failure) error {
+	a.failed = f.Counts
+	cause, a.failed.Unexpected = cause.Shortened(briefFailure/4), noTryLeft
 	if err := a.recordTry(cause, 0, false); err != nil {
 		return err
 	}
@@ -87,7 +61,7 @@ func (a *Action) park(cause *engine.Failure) error {
 	f := &engine.Failure{Causes: []*engine.Failure{cause}, Message: fmt.Sprintf("the action %q has failed in try %d, and may have happened: %s. "+
 		"Remove the cause and resume, which tries again with the same key. "+
 		"If this error proves that the action had no effect, make it a refusal: a Failure, or in Go a registered error",
-		a.name, a.tries, cause.Text())}
+		a.name, a.failed.Tries, cause.Text())}
 	c.log.Warn("an action has had its last try", "actor", attempt.req.Actor, "invocation", attempt.req.ID, LogParkingError, f.Message)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -103,13 +77,13 @@ func (a *Action) recordTry(cause *engine.Failure, wait time.Duration, sleeps boo
 	if err := attempt.Check(); err != nil {
 		return err
 	}
-	if a.tries++; sleeps && a.tries&(a.tries-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
+	if n := a.failed.Tries; sleeps && n&(n-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
 		c.log.Warn("an action has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name,
-			"invocation", attempt.req.ID, "tries", a.tries, "last_error", cause.Text())
+			"invocation", attempt.req.ID, "tries", n, "last_error", cause.Text())
 	}
 	r := engine.Result{
 		ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait),
-		Tries: uint32(a.tries), NamedWaits: uint32(a.named), Unexpected: uint32(a.unexpected),
+		Tries: uint32(a.failed.Tries), NamedWaits: uint32(a.failed.Named), Unexpected: uint32(a.failed.Unexpected),
 	}
 	progress := engine.Progress{Results: append(a.repeatSaved(), r)}
 	c.mu.Lock()
@@ -123,13 +97,22 @@ func (a *Action) recordTry(cause *engine.Failure, wait time.Duration, sleeps boo
 	return attempt.note(progress)
 }
 
-// Again records why a try of the action has failed, and waits until the next one is due. It returns
-// an error if there must be none.
+// Again is Failed for an action without a limit of attempts, whose code has named the wait.
 func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Duration) error {
-	if err := a.recordTry(cause.Shortened(briefFailure), wait, true); err != nil {
+	_, err := a.Failed(ctx, fate.Ending{Kind: fate.Retry, Wait: &wait}, cause)
+	return err
+}
+
+// tryAgain records why a try of the action has failed, and waits until the next one is due. It returns
+// an error if there must be none.
+func (a *Action) tryAgain(ctx context.Context, f fate.Fate, cause *engine.Failure) error {
+	c := a.attempt.c
+	if a.failed = f.Counts; f.Spread {
+		f.Wait = c.spread(&a.Backoff, f.Wait)
+	}
+	if err := a.recordTry(cause.Shortened(briefFailure), f.Wait, true); err != nil {
 		return err
 	}
-	c := a.attempt.c
 	recorded := c.session.Last()
 	if err := a.sleep(ctx, false); err != nil {
 		return err
@@ -195,44 +178,5 @@ func (c *Component) TryNow(r *engine.Request, waits []engine.ID) {
 	if e.delay != nil && e.delay.timer != nil && e.delay.claim == nil {
 		c.undelay(e)
 		c.schedule(e.actor)
-	}
-}
-
-// A try of an action that has run for 60 to 90 s without saving progress is slow. The engine then lists its invocation among the problems.
-// Component.mu is held for the functions that follow.
-
-// watchTry is called when a try begins, saves progress or ends.
-func (a *Action) watchTry(runs bool) {
-	c, g := a.attempt.c, a.attempt.progress.Load()
-	if runs {
-		c.watchStalls().tries[a] = stallLooks
-	} else {
-		delete(c.mu.stalls.tries, a)
-	}
-	if i := slices.Index(g.slowTries, a); i >= 0 {
-		if g.slowTries = slices.Delete(g.slowTries, i, i+1); len(g.slowTries) == 0 {
-			a.attempt.setStay(nil)
-		}
-		a.attempt.showSlowTry()
-	}
-}
-
-func (w *stallWatch) findSlowTries() {
-	for a := range w.tries {
-		if w.tries[a]--; w.tries[a] == 0 {
-			delete(w.tries, a)
-			g := a.attempt.progress.Load()
-			if g.slowTries = append(g.slowTries, a); len(g.slowTries) == 1 {
-				a.attempt.showSlowTry()
-			}
-		}
-	}
-}
-
-// showSlowTry tells the engine of the attempt's first slow try, if it has one.
-func (attempt *Attempt) showSlowTry() {
-	if slow := attempt.progress.Load().slowTries; len(slow) > 0 && !attempt.over.Load() {
-		attempt.setStay(&engine.Stay{Stalled: fmt.Sprintf("a try of the action %q has run for a minute without progress. "+
-			"If its call hangs, give the action a time-out. If it is long work, let it save its progress", slow[0].name)})
 	}
 }

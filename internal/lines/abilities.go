@@ -40,6 +40,7 @@ var Abilities = []string{
 	abilityReplies,
 	abilityRequests,
 	abilityEdition,
+	abilityEndings,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -20,8 +20,7 @@ type flow struct {
 
 type action struct {
 	*dispatch.Action
-	backoff dispatch.Backoff
-	ctx     context.Context // of its waits, in a workflow
+	ctx context.Context // of its waits, in a workflow
 }
 
 // describeFlow adds the labels and the due time of a request to its run, and whether it is an undo or an answer.
@@ -115,9 +114,9 @@ func (r *run) newAction(m *Message) (*action, error) {
 	}
 	a, err := r.try.NewAction(m.Name, m.Input, undo)
 	if err == nil {
-		a.Declared = dispatch.Declaration(m.Declared)
+		a.Declared, a.Backoff, a.Language = dispatch.Declaration(m.Declared), m.Backoff.policy(), r.l.language
 	}
-	return &action{Action: a, backoff: m.Backoff.policy()}, err
+	return &action{Action: a}, err
 }
 
 func (r *run) act(ctx context.Context, m *Message, a *action) *Message {
@@ -180,8 +179,7 @@ func (r *run) keepValue(m *Message) error {
 	return err
 }
 
-// acted takes the end of an action's code. An error without a code of the application leaves
-// it open whether the action has happened: it is not recorded, so the undo and the key stay.
+// acted takes the end of an action's code.
 func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message) {
 	if m.Happened && m.Error != nil { // also for a recorded result, whose action does not run
 		_ = r.try.Fault(m.Name, &dispatch.FailureError{Failure: m.Error.failure()})
@@ -198,36 +196,16 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 			a.Close()
 		}
 	}()
-	if m.Error != nil {
-		if err := a.Interrupted(); err != nil {
-			reply = done(m.N, nil, err)
-			reply.Unknown = true
-			return reply
-		}
-	}
-	switch {
-	case m.Error == nil:
+	if m.Error == nil {
 		o := &engine.Outcome{Value: m.Value}
 		return done(m.N, o, a.End(o))
-	case m.Retry:
-		return r.tryAgain(ctx, m, a)
-	case m.RolledBack && r.workflow != nil:
-		m.Error.Stack = "" // with a stack it would be a panic
-	case m.RolledBack: // a later attempt could not rebuild the exception from a record, so it runs the action again
-		a.RolledBack()
-		return &Message{Op: "done", N: m.N, Body: Body{DoneOp: DoneOp{Unknown: a.InDoubt()}}}
-	case r.workflow != nil && (m.Error.Code == "" || m.Error.Pawl && m.Error.Code != string(engine.ErrEnded) && !engine.Code(m.Error.Code).Retryable()):
-		return endInDoubt(m, a.Action)
-	case m.Error.Code == "" || m.Error.Pawl:
-		return &Message{Op: "done", N: m.N, Body: Body{DoneOp: DoneOp{Unknown: true}}}
 	}
-	refusal := &engine.Outcome{Failure: m.Error.failure()}
-	err := a.End(refusal)
-	if reply = done(m.N, nil, err); r.workflow != nil || refusal.Failure.InDoubt() && r.try.Edition() >= engine.Edition2 { // the code gets the recorded error
-		reply = done(m.N, refusal, err)
+	if err := a.Interrupted(); err != nil {
+		reply = done(m.N, nil, err)
+		reply.Unknown = true
+		return reply
 	}
-	reply.Unknown = refusal.Failure.InDoubt()
-	return reply
+	return r.failedTry(ctx, m, a)
 }
 
 func (r *run) ask(ctx context.Context, m *Message) *Message {

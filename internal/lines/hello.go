@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
@@ -71,7 +72,7 @@ func (l *link) hello(m *Message) error {
 		return errorf(engine.ErrBadPayload, "the SDK speaks version %d of the protocol, and this engine version %d: install the same release of both", m.V, Version)
 	}
 	if l.client == nil {
-		l.abilities = m.Can
+		l.abilities, l.language = m.Can, fate.Language(m.SDK)
 		l.log = l.relayLog()
 	}
 	h := Hosting{SDK: m.SDK, Version: m.Build, Logger: l.log, Schema: inputSchemas(m.Types), Drain: func(grace time.Duration) {

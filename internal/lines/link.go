@@ -12,6 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // Config says how the application of a connection becomes a component.
@@ -58,7 +59,8 @@ type link struct {
 	// The first hello sets these.
 	client    *dispatch.Component // makes the requests from outside of methods
 	slots     *slots
-	abilities []string      // of the application
+	abilities []string // of the application
+	language  fate.Language
 	log       *slog.Logger  // see relayLog
 	owner     func() string // see dispatch.KeyOwner
 

@@ -133,7 +133,10 @@ type ActOp struct {
 
 // ActedOp has the members of acted, which ends a try of an action.
 type ActedOp struct {
-	Happened   bool `json:"happened,omitempty"`    // the error is about the result of the action
+	Happened bool    `json:"happened,omitempty"` // the error is about the result of the action
+	Ending   *Ending `json:"ending,omitempty"`
+
+	// The packages up to 0.7 send these, and Retry, in place of Ending.
 	RolledBack bool `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
 	Unexpected bool `json:"unexpected,omitempty"`  // with Retry: the program has not declared the error
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/wording"
 )
@@ -21,6 +22,9 @@ type Problem struct {
 	Stack   string          `json:"stack,omitempty"`
 	Unknown bool            `json:"unknown,omitempty"` // an action may have happened
 	Thrown  json.RawMessage `json:"thrown,omitempty"`  // from which the SDK makes the same exception again
+
+	Undeclared bool   `json:"undeclared,omitempty"` // see dispatch.IsUndeclared
+	Key        string `json:"key,omitempty"`        // see dispatch.KeyInDoubt
 
 	verbatim string // of a refusal: Message with the reserved method of a workflow
 }
@@ -44,6 +48,9 @@ func (p *Problem) failure() *engine.Failure {
 	if p.Thrown != nil {
 		f.Causes = []*engine.Failure{{Message: asThrown, Detail: p.Thrown}}
 	}
+	if p.Undeclared {
+		f = dispatch.AsUndeclared(f)
+	}
 	if p.Unknown {
 		return f.Doubted()
 	}
@@ -53,7 +60,7 @@ func (p *Problem) failure() *engine.Failure {
 // setback returns p as the cause of a retry, which is no panic.
 func (p *Problem) setback() *engine.Failure {
 	cause := *p
-	cause.Stack, cause.Thrown = "", nil
+	cause.Stack, cause.Thrown, cause.Undeclared = "", nil, false
 	return cause.failure()
 }
 
@@ -61,6 +68,7 @@ func (p *Problem) setback() *engine.Failure {
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {
 	p := &Problem{Code: f.Code, Message: cmp.Or(f.Message, f.Code), Pawl: f.Kind == engine.FailurePawl, Unknown: f.InDoubt()}
+	p.Undeclared, p.Key = dispatch.IsUndeclared(f), dispatch.KeyInDoubt(f)
 	if len(f.Causes) > 0 && f.Causes[0].Message == asThrown {
 		p.Thrown, _ = inline("", f.Causes[0].Detail) // as for Detail below
 	}

@@ -17,6 +17,8 @@ type Backoff struct {
 	First    Seconds `json:"first,omitempty"`
 	Max      Seconds `json:"max,omitempty"`
 	Timeout  Seconds `json:"timeout,omitempty"`
+
+	ProgressTimeout Seconds `json:"progress_timeout,omitempty"`
 }
 
 // policy returns the default policy for a nil b.
@@ -24,7 +26,7 @@ func (b *Backoff) policy() dispatch.Backoff {
 	if b == nil {
 		return dispatch.Backoff{}
 	}
-	return dispatch.Backoff{Attempts: b.Attempts, First: b.First.Duration(), Max: b.Max.Duration(), Timeout: b.Timeout.Duration()}
+	return dispatch.Backoff{Attempts: b.Attempts, First: b.First.Duration(), Max: b.Max.Duration(), Timeout: b.Timeout.Duration(), ProgressTimeout: b.ProgressTimeout.Duration()}
 }
 
 // limits returns the limits of an act.
@@ -36,25 +38,6 @@ func (m *Message) limits() (uses []dispatch.Use) {
 		uses = append(uses, dispatch.Use{Limit: *l.limit(), Cost: l.Cost})
 	}
 	return uses
-}
-
-// tryAgain takes a try that has ended without an answer. It returns the answer that lets the next one
-// run, or the error with which the action is given up.
-func (r *run) tryAgain(ctx context.Context, m *Message, a *action) *Message {
-	var last *engine.Outcome
-	var err error
-	if m.Unexpected {
-		err = a.Unexpected(ctx, &a.backoff, m.Error.setback())
-	} else {
-		last, err = a.Failed(ctx, &a.backoff, m.Error.setback(), m.wait())
-	}
-	if last != nil || err != nil {
-		return done(m.N, last, err)
-	}
-	if r.method.Limit == nil { // a permit must not wait for a slot
-		r.retake(ctx)
-	}
-	return r.perform(m, a)
 }
 
 // failed returns the result of an end with an error. It asks for another attempt if the application

@@ -174,7 +174,7 @@ func (r *run) take(m *Message) error {
 			r.recordInOrder(func() error { return r.keepValue(m) })
 			break
 		}
-		if m.Op == "await" || m.Under != nil || m.Retry {
+		if m.Op == "await" || m.Under != nil {
 			r.release()
 		}
 		r.beside(func(ctx context.Context) { r.l.send(r.step(ctx, m)) })

@@ -84,7 +84,7 @@ func (w *workflowRun) take(m *Message) bool {
 			return false
 		}
 	case "act", "acted":
-		if m.Under != nil || m.Retry {
+		if m.Under != nil {
 			w.release()
 		}
 	default:

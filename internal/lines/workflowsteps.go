@@ -31,14 +31,6 @@ func (w *workflowRun) beginActed(ctx context.Context, m *Message) later {
 	return func() { w.deliver(a.Handover, w.acted(a.ctx, m, a)) }
 }
 
-// endInDoubt records an action of a workflow's run whose code has raised an unexpected error.
-func endInDoubt(m *Message, a *dispatch.Action) *Message {
-	o, err := a.GiveUp(m.Error.failure())
-	reply := done(m.N, o, err)
-	reply.Unknown = true
-	return reply
-}
-
 func (w *workflowRun) beginCall(ctx context.Context, m *Message) (later, error) {
 	call, err := m.nestedCall()
 	switch c := w.try.Component(); {

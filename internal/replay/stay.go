@@ -1,6 +1,10 @@
 package replay
 
-import "time"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/internal/fate"
+)
 
 // Pause is something for which an attempt waits, and for which it could wait outside of memory.
 type Pause struct {
@@ -36,9 +40,6 @@ const (
 	Suspend             // its code ends, and the run goes to disk
 )
 
-// LongestOwnWait is the longest wait of the default back-off.
-const LongestOwnWait = time.Minute
-
 // Patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
 const Patience = time.Second
 
@@ -55,7 +56,7 @@ func (s *Idleness) Where() (Whereabouts, time.Duration) {
 	case len(s.Pauses) == 0, !isRun && !s.Crowded:
 		return Stay, 0
 	case !isRun:
-		short = LongestOwnWait
+		short = fate.LongestWait
 	case s.Paused:
 		short = 0
 	case s.Crowded:

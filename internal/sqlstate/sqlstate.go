@@ -56,12 +56,23 @@ func Of(err error) string {
 }
 
 // ClassOf returns the class of an error. An error without an SQLSTATE is Final.
-func ClassOf(err error) Class {
-	state := Of(err)
+func ClassOf(err error) Class { return Classify(Of(err)) }
+
+// Classify returns the class of an SQLSTATE, which may be empty.
+func Classify(state string) Class {
 	for _, row := range table {
 		if slices.ContainsFunc(row.prefixes, func(prefix string) bool { return strings.HasPrefix(state, prefix) }) {
 			return row.class
 		}
 	}
 	return Final
+}
+
+// setupClasses has the classes of PostgreSQL's own final errors, apart from those for bad data (22), constraints (23, 27, 40, 44) and
+// the exceptions of triggers and functions (09, P0). A trigger may also raise a class that PostgreSQL does not have.
+var setupClasses = strings.Fields("03 08 0A 0B 0F 0L 0P 0Z 10 20 21 24 25 26 28 2B 2D 2F 34 38 39 3B 3D 3F 42 54 55 72 F0 HV XX")
+
+// BlamesSetup reports whether a final error is about the statement, the schema or the rights, and so is no verdict on the data.
+func BlamesSetup(state string) bool {
+	return len(state) > 2 && slices.Contains(setupClasses, state[:2])
 }

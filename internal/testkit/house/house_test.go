@@ -24,7 +24,7 @@ var arrows = map[string][]string{
 	"internal/httpapi/access":  {"internal/human"},
 	"internal/httpapi/console": {},
 	"engine/trace":             {},
-	"engine/enginetest":        {"internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
+	"engine/enginetest":        {"internal/fate", "internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
 	"engine/local":             {"internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording"},
 	"engine/tape":              {"engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":             {"engine", "engine/shelf"},
@@ -47,16 +47,17 @@ var arrows = map[string][]string{
 	"internal/testkit/spawn":   {"internal/sys/system"}, // it sees the program from outside, as processes
 	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system", "internal/sys/ports"},
 	"conformance":              {"spec/check", "internal/testkit/rig"},
-	"internal/replay":          {"engine", "internal/args", "internal/rewind"},
+	"internal/replay":          {"internal/fate", "engine", "internal/args", "internal/rewind"},
 	"internal/rehearsal":       {"engine", "internal/replay"},
 	"internal/rewind":          {},
 	"spec/workflow":            {"engine", "internal/replay", "spec/..."}, // it explores the real code
-	"internal/dispatch":        {"internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
+	"internal/dispatch":        {"internal/fate", "internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},
-	"internal/testkit/sim":     {"engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/report", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/fit", "internal/rehearsal", "internal/testkit/sim/...", "queue", "spec/check"},
+	"internal/testkit/sim":     {"internal/fate", "engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/report", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/fit", "internal/rehearsal", "internal/testkit/sim/...", "queue", "spec/check"},
 	"internal/sqlstate":        {},
+	"internal/fate":            {"internal/sqlstate", "internal/testkit/mutant"},
 	"internal/release":         {},
 	"internal/sys/secret":      {"internal/human"},
 	"internal/sys/socket":      {"internal/sys/system"},
@@ -105,7 +106,7 @@ var arrows = map[string][]string{
 	"internal/exactjson":     {"engine"},
 	"internal/dev":           {"engine", "internal/lines", "internal/sys/system"},
 	"internal/fit":           {"engine", "engine/report", "internal/dispatch", "internal/human", "internal/rehearsal", "internal/replay", "internal/topics"},
-	"internal/lines":         {"internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/rehearsal", "internal/topics", "internal/wording"},
+	"internal/lines":         {"internal/fate", "internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/rehearsal", "internal/topics", "internal/wording"},
 	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
 	"internal/outboxfeed":    {"engine", "internal/dispatch"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},

@@ -12,7 +12,7 @@ export { around, current, label, now, outside, signal, withLabel, type Current, 
 export { edition } from './wire/edition.js'
 export { Expired, Failure, isRefusal, outcomeUnknown, PawlError, retry } from './wire/errors.js'
 export { count, find, type Found, type Range } from './calls/find.js'
-export { act, actOn, answer, ask, onAnswer, undoneId } from './calls/flow.js'
+export { act, actionKey, actOn, answer, ask, onAnswer, undoneId } from './calls/flow.js'
 export { follow, sse, watch, type Stream, type Update } from './calls/follow.js'
 export { log, type Log } from './running/log.js'
 export { backoff, type Backoff, type Policy } from './running/backoff.js'

@@ -140,7 +140,7 @@ function durableTool(name: string, tool: Tool, actions: AgentActions): Tool {
   if (!tool.execute || actions.options.plainTools.includes(name)) return tool
   return {
     ...tool,
-    execute: (input, call) => actions.callTool(name, call.toolCallId, call.abortSignal, contextOf(call), abortSignal => finalResult(tool.execute!(input, { ...call, abortSignal }))),
+    execute: (input, call) => actions.callTool(name, call.toolCallId, input, call.abortSignal, contextOf(call), abortSignal => finalResult(tool.execute!(input, { ...call, abortSignal }))),
   }
 }
 

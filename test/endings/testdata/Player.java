@@ -43,14 +43,14 @@ public class Player {
   @Name("release")
   public static class Release extends UndoFunction<String, Void> {
     public void run(String order, String key, Void result) throws Exception {
-      post("release", order, key);
+      post("release", order, actionKey());
     }
   }
 
   @Name("refund")
   public static class Refund extends UndoFunction<String, Void> {
     public void run(String order, String key, Void result) throws Exception {
-      post("refund", order, key);
+      post("refund", order, actionKey());
     }
   }
 

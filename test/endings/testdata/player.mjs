@@ -17,7 +17,7 @@ class Declined extends pawl.Failure {}
 class Selected extends Error {}
 
 const post = async (verb, order, key, signal) => (await fetch(`${BANK}/${verb}?order=${order}&key=${key}`, { method: 'POST', signal })).text()
-const [release, refund] = ['release', 'refund'].map(verb => pawl.undoFunction(verb, (order, key) => post(verb, order, key)))
+const [release, refund] = ['release', 'refund'].map(verb => pawl.undoFunction(verb, order => post(verb, order, pawl.actionKey())))
 
 async function charge(order, key, sql = pool) {
   const [kind, detail] = (await post('charge', order, key)).split(' ')

@@ -28,13 +28,13 @@ def post(verb, order="", key="", timeout=None):
 
 
 @pawl.undo_function
-def release(order, key):
-    post("release", order, key)
+def release(order):
+    post("release", order, pawl.action_key())
 
 
 @pawl.undo_function
-def refund(order, key):
-    post("refund", order, key)
+def refund(order):
+    post("refund", order, pawl.action_key())
 
 
 def charge(order, key, tx=None) -> str:

@@ -57,7 +57,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	if !p.Request.IsRun() {
 		return leftovers
 	}
-	for _, r := range f.leftByCancel(p, x, by.Obstacle) {
+	for _, r := range append(f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x.Outcome)...) {
 		if !slices.ContainsFunc(leftovers, func(known *engine.Request) bool { return known.ID == r.ID }) {
 			leftovers = append(leftovers, r)
 		}

@@ -72,7 +72,7 @@ func (x *keyFact) next() engine.ID {
 }
 
 func (k *Kept) fact() keyFact {
-	x := keyFact{key: k.ID, name: k.name, doubt: k.doubt, saved: k.saved}
+	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved}
 	switch {
 	case k.stands():
 		x.state = keyStands

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 )
 
@@ -166,7 +167,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 	ctx, cancel := context.WithCancel(r.try)
 	defer cancel()
 	action.OnCancel(cancel)
-	policy := &dispatch.Backoff{Attempts: a.Tries, First: a.After}
+	action.Backoff = dispatch.Backoff{Attempts: a.Tries, First: a.After}
 	for {
 		r.w.tryBegins(r, action, a)
 		r.w.checkStretches(r, debt)
@@ -191,11 +192,11 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			o := &engine.Outcome{Failure: f}
 			return o, action.End(o)
 		}
+		ending := fate.Ending{Kind: fate.Network}
 		if r.inst.c.edition() == engine.Edition2 && r.w.bank.isPlain(debt, action.Try()) {
-			if err := action.Unexpected(r.try, policy, f); err != nil {
-				return nil, err
-			}
-		} else if last, err := action.Failed(r.try, policy, f, -1); last != nil || err != nil {
+			ending.Kind = fate.Unknown
+		}
+		if last, err := action.Failed(r.try, ending, f); last != nil || err != nil {
 			return last, err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // A digest is a workflow whose runs follow each other under one id, and share a lock. Each run receives a few notes, takes the lock
@@ -196,7 +197,8 @@ func (d *digest) export(action *dispatch.Action) error {
 		switch f := (&engine.Failure{Message: answer.Error()}); {
 		case err != nil:
 		case errors.Is(answer, errJobIsLost) && d.try.Edition() == engine.Edition2 && d.seed%2 == 0:
-			err = action.Unexpected(d.try, &dispatch.Backoff{Attempts: 1}, f)
+			action.Backoff.Attempts = 1
+			_, err = action.Failed(d.try, fate.Ending{Kind: fate.Unknown}, f)
 		default:
 			err = action.Again(d.try, f, time.Second+time.Duration(d.seed%1000)*time.Microsecond)
 		}

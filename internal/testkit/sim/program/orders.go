@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // An order is a workflow that pays, asks the run of a stock to reserve its item, and ships. This file has its code, stocks.go that of
@@ -148,7 +149,7 @@ func (t *trader) reserveAsStep(request dispatch.Offer) (*engine.Outcome, error) 
 
 // reserveInAction makes the request inside an action, which passes its error on. A third of the actions give up after their second try.
 func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error) {
-	backoff := &dispatch.Backoff{First: time.Second, Attempts: t.IntN(3) / 2 * 2}
+	backoff := dispatch.Backoff{First: time.Second, Attempts: t.IntN(3) / 2 * 2}
 	action, err := t.try.NewAction(stepReserve, request.Value, t.undoOf(stepReserve))
 	if err != nil {
 		return nil, err
@@ -157,7 +158,7 @@ func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error
 		return action.Kept, err
 	}
 	defer action.Close()
-	request.Key = action.Key()
+	request.Key, action.Backoff = action.Key(), backoff
 	for {
 		var reply *engine.Outcome
 		wait, err := action.SendRequest(t.try, request)
@@ -173,7 +174,7 @@ func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error
 		if reply = new(*reply); !action.MetParkedRun() {
 			return reply, action.End(reply)
 		}
-		if last, err := action.Failed(t.try, backoff, &engine.Failure{Message: "the stock waits for an operator"}, -1); last != nil || err != nil {
+		if last, err := action.Failed(t.try, fate.Ending{Kind: fate.Retry}, &engine.Failure{Message: "the stock waits for an operator"}); last != nil || err != nil {
 			return last, err
 		}
 	}

@@ -10,6 +10,8 @@ final class ActionTry {
   final String key;
   private final Json saved; // null unless an earlier try has saved progress
   volatile long progressedAt = System.nanoTime();
+  boolean inTransaction;
+  boolean rolledBack; // the database has rejected the work of that transaction, which has certainly not committed
 
   /** The permit is the answer that allows the try. */
   ActionTry(Message permit) {
@@ -18,7 +20,7 @@ final class ActionTry {
     saved = permit.get("value");
   }
 
-  private static Context running(String use) {
+  static Context running(String use) {
     var c = Context.get();
     if (c.own() == null) throw new PawlError("not_in_method", use + " works only in an action, on its thread: call it inside act");
     return c;

@@ -1,6 +1,5 @@
 package pawl;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -77,7 +76,7 @@ final class Actions {
   private Message tryOnce(Message permit, Pawl.Action<?> code, Backoff policy) {
     var own = new ActionTry(permit);
     var inside = new Context(run, Context.get().labels(), name, own, Context.get().cleansUp());
-    Callable<Object> timed = () -> run.interruptible(() -> policy.timed(run, own, () -> code.run(permit.text("key"))));
+    Callable<Object> timed = () -> run.interruptible(() -> policy.timed(run, own, () -> Futures.awaited(code.run(permit.text("key")))));
     Callable<Object> oneTry = () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, timed));
     Object value;
     try {
@@ -87,26 +86,10 @@ final class Actions {
     } catch (Throwable thrown) {
       Throwable e = Errors.unwrapped(thrown, null);
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
-      if (strayInterrupt() || e instanceof InterruptedException && !run.interrupted) return request(acted().with(Errors.again(e)));
-      if (e instanceof Retry) return request(acted(Errors.ending(e, null), e));
-      if (Errors.OF_PARKED_RUN.remove(e)) return request(acted().with(Errors.again(e)));
-      if (policy.selects(thrown)) return request(acted(Errors.ending(e, null), e).with("retry", true).with("after", HttpAnswer.retryAfter(e)));
-      if (Network.caused(e)) return request(acted(Errors.again(e), e));
-      if (run.type().inEdition2() && !Pawl.isRefusal(e) && !Errors.ROLLED_BACK.contains(e)) return undeclared(e);
-      throw failed(e);
+      return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && !run.interrupted));
     }
     Message end = acted().with("value", encode(value));
     return permit.has("quiet") ? orThrow(exchange.report(end)) : request(end);
-  }
-
-  /** Reports, in edition 2, an exception that is no refusal. The code of the method never gets it. */
-  private Message undeclared(Throwable e) {
-    if (Errors.isMistake(e)) throw unfit((PawlError) e);
-    Duration after = HttpAnswer.retryAfter(e);
-    if (after != null) return request(acted().with(Errors.again(e)).with("after", after));
-    if (logged != e.getClass() && !run.over && !run.interrupted && !(run.link instanceof ExploringLink)) log(e);
-    logged = e.getClass();
-    return request(acted().with(Errors.ending(e, null)).with("retry", true).with("unexpected", true));
   }
 
   /** Logs an exception with its own stack, which error trackers need. */
@@ -132,11 +115,13 @@ final class Actions {
     return Message.of("acted").with("name", name);
   }
 
-  /** Returns the end of a failed try. The code and the detail of a refusal describe all but its cause. */
-  private Message acted(Message ending, Throwable e) {
+  /** Returns the report of a failed try. The code and the detail of a refusal describe all but its cause. */
+  private Message acted(Ending ending, Throwable e) {
+    var error = new Message().with(Errors.ending(Errors.inDoubt(e, false), null).<Message>get("error"));
     boolean needed = e instanceof Failure f ? f.problem == null && f.getCause() != null : run.isWorkflow() && !(e instanceof Retry);
-    if (needed && run.link.can("replay")) ending.<Message>get("error").with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
-    return acted().with(ending);
+    if (needed && run.link.can("replay")) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
+    Message acted = acted().with("error", error).with("ending", ending.members());
+    return run.link.can("endings") ? acted : acted.with(ending.forOlderEngine(run.type().inEdition2()));
   }
 
   private Message request(Message m) {
@@ -146,7 +131,7 @@ final class Actions {
   private Message orThrow(Message answer) {
     if (!(answer.get("error") instanceof Message problem)) return answer;
     // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
-    if (problem.has("unknown") && !problem.has("pawl") && run.type().inEdition2() && !answer.has("replays")) throw new InDoubt(problem.text("message"));
+    if (problem.has("unknown") && !problem.has("pawl") && run.type().inEdition2() && !answer.has("replays")) throw new InDoubt(problem);
     throw Unchecked.rethrow(Errors.inDoubt(exception(problem), problem.has("unknown")));
   }
 
@@ -163,6 +148,7 @@ final class Actions {
     Throwable restored = thrown.restore(loader).orElse(null);
     if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
     if (run.replay == null || input == null && !run.type().isChecked) return restored == null ? plain : new Failure(problem, restored);
+    if (restored != null && !problem.has("stack") && run.type().inEdition2()) Errors.REJECTIONS.add(restored);
     if (restored != null) return declarable(restored);
     String why = "the action \"" + name + "\" has thrown a " + thrown.javaClass() + ", which this release lacks: restore that class and resume the run";
     Waivers.parkUnlessWaived(run, "class " + thrown.javaClass(), why);
@@ -208,15 +194,20 @@ final class Actions {
     return e;
   }
 
-  /** Reports the exception of an action, and throws it in the form that the method gets. For a workflow, the reply throws the recorded error. */
-  private RuntimeException failed(Throwable e) {
-    if (e instanceof Failure f && !run.type().finds(f) && !run.link.can("replay")) {
+  /** Reports the exception of a try. Returns the answer that permits the next try, or throws the error that the method gets. */
+  private Message failed(Ending ending) {
+    Throwable e = ending.error();
+    if (run.type().inEdition2() && ending.isUnexplained()) {
+      if (logged != e.getClass() && !run.over && !run.interrupted && !(run.link instanceof ExploringLink)) log(e);
+      logged = e.getClass();
+    }
+    if (e instanceof Failure f && !ending.selected() && !run.type().finds(f) && !run.link.can("replay")) {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
     }
-    Message acted = acted(Errors.ending(Errors.inDoubt(e, false), null), e);
     try {
-      boolean unknown = request(Errors.ROLLED_BACK.remove(e) ? acted.with("rolled_back", true) : acted).has("unknown");
-      throw Unchecked.rethrow(Errors.inDoubt(declarable(e), unknown));
+      Message answer = request(acted(ending, e));
+      if (answer.has("key")) return answer;
+      throw Unchecked.rethrow(Errors.inDoubt(declarable(e), answer.has("unknown")));
     } catch (Throwable forMethod) {
       Throwable live = e;
       if (!(e instanceof Failure)) run.actionExceptions.put(forMethod, () -> log(live));

@@ -54,7 +54,7 @@ public final class Backoff implements ActOption {
 
   /** Ends a try of an action as {@link #timeout} does, if the try has not called {@link Pawl#saveProgress} or {@link Pawl#commitProgress} for so long. */
   public Backoff progressTimeout(Duration limit) {
-    return new Backoff(members, timeout, positive("progressTimeout", limit), on);
+    return new Backoff(with("progress_timeout", positive("progressTimeout", limit)), timeout, limit, on);
   }
 
   /** Adds exceptions to those that are tried again. */

@@ -49,6 +49,12 @@ public final class Database {
 
     /** Returns an object that stands for this thread's open transaction, or null if there is none that can write. */
     Object current();
+
+    /** Call it right after the commit. It throws a {@link Retry} if PostgreSQL has warned that no synchronous replica has the commit. */
+    static void checkCommit(Connection committed) {
+      if (!Transaction.isUnconfirmed(Unchecked.call(() -> committed.isClosed() ? null : committed.getWarnings()))) return;
+      throw new Retry("no synchronous replica has confirmed the commit: start the replica, or clear synchronous_standby_names");
+    }
   }
 
   /** Lets a framework begin and end the transactions of each Database in this process. With null, Pawl does that with JDBC. */

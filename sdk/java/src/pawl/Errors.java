@@ -15,8 +15,8 @@ import java.util.function.BiConsumer;
 
 /** Converts exceptions to the errors of the protocol, and back. */
 final class Errors {
-  /** The errors of a database for transactions that have certainly not committed, until their actions report them. */
-  static final Set<Throwable> ROLLED_BACK = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+  /** The recorded errors with which a database has refused the data of a transaction. They are no bugs. */
+  static final Set<Throwable> REJECTIONS = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   /** The errors parked of the requests that the actions of workflows have made with a key. Such a request stays open. */
   static final Set<Throwable> OF_PARKED_RUN = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -72,10 +72,13 @@ final class Errors {
   /** Returns the members of an end for an exception. The method may be null. */
   static Message ending(Throwable e, ActorMethod method) {
     if (e instanceof Retry retry) return again(e).with("after", retry.after != null ? retry.after : HttpAnswer.retryAfter(e));
-    if (e instanceof InDoubt) return new Message().with("error", problem(e, e.getMessage())); // with a stack it would be a panic
+    if (e instanceof InDoubt doubt) { // with a stack it would be a panic
+      return new Message().with("error", problem(e, e.getMessage()).with("undeclared", doubt.undeclared ? Boolean.TRUE : null));
+    }
     if (e instanceof Failure failure && failure.problem != null) return new Message().with("error", failure.problem);
     Class<?> declared = method == null ? null : method.declared(e);
     if (declared == null && !(e instanceof Failure)) {
+      if (REJECTIONS.contains(e instanceof CompletionException ? e.getCause() : e)) return new Message().with("error", problem(e, e.toString()));
       var stack = new StringWriter();
       e.printStackTrace(new PrintWriter(stack));
       return new Message().with("error", problem(e, e.toString()).with("stack", cut(stack.toString())));
@@ -125,7 +128,7 @@ final class Errors {
     Run run = Context.get().run();
     ActorType type = run != null ? run.type() : callee == null ? null : callee.owner();
     boolean bare = e instanceof Failure f && f.problem != null && f.code().isEmpty() && !f.problem.has("stack") && !f.problem.has("thrown");
-    return bare && doubted(e) && type != null && type.inEdition2() ? new InDoubt(e.getMessage()) : e;
+    return bare && doubted(e) && type != null && type.inEdition2() ? new InDoubt(((Failure) e).problem) : e;
   }
 
   /** Reports whether an error is one of Pawl that only a change of the code ends. */

@@ -1,5 +1,6 @@
 package pawl;
 
+import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,8 +19,8 @@ public final class Pawl {
     T run(String key) throws Exception;
   }
 
-  /** The code of an action without a result. */
-  public interface VoidAction {
+  /** The code of an action without a result. If it is a lambda or a method that returns a CompletableFuture, edition 2 awaits that. */
+  public interface VoidAction extends Serializable {
     void run(String key) throws Exception;
   }
 
@@ -29,7 +30,7 @@ public final class Pawl {
   }
 
   /** The code of an action with an input and without a result. */
-  public interface VoidActionOn<I, X extends Exception> {
+  public interface VoidActionOn<I, X extends Exception> extends Serializable {
     void run(I input, String key) throws X;
   }
 
@@ -237,7 +238,7 @@ public final class Pawl {
 
   public static void act(String name, VoidAction code, Target<?, ?> undo, ActOption option, ActOption... more) {
     act(name, Void.class, key -> {
-      code.run(key);
+      if (!Futures.runIfAsync(code, key)) code.run(key);
       return null;
     }, undo, option, more);
   }
@@ -273,7 +274,7 @@ public final class Pawl {
 
   public static <I, X extends Exception> void actOn(String name, VoidActionOn<I, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     Pawl.<I, Void, X>actOn(name, Void.class, (given, key) -> {
-      code.run(given, key);
+      if (!Futures.runIfAsync(code, given, key)) code.run(given, key);
       return null;
     }, input, undo, options);
   }
@@ -309,6 +310,11 @@ public final class Pawl {
    */
   public static boolean isRefusal(Throwable thrown) {
     return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof PawlError) && !f.code().isEmpty() && !outcomeUnknown(thrown);
+  }
+
+  /** Returns the idempotency key of the running action. In an {@link UndoFunction} it is the undo's own key, which a refund needs. */
+  public static String actionKey() {
+    return ActionTry.running("actionKey").own().key;
   }
 
   /** In a method that runs as an undo, it returns the key of the action that is taken back. Otherwise it returns "". */

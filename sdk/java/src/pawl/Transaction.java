@@ -2,7 +2,10 @@ package pawl;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** One try of a transaction that is an action. The Go package database explains the protocol. The isolation level may be null. */
@@ -16,23 +19,27 @@ record Transaction(DataSource source, String isolation, String key) {
 
   /**
    * Runs work in a transaction that holds the row of the key. An error counts only when a second transaction has found no row,
-   * since the code may have committed before it failed. The error is a refusal if the database has sent it, or if the commit has
+   * since the code may have committed before it failed. The error is a rejection if the database has sent it, or if the commit has
    * thrown it, as JPA does for an entity that is not valid.
    */
   <T> T attempt(Work<T> work) throws Exception {
+    ActionTry own = Context.get().own();
+    own.inTransaction = true;
+    var worked = new AtomicBoolean();
     var committing = new AtomicBoolean();
     try {
       return runPastConflicts(row -> {
+        worked.set(true);
         committing.set(false);
         T value = work.run(row);
         committing.set(row.loan().refusal == null);
         return value;
       });
     } catch (Exception e) {
-      if (e instanceof Retry || e instanceof ActionFault || Network.caused(e) || Pawl.cancelled()) throw e;
+      if (e instanceof Retry || e instanceof ActionFault || Network.caused(e) || SqlState.classOf(e) != SqlState.FINAL || Pawl.cancelled()) throw e;
       return runPastConflicts(row -> {
         if (row.state() != KeyRow.State.NEW) return work.run(row);
-        if (!SqlState.of(e).isEmpty() || committing.get()) Errors.ROLLED_BACK.add(e);
+        own.rolledBack = worked.get() && !SqlState.of(e).isEmpty() || committing.get();
         throw e;
       });
     }
@@ -46,8 +53,7 @@ record Transaction(DataSource source, String isolation, String key) {
         // These errors stand although their rollback has failed. HikariCP closes a connection after any SQLSTATE of the class 08.
         throw e.getCause() instanceof Exception cause && (cause instanceof ActionFault || SqlState.of(cause).equals(SqlState.PROTOCOL_VIOLATION)) ? cause : e;
       } catch (Exception e) {
-        SqlState kind = SqlState.classOf(e);
-        if (kind != SqlState.CONFLICT || runs == CONFLICT_RUNS) throw kind == SqlState.FINAL ? e : new Retry(e);
+        if (SqlState.classOf(e) != SqlState.CONFLICT || runs == CONFLICT_RUNS) throw e;
       }
     }
   }
@@ -62,6 +68,7 @@ record Transaction(DataSource source, String isolation, String key) {
     T value = work.run(KeyRow.claim(connection, loan, key));
     if (loan.refusal != null) throw loan.refusal;
     if (Pawl.cancelled()) throw new Retry("the transaction was stopped before its commit"); // drivers ignore interrupts
+    connection.clearWarnings();
     return value;
   }
 
@@ -73,6 +80,18 @@ record Transaction(DataSource source, String isolation, String key) {
     }
   }
 
+  /** Reports whether a commit was canceled while it waited for a replica. That warning has no code of its own, and the server translates its text. */
+  static boolean isUnconfirmed(SQLWarning first) {
+    return Stream.iterate(first, Objects::nonNull, SQLWarning::getNextWarning).anyMatch(warning -> {
+      try {
+        Object ofServer = warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
+        return "SyncRepWaitForLSN".equals(ofServer.getClass().getMethod("getRoutine").invoke(ofServer));
+      } catch (ReflectiveOperationException anotherDriver) {
+        return String.valueOf(warning.getMessage()).contains("canceling wait for synchronous replication");
+      }
+    });
+  }
+
   private static <T> T commitOrRollBack(Connection connection, Database.Statements<T> code) throws Exception {
     boolean autoCommit = connection.getAutoCommit();
     connection.setAutoCommit(false);
@@ -80,6 +99,7 @@ record Transaction(DataSource source, String isolation, String key) {
     try {
       value = code.run(connection);
       connection.commit();
+      Database.Framework.checkCommit(connection);
     } catch (Exception | Error e) {
       try {
         connection.rollback();

@@ -32,7 +32,7 @@ public abstract class UndoFunction<I, R> extends Actor {
   /**
    * Takes a step back, as an action: the code is tried again as in {@link Pawl#act}. After a {@link Failure} or its last try, the undo is parked.
    *
-   * @param key the idempotency key of the step
+   * @param key the idempotency key of the step; {@link Pawl#actionKey} is the one for this function's own request
    * @param result null if the step is in doubt, so cancel the key where the provider allows that
    */
   public abstract void run(I input, String key, R result) throws Exception;

@@ -42,6 +42,14 @@ def undone_id() -> str:
     return str(run.message.get("key", "")) if run else ""
 
 
+def action_key() -> str:
+    """Returns the idempotency key of the running action. In an undo function it is the undo's own key, which a refund needs."""
+    own = context.get().own
+    if not own or own.facts.get("place") == "agent":
+        raise misuse("not_in_method", "action_key works only in an action or an undo function. A tool has tool_key")
+    return own.key
+
+
 TRANSACTION: Any = object()
 """The option with which `transact` marks its action."""
 

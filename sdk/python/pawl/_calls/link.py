@@ -5,7 +5,6 @@ import contextlib
 import functools
 import inspect
 import itertools
-import logging
 import os
 import threading
 import time
@@ -17,8 +16,7 @@ from .._running.edition import Edition
 from .._running.execution import Execution, Instance
 from .._running.idle import IdleRuns, answers_itself
 from .._running.method import WORKFLOW
-from .._running.misuse import log_once
-from .._running.refusals import without_doubtful_failure
+from .._running.raised import exception_of
 from .._running.run import Run, line_of, log
 from .._running.state import Type
 from .._running.waiting import Reply, before_blocking, block, running_loop
@@ -26,7 +24,6 @@ from .._running.wakers import watch_pools, watch_threads
 from .._running.wakers import skip_to_timer
 from .._running.workers import Workers
 from .._values.decoders import verdict
-from .._values.thrown import raised_by
 from .._wire.errors import PawlError, error_of
 from .._wire.messages import Message
 from .._wire.transport import Connection, Writer
@@ -35,16 +32,9 @@ from .enginelog import EngineLog
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
 _LOG_SECONDS = 2
-_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults", "edition", "log", "undone_progress"]  # the newer ops that this package understands
+_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults", "edition", "log", "undone_progress", "endings"]  # the newer ops that this package understands
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
 _UNTRACKED = ("await", "wait", "attach")  # a step does not wait for answers
-
-
-def _exception_of(problem: Message, run: Run | None, is_of_action: bool) -> Exception:
-    error = raised_by(problem, exact=run.checked) if run and is_of_action and "thrown" in problem else error_of(problem)
-    if run and problem.get("code") == "key_reused":  # a misuse, such as two actions with one name
-        log_once(logging.ERROR, str(error))
-    return without_doubtful_failure(error, problem)
 
 
 class Link:
@@ -180,7 +170,7 @@ class Link:
             reply = self._send_request(run, m, line)
             answer = await (self._await_step(run, m, reply) if run and m["op"] not in _OF_ACTIONS else reply)
         if "error" in answer:
-            raise _exception_of(answer["error"], run, is_of_action=m["op"] in _OF_ACTIONS)
+            raise exception_of(answer["error"], run, is_of_action=m["op"] in _OF_ACTIONS)
         return answer
 
     def _answer_ahead(self, run: Run, m: Message, line: bytes) -> Message | None:
@@ -335,6 +325,9 @@ class Link:
                 if run := self.runs.get(m["run"]):
                     run.interrupted = True
                     run.work.notify()
+            case "again":
+                if (run := self.runs.get(m["run"])) and (waits := run.on_again.get(m["key"])):
+                    waits()
             case "decode":
                 assert self._writer
                 self.workers.in_thread(functools.partial(self._decode, m, self._writer))

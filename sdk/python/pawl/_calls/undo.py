@@ -120,7 +120,7 @@ def undo_function(*options: Any, name: str | None = None) -> Any:
     It gets the input of the step, its idempotency key and its result, and may leave out the last parameters. The result is None
     if the step is in doubt, so cancel the key where the provider allows that. The function runs as an action with the options
     here, a `backoff` and limits: it is tried again as any action is, and after a Failure the undo is parked.
-    A dataclass or a model among its types must be that of the step.
+    `action_key()` is the idempotency key for the function's own request. A dataclass or a model among its types must be that of the step.
 
     name: that of the function in the engine, which later releases must keep. Default: that of the function.
     """

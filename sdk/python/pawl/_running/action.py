@@ -9,14 +9,14 @@ from typing import Any
 
 from .._values.data import Codec, Mismatch, at
 from .._values.ending import ending
-from .._values.network import retry_after
 from .._values.thrown import thrown_of
-from .._wire.errors import ROLLED_BACK, ActionFault, Failure, PawlError, Retry, meaning_of, set_doubt
+from .._wire.errors import ActionFault, Failure, PawlError, Retry, meaning_of, set_doubt
 from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
 from .edition import Edition
+from .endings import STANDS_FOR, describe, for_older_engine, is_unexplained
 from .guard import Watch
 from .idle import answers_itself
 from .misuse import misuse
@@ -25,7 +25,6 @@ from .placeholder import placeholder
 from .problems import is_news, log_exception, note_origin
 from .readings import lost_by
 from .recorded import decode_or_park, note_defaults
-from .refusals import is_temporary, is_unexpected
 from .run import Run
 from .timelimit import TimeLimit
 
@@ -156,23 +155,21 @@ class Action:
     async def _tries(self) -> Any:
         reply = await self._next_try(self._begin)
         while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
-            self._tried = True
+            self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"))
             try:
-                value = await self._one_try(Try(reply.get("turn", 0), reply["key"], reply.get("value")))
+                value = await self._one_try(own)
             except ActionFault as fault:
-                error = PawlError("bad_method", str(fault))
+                error: Exception = PawlError("bad_method", str(fault))
                 await self._acted({"happened": True} | ending(error))
                 raise error from fault
-            except Exception as e:
-                if not (failed := self._setback(e, reply["key"])):
-                    await self._report_final(e)
-                    raise
+            except Exception as e:  # noqa: BLE001 - the engine decides on it
+                error = e
             else:
                 result, value = value, await self._convert(self._result.encode, value)
                 note_defaults(self._run, self._result, result, value)
                 reply = await self._succeeded({} if value is None else {"value": value}, reply.get("quiet", False))
                 continue
-            reply = await self._next_try({"op": "acted", **self._about, **failed, "retry": True})
+            reply = await self._failed(own, error)
         if self._run.failed:  # the code behind the action must not go on
             raise self._error()
         if reply.get("guess"):
@@ -193,36 +190,40 @@ class Action:
                 raise Mismatch(f"{lost.path} is recorded, but its type lacks that member: restore the field")
         return value
 
-    def _setback(self, e: Exception, key: str) -> Message | None:
-        """Returns the members that report a try, if the action is to be tried again after this exception."""
-        if is_temporary(e, self._policy):
-            wait = retry_after(e)
-            return ({"after": wait} if wait else {}) | ending(e)
-        if not Edition.is_strict() or self._unwanted() or self._context.interrupted or not is_unexpected(e):
-            return None
-        if self._run.link.explores:
-            self._run.link.note_unexpected(e)
-        elif is_news(key, e):
-            log_exception(self._run, e, self._name)
-        return ending(e) | {"unexpected": True}
-
-    async def _report_final(self, e: Exception) -> None:
-        """Reports the exception that ends the action. If the engine answers with the recorded error, that is raised."""
-        set_doubt(e, False)
+    async def _failed(self, own: Try, e: Exception) -> Message:
+        """Reports the exception of a try. Returns the answer that allows the next try, or raises the error for the code."""
+        self._run.on_again[own.key] = self._waits_again
         try:
-            set_doubt(e, (await self._acted(self._ending(e))).get("unknown"))
+            reply = await self._next_try({"op": "acted"} | self._about | self._report_of(own, e))
         except Exception as recorded:
             note_origin(recorded, self._name, e)
             raise
+        finally:
+            del self._run.on_again[own.key]
+        if reply.get("key"):
+            return reply
+        set_doubt(e, reply.get("unknown"))
         note_origin(e, self._name, e)
+        raise e
 
-    def _ending(self, e: Exception) -> Message:
-        """A workflow records each exception of an action, and a method only a Failure."""
-        rolled_back = vars(e).pop(ROLLED_BACK, False)
-        m, run = ending(e), self._run
-        if "pawl" not in m["error"] and (run.replay or (isinstance(e, Failure) and run.link.can("replay"))):
-            m["error"] |= thrown_of(e)
-        return m | {"rolled_back": True} if rolled_back else m
+    def _report_of(self, own: Try, e: Exception) -> Message:
+        """Returns the members of an `acted`. A workflow records each exception of an action, and a method only a Failure."""
+        run, (cause, described) = self._run, vars(e).pop(STANDS_FOR, None) or (e, describe(e, self._policy))
+        described |= own.facts
+        if is_unexplained(described, cause):
+            if self._unwanted() or self._context.interrupted:
+                described["kind"] = "abandoned"
+            elif run.link.explores:
+                run.link.note_unexpected(cause)
+            elif is_news(own.key, cause):
+                log_exception(run, cause, self._name)
+        set_doubt(e, False)
+        older = {} if run.link.can("endings") else for_older_engine(described, cause)
+        problem = ending(cause if "retry" in older else e)["error"]
+        is_recorded = run.replay or (isinstance(e, Failure) and run.link.can("replay"))
+        if is_recorded and "pawl" not in problem and not isinstance(e, Retry):
+            problem |= thrown_of(e)
+        return {"error": problem, "ending": described} | older
 
     def _succeeded(self, result: Message, quiet: bool) -> Awaitable[Message]:
         """Reports a value. A workflow with other open steps waits for its turn, whatever the engine has allowed."""
@@ -239,7 +240,7 @@ class Action:
 
     async def _next_try(self, m: Message) -> Message:
         """Sends a request whose answer may allow a try. The step does not wait for it unless that try may begin."""
-        self._waiting = True
+        self._waiting = not self._tried or "retry" in m  # else the engine says so, by `again`
         if self._tried:
             self._react()
         reply = await self._run.request(m)
@@ -250,6 +251,11 @@ class Action:
             await self._acted(ending(self._error()))  # it frees the permit
             raise self._error()
         return reply
+
+    def _waits_again(self) -> None:
+        """The reading thread calls it."""
+        self._waiting = True
+        self._notice()
 
     async def _one_try(self, own: Try) -> Any:
         """Runs the code once. Only after a cancel of the invocation does the result of stopped code count."""

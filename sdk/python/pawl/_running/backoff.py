@@ -36,7 +36,7 @@ class Backoff:
                 if not 0 < seconds(d) < float("inf"):
                     raise ValueError(f"{member} of a backoff must be positive; it is {d!r}")
                 self.members[member] = seconds(d)
-        self.progress_timeout: float | None = self.members.pop("progress_timeout", None)  # the engine need not know it
+        self.progress_timeout: float | None = self.members.get("progress_timeout")
         if not (on is None or callable(on) or type(on) is tuple):
             raise TypeError(
                 f"on of a backoff must be a class of exceptions, a tuple of them, or a function; it is {on!r}"

@@ -34,6 +34,7 @@ class Try:
     stopped: bool = False  # its code has learnt of that, or of the deadline
     ended: bool = False  # a thread of its code may go on
     halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends
+    facts: dict[str, Any] = field(default_factory=dict[str, Any])  # that a transaction or an agent adds to its ending
     # The adapters for agents set these two.
     leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code goes on
     continued: "Context | None" = None  # of the later action under which the code runs now

@@ -55,6 +55,13 @@ def has_autocommitted(handle: Any, result: Any) -> bool:
     return getattr(getattr(connection, "info", None), "transaction_status", None) == _IDLE
 
 
+def native_connection(connection: Any) -> Any:
+    """Returns the driver's own object for a result of `Driver.begin`."""
+    if _is_of(connection, "sqlalchemy"):
+        return getattr(connection, "sync_connection", connection).connection.driver_connection
+    return connection.connection if _is_django_connection(connection) else connection
+
+
 class Driver(Protocol):
     is_async: bool
 

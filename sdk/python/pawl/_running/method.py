@@ -16,7 +16,7 @@ from .._values.shape import shape_of
 from .._wire.errors import Failure, Mismatch, PawlError, error_of
 from .._wire.marks import restored
 from .._wire.messages import Message
-from .refusals import without_doubtful_failure
+from .raised import without_doubtful_failure
 
 T = TypeVar("T")
 

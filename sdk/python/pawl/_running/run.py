@@ -4,7 +4,7 @@ import asyncio
 import functools
 import logging
 import threading
-from collections.abc import Coroutine, Mapping
+from collections.abc import Callable, Coroutine, Mapping
 from dataclasses import dataclass
 from typing import Any, NoReturn, Protocol
 
@@ -74,6 +74,7 @@ class Run:
         self.rests = False  # it is over since its workflow goes to disk
         self.interrupted = False  # a cancel has reached its actions
         self.work = OpenWork()
+        self.on_again: dict[str, Callable[[], None]] = {}  # by the keys of the actions that have reported a failed try
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None
         self.copies: Copies | None = None  # once the method uses a map

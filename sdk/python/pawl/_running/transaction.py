@@ -2,19 +2,21 @@
 
 import inspect
 from collections.abc import Awaitable, Callable
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, ExitStack
 from dataclasses import dataclass
 from typing import Any, Literal
 
 from .._values.sqlstate import UNDEFINED_TABLE, class_of, state_of
-from .._wire.errors import ROLLED_BACK, ActionFault, PawlError, Retry
+from .._wire.errors import ActionFault, PawlError, Retry
 from .context import cancelled, context
-from .drivers import Driver, execute, is_disconnect, settled
+from .drivers import Driver, execute, is_disconnect, native_connection, settled
 from .loan import Loan
 from .misuse import misuse
+from .replica import confirmed_by_replica
 
 _CLAIM_KEY = """INSERT INTO pawl_transactions AS t (key, invocation, root, result)
-SELECT CAST(:key AS text), CAST(:invocation AS text), CAST(:root AS text), 'open' FROM set_config('pawl.owner', :owner, true)
+SELECT CAST(:key AS text), CAST(:invocation AS text), CAST(:root AS text), 'open' FROM set_config('pawl.owner', :owner, true),
+set_config('client_min_messages', replace(current_setting('client_min_messages'), 'error', 'warning'), true) AS warns
 ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed'
 WHEN created = now() THEN 'new' ELSE 'open' END,
@@ -91,17 +93,26 @@ async def try_transaction(driver: Driver, isolation: str | None, key: str, work:
 
     An error counts only when a second transaction has found no row, since the code may have committed before it failed.
     """
+    own, worked = context.get().own, False
+    assert own
+    own.facts["place"] = "transaction"
+
+    async def first(tx: Transaction) -> Any:
+        nonlocal worked
+        worked = True
+        return await work(tx)
+
     try:
-        return await _run_past_conflicts(driver, isolation, key, work)
+        return await _run_past_conflicts(driver, isolation, key, first)
     except Exception as e:
-        if isinstance(e, (Retry, ActionFault)):
+        if isinstance(e, (Retry, ActionFault)) or class_of(e) != "final":
             raise
         failure = e
 
     async def confirm(tx: Transaction) -> Any:
         if tx.state == "new":
-            if state_of(failure):
-                vars(failure)[ROLLED_BACK] = True
+            if worked and state_of(failure):
+                own.facts["rolled_back"] = True
             raise failure
         return await work(tx)
 
@@ -113,16 +124,17 @@ async def _run_past_conflicts(driver: Driver, isolation: str | None, key: str, w
     while True:
         runs += 1
         try:
-            return await _run(driver, isolation, key, work)
+            with ExitStack() as after_commit:
+                return await _run(driver, isolation, key, work, after_commit)
         except Exception as e:
             if class_of(e) == "conflict" and runs < _CONFLICT_RUNS:
                 continue
-            if class_of(e) != "final" or is_disconnect(e):
+            if is_disconnect(e):
                 raise Retry(f"{type(e).__name__}: {e}") from e
             raise
 
 
-async def _run(driver: Driver, isolation: str | None, key: str, work: Work) -> Any:
+async def _run(driver: Driver, isolation: str | None, key: str, work: Work, after_commit: ExitStack) -> Any:
     async with AsyncExitStack() as stack:
         connection = await driver.begin(stack)
         if isolation:
@@ -133,6 +145,7 @@ async def _run(driver: Driver, isolation: str | None, key: str, work: Work) -> A
             raise tx.loan.refusal
         if cancelled():  # plain code is not interrupted
             raise Retry("the transaction was stopped before its commit")
+        after_commit.enter_context(confirmed_by_replica(native_connection(connection)))
         return value
     raise PawlError("bad_method", _ENDED_BY_CODE)  # psycopg has swallowed its exception Rollback
 

@@ -3,7 +3,7 @@
 import contextlib
 import traceback
 
-from .._wire.errors import DOUBT, PROBLEM, Failure, Mismatch, PawlError, Retry
+from .._wire.errors import DOUBT, PROBLEM, UNDECLARED, Failure, Mismatch, PawlError, Retry
 from .._wire.messages import Message
 from .data import loose
 
@@ -21,6 +21,8 @@ def ending(e: BaseException) -> Message:
         del problem["detail"]
     if DOUBT in vars(e):
         problem["unknown"] = True
+    if UNDECLARED in vars(e):
+        problem["undeclared"] = True
     return m
 
 

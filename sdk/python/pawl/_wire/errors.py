@@ -8,7 +8,8 @@ _classes: dict[str, type["Failure"]] = {}
 DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have happened
 PROBLEM = "_pawl_problem"  # the attribute with the recorded error from which an unexpected exception was made
 OF_PARKED_RUN = "_pawl_of_parked_run"  # the attribute of the error of a request that a workflow's action may repeat
-ROLLED_BACK = "_pawl_rolled_back"  # the attribute of a database's error whose transaction has certainly not committed
+UNDECLARED = "_pawl_undeclared"  # the attribute of an action's error that parks the invocation if it escapes
+KEY_IN_DOUBT = "_pawl_key"  # the attribute with the key of an agent's step that may have happened
 
 
 class Failure(Exception):

@@ -5,20 +5,32 @@ import contextlib
 import zlib
 from collections.abc import Awaitable, Callable, Sequence
 from contextvars import ContextVar
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._calls.declaration import Hint
 from .._calls.flow import act, act_on
 from .._running.backoff import Backoff
 from .._running.context import cancelled, context, within
 from .._running.edition import Edition
+from .._running.endings import STANDS_FOR, describe, kind_of
 from .._running.limit import Limit
 from .._running.placeholder import Placeholder, needs_result
 from .._running.run import Run
-from .._values.network import of_network
-from .._wire.errors import Failure, InDoubt, PawlError, Retry, meaning_of, outcome_unknown, set_doubt
+from .._wire.errors import (
+    DOUBT,
+    KEY_IN_DOUBT,
+    UNDECLARED,
+    Failure,
+    InDoubt,
+    PawlError,
+    Retry,
+    meaning_of,
+    outcome_unknown,
+    set_doubt,
+)
+from .._wire.messages import Message
 from ._errors import Raised, Stopped, error_in, form_of
-from ._identity import Identity
+from ._identity import Identity, text_of_arguments
 from ._journal import Code, End, Journal
 from ._lanes import Lane, Namesakes
 from ._options import Options
@@ -27,6 +39,7 @@ from ._steps import Callback, Shared, Step, running_step
 DEFAULT_POLICY = Backoff(attempts=8, first="500ms")
 STOPPED_TOOL = "The user stopped the turn before this tool had finished. It may or may not have taken effect."
 NO_FINISH_REASON = "the model's stream has ended without a finish reason"
+_MARKS = DOUBT, KEY_IN_DOUBT, UNDECLARED  # pass from the recorded Failure of a step to its exception
 
 Show = Callable[[str], None]
 Work = Callable[[], Awaitable[Any]]
@@ -36,6 +49,21 @@ in_plain_code = ContextVar["AgentActions | None"]("pawl plain tool", default=Non
 
 def digest_of(prompt: str) -> int:
     return zlib.crc32(prompt.encode(errors="replace"))
+
+
+class _CallInDoubt(NamedTuple):
+    turn: int  # counts the answers of the model
+    key: str
+    call: tuple[str, str]  # the tool and its arguments
+
+
+async def _marking(result: Awaitable[Any], marks: Message) -> Any:
+    """Adds attributes to the exception of a step."""
+    try:
+        return await result
+    except Exception as e:
+        vars(e).update(marks)
+        raise
 
 
 class AgentActions:
@@ -55,6 +83,7 @@ class AgentActions:
         has_record = identity and run.replay and run.link.can("agent_runs")
         self._input = identity.as_input() if identity and has_record else None  # until the run has found its lane
         self._finding_lane = asyncio.Lock()
+        self._in_doubt: list[_CallInDoubt] = []
         self._around = running_step()
         self._inherits = False  # the release a6e1fcd9 has recorded the last answer, and may have begun its tools
         self.parent = scope if isinstance(scope, Step) else None
@@ -152,11 +181,20 @@ class AgentActions:
             pass
         return given_up
 
-    async def call_tool(self, tool: str, call_id: str, step: Step) -> Any:
-        """Returns the result of a tool, or raises Stopped. Some servers give all calls the same id."""
+    async def call_tool(self, tool: str, call_id: str, arguments: object, step: Step) -> Any:
+        """Returns the result of a tool, or raises Stopped. If the model repeats a call that is in doubt, the key stays."""
         await self._find_lane()
-        name = self.lane.counted(f"tool {self.lane.model_calls} {tool} {call_id}")
-        return await self._perform(name, step, self.adapter.tool_policy)
+        turn, call = self.lane.model_calls, (tool, text_of_arguments(arguments))
+        name = self.lane.counted(f"tool {turn} {tool} {call_id}")  # some servers give all calls the same id
+        if earlier := min((x for x in self._in_doubt if x.call == call and x.turn < turn), default=None):
+            self._in_doubt.remove(earlier)
+            step.open_key = earlier.key
+        try:
+            return await self._perform(name, step, self.adapter.tool_policy)
+        except Exception as e:
+            if earlier or KEY_IN_DOUBT in vars(e):
+                self._in_doubt.append(_CallInDoubt(turn, step.key or vars(e)[KEY_IN_DOUBT], call))
+            raise
 
     async def call_store(self, name: str, code: Work) -> Any:
         """Reads or writes the history, also after a cancel. The result is JSON."""
@@ -177,18 +215,22 @@ class AgentActions:
         return await self._perform(counted, Callback(name, code, shared, arguments), DEFAULT_POLICY, hint=Hint.CALLBACK)
 
     async def _perform(self, name: str, step: Step, policy: Backoff, *limits: Limit, hint: Hint | None = None) -> Any:
-        def is_temporary(e: Exception) -> bool:
-            lost = of_network(e) and not isinstance(e, self.adapter.signals)
-            return lost or isinstance(meaning_of(e), Retry) or policy.selects(e)
-
         async def nested() -> End:
             end = await step.record(objects, lambda _: False)
-            return end | {"temporary": True} if step.error and is_temporary(step.error) else end
+            if not step.error:
+                return end
+            described = self._describe(step.error, step, policy)
+            if Edition.is_strict() and step.took_key and described["kind"] not in ("refusal", "signal"):
+                return end | {"temporary": True, "open key": step.key}
+            is_temporary = described["kind"] in ("network", "retry") or "selected" in described
+            return end | {"temporary": True} if is_temporary else end
 
         async def outermost() -> End:
-            end = await step.record(objects, lambda e: isinstance(meaning_of(e), Failure) or is_temporary(e))
+            end = await step.record(objects, lambda e: isinstance(meaning_of(e), (Failure, Retry)))
             if step.error and "raised" in end:
-                raise Raised(step.error, end)
+                raised = Raised(step.error, end)
+                vars(raised)[STANDS_FOR] = step.error, self._describe(step.error, step, policy) | {"text": str(raised)}
+                raise raised
             return end
 
         async def part(suffix: str, code: Code) -> Any:
@@ -198,20 +240,23 @@ class AgentActions:
         with self._scope.memory.tracking(step.shared.objects) as objects:
             if self.parent:
                 step.place(self, self.parent, self.parent.journal, f"{self.lane.name}/{name}")
-                return await step.result(await step.journal.nested(step.path, nested), objects)
+                end = await step.journal.nested(step.path, nested)
+                marks: Message = {KEY_IN_DOUBT: end["open key"]} if "open key" in end else {}
+                return await _marking(step.result(end, objects), marks)
             is_callback = isinstance(step, Callback)
             step.place(
                 self, None, Journal(is_callback and not self.run.checked, self._inherits and not is_callback), ""
             )
             try:
-                end, unknown = await step.journal.perform(part, outermost), False
+                end, marks = await step.journal.perform(part, outermost), {}
             except Raised as recorded:
-                end, unknown = recorded.step_end(), outcome_unknown(recorded)
-            try:
-                return await step.result(end, objects)
-            except Exception as e:
-                set_doubt(e, unknown or outcome_unknown(e))
-                raise
+                end = recorded.step_end()
+                marks = {name: mark for name, mark in vars(recorded).items() if name in _MARKS}
+            return await _marking(step.result(end, objects), marks)
+
+    def _describe(self, e: Exception, step: Step, policy: Backoff) -> Message:
+        kind = "signal" if isinstance(e, self.adapter.signals) else kind_of(meaning_of(e))
+        return describe(e, policy) | {"kind": kind, "key_unread": not step.journal.key_was_read}
 
     async def _act(self, name: str, code: Code, *options: Backoff | Limit | Hint | None) -> Any:
         name, actor = f"{self.lane.name}/{name}", self.adapter.actor

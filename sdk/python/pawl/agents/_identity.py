@@ -2,7 +2,8 @@
 
 import contextlib
 import hashlib
-from typing import NamedTuple
+import json
+from typing import Any, NamedTuple
 
 from .._values.codec import FAULTS
 from .._values.data import loose
@@ -30,3 +31,10 @@ class Identity(NamedTuple):
 
 def _digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:32]
+
+
+def text_of_arguments(arguments: Any) -> str:
+    """Returns the same text for equal arguments of a tool, which are plain data or the model's JSON."""
+    with contextlib.suppress(ValueError):
+        arguments = json.loads(arguments) if isinstance(arguments, str) else arguments
+    return json.dumps(arguments, sort_keys=True)

@@ -25,7 +25,7 @@ class Journal:
 
     def __init__(self, may_leave: bool, shares_key: bool) -> None:
         self.key = ""  # of the first part
-        self.left = False
+        self.left = self.key_was_read = False
         self.may_leave = may_leave
         self._shares_key = shares_key
         self._outside, self._loop = context.get(), asyncio.get_running_loop()
@@ -137,6 +137,8 @@ class Journal:
 
     async def _part(self, code: Callable[[], Awaitable[End]]) -> End:
         c = context.get()
+        assert c.own
+        c.own.facts["place"] = "agent"
         task, first, watch = self._running = self._running or self._start(code, c)
         first.continued = None if first is c.own else c
         self._release()

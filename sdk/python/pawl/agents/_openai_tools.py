@@ -120,7 +120,7 @@ def _as_step(tool: FunctionTool, invoke: _Invoke) -> _Invoke:
 
         step = Step(run, shared_in(ctx), again=lambda: _waits_for_approval(ctx))
         try:
-            record = await running.get().actions.call_tool(tool.name, getattr(ctx, "tool_call_id", ""), step)
+            record = await running.get().actions.call_tool(tool.name, getattr(ctx, "tool_call_id", ""), arguments, step)
         except Stopped:
             if tool.output_json_schema:  # a text would not fit
                 raise

@@ -42,6 +42,7 @@ class Step:
     def __init__(self, code: Callable[[], Awaitable[Any]], shared: Shared, again: Callable[[], bool] = bool) -> None:
         self.code, self.shared, self._again = code, shared, again
         self.ran = self.took_key = False
+        self.open_key = ""  # of an earlier call of the same tool with the same arguments, which is in doubt
         self.error: Exception | None = None
         self.value: Any = None
         self.memory = Memory()  # of the nested steps
@@ -51,6 +52,10 @@ class Step:
     def place(self, owner: Any, parent: "Step | None", journal: Journal, path: str) -> None:
         """The owner is the run of the agent. The path is empty unless the step is nested."""
         self.owner, self.parent, self.journal, self.path = owner, parent, journal, path
+
+    @property
+    def key(self) -> str:
+        return self.open_key or self.journal.key_of(self.path)
 
     def spend(self, usage: object, amount: Any) -> None:
         """Notes that a nested agent has added an amount to a usage."""
@@ -176,7 +181,7 @@ def running_step() -> Step | None:
 def tool_key() -> str:
     """Returns the idempotency key of the running tool or callback. The key is the same in every try, also after a crash."""
     if step := _running.get():
-        step.took_key = True
-        return step.journal.key_of(step.path)
+        step.took_key = step.journal.key_was_read = True
+        return step.key
     text = "tool_key works only in the tools and the recorded callbacks of a durable agent"
     raise misuse("not_in_method", f"{text}. This code runs again in each replay: put its effect in act")

@@ -170,6 +170,12 @@ def _adapt_nested_runs() -> None:
     agents._prepare_run = prepare_run
 
 
+def _arguments_in(ctx: RunContext[Any]) -> object:
+    """Returns the arguments of the running tool as the model has sent them. Their validated form may differ in each attempt."""
+    calls = (call for message in reversed(ctx.messages) for call in getattr(message, "tool_calls", ()))
+    return next((call.args for call in calls if call.tool_call_id == ctx.tool_call_id), ctx.tool_call_id)
+
+
 @dataclass
 class _DurableToolset(WrapperToolset[Any]):
     actions: AgentActions
@@ -196,7 +202,9 @@ class _DurableToolset(WrapperToolset[Any]):
             return {"whole": whole is result, "result": _TOOL_RETURN.dump_python(whole, mode="json", by_alias=True)}
 
         try:
-            recorded = await self.actions.call_tool(name, ctx.tool_call_id or "", Step(run, shared_in(ctx)))
+            recorded = await self.actions.call_tool(
+                name, ctx.tool_call_id or "", _arguments_in(ctx), Step(run, shared_in(ctx))
+            )
         except Stopped:
             return STOPPED_TOOL  # the next model call raises Stopped, with a result for every tool call
         if self.actions.parent:

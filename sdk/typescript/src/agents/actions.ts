@@ -6,16 +6,18 @@ import { callbackHint, readHint, type Declaration } from '../calls/declaration.j
 import { act, actOn } from '../calls/flow.js'
 import { backoff, type Backoff } from '../running/backoff.js'
 import { context, inMethodOf, leaveAction, signal } from '../running/context.js'
+import { describe, recordedAs } from '../running/ending.js'
 import type { Limit } from '../running/limit.js'
 import type { Log } from '../running/log.js'
 import { misuse } from '../running/misuse.js'
 import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
-import { ofNetwork } from '../values/network.js'
 import { inEdition2 } from '../wire/edition.js'
-import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry } from '../wire/errors.js'
+import type { Description } from '../wire/messages.js'
 import { clearImmediate, setImmediate } from '../wire/timers.js'
+import { CallsInDoubt, type ToolCall } from './doubts.js'
 import { inputOf, type Identity } from './identity.js'
 import { Journal } from './journal.js'
 import { Namesakes } from './lanes.js'
@@ -57,6 +59,12 @@ function addAdvice(e: PawlError): void {
   if (e.code === 'read_only' && !e.message.endsWith(advice)) e.message += advice
 }
 
+/** Says how the journal keeps the exception of a nested step, which is no action of its own. */
+function nestedEnding({ kind, selected }: Description, step: Step): End {
+  if (inEdition2() && step.isLasting && kind !== 'refusal') return { temporary: true, openKey: step.key }
+  return { temporary: kind === 'retry' || kind === 'network' || !!selected }
+}
+
 /** A model call, a tool or a callback. */
 interface Work {
   name: string
@@ -64,6 +72,7 @@ interface Work {
   policy: Backoff
   limits?: readonly Limit[]
   hint?: Declaration
+  call?: ToolCall
   /** The application's own signal. Its abort is final, although a time-out otherwise asks for another try. */
   caller?: AbortSignal
   /** The context that the code may change. */
@@ -79,6 +88,7 @@ export class AgentActions {
   readonly #namesakes: Namesakes
   readonly #isLate: boolean // another agent with this name was under way before this one was made
   readonly #counts = new Map<string, number>()
+  readonly #inDoubt = new CallsInDoubt()
   #lane?: { name: string; number: number }
   #modelCalls = 0
   #modelIsBusy = false
@@ -193,12 +203,14 @@ export class AgentActions {
   }
 
   /** Returns the result of a tool. After a cancel it throws an error whose text is meant for the model. */
-  async callTool(tool: string, callId: string, caller: AbortSignal | undefined, shared: unknown, execute: (signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
-    if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callTool(tool, callId, caller, shared, execute)
+  async callTool(tool: string, callId: string, input: unknown, caller: AbortSignal | undefined, shared: unknown, execute: (signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
+    if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callTool(tool, callId, input, caller, shared, execute)
     const name = counted(this.#counts, `tool ${this.#modelCalls} ${tool} ${callId}`) // some servers give all calls the same id
+    const call = this.#inDoubt.begin(this.#modelCalls, tool, input)
     try {
-      return restored(await this.#perform({ name, code: async abort => recorded(await execute(abort)), policy: this.options.toolPolicy, caller, shared }))
+      return restored(await this.#perform({ name, code: async abort => recorded(await execute(abort)), policy: this.options.toolPolicy, call, caller, shared }))
     } catch (e) {
+      this.#inDoubt.add(call)
       throw inherits(e, Stopped) ? new Stopped('The user stopped the turn before this tool had finished. It may or may not have taken effect.') : e
     }
   }
@@ -223,7 +235,7 @@ export class AgentActions {
     return (await this.#perform({ name, code, policy: defaultPolicy, hint: callbackHint, shared, again: () => result ?? call() })).value
   }
 
-  #perform({ name, code, policy, limits = [], hint, caller, shared, again }: Work): Promise<End> {
+  #perform({ name, code, policy, limits = [], hint, call, caller, shared, again }: Work): Promise<End> {
     const { parent } = this
     const { errors, checked } = this.#run.type
     const journal = parent?.journal ?? new Journal(!!again && !checked, this.#inherits && !again)
@@ -231,7 +243,7 @@ export class AgentActions {
     return (parent ?? this.#namesakes).memory.tracking(shared, async tracked => {
       let ran: { error?: unknown } | undefined
       const execute = async (): Promise<End> => {
-        const [step, stop] = [new Step(journal, path), signal()]
+        const [step, stop] = [new Step(journal, path, call?.openKey), signal()]
         ran = {}
         tracked.begin()
         try {
@@ -241,22 +253,27 @@ export class AgentActions {
         } catch (error) {
           const meaning = meaningOf(error)
           if (inEdition2() && meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
-          const temporary = (meaning instanceof Retry || !!ofNetwork(error) || policy.selects(error)) && !caller?.aborted
-          if (stop.aborted || (!parent && (temporary || inherits(meaning, Failure)))) throw error
+          const described: Description = caller?.aborted ? { kind: 'aborted' } : describe(this.#run, meaning, policy)
+          if (stop.aborted || (!parent && (described.kind === 'retry' || inherits(meaning, Failure)))) throw error
           ran = { error }
-          const end = { raised: formOf(error, errors), changes: tracked.changes(), temporary }
-          if (parent) return end
-          throw new Raised(error, end)
+          const end = { raised: formOf(error, errors), changes: tracked.changes() }
+          if (parent) return { ...end, ...nestedEnding(described, step) }
+          const raised = new Raised(error, end)
+          recordedAs.set(raised, [error, { text: `${raised.errorName}: ${raised.message}`, ...described, key_unread: !journal.keyWasRead }])
+          throw raised
         }
       }
       const part = (suffix: string, oneTry: (key: string) => Promise<End>) =>
         context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits, hint))
       let unknown = false
       const end = await (parent ? journal.nested(path, execute) : journal.perform(part, execute)).catch((e: unknown) => {
+        const keyInDoubt = problems.get(e as object)?.key
+        if (call && keyInDoubt) call.openKey ??= journal.keyOf('') || keyInDoubt
         if (!(e instanceof Raised)) throw e
         unknown = outcomeUnknown(e)
         return e.stepEnd()
       })
+      if (call) call.openKey ??= end.openKey
       if (!ran) tracked.replay(end.changes ?? [])
       if (end.raised) throw inDoubt(ran ? ran.error : errorIn(end.raised, errors), unknown)
       return end.again ? { value: await runningStep.run({ step: new Step(journal, path) }, again!) } : end

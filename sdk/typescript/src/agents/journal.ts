@@ -16,6 +16,7 @@ interface Running {
 
 /** @internal With `mayLeave`, code that uses Pawl or a field leaves its action, and goes on as code of the method. */
 export class Journal {
+  keyWasRead = false
   #key = '' // of the first part
   readonly #ends = new Map<string, End>() // by the paths of the nested steps
   readonly #unsaved = new Map<string, End>()
@@ -93,6 +94,7 @@ export class Journal {
   }
 
   async #part(code: () => Promise<End>): Promise<End> {
+    context.getStore()!.try!.facts = { place: 'agent' }
     const news = new Promise<undefined>(resolve => (this.#wake = () => resolve(undefined)))
     const running = (this.#running ??= this.#start(code))
     const stop = signal()

@@ -13,6 +13,7 @@ export interface End {
   json?: string // or else its JSON, which is all that a model would see of it
   raised?: string // of formOf
   temporary?: boolean
+  openKey?: string // of a nested step that may have happened
   stopped?: string // the text of a model until a cancel
   prompt?: string // the digest of the run's prompt, in the record of a model
   seed?: string // likewise, for the ids of approvals

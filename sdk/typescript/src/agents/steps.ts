@@ -20,7 +20,12 @@ export class Step {
   isLasting = false // it has taken its key or run an agent, so it must not run again
   strayKeys = 0
 
-  constructor(readonly journal: Journal, readonly path: string) {}
+  /** `openKey` is that of an earlier call of the same tool with the same input, which is in doubt. */
+  constructor(readonly journal: Journal, readonly path: string, readonly openKey?: string) {}
+
+  get key(): string {
+    return this.openKey ?? this.journal.keyOf(this.path)
+  }
 }
 
 /** @internal `stray` is set in a tool of an agent that runs inside the step without `durable`. */
@@ -30,8 +35,8 @@ export const runningStep = new AsyncLocalStorage<{ step: Step; stray?: { path?: 
 export function toolKey(): string {
   const { step, stray } = runningStep.getStore() ?? {}
   if (!step) throw misuse('not_in_method', 'toolKey works only in the tools and the recorded callbacks of a durable agent. This code runs again in each replay: put its effect in act')
-  step.isLasting = true
-  if (!stray) return step.journal.keyOf(step.path)
+  step.isLasting = step.journal.keyWasRead = true
+  if (!stray) return step.key
   context.getStore()?.run?.complain('bad_method', 'a tool of a sub-agent takes a key, but the sub-agent starts again after a crash and may decide differently: pass its settings through durable')
   return step.journal.keyOf((stray.path ??= `${step.path}/stray ${++step.strayKeys}`))
 }

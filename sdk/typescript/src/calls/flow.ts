@@ -24,6 +24,13 @@ import { text, type Duration, type Fields, type Fn } from '../wire/messages.js'
 /** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
 
+/** Returns the idempotency key of the running action. In an undo function it is the undo's own key, which a refund needs. */
+export function actionKey(): string {
+  const key = context.getStore()?.try?.key
+  if (!key) throw misuse('not_in_method', 'actionKey works only in an action or an undo function. A tool has toolKey')
+  return key
+}
+
 export type ActOption = Undo | Limit | Backoff | Schema | Declaration | undefined
 
 /** @internal The option with which `transact` marks its action. */

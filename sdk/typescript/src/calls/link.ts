@@ -29,7 +29,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass', 'edition', 'log', 'undone_progress'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass', 'edition', 'log', 'undone_progress', 'endings'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -213,6 +213,8 @@ export class Link implements Receiver, Host {
         return this.#cancel(this.runs.get(m.run), new PawlError('canceled', 'this attempt no longer counts'))
       case 'interrupt':
         return this.runs.get(m.run)?.interrupt(new PawlError('canceled', 'the invocation is cancelled'))
+      case 'again':
+        return this.runs.get(m.run)?.onAgain?.get(m.key!)?.()
       case 'decode':
         return void this.#decode(m)
       case 'log':

@@ -32,6 +32,7 @@ export class UndoFunction<I = any, O = any> {
  *
  * A step in doubt has no result, so cancel the key where the provider allows that. The code runs as an action with the options here, a
  * `backoff` and limits: it is tried again as any action is. After a Failure or its last try, the undo is parked.
+ * `actionKey()` is the idempotency key for the code's own request.
  *
  * A further option is a Standard Schema of the step's whole input. If that drops a member which another release has added, the
  * code does not run, and the undo waits for a release that fits.

@@ -4,14 +4,14 @@
 import { data, valueOf } from '../values/data.js'
 import { problemOf } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
-import { exceptionOf } from '../values/thrown.js'
+import { exceptionOf, knownClass } from '../values/thrown.js'
 import { inEdition2 } from '../wire/edition.js'
-import { errorOf, Failure, InDoubt, inDoubt, inherits, meaningOf, PawlError } from '../wire/errors.js'
-import { logLine } from '../wire/logging.js'
+import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, PawlError } from '../wire/errors.js'
+import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
-import { endingOf, parking, passedOn, type Ending } from './ending.js'
+import { abandoned, endingOf, isUnexplained, parking, type Ending } from './ending.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
@@ -54,18 +54,35 @@ export class Action {
         break
       }
       const reported = this.#request({ op: 'acted', key, ...members })
-      reply = await (members['retry'] ? this.#nextTry(reported, false, true) : reported)
-      if (thrown && !reply.error) throw this.#withLive(inDoubt(thrown[0], reply.unknown), thrown)
+      reply = await (members['retry'] ? this.#nextTry(reported, false, true) : members.ending ? this.#verdict(reported, reply.key) : reported)
+      if (thrown && !reply.error && !reply.key) throw this.#withLive(inDoubt(thrown[0], reply.unknown), thrown)
       live = thrown
     }
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
     // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
-    if (reply.error?.unknown && !reply.error.pawl && inEdition2() && !reply.replays) throw new InDoubt(reply.error.message)
+    const keepsClass = reply.error?.pawl || reply.error?.undeclared || reply.replays
+    if (reply.error?.unknown && inEdition2() && !keepsClass) throw madeFrom(reply.error, new InDoubt(reply.error.message))
+    if (replay && live && (reply.error?.thrown || reply.error?.stack) && !reply.error.code) this.#warnOfLostClass(live[0])
     if (reply.error?.thrown) throw this.#withLive(await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors), () => errorOf(reply.error!)), live)
     if (reply.error) throw this.#withLive(errorOf(reply.error), live)
     if (reply.guess) return placeholder(run, reply)
     const value = valueOf(reply)
     return recorded && this.schema ? this.#fitting(() => parsedRecord(run, 'the result', this.schema!, value), () => value) : value
+  }
+
+  /** Waits for the answer to a failed try. The step waits for it too, unless the engine says that another try follows. */
+  #verdict(answer: Promise<Message>, key: string): Promise<Message> {
+    const listeners = (this.run.onAgain ??= new Map())
+    return new Promise((resolve, reject) => {
+      listeners.set(key, () => resolve(this.#nextTry(answer, false, true)))
+      void answer.finally(() => listeners.delete(key)).catch(() => {})
+      answer.then(resolve, reject)
+    })
+  }
+
+  #warnOfLostClass(e: unknown): void {
+    if (!(e instanceof Error) || e instanceof Failure || knownClass(e, this.run.type.errors ?? []) === (e as Error).constructor) return
+    logOnce('warn', `an action of ${this.run.name} has thrown a ${(e as Error).constructor.name}, which loses its class: to catch it with instanceof, list the class in the workflow's option errors`)
   }
 
   #withLive<E>(error: E, live: [unknown] | undefined): E {
@@ -123,7 +140,7 @@ export class Action {
 
   async #try({ key, turn, value: saved }: Message): Promise<Ending> {
     const { run, name, policy } = this
-    if (run.onDisk) return passedOn(run, this.#givenUp(false))
+    if (run.onDisk) return abandoned(this.#givenUp(false))
     const own: Try = { turn, key, saved, progressed: undefined, signal: undefined, listens: false }
     const once = (signal?: AbortSignal, progressed?: () => void) => {
       own.signal = signal
@@ -144,9 +161,9 @@ export class Action {
     if (--run.tries === 0) run.afterTries?.()
     checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
-    if (run.failed && own.listens) return passedOn(run, this.#givenUp(true))
+    if (run.failed && own.listens) return abandoned(this.#givenUp(true))
     if (run.mistake && inEdition2() && !run.inWorkflow) return parking(run.mistake)
-    if (thrown) return this.#ending(meaningOf(thrown[0]))
+    if (thrown) return this.#ending(meaningOf(thrown[0]), own)
     try {
       const what = `the result of the action "${name}"`
       return { members: { value: data(what, this.schema ? await parsedResult(run, what, this.schema, value) : value) } }
@@ -155,11 +172,12 @@ export class Action {
     }
   }
 
-  #ending(e: unknown): Ending {
+  #ending(e: unknown, { facts }: Try): Ending {
     const { run } = this
-    const ending = endingOf(run, e, this.policy)
+    const ending = endingOf(run, e, this.policy, facts)
     const kind: unknown = Object(e).constructor
-    if (!ending.members['unexpected'] || kind === this.#loggedKind || run.link.where || run.signal(true).aborted) return ending
+    const described = ending.members.ending
+    if (!described || !isUnexplained(described, e) || kind === this.#loggedKind || run.link.where || run.signal(true).aborted) return ending
     this.#loggedKind = kind
     logException(run, this.name, e)
     return ending

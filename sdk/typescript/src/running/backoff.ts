@@ -66,7 +66,7 @@ export function backoff({ attempts, first, max, timeout, progressTimeout, on, ..
     if (d !== undefined && !(seconds(d) > 0)) throw new RangeError(`the times of a backoff must be positive, not ${d}`)
     return d === undefined ? d : seconds(d)
   }
-  return new Backoff({ attempts, first: positive(first), max: positive(max), timeout: positive(timeout) }, on, positive(progressTimeout))
+  return new Backoff({ attempts, first: positive(first), max: positive(max), timeout: positive(timeout), progress_timeout: positive(progressTimeout) }, on, positive(progressTimeout))
 }
 
 /** @internal Returns the policies of a class for the hello. */

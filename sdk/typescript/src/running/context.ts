@@ -5,7 +5,7 @@ import { misuse } from './misuse.js'
 import { runsOfActors, type Run } from './run.js'
 import { inEdition2 } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
-import { text, type Labels } from '../wire/messages.js'
+import { text, type Labels, type Description } from '../wire/messages.js'
 
 /** @internal One try of an action. */
 export interface Try {
@@ -15,6 +15,7 @@ export interface Try {
   progressed?: () => void // restarts its progressTimeout
   signal?: AbortSignal // if it has a time-out
   listens?: boolean // its code has taken the signal
+  facts?: Partial<Description> // that a transaction or an agent adds to its ending
   // The adapter for agents sets these two.
   leave?: () => void // ends the action, whose code goes on as code of the method
   continued?: Context // of the action under which the code runs now

@@ -1,55 +1,67 @@
-// What the exception of an action's try means: a refusal, another try, or a stop.
+// Describes how a try of an action has ended. The engine decides what follows.
 
-import { ofNetwork } from '../values/network.js'
+import { isAborted, ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
-import { isServerTrouble, retryAfterOf } from '../values/status.js'
-import { knownClass, thrownOf } from '../values/thrown.js'
+import { classOf, stateOf } from '../values/sqlstate.js'
+import { retryAfterOf, statusOf } from '../values/status.js'
+import { thrownOf } from '../values/thrown.js'
 import { inEdition2 } from '../wire/edition.js'
-import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, ofParkedRun, PawlError, Retry, rolledBackWith } from '../wire/errors.js'
-import { logOnce } from '../wire/logging.js'
-import type { Fields } from '../wire/messages.js'
+import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, ofParkedRun, PawlError, Retry } from '../wire/errors.js'
+import type { Description, Fields, Problem } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import type { Run } from './run.js'
 
-/** The end of a try: the members of its `acted`, and the exception that the method gets. */
+/** The end of a try: the members of its `acted`, and its exception. */
 export interface Ending {
-  members: Fields
+  members: Fields & { ending?: Description }
   thrown?: [unknown]
 }
+
+/** The exception of an agent's step with its description, by the Failure that records that exception. */
+export const recordedAs = new WeakMap<object, [unknown, Description]>()
 
 /** Returns the end that parks the invocation, with the action in doubt. */
 export const parking = (e: unknown): Ending => ({ members: { error: problemOf(e), happened: true }, thrown: [e] })
 
-/** Returns the end of a try whose code has thrown. */
-export function endingOf(run: Run, e: unknown, policy: Backoff | undefined): Ending {
+/** Returns the end of a try for which the method no longer waits. */
+export const abandoned = (e: PawlError): Ending => ({ members: { error: problemOf(inDoubt(e, false)) }, thrown: [e] })
+
+/** Returns the end of a try whose code has thrown. `facts` has what a transaction or an agent knows of the try. */
+export function endingOf(run: Run, e: unknown, policy: Backoff | undefined, facts: Partial<Description> | undefined): Ending {
   if (e instanceof ActionFault) return parking(new PawlError('bad_method', e.message))
-  const refuses = isRefusal(e)
+  const [cause, description] = recordedAs.get(e as object) ?? [e, describe(run, e, policy)]
+  const ending = { ...description, ...facts }
   const error = problemOf(inDoubt(e, false))
-  const cause = ofNetwork(e)
-  if (e instanceof Retry) return { members: { error, retry: true, after: e.after ?? retryAfterOf(e.reason) } }
-  if (cause) return { members: { error: { message: cause === e ? String(e) : `${e}: ${cause}` }, retry: true } }
-  if (ofParkedRun.has(e as object)) return { members: { error, retry: true } }
-  if (policy?.selects(e)) return { members: { error, retry: true, after: retryAfterOf(e) } }
-  return !inEdition2() || refuses || rolledBackWith.has(e as object) ? passedOn(run, e) : undeclared(run, e)
+  if (!(e instanceof Retry) && (run.replay || e instanceof Failure)) error.thrown = thrownOf(e, run.type.errors)
+  return { members: { error, ending, ...(!run.link.can('endings') && forOlderEngine(ending, cause, error)) }, thrown: [e] }
 }
 
-/** Returns the end of a try whose exception the method gets. */
-export function passedOn({ replay, type, name }: Run, e: unknown): Ending {
-  const error = problemOf(inDoubt(e, false))
-  if (replay || e instanceof Failure) error.thrown = thrownOf(e, type.errors)
-  if (replay && e instanceof Error && !(e instanceof Failure) && knownClass(e, type.errors ?? []) !== e.constructor) {
-    logOnce('warn', `an action of ${name} has thrown a ${e.constructor.name}, which loses its class: to catch it with instanceof, list the class in the workflow's option errors`)
-  }
-  return { members: { error, rolled_back: rolledBackWith.has(e as object) || undefined }, thrown: [e] }
+export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Backoff | undefined): Description {
+  if (e instanceof Retry) return { kind: 'retry', after: e.after, retry_after: retryAfterOf(e.reason) }
+  const lost = ofNetwork(e)
+  if (lost) return { kind: 'network', text: lost === e ? String(e) : `${e}: ${lost}` }
+  if (ofParkedRun.has(e as object)) return { kind: 'retry' }
+  const facts = { selected: policy?.selects(e) || undefined, retry_after: retryAfterOf(e), status: statusOf(e), sqlstate: stateOf(e) || undefined }
+  if (inEdition2() ? isRefusal(e) : isRefusal(inDoubt(e, false))) return { kind: 'refusal', ...facts }
+  if (isMistake(e)) return { kind: 'misuse', ...facts }
+  if (isAborted(e)) return { kind: 'aborted', ...facts }
+  const listed = inherits(e, Failure) ? undefined : errors.find(c => inherits(e, c))
+  return { kind: listed ? 'listed' : 'unknown', class: listed?.name, ...facts }
 }
 
-/** Returns the end, in edition 2, for an exception that is no Failure of the application. */
-function undeclared({ type: { errors = [] } }: Run, e: unknown): Ending {
-  if (isMistake(e)) return parking(e)
-  const { message } = problemOf(e)
-  const after = retryAfterOf(e)
-  if (after !== undefined) return { members: { error: { message }, retry: true, after } }
-  const listed = inherits(e, Failure) || isServerTrouble(e) ? undefined : errors.find(c => inherits(e, c))
-  if (listed) return { members: { error: { code: listed.name, message, thrown: thrownOf(e, errors) } }, thrown: [e] }
-  return { members: { error: problemOf(e), retry: true, unexpected: true } }
+/** Reports whether nothing is known of an exception in edition 2, so that it belongs in the log. */
+export function isUnexplained({ kind, place, selected, retry_after, status = 0, rolled_back }: Description, e: unknown): boolean {
+  const isKnown = selected || retry_after !== undefined || rolled_back || place === 'agent' || (place === 'transaction' && classOf(e) !== 'final')
+  return inEdition2() && !isKnown && (kind === 'unknown' || (kind === 'listed' && (status === 408 || status === 429 || status >= 500)))
+}
+
+/** Returns the members of an `acted` for an engine up to 0.7, which leaves the decision to the SDK. */
+function forOlderEngine(ending: Description, e: unknown, error: Problem): Fields {
+  const { kind, place, selected, retry_after, after = retry_after, rolled_back, text } = ending
+  if (isUnexplained(ending, e)) return { retry: true, unexpected: true }
+  const isStrict = inEdition2() && place !== 'agent' && !rolled_back
+  const passes = (isStrict && (kind === 'aborted' || after !== undefined)) || (place === 'transaction' && classOf(e) !== 'final')
+  if (kind === 'retry' || kind === 'network' || selected || passes) return { error: text ? { message: text } : error, retry: true, after }
+  if (isStrict && kind === 'listed') return { error: { ...error, code: ending.class, stack: undefined } }
+  return { rolled_back, happened: (inEdition2() && kind === 'misuse') || undefined }
 }

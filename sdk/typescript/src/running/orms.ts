@@ -3,6 +3,7 @@
 import { stateOf } from '../values/sqlstate.js'
 import { ActionFault, PawlError, Retry } from '../wire/errors.js'
 import { signal } from './context.js'
+import { hasCommitted } from './replica.js'
 import { own, poolSource, rolledBack, type Pool, type PoolClient, type Queryable, type Source } from './transaction.js'
 
 /** An object of pg or of an ORM. */
@@ -120,8 +121,7 @@ function callbackSource(orm: Handle, queryable: Orm['queryable'], inTransaction:
       throw stateOf(e) || e instanceof PawlError ? e : new Retry(e) // of BEGIN or COMMIT
     }) as Handle
     // The ORM may not notice that PostgreSQL has answered its COMMIT with ROLLBACK.
-    const { rows } = await own(queryable(orm).query('SELECT pg_xact_status($1::text::xid8) AS status', [xid]))
-    if (rows[0].status === 'aborted') throw rolledBack()
+    if (!(await hasCommitted((sql, values) => own(queryable(orm).query(sql, values)), xid))) throw rolledBack()
     return value
   }
 }

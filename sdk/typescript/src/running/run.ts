@@ -107,6 +107,8 @@ export abstract class Run {
   protected open?: Set<Work>
   #unawaited?: Set<() => string>
   #onStage?: Set<() => void>
+  /** By the keys of the actions that have reported a failed try. */
+  onAgain?: Map<string, () => void>
   #waivers?: Waivers
   #abort?: AbortController
   #abortActions?: AbortController

@@ -1,9 +1,11 @@
 // One try of a transaction that is an action. The Go package database explains the protocol.
 
 import { classOf, failedTransaction, stateOf, undefinedTable } from '../values/sqlstate.js'
-import { ActionFault, PawlError, Retry, rolledBackWith } from '../wire/errors.js'
+import { ActionFault, PawlError, Retry } from '../wire/errors.js'
+import type { Description } from '../wire/messages.js'
 import { context, signal } from './context.js'
 import { Loan } from './loan.js'
+import { confirmedByReplica } from './replica.js'
 
 export type Isolation = 'read committed' | 'repeatable read' | 'serializable'
 
@@ -41,7 +43,8 @@ export interface KeyRow {
 const settings = "current_setting('role') AS role, current_setting('search_path') AS path"
 const setSettings = "set_config('role', $1, true) || set_config('search_path', $2, true)"
 const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result)
-SELECT $1::text, $2::text, $3::text, 'open' FROM set_config('pawl.owner', $4, true) ON CONFLICT (key) DO UPDATE SET root = t.root
+SELECT $1::text, $2::text, $3::text, 'open' FROM set_config('pawl.owner', $4, true),
+set_config('client_min_messages', replace(current_setting('client_min_messages'), 'error', 'warning'), true) AS warns ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END AS state,
 result, pg_current_xact_id()::text AS xid, ${settings}`
 const swapSettings = `SELECT ${settings}, ${setSettings} WHERE pg_current_xact_id()::text = $3`
@@ -70,13 +73,18 @@ type Work<Tx, T> = (loan: Lender<Tx>, row: KeyRow) => Promise<T>
  * row, since the code may have committed before it failed.
  */
 export async function tryTransaction<Tx, T>(source: Source<Tx>, isolation: Isolation | undefined, key: string, work: Work<Tx, T>): Promise<T> {
+  const facts: Partial<Description> = (context.getStore()!.try!.facts = { place: 'transaction' })
+  let worked = false
   try {
-    return await runPastConflicts(source, isolation, key, work)
+    return await runPastConflicts(source, isolation, key, (loan, row) => {
+      worked = true
+      return work(loan, row)
+    })
   } catch (e) {
-    if (e instanceof Retry || e instanceof ActionFault) throw e
+    if (e instanceof Retry || e instanceof ActionFault || classOf(e) !== 'final') throw e
     return runPastConflicts(source, isolation, key, (loan, row) => {
       if (row.state !== 'new') return work(loan, row)
-      if (stateOf(e)) rolledBackWith.add(e as object)
+      if (worked && stateOf(e)) facts.rolled_back = true
       return Promise.reject(e)
     })
   }
@@ -87,7 +95,7 @@ async function runPastConflicts<Tx, T>(source: Source<Tx>, isolation: Isolation 
     try {
       return await source(isolation, async (sql, loan) => work(loan, await claim(sql, key)))
     } catch (e) {
-      if (classOf(e) !== 'conflict' || runs === conflictRuns) throw classOf(e) === 'final' ? e : new Retry(e)
+      if (classOf(e) !== 'conflict' || runs === conflictRuns) throw e
     }
   }
 }
@@ -110,7 +118,7 @@ export const rolledBack = (): PawlError => new PawlError('bad_method', 'the tran
 
 /** After a failed statement, PostgreSQL answers a COMMIT with ROLLBACK, and without an error. */
 async function commit(tx: Queryable): Promise<void> {
-  const answer = await own(tx.query('COMMIT'))
+  const answer = await confirmedByReplica(tx, () => own(tx.query('COMMIT')))
   if ('command' in answer && answer.command === 'ROLLBACK') throw rolledBack()
 }
 

@@ -1,4 +1,4 @@
-// The errors after which an action runs again.
+// Recognizes the errors of requests that have had no answer.
 
 import { Failure } from '../wire/errors.js'
 import type { Fields } from '../wire/messages.js'
@@ -20,4 +20,16 @@ export function ofNetwork(e: unknown, depth = 0): object | undefined {
   if (['conflict', 'outage'].includes(classOf(e))) return e
   if (e instanceof AggregateError && e.errors?.length > 0 && e.errors.every(member => ofNetwork(member, depth + 1))) return ofNetwork(e.errors[0], depth + 1)
   return ofNetwork(cause, depth + 1)
+}
+
+/** Of the platform, and of axios, got, undici, OpenAI and Anthropic. */
+const aborts = /^(AbortError|APIUserAbortError|ABORT_ERR|ERR_CANCELED|ERR_ABORTED|UND_ERR_ABORTED)$/
+
+/** Reports whether a client has given its request up, or could not read the answer. The errors of axios and got have their request. */
+export function isAborted(e: unknown, depth = 0): boolean {
+  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return false
+  const { name, code, isAxiosError, timings, request, response, cause } = e as Fields
+  const { status, statusCode = status } = Object(response)
+  const isUnread = request && (isAxiosError || timings) && !(statusCode >= 300)
+  return !!isUnread || [name, code, e.constructor?.name].some(text => typeof text === 'string' && aborts.test(text)) || isAborted(cause, depth + 1)
 }

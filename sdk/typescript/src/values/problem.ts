@@ -1,7 +1,8 @@
 // Exceptions as members of messages.
 
 import { inspect } from 'node:util'
-import { doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, rebuilt, Retry } from '../wire/errors.js'
+import { inEdition2 } from '../wire/edition.js'
+import { doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, problems, rebuilt, Retry } from '../wire/errors.js'
 import type { Marked } from '../wire/marks.js'
 import type { Problem } from '../wire/messages.js'
 import { data } from './data.js'
@@ -16,7 +17,10 @@ const plain = (_: string, v: unknown): unknown => (typeof v === 'bigint' || v in
 export function problemOf(e: unknown): Problem {
   if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
   const { message, stack, ...rest } = describe(e)
-  return { ...rest, message: message.slice(0, textLimit), stack: stack?.slice(0, textLimit), unknown: doubted.has(e as object) || undefined }
+  const recorded = problems.get(e as object)
+  const isNoBug = recorded?.thrown && !recorded.stack && inEdition2() // such as a constraint that a transaction has violated
+  const flags = { unknown: doubted.has(e as object) || undefined, undeclared: recorded?.undeclared }
+  return { ...rest, message: message.slice(0, textLimit), stack: isNoBug ? undefined : stack?.slice(0, textLimit), ...flags }
 }
 
 /** An error of Drizzle names only the query, and has the answer of the database as its cause. */

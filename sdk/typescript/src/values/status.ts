@@ -16,10 +16,9 @@ function answerIn(e: any, depth = 0): HttpAnswer | undefined {
   return status ? { status, headers: response.headers ?? e.headers ?? e.responseHeaders } : answerIn(e.cause, depth + 1)
 }
 
-/** Reports whether the server has failed or is overloaded, so that its answer says nothing about the request. */
-export function isServerTrouble(e: unknown): boolean {
-  const status = answerIn(e)?.status ?? 0
-  return status === 408 || status === 429 || status >= 500
+export function statusOf(e: unknown): number | undefined {
+  const status = answerIn(e)?.status
+  return status && status >= 100 && status < 1000 ? status : undefined
 }
 
 /** Returns the seconds of the Retry-After of an error with the status 429 or 503, if it has a valid one. */

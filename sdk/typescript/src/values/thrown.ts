@@ -2,7 +2,7 @@
 // JavaScript cannot find a class by its name, so a workflow lists the classes that it catches.
 
 import { types } from 'node:util'
-import { errorOf, Failure, hidden, inDoubt, inherits, listedRefusals, PawlError, rebuilt } from '../wire/errors.js'
+import { errorOf, Failure, hidden, inDoubt, inherits, listedRefusals, madeFrom, PawlError, rebuilt } from '../wire/errors.js'
 import { Marked, partsOf, restore, textOf } from '../wire/marks.js'
 import type { Fields, Problem } from '../wire/messages.js'
 import { data, isData, isRecord } from './data.js'
@@ -108,7 +108,7 @@ export function exceptionOf(problem: Problem, listed: readonly ErrorClass[] = []
   if (!inherits(e, Failure) || thrown.replaces) rebuilt.add(e)
   if (thrown.kind && problem.code) listedRefusals.set(e, problem.code)
   else if (rebuilt.has(e)) Object.defineProperty(e, 'stack', hidden(problem.stack))
-  return inDoubt(e, problem.unknown)
+  return inDoubt(madeFrom(problem, e), problem.unknown)
 }
 
 function build({ kind, failure, fields, cause, errors }: Thrown, classes: ErrorClass[]): Error {

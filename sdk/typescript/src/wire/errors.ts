@@ -101,8 +101,14 @@ export class ActionFault extends Error {}
 /** The errors of actions that may have happened. */
 export const doubted = new WeakSet<object>()
 
-/** @internal The errors of the database for transactions that have certainly not committed. */
-export const rolledBackWith = new WeakSet<object>()
+/** @internal The problem from which an error was made. */
+export const problems = new WeakMap<object, Problem>()
+
+/** @internal */
+export function madeFrom<E extends object>(problem: Problem, e: E): E {
+  problems.set(e, problem)
+  return e
+}
 
 /** @internal The errors `parked` of the requests that the actions of workflows have made with a key. Such a request stays open. */
 export const ofParkedRun = new WeakSet<object>()
@@ -149,10 +155,10 @@ export function meaningOf(e: unknown): unknown {
 
 export function errorOf(p: Problem): Failure {
   if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)
-  if (p.unknown && !p.code && !p.stack && !p.thrown && inEdition2()) return new InDoubt(p.message)
+  if (p.unknown && !p.code && !p.stack && !p.thrown && inEdition2()) return madeFrom(p, new InDoubt(p.message))
   const code = p.code ?? ''
   const e = inDoubt(new Failure(p.message, p.stack ? { cause: p.stack } : undefined), p.unknown)
   if (typeof p.detail === 'object' && p.detail) Object.defineProperties(e, Object.getOwnPropertyDescriptors(p.detail))
   Object.defineProperties(e, { code: hidden(code), name: hidden(code || 'Failure') })
-  return Object.setPrototypeOf(e, (classes.get(code) ?? Failure).prototype)
+  return Object.setPrototypeOf(madeFrom(p, e), (classes.get(code) ?? Failure).prototype)
 }

@@ -28,6 +28,23 @@ export interface Problem {
   stack?: string
   thrown?: { node?: string } // other languages have other members
   unknown?: boolean
+  undeclared?: boolean // it parks the invocation if it escapes
+  key?: string // of an agent's step that may have happened
+}
+
+/** How a try of an action has ended. */
+export interface Description {
+  kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'signal' | 'misuse' | 'unknown'
+  place?: 'transaction' | 'agent'
+  selected?: boolean
+  after?: number
+  retry_after?: number
+  status?: number
+  sqlstate?: string
+  rolled_back?: boolean
+  key_unread?: boolean
+  class?: string
+  text?: string
 }
 
 /** A message of the engine. Its op decides which members it has. */

@@ -34,12 +34,23 @@ final class SpringTransactions implements Database.Framework {
   /** Stands for one transaction, and learns its end. */
   private static final class Witness implements TransactionSynchronization {
     int status = STATUS_UNKNOWN;
+    Connection connection; // null unless the transaction is Pawl's
+    Retry unconfirmed;
 
     static Witness ofCurrent() {
       for (var registered : getSynchronizations()) if (registered instanceof Witness witness) return witness;
       var witness = new Witness();
       registerSynchronization(witness);
       return witness;
+    }
+
+    @Override
+    public void afterCommit() {
+      try {
+        if (connection != null) Database.Framework.checkCommit(connection);
+      } catch (Retry e) { // thrown here, it would cost the application its own callbacks
+        unconfirmed = e;
+      }
     }
 
     @Override
@@ -73,7 +84,8 @@ final class SpringTransactions implements Database.Framework {
     T value;
     try {
       witness = Witness.ofCurrent();
-      value = code.run(connection(source).orElseThrow(() -> new IllegalStateException(manager + " hides its JDBC connection: give it the JpaDialect of your provider")));
+      witness.connection = connection(source).orElseThrow(() -> new IllegalStateException(manager + " hides its JDBC connection: give it the JpaDialect of your provider"));
+      value = code.run(witness.connection);
     } catch (Exception | Error e) {
       try {
         manager.rollback(transaction);
@@ -87,6 +99,7 @@ final class SpringTransactions implements Database.Framework {
     } catch (RuntimeException e) {
       throw needsAnotherTry(e, witness.status) ? new Retry(e) : e;
     }
+    if (witness.unconfirmed != null) throw witness.unconfirmed;
     return value;
   }
 

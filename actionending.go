@@ -1,0 +1,66 @@
+package pawl
+
+import (
+	"context"
+	"database/sql/driver"
+	"errors"
+	"io"
+	"net"
+	"slices"
+	"syscall"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/errcodec"
+	"github.com/pawl-go/pawl/internal/fate"
+	"github.com/pawl-go/pawl/internal/sqlstate"
+)
+
+// describe returns the ending of a try whose code has failed, and the error of that code. Package fate decides what follows.
+func (a *action) describe(err error) (e fate.Ending, _ error) {
+	if t, ok := errors.AsType[*dispatch.TransactionError](err); ok {
+		if e.Place, e.RolledBack = fate.Transaction, t.RolledBack; err == error(t) { //nolint:errorlint // a hook's wrapper stays
+			err = t.Err
+		}
+	}
+	v, after := judge(err, errcodec.MaxCauses)
+	if e.Selected = v == undecided && selects(&a.Backoff, err); v == undecided || e.Place == fate.Transaction {
+		e.SQLState = sqlstate.Of(err)
+	}
+	switch metParked := a.MetParkedRun(); {
+	case v == again || v == asked:
+		if e.Kind = fate.Retry; after >= 0 {
+			e.Wait = &after
+		}
+	case isFinal(err):
+		e.Kind = fate.Refusal
+	case metParked && errors.Is(err, ErrParked):
+		e.Kind = fate.Retry
+	case v == undecided && isOfNetwork(err):
+		e.Kind = fate.Network
+	case isRegistered(err):
+		e.Kind = fate.Refusal
+	default:
+		e.Kind = fate.Unknown
+	}
+	return e, err
+}
+
+func isFinal(err error) bool { return errors.As(err, new(*finalError)) }
+
+func isRegistered(err error) bool {
+	f := failureOf(err)
+	return f.Kind == engine.FailureApp && f.Code != ""
+}
+
+// interruptions are errors of a connection that has ended before the answer.
+var interruptions = []error{io.EOF, io.ErrUnexpectedEOF, context.Canceled, driver.ErrBadConn, syscall.ECONNRESET, syscall.ECONNREFUSED, syscall.EPIPE}
+
+func isOfNetwork(err error) bool {
+	if e, ok := errors.AsType[net.Error](err); ok {
+		if _, bare := e.(syscall.Errno); !bare { // the error of any file is a net.Error by this cause
+			return true
+		}
+	}
+	return slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
+}

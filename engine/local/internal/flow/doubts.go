@@ -1,0 +1,41 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// mayHaveHappened reports whether an action is in doubt. A transaction that was rolled back for an undeclared error is not, although it
+// keeps its key and its undo: its failure says so.
+func (k *Kept) mayHaveHappened() bool { return k.doubt && (!k.failed() || k.Outcome.Failure.InDoubt()) }
+
+// leftInDoubt returns the reports for a run of edition 2 that ends with o: one for each action that may have happened, and that no undo
+// takes back. That includes the actions of its failed calls. After a success, the attempt lists the run's own actions (see unused).
+func (f *Flow) leftInDoubt(p *Pending, o *engine.Outcome) (reports []*engine.Request) {
+	fails := o.Failure != nil
+	hasDoubt := fails && o.Failure.InDoubt() || slices.ContainsFunc(p.ownKeys(), func(x keyFact) bool { return x.doubt })
+	if !hasDoubt || p.EditionInForce() < engine.Edition2 || !p.hasTrail() {
+		return nil
+	}
+	report := func(key engine.ID, name string) {
+		r := newReport(p.Request, nil, key, describeEffect(false, name, true), "the run has ended without its result")
+		if f.Requests[r.ID] == nil { // else the run has ended before a redo, and that report is still open
+			r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
+		}
+	}
+	entries := p.entriesByID(f.Origin)
+	for i := range p.Keeps {
+		k := &p.Keeps[i]
+		switch e := entries[k.ID]; {
+		case p.undoOf(k.ID) != nil, e.Declared == rewind.Read:
+		case e.CleanUp: // a failed clean-up has a report of its own
+		case fails && k.kind == keptAction && k.mayHaveHappened():
+			report(k.ID, k.name)
+		case k.kind == keptCall && k.failed() && !k.Outcome.Failure.Is(engine.ErrParked): // a parked callee is listed itself
+			p.callFact(k.ID).eachDoubt(report)
+		}
+	}
+	return reports
+}

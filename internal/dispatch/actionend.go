@@ -1,0 +1,146 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/fate"
+)
+
+// A binding describes how the code of a try has ended, and package fate decides what follows. This file carries that out.
+
+// Decide returns the fate of the present try. Cause is its error, or nil. The caller must then call Follow or LeaveUnrecorded.
+func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
+	if e.Kind == fate.Unknown && isMistake(cause) {
+		e.Kind = fate.Misuse
+	}
+	a.ofAgent = e.Place == fate.Agent
+	policy := a.Backoff.policy()
+	policy.Edition, policy.Language = int(a.attempt.Edition()), a.Language
+	past := fate.Past{Counts: a.failed, Doubt: a.doubt || a.hasOpenRequest()}
+	a.attempt.c.mu.Lock()
+	defer a.attempt.c.mu.Unlock()
+	past.Doubt = past.Doubt || a.saved
+	return fate.Decide(e, policy, past)
+}
+
+// Follow carries out the fate of a try that has failed. It returns the recorded outcome of the action, or nil when the next try may
+// run. After fate.Park it returns the error of the ended attempt.
+func (a *Action) Follow(ctx context.Context, f fate.Fate, cause *engine.Failure) (*engine.Outcome, error) {
+	switch f.Next {
+	case fate.TryAgain:
+		return nil, a.tryAgain(ctx, f, cause)
+	case fate.Park:
+		return nil, a.parkAfter(f, cause)
+	}
+	o := &engine.Outcome{Failure: cause}
+	return o, a.end(f, o)
+}
+
+// Failed is Decide and Follow.
+func (a *Action) Failed(ctx context.Context, e fate.Ending, cause *engine.Failure) (*engine.Outcome, error) {
+	return a.Follow(ctx, a.Decide(e, cause), cause)
+}
+
+// LeaveUnrecorded takes the place of Follow for an error that the code gets, but that a later attempt could not rebuild from
+// a record. That attempt runs the action again, with the same key.
+func (a *Action) LeaveUnrecorded(f fate.Fate) {
+	if !f.Doubt {
+		a.withdraw()
+	}
+}
+
+// End records an answer: a value, or else a refusal, which it replaces in o by the error that the code gets.
+// A value is not waited for, so that it shares the commit of the attempt's next record.
+func (a *Action) End(o *engine.Outcome) error {
+	e := fate.Ending{Kind: fate.Value}
+	if o.Failure != nil {
+		e.Kind = fate.Refusal
+	}
+	return a.end(a.Decide(e, o.Failure), o)
+}
+
+// GiveUp records that a run no longer waits for the answer of an action, and returns its outcome. Otherwise the next
+// attempt would run the action again, and might take another way.
+func (a *Action) GiveUp(cause *engine.Failure) (*engine.Outcome, error) {
+	return a.Failed(a.attempt, fate.Ending{Kind: fate.Abandoned}, cause)
+}
+
+// errorForCode returns the error that the code gets for that of the last try.
+func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failure {
+	given := a.attempt.c.shortened(cause)
+	switch brief := cause.Shortened(briefFailure); f.Form {
+	case fate.Quoted:
+		given = &engine.Failure{Message: fmt.Sprintf("the action %q may have had an effect, and was then refused: %s", a.name, brief.Text())}
+	case fate.GivenUp:
+		given = &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, f.Counts.Tries, brief.Text()), Causes: []*engine.Failure{brief}}
+	}
+	if f.Undeclared {
+		given = AsUndeclared(given)
+	}
+	if !f.Doubt {
+		return given
+	}
+	if a.ofAgent && a.attempt.Edition() >= engine.Edition2 {
+		given = withCause(given, keyInDoubt, fmt.Appendf(nil, "%q", a.Key()))
+	}
+	return given.Doubted()
+}
+
+// end records the outcome of the action.
+func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
+	a.free()
+	defer a.leave()
+	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
+	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began)}
+	if f.Counts.Tries > a.failed.Tries {
+		r.Tries = uint32(f.Counts.Tries)
+	}
+	a.failed, a.doubt = f.Counts, a.doubt || f.Doubt
+	c.mu.Lock()
+	g.size += len(o.Value)
+	size := g.size
+	c.mu.Unlock()
+	if err := attempt.Check(); err != nil {
+		return err
+	}
+	err := cmp.Or(
+		engine.CheckSize("the result of the action "+a.name, len(o.Value), c.cfg.PayloadLimit),
+		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
+	if err != nil {
+		return attempt.Fault(a.name, err)
+	}
+	var results []engine.Result
+	if o.Failure != nil {
+		if o.Failure, results = a.errorForCode(f, o.Failure), a.repeatSaved(); f.KeepsKey {
+			r.Doubt, r.Next = true, time.Now()
+		}
+	}
+	r.Outcome = *o
+	results = append(results, r)
+	lazy := c.poster != nil && o.Failure == nil
+	if lazy {
+		attempt.sendLazily(results)
+	} else if err := attempt.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
+		return attempt.Fault(a.name, err)
+	} else if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if lazy {
+		g.unsure = append(g.unsure, results...)
+	}
+	delete(g.open, a.id)
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries})
+	a.ended, a.outcome = r.Tries == 0, o
+	return nil
+}
+
+func (attempt *Attempt) sendLazily(results []engine.Result) {
+	_, _ = attempt.Session().Send(attempt.ref(), effectsOf(engine.Progress{Results: results, Lazy: true})) // it may be lost
+}

@@ -1,0 +1,44 @@
+package fate
+
+import "time"
+
+// Kind says how the code of a try has ended. The texts are those of docs/reference/protocol.md.
+type Kind string
+
+// The kinds. Any other text counts as Unknown.
+const (
+	Value     Kind = "value"
+	Refusal   Kind = "refusal"   // an error by which the application declares that nothing has happened
+	Listed    Kind = "listed"    // an error of a library, whose whole class the application has declared
+	Network   Kind = "network"   // a connection has failed, or the client has timed out
+	Aborted   Kind = "aborted"   // the client has given a request up, or could not read the answer
+	Retry     Kind = "retry"     // the code asks for another try, or has exceeded the time-out of its policy
+	Signal    Kind = "signal"    // an exception that is meant for the framework of an agent
+	Misuse    Kind = "misuse"    // an error of Pawl that only a change of the code ends
+	Abandoned Kind = "abandoned" // the method no longer waits for the action
+	Unknown   Kind = "unknown"
+)
+
+// Place says which part of Pawl has run the code. It is empty for a plain action.
+type Place string
+
+// The places.
+const (
+	Transaction Place = "transaction"
+	Agent       Place = "agent" // a model call, a tool or a callback
+)
+
+// Ending describes the end of a try.
+type Ending struct {
+	Kind  Kind
+	Place Place
+
+	Selected   bool           // the predicate of the action's policy is true for the error
+	Wait       *time.Duration // the wait that the code has named, or nil
+	RetryAfter *time.Duration // the wait that an HTTP server has named, or nil
+	Status     int            // of an HTTP server's answer, or 0
+	SQLState   string         // "" unless a database has sent the error
+
+	RolledBack bool // the database has rejected the transaction's work, and a second transaction has found that nothing is committed
+	KeyUnread  bool // the code of an agent's step has not asked for its idempotency key
+}

@@ -1,0 +1,67 @@
+package fate
+
+import "github.com/pawl-go/pawl/internal/sqlstate"
+
+// meaning is what an ending says about its action.
+type meaning uint8
+
+const (
+	happened   meaning = iota
+	refused            // the try has had no effect
+	unanswered         // the trouble is known to pass
+	unexpected         // nothing is known
+	catchable          // as unexpected, but released programs handle this error, so it has to reach their code
+	mistaken           // no further try would differ
+	passedOn           // the code gets the error, and the action stays in doubt
+)
+
+// meaningOf is the table of endings. The first row that fits counts.
+func meaningOf(e Ending, p Policy) meaning {
+	class := sqlstate.Classify(e.SQLState)
+	switch {
+	case e.Kind == Value:
+		return happened
+	case e.Kind == Abandoned:
+		return passedOn
+	case e.Kind == Network, e.Kind == Retry, e.Selected:
+		return unanswered
+	case e.Kind == Signal:
+		return refused
+	case class == sqlstate.Conflict, class == sqlstate.Outage, class == sqlstate.Overload && e.Place == Transaction:
+		return unanswered
+	case e.Kind == Refusal:
+		return refused
+	case p.Edition >= 2:
+		return meaningOfUndeclared(e, p)
+	case p.Language == Go, e.RolledBack, e.Place == Agent && e.Kind != Misuse:
+		return refused
+	}
+	return passedOn
+}
+
+// meaningOfUndeclared continues that table for edition 2.
+func meaningOfUndeclared(e Ending, p Policy) meaning {
+	isFinalSQL := e.SQLState != "" && sqlstate.Classify(e.SQLState) == sqlstate.Final
+	switch {
+	case e.Kind == Misuse && p.Language == Python:
+		return passedOn
+	case e.Kind == Misuse:
+		return mistaken
+	case e.RolledBack && !sqlstate.BlamesSetup(e.SQLState):
+		return refused
+	case e.RolledBack, e.Place == Agent:
+		return catchable
+	case e.Kind == Aborted, e.RetryAfter != nil:
+		return unanswered
+	case isFinalSQL && e.Place == Transaction: // the transaction could not begin, as after a refused password
+		return unexpected
+	case e.Kind == Listed && !isServerTrouble(e.Status):
+		return refused
+	case isFinalSQL && (p.Language == Go || p.Language == Python):
+		return catchable
+	}
+	return unexpected
+}
+
+// isServerTrouble reports whether a server has failed or is overloaded, so that its answer says nothing about the request.
+func isServerTrouble(status int) bool { return status == 408 || status == 429 || status >= 500 }

@@ -1,0 +1,47 @@
+package fate
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+)
+
+// Language is that of an action's code, by the name that its SDK states.
+type Language string
+
+// The languages of Pawl's own SDKs.
+const (
+	Go         Language = "go"
+	TypeScript Language = "node"
+	Python     Language = "python"
+	Java       Language = "java"
+)
+
+// Policy has all that a program says about the tries of an action.
+type Policy struct {
+	Edition  int
+	Language Language
+
+	First, Max time.Duration // of the wait, which doubles; default 100 ms, and LongestWait or First
+	Attempts   int           // 0 for no limit
+}
+
+// LongestWait is the default of Policy.Max.
+const LongestWait = time.Minute
+
+// Wait returns the time between failure n, counted from 1, and the next try.
+func (p Policy) Wait(n int) time.Duration {
+	d := cmp.Or(max(p.First, 0), 100*time.Millisecond)
+	most := cmp.Or(max(p.Max, 0), max(LongestWait, d))
+	if mutant.Is(mutant.FirstBelowMax) {
+		most = cmp.Or(p.Max, time.Minute)
+	}
+	for i := 1; i < n && d < most; i++ {
+		d += min(d, most-d)
+	}
+	return min(d, most)
+}
+
+// Spent reports whether failure n is the last one that the policy allows.
+func (p Policy) Spent(n int) bool { return p.Attempts > 0 && n >= p.Attempts }

@@ -1,0 +1,56 @@
+package pawl;
+
+import java.time.Duration;
+import java.util.Locale;
+
+/** Describes how a try of an action has ended. The engine decides what follows. */
+record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter, ActionTry own) {
+  enum Kind { REFUSAL, NETWORK, RETRY, MISUSE, UNKNOWN }
+
+  /** {@code interrupted} is true if another party than Pawl has interrupted the thread. */
+  static Ending of(Run run, ActionTry own, Throwable thrown, Backoff policy, boolean interrupted) {
+    Throwable e = Errors.unwrapped(thrown, null);
+    return new Ending(interrupted ? Kind.RETRY : kindOf(run, e), e, policy.selects(thrown), HttpAnswer.retryAfter(e), own);
+  }
+
+  private static Kind kindOf(Run run, Throwable e) {
+    if (e instanceof Retry || Errors.OF_PARKED_RUN.remove(e)) return Kind.RETRY;
+    if (Network.caused(e)) return Kind.NETWORK;
+    if (Pawl.isRefusal(run.type().inEdition2() ? e : Errors.inDoubt(e, false))) return Kind.REFUSAL;
+    return Errors.isMistake(e) ? Kind.MISUSE : Kind.UNKNOWN;
+  }
+
+  /** Returns the member ending of an acted. */
+  Message members() {
+    String state = SqlState.of(error);
+    return new Message().with("kind", kind.name().toLowerCase(Locale.ROOT)).with("place", own.inTransaction ? "transaction" : null)
+        .with("selected", flag(selected)).with("after", after()).with("retry_after", retryAfter)
+        .with("sqlstate", state.isEmpty() ? null : state).with("rolled_back", flag(own.rolledBack));
+  }
+
+  /** Reports whether nothing is known of the exception. */
+  boolean isUnexplained() {
+    return kind == Kind.UNKNOWN && !selected && retryAfter == null && !own.rolledBack && !isOverload();
+  }
+
+  /** Returns the members of an acted for an engine up to 0.7, which leaves the decision to the SDK. */
+  Message forOlderEngine(boolean inEdition2) {
+    if (inEdition2 && isUnexplained()) return new Message().with("retry", true).with("unexpected", true);
+    if (kind == Kind.RETRY || kind == Kind.NETWORK || selected || isOverload() || inEdition2 && retryAfter != null) {
+      return new Message().with("retry", true).with("after", after() != null ? after() : retryAfter);
+    }
+    return new Message().with("rolled_back", flag(own.rolledBack)).with("happened", flag(inEdition2 && kind == Kind.MISUSE));
+  }
+
+  private boolean isOverload() {
+    return own.inTransaction && SqlState.classOf(error) != SqlState.FINAL;
+  }
+
+  private Duration after() {
+    return error instanceof Retry retry ? retry.after : null;
+  }
+
+  private static Boolean flag(boolean set) {
+    return set ? Boolean.TRUE : null;
+  }
+}

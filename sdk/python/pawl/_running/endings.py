@@ -1,0 +1,59 @@
+"""Describes how a try of an action has ended. The engine decides what follows."""
+
+from .._values.network import of_network, retry_after
+from .._values.sqlstate import class_of, state_of
+from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, PawlError, Retry
+from .._wire.messages import Message
+from .backoff import Backoff
+from .edition import Edition
+
+STANDS_FOR = "_pawl_stands_for"
+"""The attribute of a Failure that records the exception of an agent's step. It has that exception and its description."""
+
+# The codes of dispatch.mistakes. No further try mends one.
+_MISUSES = (
+    *("bad_payload", "too_large", "bad_method", "no_method", "read_only"),
+    *("tail_misuse", "not_in_method", "key_reused", "other_group"),
+)
+
+
+def kind_of(e: BaseException) -> str:
+    if isinstance(e, Retry) or OF_PARKED_RUN in vars(e):
+        return "retry"
+    if of_network(e):
+        return "network"
+    if isinstance(e, (PawlError, Mismatch)):
+        return "misuse" if e.code in _MISUSES else "unknown"
+    return "refusal" if isinstance(e, Failure) and e.code else "unknown"  # a bare Failure stands for a callee's bug
+
+
+def describe(e: Exception, policy: Backoff | None) -> Message:
+    """Returns the member `ending` of an `acted`."""
+    facts = {
+        "kind": kind_of(e),
+        "selected": (policy and policy.selects(e)) or None,
+        "after": e.after if isinstance(e, Retry) else None,
+        "retry_after": retry_after(e),
+        "sqlstate": state_of(e) or None,
+    }
+    return {name: fact for name, fact in facts.items() if fact is not None}
+
+
+def is_unexplained(ending: Message, e: Exception) -> bool:
+    """Reports whether nothing is known of an exception in edition 2, so that it belongs in the log."""
+    place = ending.get("place")
+    is_of_database = "sqlstate" in ending and (place == "transaction" or class_of(e) == "final")
+    is_known = is_of_database or place == "agent" or "selected" in ending or "retry_after" in ending
+    return Edition.is_strict() and ending["kind"] == "unknown" and not is_known
+
+
+def for_older_engine(ending: Message, e: Exception) -> Message:
+    """Returns the members of an `acted` for an engine up to 0.7, which leaves the decision to the SDK."""
+    if is_unexplained(ending, e):
+        return {"retry": True, "unexpected": True}
+    place, wait = ending.get("place"), ending.get("after", ending.get("retry_after") or None)
+    is_busy = Edition.is_strict() and "retry_after" in ending and place != "agent"
+    is_overloaded = place == "transaction" and class_of(e) != "final"
+    if ending["kind"] in ("retry", "network") or "selected" in ending or is_busy or is_overloaded:
+        return {"retry": True} if wait is None else {"retry": True, "after": wait}
+    return {"rolled_back": True} if "rolled_back" in ending else {}

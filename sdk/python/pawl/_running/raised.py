@@ -1,0 +1,37 @@
+"""The exception that the code gets for the error in an answer of the engine."""
+
+import logging
+from typing import TYPE_CHECKING
+
+from .._values.thrown import raised_by
+from .._wire.errors import KEY_IN_DOUBT, PROBLEM, UNDECLARED, Failure, InDoubt, PawlError, error_of, set_doubt
+from .._wire.messages import Message
+from .edition import Edition
+from .misuse import log_once
+
+if TYPE_CHECKING:
+    from .run import Run
+
+
+def exception_of(problem: Message, run: "Run | None", is_of_action: bool) -> Exception:
+    error = raised_by(problem, exact=run.checked) if run and is_of_action and "thrown" in problem else error_of(problem)
+    if run and problem.get("code") == "key_reused":  # a misuse, such as two actions with one name
+        log_once(logging.ERROR, str(error))
+    if not (is_of_action and "undeclared" in problem and "code" in problem):  # else only an adapter gets the error
+        error = without_doubtful_failure(error, problem)
+    if "undeclared" in problem:
+        vars(error)[UNDECLARED] = True
+    if "key" in problem:
+        vars(error)[KEY_IN_DOUBT] = problem["key"]
+    return error
+
+
+def without_doubtful_failure(e: Exception, problem: Message) -> Exception:
+    """In edition 2, replaces the Failure for an error whose action may have happened, so that no handler of a refusal gets it."""
+    if not (Edition.is_strict() and problem.get("unknown") and isinstance(e, Failure)) or isinstance(e, PawlError):
+        return e
+    doubtful = InDoubt(problem["message"])
+    doubtful.__cause__ = e.__cause__
+    vars(doubtful)[PROBLEM] = {name: problem[name] for name in ("message", "stack") if name in problem}
+    set_doubt(doubtful, True)
+    return doubtful
