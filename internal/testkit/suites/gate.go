@@ -19,8 +19,8 @@ var gate = []part{
 	{name: "servers", tests: []selection{{folders: "engine/postgres test/failover", names: "TestConformance TestFailOver TestKills/kafka"}}},
 	// The rollouts unversioned and together are those of edition 2, embedded and on PostgreSQL.
 	{name: "sdks", tests: []selection{{
-		folders: "sdk test/ordinary",
-		names: `TestTypeScript/default TestPython/default TestJava/default TestLives/go/together
+		folders: "sdk test/ordinary test/endings",
+		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestLives/go/together
 			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned`,
 	}}},
 	{name: "console", tests: []selection{{folders: "internal/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},

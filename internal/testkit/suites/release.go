@@ -16,7 +16,7 @@ var release = []part{
 	{name: "examples", tests: append(in("examples"), modules("examples/uploads")...), make: "evaluation"},
 	{name: "console", tests: in("internal/httpapi/console internal/testkit/browser")},
 	{name: "sidecar", tests: in("conformance sidecar")},
-	{name: "database", tests: in("database")},
+	{name: "database", tests: in("database test/endings")},
 
 	{name: "ordinary", tests: in("test/ordinary")},
 	{name: "lives", tests: named("test/ordinary", "TestLives")},

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // bank is the world outside of Pawl. It honours idempotency keys, and knows which charges stand for each debt.
@@ -92,12 +94,18 @@ func (b *bank) treat(name string) treatment {
 	return choices[rand.New(rand.NewPCG(b.seed+uint64(b.requests[name]), h.Sum64())).IntN(len(choices))]
 }
 
-// isPlain reports whether a try without an answer has got a plain error, such as a 503, in place of an error of the network. Code of
-// edition 1 gets none, since it would take that error for a refusal.
-func (b *bank) isPlain(debt string, try int) bool {
+// endingOf describes a try without an answer to code of edition 2. Half of them get a plain error in place of an error of the network: a 503, or
+// in a run also the error of a statement behind the charge. Code of edition 1 gets none, since it would take that error for a refusal.
+func (b *bank) endingOf(debt string, try int, inRun bool) fate.Ending {
 	h := fnv.New64a()
 	h.Write([]byte(debt))
-	return rand.New(rand.NewPCG(b.seed+uint64(try), ^h.Sum64())).IntN(2) == 0
+	switch dice := rand.New(rand.NewPCG(b.seed+uint64(try), ^h.Sum64())); {
+	case dice.IntN(2) != 0:
+		return fate.Ending{Kind: fate.Network}
+	case inRun && dice.IntN(4) == 0:
+		return fate.Ending{Kind: fate.Unknown, SQLState: "42P01"}
+	}
+	return fate.Ending{Kind: fate.Unknown}
 }
 
 // charge sends one request to the bank. It returns nil, errRefused or errNoAnswer.

@@ -167,7 +167,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 	ctx, cancel := context.WithCancel(r.try)
 	defer cancel()
 	action.OnCancel(cancel)
-	action.Backoff = dispatch.Backoff{Attempts: a.Tries, First: a.After}
+	action.Backoff, action.Language = dispatch.Backoff{Attempts: a.Tries, First: a.After}, fate.Go
 	for {
 		r.w.tryBegins(r, action, a)
 		r.w.checkStretches(r, debt)
@@ -193,8 +193,11 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			return o, action.End(o)
 		}
 		ending := fate.Ending{Kind: fate.Network}
-		if r.inst.c.edition() == engine.Edition2 && r.w.bank.isPlain(debt, action.Try()) {
-			ending.Kind = fate.Unknown
+		if r.inst.c.edition() == engine.Edition2 {
+			ending = r.w.bank.endingOf(debt, action.Try(), r.try.Run() != nil)
+		}
+		if ending.SQLState != "" {
+			f.Code = ""
 		}
 		if last, err := action.Failed(r.try, ending, f); last != nil || err != nil {
 			return last, err

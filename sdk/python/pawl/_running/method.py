@@ -13,10 +13,10 @@ from .._values.data import Codec, at, codec, hints_of
 from .._values.decoders import decoder_of
 from .._values.hints import parser_of
 from .._values.shape import shape_of
-from .._wire.errors import Failure, Mismatch, PawlError, error_of
+from .._wire.errors import Failure, Mismatch, PawlError
 from .._wire.marks import restored
 from .._wire.messages import Message
-from .raised import without_doubtful_failure
+from .raised import exception_of
 
 T = TypeVar("T")
 
@@ -47,7 +47,7 @@ class Answer(Generic[T]):
 
 def _error_of(problem: Message) -> Failure:
     """An InDoubt has the attribute `code` of a Failure, so the annotations of released programs stay right."""
-    return cast(Failure, without_doubtful_failure(error_of(problem), problem))
+    return cast(Failure, exception_of(problem, None, is_of_action=False))
 
 
 def _is_answer(hint: object) -> bool:

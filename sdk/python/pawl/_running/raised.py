@@ -18,7 +18,7 @@ def exception_of(problem: Message, run: "Run | None", is_of_action: bool) -> Exc
     if run and problem.get("code") == "key_reused":  # a misuse, such as two actions with one name
         log_once(logging.ERROR, str(error))
     if not (is_of_action and "undeclared" in problem and "code" in problem):  # else only an adapter gets the error
-        error = without_doubtful_failure(error, problem)
+        error = _without_doubtful_failure(error, problem)
     if "undeclared" in problem:
         vars(error)[UNDECLARED] = True
     if "key" in problem:
@@ -26,7 +26,7 @@ def exception_of(problem: Message, run: "Run | None", is_of_action: bool) -> Exc
     return error
 
 
-def without_doubtful_failure(e: Exception, problem: Message) -> Exception:
+def _without_doubtful_failure(e: Exception, problem: Message) -> Exception:
     """In edition 2, replaces the Failure for an error whose action may have happened, so that no handler of a refusal gets it."""
     if not (Edition.is_strict() and problem.get("unknown") and isinstance(e, Failure)) or isinstance(e, PawlError):
         return e
