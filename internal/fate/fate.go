@@ -20,7 +20,7 @@ type Past struct {
 // Next says what follows a try.
 type Next uint8
 
-// What can follow.
+// The steps that can follow a try.
 const (
 	Record   Next = iota // the value is the action's result
 	TryAgain             // after Fate.Wait, with the same key
