@@ -41,13 +41,15 @@ import (
 // nothing has happened. It is recorded like a result, and Act returns it as an [AppError]. If the method then returns [Retry], the
 // action runs again with a new key. No error is a refusal once ctx has ended, as it does in an errgroup: Act then gives up.
 //
-// After any other error, such as a plain 503, f runs again with the same key. After ten tries, or the Attempts of a [Backoff], the
+// After any other error, such as a plain 503, f runs again with the same key: under a patient policy ([DefaultPolicy]) until it has an answer.
+// Otherwise, after ten tries or the Attempts of a [Backoff], the
 // invocation is parked with its undos, and its code never sees that error. Only a final error of a database, such as a violated constraint,
 // is returned at once. The action is then in doubt, and an invocation that passes the error on is treated as after a panic.
 //
 // The action is in doubt once a try has ended without an answer, or an attempt that may have begun
 // it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
 // [Retry], and [OutcomeUnknown] is true for the error. errors.Is and errors.As do not find that refusal.
+// A refusal that is marked [HoldsForKey] ends the doubt, and so does that of a [ReadStep].
 //
 // A long action calls [SaveProgress], so that its next try need not begin anew.
 //
@@ -88,6 +90,7 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 
 func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
+	a.backoff = o.app.reg.policy.policy()
 	for _, opt := range opts {
 		opt.actOption(a)
 	}
@@ -129,6 +132,7 @@ type action struct {
 
 	declared  dispatch.Declaration
 	inputType reflect.Type
+	panicked  bool                       // a panic of the code is in the log
 	stall     atomic.Pointer[time.Timer] // see watchProgress
 }
 
@@ -222,6 +226,12 @@ func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error)
 
 // once makes one try.
 func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
+	if a.backoff.Patient {
+		f = a.withoutPanics(f)
+	}
+	if a.ClosesKey() {
+		ctx = dispatch.WithClosing(ctx, isDeclared)
+	}
 	if a.app.probe != nil {
 		f = a.probed(f)
 	}

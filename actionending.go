@@ -4,8 +4,10 @@ import (
 	"context"
 	"database/sql/driver"
 	"errors"
+	"fmt"
 	"io"
 	"net"
+	"runtime/debug"
 	"slices"
 	"syscall"
 
@@ -19,7 +21,7 @@ import (
 // describe returns the ending of a try whose code has failed, and the error of that code. Package fate decides what follows.
 func (a *action) describe(err error) (e fate.Ending, _ error) {
 	if t, ok := errors.AsType[*dispatch.TransactionError](err); ok {
-		if e.Place, e.RolledBack = fate.Transaction, t.RolledBack; err == error(t) { //nolint:errorlint // a hook's wrapper stays
+		if e = (fate.Ending{Place: fate.Transaction, RolledBack: t.RolledBack, ForKey: t.ForKey, KeyClosed: t.KeyClosed}); err == error(t) { //nolint:errorlint // a hook's wrapper stays
 			err = t.Err
 		}
 	}
@@ -33,7 +35,7 @@ func (a *action) describe(err error) (e fate.Ending, _ error) {
 			e.Wait = &after
 		}
 	case isFinal(err):
-		e.Kind = fate.Refusal
+		e.Kind, e.ForKey = fate.Refusal, e.ForKey || e.Place == "" && holdsForKey(err)
 	case metParked && errors.Is(err, ErrParked):
 		e.Kind = fate.Retry
 	case v == undecided && isOfNetwork(err):
@@ -47,6 +49,32 @@ func (a *action) describe(err error) (e fate.Ending, _ error) {
 }
 
 func isFinal(err error) bool { return errors.As(err, new(*finalError)) }
+
+func holdsForKey(err error) bool {
+	final, ok := errors.AsType[*finalError](err)
+	return ok && (final.forKey || holdsForKey(final.err))
+}
+
+func isDeclared(err error) bool { return isFinal(err) || isRegistered(err) }
+
+// withoutPanics returns code for which a panic is an error that nobody has declared, as an exception is in the other languages.
+func (a *action) withoutPanics(f func(context.Context) (any, error)) func(context.Context) (any, error) {
+	return func(ctx context.Context) (v any, err error) {
+		defer func() {
+			switch cause := recover().(type) {
+			case nil:
+			case *Error:
+				err = cause
+			default:
+				if err = fmt.Errorf("panic: %v", cause); !a.panicked {
+					a.panicked = true
+					a.app.cfg.Logger.Error("an action has panicked", "action", a.Name(), "invocation", a.try.ID(), "panic", cause, "stack", string(debug.Stack()))
+				}
+			}
+		}()
+		return f(ctx)
+	}
+}
 
 func isRegistered(err error) bool {
 	f := failureOf(err)

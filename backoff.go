@@ -9,7 +9,7 @@ import (
 
 // Backoff is a policy for retries: how many, after which waits, and for which errors.
 //
-//	var patient = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
+//	var policy = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
 //
 // As an option of [Act] it applies to the tries of the action, by [Retried] to the attempts of a
 // method, and as an option of [Register] to those of all other methods of the type. The count and
@@ -20,7 +20,7 @@ type Backoff struct {
 	// Attempts is the maximum number of failures, after which the error is the outcome. 0 means
 	// no limit. For a method it does not apply to temporary errors of Pawl itself, such as
 	// [ErrUnavailable]. An error of an action that is neither a refusal nor known to be temporary
-	// parks the invocation instead, after this number of tries or else after ten ([Act]).
+	// parks the invocation instead, after this number of tries or else, unless Patient, after ten ([Act]).
 	Attempts int
 	// Timeout ends the context of an attempt. That attempt has failed whatever its code returns,
 	// and the next one waits for that code. 0 means no limit. A method whose last attempt times
@@ -29,6 +29,15 @@ type Backoff struct {
 	// ProgressTimeout ends a try of an action as Timeout does, if the try has not called [SaveProgress] or
 	// [CommitProgress] for so long. 0 means no limit. A method cannot have it.
 	ProgressTimeout time.Duration
+
+	// Patient tries an action until it has a value or a refusal: any other error, and a panic, counts like an error of the network.
+	// Without Max, the longest wait grows from a minute to a tenth of the trouble's age, and at most to 15 minutes.
+	// Give Attempts to an action whose provider takes no idempotency key. See [DefaultPolicy].
+	Patient bool
+	// KeyLife is the time for which the provider remembers an idempotency key. An action in doubt whose key is older gets no
+	// further try, and parks its invocation until an operator settles it. The default is 23 hours with Patient, and else no limit.
+	// A [ReadStep], a [RepeatStep], a transaction and an action with saved progress have no limit.
+	KeyLife time.Duration
 
 	on *func(error) bool // a pointer, so that a Backoff is comparable
 }
@@ -42,14 +51,14 @@ func (b Backoff) On(retry func(error) bool) Backoff {
 }
 
 func (b Backoff) policy() dispatch.Backoff {
-	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout}
+	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout, Patient: b.Patient, KeyLife: b.KeyLife}
 	if b.on != nil {
 		p.On = *b.on
 	}
 	return p
 }
 
-func (b Backoff) actOption(a *action) { a.backoff = b.policy() }
+func (b Backoff) actOption(a *action) { a.backoff = b.under(a.app.reg.policy) }
 
 func (b Backoff) typeOption(r *registration) {
 	r.t.rt.Backoff = new(b.policy())

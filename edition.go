@@ -11,6 +11,7 @@ import (
 //
 //	func register(app *pawl.App) {
 //		pawl.Edition(app, 2)
+//		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 //		pawl.RegisterWorkflow(app, Order, order)
 //	}
 //
@@ -19,7 +20,7 @@ import (
 //   - A run is parked, with its results and undos, if a replay is not shown to fit its record. So is any invocation that panics
 //     after a step with an undo.
 //   - The error of an action is a refusal only if it is marked [Final] or registered ([RegisterError]). After any other error the
-//     action is tried again with the same key, and after ten tries the invocation is parked. See [Act].
+//     action is tried again with the same key, and without a patient [DefaultPolicy] the tenth try parks the invocation. See [Act].
 //   - [SaveProgress] returns an error once the try is canceled or has timed out.
 //
 // A program without this call has edition 1, which docs/reference/edition-1.md describes, with the steps to move.

@@ -17,7 +17,10 @@ func (e *retryError) Error() string { return e.err.Error() }
 func (e *retryError) Unwrap() error { return e.err }
 
 // finalError is an error that rules out another attempt.
-type finalError struct{ err error }
+type finalError struct {
+	err    error
+	forKey bool // see HoldsForKey
+}
 
 func (e *finalError) Error() string { return e.err.Error() }
 func (e *finalError) Unwrap() error { return e.err }
@@ -48,7 +51,20 @@ func Final(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &finalError{err}
+	return &finalError{err: err}
+}
+
+// HoldsForKey marks the refusal of an action as the provider's answer for the idempotency key, as Stripe's status 402 is:
+//
+//	return "", pawl.HoldsForKey(ErrDeclined)
+//
+// In edition 2 such a refusal reaches the code also after a crash or a lost answer, where any other becomes an error in doubt ([Act]).
+// Use it only if the provider would have repeated an earlier success under that key. HoldsForKey(nil) returns nil.
+func HoldsForKey(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &finalError{err: err, forKey: true}
 }
 
 // Temporary reports whether a method that returns err runs again. This is the case if err is or

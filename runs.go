@@ -54,6 +54,8 @@ type Step struct {
 	Tries   int             // of an action
 	// Progress is what an action without a value has saved last with [SaveProgress], as JSON of up to 4 KiB.
 	Progress json.RawMessage
+	// Settled says which operator has settled the action last, and how.
+	Settled string
 
 	Began time.Time
 	Ended time.Time

@@ -19,12 +19,15 @@
 //
 //	new        'open', inserted by this transaction   the code runs
 //	committed  JSON                                   the try returns that result
-//	closed     NULL                                   an undo has run, and no try can commit under the key
+//	closed     NULL                                   an undo or a refusal has closed it, and no try can commit under the key
 //	open       'open', inserted by another one        the code has committed by itself: the invocation is parked
 //
 // An undo may arrive although the transaction has not committed, or not yet. [Revert] therefore takes the same row, and
 // closes it. First it takes a row of its own, the receipt, whose key is the id of the undo. The result of the receipt is
 // the key of the action that has taken the transaction back, which tells a repeated try from a second Revert.
+//
+// A try that has had no answer may still be on its way. So a later try that is refused closes the row too, and only then reports the
+// refusal. If that report is lost, the next try finds the row closed, and the action goes on under a new key.
 //
 // A missing row means that the transaction has not committed, unless the row was deleted too early. So Revert parks its undo if Pawl has
 // recorded the success of the transaction, or if the trigger of [Owners] has noted a deletion that may have reached the row.

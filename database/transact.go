@@ -22,8 +22,8 @@ var errClosed = pawl.Final(errors.New("the key of the transaction is closed: its
 // again after a serialization failure, a deadlock, a time-out and a lost connection. Each error rolls the
 // transaction back. Bad data, a violated constraint and a trigger's exception are refusals, and so is an
 // error that is registered or marked [pawl.Final]. The error of a wrong statement, such as for a missing table, is returned too, but
-// passing it on counts as a panic. Any other error is tried again as in Act. If an earlier try has had no answer,
-// the caller gets an error in doubt ([pawl.OutcomeUnknown]) in place of the refusal, since the earlier try may still commit.
+// passing it on counts as a panic. Any other error is tried again as in Act. In edition 2 a refusal reaches
+// the caller also after a try without an answer, since Pawl first makes sure that the earlier try can no longer commit.
 //
 // The options are those of Act. The method that a [pawl.Undo] names should call [Revert].
 func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error), opts ...pawl.ActOption) (T, error) {
@@ -40,7 +40,7 @@ func TransactOn[Tx, In, T any](ctx context.Context, db *DB[Tx], name string, f f
 
 // commitOnce makes one try of the action of a transaction.
 func commitOnce[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error)) (out T, err error) {
-	err = db.try(ctx, pawl.StepID(ctx), func(tx Tx, key *keyRow) (err error) {
+	err = db.try(ctx, pawl.StepID(ctx), dispatch.ClosingOf(ctx), func(tx Tx, key *keyRow) (err error) {
 		if key.state != stateNew {
 			out, err = resultOf[T](key)
 			return err
@@ -68,8 +68,8 @@ func Revert[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(cont
 	if undone == "" {
 		return &pawl.Error{Code: pawl.ErrBadMethod, Err: errors.New("database.Revert works only in the method that the Undo of a transaction names")}
 	}
-	_, err := pawl.Act(ctx, name, func(ctx context.Context) (pawl.None, error) {
-		return pawl.None{}, db.try(ctx, dispatch.From(ctx).Request().ID.String(), func(tx Tx, receipt *keyRow) error {
+	_, err := pawl.Act(dispatch.AsTransaction(ctx), name, func(ctx context.Context) (pawl.None, error) {
+		return pawl.None{}, db.try(ctx, dispatch.From(ctx).Request().ID.String(), nil, func(tx Tx, receipt *keyRow) error {
 			return revertOnce(ctx, receipt, undone, func(result T) error { return f(ctx, tx, result) })
 		})
 	}, opts...)

@@ -19,8 +19,9 @@ const conflictRuns = 10
 
 // try makes one try of an action: it runs work in a transaction that holds the row of a key. An error counts only when a
 // second transaction has found no row, since the code may have committed before it failed.
-func (db *DB[Tx]) try(ctx context.Context, key string, work func(Tx, *keyRow) error) error {
-	worked, rolledBack := false, false
+// After a refusal, that transaction closes the key if isDeclared is not nil (dispatch.ClosingOf).
+func (db *DB[Tx]) try(ctx context.Context, key string, isDeclared func(error) bool, work func(Tx, *keyRow) error) error {
+	var worked, rolledBack, closes bool
 	err := db.runPastConflicts(ctx, key, func(tx Tx, row *keyRow) error {
 		worked = true
 		return work(tx, row)
@@ -32,17 +33,23 @@ func (db *DB[Tx]) try(ctx context.Context, key string, work func(Tx, *keyRow) er
 		})
 	case err != nil && !isFault(err) && !pawl.Temporary(err) && sqlstate.ClassOf(err) == sqlstate.Final && ctx.Err() == nil:
 		err = db.runPastConflicts(ctx, key, func(tx Tx, row *keyRow) error {
-			if row.state != stateNew {
+			if rolledBack, closes = false, false; row.state != stateNew {
 				return work(tx, row)
 			}
 			rolledBack = worked && sqlstate.Of(first) != ""
+			if closes = isDeclared != nil && (isDeclared(first) || rolledBack && !sqlstate.BlamesSetup(sqlstate.Of(first))); closes {
+				return row.store(ctx, "")
+			}
 			return first
 		})
+		if closes && err == nil {
+			return &dispatch.TransactionError{Err: first, RolledBack: rolledBack, ForKey: true}
+		}
 	}
 	if err == nil {
 		return nil
 	}
-	return &dispatch.TransactionError{Err: err, RolledBack: rolledBack}
+	return &dispatch.TransactionError{Err: err, RolledBack: rolledBack && !closes, KeyClosed: errors.Is(err, errClosed)}
 }
 
 func (db *DB[Tx]) runPastConflicts(ctx context.Context, key string, work func(Tx, *keyRow) error) (err error) {

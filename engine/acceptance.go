@@ -32,6 +32,9 @@ type AcceptPlan struct {
 	Abandons []string `json:"abandons,omitempty"`
 	// Changed has the steps whose input, subject or type has changed. The Acceptance says whether they run again.
 	Changed []string `json:"changed,omitempty"`
+	// InDoubt has those of them that have no result, and may have happened. AcceptRecorded sends their keys with the new input, and
+	// AcceptNew sends a second request beside the first.
+	InDoubt []string `json:"in_doubt,omitempty"`
 	// Unproven has the effects that have happened, and that no dry pass has come to, since the code needs the result of a new step.
 	// If the code does not reach them, a run of edition 1 abandons them, and a run of edition 2 is parked again.
 	Unproven []string `json:"unproven,omitempty"`

@@ -52,6 +52,8 @@ type Type struct {
 	Keep time.Duration `cbor:",omitempty"`
 	// Edition is that of the code. A component with the zero Edition gets no run of edition 2.
 	Edition Edition `cbor:",omitempty"`
+	// Patient is true if the code has a patient default policy, so that its waiting actions are tried on a new release.
+	Patient bool `cbor:",omitempty"`
 }
 
 // Closed reports whether the type has no methods but those in Methods.
@@ -328,6 +330,9 @@ type Made struct {
 	When time.Time `cbor:",omitzero"`
 	// Saved is the progress that an action has saved last under this key: see Result.Doubt.
 	Saved []byte `cbor:",omitempty"`
+
+	Streak uint32    `cbor:",omitempty" json:",omitempty"` // see Result.Streak
+	Since  time.Time `cbor:",omitzero" json:",omitzero"`   // see Result.Since; zero if that is unknown
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for

@@ -82,9 +82,10 @@ type Info struct {
 	Canceled string
 	// Question is the open question for whose answer the next step waits; nil for none.
 	Question *Ask
-	Tally    *Tally // nil unless the next step waits for several answers, or for a delegate
-	Waits    []Wait `cbor:",omitempty"` // of a run of a workflow
-	Stalled  string `cbor:",omitempty"` // see Stay
+	Tally    *Tally  // nil unless the next step waits for several answers, or for a delegate
+	Waits    []Wait  `cbor:",omitempty"` // of a run of a workflow
+	Stalled  string  `cbor:",omitempty"` // see Stay
+	Doubts   []Doubt `cbor:",omitempty"` // of a parked invocation, at most 100. Only Operator.Invocation sets it
 	Cursor   Cursor
 
 	// The remaining fields belong to the runs of workflows.

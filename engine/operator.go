@@ -56,6 +56,9 @@ type Operator interface {
 	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.
 	// For a run without a failed try it ends the sleep that is due first.
 	TryNow(ctx context.Context, id ID) error
+	// Settle ends the doubt of an action of a parked invocation, and resumes that invocation. It renews nothing else. With the zero
+	// Settlement it has an invocation that retries an action parked, once no try runs any more, and does not wait for that.
+	Settle(ctx context.Context, id ID, s Settlement) error
 	// Skip drops a parked step and releases the actor that it may hold.
 	Skip(ctx context.Context, id ID) error
 

@@ -84,6 +84,12 @@ type Result struct {
 	NamedWaits uint32
 	// Unexpected is the number of those tries that have ended with an error of which edition 2 tolerates only a few.
 	Unexpected uint32 `cbor:",omitempty"`
+	// Streak is the number of those tries since the action's last progress or requested wait.
+	Streak uint32 `cbor:",omitempty"`
+	// OnRelease is true if a new release may bring Next forward.
+	OnRelease bool `cbor:",omitempty"`
+	// Since is the earliest possible use of the key, if an earlier try may have sent it.
+	Since time.Time `cbor:",omitzero"`
 	// Doubt is true if a try without an answer may have happened, so that the action keeps its undo
 	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
 	// that do not know Doubt. If that refusal is not Failure.InDoubt, no try has happened, and the action only keeps its undo and its key.

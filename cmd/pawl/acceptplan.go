@@ -14,8 +14,10 @@ import (
 // acceptNote returns the plan of a resume with --accept: for each step what happens to it, and in how many of the runs.
 func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 	changed := "has changed, and keeps its recorded result"
+	inDoubt := "may have happened with the recorded input, and its key is SENT AGAIN with the new input: settle it instead"
 	if accept == engine.AcceptNew {
 		changed = "has changed, and RUNS AGAIN without an undo of the recorded step"
+		inDoubt = "may have happened with the recorded input, and RUNS AGAIN with a new key: settle it instead"
 	}
 	counts := map[string]int{}
 	count := func(names []string, fate string) {
@@ -27,7 +29,8 @@ func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 		if run.Invocation != nil && run.Invocation.Accept != nil {
 			plan := run.Invocation.Accept
 			count(plan.Runs, "is new, and RUNS")
-			count(plan.Changed, changed)
+			count(slices.DeleteFunc(slices.Clone(plan.Changed), func(name string) bool { return slices.Contains(plan.InDoubt, name) }), changed)
+			count(plan.InDoubt, inDoubt)
 			count(plan.Abandons, "has happened, and is abandoned with a report")
 			count(plan.Unproven, "has happened, and the code may not reach it")
 		}

@@ -10,12 +10,15 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-// adviceText returns the cause for which some runs have stopped, and the recommended act with its command. Target selects these runs.
-func adviceText(a *report.Advice, target string) string {
+// adviceText returns the cause for which some runs have stopped, and the recommended act with its command. Target selects these runs,
+// and first names one of them.
+func adviceText(a *report.Advice, target, first string) string {
 	text := cli.Visible(a.Cause + " " + a.Text)
 	switch a.Act {
 	case report.Resume:
 		return text + "\n  pawl runs resume " + target
+	case report.Settle:
+		return text + "\n  pawl runs settle " + shellWord(first)
 	case report.Redo:
 		return text + "\n  pawl runs redo " + target
 	case report.Choose:
@@ -37,5 +40,5 @@ func repairsOf(in *v1.Invocation) string {
 	if advice == nil {
 		return ""
 	}
-	return adviceText(advice, cli.Visible(runName(in)))
+	return adviceText(advice, cli.Visible(runName(in)), runName(in))
 }

@@ -22,7 +22,7 @@ import (
 func (c *commands) invocationsCommand() *cobra.Command {
 	cmd := cli.Noun("invocations", "List, inspect and operate invocations",
 		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(), c.stepsCommand(), c.saveCommand(),
-		c.cancelCommand(), c.resumeCommand(), c.redoCommand(), c.retryCommand(), c.answerCommand(), c.skipCommand(),
+		c.cancelCommand(), c.resumeCommand(), c.redoCommand(), c.retryCommand(), c.settleCommand(), c.answerCommand(), c.skipCommand(),
 	)
 	cmd.Aliases = []string{"inv"}
 	for _, sub := range cmd.Commands() {

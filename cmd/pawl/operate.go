@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -288,7 +287,7 @@ func (c *commands) skipCommand() *cobra.Command {
 
 func (c *commands) answerCommand() *cobra.Command {
 	var in v1.Answer
-	var value, message, code string
+	var outcome outcomeFlags
 	cmd := c.bulkCommand(bulk{
 		verb: "answer", short: "End invocations with a value or an error of your own", done: "answered", ends: true,
 		required: ` --value '"paid"'`,
@@ -297,23 +296,33 @@ func (c *commands) answerCommand() *cobra.Command {
 		},
 		many: func() v1.Many { return v1.Many{Answer: in} },
 	})
-	cmd.Flags().StringVar(&value, "value", "", "the result as JSON, @file or -")
-	cmd.Flags().StringVar(&message, "error", "", "the message of an error")
-	cmd.Flags().StringVar(&code, "code", "", "the code of the error, as the application registers it")
-	cmd.PreRunE = func(*cobra.Command, []string) error {
-		switch {
-		case (message != "") == (value != ""):
-			return cli.Usagef("an answer needs either --value JSON, null if the method has no result, or --error MESSAGE")
-		case code != "" && message == "":
-			return cli.Usagef("--code goes with --error")
-		case message != "":
-			in.Error = &v1.AnswerError{Code: code, Message: message}
-		case value != "":
-			b, err := c.inputArg(value)
-			in.Value = json.RawMessage(b)
-			return err
-		}
-		return nil
+	outcome.declare(cmd, "the result as JSON, @file or -", "the message of an error")
+	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
+		in, err = c.answerOf(outcome)
+		return err
 	}
 	return cmd
+}
+
+// outcomeFlags are the flags by which an operator states a value or an error.
+type outcomeFlags struct{ value, message, code string }
+
+func (o *outcomeFlags) declare(cmd *cobra.Command, valueUsage, errorUsage string) {
+	cmd.Flags().StringVar(&o.value, "value", "", valueUsage)
+	cmd.Flags().StringVar(&o.message, "error", "", errorUsage)
+	cmd.Flags().StringVar(&o.code, "code", "", "the code of the error, as the application registers it")
+}
+
+func (c *commands) answerOf(o outcomeFlags) (in v1.Answer, err error) {
+	switch {
+	case (o.message != "") == (o.value != ""):
+		err = cli.Usagef("an answer needs either --value JSON, null if there is no result, or --error MESSAGE")
+	case o.code != "" && o.message == "":
+		err = cli.Usagef("--code goes with --error")
+	case o.message != "":
+		in.Error = &v1.AnswerError{Code: o.code, Message: o.message}
+	default:
+		in.Value, err = c.inputArg(o.value)
+	}
+	return in, err
 }

@@ -97,13 +97,16 @@ func listProblems(l *cli.List, all *report.Problems) {
 	if all.HeldStarts > 0 {
 		l.Say("%d run(s) wait to begin, the oldest for %s: their workers or the engine do not keep up. If that lasts, see pawl waits, and add workers", all.HeldStarts, cli.Short(all.HeldFor))
 	}
+	if slices.ContainsFunc(all.Failing, func(p *report.Problem) bool { return p.InTrouble > 0 }) {
+		l.Say("retrying actions go on by themselves when their cause is gone. If a provider repeats a stored error for a key: pawl invocations settle ID")
+	}
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
 	}
 	has := func(is func(*report.Problem) bool) bool { return slices.ContainsFunc(all.Items, is) }
 	for _, p := range all.Items {
 		if p.Advice != nil {
-			l.Say("%s: %s", p.Cause, adviceText(p.Advice, "--cause "+p.Cause))
+			l.Say("%s: %s", p.Cause, adviceText(p.Advice, "--cause "+p.Cause, p.Type+"/"+p.Actor))
 		}
 	}
 	if has(func(p *report.Problem) bool { return !isReport(p) && p.Method != engine.WorkflowMethod }) {

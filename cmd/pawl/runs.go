@@ -20,7 +20,7 @@ import (
 // runsCommand has the commands for the runs of workflows. Those that act are the commands for invocations, with other filters.
 func (c *commands) runsCommand() *cobra.Command {
 	c = &commands{CLI: c.CLI, ofRuns: true}
-	show := c.runsShow()
+	show, settle := c.runsShow(), c.settleCommand()
 	acts := []*cobra.Command{c.resumeCommand(), c.redoCommand(), c.cancelCommand()}
 	for i, text := range []struct{ short, example string }{
 		{"Let parked runs go on; their recorded steps are not repeated", "  pawl runs resume order/ann\n  pawl runs resume --workflow order --at ship --dry-run"},
@@ -31,8 +31,8 @@ func (c *commands) runsCommand() *cobra.Command {
 		cmd.Use, cmd.Short, cmd.Example = cmd.Name()+" WORKFLOW/ID... | --workflow W --status S ...", text.short, text.example
 		cmd.ValidArgsFunction = c.completeRun
 	}
-	show.ValidArgsFunction = c.completeRun
-	return cli.Noun("runs", "List, inspect and repair the runs of workflows", append([]*cobra.Command{c.runsLs(), show}, acts...)...)
+	show.ValidArgsFunction, settle.ValidArgsFunction = c.completeRun, c.completeRun
+	return cli.Noun("runs", "List, inspect and repair the runs of workflows", append([]*cobra.Command{c.runsLs(), show, settle}, acts...)...)
 }
 
 func (c *commands) noun() string {

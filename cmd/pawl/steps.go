@@ -76,6 +76,13 @@ func resultOfStep(s *report.RunStep) string {
 }
 
 func endOfStep(s *report.RunStep) string {
+	if s.Settled != "" {
+		return outcomeOfStep(s) + " (" + s.Settled + ")"
+	}
+	return outcomeOfStep(s)
+}
+
+func outcomeOfStep(s *report.RunStep) string {
 	switch {
 	case s.Status == engine.StatusRetrying:
 		return s.Error + "; next try " + cli.Moment(s.Until)

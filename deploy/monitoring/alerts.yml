@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: "An action or a method has failed {{ $value }} times in a row, and is still being tried."
           description: "pawl problems lists the errors, and the calls that they hold up."
+      - alert: PawlActionInTrouble
+        expr: max by (job) (pawl_retrying_in_trouble) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} invocations wait for an action that has failed ten times in a row."
+          description: "They go on by themselves when the cause in pawl problems is gone. After the life of its key, each needs an operator."
       - alert: PawlKeepsDying
         expr: max by (job) (pawl_dying) > 0
         labels: {severity: critical}

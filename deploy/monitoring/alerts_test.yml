@@ -8,6 +8,7 @@ tests:
       - {series: 'pawl_last_loss_timestamp_seconds{job="pawl"}', values: 0x10 660x30}
       - {series: 'pawl_parked{job="pawl"}', values: 0x10 1x30}
       - {series: 'pawl_retrying_tries{job="pawl"}', values: 2x10 5+5x30}
+      - {series: 'pawl_retrying_in_trouble{job="pawl"}', values: 0x10 3x30}
       - {series: 'pawl_dying{job="pawl"}', values: 0x10 1x30}
       - {series: 'pawl_unhosted_calls{job="pawl"}', values: 0x10 3x30}
       - {series: 'pawl_step_errors_total{job="pawl"}', values: 0+1x10 20+10x30}
@@ -26,6 +27,7 @@ tests:
           - {labels: '{alertname="PawlCallsWaitLong"}', value: 1}
           - {labels: '{alertname="PawlNeedsAPerson"}', value: 1}
           - {labels: '{alertname="PawlKeepsFailing"}', value: 1}
+          - {labels: '{alertname="PawlActionInTrouble"}', value: 1}
           - {labels: '{alertname="PawlKeepsDying"}', value: 1}
           - {labels: '{alertname="PawlNobodyHosts"}', value: 1}
           - {labels: '{alertname="PawlManyErrors"}', value: 1}

@@ -25,6 +25,8 @@ type guarded struct {
 	joined chan struct{}
 	// resumed has the runs that a release has resumed lately.
 	resumed resumedRuns
+	// releaseTries has the types whose patient actions are to be tried soon.
+	releaseTries releaseTries
 	// swept is closed when a sweep has ended. The first goroutine that waits for that creates the channel.
 	swept chan struct{}
 	// seen is the wall time at the clock's last look.

@@ -224,6 +224,7 @@ func (s source) DescribeRun(id engine.ID) (in engine.Info, run *flow.Pending, er
 	now := e.set.Now()
 	in = p.Brief(now)
 	e.mu.flow.Relate(p, &in, now)
+	in.Doubts = p.Doubts()
 	if p.Request.IsRun() {
 		run = e.mu.flow.CopyOf(p)
 	}

@@ -284,12 +284,17 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		if err := f.WriteResumedTrail(w, p, a); err != nil {
 			return 0, err
 		}
-		w.Resumed(id, stay)
-		return o.e.recordOp(w, func(at engine.Position) {
-			p.Timing = flow.Timing{Entered: record.Nanos(o.e.set.Now())}
-			f.ApplyProgress(w, at)
-			f.Resume(p, stay, at)
-		})
+		return o.e.recordResume(w, p, stay)
+	})
+}
+
+// recordResume records the ops in w, and a resume of p that renews all its failed entries but those in stay. mu is held.
+func (e *Engine) recordResume(w *record.Encoder, p *flow.Pending, stay []engine.ID) (engine.Position, error) {
+	w.Resumed(p.Request.ID, stay)
+	return e.recordOp(w, func(at engine.Position) {
+		p.Timing = flow.Timing{Entered: record.Nanos(e.set.Now())}
+		e.mu.flow.ApplyProgress(w, at)
+		e.mu.flow.Resume(p, stay, at)
 	})
 }
 
@@ -442,21 +447,27 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 		if p, err = o.e.takeIn(p); err != nil {
 			return 0, err
 		}
-		w, now := record.NewEncoder(), o.e.set.Now()
+		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		cleared, err := flow.WriteClearProgress(w, p, engine.ClearProgressOf(ctx))
 		if err = cmp.Or(err, o.e.usable()); err != nil {
 			return 0, err
 		}
-		waits := p.WaitsToEnd(now)
-		w.Progress(record.OpResult, &record.ProgressOp{Invocation: id, When: now, Due: now, Kind: record.TriesNow})
-		at, err := o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
-		if err == nil && p.Hosted() {
-			p.Component.Handler.TryNow(p.Request, append(waits, cleared...))
-		}
-		return at, err
+		return o.e.recordTryNow(w, p, cleared)
 	})
+}
+
+// recordTryNow records the ops in w, and makes the next tries of p due. Its component gets the further ids. mu is held.
+func (e *Engine) recordTryNow(w *record.Encoder, p *flow.Pending, further []engine.ID) (engine.Position, error) {
+	now := e.set.Now()
+	waits := p.WaitsToEnd(now)
+	w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.Request.ID, When: now, Due: now, Kind: record.TriesNow})
+	at, err := e.recordOp(w, func(at engine.Position) { e.mu.flow.ApplyProgress(w, at) })
+	if err == nil && p.Hosted() {
+		p.Component.Handler.TryNow(p.Request, append(waits, further...))
+	}
+	return at, err
 }
 
 // as returns the operator that records its acts with the name in ctx.

@@ -36,6 +36,7 @@ func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler,
 	}
 	e.mu.flow.Placement.Add(m, e.mu.flow.Sessions)
 	e.placeWaiting(m)
+	e.noteReleaseChange(m)
 	e.wakeReaders()
 	return e.newSession(m), nil
 }

@@ -111,6 +111,7 @@ func (e *Engine) recordEnd(m *flow.Member, left bool) (abandoned []engine.ID, at
 		return nil, 0, err
 	}
 	e.drop(m)
+	e.noteReleaseChange(m)
 	return abandoned, at, nil
 }
 

@@ -317,6 +317,8 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.ResumeAccepting(ctx, c.ID, engine.Acceptance(c.Name))
 	case wire.OpPlanRedo, wire.OpRedo:
 		r.Value, err = serveRedo(ctx, o, c)
+	case wire.OpSettle:
+		err = o.Settle(ctx, c.ID, engine.Settlement{Step: c.From, Seen: c.Name, Outcome: c.Outcome})
 	case wire.OpTryNow:
 		err = o.TryNow(ctx, c.ID)
 	case wire.OpSkip:

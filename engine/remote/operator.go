@@ -130,6 +130,14 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpTryNow, ID: id})
 }
 
+// Settle implements engine.Operator.
+func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement) error {
+	if o.s.revision.Load() < 7 {
+		return unavailable("settling an action needs a newer release of Pawl at the server: upgrade it first")
+	}
+	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome})
+}
+
 // Skip implements engine.Operator.
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpSkip, ID: id})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -26,6 +27,7 @@ const (
 	Deploy Act = "deploy" // the run goes on by itself when code joins that fits
 	Choose Act = "choose" // a resume with engine.RedoChoices
 	Resume Act = "resume"
+	Settle Act = "settle" // see engine.Settlement
 	Redo   Act = "redo"   // without a step
 	Parent Act = "parent" // the advice for the run's parent holds
 )
@@ -36,6 +38,7 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return nil
 	}
 	step, differs := f.DiffersAt()
+	key := f.AgingKey()
 	switch names := f.Undeclared(); {
 	case status == engine.StatusFailed && r.Delegation != nil:
 		return &Advice{Act: Parent, Cause: "The run has failed, and its parent has got the error.", Text: "Repair the parent, which resumes this run."}
@@ -47,14 +50,26 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 			Text: "Choose for each step whether it keeps its result or is repeated.",
 		}
 	case differs:
-		return differing(step, f.FittingRelease())
+		return differing(step, f.FittingRelease(), f.AcceptPlan())
+	case key != nil && !time.Now().Before(key.Until):
+		return &Advice{
+			Act: Settle, Cause: fmt.Sprintf("The action %q may have happened, and its provider may have forgotten its idempotency key, which is %s old.", key.Step, ageOf(key)),
+			Text: "Ask the provider what has become of that key, and settle the action. A further try could do its work twice.",
+		}
+	case f.AwaitsRelease():
+		return &Advice{Act: Deploy, Cause: "The code of the run has failed.", Text: "Deploy a correction. The run then goes on by itself, and no recorded step is repeated."}
+	case key != nil:
+		return &Advice{Act: Resume, Cause: "An action of the run has failed, and may have happened.", Text: fmt.Sprintf(
+			"Remove the cause, and resume the run. The action keeps its idempotency key. That key is %s old: if the provider has forgotten it, settle the action instead.", ageOf(key))}
 	case f.InDoubt():
 		return &Advice{Act: Resume, Cause: "An action of the run has failed, and may have happened.", Text: "Remove the cause, and resume the run. The action keeps its idempotency key."}
 	}
 	return &Advice{Act: Resume, Cause: "The code of the run has failed.", Text: "Remove the cause or deploy a correction, and resume the run. No recorded step is repeated."}
 }
 
-func differing(step, fitting string) *Advice {
+func ageOf(k *engine.AgingKey) string { return max(time.Since(k.Since), 0).Round(time.Second).String() }
+
+func differing(step, fitting string, plan *engine.AcceptPlan) *Advice {
 	a := &Advice{Act: Deploy, Cause: "The deployed code does not fit the steps that the run has recorded", Text: "Deploy code that fits these steps."}
 	if step != "" {
 		a.Cause += fmt.Sprintf(", first at %q", step)
@@ -63,6 +78,9 @@ func differing(step, fitting string) *Advice {
 		a.Text = fmt.Sprintf("Deploy a correction that fits these steps, or run the release %s beside the present one until the run has ended.", fitting)
 	}
 	a.Cause, a.Text = a.Cause+".", a.Text+" The run then goes on by itself."
+	if plan != nil && plan.InDoubt != nil {
+		a.Act, a.Text = Settle, a.Text+" Or ask the provider what has become of "+quoted(plan.InDoubt)+" with the recorded input, and settle the action."
+	}
 	return a
 }
 

@@ -46,6 +46,7 @@ type Stop struct {
 	NextAttempt time.Time `json:"next_attempt,omitzero"`
 	Action      string    `json:"action,omitempty"`  // that is tried again
 	Tries       uint32    `json:"tries,omitempty"`   // of that action, or else attempts, that have ended with an error
+	Streak      uint32    `json:"streak,omitempty"`  // see engine.Result.Streak
 	Paused      bool      `json:"paused,omitempty"`  // of a limit: by an operator
 	Stalled     string    `json:"stalled,omitempty"` // why a run of a workflow makes no step
 }

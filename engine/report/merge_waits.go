@@ -156,6 +156,7 @@ func (all causes) add(problems []*Problem) {
 			g.Name, g.Error, g.Since, g.GivenUp, g.Report = x.Name, x.Error, x.Since, x.GivenUp, x.Report
 		}
 		g.Count, g.Held, g.Actors = g.Count+x.Count, g.Held+x.Held, append(g.Actors, x.Actors...)
+		g.InTrouble += x.InTrouble
 		g.Actors = g.Actors[:min(len(g.Actors), mostActors)]
 		g.Action, g.Tries, g.Deaths, g.Next = cmp.Or(g.Action, x.Action), max(g.Tries, x.Tries), max(g.Deaths, x.Deaths), earlier(g.Next, x.Next)
 	}

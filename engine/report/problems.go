@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // Problems are the parked invocations and those that keep failing, by their cause.
@@ -50,11 +51,16 @@ type Problem struct {
 	Action string    `json:"action,omitempty"` // empty if the method fails
 	Tries  uint32    `json:"tries,omitempty"`  // the most tries, or attempts, that have failed for one
 	Next   time.Time `json:"next,omitzero"`    // the earliest next try
+	// InTrouble counts those whose action has failed ten times in a row, without progress or a requested wait in between.
+	InTrouble int `json:"in_trouble,omitempty"`
 
 	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during
 }
 
 const mostActors = 5 // of a Problem
+
+// MostCauses bounds each list of Problems.
+const MostCauses = 100
 
 // Report describes a parked invocation that has never run, and only asks an operator for a decision: see engine.Request.IsReport.
 type Report struct {
@@ -104,6 +110,9 @@ func (c *Census) Problems() *Problems {
 			if g.Count == 1 || x.Stop.NextAttempt.Before(g.Next) {
 				g.Next = x.Stop.NextAttempt
 			}
+			if x.Stop.Streak >= fate.TroubleAfter {
+				g.InTrouble++
+			}
 			of[i], g.Action, g.Tries = g, x.Stop.Action, max(g.Tries, x.Stop.Tries)
 		}
 	}
@@ -152,7 +161,7 @@ func (c *Census) countHeld(of []*Problem) {
 }
 
 func largest(groups map[string]*Problem) []*Problem {
-	return top(slices.AppendSeq([]*Problem{}, maps.Values(groups)), 100, func(a, b *Problem) int {
+	return top(slices.AppendSeq([]*Problem{}, maps.Values(groups)), MostCauses, func(a, b *Problem) int {
 		return cmp.Or(b.Count-a.Count, cmp.Compare(a.Cause, b.Cause))
 	})
 }

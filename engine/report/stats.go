@@ -180,6 +180,7 @@ type Totals struct {
 	Waiting    int
 	Retrying   int
 	Tries      uint32 // the most that have failed for one of those
+	InTrouble  int    // see Problem
 	Dying      bool   // see Problems
 	Limits     []Limit
 	Unhosted   int // calls that are held up because no component has a type or method
@@ -191,7 +192,7 @@ type Totals struct {
 func (r *Reading) Totals(w *Waits, p *Problems) *Totals {
 	t := &Totals{Waiting: w.Waiting, Longest: w.Longest, Retrying: p.Retrying, Dying: p.Dying}
 	for _, g := range p.Failing {
-		t.Tries = max(t.Tries, g.Tries)
+		t.Tries, t.InTrouble = max(t.Tries, g.Tries), t.InTrouble+g.InTrouble
 	}
 	for _, h := range w.Holders {
 		if h.State == NoHost {

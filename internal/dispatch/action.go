@@ -44,13 +44,20 @@ type Action struct {
 	ended    bool           // it has a value or a refusal
 	permit   *engine.Permit // that each try needs; nil without a limit
 
+	// See keys.go.
+	since         time.Time // the earliest possible use of the key by an earlier try; zero without one
+	runClock      time.Time
+	followsResult bool
+	isTransaction bool
+	announced     bool // a failed try with the present key is on record
+
 	// Guarded by Component.mu.
-	claim  *claim      // of the present try
-	timer  *time.Timer // while it waits for the next try
-	stays  bool        // its wait keeps the attempt in memory
-	closed bool
-	saved  bool   // it has saved progress in this attempt
-	share  *share // counts the action from its first wait on
+	claim      *claim      // of the present try
+	timer      *time.Timer // while it waits for the next try
+	stays      bool        // its wait keeps the attempt in memory
+	closed     bool
+	progressed bool   // the present try has changed the saved progress
+	share      *share // counts the action from its first wait on
 
 	onCancel func() // guarded by Component.mu
 }
@@ -89,7 +96,11 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	}
 	a := &Action{
 		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
-		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected)},
+		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
+		since: m.Since, announced: m.Tries > 0,
+	}
+	if a.doubt && a.Kept == nil && a.since.IsZero() {
+		a.notePlace()
 	}
 	if undo == nil && attempt.listsKeys() {
 		attempt.noteWithoutUndo(a)
@@ -115,6 +126,9 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		attempt.noteCleanUp(a.asCleanUp())
 	}
 	attempt.run.declare(ctx, a.step, a.Declared)
+	if a.isTransaction = isTransaction(ctx); a.Kept == nil {
+		a.inheritDoubt()
+	}
 	defer func() {
 		if !mayRun {
 			a.Handover.takeIfBroken()
@@ -182,7 +196,10 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if attempt.c.rehearsal != nil {
 		return a.neverBegin(ctx)
 	}
-	if a.failed.Unexpected == noTryLeft {
+	if a.doubt {
+		a.noteAging(true)
+	}
+	if a.failed.Unexpected == engine.NoTryLeft {
 		return a.park(errOfLastTry)
 	}
 	if time.Until(next) > 0 {
@@ -203,9 +220,10 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	}
 	if err = cmp.Or(err, attempt.Check(), a.abandon()); err != nil {
 		a.withdraw()
+		return err
 	}
 	a.began = time.Now()
-	return err
+	return a.checkKey()
 }
 
 // withdraw takes back the announcement of a first try that does not begin after all.

@@ -18,23 +18,38 @@ func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 	if e.Kind == fate.Unknown && isMistake(cause) {
 		e.Kind = fate.Misuse
 	}
-	a.ofAgent = e.Place == fate.Agent
-	policy := a.Backoff.policy()
-	policy.Edition, policy.Language = int(a.attempt.Edition()), a.Language
-	past := fate.Past{Counts: a.failed, Doubt: a.doubt || a.hasOpenRequest()}
+	a.ofAgent = e.Place.OfAgent()
+	return fate.Decide(e, a.policy(), a.past())
+}
+
+func (a *Action) policy() fate.Policy {
+	p := a.Backoff.policy()
+	p.Edition, p.Language = int(a.attempt.Edition()), a.Language
+	p.Reads, p.Repeats, p.Transaction = a.Declared == ReadStep, a.Declared == RepeatStep, a.isTransaction
+	return p
+}
+
+func (a *Action) past() fate.Past {
+	past := fate.Past{Counts: a.failed, Doubt: a.doubt, OpenRequest: a.hasOpenRequest()}
+	if !a.since.IsZero() {
+		past.KeyAge = time.Since(a.since)
+	}
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
-	past.Doubt = past.Doubt || a.saved
-	return fate.Decide(e, policy, past)
+	m := a.attempt.e.history.find(a.id)
+	past.HasProgress, past.Progressed = m != nil && m.ID == a.id && m.Saved != nil, a.progressed
+	return past
 }
 
 // Follow carries out the fate of a try that has failed. It returns the recorded outcome of the action, or nil when the next try may
 // run. After fate.Park it returns the error of the ended attempt.
 func (a *Action) Follow(ctx context.Context, f fate.Fate, cause *engine.Failure) (*engine.Outcome, error) {
-	switch f.Next {
-	case fate.TryAgain:
+	switch {
+	case f.Next == fate.TryAgain && !f.KeepsKey:
+		return nil, a.renewKey(ctx, cause)
+	case f.Next == fate.TryAgain:
 		return nil, a.tryAgain(ctx, f, cause)
-	case fate.Park:
+	case f.Next == fate.Park:
 		return nil, a.parkAfter(f, cause)
 	}
 	o := &engine.Outcome{Failure: cause}
@@ -49,7 +64,8 @@ func (a *Action) Failed(ctx context.Context, e fate.Ending, cause *engine.Failur
 // LeaveUnrecorded takes the place of Follow for an error that the code gets, but that a later attempt could not rebuild from
 // a record. That attempt runs the action again, with the same key.
 func (a *Action) LeaveUnrecorded(f fate.Fate) {
-	if !f.Doubt {
+	if a.noteAging(f.Doubt); !f.Doubt {
+		a.doubt = false
 		a.withdraw()
 	}
 }
@@ -75,6 +91,9 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 	given := a.attempt.c.shortened(cause)
 	switch brief := cause.Shortened(briefFailure); f.Form {
 	case fate.Quoted:
+		if f.Refusal {
+			a.logSkippedHandler(brief)
+		}
 		given = &engine.Failure{Message: fmt.Sprintf("the action %q may have had an effect, and was then refused: %s", a.name, brief.Text())}
 	case fate.GivenUp:
 		given = &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, f.Counts.Tries, brief.Text()), Causes: []*engine.Failure{brief}}
@@ -91,12 +110,30 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 	return given.Doubted()
 }
 
+// LogSkippedHandler is the key of a log attribute that describes a refusal which has not reached its handler. An exploration shows such an entry.
+const LogSkippedHandler = "skipped"
+
+// ExploredRefusal is the code of the refusal that an exploration itself gives to a try after a lost answer.
+const ExploredRefusal = "explore.refused"
+
+func (a *Action) logSkippedHandler(refusal *engine.Failure) {
+	if req := a.attempt.req; a.Backoff.Patient && refusal.Code != ExploredRefusal {
+		a.attempt.c.log.Warn("a refusal is in doubt", "actor", req.Actor, "invocation", req.ID, LogSkippedHandler, fmt.Sprintf(
+			"after a lost answer, %v has not got the refusal %q of its action %q, so a handler of that refusal is skipped. "+
+				"If the provider stores that answer under the idempotency key, declare that the refusal holds for the key", req.Actor, refusal.Text(), a.name))
+	}
+}
+
 // end records the outcome of the action.
 func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	a.free()
 	defer a.leave()
 	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
-	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began)}
+	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Since: a.since}
+	if a.doubt || f.Doubt {
+		a.firstUse()
+		a.noteAging(f.Doubt && f.Undeclared) // the code goes on after any other end
+	}
 	if f.Counts.Tries > a.failed.Tries {
 		r.Tries = uint32(f.Counts.Tries)
 	}
@@ -136,7 +173,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries})
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries, Since: a.since})
 	a.ended, a.outcome = r.Tries == 0, o
 	return nil
 }

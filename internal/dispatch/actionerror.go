@@ -51,10 +51,10 @@ func KeyInDoubt(f *engine.Failure) string {
 	return ""
 }
 
-// TransactionError is the error of a try of package database. RolledBack is that of fate.Ending.
+// TransactionError is the error of a try of package database. Its flags are those of fate.Ending.
 type TransactionError struct {
-	Err        error
-	RolledBack bool
+	Err                           error
+	RolledBack, ForKey, KeyClosed bool
 }
 
 func (e *TransactionError) Error() string { return e.Err.Error() }

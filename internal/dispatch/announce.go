@@ -30,6 +30,7 @@ const (
 type openAction struct {
 	name     string
 	recorded bool
+	since    time.Time // see engine.Result.Since
 }
 
 // record records effects of the attempt before its outcome. It adds the results that were sent lazily, and the
@@ -78,7 +79,7 @@ func (attempt *Attempt) unrecorded(sends bool) (due []engine.Result, lazy int) {
 	}
 	for id, a := range g.open {
 		if !a.recorded {
-			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true})
+			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since})
 		}
 	}
 	if sends && len(due) > lazy {
@@ -144,7 +145,7 @@ func (attempt *Attempt) sent(unsure, open []engine.Result, recorded bool) {
 	}
 	for _, r := range open {
 		if _, still := g.open[r.ID]; still {
-			g.open[r.ID] = openAction{name: r.Name, recorded: true}
+			g.open[r.ID] = openAction{name: r.Name, recorded: true, since: r.Since}
 		}
 	}
 }

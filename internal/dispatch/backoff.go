@@ -19,6 +19,9 @@ type Backoff struct {
 	// ProgressTimeout ends a try of an action that saves no progress for so long. The binding enforces it, like Timeout.
 	ProgressTimeout time.Duration
 	Attempts        int // default no limit
+	// Patient and KeyLife are those of fate.Policy, and only for actions.
+	Patient bool
+	KeyLife time.Duration
 	// On selects further errors to try again. The binding evaluates it.
 	On func(error) bool
 
@@ -71,6 +74,9 @@ func (attempt *Attempt) CheckWaits(b *Backoff) error {
 	if why := b.contradiction(); why != "" && attempt.Edition() >= engine.Edition2 {
 		return attempt.errorf(engine.ErrBadMethod, "the retry policy of an action contradicts itself: %s", why)
 	}
+	if b.KeyLife < 0 || (b.Patient || b.KeyLife > 0) && attempt.Edition() < engine.Edition2 && !attempt.read {
+		return attempt.errorf(engine.ErrBadMethod, "a patient policy and the life of a key need edition 2, and that life must be positive")
+	}
 	return nil
 }
 
@@ -78,6 +84,9 @@ func (attempt *Attempt) CheckWaits(b *Backoff) error {
 func (b *Backoff) Check() error {
 	if b.ProgressTimeout != 0 {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only an action saves progress, so the backoff of a method cannot have a ProgressTimeout")}
+	}
+	if b.Patient || b.KeyLife != 0 {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only the policy of an action can be patient, or have the life of a key")}
 	}
 	if min(b.First, b.Max, b.Timeout) < 0 || b.Attempts < 0 {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf(
@@ -87,7 +96,7 @@ func (b *Backoff) Check() error {
 }
 
 func (b *Backoff) policy() fate.Policy {
-	return fate.Policy{First: b.First, Max: b.Max, Attempts: b.Attempts}
+	return fate.Policy{First: b.First, Max: b.Max, Attempts: b.Attempts, Patient: b.Patient, KeyLife: b.KeyLife}
 }
 
 // wait returns the time between failure n, counted from 1, and the next attempt.

@@ -98,6 +98,7 @@ type Type struct {
 	Identity string // of the implementation; see engine.Type
 	Indexes  []engine.Index
 	Edition  engine.Edition     // of the code; edition 2 implies Checked and ParkOnPanic
+	Patient  bool               // the code has a patient default policy
 	Methods  map[string]*Method // by every name they are called by, former ones included
 	// Any runs the methods that are not in Methods, for a binding that learns only from the
 	// application which methods there are. Nil: they do not exist.

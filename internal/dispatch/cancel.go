@@ -174,7 +174,7 @@ func (a *Action) abandon() error {
 	if !a.doubt {
 		return err
 	}
-	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true} // the try of a lost attempt may not be on record
+	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since} // the try of a lost attempt may not be on record
 	if refused := a.attempt.note(engine.Progress{Results: []engine.Result{inDoubt}, Abandoned: a.id}); refused != nil {
 		return refused
 	}

@@ -89,9 +89,9 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	}
 	attempt.noteProgress()
 	attempt.discard()
-	f = attempt.run.markDifference(attempt.markUnreadableUndo(f))
+	f = attempt.run.markBug(attempt.run.markDifference(attempt.markAging(attempt.markUnreadableUndo(f))))
 	// The engine may hand the run to another release, or park a canceled run.
-	if _, differs := f.DiffersAt(); c.trace != nil && attempt.run != nil && (differs || attempt.run.replay.Strict && attempt.e.canceled() != nil) {
+	if c.trace != nil && attempt.run != nil && (f.AwaitsRelease() || attempt.run.replay.Strict && attempt.e.canceled() != nil) {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}

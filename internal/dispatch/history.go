@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -16,6 +17,7 @@ type history map[uint64]*made
 type made struct {
 	engine.Made
 	unreached bool // an earlier attempt has made it, and the present one has not come to it
+	held      bool // see engine.HoldOf
 	order     int  // counts the entries that were made before it
 }
 
@@ -48,14 +50,16 @@ func (h *history) note(m engine.Made) {
 	if *h == nil {
 		*h = history{}
 	}
-	order := len(*h)
+	order, held := len(*h), false
 	if old := h.find(m.ID); old != nil {
 		order = old.order
-		if m.Saved == nil && m.Doubt && old.ID == m.ID {
-			m.Saved = old.Saved
+		if m.Doubt && old.ID == m.ID {
+			if m.Since, held = cmp.Or(m.Since, old.Since), old.held; m.Saved == nil {
+				m.Saved = old.Saved
+			}
 		}
 	}
-	(*h)[m.ID.Hi] = &made{Made: m, order: order}
+	(*h)[m.ID.Hi] = &made{Made: m, order: order, held: held}
 }
 
 // ended notes the outcome of a call made once, or of a question.
@@ -95,7 +99,7 @@ func (h history) renew(s *engine.Setback) {
 		case m.Join:
 			m.Renewed = true
 		case m.Doubt:
-			m.Made = engine.Made{ID: m.ID, Doubt: true, Saved: m.Saved}
+			m.Made = engine.Made{ID: m.ID, Doubt: true, Saved: m.Saved, Since: m.Since}
 		case m.Failed:
 			m.Made = engine.Made{ID: m.ID.Again()}
 		}

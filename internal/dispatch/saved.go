@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"time"
@@ -53,11 +54,12 @@ func (a *Action) noteSaved(turn int, value []byte) error {
 		return a.attempt.errorf(engine.ErrEnded, "the try of the action %q has ended, and cannot save progress: wait for all of its work", a.name)
 	}
 	if m := a.attempt.e.history.find(a.id); m != nil && m.ID == a.id {
+		a.progressed = a.progressed || !bytes.Equal(m.Saved, value)
 		m.Doubt, m.Saved = true, value
 	} else {
+		a.progressed = true
 		a.attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Saved: value})
 	}
-	a.saved = true
 	a.watchTry(a.acting)
 	return nil
 }

@@ -3,7 +3,7 @@ package dispatch
 import (
 	"context"
 	"fmt"
-	"math"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -35,24 +35,21 @@ func (attempt *Attempt) Retrying() bool {
 // GivenUp reports whether Kept is the failure of an action whose tries were spent.
 func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil && a.failed.Tries > 0 }
 
-// LogParkingError is the key of a log attribute with the error of an action that parks its invocation. An exploration fails on such an entry.
+// LogParkingError is the key of a log attribute with the error of an action that parks its invocation, or is in trouble. An exploration fails on such an entry.
 const LogParkingError = "parks"
 
 // parkAfter records the last try of an action, which stays in doubt, and parks the invocation.
 func (a *Action) parkAfter(f fate.Fate, cause *engine.Failure) error {
-	a.failed = f.Counts
-	cause, a.failed.Unexpected = cause.Shortened(briefFailure/4), noTryLeft
-	if err := a.recordTry(cause, 0, false); err != nil {
+	if cause = cause.Shortened(briefFailure / 4); !f.OnRelease { // an attempt after a crash or a cancel parks the invocation again
+		f.Counts.Unexpected = engine.NoTryLeft
+	}
+	if err := a.recordTry(f, cause); err != nil {
 		return err
 	}
 	return a.park(cause)
 }
 
-// noTryLeft is the recorded number of unexpected errors after the try that parks. Only a resume, which drops that record, allows another
-// try. An attempt after a crash or a cancel parks the invocation again.
-const noTryLeft = math.MaxInt32
-
-// errOfLastTry stands for the recorded error of that try, which a later attempt does not get.
+// errOfLastTry stands for the recorded error of the last try, which a later attempt does not get.
 var errOfLastTry = &engine.Failure{Message: "the history of the invocation has the error"}
 
 // park ends the attempt, and parks the invocation with the error of the action's last try.
@@ -63,17 +60,24 @@ func (a *Action) park(cause *engine.Failure) error {
 		"If this error proves that the action had no effect, make it a refusal: a Failure, or in Go a registered error",
 		a.name, a.failed.Tries, cause.Text())}
 	c.log.Warn("an action has had its last try", "actor", attempt.req.Actor, "invocation", attempt.req.ID, LogParkingError, f.Message)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	attempt.stopToPark(f.Doubted())
-	return attempt.Check()
+	return a.stop(f)
 }
 
-// recordTry records why a try has failed, and the wait for the next one. With sleeps the record says so if the attempt only waits.
-func (a *Action) recordTry(cause *engine.Failure, wait time.Duration, sleeps bool) error {
+// stop ends the attempt, and parks the invocation with the action in doubt.
+func (a *Action) stop(why *engine.Failure) error {
+	a.attempt.c.mu.Lock()
+	defer a.attempt.c.mu.Unlock()
+	a.attempt.stopToPark(why.Doubted())
+	return a.attempt.Check()
+}
+
+// recordTry records why a try has failed, and the wait for the next one. The record says so if the attempt only waits.
+func (a *Action) recordTry(f fate.Fate, cause *engine.Failure) error {
 	a.free()
 	attempt, c, g, now := a.attempt, a.attempt.c, a.attempt.progress.Load(), time.Now()
-	a.doubt = true
+	sleeps := f.Next == fate.TryAgain
+	a.failed, a.doubt, a.announced = f.Counts, true, true
+	a.noteAging(true)
 	if err := attempt.Check(); err != nil {
 		return err
 	}
@@ -82,14 +86,16 @@ func (a *Action) recordTry(cause *engine.Failure, wait time.Duration, sleeps boo
 			"invocation", attempt.req.ID, "tries", n, "last_error", cause.Text())
 	}
 	r := engine.Result{
-		ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(wait),
+		ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(f.Wait),
 		Tries: uint32(a.failed.Tries), NamedWaits: uint32(a.failed.Named), Unexpected: uint32(a.failed.Unexpected),
+		Streak: uint32(a.failed.Streak), OnRelease: f.OnRelease, Since: a.firstUse(),
 	}
 	progress := engine.Progress{Results: append(a.repeatSaved(), r)}
 	c.mu.Lock()
 	a.setActing(false)
+	a.progressed = false
 	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Next: r.Next})
+	attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Streak: r.Streak, Next: r.Next, Since: r.Since})
 	if sleeps && g.live == len(g.waiters)+1 && attempt.quiet() {
 		progress.Idle = engine.Sleeps
 	}
@@ -107,10 +113,17 @@ func (a *Action) Again(ctx context.Context, cause *engine.Failure, wait time.Dur
 // an error if there must be none.
 func (a *Action) tryAgain(ctx context.Context, f fate.Fate, cause *engine.Failure) error {
 	c := a.attempt.c
-	if a.failed = f.Counts; f.Spread {
+	if f.Spread {
 		f.Wait = c.spread(&a.Backoff, f.Wait)
 	}
-	if err := a.recordTry(cause.Shortened(briefFailure), f.Wait, true); err != nil {
+	if a.isHeld() {
+		f.Wait, f.Counts.Unexpected = 0, engine.HeldForSettle
+	}
+	if cause = cause.Shortened(briefFailure); a.Backoff.Patient && f.Counts.Streak == fate.TroubleAfter && f.Counts.Unexpected > a.failed.Unexpected {
+		c.log.Warn("an action is in trouble", "actor", a.attempt.req.Actor, "invocation", a.attempt.req.ID, LogParkingError, fmt.Sprintf(
+			"the action %q has failed %d times in a row with an error that the program has not declared: %s", a.name, f.Counts.Streak, cause.Text()))
+	}
+	if err := a.recordTry(f, cause); err != nil {
 		return err
 	}
 	recorded := c.session.Last()
@@ -120,7 +133,10 @@ func (a *Action) tryAgain(ctx context.Context, f fate.Fate, cause *engine.Failur
 	if err := c.commit(ctx, recorded); err != nil {
 		return err
 	}
-	return a.acquire(ctx)
+	if err := a.acquire(ctx); err != nil {
+		return err
+	}
+	return a.checkKey()
 }
 
 // sleep waits until the next try is due. With announce it tells the engine that the attempt sleeps.
@@ -167,7 +183,7 @@ func (c *Component) TryNow(r *engine.Request, waits []engine.ID) {
 	}
 	for _, m := range e.history {
 		if m.Note != engine.NoteSleep {
-			m.Next = time.Time{}
+			m.Next, m.held = time.Time{}, m.held || m.Doubt && slices.Contains(waits, engine.HoldOf(m.ID))
 		}
 	}
 	if attempt := e.inv.Load(); attempt != nil && attempt.progress.Load() != nil {

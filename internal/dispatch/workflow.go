@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -18,6 +19,8 @@ import (
 //
 // Component.mu guards a Run.
 type Run struct {
+	sawBug atomic.Bool // the last step that has failed has passed on a bug
+
 	attempt *Attempt
 	c       *Component
 	replay  *replay.Run
@@ -240,6 +243,9 @@ func withUndo(in replay.Input, undo *Call) replay.Input {
 func (r *Run) halt(why error) {
 	var f *engine.Failure
 	if !errors.Is(why, replay.ErrAgain) && !r.attempt.over.Load() {
+		if c, ok := errors.AsType[*replay.Conflict](why); ok {
+			c.InDoubt = r.isInDoubt(c.Step)
+		}
 		r.c.rehearsal.Halts(why)
 		r.noteDifference(why)
 		f = engine.Fail(engine.ErrBadState, why.Error())

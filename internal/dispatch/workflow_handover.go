@@ -398,6 +398,7 @@ func (r *Run) endOf(id engine.ID, o *engine.Outcome, stored bool) (end replay.En
 		}
 	}
 	if o != nil && o.Failure != nil {
+		r.sawBug.Store(isBug(o.Failure))
 		if end.How, end.Refusal = replay.Refused, id; o.Failure.InDoubt() {
 			end.How = replay.RefusedInDoubt
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -177,6 +178,40 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	return f
 }
 
+// markBug does the same for a patient run whose code has a bug. A clean-up may have released what the corrected code needs, and a
+// caller goes on after the error parked, so such runs are left to an operator.
+func (r *Run) markBug(f *engine.Failure) *engine.Failure {
+	if r == nil || !r.attempt.e.actor.typ.Patient || r.attempt.req.Nested() || f.AwaitsRelease() || !isPanic(f) && !isMistake(f) {
+		return f
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if r.asksOperator || r.hasCleanedUp || len(r.attempt.progress.Load().cleanUps) > 0 || r.replaysBug() {
+		return f
+	}
+	return f.Shortened(briefFailure / 2).AwaitingRelease()
+}
+
+// replaysBug reports whether the record would stop corrected code too, since only a resume renews the step that has met the bug: a
+// call, or an action without a further try. Component.mu is held.
+func (r *Run) replaysBug() bool {
+	s := r.replay.Last()
+	if s == nil || s.Kind > replay.Call {
+		return false
+	}
+	m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req))
+	return m != nil && (m.Unexpected == engine.NoTryLeft || m.Failed && r.sawBug.Load())
+}
+
+// isInDoubt reports whether a step, which may be nil, is an action without a result that may have happened. Component.mu is held.
+func (r *Run) isInDoubt(s *replay.Step) bool {
+	if s == nil || s.Kind > replay.ActionWithInput || !r.replay.Strict {
+		return false
+	}
+	m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req))
+	return m != nil && m.Doubt && m.Result == nil
+}
+
 // Rehearsed reports whether the attempt is a part of a rehearsal, so that nothing that it does counts.
 func (attempt *Attempt) Rehearsed() bool { return attempt.c.rehearsal != nil }
 
@@ -234,6 +269,11 @@ func (r *Run) survey() {
 	defer r.c.mu.Unlock()
 	all.Include(r.conflict)
 	r.plan, g.fault = all.Plan(), new(*g.fault)
+	for s := range r.replay.WithoutResult {
+		if name := s.NameInPlan(); r.isInDoubt(s) && slices.Contains(r.plan.Changed, name) && !slices.Contains(r.plan.InDoubt, name) {
+			r.plan.InDoubt = append(r.plan.InDoubt, name)
+		}
+	}
 	g.fault.Message = all.AddedTo(g.fault.Message, nil)
 }
 

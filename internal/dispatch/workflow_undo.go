@@ -32,6 +32,14 @@ func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
 	r.undoable = append(r.undoable, undoable{id, s})
 }
 
+// forgetUndo takes noteUndo back. The run may be nil. Component.mu is held.
+func (r *Run) forgetUndo(of engine.ID) {
+	if r != nil {
+		r.undoable = slices.DeleteFunc(r.undoable, func(u undoable) bool { return u.id == of })
+		r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.of == of })
+	}
+}
+
 // noteFinally remembers an undo of a run, which may be nil, if that is a Finally.
 func (r *Run) noteFinally(of engine.ID, s *replay.Step, undo *Call, succeeded func() bool) {
 	if r == nil || !undo.Finally {

@@ -5,5 +5,6 @@
 // the doubt, the key and the undo stay. The dispatcher carries the fate out, for all languages, transactions and agents.
 //
 // Edition 2 has one rule: an error that the application has not declared never drops an undo, changes a key or refunds an order.
+// A patient policy adds: an action is tried until it has an answer, or until its key is too old ([MayTry]).
 // testdata/endings.txt has each case, and docs/guides/flows.md the table for users. Package test/endings checks the descriptions.
 package fate

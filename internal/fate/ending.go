@@ -25,8 +25,12 @@ type Place string
 // The places.
 const (
 	Transaction Place = "transaction"
-	Agent       Place = "agent" // a model call, a tool or a callback
+	Agent       Place = "agent" // a tool or a callback
+	Model       Place = "model" // an agent's call of its model
 )
+
+// OfAgent reports whether an adapter for agents has run the code.
+func (p Place) OfAgent() bool { return p == Agent || p == Model }
 
 // Ending describes the end of a try.
 type Ending struct {
@@ -39,6 +43,10 @@ type Ending struct {
 	Status     int            // of an HTTP server's answer, or 0
 	SQLState   string         // "" unless a database has sent the error
 
+	// ForKey is true if a refusal also holds for all other tries with this key: the application says so, or a transaction has closed its key.
+	ForKey     bool
+	KeyClosed  bool // a transaction has found its key closed, so that nothing stands or can commit under it
+	Framework  bool // the framework of an agent has raised the error itself
 	RolledBack bool // the database has rejected the transaction's work, and a second transaction has found that nothing is committed
 	KeyUnread  bool // the code of an agent's step has not asked for its idempotency key
 }

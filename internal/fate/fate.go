@@ -7,14 +7,18 @@ type Counts struct {
 	Tries      int
 	Named      int // those after which the code or the provider has named the wait
 	Unexpected int // those whose error nobody has declared
+	Streak     int // those since the last progress, and since the last wait that the code has named; 0 in edition 1
 }
 
 // Past is what an action has done before the end of its present try.
 type Past struct {
 	Counts
-	// Doubt is true if the action may have had an effect, whatever the present try says: an earlier try has had no answer, or the
-	// action has saved progress or has an open request.
-	Doubt bool
+	Doubt  bool          // an earlier try has had no answer
+	KeyAge time.Duration // with Doubt: the time since the key's earliest possible use
+
+	HasProgress bool // the action has saved progress, so a part of it has happened
+	Progressed  bool // the present try has changed that progress
+	OpenRequest bool // a request of the action to a run may still have an effect
 }
 
 // Next says what follows a try.
@@ -23,7 +27,7 @@ type Next uint8
 // The steps that can follow a try.
 const (
 	Record   Next = iota // the value is the action's result
-	TryAgain             // after Fate.Wait, with the same key
+	TryAgain             // after Fate.Wait
 	Give                 // the code gets the error
 	Park                 // the code never sees the error, and an operator's resume allows further tries
 )
@@ -45,6 +49,8 @@ type Fate struct {
 
 	Wait   time.Duration // with TryAgain
 	Spread bool          // the wait is the policy's: shorten it at random, so that actions which failed together do not return together
+	// OnRelease is true if a new release ends the wait or the park, since it may have corrected the cause.
+	OnRelease bool
 
 	Form       Form // with Give
 	Refusal    bool // with Give: the error says that this try has had no effect
@@ -54,23 +60,35 @@ type Fate struct {
 	KeepsKey bool // a further try would have the same key, and the undo stays. It is true if Doubt is
 }
 
-// unexpectedTries is the number of unexpected errors that park the invocation, unless the policy bounds all tries. With
+// unexpectedTries is the number of unexpected errors that park the invocation, unless the policy is patient or bounds all tries. With
 // the default waits they take about 50 seconds.
 const unexpectedTries = 10
 
+// TroubleAfter is the Counts.Streak from which an action is a problem of which operators get a notice.
+const TroubleAfter = 10
+
 // Decide returns the fate of an action whose try has ended.
 func Decide(e Ending, p Policy, past Past) Fate {
-	f := Fate{Next: Give, Counts: past.Counts, Doubt: past.Doubt, KeepsKey: past.Doubt}
-	switch m := meaningOf(e, p); m {
-	case happened:
+	m, doubt := meaningOf(e, p), past.Doubt
+	if p.Edition >= 2 && (p.Reads || m == refused && e.ForKey) {
+		doubt = false
+	}
+	doubt = doubt || past.HasProgress || past.OpenRequest
+	f := Fate{Next: Give, Counts: past.Counts, Doubt: doubt, KeepsKey: doubt}
+	switch {
+	case m == happened:
 		return Fate{Next: Record, Counts: past.Counts, KeepsKey: true}
-	case refused:
-		if f.Refusal = true; past.Doubt && p.Edition >= 2 {
+	case m == spent:
+		return Fate{Next: TryAgain, Counts: past.Counts}
+	case m == refused && doubt && p.Patient && e.Kind == Signal: // a repeated call of the tool has the same key
+		f.Undeclared = true
+	case m == refused:
+		if f.Refusal = true; doubt && p.Edition >= 2 {
 			f.Form = Quoted
 		}
-	case catchable:
-		f.Undeclared, f.Doubt, f.KeepsKey = true, past.Doubt || !e.RolledBack && !e.KeyUnread, past.Doubt || !e.KeyUnread
-		if past.Doubt && e.Place != "" { // there, handlers take the error for proof that nothing has happened
+	case m == catchable:
+		f.Undeclared, f.Doubt, f.KeepsKey = true, doubt || !e.RolledBack && !e.KeyUnread, doubt || !e.KeyUnread
+		if doubt && e.Place != "" && !p.Patient { // there, handlers take the error for proof that nothing has happened
 			f.Form = Quoted
 		}
 	default:
@@ -86,10 +104,15 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 	if n.Tries++; m == unexpected {
 		n.Unexpected++
 	}
+	if n.Streak++; past.Progressed || e.Wait != nil || p.Edition < 2 {
+		n.Streak = 0
+	}
 	switch {
 	case m == passedOn:
 		f.Next = Give
-	case m == mistaken, m == unexpected && (p.Spent(n.Tries) || p.Attempts == 0 && n.Unexpected >= unexpectedTries):
+	case m == mistaken:
+		f.Next, f.OnRelease = Park, p.Patient && !p.Spent(n.Tries)
+	case m == unexpected && (p.Spent(n.Tries) || p.Attempts == 0 && !p.Patient && n.Unexpected >= unexpectedTries):
 		f.Next = Park
 	case p.Spent(n.Tries):
 		f.Next, f.Form = Give, GivenUp
@@ -98,7 +121,7 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 	case e.RetryAfter != nil && *e.RetryAfter > 0:
 		f.Wait, n.Named = *e.RetryAfter, n.Named+1
 	default:
-		f.Wait, f.Spread = p.Wait(n.Tries-n.Named), true
+		f.Wait, f.Spread, f.OnRelease = p.waitAfter(*n), true, p.Patient && p.Attempts == 0 && p.First <= LongestWait
 	}
 	return f
 }

@@ -27,6 +27,9 @@ func (r *row) set(t *testing.T, word string) {
 		"sql": &e.SQLState, "rolled-back": &e.RolledBack, "key-unread": &e.KeyUnread,
 		"edition": &p.Edition, "attempts": &p.Attempts, "first": &p.First,
 		"doubt": &past.Doubt, "tries": &past.Tries, "named": &past.Named, "unexpected": &past.Unexpected,
+		"model": &e.Place, "for-key": &e.ForKey, "key-closed": &e.KeyClosed, "framework": &e.Framework,
+		"patient": &p.Patient, "max": &p.Max, "key-life": &p.KeyLife, "reads": &p.Reads, "repeats": &p.Repeats, "commits-key": &p.Transaction,
+		"streak": &past.Streak, "age": &past.KeyAge, "has-progress": &past.HasProgress, "progressed": &past.Progressed, "open-request": &past.OpenRequest,
 		"go": Go, "node": TypeScript, "python": Python, "java": Java,
 	}
 	switch field := fields[name].(type) {
@@ -49,7 +52,11 @@ func (r *row) set(t *testing.T, word string) {
 	}
 }
 
-func describe(f Fate) string {
+func (r *row) fate() string {
+	if r.ending.Kind == "next-try" {
+		return map[bool]string{true: "try", false: "park"}[MayTry(r.policy, r.past)]
+	}
+	f := Decide(r.ending, r.policy, r.past)
 	text := map[Form]string{Itself: "give", Quoted: "give its text", GivenUp: "give up"}[f.Form]
 	switch {
 	case f.Next == Record && f.KeepsKey && !f.Doubt:
@@ -62,6 +69,9 @@ func describe(f Fate) string {
 		text = fmt.Sprint("again in ", f.Wait)
 	case f.Undeclared:
 		text += ", and park if it escapes"
+	}
+	if f.OnRelease {
+		text += ", or on a release"
 	}
 	return text + "; " + map[[2]bool]string{{true, true}: "in doubt", {false, true}: "key and undo stay", {}: "new key, no undo"}[[2]bool{f.Doubt, f.KeepsKey}]
 }
@@ -85,7 +95,7 @@ func TestEndings(t *testing.T) {
 			r.languages = []Language{Go, TypeScript, Python, Java}
 		}
 		for _, r.policy.Language = range r.languages {
-			if got := describe(Decide(r.ending, r.policy, r.past)); got != strings.TrimSpace(columns[2]) {
+			if got := r.fate(); got != strings.TrimSpace(columns[2]) {
 				t.Errorf("%s\nin %s, the fate is: %s", line, r.policy.Language, got)
 			}
 		}
@@ -98,7 +108,7 @@ func TestOnlyUnexpectedErrorsCountTowardsTen(t *testing.T) {
 		for _, e := range []Ending{{Kind: Network}, {Kind: Retry, Wait: new(time.Second)}, {Kind: Unknown}} {
 			f := Decide(e, Policy{Edition: 2}, past)
 			if past.Counts = f.Counts; f.Next != TryAgain {
-				if want := (Counts{Tries: 30, Named: 10, Unexpected: 10}); f.Counts != want {
+				if want := (Counts{Tries: 30, Named: 10, Unexpected: 10, Streak: 1}); f.Counts != want {
 					t.Errorf("the tries end at %+v, want %+v", f.Counts, want)
 				}
 				return

@@ -13,6 +13,7 @@ const (
 	catchable          // as unexpected, but released programs handle this error, so it has to reach their code
 	mistaken           // no further try would differ
 	passedOn           // the code gets the error, and the action stays in doubt
+	spent              // the key is of no further use
 )
 
 // meaningOf is the table of endings. The first row that fits counts.
@@ -23,6 +24,8 @@ func meaningOf(e Ending, p Policy) meaning {
 		return happened
 	case e.Kind == Abandoned:
 		return passedOn
+	case e.KeyClosed && p.Edition >= 2:
+		return spent
 	case e.Kind == Network, e.Kind == Retry, e.Selected:
 		return unanswered
 	case e.Kind == Signal:
@@ -33,7 +36,7 @@ func meaningOf(e Ending, p Policy) meaning {
 		return refused
 	case p.Edition >= 2:
 		return meaningOfUndeclared(e, p)
-	case p.Language == Go, e.RolledBack, e.Place == Agent && e.Kind != Misuse:
+	case p.Language == Go, e.RolledBack, e.Place.OfAgent() && e.Kind != Misuse:
 		return refused
 	}
 	return passedOn
@@ -43,24 +46,31 @@ func meaningOf(e Ending, p Policy) meaning {
 func meaningOfUndeclared(e Ending, p Policy) meaning {
 	isFinalSQL := e.SQLState != "" && sqlstate.Classify(e.SQLState) == sqlstate.Final
 	switch {
-	case e.Kind == Misuse && p.Language == Python:
+	case e.Kind == Misuse && p.Language == Python && !p.Patient:
 		return passedOn
 	case e.Kind == Misuse:
 		return mistaken
 	case e.RolledBack && !sqlstate.BlamesSetup(e.SQLState):
 		return refused
-	case e.RolledBack, e.Place == Agent:
+	case !p.Patient && (e.RolledBack || e.Place.OfAgent()), isVerdictForAgent(e):
 		return catchable
 	case e.Kind == Aborted, e.RetryAfter != nil:
 		return unanswered
-	case isFinalSQL && e.Place == Transaction: // the transaction could not begin, as after a refused password
+	case isFinalSQL && e.Place == Transaction: // such as a refused password
 		return unexpected
 	case e.Kind == Listed && !isServerTrouble(e.Status):
 		return refused
-	case isFinalSQL && (p.Language == Go || p.Language == Python):
+	case isFinalSQL && !p.Patient && (p.Language == Go || p.Language == Python):
 		return catchable
 	}
 	return unexpected
+}
+
+// isVerdictForAgent reports whether a model has rejected its prompt, or a framework has raised an error, which no further try would
+// change. The statuses 401 to 403 pass when the account is in order again.
+func isVerdictForAgent(e Ending) bool {
+	passes := isServerTrouble(e.Status) || e.Status >= 401 && e.Status <= 403
+	return !passes && (e.Framework || e.Place == Model && e.Status >= 400)
 }
 
 // isServerTrouble reports whether a server has failed or is overloaded, so that its answer says nothing about the request.

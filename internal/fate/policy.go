@@ -25,6 +25,12 @@ type Policy struct {
 
 	First, Max time.Duration // of the wait, which doubles; default 100 ms, and LongestWait or First
 	Attempts   int           // 0 for no limit
+
+	Patient bool          // errors that nobody has declared are tried again like those of the network
+	KeyLife time.Duration // see MayTry
+
+	Reads, Repeats bool // the action is declared to have no effect, or to be safe to repeat
+	Transaction    bool
 }
 
 // LongestWait is the default of Policy.Max.
@@ -41,6 +47,22 @@ func (p Policy) Wait(n int) time.Duration {
 		d += min(d, most-d)
 	}
 	return min(d, most)
+}
+
+// longestPatientWait bounds the waits of a patient policy without a Max.
+const longestPatientWait = 15 * time.Minute
+
+// waitAfter is Wait for an action. Under a patient policy the longest wait grows to a tenth of the trouble's age, which is the sum of the
+// waits since its first failure. So an outage of an hour costs about 40 tries, and delays an action by at most 7 further minutes.
+func (p Policy) waitAfter(n Counts) time.Duration {
+	if p.Patient && p.Max <= 0 {
+		p.Max = max(LongestWait, p.First)
+		for i, age := 1, time.Duration(0); i < n.Streak && p.Max < longestPatientWait; i++ {
+			age += p.Wait(i)
+			p.Max = min(max(p.Max, age/10), longestPatientWait).Truncate(time.Second)
+		}
+	}
+	return p.Wait(n.Tries - n.Named)
 }
 
 // Spent reports whether failure n is the last one that the policy allows.

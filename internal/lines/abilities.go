@@ -41,6 +41,7 @@ var Abilities = []string{
 	abilityRequests,
 	abilityEdition,
 	abilityEndings,
+	abilityPatience,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -23,6 +23,9 @@ type Ending struct {
 	SQLState   string     `json:"sqlstate,omitempty"`
 	RolledBack bool       `json:"rolled_back,omitempty"`
 	KeyUnread  bool       `json:"key_unread,omitempty"`
+	ForKey     bool       `json:"for_key,omitempty"`
+	KeyClosed  bool       `json:"key_closed,omitempty"`
+	Framework  bool       `json:"framework,omitempty"`
 
 	Class string `json:"class,omitempty"` // with fate.Listed: the code that the error has as a refusal
 	Text  string `json:"text,omitempty"`  // stands for the error in the record of a failed try
@@ -38,7 +41,7 @@ func (s *Seconds) optional() *time.Duration {
 func (e *Ending) described() fate.Ending {
 	return fate.Ending{
 		Kind: e.Kind, Place: e.Place, Selected: e.Selected, Wait: e.After.optional(), RetryAfter: e.RetryAfter.optional(), Status: e.Status,
-		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread,
+		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread, ForKey: e.ForKey, KeyClosed: e.KeyClosed, Framework: e.Framework,
 	}
 }
 

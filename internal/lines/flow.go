@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/sqlstate"
 )
 
 // flow holds the actions of a run whose code runs, by actionID, and its questions, by id.
@@ -148,7 +149,11 @@ func (r *run) perform(m *Message, a *action) *Message {
 	}
 	key := a.Key()
 	r.mu.actions[r.actionID(m.Name, key)] = a
-	return &Message{Op: "done", N: m.N, Key: key, Turn: a.Turn(), Value: saved}
+	permit := &Message{Op: "done", N: m.N, Key: key, Turn: a.Turn(), Value: saved}
+	if a.ClosesKey() {
+		permit.ClosesUnless = sqlstate.SetupClasses
+	}
+	return permit
 }
 
 // takeAction removes an action from those whose code runs. It returns nil for another action.

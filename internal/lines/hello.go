@@ -38,6 +38,7 @@ type Type struct {
 	SuspendAfter *Within `json:"suspend_after,omitempty"`
 
 	Edition engine.Edition `json:"edition,omitempty"` // see abilityEdition
+	Patient bool           `json:"patient,omitempty"` // see abilityPatience
 
 	Checked     bool `json:"checked,omitempty"`
 	ParkOnPanic bool `json:"park_on_panic,omitempty"`
@@ -144,6 +145,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
 	t.Checked, t.Linger, t.OtherPlaceholders = d.Checked, d.SuspendAfter.deadline(), l.can(abilityDryPass)
 	t.FormerSteps = d.FormerSteps
+	t.Patient = d.Patient
 	if t.Edition, err = l.editionOf(d); err != nil {
 		return nil, err
 	}

@@ -107,6 +107,9 @@ type DoneOp struct {
 	First   *int `json:"first,omitempty"`   // the position of the answer to a wait for any
 	Guess   bool `json:"guess,omitempty"`   // the step has a placeholder: see rehearsal.Placeholder
 	Other   bool `json:"other,omitempty"`   // with Guess: it is rehearsal.OtherPlaceholder
+
+	// ClosesUnless is set if a refusal closes the key of this try (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
+	ClosesUnless string `json:"closes_unless,omitempty"`
 }
 
 // CancelOp has the members of cancel, from either side.

@@ -11,6 +11,9 @@ import (
 // abilityRetries has the members backoff, also, cost, rate_each and months.
 const abilityRetries = "retries"
 
+// abilityPatience has the members patient and key_life of a backoff, and patient of a type.
+const abilityPatience = "patience"
+
 // Backoff is a dispatch.Backoff on the wire. The SDK selects the errors, and times the tries of actions.
 type Backoff struct {
 	Attempts int     `json:"attempts,omitempty"`
@@ -19,6 +22,8 @@ type Backoff struct {
 	Timeout  Seconds `json:"timeout,omitempty"`
 
 	ProgressTimeout Seconds `json:"progress_timeout,omitempty"`
+	Patient         bool    `json:"patient,omitempty"`
+	KeyLife         Seconds `json:"key_life,omitempty"`
 }
 
 // policy returns the default policy for a nil b.
@@ -26,7 +31,10 @@ func (b *Backoff) policy() dispatch.Backoff {
 	if b == nil {
 		return dispatch.Backoff{}
 	}
-	return dispatch.Backoff{Attempts: b.Attempts, First: b.First.Duration(), Max: b.Max.Duration(), Timeout: b.Timeout.Duration(), ProgressTimeout: b.ProgressTimeout.Duration()}
+	return dispatch.Backoff{
+		Attempts: b.Attempts, First: b.First.Duration(), Max: b.Max.Duration(), Timeout: b.Timeout.Duration(),
+		ProgressTimeout: b.ProgressTimeout.Duration(), Patient: b.Patient, KeyLife: b.KeyLife.Duration(),
+	}
 }
 
 // limits returns the limits of an act.

@@ -19,19 +19,20 @@ func (o operator) Invocations(context.Context, engine.Query) iter.Seq2[engine.In
 	return func(yield func(engine.Info, error) bool) { yield(engine.Info{}, o()) }
 }
 
-func (o operator) Cancel(context.Context, engine.ID, string, bool) error     { return o() }
-func (o operator) Answer(context.Context, engine.ID, *engine.Outcome) error  { return o() }
-func (o operator) Resume(context.Context, engine.ID) error                   { return o() }
-func (o operator) TryNow(context.Context, engine.ID) error                   { return o() }
-func (o operator) Skip(context.Context, engine.ID) error                     { return o() }
-func (o operator) Reply(context.Context, engine.ID, []byte) error            { return o() }
-func (o operator) Pause(context.Context, engine.Actor) error                 { return o() }
-func (o operator) Unpause(context.Context, engine.Actor) error               { return o() }
-func (o operator) Purge(context.Context, engine.Actor) error                 { return o() }
-func (o operator) Write(context.Context, engine.Actor, []engine.Write) error { return o() }
-func (o operator) SetLimit(context.Context, string, engine.Override) error   { return o() }
-func (o operator) Bar(context.Context, string, bool) error                   { return o() }
-func (o operator) Ready(context.Context) error                               { return o() }
+func (o operator) Cancel(context.Context, engine.ID, string, bool) error      { return o() }
+func (o operator) Answer(context.Context, engine.ID, *engine.Outcome) error   { return o() }
+func (o operator) Resume(context.Context, engine.ID) error                    { return o() }
+func (o operator) Settle(context.Context, engine.ID, engine.Settlement) error { return o() }
+func (o operator) TryNow(context.Context, engine.ID) error                    { return o() }
+func (o operator) Skip(context.Context, engine.ID) error                      { return o() }
+func (o operator) Reply(context.Context, engine.ID, []byte) error             { return o() }
+func (o operator) Pause(context.Context, engine.Actor) error                  { return o() }
+func (o operator) Unpause(context.Context, engine.Actor) error                { return o() }
+func (o operator) Purge(context.Context, engine.Actor) error                  { return o() }
+func (o operator) Write(context.Context, engine.Actor, []engine.Write) error  { return o() }
+func (o operator) SetLimit(context.Context, string, engine.Override) error    { return o() }
+func (o operator) Bar(context.Context, string, bool) error                    { return o() }
+func (o operator) Ready(context.Context) error                                { return o() }
 
 func (o operator) ResumeAccepting(context.Context, engine.ID, engine.Acceptance) error {
 	return o()

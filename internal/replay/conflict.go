@@ -11,10 +11,12 @@ import (
 type Conflict struct {
 	Step   *Step // nil for LosesMember in the input of the run
 	Reason Reason
-	Input  Input  // the present input, or the present subject
-	member string // says where the two values differ, unless they differ as a whole
-	other  string // the name of the new step, for Renamed, OwnerUnknown and MayBeReplaced
-	parks  bool   // even if the run is not checked
+	Input  Input // the present input, or the present subject
+	// InDoubt is true if the step is an action without a result that may have happened. The driver sets it.
+	InDoubt bool
+	member  string // says where the two values differ, unless they differ as a whole
+	other   string // the name of the new step, for Renamed, OwnerUnknown and MayBeReplaced
+	parks   bool   // even if the run is not checked
 }
 
 // Reason is the kind of a Conflict.
@@ -103,6 +105,9 @@ func (c *Conflict) Error() string {
 	case InputDiffers:
 		remedy = "or resume the run with --accept recorded to use the recorded result, or with --accept new to run the step again " +
 			"without undoing it. If the recorded input was wrong, redo the run from this step"
+		if c.InDoubt {
+			remedy = "or ask the provider, and settle the action. It may have happened with the recorded input, and one idempotency key has one input"
+		}
 	case PromptDiffers:
 		remedy = "or resume the run with --accept recorded to pair the runs with the records in their order, or with --accept new to run the agents again"
 	case UndoDiffers:

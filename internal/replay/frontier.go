@@ -47,7 +47,7 @@ func (r *Run) settleLoans() error {
 		switch c := r.loans[0]; {
 		case r.acceptsChanged(c.Step) != 0:
 			c.Step.corrects, r.accepted = true, append(r.accepted, c)
-			r.unbind(c.Step)
+			r.Unbind(c.Step)
 		case c.parks || r.Checked:
 			return c
 		default:

@@ -205,7 +205,7 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 	case r.acceptsChanged(lent) == 0:
 		return nil, &Conflict{Step: lent, Reason: OwnerCameLate}
 	default:
-		r.unbind(lent)
+		r.Unbind(lent)
 	}
 	if s := n.predecessor(in.Digest); s != nil && s.marks&(loose|dropped) == loose && in.Digest != 0 && s.Input.Digest == in.Digest {
 		return nil, nil // a redo has kept its own record, with its key
@@ -413,8 +413,11 @@ func (r *Run) rebind(s *Step, in Input) {
 	r.writeValue(s)
 }
 
-// unbind lets a record fit every input. Its excerpt stays, for the timeline.
-func (r *Run) unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.Excerpt}) }
+// Spend says that a record has no effect, and gets a new key. The next step with its name takes it, whatever its input is.
+func (r *Run) Spend(s *Step) { r.mark(s, spent) }
+
+// Unbind lets a record fit every input. Its excerpt stays, for the timeline.
+func (r *Run) Unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.Excerpt}) }
 
 func (s *Step) rebind(in Input, release string) {
 	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^spent, false

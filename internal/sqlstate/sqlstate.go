@@ -68,11 +68,11 @@ func Classify(state string) Class {
 	return Final
 }
 
-// setupClasses has the classes of PostgreSQL's own final errors, apart from those for bad data (22), constraints (23, 27, 40, 44) and
+// SetupClasses has the classes of PostgreSQL's own final errors, apart from those for bad data (22), constraints (23, 27, 40, 44) and
 // the exceptions of triggers and functions (09, P0). A trigger may also raise a class that PostgreSQL does not have.
-var setupClasses = strings.Fields("03 08 0A 0B 0F 0L 0P 0Z 10 20 21 24 25 26 28 2B 2D 2F 34 38 39 3B 3D 3F 42 54 55 72 F0 HV XX")
+const SetupClasses = "03 08 0A 0B 0F 0L 0P 0Z 10 20 21 24 25 26 28 2B 2D 2F 34 38 39 3B 3D 3F 42 54 55 72 F0 HV XX"
 
 // BlamesSetup reports whether a final error is about the statement, the schema or the rights, and so is no verdict on the data.
 func BlamesSetup(state string) bool {
-	return len(state) > 2 && slices.Contains(setupClasses, state[:2])
+	return len(state) > 2 && slices.Contains(strings.Fields(SetupClasses), state[:2])
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -33,6 +34,8 @@ type cause struct {
 	Notice string    `json:"notice"` // the id
 	Sent   bool      `json:"sent,omitempty"`
 	Gone   time.Time `json:"gone,omitzero"`
+	// Trouble is the notice that has announced a trouble, or the unsent notice of its end.
+	Trouble *Notice `json:"trouble,omitempty"`
 
 	// Each notice has its own retries, so that one which the receiver refuses holds no other back.
 	Pause time.Duration `json:"pause_ns,omitempty"` // after the last try
@@ -60,29 +63,41 @@ func (a *announcer) advance(causes map[string]*cause, now time.Time) (next strin
 	if err != nil {
 		return "", err
 	}
-	if note(causes, &problems, now) {
+	if note(causes, &problems, now) || a.noteEnds(causes, now) {
 		return atOnce, nil
 	}
-	unsent := slices.DeleteFunc(problems.Items, func(p *report.Problem) bool { return causes[p.Cause].Sent })
-	if len(unsent) == 0 {
+	present := subjects(&problems)
+	unsent := slices.DeleteFunc(slices.Sorted(maps.Keys(causes)), func(name string) bool {
+		return causes[name].Sent || present[name] == nil && !causes[name].isEnd()
+	})
+	if len(unsent) == 0 && slices.ContainsFunc(slices.Collect(maps.Values(causes)), (*cause).awaitsEnd) {
+		return later, nil
+	} else if len(unsent) == 0 {
 		return never, nil
 	}
-	p := slices.MinFunc(unsent, func(p, q *report.Problem) int { return causes[p.Cause].Retry.Compare(causes[q.Cause].Retry) }) // a new one first
-	if wait := causes[p.Cause].Retry.Sub(now); wait > 0 && wait <= longestPause {                                               // else a clock was ahead
+	name := slices.MinFunc(unsent, func(x, y string) int { return causes[x].Retry.Compare(causes[y].Retry) }) // a new one first
+	if wait := causes[name].Retry.Sub(now); wait > 0 && wait <= longestPause {                                // else a clock was ahead
 		return later, nil
 	}
-	return atOnce, a.send(causes[p.Cause], p)
+	return atOnce, a.send(causes[name], present[name])
 }
 
-// send tries to send a notice, and notes the result in its cause. It returns an error only if the webhook is being stopped.
+// send tries to send a notice, and notes the result in its cause. The problem is nil for the end of a trouble. It returns an error only
+// if the webhook is being stopped.
 func (a *announcer) send(c *cause, p *report.Problem) error {
-	r := usualRoom
+	n, r := c.Trouble, usualRoom
+	if p != nil {
+		n = a.noticeOf(c.Notice, p)
+	}
 	if c.Short {
 		r = leastRoom
 	}
-	err := a.post(a.noticeOf(c.Notice, p, r))
+	n.fit(r)
+	err := a.post(n)
 	if err == nil {
-		*c = cause{Notice: c.Notice, Sent: true}
+		if *c = (cause{Notice: c.Notice, Sent: true}); n.Event == eventFailing {
+			c.Trouble = n
+		}
 		return nil
 	}
 	if a.life.Err() != nil {
@@ -90,25 +105,26 @@ func (a *announcer) send(c *cause, p *report.Problem) error {
 	}
 	c.Pause = min(2*max(c.Pause, a.Interval), longestPause)
 	c.Retry, c.Short = time.Now().Add(c.Pause), c.Short || errors.Is(err, errTooLarge)
-	a.Logger.Warn("the webhook has failed, and is tried again", "cause", p.Cause, "in", c.Pause, "error", err)
+	a.Logger.Warn("the webhook has failed, and is tried again", "cause", n.Cause, "in", c.Pause, "error", err)
 	return nil
 }
 
 // note updates the causes, and reports whether one is new.
 func note(causes map[string]*cause, problems *report.Problems, now time.Time) (added bool) {
+	present := subjects(problems)
 	for name, c := range causes {
-		switch present := slices.ContainsFunc(problems.Items, func(p *report.Problem) bool { return p.Cause == name }); {
-		case !c.Gone.IsZero() && now.Sub(c.Gone) > remembered:
+		switch {
+		case !c.Gone.IsZero() && !c.awaitsEnd() && now.Sub(c.Gone) > remembered:
 			delete(causes, name)
-		case present:
+		case present[name] != nil:
 			c.Gone = time.Time{}
-		case c.Gone.IsZero() && problems.Causes == len(problems.Items): // else it may be among the rarer ones
+		case c.Gone.IsZero() && isComplete(problems, name):
 			c.Gone = now
 		}
 	}
-	for _, p := range problems.Items {
-		if causes[p.Cause] == nil {
-			causes[p.Cause], added = &cause{Notice: rand.Text()}, true
+	for name := range present {
+		if causes[name] == nil {
+			causes[name], added = &cause{Notice: rand.Text()}, true
 		}
 	}
 	return added

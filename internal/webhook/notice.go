@@ -20,24 +20,25 @@ type Notice struct {
 	ID    string    `json:"id"`   // is the same if the notice is sent again
 	Text  string    `json:"text"` // one message for a chat
 	App   string    `json:"app"`
-	Event string    `json:"event"` // parked or report
+	Event string    `json:"event"` // parked, report, failing or over
 	Cause string    `json:"cause"` // selects the invocations in a filter
 	Count int       `json:"count"`
+	Held  int       `json:"held,omitempty"` // other requests that wait for these
 	Since time.Time `json:"since"`
 
 	// The remaining fields describe the oldest invocation. For a report that is the invocation which has had the effect.
 	Workflow string `json:"workflow,omitempty"`
 	Method   string `json:"method,omitempty"` // as in "Order.Ship", if it is no run
 	Example  string `json:"example"`          // as in "order/ann"
-	Step     string `json:"step,omitempty"`   // at which a run is parked
+	Step     string `json:"step,omitempty"`   // at which a run is parked, or the action that keeps failing
 	Error    string `json:"error"`
 }
 
 // postTimeout bounds one POST.
 const postTimeout = 10 * time.Second
 
-func (a *announcer) noticeOf(id string, p *report.Problem, r room) *Notice {
-	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Since: p.Since, Error: p.Error}, p.Name
+func (a *announcer) noticeOf(id string, p *report.Problem) *Notice {
+	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Held: p.Held, Since: p.Since, Error: p.Error}, p.Name
 	if p.Report != nil {
 		n.Event, of = "report", p.Report.Of
 	}
@@ -46,21 +47,30 @@ func (a *announcer) noticeOf(id string, p *report.Problem, r room) *Notice {
 	} else {
 		n.Method = strings.TrimSuffix(of.Type+"."+of.Method, "."+engine.UndoMethod)
 	}
-	if id, err := engine.ParseID(p.ID); err == nil {
+	if p.InTrouble > 0 {
+		n.Event, n.Step = eventFailing, p.Action
+	} else if id, err := engine.ParseID(p.ID); err == nil {
 		if in, _ := a.component.Session().Operator().Invocation(a.life, id); len(in.At) > 0 { // it may have been resumed
 			n.Step = in.At[0]
 		}
 	}
+	return n
+}
+
+// fit shortens the texts of the application, and sets Text.
+func (n *Notice) fit(r room) {
 	for _, name := range []*string{&n.App, &n.Workflow, &n.Method, &n.Example, &n.Step} {
 		*name = shortened(*name, r.name)
 	}
 	n.Error = shortened(n.Error, r.error)
 	n.Text = n.sentence()
-	return n
 }
 
 // sentence returns "shop: 12 runs of order are parked at ship, such as order/ann: the error", and the command that lists them.
 func (n *Notice) sentence() string {
+	if n.Event == eventFailing || n.Event == eventOver {
+		return n.troubleSentence()
+	}
 	noun, state, list := "call", "parked", "invocations"
 	if n.Event == "report" {
 		noun, state = "report", "waiting for a decision"

@@ -1,4 +1,4 @@
-// Package webhook tells a team that invocations are parked or that reports wait, by a POST to a URL, once for each cause.
+// Package webhook tells a team that invocations are parked, that reports wait or that an action keeps failing, by a POST to a URL, once for each cause.
 //
 // Each process with a URL joins the application with a component of its own, and watches the problems. If their causes have changed,
 // it calls one actor, of which these components host the type. The actor's state has the causes that were announced, so neither a
@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -119,10 +120,7 @@ func (a *announcer) settle(ctx context.Context, settled []string) ([]string, err
 	if err != nil {
 		return nil, err
 	}
-	causes := []string{}
-	for _, p := range problems.Items {
-		causes = append(causes, p.Cause)
-	}
+	causes := slices.AppendSeq([]string{}, maps.Keys(subjects(&problems)))
 	if slices.Sort(causes); settled != nil && slices.Equal(causes, settled) {
 		return settled, nil
 	}

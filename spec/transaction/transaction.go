@@ -5,7 +5,8 @@
 // One action has one key and up to three tries. The engine gives up on a try after a crash, a time-out or a lost answer,
 // and that try goes on in the database all the same. The invocation may fail at any moment, which sends its undo; the
 // undo has up to two tries. A caller may repeat the invocation with the same key. A pruner reads whether the row is
-// needed, and deletes it later. The code of the action may commit by itself.
+// needed, and deletes it later. The code of the action may commit by itself, or refuse. After a refusal, or when a try
+// finds the row closed, the engine drops the undo and may go on under a new key, so this key must never have an effect.
 //
 // The model assumes that no try outlives the time for which the pruner keeps a row after the end of its invocations.
 // Each rule has a mutant that breaks it, and for which the exploration finds a violation.
@@ -19,16 +20,17 @@ import (
 
 // The mutants.
 const (
-	KeyIsOnlyRead  model.Mutant = "a try reads the row of the key, and does not lock it"
-	KeyCommitsLate model.Mutant = "the row of the key is written after the commit"
-	UndoIsBlind    model.Mutant = "the undo runs its statements whatever the row says"
-	UndoLeavesOpen model.Mutant = "an undo that finds no row inserts none"
-	UndoKeepsValue model.Mutant = "the undo leaves the result in the row"
-	OpenIsClosed   model.Mutant = "a row that the code has committed by itself counts as closed"
-	PruneByAge     model.Mutant = "the pruner deletes old rows without asking the engine"
-	PruneOwnOnly   model.Mutant = "the pruner does not ask for the caller that may repeat the invocation"
-	PruneNoUndo    model.Mutant = "the pruner does not ask for the undo"
-	PruneAtOnce    model.Mutant = "the pruner deletes a row as soon as its invocations have ended"
+	KeyIsOnlyRead     model.Mutant = "a try reads the row of the key, and does not lock it"
+	KeyCommitsLate    model.Mutant = "the row of the key is written after the commit"
+	UndoIsBlind       model.Mutant = "the undo runs its statements whatever the row says"
+	UndoLeavesOpen    model.Mutant = "an undo that finds no row inserts none"
+	UndoKeepsValue    model.Mutant = "the undo leaves the result in the row"
+	RefusalLeavesOpen model.Mutant = "a refusal after a try without an answer does not close the row"
+	OpenIsClosed      model.Mutant = "a row that the code has committed by itself counts as closed"
+	PruneByAge        model.Mutant = "the pruner deletes old rows without asking the engine"
+	PruneOwnOnly      model.Mutant = "the pruner does not ask for the caller that may repeat the invocation"
+	PruneNoUndo       model.Mutant = "the pruner does not ask for the undo"
+	PruneAtOnce       model.Mutant = "the pruner deletes a row as soon as its invocations have ended"
 )
 
 type row uint8
@@ -63,6 +65,7 @@ const (
 	succeeded
 	undoing
 	undone
+	refused
 	parked
 )
 
@@ -94,7 +97,7 @@ func (s State) Steps(m model.Mutant, step func(string, State)) {
 	rule("end in doubt", s.invocation == running && s.awaited == 0, func(s *State) { s.invocation = repeated })
 	rule("call again", s.invocation == repeated, func(s *State) { s.invocation = running })
 
-	unneeded := s.invocation == succeeded || s.invocation == undone || m == PruneByAge ||
+	unneeded := s.invocation == succeeded || s.invocation == refused || s.invocation == undone || m == PruneByAge ||
 		m == PruneOwnOnly && s.invocation == repeated || m == PruneNoUndo && s.invocation == undoing
 	rule("choose the row", s.row != absent && !s.doomed && unneeded && (quiet || m == PruneAtOnce), func(s *State) { s.doomed = true })
 	rule("delete the row", s.doomed && !s.locked, func(s *State) { s.row, s.doomed = absent, false })
@@ -116,6 +119,12 @@ func (s State) trySteps(m model.Mutant, i int, rule func(string, bool, func(*Sta
 		s.row, s.effects = open, s.effects+1
 		s.answer(i, parked)
 	})
+	rule(fmt.Sprint("the code refuses ", i), t.stage == claimed && t.found == absent && !isUndo, func(s *State) {
+		if i > 0 && m != RefusalLeavesOpen {
+			s.row = closed
+		}
+		s.answer(i, refused)
+	})
 	rule(fmt.Sprint("commit ", i), t.stage == claimed, func(s *State) {
 		switch {
 		case t.found == open && m != OpenIsClosed:
@@ -133,7 +142,7 @@ func (s State) trySteps(m model.Mutant, i int, rule func(string, bool, func(*Sta
 		case t.found == withResult:
 			s.answer(i, succeeded)
 		default:
-			s.answer(i, s.invocation)
+			s.answer(i, refused)
 		}
 	})
 }
@@ -165,11 +174,13 @@ func (s State) Violation() string {
 		return "a result has no effect"
 	case s.invocation == undone && s.effects > 0:
 		return "an effect stands after its undo"
+	case s.invocation == refused && s.effects > 0:
+		return "an effect stands after its refusal"
 	}
 	return ""
 }
 
 // Done implements model.Model. The undo may also have used up the tries of the model.
 func (s State) Done() bool {
-	return s.invocation == succeeded || s.invocation == undone || s.invocation == parked || s.tries[len(s.tries)-1].stage == over
+	return s.invocation == succeeded || s.invocation == undone || s.invocation == refused || s.invocation == parked || s.tries[len(s.tries)-1].stage == over
 }

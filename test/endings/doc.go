@@ -8,6 +8,10 @@
 //	catches   the code catches each error of the charge, and returns "refused", "failed" or "in doubt"; an agent calls its tool again
 //	attempts  of the charge's policy; 0 for no bound
 //	no_undo   the charge has no undo
+//	key_life  of the charge's policy, in milliseconds; 0 for the default
+//
+// The ending "stored" is a refusal that holds for its key. With PATIENT=1 a player has a patient default policy, with waits of at most
+// 2 ms and a time-out of 5 s.
 //
 // Run it with go test -tags packages ./test/endings.
 package endings

@@ -36,6 +36,7 @@ var list = []ending{
 	{"action", "paid", "", recorded},
 	{"action", "declined", "", refused},
 	{"action", "network, declined", "", refusedInDoubt},
+	{"action", "network, stored", "", fate{2, refused.escapes, refused.caught}},
 	{"action", "network", "", unanswered},
 	{"action", "time-out", "", unanswered},
 	{"action", "wait", "", unanswered},
@@ -65,6 +66,8 @@ var list = []ending{
 
 	{"transact", "paid", "", recorded},
 	{"transact", "declined", "", refused},
+	{"transact", "network, declined", "", fate{2, refused.escapes, refused.caught}},
+	{"transact", "network, sql 23505", "", fate{2, rolledBack.escapes, rolledBack.caught}},
 	{"transact", "unknown", "", unexpected},
 	{"transact", "sql 55P03", "", unanswered},
 	{"transact", "sql 22003", "", rolledBack},

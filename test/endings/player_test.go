@@ -25,6 +25,7 @@ type Input struct {
 	Catches  bool   `json:"catches"`
 	Attempts int    `json:"attempts"`
 	NoUndo   bool   `json:"no_undo"`
+	KeyLife  int    `json:"key_life"`
 }
 
 const (
@@ -55,6 +56,12 @@ func charge[Tx executor](ctx context.Context, tx Tx, order string) (string, erro
 	switch kind, state, _ := strings.Cut(ending, " "); kind {
 	case "declined":
 		err = errDeclined
+	case "stored":
+		err = pawl.HoldsForKey(errDeclined)
+	case "hang":
+		<-ctx.Done()
+	case "panic":
+		panic("a bug")
 	case "network":
 		return post(ctx, "drop", order)
 	case "time-out":
@@ -79,7 +86,7 @@ func charge[Tx executor](ctx context.Context, tx Tx, order string) (string, erro
 type pools map[string]*sql.DB
 
 func (p pools) pay(ctx context.Context, in Input) (string, error) {
-	options := []pawl.ActOption{pawl.Backoff{Attempts: in.Attempts, First: time.Millisecond}.On(func(err error) bool { return errors.Is(err, errSelected) })}
+	options := []pawl.ActOption{pawl.Backoff{Attempts: in.Attempts, First: time.Millisecond, KeyLife: time.Duration(in.KeyLife) * time.Millisecond}.On(func(err error) bool { return errors.Is(err, errSelected) })}
 	if !in.NoUndo {
 		options = append(options, refund.Undo())
 	}
@@ -118,7 +125,10 @@ func play([]string) error {
 		return err
 	}
 	pawl.Edition(app, 2)
-	pawl.RegisterError("declined", errDeclined)
+	if os.Getenv("PATIENT") != "" {
+		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Max: 2 * time.Millisecond, Timeout: 5 * time.Second})
+	}
+	pawl.RegisterError("Declined", errDeclined)
 	pawl.RegisterWorkflow(app, orders, pools{"action": pool, "transact": pool, "locked out": lockedOut}.order)
 	for _, verb := range []pawl.UndoFunc[string, string]{release, refund} {
 		pawl.RegisterUndo(app, verb, func(ctx context.Context, order, _ string, _ *string) error {

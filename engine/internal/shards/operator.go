@@ -99,6 +99,10 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, id, func(ctx context.Context, op engine.Operator) error { return op.TryNow(ctx, id) })
 }
 
+func (o operator) Settle(ctx context.Context, id engine.ID, settlement engine.Settlement) error {
+	return o.act(ctx, id, func(ctx context.Context, op engine.Operator) error { return op.Settle(ctx, id, settlement) })
+}
+
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, id, func(ctx context.Context, op engine.Operator) error { return op.Skip(ctx, id) })
 }

@@ -59,6 +59,7 @@ func (h *Handler) table() []described {
 		{"GET", inv + "/saved", h.savedRun, "An open or parked run of a workflow, as a file for a replay in a test", "", nil, map[string]any{}, 0},
 		{"POST", inv + "/answer", h.answer, "End an invocation with an outcome of one's own", "", Answer{}, acted{}, 0},
 		{"POST", inv + "/resume", h.resume, "Run a parked invocation again", "", Resume{}, acted{}, 0},
+		{"POST", inv + "/settle", h.settleStep, "Say what has become of an action in doubt; with an empty body, stop its tries", "", Settlement{}, acted{}, 0},
 		{"POST", inv + "/retry", h.tryNow, "Begin the next try of a retrying invocation now, or end the sleep of a workflow", "", Retry{}, acted{}, 0},
 		{"POST", inv + "/skip", h.skip, "Drop a parked step and release its actor", "", nil, acted{}, 0},
 		{"GET", "/v1/questions", h.listQuestions, "List open questions, by actor and name", "type id name limit cursor", nil, Page[Question]{}, 0},

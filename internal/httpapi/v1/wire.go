@@ -32,13 +32,14 @@ type Invocation struct {
 	Accept  *engine.AcceptPlan `json:"accept,omitempty"`  // the plan of a resume with accept, for such a run
 	Report  *report.Report     `json:"report,omitempty"`  // nil unless it is a report that waits for an operator
 	Advice  *report.Advice     `json:"advice,omitempty"`  // nil unless it is a run that is parked or has failed
+	Doubts  []engine.Doubt     `json:"doubts,omitempty"`  // the actions that an operator can settle; lists leave them out
 
 	FormerForm      string `json:"kind"`           // deprecated: form
 	FormerComponent string `json:"host,omitempty"` // deprecated: component
 }
 
 func invocationOf(in *engine.Info) Invocation {
-	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor)}
+	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor), Doubts: in.Doubts}
 	out.FormerForm, out.FormerComponent = out.Form, out.Component
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)

@@ -20,7 +20,7 @@ var arrows = map[string][]string{
 	"engine/chain":             {"engine"},
 	"engine/permits":           {"engine", "engine/report"},
 	"engine/internal/shards":   {"engine", "engine/report"},
-	"engine/report":            {"engine", "internal/wording"},
+	"engine/report":            {"internal/fate", "engine", "internal/wording"},
 	"internal/httpapi/access":  {"internal/human"},
 	"internal/httpapi/console": {},
 	"engine/trace":             {},

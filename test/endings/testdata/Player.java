@@ -18,13 +18,16 @@ import pawl.*;
 public class Player {
   static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  public record Input(String place, boolean catches, int attempts, boolean no_undo) {}
+  public record Input(String place, boolean catches, int attempts, boolean no_undo, int key_life) {}
 
   public static class Declined extends Failure {
     Declined() {
       super("declined");
     }
   }
+
+  @HoldsForKey
+  public static class Stored extends Declined {}
 
   static class Selected extends RuntimeException {}
 
@@ -58,6 +61,8 @@ public class Player {
     String[] ending = post("charge", order, key).split(" ");
     switch (ending[0]) {
       case "declined" -> throw new Declined();
+      case "stored" -> throw new Stored();
+      case "hang" -> Thread.sleep(Long.MAX_VALUE);
       case "network" -> post("drop", order, key);
       case "time-out" -> post("hang", order, key);
       case "wait" -> throw new Retry("busy", Duration.ofMillis(1));
@@ -107,6 +112,7 @@ public class Player {
 
     private void pay(Input in) throws Exception {
       var policy = (in.attempts == 0 ? new Backoff() : new Backoff().attempts(in.attempts)).first(Duration.ofMillis(1)).on(Selected.class);
+      if (in.key_life > 0) policy = policy.keyLife(Duration.ofMillis(in.key_life));
       var undo = in.no_undo ? null : undo(Refund.class);
       switch (in.place) {
         case "action" -> actOn("charge", Player::charge, id(), undo, policy);
@@ -118,8 +124,12 @@ public class Player {
     }
   }
 
+  @Name("order")
+  @DefaultPolicy(patient = true, max = "2ms", timeout = "5s")
+  public static class PatientOrder extends Order {}
+
   public static void main(String[] args) {
-    serve(Order.class, Release.class, Refund.class);
+    serve(System.getenv("PATIENT").isEmpty() ? Order.class : PatientOrder.class, Release.class, Refund.class);
     System.out.println("the player is ready");
     await();
   }

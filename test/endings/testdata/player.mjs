@@ -7,13 +7,16 @@ import { durable, toolKey } from 'pawl/vercel-ai'
 import pg from 'pg'
 import { z } from 'zod'
 
-pawl.edition(2)
+pawl.edition(2, process.env.PATIENT ? pawl.backoff({ patient: true, max: '2ms', timeout: '5s' }) : undefined)
 
 const { BANK, DATABASE, LOCKED_OUT } = process.env
 const pool = new pg.Pool({ connectionString: DATABASE })
 const databases = { transact: pawl.database(pool), 'locked out': pawl.database(new pg.Pool({ connectionString: LOCKED_OUT })) }
 
 class Declined extends pawl.Failure {}
+class Stored extends Declined {
+  static holdsForKey = true
+}
 class Selected extends Error {}
 
 const post = async (verb, order, key, signal) => (await fetch(`${BANK}/${verb}?order=${order}&key=${key}`, { method: 'POST', signal })).text()
@@ -22,6 +25,8 @@ const [release, refund] = ['release', 'refund'].map(verb => pawl.undoFunction(ve
 async function charge(order, key, sql = pool) {
   const [kind, detail] = (await post('charge', order, key)).split(' ')
   if (kind === 'declined') throw new Declined('declined')
+  if (kind === 'stored') throw new Stored('declined')
+  if (kind === 'hang') await post('hang', order, key, pawl.signal())
   if (kind === 'network') await post('drop')
   if (kind === 'time-out') await post('hang', order, key, AbortSignal.timeout(10))
   if (kind === 'wait') throw pawl.retry('busy', '1ms')
@@ -52,8 +57,8 @@ async function agent(order, catches, toolPolicy) {
   return result.text
 }
 
-function pay(order, { place, catches, attempts, no_undo }) {
-  const policy = pawl.backoff({ attempts: attempts || undefined, first: '1ms', on: e => e instanceof Selected })
+function pay(order, { place, catches, attempts, no_undo, key_life }) {
+  const policy = pawl.backoff({ attempts: attempts || undefined, first: '1ms', keyLife: key_life ? `${key_life}ms` : undefined, on: e => e instanceof Selected })
   const options = no_undo ? [policy] : [policy, pawl.undo(refund)]
   if (place === 'vercel_ai') return agent(order, catches, policy)
   return place === 'action' ? pawl.actOn('charge', charge, order, ...options) : databases[place].transactOn('charge', chargeIn, order, ...options)

@@ -1,6 +1,7 @@
 """The player in Python. See ../doc.go."""
 
 import os
+import time
 import urllib.request
 
 import frameworks
@@ -9,7 +10,7 @@ import psycopg_pool
 import pydantic_ai
 from pawl.agents import tool_key
 
-pawl.edition(2)
+pawl.edition(2, pawl.backoff(patient=True, max="2ms", timeout="5s") if os.environ["PATIENT"] else None)
 
 pool = psycopg_pool.ConnectionPool(os.environ["DATABASE"], open=True)
 locked_out = psycopg_pool.NullConnectionPool(os.environ["LOCKED_OUT"], open=True)
@@ -17,6 +18,10 @@ databases = {"transact": pawl.Database(pool), "locked out": pawl.Database(locked
 
 
 class Declined(pawl.Failure): ...
+
+
+class Stored(Declined):
+    holds_for_key = True
 
 
 class Selected(Exception): ...
@@ -41,6 +46,11 @@ def charge(order, key, tx=None) -> str:
     match post("charge", order, key).split():
         case ["declined"]:
             raise Declined("declined")
+        case ["stored"]:
+            raise Stored("declined")
+        case ["hang"]:
+            while not pawl.cancelled():
+                time.sleep(0.05)
         case ["network"]:
             post("drop")
         case ["time-out"]:
@@ -65,8 +75,10 @@ def charge_in(tx, order) -> str:
     return charge(order, tx.execute("SELECT key FROM pawl_transactions WHERE result = 'open'").fetchone()[0], tx)
 
 
-async def pay(place, catches, attempts, no_undo):
-    policy = pawl.backoff(attempts=attempts or None, first="1ms", on=Selected)
+async def pay(place, catches, attempts, no_undo, key_life):
+    policy = pawl.backoff(
+        attempts=attempts or None, first="1ms", on=Selected, key_life=f"{key_life}ms" if key_life else None
+    )
     order, options = pawl.workflow_id(), [policy] if no_undo else [policy, pawl.undo(refund)]
     if place == "action":
         return await pawl.act_on("charge", charge, order, *options)

@@ -142,6 +142,9 @@ func (c *counter) end(x *report.Call, p *Pending) {
 	if x.Status == engine.StatusRetrying && p.Request.IsRun() { // it counts as failing as it does on disk, also without a host
 		s.Action, s.Tries = in.Action, failedTries(&in)
 	}
+	if s.Action != "" {
+		s.Streak = p.longestStreak()
+	}
 	if c.stop == nil || *c.stop != s {
 		c.stop = new(s)
 	}

@@ -34,6 +34,7 @@ type Kept struct {
 
 	failing *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
 	saved   []byte   // see engine.Made.Saved
+	since   int64    // see keyages.go
 
 	// The remaining fields only serve the timeline of a run.
 
@@ -77,12 +78,7 @@ func (k *Kept) temporary() bool {
 	return k.kind == keptCall && k.failed() && k.Outcome.Failure.Temporary()
 }
 
-func (k *Kept) answeredAt() time.Time {
-	if k.when == 0 {
-		return time.Time{}
-	}
-	return time.Unix(0, k.when)
-}
+func (k *Kept) answeredAt() time.Time { return timeOf(k.when) }
 
 // response returns the answer of a question or a join for the component.
 func (k *Kept) response() engine.Response {
@@ -191,7 +187,7 @@ func (p *Pending) cutOff() {
 		switch k := &p.Keeps[i]; {
 		case k.kind != keptAction:
 		case k.again:
-			k.ID, k.Outcome, k.again, k.doubt = k.ID.Again(), nil, false, true
+			k.ID, k.Outcome, k.again, k.doubt, k.since = k.ID.Again(), nil, false, true, 0
 		case k.Outcome == nil:
 			k.doubt = true
 		}
@@ -216,10 +212,13 @@ func (p *Pending) made() (list []engine.Made) {
 			switch {
 			case p.keptAs(x.key) != nil:
 			case !x.call:
-				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress()})
+				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress(), Since: p.inheritedUse(&x)})
 			case x.state == keyStands && !x.noEffect && x.result == nil: // else the call only takes that result
 				effects = binary.LittleEndian.AppendUint64(effects, x.key.Hi)
 			}
+		}
+		if before := p.earlier(); before != nil && before.cut {
+			list = append(list, engine.Made{ID: engine.FirstUse, Note: engine.NoteRead, When: p.earliestUse()})
 		}
 		if effects != nil {
 			list = append(list, engine.Made{ID: engine.EarlierEffects, Note: engine.NoteRead, Result: &engine.Outcome{Value: effects}})
@@ -263,13 +262,13 @@ func (k *Kept) made(ofRun bool) engine.Made {
 		m.Result = k.Outcome
 	}
 	if k.doubt {
-		m.Saved = k.saved
+		m.Saved, m.Since = k.saved, timeOf(k.since)
 	}
 	if k.kind == keptJoin {
 		m.Join, m.Renewed, m.Failed = true, k.renewed, false
 	}
 	if s := k.failing; s != nil {
-		m.Tries, m.NamedWaits, m.Unexpected, m.Next = s.tries, s.namedWaits, s.unexpected, s.next
+		m.Tries, m.NamedWaits, m.Unexpected, m.Streak, m.Next = s.tries, s.namedWaits, s.unexpected, s.streak, s.next
 	}
 	return m
 }
@@ -298,6 +297,7 @@ func (k *Kept) encode(w *record.Encoder) {
 		w.Uint(46, uint64(k.recordedAt))
 	}
 	w.Bytes(60, k.saved)
+	w.Uint(61, uint64(k.since))
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -341,6 +341,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.recordedAt = int64(d.Num)
 		case 60:
 			k.saved = d.Bytes()
+		case 61:
+			k.since = int64(d.Num)
 		case 6:
 			o.Value = d.Bytes()
 		case 7:

@@ -31,6 +31,7 @@ type keyFact struct {
 	state keyState
 	doubt bool   // a try of the action, or of one below the call, has had no answer
 	saved []byte // the progress of the action: see engine.Made.Saved
+	since int64  // see keyages.go
 
 	inherited bool // it comes from an earlier repetition of the invocation, and the present one has not reached it
 	reported  bool // operators have got a report of the unused effect
@@ -72,7 +73,7 @@ func (x *keyFact) next() engine.ID {
 }
 
 func (k *Kept) fact() keyFact {
-	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved}
+	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved, since: k.since}
 	switch {
 	case k.stands():
 		x.state = keyStands
@@ -346,6 +347,7 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Flag(15, x.deferred)
 		w.Uint(16, x.input)
 		w.Bytes(19, x.saved)
+		w.Uint(30, uint64(x.since))
 		if x.link != nil {
 			encodeLink(w, x.link)
 		}
@@ -421,6 +423,8 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.result = &engine.Outcome{Value: d.Bytes()}
 		case 19:
 			x.saved = d.Bytes()
+		case 30:
+			x.since = int64(d.Num)
 		case fieldLink:
 			x.link, d.Err = decodeLink(d.Body)
 		}

@@ -27,6 +27,7 @@ type redoEffects struct {
 // change drops the steps from the position first on. With resumes, it also renews the earlier refusals that a resume would renew.
 func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
 	x.dropped, x.renewed = map[engine.ID]bool{}, map[engine.ID]bool{}
+	x.pinFirstUses()
 	final := engine.SetOf(x.StayAtResume())
 	for _, k := range x.Keeps {
 		x.renewed[k.ID] = !final[k.ID] && (resumes || k.kind == keptJoin && k.failed() && first < len(x.steps))

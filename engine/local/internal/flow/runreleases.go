@@ -11,7 +11,8 @@ import (
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
 // that is up. If none fits, the run is parked, and is tried again when another release joins. A barred release gets no work.
-// The same holds for an undo function that cannot read its recorded values. In edition 2, each session without a version counts as a release.
+// The same holds for an undo function that cannot read its recorded values, and for a patient run that has met a bug.
+// In edition 2, each session without a version counts as a release.
 
 // TriedRelease is a release that has had a run, other than the one that has begun it and still fits.
 type TriedRelease struct {
@@ -188,8 +189,7 @@ func (f *Flow) isFromNewer(p *Pending) bool {
 
 // differs reports whether a component parks p for a replay that another release might continue.
 func (f *Flow) differs(p *Pending, why *engine.Failure) bool {
-	_, differs := why.DiffersAt()
-	return differs && f.hasChoice(p) && p.Component != nil
+	return why.AwaitsRelease() && f.hasChoice(p) && p.Component != nil
 }
 
 // WriteDiffers adds to the record with which a component parks p that the replay differs on its release, if that is the reason.
@@ -201,7 +201,7 @@ func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) 
 
 // NamingFit adds the release that a run needs to the reason for which a component parks it, if its replay differs there.
 func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
-	if !f.differs(p, why) || !p.Request.IsRun() {
+	if _, differs := why.DiffersAt(); !differs || !f.differs(p, why) || !p.Request.IsRun() {
 		return why
 	}
 	if fitting := p.FittingRelease(); fitting != "" && fitting != p.Component.Version && !p.differsOn(fitting) && !f.Releases.bars(fitting) {
@@ -235,8 +235,7 @@ func (f *Flow) MayFitNow(p *Pending) bool {
 	if p.Status != Parked || p.End == nil || !f.hasChoice(p) {
 		return false
 	}
-	_, differs := p.End.Outcome.Failure.DiffersAt()
-	return differs && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return f.suits(o, p) })
+	return p.End.Outcome.Failure.AwaitsRelease() && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return f.suits(o, p) })
 }
 
 // Unrenewed returns the entries that a resume has to keep in order to renew nothing.

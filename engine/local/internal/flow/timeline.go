@@ -78,7 +78,7 @@ func (p *Pending) awaits() []engine.ID {
 // Timeline returns the steps of a run that its code has named, without reads and without the waits for several.
 func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 	p.indexKeeps()
-	steps := p.Steps(origin, p.Trail())
+	steps, hasSettlement := p.Steps(origin, p.Trail()), p.hasSettlement()
 	delegates := p.delegatesByName()
 	list, undos := make([]TimedStep, 0, len(steps)), map[engine.ID]*engine.Request{}
 	for _, u := range p.Undos() {
@@ -93,6 +93,9 @@ func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 		}
 		t := p.timed(&s)
 		t.Undo, t.step = undos[s.ID], s.Step
+		if hasSettlement && p.settlementOf(s.ID) != nil {
+			t.Settled = string(p.settlementOf(s.ID).Outcome.Value)
+		}
 		list = append(list, t)
 	}
 	return list

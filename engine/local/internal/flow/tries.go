@@ -20,6 +20,8 @@ type setback struct {
 	tries      uint32 // counts the failed tries of the action
 	namedWaits uint32 // see engine.Result.NamedWaits
 	unexpected uint32 // see engine.Result.Unexpected
+	streak     uint32 // see engine.Result.Streak
+	onRelease  bool   // see engine.Result.OnRelease
 }
 
 func (s *setback) encode(w *record.Encoder, field protowire.Number) {
@@ -31,6 +33,8 @@ func (s *setback) encode(w *record.Encoder, field protowire.Number) {
 		w.Uint(4, uint64(s.tries))
 		w.Uint(5, uint64(s.namedWaits))
 		w.Uint(6, uint64(s.unexpected))
+		w.Uint(7, uint64(s.streak))
+		w.Flag(8, s.onRelease)
 		w.Shut(at)
 	}
 }
@@ -51,6 +55,10 @@ func decodeSetback(b []byte) (*setback, error) {
 			s.namedWaits = uint32(d.Num)
 		case 6:
 			s.unexpected = uint32(d.Num)
+		case 7:
+			s.streak = uint32(d.Num)
+		case 8:
+			s.onRelease = d.Num != 0
 		}
 	}
 	return s, d.Err
@@ -88,7 +96,9 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 		}
 		return
 	}
-	p.idle = 0
+	if p.idle = 0; x.Kind != record.Answered || p.passesKeysOn() {
+		k.since = p.firstUse(x)
+	}
 	switch x.Kind {
 	case record.Sleeps:
 		p.idle = engine.Sleeps
@@ -112,14 +122,48 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 	case record.TryFailed:
 		f.measureFailedTry(p)
 		cause := CauseOf(x.Out.Failure)
-		cause.Message = fmt.Sprintf("action %q: %s", x.Name, cause.Message)
-		k.Outcome, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits, x.Unexpected}
+		cause.Message = ofAction(x.Name) + cause.Message
+		k.Outcome, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits, x.Unexpected, x.Streak, x.OnRelease}
 		if old := p.KeptOf(x.ID); old == nil || old.failing == nil || old.failing.tries != x.Tries { // a record may repeat a result
 			k.failedTries = 1
 		}
 		f.keep(p, k)
 	}
 	p.Setback = p.nextTry()
+}
+
+// ofAction begins the message of a failed try.
+func ofAction(name string) string { return fmt.Sprintf("action %q: ", name) }
+
+// failingActions yields the actions that have had a failed try, and get another.
+func (p *Pending) failingActions(yield func(*Kept) bool) {
+	for i := range p.Keeps {
+		if k := &p.Keeps[i]; k.failing != nil && k.failing.cause != nil && !yield(k) {
+			return
+		}
+	}
+}
+
+// HasFailingAction reports whether there is such an action.
+func (p *Pending) HasFailingAction() bool { return p.nextTry() != nil }
+
+// WaitsPatientlyUntil reports whether no try of p is due before a time, and a new release may bring all of them forward.
+func (p *Pending) WaitsPatientlyUntil(t time.Time) bool {
+	for k := range p.failingActions {
+		if !k.failing.onRelease {
+			return false
+		}
+	}
+	s := p.Setback
+	return (p.Status == InFlow || p.Suspended()) && s != nil && s.onRelease && s.next.After(t)
+}
+
+// longestStreak returns report.Stop.Streak.
+func (p *Pending) longestStreak() (most uint32) {
+	for k := range p.failingActions {
+		most = max(most, k.failing.streak)
+	}
+	return most
 }
 
 // sharedCause returns an equal cause in place of a new one, if it can: in an outage most are the same.
@@ -155,7 +199,9 @@ func (p *Pending) tryNow(now time.Time) {
 		if s == nil || !s.next.After(now) {
 			return s
 		}
-		return &setback{s.cause, now, s.action, s.tries, s.namedWaits, s.unexpected}
+		due := *s
+		due.next = now
+		return &due
 	}
 	waits := engine.SetOf(p.WaitsToEnd(now))
 	for i := range p.Keeps {

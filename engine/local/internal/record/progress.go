@@ -27,9 +27,12 @@ type ProgressOp struct {
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
-	Tries      uint32 // see engine.Result, as for the next two
+	Tries      uint32 // see engine.Result, as for the next five
 	NamedWaits uint32
 	Unexpected uint32
+	Streak     uint32
+	OnRelease  bool
+	Since      time.Time
 	Attempt    uint32 // the attempt that sleeps, rests or announces
 }
 

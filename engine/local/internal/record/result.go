@@ -45,6 +45,7 @@ func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x
 // ResultOp returns the op for a result of an invocation.
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
+	x.Streak, x.OnRelease, x.Since = r.Streak, r.OnRelease, r.Since
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
 		flags.idle = idleWithdrawn
@@ -100,6 +101,9 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Flag(19, x.Kind == TriesNow)
 	w.Uint(20, uint64(x.NamedWaits))
 	w.Uint(22, uint64(x.Unexpected))
+	w.Uint(23, uint64(x.Streak))
+	w.Flag(24, x.OnRelease)
+	w.Time(25, x.Since)
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -119,5 +123,11 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 		x.NamedWaits = uint32(d.Num)
 	case 22:
 		x.Unexpected = uint32(d.Num)
+	case 23:
+		x.Streak = uint32(d.Num)
+	case 24:
+		x.OnRelease = d.Num != 0
+	case 25:
+		x.Since = d.Time()
 	}
 }

@@ -55,6 +55,7 @@ export const offerFor = statuses => ['retry', 'resume', 'skip', 'answer', 'cance
 const fates = {
   runs: 'New, and will run',
   changed: 'Changed',
+  in_doubt: 'May have happened with the recorded input, and will be sent again with the new input unless you settle it',
   abandons: 'Happened, and will be abandoned with a report',
   unproven: 'Happened, and perhaps no longer reached',
 }

@@ -107,6 +107,11 @@ func (c *Client) Answer(ctx context.Context, id string, in v1.Answer) (Act, erro
 	return c.act(ctx, id, "answer", in)
 }
 
+// Settle says what has become of an action in doubt.
+func (c *Client) Settle(ctx context.Context, id string, in v1.Settlement) (Act, error) {
+	return c.act(ctx, id, "settle", in)
+}
+
 // Resume puts a parked invocation back into the flow.
 func (c *Client) Resume(ctx context.Context, id string, in v1.Resume) (Act, error) {
 	return c.act(ctx, id, "resume", in)

@@ -12,11 +12,15 @@ final class ActionTry {
   volatile long progressedAt = System.nanoTime();
   boolean inTransaction;
   boolean rolledBack; // the database has rejected the work of that transaction, which has certainly not committed
+  boolean foundKeyClosed;
+  boolean hasClosedKey;
+  final String closesUnless; // if a refusal closes the key of that transaction: the classes of SQLSTATE that are no refusals
 
   /** The permit is the answer that allows the try. */
   ActionTry(Message permit) {
     turn = permit.number("turn");
     key = permit.text("key");
+    closesUnless = permit.has("closes_unless") ? permit.text("closes_unless") : null;
     saved = permit.get("value");
   }
 

@@ -8,8 +8,6 @@ import java.util.stream.Stream;
 
 /** Runs the code of an action, and converts its end. */
 final class Actions {
-  private static final Backoff DEFAULT = new Backoff();
-
   private final Run run = Context.running("act");
   private final ActionExchange exchange = new ActionExchange(run);
   private final String name;
@@ -53,10 +51,11 @@ final class Actions {
     List<ActOption> options = Stream.concat(Stream.ofNullable(option), Stream.of(more)).toList();
     List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
     if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Backoff");
-    Backoff policy = policies.isEmpty() ? DEFAULT : policies.get(0);
+    Backoff policy = policies.isEmpty() ? run.type().defaultPolicy : policies.get(0).under(run.type().defaultPolicy);
+    if (policy.members.has("patient") || policy.members.has("key_life")) Context.need("patience");
     List<Limit> limits = options.stream().filter(Limit.class::isInstance).map(Limit.class::cast).toList();
-    if (policy != DEFAULT || limits.size() > 1 || limits.stream().anyMatch(Limit::isWeighted)) Context.need("retries");
-    if (policy != DEFAULT) begin.with("backoff", policy.members);
+    if (policy != Backoff.NONE || limits.size() > 1 || limits.stream().anyMatch(Limit::isWeighted)) Context.need("retries");
+    if (policy != Backoff.NONE) begin.with("backoff", policy.members);
     if (!limits.isEmpty()) begin.with("under", limits.get(0).members);
     if (limits.size() > 1) begin.with("also", limits.stream().skip(1).map(l -> l.members).toList());
     List<Declaration> declarations = options.stream().filter(Declaration.class::isInstance).map(Declaration.class::cast).toList();

@@ -25,6 +25,7 @@ final class ActorType {
   final String name;
   final boolean isWorkflow;
   final int edition;
+  final Backoff defaultPolicy;
   final boolean isChecked;
   final boolean isUndoFunction;
   final Map<String, ActorMethod> methods = new TreeMap<>();
@@ -39,6 +40,7 @@ final class ActorType {
     name = Shape.nameOf(of);
     isWorkflow = Workflow.class.isAssignableFrom(of);
     edition = Editions.of(of);
+    defaultPolicy = Editions.policyOf(of);
     isChecked = of.isAnnotationPresent(Checked.class) || isWorkflow && inEdition2();
     if (isChecked && !isWorkflow) throw new PawlError("bad_method", "@Checked of " + name + " is for a workflow: for an actor there is @ParkOnPanic");
     isUndoFunction = UndoFunction.class.isAssignableFrom(of);
@@ -59,6 +61,10 @@ final class ActorType {
       throw new PawlError("bad_method", "the workflow " + name + " must have one public method, which is its function, and it has " + methods.keySet()
           + ": remove public from helpers, and keep what others read in an actor");
     }
+  }
+
+  boolean isPatient() {
+    return defaultPolicy.members.has("patient");
   }
 
   boolean inEdition2() {

@@ -3,10 +3,12 @@ package pawl;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -14,6 +16,8 @@ import java.util.function.Predicate;
  * {@link Retried}, and the last parameters of {@link Pawl#act}.
  */
 public final class Backoff implements ActOption {
+  static final Backoff NONE = new Backoff();
+
   final Message members;
   private final Duration timeout;
   final Duration progressTimeout;
@@ -57,6 +61,22 @@ public final class Backoff implements ActOption {
     return new Backoff(with("progress_timeout", positive("progressTimeout", limit)), timeout, limit, on);
   }
 
+  /**
+   * Tries an action until it has a value or a {@link Failure}: any other exception counts like an error of the network. Without {@link #max}, the longest
+   * wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give {@link #attempts} to an action whose provider takes no idempotency key.
+   */
+  public Backoff patient() {
+    return new Backoff(new Message().with(members).with("patient", true), timeout, progressTimeout, on);
+  }
+
+  /**
+   * Sets the time for which the provider remembers an idempotency key: by default 23 hours if the policy is patient, and else unlimited. An action in
+   * doubt whose key is older parks its invocation until an operator settles it.
+   */
+  public Backoff keyLife(Duration life) {
+    return new Backoff(with("key_life", positive("keyLife", life)), timeout, progressTimeout, on);
+  }
+
   /** Adds exceptions to those that are tried again. */
   public Backoff on(Predicate<Throwable> selection) {
     return new Backoff(members, timeout, progressTimeout, on.or(selection));
@@ -64,6 +84,33 @@ public final class Backoff implements ActOption {
 
   public Backoff on(Class<? extends Throwable> type) {
     return on(type::isInstance);
+  }
+
+  static Backoff of(DefaultPolicy declared) {
+    Backoff b = declared.patient() ? NONE.patient() : NONE;
+    if (declared.attempts() != 0) b = b.attempts(declared.attempts());
+    return b.parsed(Backoff::first, declared.first()).parsed(Backoff::max, declared.max())
+        .parsed(Backoff::timeout, declared.timeout()).parsed(Backoff::keyLife, declared.keyLife());
+  }
+
+  private Backoff parsed(BiFunction<Backoff, Duration, Backoff> setter, String text) {
+    return text.isEmpty() ? this : setter.apply(this, Durations.parse("a member of @DefaultPolicy", text));
+  }
+
+  /** Returns this policy with the members that it leaves to a default policy. A default wait yields to a contradicting own wait. */
+  Backoff under(Backoff defaults) {
+    if (defaults == NONE) return this;
+    Message theirs = defaults.members;
+    Duration limit = timeout != null || progressTimeout != null ? timeout : defaults.timeout;
+    var both = new Message().with("timeout", limit);
+    for (String name : List.of("attempts", "patient", "key_life")) both.with(name, theirs.get(name));
+    if (!contradict(members, theirs)) both.with("max", theirs.get("max"));
+    if (!contradict(theirs, members)) both.with("first", theirs.get("first"));
+    return new Backoff(both.with(members), limit, progressTimeout, on);
+  }
+
+  private static boolean contradict(Message withFirst, Message withMax) {
+    return withFirst.has("first") && withMax.has("max") && withFirst.<Number>get("first").doubleValue() > withMax.<Number>get("max").doubleValue();
   }
 
   private Message with(String name, Duration d) {

@@ -204,10 +204,10 @@ public final class Database {
     String undone = Pawl.undoneId();
     if (undone.isEmpty()) throw Misuse.refused(new PawlError("bad_method", "revert works only in the method that the undo of a transaction names"));
     String undo = Context.get().run().message.text("inv");
-    Actions.perform(name, Codec.of(Void.class), key -> new Transaction(source, isolation, undo).attempt(receipt -> {
+    Actions.named(name, Codec.of(Void.class)).performTransaction(key -> new Transaction(source, isolation, undo).attempt(receipt -> {
       revertOnce(receipt, '"' + key + '"', undone, code);
       return null;
-    }), null, null, options);
+    }), null, options);
   }
 
   /** Closes the key of a transaction. If that has committed, it runs the code, and names the action in the undo's receipt. */

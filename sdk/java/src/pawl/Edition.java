@@ -16,7 +16,7 @@ import java.lang.annotation.RetentionPolicy;
  *   <li>A run is parked, with its results and undos, if a replay is not shown to fit its record. So is an invocation that has undos and
  *       ends with an unexpected exception.
  *   <li>The exception of an action is a refusal only if it is a {@link Failure}. After any other exception the action is tried again with
- *       the same key, and after ten tries the invocation is parked.
+ *       the same key, and without a patient {@link DefaultPolicy} the tenth try parks the invocation.
  *   <li>{@link Pawl#saveProgress} throws once the try is canceled or has timed out.
  * </ul>
  *

@@ -25,7 +25,8 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
     String state = SqlState.of(error);
     return new Message().with("kind", kind.name().toLowerCase(Locale.ROOT)).with("place", own.inTransaction ? "transaction" : null)
         .with("selected", flag(selected)).with("after", after()).with("retry_after", retryAfter)
-        .with("sqlstate", state.isEmpty() ? null : state).with("rolled_back", flag(own.rolledBack));
+        .with("sqlstate", state.isEmpty() ? null : state).with("rolled_back", flag(own.rolledBack)).with("key_closed", flag(own.foundKeyClosed))
+        .with("for_key", flag(own.inTransaction ? own.hasClosedKey : error.getClass().isAnnotationPresent(HoldsForKey.class)));
   }
 
   /** Reports whether nothing is known of the exception. */

@@ -105,9 +105,10 @@ class Layout {
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
         .with("edition", type.inEdition2() ? type.edition : null)
+        .with("patient", type.isPatient() ? Boolean.TRUE : null)
         .with("checked", type.isChecked ? Boolean.TRUE : null)
         .with("former_steps", formerSteps())
-        .with("suspend_after", type.isWorkflow ? SuspendAfter.parse(System.getenv("PAWL_SUSPEND_AFTER")) : null)
+        .with("suspend_after", type.isWorkflow ? Durations.parse("PAWL_SUSPEND_AFTER", System.getenv("PAWL_SUSPEND_AFTER")) : null)
         .with("keep", keep());
     if (type.isWorkflow) described.members().keySet().removeAll(List.of("readonly", "fields", "was")); // it has none of these
     return described;

@@ -72,6 +72,7 @@ class Link {
       }
     }
     if (more.stream().anyMatch(hosted -> hosted.type.inEdition2())) need("edition");
+    if (more.stream().anyMatch(hosted -> hosted.type.isPatient())) need("patience");
     hello();
     if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
     if (more.stream().anyMatch(hosted -> hosted.type.isWorkflow)) need("workflows");

@@ -6,6 +6,7 @@ import java.sql.SQLWarning;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** One try of a transaction that is an action. The Go package database explains the protocol. The isolation level may be null. */
@@ -20,7 +21,7 @@ record Transaction(DataSource source, String isolation, String key) {
   /**
    * Runs work in a transaction that holds the row of the key. An error counts only when a second transaction has found no row,
    * since the code may have committed before it failed. The error is a rejection if the database has sent it, or if the commit has
-   * thrown it, as JPA does for an entity that is not valid.
+   * thrown it, as JPA does for an entity that is not valid. After a refusal the second transaction closes the action's key, if an earlier try may still commit.
    */
   <T> T attempt(Work<T> work) throws Exception {
     ActionTry own = Context.get().own();
@@ -31,18 +32,35 @@ record Transaction(DataSource source, String isolation, String key) {
       return runPastConflicts(row -> {
         worked.set(true);
         committing.set(false);
+        own.foundKeyClosed = key.equals(own.key) && row.state() == KeyRow.State.CLOSED;
         T value = work.run(row);
         committing.set(row.loan().refusal == null);
         return value;
       });
     } catch (Exception e) {
       if (e instanceof Retry || e instanceof ActionFault || Network.caused(e) || SqlState.classOf(e) != SqlState.FINAL || Pawl.cancelled()) throw e;
-      return runPastConflicts(row -> {
-        if (row.state() != KeyRow.State.NEW) return work.run(row);
-        own.rolledBack = worked.get() && !SqlState.of(e).isEmpty() || committing.get();
-        throw e;
-      });
+      return confirm(own, work, e, worked.get() && !SqlState.of(e).isEmpty() || committing.get());
     }
+  }
+
+  private <T> T confirm(ActionTry own, Work<T> work, Exception e, boolean rejected) throws Exception {
+    boolean closes = own.closesUnless != null && key.equals(own.key)
+        && (rejected ? Stream.of(own.closesUnless.split(" ")).noneMatch(SqlState.of(e)::startsWith) : Pawl.isRefusal(e));
+    var isNew = new AtomicBoolean();
+    T value = runPastConflicts(row -> {
+      isNew.set(row.state() == KeyRow.State.NEW);
+      if (!isNew.get()) return work.run(row);
+      if (!closes) {
+        own.rolledBack = rejected;
+        throw e;
+      }
+      row.store(null);
+      return null;
+    });
+    if (!isNew.get()) return value;
+    own.rolledBack = rejected;
+    own.hasClosedKey = true;
+    throw e;
   }
 
   private <T> T runPastConflicts(Work<T> work) throws Exception {

@@ -155,7 +155,7 @@ class Database(Generic[Tx]):
                 raise misuse("bad_method", "revert works only in the method that the undo of a transaction names")
             return self._try(run.message["inv"], lambda receipt: work(receipt, dumps(key), run.message))
 
-        return _act(*actor, name, self._code(one_try), *options, returns=Any)
+        return _act(*actor, name, self._code(one_try), *options, TRANSACTION, returns=Any)
 
     def _code(self, one_try: Callable[[str], Any], with_input: bool = False) -> Callable[..., Any]:
         """Returns the function of an action. On an event loop it is async, so that act leaves the choice of a thread to `_try`."""

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from typing import Any, Generic, TypeVar, overload
 
 from .._running.action import Action
-from .._running.backoff import Backoff
+from .._running.backoff import Backoff, merged
 from .._running.context import context, running, within
 from .._running.edition import Edition
 from .._running.guard import context_of
@@ -69,11 +69,11 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     function runs in a thread. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
 
     A Failure is a refusal: it says that nothing has happened, and is recorded and raised. After an error of the network
-    or Retry, the code runs again. It also does after any other exception, and the tenth of those parks the invocation.
+    or Retry, the code runs again. It also does after any other exception. Without a patient policy, the tenth of those parks the invocation.
     The options are an undo, a `backoff`, a `Declaration`, and up to four limits, for which each try waits.
 
     After a try that may have happened, a Failure keeps the undo and the key, and act raises an error of
-    another class: see `outcome_unknown`. A result that does not fit its type parks the invocation.
+    another class: see `outcome_unknown`, and `holds_for_key` of Failure. A result that does not fit its type parks the invocation.
 
     A cancel raises CancelledError in async code; plain code asks `cancelled()`. A value that the code still returns
     is recorded. Otherwise act raises a PawlError with the code `canceled`, as all later actions do.
@@ -140,7 +140,11 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
         begin["input"] = encode_input(f"the input of {what}", code, input[0])
         described(begin, input[0])
         code = functools.partial(code, input[0])
-    policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else None
+    policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else Edition.policy
+    if policy and policy.members:
+        begin["backoff"] = policy.members
+        if "patient" in policy.members or "key_life" in policy.members:
+            run.link.need("patience")
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
     work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
@@ -161,8 +165,8 @@ def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
     begin |= undo_members(run, next(iter(undos), None), begin, returns)
-    policy = next(iter(policies), None)
-    members: Message = {"backoff": policy and policy.members, "under": limits and limits[0], "also": limits[1:]}
+    policy = merged(policies[0], Edition.policy) if policies else Edition.policy
+    members: Message = {"under": limits and limits[0], "also": limits[1:]}
     begin |= {member: value for member, value in members.items() if value}
     if policy or len(limits) > 1 or any("cost" in m or "rate_each" in m for m in limits):
         run.link.need("retries")

@@ -87,6 +87,8 @@ class Link:
                     watch_threads()
             if any("edition" in t.description for t in types):
                 self.need("edition")
+            if any("patient" in t.description for t in types):
+                self.need("patience")
             if any("checked" in t.description for t in types):
                 self.need("replay")
             if self._writer:

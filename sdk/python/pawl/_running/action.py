@@ -156,6 +156,7 @@ class Action:
         reply = await self._next_try(self._begin)
         while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
             self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"))
+            own.closes_unless = reply.get("closes_unless", "")
             try:
                 value = await self._one_try(own)
             except ActionFault as fault:

@@ -1,6 +1,7 @@
 """Policies for the retries of actions and methods."""
 
 import contextlib
+import math
 from collections.abc import Callable
 from typing import Any, TypeVar
 
@@ -14,24 +15,37 @@ Selection = type[Exception] | tuple[type[Exception], ...] | Callable[[Exception]
 
 
 class Backoff:
-    """A policy for retries: `patient = Backoff(attempts=8, first="1s", timeout="10s", on=Busy)`.
+    """A policy for retries: `policy = Backoff(attempts=8, first="1s", timeout="10s", on=Busy)`.
 
     The wait doubles from `first` to `max`, by default from 100 ms to a minute. After `attempts` the error stays. `on`
     names further exceptions to try again, by their classes or by a function. A try that exceeds `timeout` has failed
     whatever it returns: async code is cancelled, and plain code asks `cancelled()`. `progress_timeout` ends a try of an
     action in the same way, if the try has not called `save_progress` or `commit_progress` for so long.
+
+    A `patient` action is tried until it has a value or a Failure: any other exception counts like an error of the network.
+    Without `max`, its longest wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give `attempts` to an
+    action whose provider takes no idempotency key.
+
+    `key_life` is the time for which the provider remembers such a key: 23 hours if the policy is patient, and else unlimited.
+    An action in doubt whose key is older parks its invocation until an operator settles it.
     """
 
     def __init__(
         self, *, attempts: int | None = None, first: Duration | None = None, max: Duration | None = None,
         timeout: Duration | None = None, progress_timeout: Duration | None = None, on: Selection | None = None,
+        patient: bool | None = None, key_life: Duration | None = None,
     ) -> None:  # fmt: skip
         self.members: Message = {}
         if attempts is not None:
             if type(attempts) is not int or not 0 < attempts < 2**31:
                 raise TypeError(f"attempts of a backoff must be a positive int; it is {attempts!r}")
             self.members["attempts"] = attempts
-        for member, d in {"first": first, "max": max, "timeout": timeout, "progress_timeout": progress_timeout}.items():
+        if patient is not None:
+            if type(patient) is not bool:
+                raise TypeError(f"patient of a backoff must be True or False; it is {patient!r}")
+            self.members["patient"] = patient
+        limits = {"timeout": timeout, "progress_timeout": progress_timeout, "key_life": key_life}
+        for member, d in ({"first": first, "max": max} | limits).items():
             if d is not None:
                 if not 0 < seconds(d) < float("inf"):
                     raise ValueError(f"{member} of a backoff must be positive; it is {d!r}")
@@ -60,8 +74,29 @@ class Backoff:
 backoff = Backoff
 
 
+class _Complete(Backoff):
+    """A policy that takes nothing from a default policy."""
+
+
+def merged(own: Backoff, default: Backoff | None, inherits_time_limits: bool = True) -> Backoff:
+    """Returns a policy with the members that it leaves to a default. A default wait yields to a contradicting own wait."""
+    if not default or type(own) is _Complete:
+        return own
+    mine, theirs = own.members, default.members
+    yields = {
+        "timeout": "progress_timeout" in mine or not inherits_time_limits,
+        "progress_timeout": not inherits_time_limits,
+        "max": mine.get("first", 0) > theirs.get("max", math.inf),
+        "first": theirs.get("first", 0) > mine.get("max", math.inf),
+    }
+    both = _Complete(on=own._on or default._on)  # pyright: ignore[reportPrivateUsage]
+    both.members = {name: value for name, value in theirs.items() if not yields.get(name)} | mine
+    both.progress_timeout = both.members.get("progress_timeout")
+    return both
+
+
 def retried(policy: Backoff) -> Callable[[F], F]:
-    """Gives a method a policy for its attempts: `@retried(patient)`."""
+    """Gives a method a policy for its attempts: `@retried(policy)`."""
     if type(policy) is not Backoff:
         raise TypeError(f"{policy!r} is no policy: write @retried(backoff(attempts=5))")
     if policy.progress_timeout:

@@ -1,6 +1,6 @@
 """Describes how a try of an action has ended. The engine decides what follows."""
 
-from .._values.network import of_network, retry_after
+from .._values.network import of_network, retry_after, status_of
 from .._values.sqlstate import class_of, state_of
 from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, PawlError, Retry
 from .._wire.messages import Message
@@ -15,6 +15,7 @@ _MISUSES = (
     *("bad_payload", "too_large", "bad_method", "no_method", "read_only"),
     *("tail_misuse", "not_in_method", "key_reused", "other_group"),
 )
+_OF_AGENTS = "agent", "model"
 
 
 def kind_of(e: BaseException) -> str:
@@ -35,6 +36,8 @@ def describe(e: Exception, policy: Backoff | None) -> Message:
         "after": e.after if isinstance(e, Retry) else None,
         "retry_after": retry_after(e),
         "sqlstate": state_of(e) or None,
+        "status": status_of(e),
+        "for_key": (isinstance(e, Failure) and e.holds_for_key) or None,
     }
     return {name: fact for name, fact in facts.items() if fact is not None}
 
@@ -43,7 +46,10 @@ def is_unexplained(ending: Message, e: Exception) -> bool:
     """Reports whether nothing is known of an exception in edition 2, so that it belongs in the log."""
     place = ending.get("place")
     is_of_database = "sqlstate" in ending and (place == "transaction" or class_of(e) == "final")
-    is_known = is_of_database or place == "agent" or "selected" in ending or "retry_after" in ending
+    reaches_code = is_of_database or place in _OF_AGENTS
+    if Edition.is_patient():
+        reaches_code = bool(ending.get("rolled_back") or ending.get("framework")) or place == "model"
+    is_known = reaches_code or "selected" in ending or "retry_after" in ending
     return Edition.is_strict() and ending["kind"] == "unknown" and not is_known
 
 
@@ -52,7 +58,7 @@ def for_older_engine(ending: Message, e: Exception) -> Message:
     if is_unexplained(ending, e):
         return {"retry": True, "unexpected": True}
     place, wait = ending.get("place"), ending.get("after", ending.get("retry_after") or None)
-    is_busy = Edition.is_strict() and "retry_after" in ending and place != "agent"
+    is_busy = Edition.is_strict() and "retry_after" in ending and place not in _OF_AGENTS
     is_overloaded = place == "transaction" and class_of(e) != "final"
     if ending["kind"] in ("retry", "network") or "selected" in ending or is_busy or is_overloaded:
         return {"retry": True} if wait is None else {"retry": True, "after": wait}

@@ -76,6 +76,7 @@ class Type:
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
             **({"edition": Edition.number} if Edition.is_strict() else {}),
+            **({"patient": True} if Edition.is_patient() else {}),
         }
         Edition.use(f"the use of {self.name}")
         if WORKFLOW in self.methods:

@@ -10,6 +10,7 @@ from .._values.sqlstate import UNDEFINED_TABLE, class_of, state_of
 from .._wire.errors import ActionFault, PawlError, Retry
 from .context import cancelled, context
 from .drivers import Driver, execute, is_disconnect, native_connection, settled
+from .endings import kind_of
 from .loan import Loan
 from .misuse import misuse
 from .replica import confirmed_by_replica
@@ -92,14 +93,16 @@ async def try_transaction(driver: Driver, isolation: str | None, key: str, work:
     """Runs work in a transaction that holds the row of a key.
 
     An error counts only when a second transaction has found no row, since the code may have committed before it failed.
+    After a refusal that transaction closes the action's key, if an earlier try may still commit.
     """
-    own, worked = context.get().own, False
+    own, worked, closes = context.get().own, False, False
     assert own
-    own.facts["place"] = "transaction"
+    own.facts |= {"place": "transaction", "for_key": False}
 
     async def first(tx: Transaction) -> Any:
         nonlocal worked
         worked = True
+        own.facts["key_closed"] = tx.state == "closed" and key == own.key
         return await work(tx)
 
     try:
@@ -108,15 +111,25 @@ async def try_transaction(driver: Driver, isolation: str | None, key: str, work:
         if isinstance(e, (Retry, ActionFault)) or class_of(e) != "final":
             raise
         failure = e
+    state = state_of(failure) if worked else ""
+    rejection = {"rolled_back": True} if state else {}
+    is_refusal = state[:2] not in own.closes_unless.split() if state else kind_of(failure) == "refusal"
 
     async def confirm(tx: Transaction) -> Any:
-        if tx.state == "new":
-            if worked and state_of(failure):
-                own.facts["rolled_back"] = True
-            raise failure
-        return await work(tx)
+        nonlocal closes
+        closes = tx.state == "new" and is_refusal and key == own.key and bool(own.closes_unless)
+        if closes:
+            return await tx.store(None)
+        if tx.state != "new":
+            return await first(tx)
+        own.facts |= rejection
+        raise failure
 
-    return await _run_past_conflicts(driver, isolation, key, confirm)
+    value = await _run_past_conflicts(driver, isolation, key, confirm)
+    if not closes:
+        return value
+    own.facts |= rejection | {"for_key": True}
+    raise failure
 
 
 async def _run_past_conflicts(driver: Driver, isolation: str | None, key: str, work: Work) -> Any:

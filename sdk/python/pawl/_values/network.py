@@ -23,6 +23,7 @@ _CLASSES = {
     "urllib": {"ProtocolError", "TimeoutError"},
 }
 _UNREACHABLE = {errno.EHOSTUNREACH, errno.EHOSTDOWN, errno.ENETUNREACH, errno.ENETDOWN, errno.ENETRESET}
+_STATUS_ATTRIBUTES = "status_code", "status", "http_status"
 _BUSY = (429, 503)
 _LONGEST_WAIT = 24 * 3600.0  # seconds
 
@@ -47,6 +48,13 @@ def of_network(e: BaseException | None, depth: int = 0) -> bool:
     return of_network(e.__cause__ or e.__context__, depth + 1)
 
 
+def status_of(e: BaseException) -> int | None:
+    """Returns the status of the HTTP server's answer that an error or one of its causes has."""
+    holders = (holder for cause in causes(e) for holder in (cause, getattr(cause, "response", None)))
+    found = (getattr(holder, name, None) for holder in holders for name in _STATUS_ATTRIBUTES)
+    return next((int(status) for status in found if isinstance(status, int) and 100 <= status < 1000), None)
+
+
 def retry_after(e: BaseException) -> float | None:
     """Returns the seconds of the header Retry-After, if an error or one of its causes has it with the status 429 or 503.
 
@@ -55,7 +63,7 @@ def retry_after(e: BaseException) -> float | None:
     for cause in causes(e):
         response: Any = getattr(cause, "response", None)
         for holder in (cause, response):
-            if any(getattr(holder, name, None) in _BUSY for name in ("status_code", "status", "http_status")):
+            if any(getattr(holder, name, None) in _BUSY for name in _STATUS_ATTRIBUTES):
                 headers: Any = getattr(holder, "headers", None)
                 header = hasattr(headers, "get") and (headers.get("Retry-After") or headers.get("retry-after"))
                 if header and (wait := _seconds_of(str(header).strip())) is not None:

@@ -1,5 +1,5 @@
 import asyncio
-from typing import Any, cast
+from typing import Any, ClassVar, cast
 
 from .messages import Duration, Message, seconds
 
@@ -18,9 +18,14 @@ class Failure(Exception):
     Callers in any language catch it by its class, and its attributes travel with it as JSON. The
     code is the name of the class, unless the class sets `code`. Any other exception reaches the
     caller as a Failure with an empty code.
+
+    `holds_for_key = True` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. In
+    edition 2 such a refusal reaches its handler also after a crash or a lost answer, where any other becomes an error in
+    doubt. Use it only if the provider would have repeated an earlier success under that key.
     """
 
     code: str = "Failure"
+    holds_for_key: ClassVar[bool] = False
 
     def __init_subclass__(cls) -> None:
         cls.code = cls.__dict__.get("code", cls.__name__)

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from .._calls.declaration import Hint
 from .._calls.flow import act, act_on
-from .._running.backoff import Backoff
+from .._running.backoff import Backoff, merged
 from .._running.context import cancelled, context, within
 from .._running.edition import Edition
 from .._running.endings import STANDS_FOR, describe, kind_of
@@ -49,6 +49,13 @@ in_plain_code = ContextVar["AgentActions | None"]("pawl plain tool", default=Non
 
 def digest_of(prompt: str) -> int:
     return zlib.crc32(prompt.encode(errors="replace"))
+
+
+def _policy_of_step(policy: Backoff, is_model: bool) -> Backoff:
+    """A model may think for minutes, so it does not get the time-out that is meant for the application's other partners."""
+    if policy is DEFAULT_POLICY and Edition.is_patient():
+        policy = Backoff(first="500ms")
+    return merged(policy, Edition.policy, inherits_time_limits=not is_model)
 
 
 class _CallInDoubt(NamedTuple):
@@ -215,6 +222,9 @@ class AgentActions:
         return await self._perform(counted, Callback(name, code, shared, arguments), DEFAULT_POLICY, hint=Hint.CALLBACK)
 
     async def _perform(self, name: str, step: Step, policy: Backoff, *limits: Limit, hint: Hint | None = None) -> Any:
+        is_model = hint is Hint.READ
+        policy = _policy_of_step(policy, is_model)
+
         async def nested() -> End:
             end = await step.record(objects, lambda _: False)
             if not step.error:
@@ -223,6 +233,7 @@ class AgentActions:
             if Edition.is_strict() and step.took_key and described["kind"] not in ("refusal", "signal"):
                 return end | {"temporary": True, "open key": step.key}
             is_temporary = described["kind"] in ("network", "retry") or "selected" in described
+            is_temporary |= described["kind"] == "unknown" and bool(policy.members.get("patient"))
             return end | {"temporary": True} if is_temporary else end
 
         async def outermost() -> End:
@@ -248,7 +259,7 @@ class AgentActions:
                 self, None, Journal(is_callback and not self.run.checked, self._inherits and not is_callback), ""
             )
             try:
-                end, marks = await step.journal.perform(part, outermost), {}
+                end, marks = await step.journal.perform(part, outermost, "model" if is_model else "agent"), {}
             except Raised as recorded:
                 end = recorded.step_end()
                 marks = {name: mark for name, mark in vars(recorded).items() if name in _MARKS}
@@ -256,7 +267,8 @@ class AgentActions:
 
     def _describe(self, e: Exception, step: Step, policy: Backoff) -> Message:
         kind = "signal" if isinstance(e, self.adapter.signals) else kind_of(meaning_of(e))
-        return describe(e, policy) | {"kind": kind, "key_unread": not step.journal.key_was_read}
+        facts = {"key_unread": not step.journal.key_was_read, "framework": isinstance(e, self.adapter.own_errors)}
+        return describe(e, policy) | facts | {"kind": kind}
 
     async def _act(self, name: str, code: Code, *options: Backoff | Limit | Hint | None) -> Any:
         name, actor = f"{self.lane.name}/{name}", self.adapter.actor

@@ -17,7 +17,7 @@ from .._running.guard import Watch
 End = dict[str, Any]
 Code = Callable[[str], Awaitable[Any]]
 
-_END = "pawl end"  # the release a6e1fcd9 has recorded bare values
+_END = "pawl end"  # the release a6e1fcd9 has recorded bare values, and an operator settles with one
 
 
 class Journal:
@@ -72,12 +72,14 @@ class Journal:
         if self._stopped:
             raise asyncio.CancelledError
 
-    async def perform(self, act: Callable[[str, Code], Awaitable[Any]], code: Callable[[], Awaitable[End]]) -> End:
+    async def perform(
+        self, act: Callable[[str, Code], Awaitable[Any]], code: Callable[[], Awaitable[End]], place: str
+    ) -> End:
         """Returns the end of the code. `act` runs one part, and gets the suffix of its name."""
 
         async def one_try(key: str) -> Any:
             self.key = self.key or key
-            return {_END: await self._part(code) | {"key": self.key}}
+            return {_END: await self._part(code, place) | {"key": self.key}}
 
         try:
             n = 0
@@ -135,10 +137,10 @@ class Journal:
         task.add_done_callback(lambda _: self._news.set())
         return task, c.own, watch
 
-    async def _part(self, code: Callable[[], Awaitable[End]]) -> End:
+    async def _part(self, code: Callable[[], Awaitable[End]], place: str) -> End:
         c = context.get()
         assert c.own
-        c.own.facts["place"] = "agent"
+        c.own.facts["place"] = place
         task, first, watch = self._running = self._running or self._start(code, c)
         first.continued = None if first is c.own else c
         self._release()

@@ -20,3 +20,4 @@ class Options:
     tool_policy: Backoff
     limits: Sequence[Limit]
     signals: tuple[type[Exception], ...] = ()  # the exceptions that are meant for the framework, whatever their cause
+    own_errors: tuple[type[Exception], ...] = ()  # the exceptions that the framework raises itself

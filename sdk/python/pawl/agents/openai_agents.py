@@ -9,6 +9,7 @@ from typing import Any, cast
 import agents
 from agents import (
     Agent,
+    AgentsException,
     RunConfig,
     RunResult,
     RunResultStreaming,
@@ -59,7 +60,9 @@ class DurableRunner:
         tool_policy: Backoff = DEFAULT_POLICY,
         limits: Sequence[Limit] = (),
     ) -> None:
-        self._adapter = Adapter(actor, name, preview, plain_tools, model_policy, tool_policy, limits)
+        self._adapter = Adapter(
+            actor, name, preview, plain_tools, model_policy, tool_policy, limits, own_errors=(AgentsException,)
+        )
         self._copies = Copies(plain_tools)
 
     async def run(

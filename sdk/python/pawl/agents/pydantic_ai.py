@@ -40,6 +40,7 @@ from ._steps import Step, setting
 __all__ = ["Durable"]
 
 _SIGNALS = exceptions.ModelRetry, exceptions.ToolFailed, exceptions.CallDeferred, exceptions.ApprovalRequired
+_OWN_ERRORS = exceptions.AgentRunError, exceptions.UserError
 _TOOL_RETURN: TypeAdapter[ToolReturn[Any]] = TypeAdapter(ToolReturn)
 
 
@@ -67,7 +68,9 @@ class Durable(Recording):
         super().__init__()
         record_functions()
         _adapt_nested_runs()
-        self._adapter = Adapter(actor, name, preview, plain_tools, model_policy, tool_policy, limits, _SIGNALS)
+        self._adapter = Adapter(
+            actor, name, preview, plain_tools, model_policy, tool_policy, limits, _SIGNALS, _OWN_ERRORS
+        )
         self._parent: Step | None = None  # of a run that has got the capability because it is nested
         self._usage = RunUsage()
         self._history: list[ModelMessage] = []  # at the last model call
@@ -209,5 +212,7 @@ class _DurableToolset(WrapperToolset[Any]):
             return STOPPED_TOOL  # the next model call raises Stopped, with a result for every tool call
         if self.actions.parent:
             self.actions.parent.spend(ctx.usage, {"tool_calls": 1})
+        if recorded.__class__ is not dict or recorded.keys() != {"whole", "result"}:  # an operator has settled the call
+            return recorded
         result = _TOOL_RETURN.validate_python(recorded["result"])
         return result if recorded["whole"] else result.return_value

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { Actor } from '../calls/actor.js'
 import { callbackHint, readHint, type Declaration } from '../calls/declaration.js'
 import { act, actOn } from '../calls/flow.js'
-import { backoff, type Backoff } from '../running/backoff.js'
+import { backoff, isPatient, withDefaults, type Backoff } from '../running/backoff.js'
 import { context, inMethodOf, leaveAction, signal } from '../running/context.js'
 import { describe, recordedAs } from '../running/ending.js'
 import type { Limit } from '../running/limit.js'
@@ -33,7 +33,7 @@ export interface DurableOptions {
   preview?: Pick<Log<unknown>, 'preview'>
   /** These tools and callbacks run as code of the method, not as actions, so they can call actors and make their own actions. */
   plainTools?: readonly string[]
-  /** Default: 8 tries, with 500 ms before the second. */
+  /** Default: 500 ms before the second try, and 8 tries unless the default policy is patient. */
   modelPolicy?: Backoff
   /** The default is that of `modelPolicy`. */
   toolPolicy?: Backoff
@@ -54,6 +54,12 @@ export class Stopped<Message = unknown> extends PawlError {
 
 const defaultPolicy = backoff({ attempts: 8, first: '500ms' })
 
+/** A model may think for minutes, so it does not get the time-out that is meant for the application's other partners. */
+const policyOfStep = (policy: Backoff, isModel: boolean): Backoff => withDefaults(policy === defaultPolicy && isPatient() ? backoff({ first: '500ms' }) : policy, !isModel)
+
+/** The error that ends the framework's own retries only stands for those of the provider. */
+const isOfFramework = (e: unknown): boolean => e instanceof Error && e.name.startsWith('AI_') && e.name !== 'AI_RetryError'
+
 function addAdvice(e: PawlError): void {
   const advice = ', or name the tool or the callback in plainTools'
   if (e.code === 'read_only' && !e.message.endsWith(advice)) e.message += advice
@@ -62,7 +68,7 @@ function addAdvice(e: PawlError): void {
 /** Says how the journal keeps the exception of a nested step, which is no action of its own. */
 function nestedEnding({ kind, selected }: Description, step: Step): End {
   if (inEdition2() && step.isLasting && kind !== 'refusal') return { temporary: true, openKey: step.key }
-  return { temporary: kind === 'retry' || kind === 'network' || !!selected }
+  return { temporary: kind === 'retry' || kind === 'network' || !!selected || (kind === 'unknown' && isPatient()) }
 }
 
 /** A model call, a tool or a callback. */
@@ -235,7 +241,8 @@ export class AgentActions {
     return (await this.#perform({ name, code, policy: defaultPolicy, hint: callbackHint, shared, again: () => result ?? call() })).value
   }
 
-  #perform({ name, code, policy, limits = [], hint, call, caller, shared, again }: Work): Promise<End> {
+  #perform({ name, code, policy: own, limits = [], hint, call, caller, shared, again }: Work): Promise<End> {
+    const policy = policyOfStep(own, hint === readHint)
     const { parent } = this
     const { errors, checked } = this.#run.type
     const journal = parent?.journal ?? new Journal(!!again && !checked, this.#inherits && !again)
@@ -253,7 +260,7 @@ export class AgentActions {
         } catch (error) {
           const meaning = meaningOf(error)
           if (inEdition2() && meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
-          const described: Description = caller?.aborted ? { kind: 'aborted' } : describe(this.#run, meaning, policy)
+          const described: Description = caller?.aborted ? { kind: 'aborted', framework: true } : { ...describe(this.#run, meaning, policy), framework: isOfFramework(meaning) }
           if (stop.aborted || (!parent && (described.kind === 'retry' || inherits(meaning, Failure)))) throw error
           ran = { error }
           const end = { raised: formOf(error, errors), changes: tracked.changes() }
@@ -266,7 +273,7 @@ export class AgentActions {
       const part = (suffix: string, oneTry: (key: string) => Promise<End>) =>
         context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits, hint))
       let unknown = false
-      const end = await (parent ? journal.nested(path, execute) : journal.perform(part, execute)).catch((e: unknown) => {
+      const end = await (parent ? journal.nested(path, execute) : journal.perform(part, execute, hint === readHint ? 'model' : 'agent')).catch((e: unknown) => {
         const keyInDoubt = problems.get(e as object)?.key
         if (call && keyInDoubt) call.openKey ??= journal.keyOf('') || keyInDoubt
         if (!(e instanceof Raised)) throw e

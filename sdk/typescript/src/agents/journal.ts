@@ -5,7 +5,7 @@
 
 import { context, signal, type Try } from '../running/context.js'
 import { digestOf } from './memory.js'
-import type { End } from './records.js'
+import { endIn, type End } from './records.js'
 
 /** One execution of the code. */
 interface Running {
@@ -55,10 +55,10 @@ export class Journal {
   }
 
   /** Returns the end of the code. `act` runs one part, and gets the suffix of its name. */
-  async perform(act: (suffix: string, part: (key: string) => Promise<End>) => Promise<End>, code: () => Promise<End>): Promise<End> {
+  async perform(act: (suffix: string, part: (key: string) => Promise<End>) => Promise<End>, code: () => Promise<End>, place: 'agent' | 'model'): Promise<End> {
     try {
       for (let n = 1; ; n++) {
-        const end = await act(n > 1 ? ` part ${n}` : '', async key => ({ key: (this.#key ||= key), ...(await this.#part(code)) }))
+        const end = endIn(await act(n > 1 ? ` part ${n}` : '', async key => ({ key: (this.#key ||= key), ...(await this.#part(code, place)) })))
         this.#key = end.key ?? ''
         if (!end.nested) {
           if (this.#left) await this.#running?.end
@@ -93,8 +93,8 @@ export class Journal {
     return { first, abort, end: context.run({ ...context.getStore(), try: first }, code) }
   }
 
-  async #part(code: () => Promise<End>): Promise<End> {
-    context.getStore()!.try!.facts = { place: 'agent' }
+  async #part(code: () => Promise<End>, place: 'agent' | 'model'): Promise<End> {
+    context.getStore()!.try!.facts = { place }
     const news = new Promise<undefined>(resolve => (this.#wake = () => resolve(undefined)))
     const running = (this.#running ??= this.#start(code))
     const stop = signal()

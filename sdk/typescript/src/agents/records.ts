@@ -23,6 +23,11 @@ export interface End {
   key?: string
 }
 
+const membersOfEnd: string[] = ['value', 'json', 'raised', 'temporary', 'openKey', 'stopped', 'prompt', 'seed', 'changes', 'again', 'nested', 'key'] satisfies (keyof End)[]
+
+/** @internal Returns the end in the result of an action. An operator settles a tool with its bare value. */
+export const endIn = (result: End): End => (result?.constructor === Object && Object.keys(result).every(name => membersOfEnd.includes(name)) ? result : { value: result })
+
 /** @internal */
 export function recorded(value: unknown): End {
   return isData(value) ? { value } : { json: JSON.stringify(value, bytesAsBase64) ?? 'null' }

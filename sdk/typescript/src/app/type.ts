@@ -3,7 +3,7 @@ import { act, undoneId } from '../calls/flow.js'
 import { nameOf } from '../calls/names.js'
 import { UndoFunction } from '../calls/undofunction.js'
 import { noFields, Workflow, WorkflowRun } from '../calls/workflow.js'
-import { backoffsOf } from '../running/backoff.js'
+import { backoffsOf, isPatient } from '../running/backoff.js'
 import { context } from '../running/context.js'
 import type { Hosted } from '../running/execution.js'
 import { limitsOf } from '../running/limit.js'
@@ -27,7 +27,7 @@ export function typeOf(servable: Servable): Hosted {
 /** A link tells by the identity of `of` whether a name is served again, or by another class or workflow. */
 const declaredTypes = new WeakMap<Workflow | UndoFunction, Hosted>()
 
-const editionOfTypes = (): number | undefined => (inEdition2() ? 2 : undefined)
+const rulesOfTypes = (): { edition?: number; patient?: true } => ({ edition: inEdition2() ? 2 : undefined, patient: isPatient() || undefined })
 
 function undoType({ name, code, options, input: schema }: UndoFunction): Hosted {
   if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
@@ -36,7 +36,7 @@ function undoType({ name, code, options, input: schema }: UndoFunction): Hosted 
     return act(name, async () => void (await code(input, key, result)), ...options)
   }
   const of = { input: schema && { [undoMethod]: schema } }
-  return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod], edition: editionOfTypes() }, make: () => new State(name, {}) }
+  return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod], ...rulesOfTypes() }, make: () => new State(name, {}) }
 }
 
 function workflowType(workflow: Workflow): Hosted {
@@ -63,7 +63,7 @@ function workflowType(workflow: Workflow): Hosted {
       park_on_panic: parkOnPanic,
       checked,
       former_steps: was,
-      edition: editionOfTypes(),
+      ...rulesOfTypes(),
     },
     make: () => new State(name, {}),
   }
@@ -106,7 +106,7 @@ class Type implements Hosted {
       idle: of.idle && seconds(of.idle),
       park_on_panic: of.parkOnPanic,
       actions_only: of.actionsOnly,
-      edition: editionOfTypes(),
+      ...rulesOfTypes(),
     }
   }
 

@@ -80,7 +80,7 @@ export class Database<C> {
   revert<T>(owner: Owner, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert<T>(name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert(...args: unknown[]): Promise<unknown> {
-    return actWith(args, (_, code, key) => {
+    return actWith([...args, transaction], (_, code, key) => {
       if (!undoneId()) throw misuse('bad_method', 'revert works only in the method that the undo of a transaction names')
       const action = JSON.stringify(key)
       return tryTransaction(this.#source, this.#isolation, context.getStore()!.run!.message.inv, async (loan, receipt) => {

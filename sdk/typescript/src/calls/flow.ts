@@ -14,7 +14,7 @@ import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
 import { inEdition2 } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
-import { Backoff } from '../running/backoff.js'
+import { Backoff, defaultPolicy, withDefaults } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
 import type { Run } from '../running/run.js'
 import { handOver } from '../running/schemas.js'
@@ -116,9 +116,11 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   const undos = options.filter(o => o && o !== transaction && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
   if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
+  const policy = policies[0] ? withDefaults(policies[0]) : defaultPolicy
+  if (policy?.members['patient'] || policy?.members['key_life']) run.link.need('patience')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, undo: undoOf(run, undos[0], bound), declared: declaredOf(run, declarations[0]), under: limits[0], also, backoff: policies[0]?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
-  const action = new Action(run, name, code, policies[0], schemas[0])
+  const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, undo: undoOf(run, undos[0], bound), declared: declaredOf(run, declarations[0]), under: limits[0], also, backoff: policy?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
+  const action = new Action(run, name, code, policy, schemas[0])
   return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }
 

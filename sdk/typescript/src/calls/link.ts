@@ -5,6 +5,7 @@ import { context } from '../running/context.js'
 import { placeholder } from '../running/placeholder.js'
 import { valueOf } from '../values/data.js'
 import { suspendAfter } from '../wire/duration.js'
+import { isPatient } from '../running/backoff.js'
 import { inEdition2 } from '../wire/edition.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { logLine, logOfEngine, logOnce } from '../wire/logging.js'
@@ -78,6 +79,7 @@ export class Link implements Receiver, Host {
       this.types.set(type.name, type)
     }
     if (inEdition2()) this.need('edition')
+    if (isPatient()) this.need('patience')
     if (this.connection) this.#hello()
     if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')
     if (types.some(type => type.checked || type.errors)) this.need('replay')

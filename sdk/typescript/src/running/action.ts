@@ -11,7 +11,7 @@ import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked, type Try } from './context.js'
-import { abandoned, endingOf, isUnexplained, parking, type Ending } from './ending.js'
+import { abandoned, endingOf, isUnexplained, parking, recordedAs, type Ending } from './ending.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
@@ -138,10 +138,10 @@ export class Action {
     })
   }
 
-  async #try({ key, turn, value: saved }: Message): Promise<Ending> {
+  async #try({ key, turn, value: saved, closes_unless: closesUnless }: Message): Promise<Ending> {
     const { run, name, policy } = this
     if (run.onDisk) return abandoned(this.#givenUp(false))
-    const own: Try = { turn, key, saved, progressed: undefined, signal: undefined, listens: false }
+    const own: Try = { turn, key, saved, closesUnless, progressed: undefined, signal: undefined, listens: false }
     const once = (signal?: AbortSignal, progressed?: () => void) => {
       own.signal = signal
       own.progressed = progressed
@@ -179,7 +179,7 @@ export class Action {
     const described = ending.members.ending
     if (!described || !isUnexplained(described, e) || kind === this.#loggedKind || run.link.where || run.signal(true).aborted) return ending
     this.#loggedKind = kind
-    logException(run, this.name, e)
+    logException(run, this.name, recordedAs.get(e as object)?.[0] ?? e)
     return ending
   }
 }

@@ -16,13 +16,23 @@ export interface Policy {
   timeout?: Duration
   /** Ends a try of an action as `timeout` does, if the try has not called `saveProgress` or `commitProgress` for so long. */
   progressTimeout?: Duration
+  /**
+   * Tries an action until it has a value or a refusal: any other exception counts like an error of the network. Without `max`, the longest wait
+   * grows to a tenth of the trouble's age, and at most to 15 minutes. Give `attempts` to an action whose provider takes no idempotency key.
+   */
+  patient?: boolean
+  /**
+   * The time for which the provider remembers an idempotency key. An action in doubt whose key is older parks its invocation until an operator
+   * settles it. Default: 23 hours if the policy is patient, and else no limit.
+   */
+  keyLife?: Duration
   /** Selects further errors to try again. */
   on?: (error: unknown) => boolean
 }
 
 /** The result of `backoff`. */
 export class Backoff {
-  constructor(readonly members: { timeout?: number } & Fields, readonly on?: Policy['on'], readonly progressTimeout?: number) {}
+  constructor(readonly members: { first?: number; max?: number; timeout?: number; progress_timeout?: number } & Fields, readonly on?: Policy['on'], readonly progressTimeout?: number) {}
 
   /** @internal An AggregateError is also selected if all of its members are. An error of `on` selects nothing. */
   selects(e: unknown): boolean {
@@ -57,16 +67,42 @@ export class Backoff {
   }
 }
 
-/** Makes a policy, for `act` and for the `static retried` of a class: `const patient = backoff({ attempts: 8, timeout: '10s' })`. */
-export function backoff({ attempts, first, max, timeout, progressTimeout, on, ...unknown }: Policy): Backoff {
-  for (const other in unknown) throw new TypeError(`the backoff has ${other}: use attempts, first, max, timeout, progressTimeout and on`)
+/** A policy that takes nothing from the default policy. */
+class Complete extends Backoff {}
+
+/** @internal The policy that `edition` has given to all actions. */
+export let defaultPolicy: Backoff | undefined
+
+/** @internal */
+export function setDefaultPolicy(policy: Backoff): void {
+  defaultPolicy = policy
+}
+
+/** @internal */
+export const isPatient = (policy = defaultPolicy): boolean => !!policy?.members['patient']
+
+/** @internal Returns a policy with the members that it leaves to the default policy. A default wait yields to a contradicting own wait. */
+export function withDefaults(own: Backoff, inheritsTimeLimits = true): Backoff {
+  if (!defaultPolicy || own instanceof Complete) return own
+  const members = { ...defaultPolicy.members }
+  if (own.progressTimeout || !inheritsTimeLimits) members.timeout = members.progress_timeout = undefined
+  if ((own.members.first ?? 0) > (members.max ?? Infinity)) members.max = undefined
+  if ((members.first ?? 0) > (own.members.max ?? Infinity)) members.first = undefined
+  for (const [name, value] of Object.entries(own.members)) members[name] = value ?? members[name]
+  return new Complete(members, own.on ?? defaultPolicy.on, members.progress_timeout)
+}
+
+/** Makes a policy, for `edition`, for `act` and for the `static retried` of a class: `const policy = backoff({ attempts: 8, timeout: '10s' })`. */
+export function backoff({ attempts, first, max, timeout, progressTimeout, patient, keyLife, on, ...unknown }: Policy): Backoff {
+  for (const other in unknown) throw new TypeError(`the backoff has ${other}: use attempts, first, max, timeout, progressTimeout, patient, keyLife and on`)
+  if (patient !== undefined && typeof patient !== 'boolean') throw new TypeError('patient of a backoff must be true or false')
   if (attempts !== undefined && !(Number.isSafeInteger(attempts) && attempts > 0)) throw new TypeError(`attempts of a backoff must be a positive integer, not ${attempts}`)
   if (on !== undefined && typeof on !== 'function') throw new TypeError('on of a backoff must be a function: write on: e => e instanceof Busy')
   const positive = (d?: Duration) => {
     if (d !== undefined && !(seconds(d) > 0)) throw new RangeError(`the times of a backoff must be positive, not ${d}`)
     return d === undefined ? d : seconds(d)
   }
-  return new Backoff({ attempts, first: positive(first), max: positive(max), timeout: positive(timeout), progress_timeout: positive(progressTimeout) }, on, positive(progressTimeout))
+  return new Backoff({ attempts, first: positive(first), max: positive(max), timeout: positive(timeout), progress_timeout: positive(progressTimeout), patient, key_life: positive(keyLife) }, on, positive(progressTimeout))
 }
 
 /** @internal Returns the policies of a class for the hello. */

@@ -15,6 +15,7 @@ export interface Try {
   progressed?: () => void // restarts its progressTimeout
   signal?: AbortSignal // if it has a time-out
   listens?: boolean // its code has taken the signal
+  closesUnless?: string // see Message
   facts?: Partial<Description> // that a transaction or an agent adds to its ending
   // The adapter for agents sets these two.
   leave?: () => void // ends the action, whose code goes on as code of the method

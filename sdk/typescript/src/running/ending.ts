@@ -8,7 +8,7 @@ import { thrownOf } from '../values/thrown.js'
 import { inEdition2 } from '../wire/edition.js'
 import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, ofParkedRun, PawlError, Retry } from '../wire/errors.js'
 import type { Description, Fields, Problem } from '../wire/messages.js'
-import type { Backoff } from './backoff.js'
+import { isPatient, type Backoff } from './backoff.js'
 import type { Run } from './run.js'
 
 /** The end of a try: the members of its `acted`, and its exception. */
@@ -41,7 +41,7 @@ export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Bac
   const lost = ofNetwork(e)
   if (lost) return { kind: 'network', text: lost === e ? String(e) : `${e}: ${lost}` }
   if (ofParkedRun.has(e as object)) return { kind: 'retry' }
-  const facts = { selected: policy?.selects(e) || undefined, retry_after: retryAfterOf(e), status: statusOf(e), sqlstate: stateOf(e) || undefined }
+  const facts = { selected: policy?.selects(e) || undefined, retry_after: retryAfterOf(e), status: statusOf(e), sqlstate: stateOf(e) || undefined, for_key: holdsForKey(e) }
   if (inEdition2() ? isRefusal(e) : isRefusal(inDoubt(e, false))) return { kind: 'refusal', ...facts }
   if (isMistake(e)) return { kind: 'misuse', ...facts }
   if (isAborted(e)) return { kind: 'aborted', ...facts }
@@ -49,9 +49,12 @@ export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Bac
   return { kind: listed ? 'listed' : 'unknown', class: listed?.name, ...facts }
 }
 
+const holdsForKey = (e: unknown): true | undefined => Object(e).constructor?.holdsForKey === true || undefined
+
 /** Reports whether nothing is known of an exception in edition 2, so that it belongs in the log. */
-export function isUnexplained({ kind, place, selected, retry_after, status = 0, rolled_back }: Description, e: unknown): boolean {
-  const isKnown = selected || retry_after !== undefined || rolled_back || place === 'agent' || (place === 'transaction' && classOf(e) !== 'final')
+export function isUnexplained({ kind, place, selected, retry_after, status = 0, rolled_back, framework }: Description, e: unknown): boolean {
+  const reachesAgent = framework || place === 'model' || (place === 'agent' && !isPatient())
+  const isKnown = selected || retry_after !== undefined || rolled_back || reachesAgent || (place === 'transaction' && classOf(e) !== 'final')
   return inEdition2() && !isKnown && (kind === 'unknown' || (kind === 'listed' && (status === 408 || status === 429 || status >= 500)))
 }
 
@@ -59,7 +62,7 @@ export function isUnexplained({ kind, place, selected, retry_after, status = 0, 
 function forOlderEngine(ending: Description, e: unknown, error: Problem): Fields {
   const { kind, place, selected, retry_after, after = retry_after, rolled_back, text } = ending
   if (isUnexplained(ending, e)) return { retry: true, unexpected: true }
-  const isStrict = inEdition2() && place !== 'agent' && !rolled_back
+  const isStrict = inEdition2() && place !== 'agent' && place !== 'model' && !rolled_back
   const passes = (isStrict && (kind === 'aborted' || after !== undefined)) || (place === 'transaction' && classOf(e) !== 'final')
   if (kind === 'retry' || kind === 'network' || selected || passes) return { error: text ? { message: text } : error, retry: true, after }
   if (isStrict && kind === 'listed') return { error: { ...error, code: ending.class, stack: undefined } }

@@ -4,6 +4,7 @@ import { classOf, failedTransaction, stateOf, undefinedTable } from '../values/s
 import { ActionFault, PawlError, Retry } from '../wire/errors.js'
 import type { Description } from '../wire/messages.js'
 import { context, signal } from './context.js'
+import { describe } from './ending.js'
 import { Loan } from './loan.js'
 import { confirmedByReplica } from './replica.js'
 
@@ -70,23 +71,33 @@ type Work<Tx, T> = (loan: Lender<Tx>, row: KeyRow) => Promise<T>
 
 /**
  * @internal Runs work in a transaction that holds the row of a key. An error counts only when a second transaction has found no
- * row, since the code may have committed before it failed.
+ * row, since the code may have committed before it failed. After a refusal that transaction closes the action's key, if an earlier try may still commit.
  */
 export async function tryTransaction<Tx, T>(source: Source<Tx>, isolation: Isolation | undefined, key: string, work: Work<Tx, T>): Promise<T> {
-  const facts: Partial<Description> = (context.getStore()!.try!.facts = { place: 'transaction' })
+  const { run, try: thisTry } = context.getStore()!
+  const facts: Partial<Description> = (thisTry!.facts = { place: 'transaction', for_key: undefined })
+  const isKeyOfAction = key === thisTry!.key
   let worked = false
+  const notedWork: Work<Tx, T> = (loan, row) => {
+    worked = true
+    facts.key_closed = (isKeyOfAction && row.state === 'closed') || undefined
+    return work(loan, row)
+  }
   try {
-    return await runPastConflicts(source, isolation, key, (loan, row) => {
-      worked = true
-      return work(loan, row)
-    })
+    return await runPastConflicts(source, isolation, key, notedWork)
   } catch (e) {
     if (e instanceof Retry || e instanceof ActionFault || classOf(e) !== 'final') throw e
-    return runPastConflicts(source, isolation, key, (loan, row) => {
-      if (row.state !== 'new') return work(loan, row)
-      if (worked && stateOf(e)) facts.rolled_back = true
-      return Promise.reject(e)
+    const [state, noRefusals] = [worked ? stateOf(e) : '', isKeyOfAction && thisTry!.closesUnless?.split(' ')]
+    const closes = noRefusals && (state ? !noRefusals.includes(state.slice(0, 2)) : ['refusal', 'listed'].includes(describe(run!, e, undefined).kind))
+    const found = await runPastConflicts(source, isolation, key, async (loan, row) => {
+      if (row.state !== 'new') return { value: await notedWork(loan, row) }
+      if (closes) return row.store(null)
+      if (state) facts.rolled_back = true
+      throw e
     })
+    if (found) return found.value
+    Object.assign(facts, { for_key: true, rolled_back: !!state })
+    throw e
   }
 }
 

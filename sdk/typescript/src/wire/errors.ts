@@ -36,6 +36,10 @@ const classes = new Map<string, Function>()
  * An error that callers expect: `class SoldOut extends Failure {}`. Callers in any language catch
  * it by its class, and its fields travel with it. The code is the name of the class, or its
  * `static code`, which a minified program must declare. Any other exception reaches the caller as a Failure with an empty code.
+ *
+ * `static holdsForKey = true` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. In edition 2 such a
+ * refusal reaches its handler also after a crash or a lost answer, where any other becomes an error in doubt. Use it only if the provider
+ * would have repeated an earlier success under that key.
  */
 export class Failure extends Error {
   declare readonly code: string

@@ -35,7 +35,7 @@ export interface Problem {
 /** How a try of an action has ended. */
 export interface Description {
   kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'signal' | 'misuse' | 'unknown'
-  place?: 'transaction' | 'agent'
+  place?: 'transaction' | 'agent' | 'model'
   selected?: boolean
   after?: number
   retry_after?: number
@@ -43,6 +43,9 @@ export interface Description {
   sqlstate?: string
   rolled_back?: boolean
   key_unread?: boolean
+  for_key?: boolean
+  key_closed?: boolean
+  framework?: boolean
   class?: string
   text?: string
 }
@@ -88,6 +91,7 @@ export interface Message extends Target {
   text?: string
   attributes?: [name: string, value: string][]
   progress?: unknown // of the action that the run takes back
+  closes_unless?: string // if a refusal closes the key of this try's transaction: the classes of SQLSTATE that are no refusals
   quiet?: boolean // the value of this try needs no answer
   labels?: Labels
   can?: string[]

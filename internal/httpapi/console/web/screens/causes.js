@@ -24,7 +24,7 @@ export function Repairs({ on, status, at, then, calm, advice }) {
   const redo = look => html`<${RedoButton} on=${on} from=${from} then=${then} look=${calm ? '' : look}>${from ? `Redo from ${from}…` : 'Redo…'}<//>`
   if (status === 'failed') return html`<div class="buttons">${redo('main')}</div>`
   if (status === 'retrying') return html`<${Acts} on=${on} then=${then} calm=${calm} offer=${['retry', 'cancel']} />`
-  return html`<${Acts} on=${on} then=${then} calm=${calm || advice?.act === 'deploy'} offer=${['resume', 'cancel']}>${redo('')}<//>`
+  return html`<${Acts} on=${on} then=${then} calm=${calm || ['deploy', 'settle'].includes(advice?.act)} offer=${['resume', 'cancel']}>${redo('')}<//>`
 }
 
 function Cause({ of: c, named }) {

@@ -7,6 +7,7 @@ import { clock, duration, many, nextTry, time, whenNext } from '../format.js'
 import { codeName, isOver, plain, runLink, workflowLink } from '../names.js'
 import { commas, Facts, html, Json, Screen, Status } from '../parts.js'
 import { ChooseButton, exactStep, RedoButton } from '../redo.js'
+import { SettleButton } from '../settle.js'
 import { ReportButtons, reportText } from './reports.js'
 import { Timeline } from './steps.js'
 
@@ -52,8 +53,9 @@ function Buttons({ run, step }) {
   const offer = { parked: ['resume'], retrying: ['retry'], waiting: run.sleeps_until ? ['wake'] : [] }[run.status] ?? []
   const from = ['parked', 'failed'].includes(run.status) && !isPast(run, step) && step?.name
   return html`
-    <${Acts} on=${on} calm=${act === 'deploy'} offer=${isOver(run.status) ? [] : [...offer, 'cancel']}>
+    <${Acts} on=${on} calm=${['deploy', 'settle'].includes(act)} offer=${isOver(run.status) ? [] : [...offer, 'cancel']}>
       ${run.status === 'waiting' && step?.kind === 'question' && html`<a class="button main" href=${link('questions', { type: run.type, id: run.actor })}>Answer…</a>`}
+      <${SettleButton} of=${run} />
       ${mayRedo(run) && html`<${RedoButton} on=${on} from=${from ? exactStep(from) : ''} look=${run.status === 'failed' ? 'main' : ''}>${from ? `Redo from ${from}…` : 'Redo…'}<//>`}
     <//>`
 }

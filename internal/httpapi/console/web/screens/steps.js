@@ -63,6 +63,7 @@ const Details = ({ of: s, undo, redo }) => html`
       ['Result', s.status === 'done' && s.kind !== 'sleep' && html`<${Json} of=${s.value} absent=${s.size ? 'It is too long to show here.' : 'nothing'} />`],
       ['Error', plain(s.error)],
       ['In doubt', s.doubt && 'It may have happened.'],
+      ['Settled', s.settled],
       ['Undo', undo && `${codeName(undo)}, ${undo.status ? (undo.status === 'done' ? 'done' : 'sent, and ' + undo.status) : undo.finally ? 'at every end of the run' : 'if the run fails'}`],
     ]} />
     ${redo && html`<div class="buttons"><${RedoButton} on=${{ ids: [redo.id] }} from=${redo.from}>Redo from ${s.name}…<//></div>`}

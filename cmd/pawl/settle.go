@@ -1,0 +1,90 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+func (c *commands) settleCommand() *cobra.Command {
+	var in v1.Settlement
+	var outcome outcomeFlags
+	target, example := "ID", "pawl invocations settle 3sv8t2hm9q4xw-1a"
+	if c.ofRuns {
+		target, example = "WORKFLOW/ID", "pawl runs settle order/ann"
+	}
+	cmd := &cobra.Command{
+		Use: "settle " + target + " [STEP]", Short: "Tell Pawl what has become of an action in doubt", Args: cli.Args(1, 2),
+		Long: "Tell Pawl what has become of an action in doubt.\n\nWithout a step, the command stops further tries, and prints the idempotency key of each action in doubt. " +
+			"Look that key up at the provider, and then run one of the printed commands.",
+		Example: fmt.Sprintf("  %[1]s\n  %[1]s charge --seen 7c2m9xq4 --value '\"ch_4821\"'", example),
+	}
+	outcome.declare(cmd, "the action has happened, with this result as JSON, @file or -", "the action is refused, with this message")
+	cmd.Flags().BoolVar(&in.NewKey, "new-key", false, "the action has not happened, and is tried with a new idempotency key")
+	cmd.Flags().StringVar(&in.Seen, "seen", "", "the mark that the command has printed without a step; the settlement is refused after a further try")
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		hasOutcome := outcome != outcomeFlags{}
+		switch in.Step = strings.Join(args[1:], ""); {
+		case in.Step == "" && in.Seen == "" && !hasOutcome && !in.NewKey:
+		case in.Step == "" || in.Seen == "":
+			return cli.Usagef("a settlement needs the step and --seen: %s %s prints both", cmd.CommandPath(), cli.Visible(args[0]))
+		case hasOutcome == in.NewKey:
+			return cli.Usagef("a settlement needs one of --value JSON, --error MESSAGE with --code CODE, and --new-key")
+		case hasOutcome:
+			if in.Answer, err = c.answerOf(outcome); err != nil {
+				return err
+			}
+		}
+		return c.With(cmd, func(cl *client.Client) error { return c.settle(cmd, cl, args[0], in) })
+	}
+	return cmd
+}
+
+func (c *commands) settle(cmd *cobra.Command, cl *client.Client, id string, in v1.Settlement) error {
+	act, err := cl.Settle(cmd.Context(), id, in)
+	switch name := cli.Visible(id); {
+	case err != nil:
+		return fmt.Errorf("settle %s: %w", name, err)
+	case in.Step != "" || c.Format != "":
+		return c.acted(bulk{done: "settled and resumed"}, id, &act)
+	case act.Status.InFlow():
+		return fmt.Errorf("%s is not parked yet, since a try is still running or no worker is up: repeat the command", name)
+	case len(act.Doubts) == 0:
+		return fmt.Errorf("%s is %s, and has no action in doubt: the action of a callee or a child needs the id of that invocation", name, act.Status)
+	}
+	for _, d := range act.Doubts {
+		fmt.Fprintln(c.Out, doubtText(d, cmd.CommandPath()+" "+shellWord(id)))
+	}
+	fmt.Fprintf(c.Out, "%s stays %s until you settle or resume it.\n", cli.Visible(id), act.Status)
+	return nil
+}
+
+// doubtText returns an action in doubt with the commands that settle it.
+func doubtText(d engine.Doubt, command string) string {
+	command = fmt.Sprintf("  %s %s --seen %s", command, shellWord(d.Step), d.Seen)
+	if d.Settled {
+		return fmt.Sprintf("%s is settled as having happened. To correct its result:\n%s --value JSON\n", cli.Visible(d.Step), command)
+	}
+	age := ""
+	if !d.Since.IsZero() {
+		age = fmt.Sprintf(", first sent up to %s ago", cli.Short(time.Since(d.Since)))
+	}
+	return fmt.Sprintf("%s may have happened. Ask its provider about the idempotency key %s%s.\n"+
+		"If it has happened:\n%[4]s --value JSON\nIf it has not, and no request is still on its way:\n%[4]s --new-key\n"+
+		"If it was refused:\n%[4]s --error MESSAGE --code CODE\n", cli.Visible(d.Step), d.Key, age, command)
+}
+
+// shellWord returns a name as a shell has to get it.
+func shellWord(name string) string {
+	if name = cli.Visible(name); strings.ContainsAny(name, " !\"#$&'()*;<>?[\\]^`{|}~") {
+		return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
+	}
+	return name
+}

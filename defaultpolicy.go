@@ -1,0 +1,54 @@
+package pawl
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// DefaultPolicy gives all actions of the app a policy, also its transactions and undo functions. Call it right behind [Edition], which
+// must be 2:
+//
+//	pawl.Edition(app, 2)
+//	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+//
+// The [Backoff] of an action overrides the fields that it sets. An action with its own ProgressTimeout does not get the default Timeout.
+//
+// With Patient, a run that a panic has parked is also tried once on each release that joins, unless it has cleaned up ([CleanUp]).
+func DefaultPolicy(app *App, b Backoff) {
+	g, place := &app.reg, callerPlace()
+	switch {
+	case g.closed:
+		panic(misuse(ErrNoApp, errors.New("declare the default policy: the app has started")))
+	case g.edition < engine.Edition2:
+		g.errs = append(g.errs, at(place, errors.New("a default policy needs edition 2: call pawl.Edition(app, 2) first")))
+	case g.policy != Backoff{} && g.policy != b:
+		g.errs = append(g.errs, at(place, errors.New("the app has another default policy already: a program has one")))
+	case min(b.First, b.Max, b.Timeout, b.ProgressTimeout, b.KeyLife) < 0 || b.Attempts < 0 || b.Max > 0 && b.Max < b.First:
+		g.errs = append(g.errs, at(place, errors.New("the default policy has a negative field, or a Max below its First")))
+	default:
+		g.policy = b
+		for _, t := range g.list {
+			t.rt.Patient = b.Patient
+		}
+	}
+}
+
+// under returns the policy of an action with the fields that it leaves to a default policy. A default wait yields to a contradicting own wait.
+func (b Backoff) under(d Backoff) dispatch.Backoff {
+	if b.ProgressTimeout != 0 {
+		d.Timeout = 0
+	}
+	if b.First > d.Max {
+		d.Max = 0
+	}
+	if b.Max != 0 && b.Max < d.First {
+		d.First = 0
+	}
+	return Backoff{
+		First: cmp.Or(b.First, d.First), Max: cmp.Or(b.Max, d.Max), Attempts: cmp.Or(b.Attempts, d.Attempts), Timeout: cmp.Or(b.Timeout, d.Timeout),
+		ProgressTimeout: cmp.Or(b.ProgressTimeout, d.ProgressTimeout), Patient: b.Patient || d.Patient, KeyLife: cmp.Or(b.KeyLife, d.KeyLife), on: cmp.Or(b.on, d.on),
+	}.policy()
+}

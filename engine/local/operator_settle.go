@@ -1,0 +1,55 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Settle implements engine.Operator.
+func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement) error {
+	if s.Step == "" {
+		return o.hold(ctx, id)
+	}
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
+		p, err := o.e.fetchWithCallers(id)
+		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
+				"only a parked action is settled: settle the invocation without a step, which parks it, and then ask the provider")})
+		}
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		stay, err := f.WriteSettlement(w, p, &s, engine.PersonOf(ctx))
+		if err != nil {
+			return 0, err
+		}
+		return o.e.recordResume(w, p, stay)
+	})
+}
+
+// hold has the failing actions of an invocation park it. A try that is running ends first.
+func (o operator) hold(ctx context.Context, id engine.ID) error {
+	o.e.hearAll(ctx)
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
+		p, err := o.e.findFor(ctx, id)
+		switch {
+		case p != nil && (p.Status == flow.Parked || p.Status == flow.Failed):
+			return 0, err
+		case p == nil || !p.HasFailingAction():
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
+				"it is neither parked nor retries an action: the action of a callee or a child needs the id of that invocation")})
+		}
+		if p, err = o.e.takeIn(p); err != nil {
+			return 0, err
+		}
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		return o.e.recordTryNow(w, p, f.WriteHolds(w, p))
+	})
+}

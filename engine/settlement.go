@@ -1,0 +1,84 @@
+package engine
+
+import (
+	"encoding/json"
+	"math"
+	"slices"
+	"time"
+)
+
+// Settlement is what an operator has found out about an action in doubt, mostly from the provider's own records.
+type Settlement struct {
+	// Step is the name of the action. Without it, Operator.Settle only parks an invocation that retries.
+	Step string
+	// Seen is Doubt.Seen as the operator has seen it. A settlement is refused if the action may have had a try since.
+	Seen string
+	// Outcome is the value with which the action has happened, or its refusal. Nil says that the action has not happened, and is
+	// to be tried with a new key.
+	Outcome *Outcome
+}
+
+// Doubt describes an action of a parked invocation that an operator can settle.
+type Doubt struct {
+	Step  string    `json:"step"`
+	Key   string    `json:"key"`
+	Since time.Time `json:"since,omitzero"` // the key's earliest possible use, if that is known
+	Seen  string    `json:"seen"`
+	// Settled is true if an operator has given the action a value, which a further settlement can correct.
+	Settled bool `json:"settled,omitempty"`
+}
+
+// The values of Result.Unexpected after which an action has no further try, and parks its invocation. Only a resume drops them.
+const (
+	NoTryLeft     = math.MaxInt32
+	HeldForSettle = NoTryLeft - 1
+)
+
+// HoldOf returns the id that says, among the waits of Handler.TryNow, that an action has become HeldForSettle. Release 0.7 ignores it.
+func HoldOf(key ID) ID { return Derive("hold", key.String()) }
+
+// FirstUse is the id of a note in Delivery.Made. Its time precedes the actions that an earlier repetition of the call has begun without a record.
+var FirstUse = Derive("first use")
+
+// AgingKey describes the action in doubt whose provider will be the first to forget its idempotency key.
+type AgingKey struct {
+	Step  string    `json:"step"`
+	Since time.Time `json:"since"` // the key's earliest possible use
+	Until time.Time `json:"until"` // the end of the key's life
+}
+
+// The codes of further causes of the failure that parks an invocation.
+const (
+	codeAgingKey      = "aging_key"
+	codeAwaitsRelease = "awaits_release"
+)
+
+// Aging returns a copy of f for which AgingKey returns k.
+func (f *Failure) Aging(k AgingKey) *Failure {
+	cause, marked := Fail(codeAgingKey, ""), *f
+	cause.Detail, _ = json.Marshal(k) // a text and times of this era always encode
+	marked.Causes = append(slices.Clip(f.Causes), cause)
+	return &marked
+}
+
+// AgingKey returns nil unless f has parked an invocation with an action in doubt that relies on its key.
+func (f *Failure) AgingKey() (k *AgingKey) {
+	for _, c := range f.Causes {
+		if c.Is(codeAgingKey) && json.Unmarshal(c.Detail, &k) == nil {
+			return k
+		}
+	}
+	return nil
+}
+
+// AwaitingRelease returns a copy of f for which AwaitsRelease is true.
+func (f *Failure) AwaitingRelease() *Failure {
+	marked := *f
+	marked.Causes = append(slices.Clip(f.Causes), Fail(codeAwaitsRelease, ""))
+	return &marked
+}
+
+// AwaitsRelease reports whether f parks a run that each other release tries once: its replay differs, or it is patient and has met a bug.
+func (f *Failure) AwaitsRelease() bool {
+	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeAwaitsRelease) || c.Is(CodeReplayDiffers) })
+}
