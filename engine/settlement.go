@@ -51,6 +51,7 @@ type AgingKey struct {
 const (
 	codeAgingKey      = "aging_key"
 	codeAwaitsRelease = "awaits_release"
+	codeUnsettledCall = "unsettled_call"
 )
 
 // Aging returns a copy of f for which AgingKey returns k.
@@ -81,4 +82,32 @@ func (f *Failure) AwaitingRelease() *Failure {
 // AwaitsRelease reports whether f parks a run that each other release tries once: its replay differs, or it is patient and has met a bug.
 func (f *Failure) AwaitsRelease() bool {
 	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeAwaitsRelease) || c.Is(CodeReplayDiffers) })
+}
+
+// AwaitingSettlement returns a copy of f for which UnsettledCall returns the id of a call.
+func (f *Failure) AwaitingSettlement(call string) *Failure {
+	marked := *f
+	marked.Causes = append(slices.Clip(f.Causes), Fail(codeUnsettledCall, call))
+	return &marked
+}
+
+// UnsettledCall returns the id of a nested call that is parked for a settlement, if f, which may be nil, is or passes on its error.
+func (f *Failure) UnsettledCall() string {
+	if f == nil {
+		return ""
+	} else if f.Is(codeUnsettledCall) {
+		return f.Message
+	}
+	for _, c := range f.Causes {
+		if id := c.UnsettledCall(); id != "" {
+			return id
+		}
+	}
+	return ""
+}
+
+// WaitsForSettlement returns the failure that parks a run at such a call.
+func WaitsForSettlement(call string) *Failure {
+	return Fail(ErrBadState, "the run waits for its call "+call+", which was parked with an action in doubt. "+
+		"Settle that call, or resume the run if the call has ended").AwaitingSettlement(call)
 }

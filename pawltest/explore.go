@@ -75,6 +75,7 @@ type explorer struct {
 	tried    []int // number of schedules run, by their number of failures
 	left     int   // number of schedules not run because of the limits
 	skipped  bool
+	warning  string // about the first run whose handler a lost answer has skipped
 }
 
 func newExplorer(t *testing.T, cfg config, scenario func(*World)) *explorer {
@@ -161,6 +162,9 @@ func (e *explorer) try(s schedule) *World {
 		e.tried = append(e.tried, 0)
 	}
 	e.tried[len(s.failures)]++
+	if text := w.skippedHandler.Load(); text != nil && e.warning == "" {
+		e.warning = fmt.Sprintf("\nwarning: in the schedule '%v', %s", s, *text)
+	}
 	if w.mu.next < len(s.failures) && !w.Failed() {
 		w.Errorf("the run did not reach %s, where it should fail: the program has changed since, or the scenario does not "+
 			"do the same each time (a random choice, or something kept from an earlier run)", s.failures[w.mu.next].at)
@@ -215,7 +219,7 @@ func (e *explorer) tally() string {
 	if e.left > 0 {
 		text += fmt.Sprintf("; left %d (see Schedules and Within)", e.left)
 	}
-	return text
+	return text + e.warning
 }
 
 // replay runs one schedule and shows its timeline, whether it fails or not.

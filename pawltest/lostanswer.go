@@ -27,7 +27,7 @@ func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (
 	}
 	if _, doomed := o.w.doomed.LoadAndDelete(a.Key()); doomed {
 		o.w.note(event{kind: started, text: fmt.Sprintf("the next try of the action %q is refused", a.Name())})
-		return nil, pawl.Final(&pawl.AppError{Code: "explore.refused", Message: "pawltest refuses the try after a lost answer"})
+		return nil, pawl.Final(&pawl.AppError{Code: dispatch.ExploredRefusal, Message: "pawltest refuses the try after a lost answer"})
 	}
 	v, err := code()
 	if err != nil {

@@ -57,7 +57,8 @@ type World struct {
 	outbox    atomic.Pointer[outboxfeed.Feed]
 	keyPrefix string
 
-	doomed sync.Map // the keys of the actions whose next try is refused
+	doomed         sync.Map               // the keys of the actions whose next try is refused
+	skippedHandler atomic.Pointer[string] // the first entry of dispatch.LogSkippedHandler
 
 	trace trace.Memory // of all lives
 	first *trace.Life  // the first life; later ones use its disk
@@ -161,6 +162,8 @@ func (w *World) logger() *slog.Logger {
 				return slog.Attr{}
 			case dispatch.LogMistake:
 				w.Error(a.Value)
+			case dispatch.LogSkippedHandler:
+				w.skippedHandler.CompareAndSwap(nil, new(a.Value.String()))
 			case dispatch.LogParkingError:
 				if w.cfg.explores { // Run lets a scenario repair such an invocation
 					w.Error(a.Value)

@@ -37,3 +37,17 @@ func (s *State) Fault(a Attempt, v Value) error {
 	}
 	return nil
 }
+
+// Settle is the rule settle: an operator gives the action i of a parked request its outcome, which holds for all tries of the key.
+func (s *State) Settle(by, i ID, v Value, failed bool) error {
+	if !slices.ContainsFunc(s.Parked, func(m Message) bool { return m.ID == by }) {
+		return refuse(RuleSettle, by, NotParked)
+	}
+	if old := s.kept(i); old != nil && old.Return == by && !old.Failed && failed { // a value can only be corrected
+		return refuse(RuleSettle, i, NotFresh)
+	}
+	s.effect()
+	s.Kept = slices.DeleteFunc(slices.Clone(s.Kept), func(m Message) bool { return m.ID == i })
+	s.keep(Message{ID: i, Return: by, Response: true, Value: v, Failed: failed})
+	return nil
+}

@@ -18,6 +18,9 @@ func adviceText(a *report.Advice, target, first string) string {
 	case report.Resume:
 		return text + "\n  pawl runs resume " + target
 	case report.Settle:
+		if a.Callee != "" {
+			return text + "\n  pawl invocations settle " + shellWord(a.Callee)
+		}
 		return text + "\n  pawl runs settle " + shellWord(first)
 	case report.Redo:
 		return text + "\n  pawl runs redo " + target

@@ -192,7 +192,7 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		// A component that announces nothing is of format 40, and would not use the keys.
 		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.Announced != 0) {
 			if scope := p.KeyScope(r); scope != 0 { // only then: the sender may be reading r
-				if err := p.MayRepeat(r); err != nil {
+				if err := s.e.mu.flow.MayRepeat(p, r); err != nil {
 					return known{}, err
 				}
 				r.KeyScope = scope

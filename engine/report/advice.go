@@ -16,7 +16,8 @@ type Advice struct {
 	Text  string `json:"text"`  // the act in words, without the names of flags or buttons
 	Act   Act    `json:"act"`
 	// Steps has the names for the act Choose.
-	Steps []string `json:"steps,omitempty"`
+	Steps  []string `json:"steps,omitempty"`
+	Callee string   `json:"callee,omitempty"` // with Settle: the invocation to settle, if that is not the run
 }
 
 // Act is the kind of an operator's act that an Advice recommends.
@@ -48,6 +49,11 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return &Advice{
 			Act: Choose, Steps: names, Cause: "The run has to go back, and the code does not say whether these steps must happen again: " + quoted(names) + ".",
 			Text: "Choose for each step whether it keeps its result or is repeated.",
+		}
+	case f.UnsettledCall() != "" && f.UnsettledCall() != r.ID.String():
+		return &Advice{
+			Act: Settle, Callee: f.UnsettledCall(), Cause: "A call of the run was parked with an action in doubt.",
+			Text: "Settle the call " + f.UnsettledCall() + ", or resume the run if that call has ended.",
 		}
 	case differs:
 		return differing(step, f.FittingRelease(), f.AcceptPlan())

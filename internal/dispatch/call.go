@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -95,6 +96,9 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 			c.mu.Lock()
 			attempt.returned()
 			c.mu.Unlock()
+		}
+		if earlier, ok := errors.AsType[*engine.Error](err); ok && step != nil && earlier.Code == engine.ErrBadState && earlier.Invocation != "" {
+			return nil, attempt.parkAtCall(engine.WaitsForSettlement(earlier.Invocation))
 		}
 		if err = about(err, &p.req); step != nil && engine.CodeOf(err) == engine.ErrParked {
 			return nil, attempt.parkAtCall(failureOf(err))

@@ -105,13 +105,21 @@ func (a *Action) checkKey() error {
 	case !a.doubt:
 		return nil
 	case a.isHeld():
-		return a.stop(&engine.Failure{Message: fmt.Sprintf("an operator has stopped the tries of the action %q, which may have happened. "+
-			"Settle the action, or resume to try again with the same key", a.name)})
+		return a.stopForSettlement(fmt.Sprintf("an operator has stopped the tries of the action %q, which may have happened. "+
+			"Settle the action, or resume to try again with the same key", a.name))
 	case fate.MayTry(a.policy(), a.past()):
 		return nil
 	}
-	return a.stop(&engine.Failure{Message: fmt.Sprintf("the action %q may have happened, and its idempotency key is %v old, so the provider may have forgotten it. "+
-		"Ask the provider what has become of the key %s, and settle the action", a.name, time.Since(a.since).Round(time.Second), a.Key())})
+	return a.stopForSettlement(fmt.Sprintf("the action %q may have happened, and its idempotency key is %v old, so the provider may have forgotten it. "+
+		"Ask the provider what has become of the key %s, and settle the action", a.name, time.Since(a.since).Round(time.Second), a.Key()))
+}
+
+func (a *Action) stopForSettlement(why string) error {
+	f := &engine.Failure{Message: why}
+	if req := a.attempt.req; req.Nested() && req.Once {
+		f = f.AwaitingSettlement(req.ID.String())
+	}
+	return a.stop(f)
 }
 
 // isHeld reports whether the action is engine.HeldForSettle, on record or by Component.TryNow.

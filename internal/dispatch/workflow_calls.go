@@ -74,8 +74,12 @@ func (r *Run) AwaitCall(p *Wait) Pending {
 	return Pending{h, func(ctx context.Context) (o *engine.Outcome, err error) {
 		err = h.do(ctx, stored, func(ctx context.Context) (_ replay.End, err error) {
 			o, err = r.awaitCall(ctx, p)
-			if err == nil && replay.LacksDeclaration(o.Failure) && !p.step.HasRecordedEnd() && r.attempt.e.canceled() == nil { // each retry would park a further call
+			switch {
+			case err != nil, o.Failure == nil, p.step.HasRecordedEnd(), r.attempt.e.canceled() != nil:
+			case replay.LacksDeclaration(o.Failure): // each retry would park a further call
 				o, err = nil, r.attempt.parkAtCall(engine.Fail(engine.ErrBadState, o.Failure.Message))
+			case o.Failure.UnsettledCall() != "":
+				o, err = nil, r.attempt.parkAtCall(engine.WaitsForSettlement(o.Failure.UnsettledCall()))
 			}
 			end := r.endOf(p.id, o, stored)
 			if end.How == replay.Refused && p.resp.LeavesEffect {

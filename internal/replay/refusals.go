@@ -89,6 +89,9 @@ func LacksDeclaration(f *engine.Failure) bool {
 	})
 }
 
+// StopsRun reports whether a run is parked at a call with the error f, which may be nil, so that its code does not get that error.
+func StopsRun(f *engine.Failure) bool { return LacksDeclaration(f) || f.UnsettledCall() != "" }
+
 // KeptAtRetry returns the refusals that a retry by the code does not renew, which are the final ones. If that would renew
 // nothing, the retry would never end. As in format 42, a run that is not checked then renews the refusals since its last
 // wait, unless a later step has the name of the refused one. Waited has RefusalsBeforeWait of the attempt.

@@ -86,6 +86,9 @@ func (c *Checker) progress(e *trace.Event) error {
 	if failed {
 		c.forgive(a.ID, e.Callee)
 	}
+	if e.Session == 0 && c.isParked(a.ID) {
+		return c.s.Settle(a.ID, i, valueOf(e), failed)
+	}
 	if kept := c.s.Outcome(i); kept != nil && kept.Return != a.ID && (c.resumed[a.ID] != nil || c.resumed[kept.Return] != nil || c.isParked(kept.Return)) {
 		return nil // a parked or resumed call made once shares the keys that are not spent with its repetition
 	}

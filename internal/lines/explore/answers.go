@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/lines"
 )
 
@@ -12,7 +13,7 @@ import (
 // engine's answer to its acted, which allows another try or has an error.
 
 // refused is the error of a try that explore refuses.
-var refused = lines.Problem{Code: "explore.refused", Message: "explore refuses the try after a lost answer"}
+var refused = lines.Problem{Code: dispatch.ExploredRefusal, Message: "explore refuses the try after a lost answer"}
 
 // answers is the state of the lost answers of a run.
 type answers struct {

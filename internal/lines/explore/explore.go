@@ -8,6 +8,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -38,6 +39,7 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 	outbox := newOutbox(o.Outbox)
 	start := time.Now().UTC().Truncate(time.Second).Add(time.Millisecond) // never a time of a cron expression
 	report := &lines.Message{Op: "report"}
+	var warning sync.Once
 	runs, todo := 0, []schedule{o.Schedule}
 	for ; len(todo) > 0 && runs < o.Runs && report.Error == nil; runs, todo = runs+1, todo[1:] {
 		w := &world{app: app, schedule: todo[0], start: start, rests: o.Rests, outbox: outbox, keyPrefix: dispatch.NewKeyPrefix()}
@@ -45,6 +47,8 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 		synctest.Test(t, func(*testing.T) { err = w.run() })
 		if err != nil {
 			report.Error = &lines.Problem{Message: w.explain(err, runs+1)}
+		} else if text := w.mistakes.skipped.Load(); text != nil {
+			warning.Do(func() { fmt.Fprintf(os.Stderr, "pawl: warning: in the schedule %s, %s\n", w.scheduleText(), *text) })
 		}
 		if errors.Is(err, errBlocked) { // it may never read the report
 			fmt.Fprintln(os.Stderr, report.Error.Message)
@@ -80,10 +84,16 @@ func (w *world) explain(err error, n int) string {
 	}
 	fmt.Fprintf(&b, "run %d, %s of the process: %v\n\ntimeline:\n", n, deaths, err)
 	w.story.write(&b)
+	if text := w.mistakes.skipped.Load(); text != nil {
+		fmt.Fprintf(&b, "\nhint: %s\n", *text)
+	}
+	return b.String() + "\nto repeat only this run, give explore the schedule " + w.scheduleText()
+}
+
+func (w *world) scheduleText() string {
 	points := make([]string, len(w.schedule))
 	for i, p := range w.schedule {
 		points[i] = strconv.Itoa(p)
 	}
-	fmt.Fprintf(&b, "\nto repeat only this run, give explore the schedule [%s]", strings.Join(points, ", "))
-	return b.String()
+	return "[" + strings.Join(points, ", ") + "]"
 }

@@ -24,7 +24,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	x.Finger, x.Lost, x.Keep = p.Fingerprint, p.Lost, f.KeepOf(p)
 	standsIn := p.standsIn() && x.Outcome.Failure != nil
 	if standsIn && by.Attempt != nil && x.Outcome.Failure.Is(engine.ErrParked) {
-		leftovers = p.takeResult(x)
+		leftovers = f.takeResult(p, x)
 	}
 	if fail := x.Outcome.Failure; fail != nil && p.InDoubt(x) && !mutant.Is(mutant.DoubtFromCode) {
 		x.Outcome = &engine.Outcome{Failure: fail.Doubted()}
@@ -39,7 +39,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	if by.Attempt != nil && x.Outcome.Failure != nil {
 		if f.CancelOf(p) != nil {
 			x.Flags |= record.FlagStopped
-		} else if p.Unheard(x) && x.Undos == nil { // else it must not be resumed: its results are taken back
+		} else if p.Unheard(x) && x.Undos == nil && f.awaitingRun(p) == nil { // else it must not be resumed: its results are taken back
 			x.Flags |= record.FlagKept
 			return nil // after a resume it may still reach its effects
 		}

@@ -49,7 +49,7 @@ type keyFact struct {
 	parked  engine.ID
 	resumed bool
 	input   uint64          // inputDigest of the parked call
-	result  *engine.Outcome // of a resumed call that has succeeded, until a stand-in has taken it
+	result  *engine.Outcome // of a resumed call that has succeeded or was settled, until a stand-in has taken it
 }
 
 // keyState says whether a key may be sent again.
@@ -250,7 +250,10 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 	doubt := failure != nil && failure.InDoubt() || p.InDoubt(x)
 	fact := doubtBelow
 	switch {
-	case !p.Request.Once && !doubt, p.standsIn() && failure != nil && p.Keeps == nil:
+	case !p.Request.Once && !doubt:
+		return
+	case p.standsIn() && failure != nil && p.Keeps == nil:
+		f.forgetTakenError(p, x)
 		return
 	case !p.Request.Once:
 	case failure == nil && !doubt && !caller.passesKeysOn() && p.Request.KeyScope == 0: // nobody will ask
@@ -306,7 +309,7 @@ func (f *Flow) bequeathParked(p *Pending, o *engine.Outcome) {
 	end := &record.Ending{Outcome: o}
 	f.bequeath(p, end, p.Undos())
 	f.bequeathResumed(p, end, p.Undos(), true)
-	p.linkParked()
+	p.linkParked(o.Failure)
 	if p.earlier() != nil { // it will not find its caller again
 		p.carryStandingCalls()
 		keys := p.knownKeys()
@@ -351,7 +354,9 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		if x.link != nil {
 			encodeLink(w, x.link)
 		}
-		if x.result != nil {
+		if x.result != nil && x.result.Failure != nil {
+			w.Failure(31, x.result.Failure)
+		} else if x.result != nil {
 			w.Flag(17, true)
 			w.Bytes(18, x.result.Value)
 		}
@@ -425,6 +430,9 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.saved = d.Bytes()
 		case 30:
 			x.since = int64(d.Num)
+		case 31:
+			x.result = &engine.Outcome{}
+			x.result.Failure, d.Err = record.DecodeFailure(d.Body, 0)
 		case fieldLink:
 			x.link, d.Err = decodeLink(d.Body)
 		}

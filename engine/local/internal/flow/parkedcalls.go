@@ -21,6 +21,7 @@ type parkedCall struct {
 	callers  []engine.ID // each has a keyFact for the call, or gets one when its callee ends
 	repeated bool        // a caller has repeated the call, or a call that led to it
 	standsIn bool        // this invocation is the repeated call, and waits for the resumed call
+	awaited  bool        // see settledcalls.go
 }
 
 // ErrRepeated is the reason why a repeated call that holds undos cannot be resumed. A resume ends any other repeated call.
@@ -55,7 +56,7 @@ func anyResumed(facts []keyFact) bool {
 }
 
 // linkParked links a call that is being parked with its callers, which have just got its keyFact. The caller has marked p as changed.
-func (p *Pending) linkParked() {
+func (p *Pending) linkParked(why *engine.Failure) {
 	if p.Parent == nil || !p.repeatable() || p.Request.Undo != nil {
 		return
 	}
@@ -68,7 +69,7 @@ func (p *Pending) linkParked() {
 		c = c.Parent
 		callers = append(callers, c.Request.ID)
 	}
-	p.owing().parked = &parkedCall{callers: append(callers, c.FormerCallers()...)}
+	p.owing().parked = &parkedCall{callers: append(callers, c.FormerCallers()...), awaited: why.UnsettledCall() != "" && (c.Request.IsRun() || c.isAwaitedByRun())}
 }
 
 // parkedBelow yields the facts of the parked or resumed calls among x and the calls below it. x may be nil.
@@ -105,12 +106,16 @@ func (f *Flow) markRepeated(p *Pending) {
 func (p *Pending) awaitsOperator() bool { return p.Status == Parked || p.Status == Failed }
 
 // MayRepeat returns an error if an operator has resumed a call below the one that p would repeat, and that call has not ended.
-func (p *Pending) MayRepeat(call *engine.Request) error {
+// While such a call waits for a settlement, the error is ErrBadState with the id of that call.
+func (f *Flow) MayRepeat(p *Pending, call *engine.Request) error {
 	repeated := p.callFact(call.ID)
 	if repeated.wentOnAlone() {
 		return nil
 	}
 	for x := range repeated.parkedBelow {
+		if f.Requests[x.parked].isAwaitedByRun() {
+			return &engine.Error{Code: engine.ErrBadState, Invocation: x.parked.String(), Err: errors.New("the earlier call waits for a settlement")}
+		}
 		if x.resumed {
 			return &engine.Error{
 				Code: engine.ErrParked, Invocation: x.parked.String(), Actor: call.Actor.String(), Method: call.Method,
@@ -184,6 +189,9 @@ func (f *Flow) bequeathResumed(p *Pending, end *record.Ending, undone []*engine.
 		if end.Outcome.Failure == nil {
 			x.state, x.result = keyStands, &engine.Outcome{Value: end.Outcome.Value}
 		}
+		if p.isAwaitedByRun() && !linked {
+			x.result, x.doubt = end.Outcome, p.InDoubt(end)
+		}
 	})
 	if !linked {
 		p.owing().parked = nil
@@ -231,6 +239,7 @@ func (c *parkedCall) encode(w *record.Encoder) {
 	at := w.Open(fieldParkedCall)
 	w.Flag(1, c.repeated)
 	w.Flag(3, c.standsIn)
+	w.Flag(4, c.awaited)
 	for _, id := range c.callers {
 		encodeID(w, 2, id)
 	}
@@ -248,6 +257,8 @@ func decodeParkedCall(b []byte) (*parkedCall, error) {
 			c.callers, d.Err = append(c.callers, id), err
 		case 3:
 			c.standsIn = d.Num != 0
+		case 4:
+			c.awaited = d.Num != 0
 		}
 	}
 	return c, d.Err
@@ -277,8 +288,11 @@ func inputDigest(r *engine.Request) uint64 {
 }
 
 // takeResult gives the ending x of a stand-in the result of the resumed call, if that has one, and reports a changed input.
-func (p *Pending) takeResult(x *record.Ending) (reports []*engine.Request) {
+func (f *Flow) takeResult(p *Pending, x *record.Ending) (reports []*engine.Request) {
 	resumed := p.earlier()
+	if resumed != nil && f.Requests[resumed.parked].isAwaitedByRun() {
+		x.Outcome = &engine.Outcome{Failure: x.Outcome.Failure.AwaitingSettlement(resumed.parked.String())}
+	}
 	if resumed == nil || resumed.result == nil {
 		return nil
 	}

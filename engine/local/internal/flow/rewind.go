@@ -50,7 +50,7 @@ func (p *Pending) StayAtResume() (stay []engine.ID) {
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		entries[i] = rewind.Entry{Failed: k.failed() && k.kind != keptJoin, Waited: k.kind == keptSleep || k.isAnswer(), Order: i}
-		entries[i].Temporary = k.failed() && p.hasTrail() && replay.LacksDeclaration(k.Outcome.Failure)
+		entries[i].Temporary = k.failed() && p.hasTrail() && replay.StopsRun(k.Outcome.Failure)
 		if k.stands() || k.kind == keptCall && k.failed() && p.leavesEffect(k.ID) {
 			entries[i].State = rewind.Stands
 		}

@@ -73,7 +73,7 @@ func (f *Flow) Save(p *Pending, asResumed bool) func(engine.Origin) *engine.Save
 // stopsAt reports whether the run is parked at a call, and its code does not get the error. A rehearsal takes that call for open, since the
 // rehearsed code is not at fault, and may even bring the missing declaration.
 func (p *Pending) stopsAt(call *Kept) bool {
-	if !replay.LacksDeclaration(call.Outcome.Failure) {
+	if !replay.StopsRun(call.Outcome.Failure) {
 		return false
 	}
 	_, isSeen := p.Trail().Refusals()[call.ID]

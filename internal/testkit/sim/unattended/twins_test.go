@@ -1,0 +1,76 @@
+package unattended
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+)
+
+var (
+	programs = flag.Int("programs", 40, "how many programs to run")
+	from     = flag.Uint64("from", 1, "the seed of the first of them")
+)
+
+var (
+	unattended = days{declarations: asTaught, trouble: 20 * time.Hour}
+	settled    = days{declarations: asTaught, trouble: 5 * 24 * time.Hour, hasOperator: true}
+)
+
+var errPaidTwice, errStopped, errOtherEnd = errors.New("something is paid twice"), errors.New("something is left open"), errors.New("the twins differ")
+
+// judge compares the life of a program with that of its calm twin.
+func (d days) judge(t *testing.T, seed uint64) (*life, error) {
+	calm, l := days{declarations: d.declarations}.live(t, seed), d.live(t, seed)
+	var fault error
+	switch {
+	case len(slices.Compact(slices.Clone(l.end.Ledger))) < len(l.end.Ledger):
+		fault = errPaidTwice
+	case l.end.Open != nil:
+		fault = errStopped
+	case !reflect.DeepEqual(calm.end, l.end):
+		fault = errOtherEnd
+	default:
+		return l, nil
+	}
+	return l, fmt.Errorf("seed %d: %w\n calm: %+v\n twin: %+v\n%s", seed, fault, calm.end, l.end, l.timeline)
+}
+
+func (d days) test(t *testing.T) {
+	t.Parallel()
+	var effects, settlements int
+	for i := range uint64(*programs) {
+		t.Run(fmt.Sprint(*from+i), func(t *testing.T) {
+			l, err := d.judge(t, *from+i)
+			if err != nil {
+				t.Error(err)
+			}
+			effects, settlements = effects+len(l.end.Ledger), settlements+l.settlements
+		})
+	}
+	t.Logf("%d programs: %d effects, %d settlements", *programs, effects, settlements)
+}
+
+func TestUnattended(t *testing.T) { unattended.test(t) }
+func TestSettled(t *testing.T)    { settled.test(t) }
+
+func TestControls(t *testing.T) {
+	impatient, plainRefusals, eternalKeys := unattended, unattended, settled
+	impatient.policy = pawl.Backoff{Timeout: asTaught.policy.Timeout}
+	plainRefusals.holdsForKey = false
+	eternalKeys.policy.KeyLife = 1000 * keyMemory
+	for want, d := range map[error]days{errStopped: impatient, errOtherEnd: plainRefusals, errPaidTwice: eternalKeys} {
+		var err error
+		for seed := uint64(1); seed <= 200 && !errors.Is(err, want); seed++ {
+			_, err = d.judge(t, seed)
+		}
+		if !errors.Is(err, want) {
+			t.Errorf("with %+v no program shows that %v", d, want)
+		}
+	}
+}
