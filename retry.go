@@ -30,7 +30,7 @@ func (e *finalError) Unwrap() error { return e.err }
 // attempts grows from 10 ms to 10 s, without a limit on their number; a [Backoff] changes that.
 // The actions that were refused and the calls with [Once] that have failed since the last effect or wait are made anew; the other
 // steps keep their results. A workflow retries in the same way, and an action that returns the error gets another try,
-// by default without end, whereas a plain error parks its invocation after ten tries. Retry(nil) returns nil.
+// by default without end, whereas a plain error parks its invocation after ten tries, unless its policy is patient. Retry(nil) returns nil.
 func Retry(err error) error { return retryIn(err, -1) }
 
 // RetryAfter is like [Retry], but waits for d before the next attempt. A negative d means no

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -36,6 +37,9 @@ const (
 
 // HoldOf returns the id that says, among the waits of Handler.TryNow, that an action has become HeldForSettle. Release 0.7 ignores it.
 func HoldOf(key ID) ID { return Derive("hold", key.String()) }
+
+// SettlementOf returns the id of the note of an action's last settlement, which is the same for all keys of the action.
+func SettlementOf(action ID) ID { return Derive("settlement", strconv.FormatUint(action.Hi, 10)) }
 
 // FirstUse is the id of a note in Delivery.Made. Its time precedes the actions that an earlier repetition of the call has begun without a record.
 var FirstUse = Derive("first use")

@@ -72,3 +72,14 @@ func CheckSchedule(text string) error {
 	}
 	return err
 }
+
+// Summary is Explore, but returns what that would print.
+func Summary(t *testing.T, scenario func(*World)) (text string, failed bool) {
+	cfg, _ := newConfig(nil, false)
+	cfg.explores = true
+	e := newExplorer(t, cfg, scenario)
+	if w := e.explore(); w != nil {
+		return w.report(), true
+	}
+	return e.tally(), false
+}

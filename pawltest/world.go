@@ -166,7 +166,7 @@ func (w *World) logger() *slog.Logger {
 				w.skippedHandler.CompareAndSwap(nil, new(a.Value.String()))
 			case dispatch.LogParkingError:
 				if w.cfg.explores { // Run lets a scenario repair such an invocation
-					w.Error(a.Value)
+					w.giveUp("%s", a.Value) // the scenario would wait for a patient action for ever
 				}
 			}
 			return a

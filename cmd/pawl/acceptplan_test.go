@@ -34,6 +34,7 @@ func TestAStoppedRunHasOneCommand(t *testing.T) {
 	for act, command := range map[report.Act]string{
 		report.Deploy: "",
 		report.Resume: "\n  pawl runs resume loan/ann",
+		report.Settle: "\n  pawl runs settle loan/ann",
 		report.Redo:   "\n  pawl runs redo loan/ann",
 		report.Choose: "\n  pawl runs resume loan/ann (--keep|--repeat) \"lock\" --dry-run",
 	} {

@@ -48,6 +48,9 @@ func (r *Run) compareUndo(id engine.ID, s *replay.Step, undo *Call, input []byte
 	if has && recorded == present || !has && !s.HasNewUndo() && !r.replay.MayCorrectUndo(s) {
 		return
 	}
+	if has && recorded.Code == present.Code && r.attempt.e.history.find(engine.SettlementOf(id)) != nil { // it has happened with the recorded input
+		return
+	}
 	r.adopted = append(r.adopted, adoption{engine.Adoption{Undo: u, IsNew: s.HasNewUndo()}, s, has && recorded.Code != present.Code})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/queue"
@@ -22,8 +23,17 @@ func placeOrder(ctx context.Context) (receipt string, err error) {
 // The order needs at least 4 records, one for each commit. It has its request, the three results, the announcements of
 // the second and the third action, and its outcome. A feature that adds a record has to change this test.
 func TestRecordsOfAnOrder(t *testing.T) {
+	testRecordsOfAnOrder(t, func(*pawl.App) {})
+	testRecordsOfAnOrder(t, func(app *pawl.App) {
+		pawl.Edition(app, 2)
+		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: time.Minute})
+	})
+}
+
+func testRecordsOfAnOrder(t *testing.T, declare func(*pawl.App)) {
 	dir := t.TempDir()
 	_, ctx := openIn(t, dir, pawl.Config{}, func(app *pawl.App) {
+		declare(app)
 		pawl.RegisterFunc(app, func(string) *job { return &job{placeOrder} })
 	})
 	const orders = 100 // the division drops the few records of the engine itself

@@ -72,6 +72,7 @@ func billing(t *testing.T) *shop {
 	pawl.RegisterWorkflow(app, "trial", trial)
 	pawl.RegisterWorkflow(app, "parcel", parcel())
 	pawl.RegisterWorkflow(app, "render", render())
+	pawl.RegisterWorkflow(app, "payout", payout)
 	s.must(app.Start(t.Context()))
 	server := httptest.NewServer(app.Console())
 	t.Cleanup(server.Close)

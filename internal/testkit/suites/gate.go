@@ -20,7 +20,7 @@ var gate = []part{
 	// The rollouts unversioned and together are those of edition 2, embedded and on PostgreSQL.
 	{name: "sdks", tests: []selection{{
 		folders: "sdk test/ordinary test/endings",
-		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestLives/go/together
+		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestLives/go/together
 			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned`,
 	}}},
 	{name: "console", tests: []selection{{folders: "internal/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},

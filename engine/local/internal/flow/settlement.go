@@ -15,12 +15,7 @@ import (
 // timeline, and a resume. An action that has not happened gets a refusal, which that resume renews. So every format reads a settlement.
 
 // settlementOf returns the note of the last settlement of an action, or nil. The note's name is the key that was settled.
-func (p *Pending) settlementOf(action engine.ID) *Kept { return p.KeptOf(settlementID(action)) }
-
-// settlementID is the same for all keys of an action.
-func settlementID(action engine.ID) engine.ID {
-	return engine.Derive("settlement", fmt.Sprint(action.Hi))
-}
+func (p *Pending) settlementOf(action engine.ID) *Kept { return p.KeptOf(engine.SettlementOf(action)) }
 
 // settleable returns the actions of a parked invocation that a resume would try again with their keys, and those with an operator's value.
 func (p *Pending) settleable() (list []*Kept) {
@@ -98,7 +93,7 @@ func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settleme
 	id, now := p.Request.ID, f.Now()
 	text := fmt.Sprintf("%s has settled that the request with the key %v %s", cmp.Or(person, "an operator"), k.ID, finding)
 	w.Progress(record.OpResult, record.ResultOp(id, &engine.Result{ID: k.ID, Name: k.name, Outcome: *outcome}, now))
-	w.Progress(record.OpWorkflow, record.NoteOp(id, &engine.Result{ID: settlementID(k.ID), Name: settledKey + k.ID.String(), Outcome: engine.Outcome{Value: []byte(text)}}, now))
+	w.Progress(record.OpWorkflow, record.NoteOp(id, &engine.Result{ID: engine.SettlementOf(k.ID), Name: settledKey + k.ID.String(), Outcome: engine.Outcome{Value: []byte(text)}}, now))
 	f.writeSettledInput(w, p, k, s.Outcome == nil)
 	return stay, nil
 }

@@ -156,7 +156,8 @@ func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dis
 	}
 	action, err := r.try.NewAction(name, input, r.undo(a))
 	if err == nil {
-		action.Declared = a.Declared
+		action.Declared, action.Language = a.Declared, fate.Go
+		action.Backoff = dispatch.Backoff{Attempts: a.Tries, First: a.After, Patient: r.inst.c.isPatient()}
 		err = action.Begin(r.scope(a), limits...)
 	}
 	return action, err
@@ -167,7 +168,6 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 	ctx, cancel := context.WithCancel(r.try)
 	defer cancel()
 	action.OnCancel(cancel)
-	action.Backoff, action.Language = dispatch.Backoff{Attempts: a.Tries, First: a.After}, fate.Go
 	for {
 		r.w.tryBegins(r, action, a)
 		r.w.checkStretches(r, debt)

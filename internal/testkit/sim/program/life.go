@@ -102,6 +102,7 @@ func (c *component) host(t Type) *dispatch.Type {
 		PassWhileRetrying: t.Pass,
 		ActionsOnly:       t.Early,
 		Edition:           c.edition(),
+		Patient:           c.isPatient(),
 		Checked:           t.Checked,
 		FormerSteps:       map[string]string{renamedPrefix + "*": "*"},
 		OtherPlaceholders: true,
@@ -138,6 +139,9 @@ func (c *component) host(t Type) *dispatch.Type {
 }
 
 func (c *component) edition() engine.Edition { return c.life.w.p.Editions[c.build] }
+
+// isPatient is true for a quarter of the programs of edition 2.
+func (c *component) isPatient() bool { return c.edition() == engine.Edition2 && c.life.w.p.Seed%4 == 2 }
 
 // jitter draws the backoffs of a component.
 func jitter(seed uint64, name int) func(time.Duration) time.Duration {

@@ -56,7 +56,7 @@ func (g *generator) block(at place) (b block) {
 	if !at.inActor && at.depth < 2 {
 		verbs = append(verbs, call, tell, delegate, child, child, branches)
 	}
-	for range 1 + g.IntN(max(5-2*at.depth, 2)) {
+	for range max(3-2*at.depth, 1) + g.IntN(max(5-2*at.depth, 2)) {
 		b = append(b, g.step(verbs[g.IntN(len(verbs))], at))
 	}
 	if g.oneIn(5) {
@@ -70,7 +70,7 @@ func (g *generator) block(at place) (b block) {
 
 func (g *generator) step(v verb, at place) step {
 	g.steps++
-	s := step{ID: g.steps, Verb: v, Declined: g.oneIn(4), HasUndo: g.oneIn(2), HasBug: g.oneIn(10), Catches: !g.oneIn(4)}
+	s := step{ID: g.steps, Verb: v, Declined: g.oneIn(4), HasUndo: g.oneIn(2), HasBug: g.oneIn(10), Catches: !g.oneIn(6)}
 	inner, blocks := place{depth: at.depth + 1, inActor: at.inActor}, 0
 	switch v {
 	case call, tell, delegate:

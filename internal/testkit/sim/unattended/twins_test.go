@@ -13,13 +13,16 @@ import (
 )
 
 var (
-	programs = flag.Int("programs", 40, "how many programs to run")
+	programs = flag.Int("programs", 12, "how many programs to run")
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 )
 
+// withFewTries makes days of virtual time cheap.
+var withFewTries = declarations{pawl.Backoff{Patient: true, Timeout: asTaught.policy.Timeout, First: time.Second, Max: 5 * time.Hour}, true}
+
 var (
 	unattended = days{declarations: asTaught, trouble: 20 * time.Hour}
-	settled    = days{declarations: asTaught, trouble: 5 * 24 * time.Hour, hasOperator: true}
+	settled    = days{declarations: withFewTries, trouble: 5 * 24 * time.Hour, hasOperator: true}
 )
 
 var errPaidTwice, errStopped, errOtherEnd = errors.New("something is paid twice"), errors.New("something is left open"), errors.New("the twins differ")

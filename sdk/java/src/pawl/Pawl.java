@@ -169,7 +169,7 @@ public final class Pawl {
    * error. Each try waits for the limit. Both may be null.
    *
    * <p>A {@link Failure} is a refusal: it is recorded and thrown, and drops the undo. After an error of the network or a {@link Retry}, the code
-   * runs again. So it does after any other exception, and the tenth parks the invocation. A Failure or a Retry means the same as the
+   * runs again. So it does after any other exception, and without a patient policy the tenth parks the invocation. A Failure or a Retry means the same as the
    * cause of a future's exception. A try whose thread is interrupted, other than by a cancel, has failed whatever it returns, and runs again.
    *
    * <p>A Failure after a try that may have happened keeps the undo and the key, and arrives as a RuntimeException that is no Failure: see

@@ -48,7 +48,7 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  *
  * A Failure is a refusal: it says that nothing has happened, and is recorded and thrown. So is an exception whose class the workflow
  * lists in `errors`. After an error of the network or `retry`, the code runs again. It also does after any other exception, and the
- * tenth of those parks the invocation.
+ * tenth of those parks the invocation, unless its policy is patient.
  * The options are an undo, a `backoff`, a `Declaration`, up to four limits, for which each try waits, and a Standard Schema of the result.
  * A result that does not fit the schema parks the invocation, also if an earlier release has recorded the result.
  *

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/probe"
+)
+
+func TestSettle(t *testing.T) {
+	const payout pawl.Workflow[int, string] = "payout"
+	t.Setenv("PAWL_APP", "orders")
+	url := freshEngine(t)
+	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
+	succeeds(t, err)
+	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, First: time.Hour})
+	pawl.RegisterWorkflow(app, payout, func(ctx context.Context, _ int) (string, error) {
+		return pawl.Act(ctx, "wire", func(context.Context) (string, error) { return "", errors.New("the bank answers 500") })
+	})
+	succeeds(t, app.Start(t.Context()))
+	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console())}
+	t.Cleanup(func() { s.console.Close(); app.Close() })
+	id, err := engine.ParseID(payout.Start(app.Context(t.Context()), "ann", 100).ID())
+	succeeds(t, err)
+	printed := func(text string) (command string) {
+		s.reaches(text, "runs settle payout/ann")
+		in, err := probe.Component(app).Session().Operator().Invocation(t.Context(), id)
+		succeeds(t, err)
+		command = "runs settle payout/ann wire --seen " + in.Doubts[0].Seen
+		s.says("pawl "+command+" --value JSON", "runs settle payout/ann")
+		return command
+	}
+
+	stale := printed(`wire may have happened.* key \w{26}`)
+	s.says("resumed", "runs resume payout/ann")
+	command := printed("wire may have happened")
+	for _, refused := range []string{stale + " --new-key", command, command + " --error no", command + " --new-key --value 1", command + " --value {", "runs settle payout/ann wire --new-key"} {
+		if s.check("settled and resumed", refused) == nil {
+			t.Fatal("accepted: pawl", refused)
+		}
+	}
+	s.says("settled and resumed", command+" --value 4821")
+	s.says("settled and resumed", printed("To correct its result")+` --value "tr_4821"`)
+	s.reaches(`wire .*done .*"tr_4821" \(.* has settled`, "runs show payout/ann")
+}
