@@ -110,7 +110,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 		}
 	}
 	if has(func(p *report.Problem) bool { return !isReport(p) && p.Method != engine.WorkflowMethod }) {
-		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE")
+		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE\nif the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle ID")
 	}
 	if has(isReport) {
 		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +

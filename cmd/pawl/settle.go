@@ -57,12 +57,12 @@ func (c *commands) settle(cmd *cobra.Command, cl *client.Client, id string, in v
 	case act.Status.InFlow():
 		return fmt.Errorf("%s is not parked yet, since a try is still running or no worker is up: repeat the command", name)
 	case len(act.Doubts) == 0:
-		return fmt.Errorf("%s is %s, and has no action in doubt: the action of a callee or a child needs the id of that invocation", name, act.Status)
+		return fmt.Errorf("%s is %s, and has no action in doubt: the action of an undo, a callee or a child needs the id of that invocation, from pawl invocations ls", name, act.Status)
 	}
 	for _, d := range act.Doubts {
 		fmt.Fprintln(c.Out, doubtText(d, cmd.CommandPath()+" "+shellWord(id)))
 	}
-	fmt.Fprintf(c.Out, "%s stays %s until you settle or resume it.\n", cli.Visible(id), act.Status)
+	fmt.Fprintf(c.Out, "%s stays %s until you settle it. A resume tries again with the same key, unless that key is too old.\n", cli.Visible(id), act.Status)
 	return nil
 }
 
@@ -77,8 +77,8 @@ func doubtText(d engine.Doubt, command string) string {
 		age = fmt.Sprintf(", first sent up to %s ago", cli.Short(time.Since(d.Since)))
 	}
 	return fmt.Sprintf("%s may have happened. Ask its provider about the idempotency key %s%s.\n"+
-		"If it has happened:\n%[4]s --value JSON\nIf it has not, and no request is still on its way:\n%[4]s --new-key\n"+
-		"If it was refused:\n%[4]s --error MESSAGE --code CODE\n", cli.Visible(d.Step), d.Key, age, command)
+		"If it has happened, with the result that its function would have returned, or null:\n%[4]s --value JSON\nIf it has not, and no request is still on its way:\n%[4]s --new-key\n"+
+		"If it was refused, with the exact class name or registered code of that error; this drops its undo:\n%[4]s --error MESSAGE --code CODE\n", cli.Visible(d.Step), d.Key, age, command)
 }
 
 // shellWord returns a name as a shell has to get it.

@@ -47,6 +47,7 @@ func TestSettle(t *testing.T) {
 		}
 	}
 	s.says("settled and resumed", command+" --value 4821")
+	s.reaches("has the wrong type, settle the action again", "runs show payout/ann")
 	s.says("settled and resumed", printed("To correct its result")+` --value "tr_4821"`)
 	s.reaches(`wire .*done .*"tr_4821" \(.* has settled`, "runs show payout/ann")
 }

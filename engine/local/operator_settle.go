@@ -48,7 +48,7 @@ func (o operator) hold(ctx context.Context, id engine.ID) error {
 			return 0, err
 		case p == nil || !p.HasFailingAction():
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
-				"it is neither parked nor retries an action: the action of a callee or a child needs the id of that invocation")})
+				"none of its actions is tried again. An undo, a callee or a child has an id of its own: list the retrying and the parked invocations")})
 		}
 		if p, err = o.e.takeIn(p); err != nil {
 			return 0, err

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -71,6 +72,20 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return &Advice{Act: Resume, Cause: "An action of the run has failed, and may have happened.", Text: "Remove the cause, and resume the run. The action keeps its idempotency key."}
 	}
 	return &Advice{Act: Resume, Cause: "The code of the run has failed.", Text: "Remove the cause or deploy a correction, and resume the run. No recorded step is repeated."}
+}
+
+// AdviseOn is Advise for one invocation with an error, whose steps are known.
+func AdviseOn(in *engine.Info) *Advice {
+	a := Advise(in.Request, in.Status, in.Outcome.Failure)
+	for _, d := range in.Doubts {
+		if a != nil && a.Act != Settle && d.Settled && slices.Contains(in.At, d.Step) {
+			return &Advice{
+				Act: Settle, Cause: fmt.Sprintf("The run has stopped at the result with which an operator has settled %q.", d.Step),
+				Text: "If that result is wrong or has the wrong type, settle the action again. Otherwise: " + a.Text,
+			}
+		}
+	}
+	return a
 }
 
 func ageOf(k *engine.AgingKey) string { return max(time.Since(k.Since), 0).Round(time.Second).String() }

@@ -65,7 +65,8 @@ func (c *coder) progress(n protowire.Number, p **engine.Progress) {
 func isPlainProgress(g *engine.Progress) bool {
 	for i := range g.Results {
 		r := &g.Results[i]
-		if r.Ran < 0 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Tries != 0 || r.NamedWaits != 0 || r.Unexpected != 0 || r.Withdrawn || !r.Since.IsZero() {
+		if r.Ran < 0 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Tries != 0 || r.NamedWaits != 0 || r.Unexpected != 0 || r.Withdrawn ||
+			r.Streak != 0 || r.OnRelease || !r.Since.IsZero() {
 			return false
 		}
 	}

@@ -44,7 +44,7 @@ func invocationOf(in *engine.Info) Invocation {
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
 		_, out.Differs = o.Failure.DiffersAt()
-		out.Accept, out.Advice = o.Failure.AcceptPlan(), report.Advise(in.Request, in.Status, o.Failure)
+		out.Accept, out.Advice = o.Failure.AcceptPlan(), report.AdviseOn(in)
 	}
 	if out.Run, out.AtSince = in.Request.IsRun(), in.AtSince; in.Status == engine.StatusParked {
 		out.Report = report.AsReport(in.Request)

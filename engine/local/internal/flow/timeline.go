@@ -94,7 +94,7 @@ func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 		t := p.timed(&s)
 		t.Undo, t.step = undos[s.ID], s.Step
 		if hasSettlement && p.settlementOf(s.ID) != nil {
-			t.Settled = string(p.settlementOf(s.ID).Outcome.Value)
+			t.Settled, t.Tries = string(p.settlementOf(s.ID).Outcome.Value), max(t.Tries-1, 1) // its result counts as a try
 		}
 		list = append(list, t)
 	}
