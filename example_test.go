@@ -44,6 +44,7 @@ func example(register func(app *pawl.App)) (ctx context.Context, app *pawl.App, 
 		log.Fatal(err)
 	}
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	register(app)
 	if err := app.Start(context.Background()); err != nil {
 		log.Fatal(err)
@@ -72,6 +73,7 @@ func Example() {
 	}
 	defer app.Close()
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.Register[Account](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)
@@ -170,6 +172,7 @@ func ExampleApp_Run() {
 		log.Fatal(err)
 	}
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.Register[Account](app)
 
 	// In a program: signal.NotifyContext(context.Background(), os.Interrupt).

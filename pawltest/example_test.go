@@ -17,6 +17,7 @@ func ExampleExplore() {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
 			pawl.Edition(app, 2)
+			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 			pawl.Register[Account](app)
 			pawl.Register[Transfer](app)
 		})
@@ -50,6 +51,7 @@ func ExampleExplore_workflow() {
 		}
 		w.Host(func(app *pawl.App) {
 			pawl.Edition(app, 2)
+			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 			pawl.RegisterWorkflow(app, Trial, trial)
 		})
 
@@ -76,6 +78,7 @@ func ExampleRun() {
 	pawltest.Run(t, func(w *pawltest.World) {
 		register := func(app *pawl.App) {
 			pawl.Edition(app, 2)
+			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 			pawl.Register[Clock](app)
 		}
 		one := w.Host(register)

@@ -8,9 +8,9 @@ import pawl
 from model import Call, Message
 from shop_tools import DANGEROUS, OFFERED, run
 
-pawl.edition(2)
+pawl.edition(2, pawl.backoff(patient=True, timeout="2m"))
 
-PATIENT = pawl.Backoff(attempts=8, first="500ms", timeout="2m", on=model.TEMPORARY)
+BOUNDED = pawl.Backoff(attempts=8, first="500ms", on=model.TEMPORARY)  # a person waits for the answer
 TOKENS_PER_MINUTE = 600_000
 TOKENS = pawl.Limit("model", share="tenant", rate_each=TOKENS_PER_MINUTE, per="1m")
 MOST_ROUNDS = 10
@@ -52,7 +52,7 @@ class Chat(pawl.Actor):
         history = model.without_rejected_turns(await self.messages.alast(40))
         cost = TOKENS.cost(min(model.estimate(history), TOKENS_PER_MINUTE))
         complete = partial(model.complete, history, OFFERED, self.messages.preview)
-        reply = await pawl.act(self, "model", complete, PATIENT, cost, returns=Message)
+        reply = await pawl.act(self, "model", complete, BOUNDED, cost, returns=Message)
         self.messages.append(reply)
         if reply.cut_off:
             self.messages.append(Message("note", "The answer was cut off."))
@@ -73,7 +73,7 @@ class Chat(pawl.Actor):
         async def use(n: int, call: Call) -> str:
             if call.name in DANGEROUS and not approved:
                 return "the user has refused this"
-            return await pawl.act(self, f"tool {n}", partial(run, call), PATIENT, returns=str)
+            return await pawl.act(self, f"tool {n}", partial(run, call), BOUNDED, returns=str)
 
         results = await asyncio.gather(*(use(n, call) for n, call in enumerate(self.calls)), return_exceptions=True)
         self._answer_calls([r if isinstance(r, str) else f"failed: {r}" for r in results])

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -24,6 +25,7 @@ func Open(ctx context.Context, engine string) (*pawl.App, error) {
 // Register registers the types of the bank.
 func Register(app *pawl.App) {
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.Register[Account](app, pawl.ReadOnly((*Account).Statement))
 	pawl.Register[Transfer](app)
 	pawl.Register[Ledger](app)

@@ -7,6 +7,7 @@ import pawl.*;
 
 /** Inserts an order exactly once, and deletes it if a later step fails. */
 @Edition(2)
+@DefaultPolicy(patient = true, timeout = "10s")
 public class Shop {
   // snippet: transact
   static final HikariDataSource POOL = new HikariDataSource();

@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"strconv"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -92,6 +93,7 @@ func run(ctx context.Context) (err error) {
 	}
 	defer func() { err = errors.Join(err, app.Close()) }()
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.RegisterFunc(app, func(id string) *Order { return &Order{id, pool, db} })
 	if err := app.Start(ctx); err != nil {
 		return err

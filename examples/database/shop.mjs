@@ -1,8 +1,8 @@
 // Inserts an order exactly once, and deletes it if a later step fails.
 import pg from 'pg'
-import { Actor, close, database, edition, Failure, outbox, serve, undo, workflow } from 'pawl'
+import { Actor, backoff, close, database, edition, Failure, outbox, serve, undo, workflow } from 'pawl'
 
-edition(2)
+edition(2, backoff({ patient: true, timeout: '10s' }))
 
 // snippet: transact
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })

@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 
 from partners import Entry, Letter, bank, mail
-from pawl import Expired, act_on, edition, receive, workflow
+from pawl import Expired, act_on, backoff, edition, receive, workflow
 
-edition(2)
+edition(2, backoff(patient=True, timeout="10s"))
 
 
 @dataclass

@@ -33,4 +33,4 @@ async def bank(entry: Entry, key: str) -> None:
 async def post(key: str, path: str, body: dict[str, object]) -> None:
     data = json.dumps({"invoice": pawl.workflow_id()} | body).encode()
     request = Request(os.environ["PARTNERS"] + path, data, {"Idempotency-Key": key, "Content-Type": "application/json"})
-    await asyncio.to_thread(lambda: urlopen(request, timeout=30).close())
+    await asyncio.to_thread(lambda: urlopen(request, timeout=10).close())

@@ -2,9 +2,9 @@
 
 import type { AddressInfo } from 'node:net'
 import express, { type ErrorRequestHandler } from 'express'
-import { Actor, close, edition, Failure, later, serve } from 'pawl'
+import { Actor, backoff, close, edition, Failure, later, serve } from 'pawl'
 
-edition(2)
+edition(2, backoff({ patient: true, timeout: '10s' }))
 
 class Conflict extends Failure {}
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -35,6 +36,7 @@ func main() {
 	}
 	defer app.Close()
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.Register[Greeter](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)

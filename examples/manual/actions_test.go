@@ -46,7 +46,7 @@ func charge(ctx context.Context, card string) (string, error) {
 	case err != nil:
 		return "", err // tried again
 	case status == 402:
-		return "", ErrDeclined // a refusal: nothing has happened
+		return "", pawl.HoldsForKey(ErrDeclined) // a refusal, and the bank repeats its answer for a key
 	case status != 200:
 		return "", fmt.Errorf("the bank answers %d", status) // tried again
 	}
@@ -72,10 +72,10 @@ func pay(ctx context.Context, _ pawl.None) (string, error) {
 
 // snippet: policy
 
-var patient = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
+var bounded = pawl.Backoff{Attempts: 8, First: time.Second}.On(isBusy)
 
 func collect(ctx context.Context, cents int) (string, error) {
-	return pawl.ActOn(ctx, "charge", chargeCard, cents, patient)
+	return pawl.ActOn(ctx, "charge", chargeCard, cents, bounded)
 }
 
 // snippet: progress
@@ -131,7 +131,7 @@ type Reply struct{ Text, Tool string }
 func agent(ctx context.Context, task string) (string, error) {
 	messages := []string{task}
 	for range 20 {
-		reply, err := pawl.ActOn(ctx, "model", askModel, messages, pawl.ReadStep)
+		reply, err := pawl.ActOn(ctx, "model", askModel, messages, pawl.ReadStep, pawl.Backoff{Timeout: 2 * time.Minute})
 		if err != nil || reply.Tool == "" {
 			return reply.Text, err
 		}

@@ -3,6 +3,7 @@ package manual
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/pawltest"
@@ -23,7 +24,7 @@ type Chat struct{ messages pawl.Log[string] }
 func (c *Chat) Send(ctx context.Context, prompt string) (pawl.None, error) {
 	reply, err := pawl.Act(ctx, "reply", func(ctx context.Context) (string, error) {
 		return streamModel(prompt, func(word string) { c.messages.Preview(ctx, word) })
-	})
+	}, pawl.Backoff{Timeout: 2 * time.Minute})
 	c.messages.Append(ctx, reply) // an error discards it
 	return pawl.None{}, err
 }

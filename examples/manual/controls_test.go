@@ -37,7 +37,7 @@ var (
 )
 
 func summarize(ctx context.Context, text string) (string, error) {
-	return pawl.ActOn(ctx, "reply", complete, text, model, tokens.Cost(len(text)/4))
+	return pawl.ActOn(ctx, "reply", complete, text, model, tokens.Cost(len(text)/4), pawl.Backoff{Timeout: 2 * time.Minute})
 }
 
 // snippet: report
@@ -115,7 +115,7 @@ func (s stage) controls() {
 const Render pawl.Workflow[string, string] = "render"
 
 func render(ctx context.Context, film string) (string, error) {
-	return pawl.ActOn(ctx, "encode", complete, film)
+	return pawl.ActOn(ctx, "encode", complete, film, pawl.Backoff{Timeout: time.Hour})
 }
 
 // snippet: explore
@@ -141,6 +141,7 @@ func TestChargedOnce(t *testing.T) {
 		bank := fakeBank{}
 		w.Host(func(app *pawl.App) {
 			pawl.Edition(app, 2)
+			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 			pawl.RegisterWorkflow(app, Subscribe, bank.subscribe)
 		})
 		Subscribe.Start(w.Context(), "ann", 900)

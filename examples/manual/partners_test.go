@@ -48,6 +48,7 @@ func (s stage) play(name string, register func(*pawl.App), scene func(context.Co
 	pawltest.Run(s.T, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
 			pawl.Edition(app, 2)
+			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 			register(app)
 		})
 		scene(w.Context(), w)

@@ -35,6 +35,7 @@ func trial(ctx context.Context, email string) (string, error) {
 
 func register(app *pawl.App) {
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.RegisterWorkflow(app, Trial, trial)
 }
 
@@ -87,7 +88,7 @@ func maintain(ctx context.Context, table string) (string, error) {
 	if _, err := pawl.ActOn(ctx, "lock", lock, table, Unlock.Finally()); err != nil {
 		return "", err
 	}
-	return pawl.ActOn(ctx, "migrate", migrate, table)
+	return pawl.ActOn(ctx, "migrate", migrate, table, pawl.Backoff{Timeout: time.Hour})
 }
 
 // snippet: clean-up

@@ -21,5 +21,5 @@ func (o *Office) Report(ctx context.Context, _ pawl.None) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return pawl.ActOn(ctx, "mail", o.shop.mail, Mail{To: "owner", Text: fmt.Sprintf("%d orders wait", counts["waiting"])}, patient)
+	return pawl.ActOn(ctx, "mail", o.shop.mail, Mail{To: "owner", Text: fmt.Sprintf("%d orders wait", counts["waiting"])})
 }

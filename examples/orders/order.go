@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -33,9 +32,6 @@ var ErrRefused = errors.New("refused by a manager")
 
 // bank is the load that the bank takes from all replicas together. Customers take turns.
 var bank = pawl.Limit{Name: "bank", AtOnce: 20, Share: "customer"}
-
-// patient is the policy for requests to partners: a try that hangs is given up, an order never is.
-var patient = pawl.Backoff{First: 200 * time.Millisecond, Max: 30 * time.Second, Timeout: 2 * time.Second}
 
 // Order is the workflow of one order. The id of a run is the id of the order.
 const Order pawl.Workflow[Purchase, string] = "order"
@@ -62,7 +58,7 @@ func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 	// Release 2 adds this action, and Patched skips it for orders that have passed this line.
 	// The first condition is there only because one program plays both releases.
 	if s.Release >= 2 && pawl.Patched(ctx, "screening") {
-		if _, err := pawl.ActOn(ctx, "screen", s.screen, charge, patient, pawl.ReadStep); err != nil {
+		if _, err := pawl.ActOn(ctx, "screen", s.screen, charge, pawl.ReadStep); err != nil {
 			return "", err
 		}
 	}
@@ -73,7 +69,7 @@ func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 			return "", err
 		}
 	}
-	if _, err := pawl.ActOn(ctx, "charge", s.charge, charge, bank, patient, pawl.Undo(tracker, (*Tracker).Refund, pawl.None{})); err != nil {
+	if _, err := pawl.ActOn(ctx, "charge", s.charge, charge, bank, pawl.Undo(tracker, (*Tracker).Refund, pawl.None{})); err != nil {
 		return "", err
 	}
 	if p.Amount >= NeedsApproval {
@@ -88,7 +84,7 @@ func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 // During the wait the run is on disk.
 func (s *Shop) awaitApproval(ctx context.Context, id string, p Purchase) error {
 	approval := pawl.Ask[Decision](ctx, "approval", p, pawl.Within(s.Patience))
-	if _, err := pawl.ActOn(ctx, "mail", s.mailManager, approvalRequest{id, approval.ID()}, patient); err != nil {
+	if _, err := pawl.ActOn(ctx, "mail", s.mailManager, approvalRequest{id, approval.ID()}); err != nil {
 		return err
 	}
 	if _, err := pawl.Call(ctx, pawl.Actor[*Tracker](id), (*Tracker).Set, "waiting"); err != nil {

@@ -2,6 +2,7 @@ package orders
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"slices"
@@ -111,13 +112,17 @@ func TestWithdrawnInTheOutbox(t *testing.T) {
 	})
 }
 
-// A bug parks the run after its charge, and refunds nothing. An operator's cancel then takes all back.
+// A mail that fails for the life of its key parks the run after its charge, and refunds nothing.
+// An operator's cancel then takes all back.
 func TestCancelWhileParked(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		out, ctx := &outside{panics: true}, w.Context()
 		w.Host((&Shop{Patience: time.Hour, Books: out, Partners: out}).Register)
 		run := Order.Start(ctx, "17", Purchase{Customer: "ann", Amount: 5000})
-		w.Advance(time.Minute)
+		w.Advance(24 * time.Hour)
+		if _, err := run.Wait(ctx); !errors.Is(err, pawl.ErrParked) {
+			w.Errorf("after a day: %v, want a parked run", err)
+		}
 		parked := out.String()
 		err := w.Admin().Cancel(ctx, run.ID(), "by an operator")
 		if w.Settle(); parked != "/charges" || out.String() != "/charges /refunds canceled" {

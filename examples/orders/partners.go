@@ -55,6 +55,8 @@ func (p Partners) Post(ctx context.Context, path, key string, body any) (string,
 	switch {
 	case resp.StatusCode >= 500, slices.Contains(undecided, resp.StatusCode): // it may have happened
 		return "", fmt.Errorf("%s: %s", path, resp.Status)
+	case resp.StatusCode == http.StatusPaymentRequired: // the bank's answer for the key: no try has charged
+		return "", pawl.HoldsForKey(fmt.Errorf("%s is %w: %s", path, ErrDeclined, bytes.TrimSpace(text)))
 	case resp.StatusCode >= 400: // this try has not; Pawl remembers whether an earlier one may have
 		return "", fmt.Errorf("%s is %w: %s", path, ErrDeclined, bytes.TrimSpace(text))
 	}

@@ -22,7 +22,7 @@ func (t *Tracker) Set(ctx context.Context, status string) (pawl.None, error) {
 
 // Refund is the undo of the charge.
 func (t *Tracker) Refund(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.ActOn(ctx, "refund", t.shop.refund, refundRequest{t.id, pawl.UndoneID(ctx)}, bank, patient)
+	return pawl.ActOn(ctx, "refund", t.shop.refund, refundRequest{t.id, pawl.UndoneID(ctx)}, bank)
 }
 
 // Close writes the final status into the order's row, and mails it to the customer. It comes twice
@@ -37,7 +37,7 @@ func (t *Tracker) Close(ctx context.Context, _ pawl.None) (string, error) {
 		return "", err
 	}
 	t.status.Set(ctx, status)
-	return pawl.ActOn(ctx, "mail", t.shop.mail, Mail{t.id, customer, status}, patient)
+	return pawl.ActOn(ctx, "mail", t.shop.mail, Mail{t.id, customer, status})
 }
 
 // finalStatus waits for the outcome of a run, since only that says whether a cancel was in time.

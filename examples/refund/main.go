@@ -59,6 +59,7 @@ func run(ctx context.Context) error {
 	}
 	defer app.Close()
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.RegisterUndo(app, Refund, refund)
 	pawl.RegisterWorkflow(app, Order, order)
 	if err := app.Start(ctx); err != nil {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -12,6 +13,7 @@ const release = "first"
 
 func register(app *pawl.App) {
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.Register[Order](app)
 	pawl.Register[Stock](app)
 }

@@ -4,6 +4,7 @@ import pawl.*;
 
 /** The stock: an actor for each city. If this process is killed, its methods run again. */
 @Edition(2)
+@DefaultPolicy(patient = true, timeout = "10s")
 public class Stock extends Actor {
   record Sale(String order, String customer, int amount) {}
   record Charge(String order, int amount) {}

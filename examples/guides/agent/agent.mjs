@@ -1,9 +1,9 @@
 // Runs an agent's loop with a function in the place of the model, and approves its refund.
 import { act, Actor, answer, ask, backoff, close, defer, edition, follow, log, onAnswer, serve, start, tail } from 'pawl'
 
-edition(2)
+edition(2, backoff({ patient: true, timeout: '2m' }))
 
-const patient = backoff({ attempts: 8, first: '500ms', timeout: '2m' })
+const bounded = backoff({ attempts: 8, first: '500ms' }) // a person waits for the answer
 
 async function model(history, show) {
   const reply = [
@@ -26,7 +26,7 @@ class Chat extends Actor {
   }
   async think() {
     const history = await this.messages.last(40)
-    const reply = await act(this, 'model', () => model(history, (text) => this.messages.preview(text)), patient)
+    const reply = await act(this, 'model', () => model(history, (text) => this.messages.preview(text)), bounded)
     this.messages.append(`model: ${reply.text}`)
     this.tools = reply.tools
     if (reply.tools.includes('refund')) return onAnswer(await ask('approval', reply.tools, { within: '24h' }), this.decided)
@@ -36,7 +36,7 @@ class Chat extends Actor {
     if (approval.value) return tail(this.useTools)
   }
   async useTools() {
-    const results = await Promise.all(this.tools.map((tool, n) => act(this, `tool ${n}`, async () => `${tool} is done`, patient)))
+    const results = await Promise.all(this.tools.map((tool, n) => act(this, `tool ${n}`, async () => `${tool} is done`, bounded)))
     for (const result of results) this.messages.append(`tool: ${result}`)
     return tail(this.think)
   }

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-var patient = pawl.Backoff{Attempts: 8, First: 500 * time.Millisecond, Timeout: 2 * time.Minute}
+var bounded = pawl.Backoff{Attempts: 8, First: 500 * time.Millisecond} // a person waits for the answer
 
 // Reply is an answer of the model.
 type Reply struct {
@@ -53,7 +53,7 @@ func (c *Chat) Think(ctx context.Context, none pawl.None) (pawl.None, error) {
 	}
 	reply, err := pawl.Act(ctx, "model", func(ctx context.Context) (Reply, error) {
 		return model(history, func(text string) { c.messages.Preview(ctx, text) }), nil
-	}, patient)
+	}, bounded)
 	c.messages.Append(ctx, "model: "+reply.Text)
 	c.tools.Set(ctx, reply.Tools)
 	switch {
@@ -80,7 +80,7 @@ func (c *Chat) UseTools(ctx context.Context, none pawl.None) (pawl.None, error) 
 	var all sync.WaitGroup
 	for n, tool := range tools {
 		all.Go(func() {
-			results[n], errs[n] = pawl.Act(ctx, fmt.Sprint("tool ", n), func(context.Context) (string, error) { return tool + " is done", nil }, patient)
+			results[n], errs[n] = pawl.Act(ctx, fmt.Sprint("tool ", n), func(context.Context) (string, error) { return tool + " is done", nil }, bounded)
 		})
 	}
 	all.Wait()
@@ -104,6 +104,7 @@ func main() {
 	check(err)
 	defer app.Close()
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 2 * time.Minute})
 	pawl.Register[Chat](app)
 	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")
 	check(app.Start(ctx))

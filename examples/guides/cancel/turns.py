@@ -4,9 +4,9 @@ import asyncio
 import threading
 from contextlib import suppress
 
-from pawl import Actor, Answer, act, cancel, defer, edition, serve, start, tail
+from pawl import Actor, Answer, act, backoff, cancel, defer, edition, serve, start, tail
 
-edition(2)
+edition(2, backoff(patient=True, timeout="2m"))
 
 speaking = threading.Event()
 

@@ -3,6 +3,7 @@ import static pawl.Pawl.*;
 import pawl.*;
 
 @Edition(2)
+@DefaultPolicy(patient = true, timeout = "2m")
 public class Chat extends Actor {
   PawlLog<String> messages;
 

@@ -37,6 +37,7 @@ func main() {
 	check(err)
 	defer app.Close()
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 2 * time.Minute})
 	pawl.Register[Chat](app, pawl.ReadOnly((*Chat).Count))
 	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")
 	check(app.Start(ctx))

@@ -3,9 +3,9 @@
 import sys
 import time
 
-from pawl import Actor, Log, act, edition, follow, read_only, serve, start, watch
+from pawl import Actor, Log, act, backoff, edition, follow, read_only, serve, start, watch
 
-edition(2)
+edition(2, backoff(patient=True, timeout="2m"))
 
 
 class Chat(Actor):

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import pawl.*;
 
 @Edition(2)
+@DefaultPolicy(patient = true, timeout = "10s")
 public class Invoices {
   public static class Customer extends Actor {
     public int bill(String month) {

@@ -61,6 +61,7 @@ func main() {
 	check(err)
 	defer app.Close()
 	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 	pawl.Register[Customer](app)
 	pawl.Register[Run](app)
 	ctx, run := app.Context(context.Background()), pawl.Actor[*Run]("may")

@@ -6,17 +6,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import pawl.*;
 
 @Edition(2)
+@DefaultPolicy(patient = true, timeout = "10s")
 public class Customer extends Actor {
   static class Busy extends Failure {
     Busy() { super("the bank is busy"); }
   }
 
-  static final Backoff PATIENT = new Backoff().attempts(3).first(Duration.ofMillis(10)).timeout(Duration.ofSeconds(1)).on(Busy.class);
+  static final Backoff BOUNDED = new Backoff().attempts(3).first(Duration.ofMillis(10)).timeout(Duration.ofSeconds(1)).on(Busy.class);
   static final Limit BANK = Limit.named("bank").atOnce(10);
   static final Limit VOLUME = Limit.named("volume").share("tenant").rateEach(1000, Duration.ofSeconds(1));
   static final BlockingQueue<String> BILLED = new LinkedBlockingQueue<>();
 
-  @Retried("PATIENT")
+  @Retried("BOUNDED")
   public void bill(int amount) {
     if (current().orElseThrow().attempt() == 1) throw new Busy(); // the policy of the method tries again
     var day = LocalDate.ofInstant(due().orElseThrow(), ZoneOffset.UTC);
@@ -24,7 +25,7 @@ public class Customer extends Actor {
     try {
       act("charge", key -> {
         if (requests.incrementAndGet() == 1 || day.getMonth() == Month.FEBRUARY) throw new Busy();
-      }, null, PATIENT, BANK, VOLUME.cost(amount));
+      }, null, BOUNDED, BANK, VOLUME.cost(amount));
       BILLED.add(day + ": paid at request " + requests);
     } catch (RuntimeException e) {
       if (outcomeUnknown(e)) BILLED.add(day + ": given up after " + requests + " requests");

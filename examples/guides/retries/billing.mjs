@@ -1,16 +1,16 @@
 // Bills three missed months under a retry policy and two limits. The bank is down for February.
 import { act, Actor, backoff, close, current, edition, Failure, limit, outcomeUnknown, schedule, serve } from 'pawl'
 
-edition(2)
+edition(2, backoff({ patient: true, timeout: '10s' }))
 
 class Busy extends Failure {}
-const patient = backoff({ attempts: 3, first: '10ms', timeout: '1s', on: e => e instanceof Busy })
+const bounded = backoff({ attempts: 3, first: '10ms', timeout: '1s', on: e => e instanceof Busy })
 const bank = limit('bank', { atOnce: 10 })
 const volume = limit('volume', { share: 'tenant', rateEach: 1000 })
 let left = 3
 
 class Customer extends Actor {
-  static retried = { bill: patient }
+  static retried = { bill: bounded }
 
   async bill(amount) {
     if (current().attempt === 1) throw new Busy() // the policy of the method tries again
@@ -20,7 +20,7 @@ class Customer extends Actor {
       if (++requests === 1 || day.includes('-02-')) throw new Busy()
     }
     try {
-      await act(this, 'charge', charge, patient, bank, volume.cost(amount))
+      await act(this, 'charge', charge, bounded, bank, volume.cost(amount))
       report(`${day}: paid at request ${requests}`)
     } catch (e) {
       if (outcomeUnknown(e)) report(`${day}: given up after ${requests} requests`)

@@ -18,21 +18,21 @@ from pawl import (
     serve,
 )
 
-edition(2)
+edition(2, backoff(patient=True, timeout="10s"))
 
 
 class Busy(Failure):
     pass
 
 
-patient = backoff(attempts=3, first="10ms", timeout="1s", on=Busy)
+bounded = backoff(attempts=3, first="10ms", timeout="1s", on=Busy)
 bank = Limit("bank", at_once=10)
 volume = Limit("volume", share="tenant", rate_each=1000)
 billed: Queue[str] = Queue()
 
 
 class Customer(Actor):
-    @retried(patient)
+    @retried(bounded)
     def bill(self, amount: int) -> None:
         run = current()
         assert run and run.due  # a reminder has begun this method
@@ -47,7 +47,7 @@ class Customer(Actor):
                 raise Busy
 
         try:
-            act(self, "charge", charge, patient, bank, volume.cost(amount))
+            act(self, "charge", charge, bounded, bank, volume.cost(amount))
             billed.put(f"{day}: paid at request {len(requests)}")
         except Exception as e:
             if outcome_unknown(e):

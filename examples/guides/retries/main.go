@@ -14,7 +14,7 @@ import (
 
 var (
 	errBusy = errors.New("the bank is busy")
-	patient = pawl.Backoff{Attempts: 3, First: 10 * time.Millisecond, Timeout: time.Second}.On(func(err error) bool { return errors.Is(err, errBusy) })
+	bounded = pawl.Backoff{Attempts: 3, First: 10 * time.Millisecond, Timeout: time.Second}.On(func(err error) bool { return errors.Is(err, errBusy) })
 	bank    = pawl.Limit{Name: "bank", AtOnce: 10}
 	volume  = pawl.Limit{Name: "volume", Share: "tenant", RateEach: 1000}
 	billed  = make(chan string, 100)
@@ -34,7 +34,7 @@ func (*Customer) Bill(ctx context.Context, amount int) (pawl.None, error) {
 			return pawl.None{}, errBusy
 		}
 		return pawl.None{}, nil
-	}, patient, bank, volume.Cost(amount))
+	}, bounded, bank, volume.Cost(amount))
 	if pawl.OutcomeUnknown(err) {
 		billed <- fmt.Sprintf("%s: given up after %d requests", day.Format(time.DateOnly), requests)
 	} else if err == nil {
@@ -48,7 +48,8 @@ func main() {
 	check(err)
 	defer app.Close()
 	pawl.Edition(app, 2)
-	pawl.Register[Customer](app, pawl.Retried((*Customer).Bill, patient))
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.Register[Customer](app, pawl.Retried((*Customer).Bill, bounded))
 	ctx := app.Context(context.Background())
 	check(app.Start(ctx))
 	monthly := pawl.Months(1, "UTC").From(time.Date(2026, 1, 31, 9, 0, 0, 0, time.UTC)).Misfire(pawl.FireAll)

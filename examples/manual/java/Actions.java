@@ -26,6 +26,7 @@ class Trip extends Workflow { // host both: serve(Trip.class, Unbook.class)
 }
 
 // snippet: refusal
+@HoldsForKey // the bank repeats its answer for a key
 class Declined extends Failure {
   Declined() { super("the card is declined"); }
 }
@@ -58,11 +59,10 @@ class Pay extends Workflow {
 
 // snippet: policy
 class Collect extends Workflow {
-  static final Backoff PATIENT =
-      new Backoff().attempts(8).first(Duration.ofSeconds(1)).timeout(Duration.ofSeconds(10)).on(Busy.class);
+  static final Backoff BOUNDED = new Backoff().attempts(8).first(Duration.ofSeconds(1)).on(Busy.class);
 
   public String run(int cents) {
-    return actOn("charge", String.class, Partners::chargeCard, cents, null, PATIENT); // null: no undo
+    return actOn("charge", String.class, Partners::chargeCard, cents, null, BOUNDED); // null: no undo
   }
 }
 
@@ -116,7 +116,8 @@ class Agent extends Workflow {
   public String run(String task) {
     var messages = new ArrayList<>(List.of(task));
     for (int round = 0; round < 20; round++) {
-      Reply reply = actOn("model", Reply.class, Partners::askModel, messages, null, Declaration.READ_STEP);
+      var slow = new Backoff().timeout(Duration.ofMinutes(2));
+      Reply reply = actOn("model", Reply.class, Partners::askModel, messages, null, Declaration.READ_STEP, slow);
       if (reply.tool() == null) return reply.text();
       String result = actOn("tool", String.class, Partners::runTool, reply.tool());
       messages.addAll(List.of(reply.tool(), result));

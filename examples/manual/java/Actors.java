@@ -2,6 +2,7 @@ package manual;
 
 import static pawl.Pawl.*;
 
+import java.time.Duration;
 import java.util.*;
 import pawl.*;
 
@@ -19,7 +20,8 @@ class Chat extends Actor {
   PawlLog<String> messages;
 
   public void send(String prompt) {
-    messages.append(act("reply", String.class, key -> Partners.streamModel(prompt, messages::preview)));
+    var slow = new Backoff().timeout(Duration.ofMinutes(2));
+    messages.append(act("reply", String.class, key -> Partners.streamModel(prompt, messages::preview), null, slow));
   }
 
   @ReadOnly
@@ -76,7 +78,8 @@ class Actors {
       }
     });
     // snippet: host
-    // With @Edition(2) on the class, or on its package in package-info.java:
+    // With @Edition(2) and @DefaultPolicy(patient = true, timeout = "10s")
+    // on the class, or on its package in package-info.java:
     serve(Trial.class);
     // end of snippet
     serve(Account.class, Chat.class, Ticket.class, Meter.class, Delivery.class);

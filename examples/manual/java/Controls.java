@@ -36,7 +36,8 @@ class Summarize extends Workflow {
   static final Limit TOKENS = Limit.named("tokens").share("tenant").rateEach(90_000, Duration.ofMinutes(1));
 
   public String run(String text) {
-    return actOn("reply", String.class, Partners::complete, text, null, MODEL, TOKENS.cost(text.length() / 4));
+    var slow = new Backoff().timeout(Duration.ofMinutes(2));
+    return actOn("reply", String.class, Partners::complete, text, null, MODEL, TOKENS.cost(text.length() / 4), slow);
   }
 }
 
@@ -46,7 +47,8 @@ class Render extends Workflow {
 
   @Limited("FOUR")
   public String run(String film) {
-    return actOn("encode", String.class, Partners::complete, film);
+    var slow = new Backoff().timeout(Duration.ofHours(1));
+    return actOn("encode", String.class, Partners::complete, film, null, slow);
   }
 }
 

@@ -55,7 +55,8 @@ class ShipAll extends Workflow {
 class Maintain extends Workflow {
   public void run(String table) {
     actOn("lock", Partners::lock, table, undoFinally(Unlock.class));
-    actOn("migrate", Partners::migrate, table);
+    var slow = new Backoff().timeout(Duration.ofHours(1));
+    actOn("migrate", Partners::migrate, table, null, slow);
   }
 }
 

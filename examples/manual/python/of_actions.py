@@ -31,7 +31,8 @@ async def trip(items: list[str]) -> str:  # host both: pawl.serve(trip, unbook)
 
 
 # snippet: refusal
-class Declined(pawl.Failure): ...
+class Declined(pawl.Failure):
+    holds_for_key = True  # the bank repeats its answer for a key
 
 
 async def charge(card: str, key: str) -> str:
@@ -62,12 +63,12 @@ async def pay() -> str:
 
 
 # snippet: policy
-patient = pawl.backoff(attempts=8, first="1s", timeout="10s", on=Busy)
+bounded = pawl.backoff(attempts=8, first="1s", on=Busy)
 
 
 @pawl.workflow
 async def collect(cents: int) -> str:
-    return await pawl.act_on("charge", charge_card, cents, patient)
+    return await pawl.act_on("charge", charge_card, cents, bounded)
 
 
 # snippet: progress
@@ -111,7 +112,7 @@ async def insist(card: str) -> str:
 async def agent(task: str) -> str:
     messages = [task]
     for _ in range(20):
-        reply = await pawl.act_on("model", ask_model, messages, pawl.READ_STEP)
+        reply = await pawl.act_on("model", ask_model, messages, pawl.READ_STEP, pawl.backoff(timeout="2m"))
         if not reply.tool:
             return reply.text
         result = await pawl.act_on("tool", run_tool, reply.tool)

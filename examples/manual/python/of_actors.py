@@ -27,7 +27,7 @@ class Chat(pawl.Actor):
         def reply(key: str) -> str:
             return stream_model(prompt, self.messages.preview)
 
-        self.messages.append(pawl.act(self, "reply", reply))
+        self.messages.append(pawl.act(self, "reply", reply, pawl.backoff(timeout="2m")))
 
     @pawl.read_only
     def count(self) -> int:
@@ -89,7 +89,7 @@ def main() -> None:
     # snippet: hook
     pawl.around(log_failures)
     # snippet: host
-    pawl.edition(2)  # above the first workflow
+    pawl.edition(2, pawl.backoff(patient=True, timeout="10s"))  # above the first workflow
     pawl.serve(trial)
     # end of snippet
     pawl.serve(Account, Chat, Ticket, Meter, delivery)

@@ -33,14 +33,14 @@ tokens = pawl.Limit("tokens", share="tenant", rate_each=90_000, per="1m")
 
 @pawl.workflow
 async def summarize(text: str) -> str:
-    return await pawl.act_on("reply", complete, text, model, tokens.cost(len(text) // 4))
+    return await pawl.act_on("reply", complete, text, model, tokens.cost(len(text) // 4), pawl.backoff(timeout="2m"))
 
 
 # snippet: limited
 @pawl.workflow
 @pawl.limited(pawl.Limit("render", at_once=4))
 async def render(film: str) -> str:
-    return await pawl.act_on("encode", complete, film)
+    return await pawl.act_on("encode", complete, film, pawl.backoff(timeout="1h"))
 
 
 # snippet: report

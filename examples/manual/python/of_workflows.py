@@ -61,7 +61,7 @@ async def ship_all(parcels: list[str]) -> list[str]:
 @pawl.workflow
 async def maintain(table: str) -> str:
     await pawl.act_on("lock", lock, table, pawl.finally_(unlock))
-    return await pawl.act_on("migrate", migrate, table)
+    return await pawl.act_on("migrate", migrate, table, pawl.backoff(timeout="1h"))
 
 
 # snippet: clean-up

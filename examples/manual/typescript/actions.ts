@@ -16,7 +16,9 @@ const trip = workflow('trip', async (items: string[]) => { // host both: serve(t
 })
 
 // snippet: refusal
-class Declined extends Failure {}
+class Declined extends Failure {
+  static holdsForKey = true // the bank repeats its answer for a key
+}
 
 async function charge(card: string, key: string): Promise<string> {
   const status = await bank.post(card, key) // an error of the network is tried again
@@ -40,10 +42,10 @@ const pay = workflow('pay', async () => {
 })
 
 // snippet: policy
-const patient = backoff({ attempts: 8, first: '1s', timeout: '10s', on: e => e instanceof Busy })
+const bounded = backoff({ attempts: 8, first: '1s', on: e => e instanceof Busy })
 
 const collect = workflow('collect', async (cents: number) => {
-  return await actOn('charge', chargeCard, cents, patient)
+  return await actOn('charge', chargeCard, cents, bounded)
 })
 
 // snippet: progress
@@ -82,7 +84,7 @@ const insist = workflow('insist', async (card: string) => {
 const agent = workflow('agent', async (task: string) => {
   let messages = [task]
   for (let round = 0; round < 20; round++) {
-    const reply = await actOn('model', askModel, messages, readStep)
+    const reply = await actOn('model', askModel, messages, readStep, backoff({ timeout: '2m' }))
     if (!reply.tool) return reply.text
     const result = await actOn('tool', runTool, reply.tool)
     messages = [...messages, reply.tool, result]

@@ -1,6 +1,6 @@
 // The snippets of the other guides, which run on a real engine.
 
-import { act, actOn, Actor, around, check, close, count, edition, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
+import { act, actOn, Actor, around, backoff, check, close, count, edition, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
 import { complete, streamModel } from './partners.js'
 import { trial } from './workflows.js'
 
@@ -19,7 +19,7 @@ class Chat extends Actor {
   messages = log<string>()
 
   async send(prompt: string): Promise<void> {
-    const reply = await act(this, 'reply', () => streamModel(prompt, word => this.messages.preview(word)))
+    const reply = await act(this, 'reply', () => streamModel(prompt, word => this.messages.preview(word)), backoff({ timeout: '2m' }))
     this.messages.append(reply)
   }
 
@@ -67,7 +67,7 @@ export async function main(): Promise<void> {
     }
   })
   // snippet: host
-  edition(2) // above the first workflow
+  edition(2, backoff({ patient: true, timeout: '10s' })) // above the first workflow
   await serve(trial)
   // end of snippet
   await serve(Account, Chat, Ticket, Meter, delivery)

@@ -1,7 +1,7 @@
 // The snippets of the guides to cancels, limits, schedules and testing.
 
 import assert from 'node:assert/strict'
-import { actOn, cancelRun, limit, receive, schedule, sleep, start, undo, undoFunction, unschedule, withLabel, workflow } from 'pawl'
+import { actOn, backoff, cancelRun, limit, receive, schedule, sleep, start, undo, undoFunction, unschedule, withLabel, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { chargeCard, complete, play, sayIfCanceled, saying, sendReport } from './partners.js'
 
@@ -25,12 +25,12 @@ const model = limit('model', { atOnce: 50, rate: 500, per: '1m' })
 const tokens = limit('tokens', { share: 'tenant', rateEach: 90_000, per: '1m' })
 
 const summarize = workflow('summarize', async (text: string) => {
-  return await actOn('reply', complete, text, model, tokens.cost(Math.ceil(text.length / 4)))
+  return await actOn('reply', complete, text, model, tokens.cost(Math.ceil(text.length / 4)), backoff({ timeout: '2m' }))
 })
 
 // snippet: limited
 const render = workflow('render', async (film: string) => {
-  return await actOn('encode', complete, film)
+  return await actOn('encode', complete, film, backoff({ timeout: '1h' }))
 }, { limit: limit('render', { atOnce: 4 }) })
 
 // snippet: report

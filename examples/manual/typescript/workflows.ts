@@ -1,6 +1,6 @@
 // The snippets of docs/guides/workflows.md.
 
-import { actOn, any, cleanUp, delegate, dropUndos, Expired, offer, patched, receive, repeatStep, sleep, start, tail, undo, undoFinally, undoFunction, workflow } from 'pawl'
+import { actOn, any, backoff, cleanUp, delegate, dropUndos, Expired, offer, patched, receive, repeatStep, sleep, start, tail, undo, undoFinally, undoFunction, workflow } from 'pawl'
 import { advance } from 'pawl/testing'
 import { chargeCard, chargeMonth, createServer, deleteServer, lock, migrate, play, quote, remind, saying, screen } from './partners.js'
 
@@ -47,7 +47,7 @@ const shipAll = workflow('ship_all', async (parcels: string[]) => {
 // snippet: finally
 const maintain = workflow('maintain', async (table: string) => {
   await actOn('lock', lock, table, undoFinally(unlock))
-  return await actOn('migrate', migrate, table)
+  return await actOn('migrate', migrate, table, backoff({ timeout: '1h' }))
 })
 
 // snippet: clean-up

@@ -1,10 +1,10 @@
 // The shop of the theatre: each transaction commits once, wherever the process dies.
 
 import { and, eq, gte, sql } from 'drizzle-orm'
-import { database, edition, sleep, workflow } from 'pawl'
+import { backoff, database, edition, sleep, workflow } from 'pawl'
 import { accounts, orm, payments, products, purchases } from '@/db'
 
-edition(2)
+edition(2, backoff({ patient: true, timeout: '10s' }))
 
 // snippet: orm-checkout
 const db = database(orm)
