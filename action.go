@@ -132,7 +132,6 @@ type action struct {
 
 	declared  dispatch.Declaration
 	inputType reflect.Type
-	panicked  bool                       // a panic of the code is in the log
 	stall     atomic.Pointer[time.Timer] // see watchProgress
 }
 

@@ -14,7 +14,8 @@ import (
 //	pawl.Edition(app, 2)
 //	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 //
-// The [Backoff] of an action overrides the fields that it sets. An action with its own ProgressTimeout does not get the default Timeout.
+// The [Backoff] of an action overrides the fields that are not zero, so a long action needs a larger Timeout.
+// An action with its own ProgressTimeout does not get the default Timeout.
 //
 // With Patient, a run that a panic has parked is also tried once on each release that joins, unless it has cleaned up ([CleanUp]).
 func DefaultPolicy(app *App, b Backoff) {

@@ -97,8 +97,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	if all.HeldStarts > 0 {
 		l.Say("%d run(s) wait to begin, the oldest for %s: their workers or the engine do not keep up. If that lasts, see pawl waits, and add workers", all.HeldStarts, cli.Short(all.HeldFor))
 	}
-	if slices.ContainsFunc(all.Failing, func(p *report.Problem) bool { return p.InTrouble > 0 }) {
-		l.Say("retrying actions go on by themselves when their cause is gone. If a provider repeats a stored error for a key: pawl invocations settle ID")
+	if i := slices.IndexFunc(all.Failing, func(p *report.Problem) bool { return p.InTrouble > 0 }); i >= 0 {
+		l.Say("retrying actions go on by themselves when their cause is gone. If a healthy action always times out, deploy a larger time-out for it.\n"+
+			"if a provider repeats a stored error for a key, settle each invocation: pawl invocations settle %s", all.Failing[i].ID)
 	}
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")

@@ -110,7 +110,7 @@ func (a *Action) checkKey() error {
 	case fate.MayTry(a.policy(), a.past()):
 		return nil
 	}
-	return a.stopForSettlement(fmt.Sprintf("the action %q may have happened, and its idempotency key is %v old, so the provider may have forgotten it. "+
+	return a.stopForSettlement(fmt.Sprintf("the action %q may have happened, and its idempotency key was %v old at its next try, so the provider may have forgotten it. "+
 		"Ask the provider what has become of the key %s, and settle the action", a.name, time.Since(a.since).Round(time.Second), a.Key()))
 }
 

@@ -36,7 +36,7 @@ func (attempt *Attempt) Retrying() bool {
 func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil && a.failed.Tries > 0 }
 
 // LogParkingError is the key of a log attribute with the error of an action that parks its invocation, or is in trouble. An exploration fails on such an entry.
-const LogParkingError = "parks"
+const LogParkingError = "trouble"
 
 // parkAfter records the last try of an action, which stays in doubt, and parks the invocation.
 func (a *Action) parkAfter(f fate.Fate, cause *engine.Failure) error {

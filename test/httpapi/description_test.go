@@ -316,6 +316,8 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		// they refuse.
 		{409, "POST", inv + "/resume", held[3] + "/resume", ""},
 		{409, "POST", inv + "/retry", held[3] + "/retry", ""},
+		{409, "POST", inv + "/settle", held[3] + "/settle", ""},
+		{400, "POST", inv + "/settle", held[3] + "/settle", `{"step": "charge", "new_key": true}`},
 		{409, "POST", inv + "/skip", held[3] + "/skip", ""},
 		{404, "POST", "/v1/components/{name}/drain", "/v1/components/nobody/drain", ""},
 	} {

@@ -30,7 +30,7 @@ type provider struct {
 	random  *rand.Rand
 	answers map[string]answer  // by key
 	ledger  []string           // all that it has paid
-	books   map[string]payment // what an operator finds for a key, also after keyMemory
+	books   map[string]payment // by key; an operator can read them also after keyMemory
 
 	troubleEnds, outageEnds time.Time
 	storesErrors            bool

@@ -1,7 +1,7 @@
 """The exception that the code gets for the error in an answer of the engine."""
 
 import logging
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from .._values.thrown import raised_by
 from .._wire.errors import KEY_IN_DOUBT, PROBLEM, UNDECLARED, Failure, InDoubt, PawlError, error_of, set_doubt
@@ -9,11 +9,13 @@ from .._wire.messages import Message
 from .edition import Edition
 from .misuse import log_once
 
-if TYPE_CHECKING:
-    from .run import Run
+
+class _Run(Protocol):
+    @property
+    def checked(self) -> bool: ...
 
 
-def exception_of(problem: Message, run: "Run | None", is_of_action: bool) -> Exception:
+def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exception:
     error = raised_by(problem, exact=run.checked) if run and is_of_action and "thrown" in problem else error_of(problem)
     if run and problem.get("code") == "key_reused":  # a misuse, such as two actions with one name
         log_once(logging.ERROR, str(error))
