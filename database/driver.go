@@ -37,7 +37,7 @@ func New(pool *sql.DB) *DB[*sql.Tx] {
 				return tx.QueryRowContext(ctx, query, args...)
 			},
 			commit:   func(ctx context.Context) error { return commitOnConn(ctx, conn, tx) },
-			rollback: func(context.Context) error { defer conn.Close(); return tx.Rollback() },
+			rollback: func(context.Context) error { err := tx.Rollback(); _ = conn.Close(); return err },
 		}, nil
 	}}
 }
