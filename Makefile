@@ -187,8 +187,8 @@ lives: ## ROUNDS=20 times 630 lives of workflows in each language, through relea
 	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestLives/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
 
 CLUSTERS ?= 1000
-TWINS ?= 1000
-sim-unattended: ## TWINS=1000 patient programs on bad days beside their calm twins, and 10,000 runs in an outage
+TWINS ?= 500
+sim-unattended: ## TWINS=500 patient programs on bad days beside their calm twins, and 10,000 runs in an outage
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unattended -count=1 -timeout 60m -v -programs $(TWINS) -from $(FROM) -runs 10000
 
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time

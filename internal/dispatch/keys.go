@@ -115,11 +115,11 @@ func (a *Action) checkKey() error {
 }
 
 func (a *Action) stopForSettlement(why string) error {
-	f := &engine.Failure{Message: why}
+	f, call := &engine.Failure{Message: why}, ""
 	if req := a.attempt.req; req.Nested() && req.Once {
-		f = f.AwaitingSettlement(req.ID.String())
+		call = req.ID.String()
 	}
-	return a.stop(f)
+	return a.stop(f.AwaitingSettlement(call))
 }
 
 // isHeld reports whether the action is engine.HeldForSettle, on record or by Component.TryNow.

@@ -141,7 +141,7 @@ func (f *Flow) replayOutcome(b []byte, at engine.Position) error {
 	if p == nil || x.Tail == nil && mutant.Is(mutant.CompletionForgotten) {
 		return nil
 	}
-	if p.Request.Once || x.Flags&record.FlagKept != 0 { // it stays
+	if p.Request.Once || p.parkedCall() != nil || x.Flags&record.FlagKept != 0 { // it stays
 		out := x.Out
 		out.Value = bytes.Clone(out.Value)
 		x.Outcome = &out

@@ -62,6 +62,18 @@ func (d days) test(t *testing.T) {
 func TestUnattended(t *testing.T) { unattended.test(t) }
 func TestSettled(t *testing.T)    { settled.test(t) }
 
+func TestRareSeeds(t *testing.T) {
+	for seed, fault := range map[uint64]string{
+		125: "a restart loses the error of a resumed call",
+		274: "a restart loses the value of a resumed call",
+		155: "a resume renews the refused call of another branch",
+	} {
+		if _, err := settled.judge(t, seed); err != nil {
+			t.Errorf("%s: %v", fault, err)
+		}
+	}
+}
+
 func TestControls(t *testing.T) {
 	impatient, plainRefusals, eternalKeys := unattended, unattended, settled
 	impatient.policy = pawl.Backoff{Timeout: asTaught.policy.Timeout}
