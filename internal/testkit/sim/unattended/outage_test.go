@@ -59,7 +59,8 @@ func must(t testing.TB, err error) {
 // pass leads the runs through the outage, and returns the size of a saved run early and late in it.
 func (o *outage) pass(t *testing.T) (sizes [2]int) {
 	const waiting pawl.Workflow[int, string] = "order"
-	eng, err := memdisk.NewLarge(1).Open(queue.Process, engine.Options{App: "shop", Logger: quiet})
+	// The simulated disk copies a file for each flush, and by default asks for very many checkpoints.
+	eng, err := memdisk.NewLarge(1).Open(queue.Process, engine.Options{App: "shop", Logger: quiet}, "cycle=2097152", "checkpoint=33554432")
 	must(t, err)
 	made, err := probe.NewApp(eng, pawl.Config{App: "shop", Logger: quiet})
 	must(t, err)
