@@ -88,16 +88,17 @@ func (f *Failure) AwaitsRelease() bool {
 	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeAwaitsRelease) || c.Is(CodeReplayDiffers) })
 }
 
-// AwaitingSettlement returns a copy of f for which AwaitsSettlement is true. The id of a call, which may be empty, is for UnsettledCall.
+// AwaitingSettlement returns a copy of f for which RenewsNothing is true. The id of a call, which may be empty, is for UnsettledCall.
 func (f *Failure) AwaitingSettlement(call string) *Failure {
 	marked := *f
 	marked.Causes = append(slices.Clip(f.Causes), Fail(codeUnsettledCall, call))
 	return &marked
 }
 
-// AwaitsSettlement reports whether f, which may be nil, parks an invocation for a settlement of its own action or of its call.
-func (f *Failure) AwaitsSettlement() bool {
-	return f != nil && slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeUnsettledCall) })
+// RenewsNothing reports whether f, which may be nil, parks an invocation for a settlement, or a patient run for a bug. No refusal is the
+// cause of such a stop, so a resume repeats none.
+func (f *Failure) RenewsNothing() bool {
+	return f != nil && slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeUnsettledCall) || c.Is(codeAwaitsRelease) })
 }
 
 // UnsettledCall returns the id of a nested call that is parked for a settlement, if f, which may be nil, is or passes on its error.

@@ -46,8 +46,8 @@ func (p *Pending) DescribeCall(r *engine.Response) {
 
 // StayAtResume returns the final refusals, which an operator's resume does not renew.
 func (p *Pending) StayAtResume() (stay []engine.ID) {
-	if p.Status == Parked && p.End != nil && p.End.Outcome.Failure.AwaitsSettlement() {
-		return p.stayAtSettlement()
+	if p.Status == Parked && p.End != nil && p.End.Outcome.Failure.RenewsNothing() {
+		return p.stayUnchanged()
 	}
 	entries := make([]rewind.Entry, len(p.Keeps))
 	for i := range p.Keeps {

@@ -34,11 +34,11 @@ func (f *Flow) RunParkedAt(call *Pending) (run *Pending, stay []engine.ID) {
 	if run = f.awaitingRun(call); run == nil || run.Status != Parked || run.End.Outcome.Failure.UnsettledCall() == "" {
 		return nil, nil
 	}
-	return run, run.stayAtSettlement()
+	return run, run.stayUnchanged()
 }
 
-// stayAtSettlement is StayAtResume for an invocation that is parked for a settlement. No refusal has stopped it, so none is renewed.
-func (p *Pending) stayAtSettlement() []engine.ID {
+// stayUnchanged is StayAtResume after engine.Failure.RenewsNothing. Only actions without an answer and unsettled calls go on.
+func (p *Pending) stayUnchanged() []engine.ID {
 	return slices.DeleteFunc(p.Unrenewed(), func(id engine.ID) bool {
 		k := p.KeptOf(id)
 		return k.kind == keptAction && !k.failed() || k.kind == keptCall && k.failed() && k.Outcome.Failure.UnsettledCall() != ""
