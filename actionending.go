@@ -57,7 +57,7 @@ func holdsForKey(err error) bool {
 
 func isDeclared(err error) bool { return isFinal(err) || isRegistered(err) }
 
-// withoutPanics returns code for which a panic is an error that nobody has declared, as an exception is in the other languages.
+// withoutPanics wraps f so that a panic becomes an undeclared error, like an exception in the other languages.
 func (a *action) withoutPanics(f func(context.Context) (any, error)) func(context.Context) (any, error) {
 	return func(ctx context.Context) (v any, err error) {
 		defer func() {

@@ -47,7 +47,7 @@ type RunStep struct {
 	Tries   int             `json:"tries,omitempty"`
 	// Progress is what an action without a value has saved last.
 	Progress json.RawMessage `json:"progress,omitempty"`
-	// Settled says who has settled the action last, and how.
+	// Settled names the operator and the finding of the action's last settlement.
 	Settled string `json:"settled,omitempty"`
 
 	Began time.Time `json:"began,omitzero"`

@@ -48,7 +48,7 @@ func (a *Action) wouldBeRecorded() bool {
 	return a.Backoff.Patient && a.undo != nil && a.attempt.e.d.Cut && (sender == "" || sender == a.attempt.c.cfg.Version)
 }
 
-// notePlace notes what has preceded an action in doubt whose age the engine does not know. It is called when the code comes to the action.
+// notePlace notes the run's clock, and whether a recorded step precedes the action. inheritDoubt derives the age of an unrecorded key from both.
 func (a *Action) notePlace() {
 	attempt := a.attempt
 	attempt.c.mu.Lock()

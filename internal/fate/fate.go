@@ -6,7 +6,7 @@ import "time"
 type Counts struct {
 	Tries      int
 	Named      int // those after which the code or the provider has named the wait
-	Unexpected int // those whose error nobody has declared
+	Unexpected int // the tries that have ended with an undeclared error
 	Streak     int // those since the last progress, and since the last wait that the code has named; 0 in edition 1
 }
 

@@ -26,7 +26,7 @@ type Policy struct {
 	First, Max time.Duration // of the wait, which doubles; default 100 ms, and LongestWait or First
 	Attempts   int           // 0 for no limit
 
-	Patient bool          // errors that nobody has declared are tried again like those of the network
+	Patient bool          // undeclared errors are retried like network errors
 	KeyLife time.Duration // see MayTry
 
 	Reads, Repeats bool // the action is declared to have no effect, or to be safe to repeat

@@ -1,4 +1,4 @@
-// An operator tells Pawl what has become of an action in doubt.
+// The dialogs in which an operator enters the outcome of an action in doubt.
 import { useState } from 'preact/hooks'
 import { now, request } from './api.js'
 import { Dialog, open } from './dialog.js'

@@ -107,7 +107,7 @@ func (c *Client) Answer(ctx context.Context, id string, in v1.Answer) (Act, erro
 	return c.act(ctx, id, "answer", in)
 }
 
-// Settle says what has become of an action in doubt.
+// Settle sends an operator's finding on an action in doubt.
 func (c *Client) Settle(ctx context.Context, id string, in v1.Settlement) (Act, error) {
 	return c.act(ctx, id, "settle", in)
 }

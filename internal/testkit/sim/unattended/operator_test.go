@@ -15,7 +15,7 @@ func operatorOf(c *pawltest.Component) engine.Operator {
 	return probe.Component(c.App()).Session().Operator()
 }
 
-// operate is one round of the operator, who may lose any command to a crash.
+// operate resumes or settles the stopped invocations. It ignores errors, since a crash may interrupt any command.
 func (l *life) operate() {
 	if !l.hasOperator {
 		return
