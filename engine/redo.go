@@ -23,6 +23,8 @@ type RedoOptions struct {
 	// Once is true for a command on many runs. It leaves a run alone that was redone from the same step, unless that run is
 	// parked or has failed: see RedoPlan.Redone.
 	Once bool `json:"once,omitempty"`
+	// Resume makes PlanRedo return the plan of a resume without choices. Redo refuses it.
+	Resume bool `json:"resume,omitempty"`
 }
 
 type redoOptionsKey struct{}
@@ -69,6 +71,8 @@ type RedoStep struct {
 	Choose string `json:"choose,omitempty"`
 	// Missing is true if the deployed code has not come to the step in a dry pass, so that the step is unlikely to run again.
 	Missing bool `json:"missing,omitempty"`
+	// Below lists what happens again within a call or a delegate.
+	Below []RedoStep `json:"below,omitempty"`
 }
 
 // Undecided returns the names that the plan and those of its children ask about, each once. A redo is refused unless there is none.

@@ -36,6 +36,7 @@ var release = []part{
 	{name: "sim-books-2", make: "sim TESTS=Books PROGRAMS=5000 FROM=5001"},
 	{name: "sim-twins", make: "sim TESTS=Twins"},
 	{name: "sim-unattended", make: "sim-unattended"},
+	{name: "sim-repairs", make: "sim-repairs"},
 	{name: "sim-lives", make: "sim TESTS=Lives"},
 	{name: "sim-releases", make: "sim TESTS=Releases"},
 

@@ -1,0 +1,135 @@
+package repairs
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// life is one order with its operator.
+type life struct {
+	*pawltest.World
+	shop
+	program  block
+	random   *rand.Rand
+	host     *pawltest.Component
+	releases int
+	id       engine.ID
+	acts     []string // of the operator, such as "resume"
+}
+
+// live starts an order, and calls repair when it has stopped.
+func live(t *testing.T, seed uint64, program block, repair func(*life)) (acts []string) {
+	t.Helper()
+	l := &life{shop: shop{partner: newPartner(), isPatient: seed%4 == 3}, program: program, random: rand.New(rand.NewPCG(seed, 2))}
+	var timeline string
+	pawltest.Run(t, func(w *pawltest.World) {
+		l.World = w
+		l.deploy()
+		l.id, _ = engine.ParseID(order.Start(w.Context(), "ann", task{Block: program}).ID())
+		l.wait()
+		if repair(l); *programs == 1 {
+			timeline = l.Timeline()
+		}
+	}, pawltest.Seed(seed))
+	if p := l.partner; p.harm != nil {
+		text, _ := json.Marshal(program)
+		t.Errorf("seed %d: %s\n%s\n%s\n%s", seed, p.harm[0], text, strings.Join(p.log, "\n"), timeline)
+	}
+	return l.acts
+}
+
+func (l *life) wait() { l.Advance(time.Hour) }
+
+func (l *life) deploy() {
+	if l.host != nil {
+		l.host.Kill()
+	}
+	l.releases++
+	release, config := l.shop, pawl.Config{App: "pawltest", Version: fmt.Sprint(l.releases), Logger: slog.New(slog.DiscardHandler)}
+	l.host = l.Component(func(ctx context.Context, url string) (*pawl.App, error) {
+		app, err := pawl.Open(ctx, url, config)
+		if err != nil {
+			return nil, err
+		}
+		release.register(app)
+		return app, app.Start(ctx)
+	})
+}
+
+// mend removes the causes of the stops so far.
+func (l *life) mend() {
+	l.mended = l.partner.mend()
+	l.deploy()
+	l.Advance(time.Minute)
+}
+
+func (l *life) operator() engine.Operator { return probe.Component(l.host.App()).Session().Operator() }
+
+func (l *life) info(id engine.ID) engine.Info {
+	in, err := l.operator().Invocation(context.Background(), id)
+	if err != nil {
+		l.Fatal(err)
+	}
+	return in
+}
+
+// parked returns the parked invocations without the reports.
+func (l *life) parked() (list []engine.Info) {
+	for _, x := range l.Pending() {
+		id, _ := engine.ParseID(x.ID)
+		if in := l.info(id); in.Status == engine.StatusParked && !in.Request.IsReport() {
+			list = append(list, in)
+		}
+	}
+	return list
+}
+
+func (l *life) note(format string, args ...any) {
+	l.partner.with(func() { l.partner.log = append(l.partner.log, fmt.Sprintf(format, args...)) })
+}
+
+func (l *life) expect(holds bool, format string, args ...any) {
+	if !holds {
+		l.partner.with(func() { l.partner.wrong(format, args...) })
+	}
+}
+
+func (l *life) must(err error) { l.expect(err == nil, "%v", err) }
+
+// judge checks the world after the end of the order.
+func (l *life) judge(want engine.Status) {
+	in := l.info(l.id)
+	l.expect(in.Status == want, "the order is %s: %s", in.Status, in.Why)
+	l.expect(len(l.partner.servers) == 0, "these servers are left: %v", l.partner.servers)
+	for _, left := range l.parked() {
+		l.expect(false, "%v is left parked: %s", left.Request.Actor, left.Why)
+	}
+	l.judgeEffects(l.program, want == engine.StatusDone, true)
+}
+
+func (l *life) judgeEffects(b block, isDone, ofOrder bool) {
+	for _, x := range b {
+		switch n := l.partner.count(x.name()); x.Verb {
+		case debit:
+			debits := string(pawltest.State(l.World, pawl.Actor[*clerk](x.name()))["Debits"])
+			l.expect(debits == "1" || debits == "" && !isDone, "%s has happened %q times", x.name(), debits)
+		case pay, mail:
+			l.expect(n == 1 || !isDone, "%s stands %d times", x.name(), n)
+			l.expect(n == 0 || isDone || !ofOrder || x.Verb == mail, "%s is not refunded", x.name())
+		}
+		for _, inner := range x.Blocks {
+			l.judgeEffects(inner, isDone, ofOrder && (x.Verb == server || x.Verb == branches))
+		}
+	}
+}

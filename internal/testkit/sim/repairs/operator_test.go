@@ -1,0 +1,136 @@
+package repairs
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+)
+
+// mayRepeat is what the author of a program and its operator know of a step.
+var mayRepeat = regexp.MustCompile(`^(create|firewall|work|delete|log)`).MatchString
+
+const mostRepairs = 60
+
+// repairAll follows Pawl's advice until the order is done, and judges the world.
+func (l *life) repairAll() {
+	for i := 0; i < mostRepairs && l.partner.harm == nil && l.info(l.id).Status != engine.StatusDone; i++ {
+		l.repairOne()
+	}
+	l.judge(engine.StatusDone)
+}
+
+func (l *life) repairOne() {
+	for _, in := range l.parked() {
+		l.declaresOnce = l.declaresOnce || strings.Contains(in.Why, "Declare the call")
+	}
+	for l.mend(); !maps.Equal(l.mended, l.partner.mend()); { // a release lets a patient run go on to its next trouble
+		l.mend()
+	}
+	stopped := slices.DeleteFunc(l.parked(), func(in engine.Info) bool { return !in.Request.IsRun() })
+	if in := l.info(l.id); in.Status == engine.StatusFailed {
+		stopped = []engine.Info{in}
+	}
+	if len(stopped) == 0 {
+		l.wait()
+		return
+	}
+	before := oneOf(l.random, stopped...)
+	l.follow(&before)
+	if l.random.IntN(4) == 0 {
+		l.Crash()
+	}
+	l.wait()
+	after := l.info(before.Request.ID)
+	isSame := after.Status == before.Status && after.Outcome.Failure.Message == before.Outcome.Failure.Message
+	l.expect(!isSame || !maps.Equal(l.mended, l.partner.met) || !slices.Equal(before.At, after.At), "the advice has not ended the stop: %s", after.Why)
+}
+
+// follow reads the plan of the advised act, and does that act.
+func (l *life) follow(in *engine.Info) {
+	ctx, id, advice := context.Background(), in.Request.ID, report.AdviseOn(in)
+	l.note("%v is %s, with the advice %s: %s", in.Request.Actor, in.Status, advice.Act, in.Why)
+	l.acts = append(l.acts, string(advice.Act))
+	l.partner.with(func() { l.partner.hasFailed = false })
+	switch advice.Act {
+	case report.Choose, report.Redo:
+		l.redo(id, "", advice.Steps)
+	case report.Deploy: // the code is right
+		l.planResume(id)
+		l.must(l.operator().ResumeAccepting(ctx, id, engine.AcceptRecorded))
+	default:
+		l.planResume(id)
+		l.must(l.operator().Resume(ctx, id))
+	}
+}
+
+func (l *life) planResume(id engine.ID) *engine.RedoPlan {
+	plan, err := l.operator().PlanRedo(engine.WithRedoOptions(context.Background(), engine.RedoOptions{Resume: true}), id, "")
+	if l.must(err); err == nil {
+		l.announce(plan)
+	}
+	return plan
+}
+
+var insists = regexp.MustCompile(`--repeat ["']?([^"', ]+)`)
+
+// redo answers the questions of a plan until it has none, and carries the plan out.
+func (l *life) redo(id engine.ID, from string, asked []string) {
+	var choices engine.RedoChoices
+	for range 20 {
+		for _, name := range asked {
+			if mayRepeat(name) {
+				choices.Repeat = append(choices.Repeat, name)
+			} else {
+				choices.Keep = append(choices.Keep, name)
+			}
+		}
+		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: choices})
+		plan, err := l.operator().PlanRedo(ctx, id, from)
+		if asked = nil; err != nil && insists.MatchString(err.Error()) { // a step that has not succeeded has no result to keep
+			name := insists.FindStringSubmatch(err.Error())[1]
+			choices.Keep, choices.Repeat = slices.DeleteFunc(choices.Keep, func(x string) bool { return x == name }), append(choices.Repeat, name)
+			continue
+		}
+		if l.must(err); err != nil {
+			return
+		}
+		if asked = plan.Undecided(); asked == nil {
+			l.announce(plan)
+			l.must(l.operator().Redo(ctx, id, from, plan.Digest))
+			return
+		}
+	}
+	l.expect(false, "no choice ends the questions: %+v", choices)
+}
+
+// announce tells the partner what a plan foresees.
+func (l *life) announce(plan *engine.RedoPlan) {
+	text, _ := json.Marshal(plan.Steps)
+	l.note("the plan for %s from %q: %s", plan.Run, plan.From, text)
+	l.partner.with(func() { l.announceSteps(plan.Steps) })
+	for i := range plan.Children {
+		l.announce(&plan.Children[i])
+	}
+}
+
+var number = regexp.MustCompile(`[#@].*`)
+
+func (l *life) announceSteps(steps []engine.RedoStep) {
+	for _, s := range steps {
+		switch name := number.ReplaceAllString(s.Name, ""); s.Fate {
+		case engine.RedoUndo:
+			l.partner.undos[name]++
+			fallthrough
+		case engine.RedoAgain, engine.RedoWasUndone, engine.RedoRepeat, engine.RedoReport:
+			l.partner.repeats[name]++
+		default:
+		}
+		l.announceSteps(s.Below)
+	}
+}

@@ -1,0 +1,232 @@
+package repairs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl"
+)
+
+const (
+	order  pawl.Workflow[task, pawl.None]    = "order"
+	refund pawl.UndoFunc[request, pawl.None] = "refund"
+)
+
+func init() {
+	pawl.RegisterError("declined", errDeclined)
+	pawl.RegisterError("rejected", errRejected)
+}
+
+// shop is a release of the application, which interprets programs.
+type shop struct {
+	partner      *partner
+	mended       map[string]bool // nil in the first release
+	isPatient    bool
+	declaresOnce bool // the calls of methods are declared
+}
+
+// task is the input of a run or a method.
+type task struct {
+	Block  block
+	Server string
+	Clerk  string // the actor of a method
+}
+
+func (s *shop) register(app *pawl.App) {
+	pawl.Edition(app, 2)
+	pawl.DefaultPolicy(app, pawl.Backoff{Patient: s.isPatient, Attempts: 2})
+	pawl.RegisterWorkflow(app, order, s.invoke)
+	pawl.RegisterFunc(app, func(string) *clerk { return &clerk{shop: s} })
+	pawl.RegisterUndo(app, refund, func(_ context.Context, r request, key string, _ *pawl.None) error {
+		s.partner.refund(key, r)
+		return nil
+	})
+}
+
+type clerk struct {
+	shop   *shop
+	Debits pawl.Value[int]
+}
+
+func (c *clerk) Work(ctx context.Context, t task) (pawl.None, error) { return c.shop.invoke(ctx, t) }
+
+func (c *clerk) Debit(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	c.Debits.Set(ctx, c.Debits.Get(ctx)+1)
+	return pawl.None{}, nil
+}
+
+func (s *shop) invoke(ctx context.Context, t task) (pawl.None, error) {
+	err := s.perform(ctx, t)
+	if errors.Is(err, errDeclined) || errors.Is(err, pawl.ErrCanceled) || t.Clerk != "" && errors.Is(err, pawl.ErrParked) {
+		s.partner.with(func() { s.partner.hasFailed = true })
+	}
+	return pawl.None{}, err
+}
+
+func (s *shop) perform(ctx context.Context, t task) error {
+	for _, x := range t.Block {
+		if err := s.step(ctx, x, t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *shop) step(ctx context.Context, x step, t task) (err error) {
+	inner := task{Server: t.Server}
+	if x.Blocks != nil {
+		inner.Block = x.Blocks[0]
+	}
+	switch x.Verb {
+	case sleep:
+		return pawl.Sleep(ctx, x.name(), 30*time.Minute)
+	case bug:
+		if s.partner.with(func() { s.partner.met[x.name()] = true }); !s.mended[x.name()] {
+			panic(x.name())
+		}
+	case debit:
+		_, err = pawl.Call(ctx, pawl.Actor[*clerk](x.name()), (*clerk).Debit, pawl.None{}, s.callOptions(x, t)...)
+	case call, tail, delegate:
+		return s.callClerk(ctx, x, t, inner)
+	case child:
+		_, err = order.Delegate(ctx, x.name(), inner).Wait(ctx)
+	case batch:
+		return s.batch(ctx, x, inner)
+	case branches:
+		return s.branch(ctx, x, inner)
+	case server:
+		return s.withServer(ctx, x)
+	default:
+		return s.act(ctx, x, t.Server)
+	}
+	return err
+}
+
+func (s *shop) act(ctx context.Context, x step, server string) error {
+	name, r := x.name(), request{What: x.name(), Server: server, Trouble: x.Trouble}
+	if x.Trouble == reworded && s.mended != nil {
+		r.Text = " in other words"
+	}
+	if x.Style == sharesNames {
+		name = string(x.Verb)
+	}
+	var options []pawl.ActOption
+	switch {
+	case x.Verb == pay:
+		options = append(options, refund.Undo())
+	case x.Declares&1 == 0:
+	case mayRepeat(name):
+		options = append(options, pawl.RepeatStep)
+	default:
+		options = append(options, pawl.KeepStep)
+	}
+	_, err := pawl.ActOn(ctx, name, func(ctx context.Context, r request) (pawl.None, error) {
+		err := s.partner.receive(pawl.StepID(ctx), r)
+		if err != nil && !errors.Is(err, errUnavailable) {
+			err = pawl.HoldsForKey(err)
+		}
+		return pawl.None{}, err
+	}, r, options...)
+	return err
+}
+
+func (s *shop) callOptions(x step, t task) (options []pawl.CallOption) {
+	if t.Clerk != "" && x.Style != withoutOnce {
+		options = append(options, pawl.Once(x.name()))
+	}
+	if x.Declares&1 != 0 || t.Clerk != "" && s.declaresOnce {
+		options = append(options, pawl.KeepStep)
+	}
+	return options
+}
+
+func (s *shop) callClerk(ctx context.Context, x step, t, inner task) (err error) {
+	if inner.Clerk = x.name(); x.Style == sameActor {
+		inner.Clerk = cmp.Or(t.Clerk, inner.Clerk)
+	}
+	switch to := pawl.Actor[*clerk](inner.Clerk); x.Verb {
+	case tail:
+		_, err = pawl.TailCall(ctx, to, (*clerk).Work, inner)
+	case delegate:
+		_, err = pawl.Delegate(ctx, x.name(), to, (*clerk).Work, inner).Wait(ctx)
+	default:
+		_, err = pawl.Call(ctx, to, (*clerk).Work, inner, s.callOptions(x, t)...)
+	}
+	switch {
+	case !errors.Is(err, pawl.ErrParked):
+		return err
+	case x.Style == catches:
+		return nil
+	case x.Style == givesUp:
+		return errDeclined
+	case x.Style == logs:
+		_ = s.act(ctx, step{ID: x.ID, Verb: "log"}, "")
+	}
+	return fmt.Errorf("%s: %w", x.name(), err)
+}
+
+func (s *shop) batch(ctx context.Context, x step, inner task) error {
+	var waits []func(context.Context) (pawl.None, error)
+	for i, b := range x.Blocks {
+		inner.Block = b
+		waits = append(waits, order.Delegate(ctx, fmt.Sprint(x.name(), "-", i), inner).Wait)
+	}
+	for _, wait := range waits {
+		if _, err := wait(ctx); err != nil && !errors.Is(err, errRejected) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *shop) branch(ctx context.Context, x step, inner task) error {
+	if x.Style != patiently { // the callees and children of an abandoned branch outlive a clean-up around the branches
+		inner.Server = ""
+	}
+	g := pawl.Branches[pawl.None](ctx, 0)
+	var first error
+	var panicked any
+	for _, b := range x.Blocks {
+		g.Go(func(ctx context.Context) (_ pawl.None, err error) {
+			if x.Style == patiently {
+				defer func() { first, panicked, err = cmp.Or(first, err), cmp.Or(panicked, recover()), nil }()
+			}
+			return pawl.None{}, s.perform(ctx, task{Block: b, Server: inner.Server})
+		})
+	}
+	_, err := g.Wait()
+	if panicked != nil {
+		panic(panicked)
+	}
+	return cmp.Or(err, first)
+}
+
+func (s *shop) withServer(ctx context.Context, x step) error {
+	part := func(ctx context.Context, v verb, bit int, inChild bool) error {
+		a := step{ID: x.ID, Verb: v, Declares: x.Declares >> bit, Style: x.Style}
+		if !inChild {
+			return s.act(ctx, a, x.name())
+		}
+		_, err := order.Delegate(ctx, a.name(), task{Block: block{a}, Server: x.name()}).Wait(ctx)
+		return err
+	}
+	if x.Style == logs {
+		defer func() { _ = s.act(ctx, step{ID: x.ID, Verb: "log", Declares: x.Declares}, "") }()
+	}
+	defer func() {
+		_ = pawl.CleanUp(ctx, func(ctx context.Context) error { return part(ctx, "delete", 3, x.Style == childDeletes) })
+	}()
+	if err := part(ctx, "create", 0, false); err != nil {
+		return err
+	}
+	if err := part(ctx, "firewall", 1, x.Style == childGuards); err != nil {
+		return err
+	}
+	if err := s.perform(ctx, task{Block: x.Blocks[0], Server: x.name()}); err != nil {
+		return err
+	}
+	return part(ctx, "work", 2, false)
+}
