@@ -46,3 +46,10 @@ func TestBatch(t *testing.T) {
 		DelegatesBySweep: "an action begins", WaitersUnannounced: "a delegate that has never", LosersStay: "a success is not", RemovedFirst: "a success is not",
 	})
 }
+
+func TestShipment(t *testing.T) {
+	t.Parallel()
+	holds(t, Shipment{}, map[model.Mutant]string{
+		ParkedFailsRun: "a refunded order", CancelLeavesCallee: "a refunded order", ResumeRepeatsCall: "the postage", CalleeResumedFirst: "the callee works",
+	})
+}
