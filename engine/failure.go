@@ -51,9 +51,7 @@ func (f *Failure) Doubted() *Failure {
 	if f.InDoubt() {
 		return f
 	}
-	doubted := *f
-	doubted.Causes = append(slices.Clip(f.Causes), Fail(ErrOutcomeUnknown, "a try of an action may have happened"))
-	return &doubted
+	return f.Because(Fail(ErrOutcomeUnknown, "a try of an action may have happened"))
 }
 
 // FailureOf returns the failure for an error. If err is an [Error], its code and place go into

@@ -94,10 +94,9 @@ const CodeUndeclared = "undeclared_steps"
 
 // Asking returns a copy of f for which Undeclared returns some names.
 func (f *Failure) Asking(names []string) *Failure {
-	cause, marked := Fail(CodeUndeclared, ""), *f
+	cause := Fail(CodeUndeclared, "")
 	cause.Detail, _ = json.Marshal(names[:min(len(names), mostUndeclared)]) // texts always encode
-	marked.Causes = append(slices.Clip(f.Causes), cause)
-	return &marked
+	return f.Because(cause)
 }
 
 // mostUndeclared bounds the names in a failure. The plan of a redo has all.
@@ -129,6 +128,6 @@ const (
 	RedoKeepsResult RedoFate = "keeps_result" // it does not run again
 	RedoSameKey     RedoFate = "same_key"     // it may have happened, so it runs again with its keys
 	RedoKeepsAnswer RedoFate = "keeps_answer" // the question gets its answer again
-	RedoGoesOn      RedoFate = "goes_on"      // the delegate is not started anew: it is still open, or is resumed
+	RedoGoesOn      RedoFate = "goes_on"      // the delegate or the parked call is not started anew: it is still open, or is resumed
 	RedoAsks        RedoFate = "asks"         // in edition 2: it is not declared, so the redo needs a choice for it
 )

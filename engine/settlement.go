@@ -60,10 +60,9 @@ const (
 
 // Aging returns a copy of f for which AgingKey returns k.
 func (f *Failure) Aging(k AgingKey) *Failure {
-	cause, marked := Fail(codeAgingKey, ""), *f
+	cause := Fail(codeAgingKey, "")
 	cause.Detail, _ = json.Marshal(k) // a text and times of this era always encode
-	marked.Causes = append(slices.Clip(f.Causes), cause)
-	return &marked
+	return f.Because(cause)
 }
 
 // AgingKey returns nil unless f has parked an invocation with an action in doubt that relies on its key.
@@ -78,9 +77,7 @@ func (f *Failure) AgingKey() (k *AgingKey) {
 
 // AwaitingRelease returns a copy of f for which AwaitsRelease is true.
 func (f *Failure) AwaitingRelease() *Failure {
-	marked := *f
-	marked.Causes = append(slices.Clip(f.Causes), Fail(codeAwaitsRelease, ""))
-	return &marked
+	return f.Because(Fail(codeAwaitsRelease, ""))
 }
 
 // AwaitsRelease reports whether f parks a run that each other release tries once: its replay differs, or it is patient and has met a bug.
@@ -90,9 +87,7 @@ func (f *Failure) AwaitsRelease() bool {
 
 // AwaitingSettlement returns a copy of f for which RenewsNothing is true. The id of a call, which may be empty, is for UnsettledCall.
 func (f *Failure) AwaitingSettlement(call string) *Failure {
-	marked := *f
-	marked.Causes = append(slices.Clip(f.Causes), Fail(codeUnsettledCall, call))
-	return &marked
+	return f.Because(Fail(codeUnsettledCall, call))
 }
 
 // RenewsNothing reports whether f, which may be nil, parks an invocation for a settlement, or a patient run for a bug. No refusal is the

@@ -255,6 +255,10 @@ func (e *Engine) applied(p engine.Position) {
 			f.DeliverLine(a)
 		}
 	}
+	if calls := f.Abandoned; len(calls) > 0 {
+		f.Abandoned = nil
+		_ = e.skipCalls(calls, runGivenUp) // after an error they stay parked
+	}
 	for len(f.Decided) > 0 {
 		d := f.Decided[0]
 		f.Decided = f.Decided[1:]

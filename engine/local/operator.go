@@ -284,7 +284,8 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		if err := f.WriteResumedTrail(w, p, a); err != nil {
 			return 0, err
 		}
-		return o.e.recordResume(w, p, stay)
+		f.WriteResumeNotes(w, p, stay)
+		return o.e.resumeWithCalls(w, p, stay)
 	})
 }
 

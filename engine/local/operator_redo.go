@@ -44,6 +44,7 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 		return nil, errors.New("its steps are not kept, since it has ended by force or under an older release, or had undos in other groups when the application got shards, or its id has become free")
 	case run == nil || !run.Request.IsRun():
 		return nil, errors.New("it is not the run of a workflow")
+	case engine.RedoOptionsOf(ctx).Resume && !run.Ended:
 	case (in.Status == engine.StatusCanceled || run.Canceled) && !run.MissedDeadline:
 		return nil, flow.ErrCanceledRun
 	case run.Status == flow.Scheduled:
@@ -58,6 +59,10 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 		}
 		return review
 	}}
+	source.LearnCalls = func(ended *flow.Pending) error {
+		_, err := o.e.learnResumedCalls(ended)
+		return err
+	}
 	x, err := flow.PlanRedo(run, from, engine.RedoOptionsOf(ctx), engine.ClearProgressOf(ctx), o.e.origin, o.e.set.Now(), source)
 	if err = cmp.Or(unanswered, err); err == nil {
 		text, _ := json.Marshal(x.Plan) // it has only strings and a time
@@ -125,6 +130,9 @@ func (e *Engine) findRow(id engine.ID) (open *flow.Pending, row []byte, err erro
 
 // Redo implements engine.Operator. Each run has a record of its own, the children first. No run begins before the last record.
 func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) error {
+	if engine.RedoOptionsOf(ctx).Resume {
+		return errors.New("the plan is that of a resume: resume the run")
+	}
 	known := reviews{}
 	x, err := o.planRedo(ctx, id, from, known)
 	if err != nil {
@@ -260,6 +268,11 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 		return 0, errors.New("a redo needs a newer release of Pawl on all hosts: upgrade them first")
 	case p != nil:
 		if p, err = e.takeIn(p); err != nil {
+			return 0, err
+		}
+	}
+	for _, id := range x.Skips {
+		if err := e.skipCalls([]*flow.Pending{f.Requests[id]}, "an operator has chosen to make the call anew"); err != nil {
 			return 0, err
 		}
 	}

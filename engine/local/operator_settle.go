@@ -28,13 +28,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 		if err != nil {
 			return 0, err
 		}
-		at, err := o.e.recordResume(w, p, stay)
-		if run, stay := f.RunParkedAt(p); run != nil && err == nil { // after a crash between the records, the run's error asks for this resume
-			w := record.NewEncoder()
-			defer w.Free()
-			return o.e.recordResume(w, run, stay)
-		}
-		return at, err
+		return o.e.resumeWithCalls(w, p, stay)
 	})
 }
 

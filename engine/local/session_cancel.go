@@ -186,6 +186,9 @@ func (e *Engine) wakeForCancel(p *flow.Pending) error {
 	if p.Status != flow.Parked || !p.WakesForCancel() {
 		return e.wake(p)
 	}
+	if err := e.skipCalls(e.mu.flow.StalledCalls(p), runGivenUp); err != nil {
+		return err
+	}
 	w := record.NewEncoder()
 	defer w.Free()
 	stay := p.AllEntries()

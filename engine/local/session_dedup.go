@@ -100,6 +100,9 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 		}
 	}
 	written, calls := p.WritesTo(), ef.Calls()
+	if err := e.rejoinCalls(p, calls); err != nil {
+		return 0, nil, err
+	}
 	var k known
 	var m *match
 	if d == nil {

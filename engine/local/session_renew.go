@@ -60,6 +60,9 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	if err := e.mu.flow.WriteProgress(w, p, by, sent.Progress, new([]engine.Response)); err != nil {
 		return 0, err
 	}
+	if joins := join.Renews.Joins; len(joins) > 0 && p.KeepsError(joins[len(joins)-1], r.Delegation.Name) {
+		refusal = errors.New("its error is an answer, and a resume only continues")
+	}
 	if refusal == nil {
 		var ofCalls []*engine.Request
 		ofCalls, refusal = e.mu.flow.MayRenew(ended)

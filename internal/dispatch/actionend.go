@@ -105,7 +105,7 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 		return given
 	}
 	if a.ofAgent && a.attempt.Edition() >= engine.Edition2 {
-		given = withCause(given, keyInDoubt, fmt.Appendf(nil, "%q", a.Key()))
+		given = given.Because(&engine.Failure{Message: keyInDoubt, Detail: fmt.Appendf(nil, "%q", a.Key())})
 	}
 	return given.Doubted()
 }

@@ -13,14 +13,10 @@ const (
 	keyInDoubt = "the key of the step in doubt"               // its detail has the key, in JSON
 )
 
-func withCause(f *engine.Failure, message string, detail []byte) *engine.Failure {
-	marked := *f
-	marked.Causes = append(slices.Clip(f.Causes), &engine.Failure{Message: message, Detail: detail})
-	return &marked
-}
-
 // AsUndeclared returns a copy of f for which IsUndeclared is true.
-func AsUndeclared(f *engine.Failure) *engine.Failure { return withCause(f, undeclared, nil) }
+func AsUndeclared(f *engine.Failure) *engine.Failure {
+	return f.Because(&engine.Failure{Message: undeclared})
+}
 
 // IsUndeclared reports whether f is the undeclared error of an action, or wraps such an error without declaring a code of its own.
 func IsUndeclared(f *engine.Failure) bool {

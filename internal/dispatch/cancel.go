@@ -83,7 +83,7 @@ func (attempt *Attempt) afterCancel(end ending) Result {
 	res := end.Result
 	switch m, f := attempt.e.canceled(), res.Failure; {
 	case m == nil:
-	case res.Retry != nil && (!res.Retry.Unasked || end.how == timedOut):
+	case res.Retry != nil && (!res.Retry.Unasked || end.how == timedOut), attempt.run.passesParked(f):
 		return Result{Failure: canceledBy(m, attempt.req)}
 	case f != nil && f.Kind == engine.FailureApp && f.Code == "" && slices.ContainsFunc(f.Causes, isCanceled):
 		wrapped := *f

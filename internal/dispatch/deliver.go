@@ -200,6 +200,7 @@ func (c *Component) settle(p *Wait, r engine.Response) {
 		if p.req.Once {
 			p.attempt.e.history.ended(r.ID, r.Outcome.Failure)
 		}
+		p.attempt.noteParkedCall(p)
 		p.attempt.returned()
 	} else if p.ofRun != nil {
 		p.ofRun.hear(r)

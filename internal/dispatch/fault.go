@@ -49,6 +49,8 @@ func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
 	case f == nil:
 	case f.Is(engine.ErrBadState), attempt.e.actor.typ.ParkOnPanic && attempt.e.d.Undos && isBug(f), attempt.run.parksFor(f):
 		return f
+	case attempt.run.passesParked(f):
+		return stoppedWithCallee(f)
 	}
 	return nil
 }
@@ -60,7 +62,7 @@ var mistakes = []engine.Code{
 }
 
 // isBug reports whether f is a panic, a mistake or the undeclared error of an action, or passes on that of a callee. A callee that is
-// parked does not count: a caller that is resumed would make the call a second time.
+// parked does not count: a method that is resumed would make the call a second time.
 func isBug(f *engine.Failure) bool { return isPanic(f) || isMistake(f) || IsUndeclared(f) }
 
 func isPanic(f *engine.Failure) bool {

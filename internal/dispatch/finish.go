@@ -54,7 +54,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	overruling, err := attempt.join()
 	attempt.run.prove()
 	res := attempt.afterCancel(end)
-	res.Failure = attempt.run.explainMisfit(res.Failure)
+	res.Failure = attempt.namingParkedCalls(attempt.run.explainMisfit(res.Failure))
 	attempt.run.conclude(end)
 	attempt.run.survey()
 	attempt.run.reportAbandoned(end)

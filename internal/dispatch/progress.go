@@ -19,6 +19,7 @@ type progress struct {
 	sawErrors []engine.ID
 	// withoutUndo has the names of the actions without an undo, by their keys. It is filled only if listsKeys.
 	withoutUndo map[engine.ID]string
+	parkedCalls []*Wait // see parkedcalls.go
 	// unsure holds the results that were sent lazily, and may not be recorded.
 	unsure        []engine.Result
 	canceled      chan struct{}          // closed by a cancel, and when an operator has ended the invocation

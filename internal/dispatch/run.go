@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -220,7 +221,7 @@ func (attempt *Attempt) invoke() (end ending) {
 	if attempt.m.Name == engine.WorkflowMethod && attempt.run == nil {
 		return ending{Result: attempt.startRun()}
 	}
-	if err := attempt.run.awaitUndos(); err != nil {
+	if err := cmp.Or(attempt.run.readDelegates(), attempt.run.awaitUndos()); err != nil {
 		return ending{Result: Result{Retry: unasked(err)}}
 	}
 	return ending{Result: attempt.inst.Invoke(attempt, attempt.m, attempt.req.Payload)}

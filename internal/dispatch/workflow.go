@@ -36,6 +36,7 @@ type Run struct {
 	lanes     map[string]*agentLanes // by the name of the adapter
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
+	undecided    map[string]bool      // the delegates that a clean-up may have taken back, by their unique names
 	hasRecord    bool                 // an earlier attempt has left a trail
 	unproven     bool                 // the attempt has ended at a new step: see workflow_proof.go
 	unprovenStep string               // the name of that step
@@ -155,12 +156,12 @@ func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *r
 	if r == nil {
 		return nil, name, nil
 	}
-	if err := r.goBack(kind, name); err != nil {
-		return nil, "", err
-	}
 	var input replay.Input
 	if in != nil {
 		input = in()
+	}
+	if err := r.goBack(kind, name, input); err != nil {
+		return nil, "", err
 	}
 	r.c.mu.Lock()
 	s, err := r.match(kind, name, input)
@@ -250,7 +251,7 @@ func (r *Run) halt(why error) {
 		r.noteDifference(why)
 		f = engine.Fail(engine.ErrBadState, why.Error())
 		if c, ok := errors.AsType[*replay.CleanedUp](why); ok {
-			f, r.asksOperator = f.Asking(c.Steps), true
+			f, r.asksOperator = f.Asking(c.Steps), !c.MayBeAdded
 		}
 	}
 	r.attempt.stopToPark(f)

@@ -45,11 +45,45 @@ func (r *Run) prepareToGoBack() {
 		r.attempt.e.history.reach(id)
 	}
 	if r.hasCleanedUp = r.replay.HasCleanedUp(); r.hasCleanedUp {
-		r.replay.HasUndo = r.hasUndo
+		r.replay.Describe = r.entryOf
 	}
 }
 
-// hasUndo is replay.Run.HasUndo. Component.mu is held.
+// readDelegates asks the engine about the undeclared delegates before the last clean-ups, since only the engine knows their steps. The run may be nil.
+func (r *Run) readDelegates() error {
+	if r == nil || !r.hasCleanedUp || r.c.rehearsal != nil || !r.replay.MayGoBackOverDelegate() || r.attempt.e.canceled() != nil {
+		return nil
+	}
+	plan, err := r.c.session.Operator().PlanRedo(engine.WithRedoOptions(r.attempt, engine.RedoOptions{Resume: true}), r.attempt.req.ID, "")
+	if err != nil {
+		return err
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.undecided = map[string]bool{}
+	for _, s := range plan.Steps {
+		if s.Kind == replay.Delegate.String() {
+			r.undecided[s.Name] = s.Fate == engine.RedoAsks
+		}
+	}
+	return nil
+}
+
+// entryOf is replay.Run.Describe. Component.mu is held, as for hasUndo.
+func (r *Run) entryOf(s *replay.Step) rewind.Entry {
+	e := s.Entry()
+	switch e.HasUndo = e.Stands() && r.hasUndo(s); {
+	case e.CleanUp:
+	case s.Kind == replay.Delegate && e.Declared == rewind.Undeclared && !r.undecided[s.Unique]:
+		e.State = rewind.NoEffect
+	case s.Kind == replay.Call && r.replay.Strict:
+		if m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req)); m == nil || m.Failed || m.When.IsZero() { // it keeps its keys
+			e.State = rewind.NoEffect
+		}
+	}
+	return e
+}
+
 func (r *Run) hasUndo(s *replay.Step) bool {
 	id := r.newestTry(s.FirstID(0, r.attempt.req)) // only questions depend on the origin
 	return slices.ContainsFunc(r.attempt.e.d.UndoDigests, func(d engine.UndoDigest) bool { return d.Of == id }) ||
@@ -67,7 +101,7 @@ func (r *Run) noteUnwinding(end ending) {
 }
 
 // goBack ends the attempt with an error if the code has come to a new step before its unwound clean-ups.
-func (r *Run) goBack(kind replay.Kind, name string) error {
+func (r *Run) goBack(kind replay.Kind, name string, in replay.Input) error {
 	if !r.hasCleanedUp {
 		return nil
 	}
@@ -77,7 +111,7 @@ func (r *Run) goBack(kind replay.Kind, name string) error {
 		r.c.mu.Unlock()
 		return err
 	}
-	err = r.replay.GoBack(kind, r.recordedName(kind, name), r.attempt.e.canceled() != nil, r.c.rehearsal != nil)
+	err = r.replay.GoBack(kind, r.recordedName(kind, name), in, r.attempt.e.canceled() != nil, r.c.rehearsal != nil)
 	doubt, _ := errors.AsType[*replay.CleanedUp](err)
 	reports := doubt != nil && !doubt.Parks
 	if err != nil && !reports {

@@ -21,9 +21,9 @@ const tagRepeats = 25 // step: the record keeps its place, loses its result, and
 type rewinds struct {
 	lastCleanUp *Step   // of this attempt
 	cleanUps    []*Step // see lastCleanUps; nil once the run has decided
-	// HasUndo reports whether a recorded step has an undo. An operator is not asked about such a step.
-	HasUndo func(*Step) bool
-	retired []Step // the former selves of the dropped and the repeated steps
+	// Describe completes Step.Entry with what only the engine has recorded, such as an undo.
+	Describe func(*Step) rewind.Entry
+	retired  []Step // the former selves of the dropped and the repeated steps
 }
 
 // MarkUnwound is called when the code has ended with an error, or has asked for a retry. Before the frontier it marks only an added clean-up, also one
@@ -31,6 +31,8 @@ type rewinds struct {
 func (r *Run) MarkUnwound() {
 	if s := r.lastCleanUp; s != nil && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || s.added && s.repeats == 0 || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
+	} else if s != nil && r.Strict && !r.Behind() {
+		r.setTraits(s, s.traits|precedesError)
 	}
 }
 
@@ -128,8 +130,10 @@ type CleanedUp struct {
 	Steps  []string
 	next   string
 	strict bool
-	// inBranch is true if the run cannot go back by itself, whatever its code declares: see checkCleanUpOfBranch.
-	inBranch bool
+	// MayBeAdded is true if no error is known to have led to the clean-up, so that another release may fit.
+	MayBeAdded bool
+	// isFollowed is true if the run cannot go back by itself, whatever its code declares: see checkCleanUpAhead.
+	isFollowed bool
 }
 
 func (c *CleanedUp) Error() string {
@@ -137,10 +141,16 @@ func (c *CleanedUp) Error() string {
 		return fmt.Sprintf("the run has cleaned up with %v, and has then gone on with %s. The clean-up may have taken back an earlier step, "+
 			"such as a lock, and does not run again. Check the effects of the run, and then skip this report", c.CleanUp, c.next)
 	}
+	if name := c.CleanUp.NameInQuestion(); c.strict && c.CleanUp.Kind == Delegate && slices.Equal(c.Steps, []string{name}) {
+		return fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for %q, "+
+			"so that it takes its locks again, and cleans up once more", c.CleanUp, c.next, name)
+	}
 	text := fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for each step that "+
 		"the clean-up takes back, such as a lock, and with --keep for the others: %q", c.CleanUp, c.next, c.Steps)
-	if !c.inBranch {
-		text += ". Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP), and resume the run"
+	if !c.isFollowed {
+		text += ". Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP) or KeepStep, and resume the run"
+	} else if c.MayBeAdded {
+		text += ". If a release has added the step, put it under Patched instead"
 	}
 	if !c.strict {
 		text += ". Any other resume lets the run go on without them"
@@ -152,7 +162,7 @@ func (c *CleanedUp) Error() string {
 // A crash may have come between a clean-up and its mark, so a run also goes back over unmarked clean-ups if it can.
 // A canceled run begins no step, so its clean-ups are still right, and it only goes on before them.
 // An added step is proven first, and in a dry pass it is judged by the record as it is: code that does not fit must not change the record.
-func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
+func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) error {
 	steps, last := r.cleanUps, lastOf(r.cleanUps)
 	marked := last.traits&unwound != 0
 	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }
@@ -160,7 +170,7 @@ func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
 		if canceled || isDry {
 			return nil
 		}
-		return r.checkCleanUpOfBranch(kind, name)
+		return r.checkCleanUpAhead(kind, name, in)
 	}
 	if !canceled && r.isAddedBeforeCleanUps(kind, name) && (isDry || r.needsProof(kind, name)) {
 		return nil
@@ -173,8 +183,10 @@ func (r *Run) GoBack(kind Kind, name string, canceled, isDry bool) error {
 	switch {
 	case unknown == nil:
 		return ErrAgain
-	case !marked:
+	case !marked && isDry:
 		return nil
+	case !marked:
+		return r.checkCleanUpAhead(kind, name, in)
 	}
 	c := &CleanedUp{CleanUp: unknown, Steps: names, Parks: r.Strict || r.Checked && last.traits&asked == 0, next: fmt.Sprintf("the %v %q", kind, name), strict: r.Strict}
 	if c.Parks {
@@ -219,26 +231,27 @@ func (r *Run) findsRecord(kind Kind, text string, marked bool) bool {
 // clean-up has taken back, it changes nothing, and returns that step, with the names that an operator has to decide on. Afterwards the run is
 // good only for CutPage.
 func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step, names []string) {
-	earlier := slices.DeleteFunc(r.liveSteps(), func(s *Step) bool { return s.begin.place >= cleanUps[0].begin.place })
-	steps := slices.Concat(earlier, cleanUps)
-	entries := make([]rewind.Entry, len(steps))
+	steps, plan := r.planOver(cleanUps)
 	for i, s := range steps {
-		entries[i] = s.Entry()
-	}
-	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.CleanedUp, From: len(earlier)})
-	for i, s := range steps {
+		name := s.NameInQuestion()
 		switch x := plan.Steps[i]; {
-		case x.Fate == rewind.NewKey && s.Kind == Delegate: // the id of a child may be taken, so only a redo from that step repeats it
-			return s, []string{lastOf(cleanUps).CommonName()}
-		case x.Unknown && i >= plan.Begin && names == nil:
-			return s, []string{s.CommonName()}
-		case x.Unknown && i >= plan.Begin:
+		case i >= plan.Begin && (x.Unknown || names != nil && r.Strict):
+			if names == nil {
+				names = []string{name}
+			}
 			return s, names
-		case x.Unknown && s.Kind != Delegate && !r.HasUndo(s) && !slices.Contains(names, s.CommonName()):
-			names = append(names, s.CommonName())
+		case x.Fate == rewind.NewKey && s.Kind == Delegate && !x.Unknown: // the id of a child may be taken, so only a redo repeats it
+			if s.traits&cleansUp == 0 {
+				name = lastOf(cleanUps).CommonName()
+			}
+			return s, append(names, name)
+		case x.Unknown && x.Fate == rewind.NewKey && s.Kind != Delegate:
+			names = append(names, s.Numbered())
+		case x.Unknown && !slices.Contains(names, name):
+			names = append(names, name)
 		}
 	}
-	for i, s := range earlier {
+	for i, s := range steps[:plan.Begin] {
 		if plan.Steps[i].Fate == rewind.NewKey {
 			r.Repeat(s)
 		}
@@ -247,6 +260,46 @@ func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step, names []string) {
 		r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
 	}
 	return nil, nil
+}
+
+// planOver returns the steps up to some last clean-ups, and the plan for them.
+func (r *Run) planOver(cleanUps []*Step) ([]*Step, rewind.Plan) {
+	earlier := slices.DeleteFunc(r.liveSteps(), func(s *Step) bool { return s.begin.place >= cleanUps[0].begin.place })
+	steps := slices.Concat(earlier, cleanUps)
+	entries := make([]rewind.Entry, len(steps))
+	for i, s := range steps {
+		entries[i] = r.Describe(s)
+	}
+	return steps, rewind.Rewind(entries, rewind.Cause{Reason: rewind.CleanedUp, From: len(earlier), Strict: r.Strict})
+}
+
+// FatesAfterCleanUp returns the steps that GoBack would repeat or ask about. It follows HasCleanedUp.
+func (r *Run) FatesAfterCleanUp() map[*Step]engine.RedoFate {
+	if !slices.ContainsFunc(r.cleanUps, (*Step).stands) {
+		return nil
+	}
+	steps, plan := r.planOver(r.cleanUps)
+	fates := map[*Step]engine.RedoFate{}
+	for i, x := range plan.Steps {
+		if s := steps[i]; x.Unknown || x.Fate == rewind.NewKey && s.Kind == Delegate {
+			fates[s] = engine.RedoAsks
+		} else if x.Fate == rewind.NewKey {
+			fates[s] = engine.RedoRepeat
+		}
+	}
+	return fates
+}
+
+// MayGoBackOverDelegate reports whether GoBack needs to know the steps of a delegate. It follows HasCleanedUp.
+func (r *Run) MayGoBackOverDelegate() bool {
+	return r.Strict && len(r.cleanUps) > 0 && slices.ContainsFunc(r.steps, func(s *Step) bool {
+		return s.Kind == Delegate && s.traits&(declaredBits|cleansUp) == 0
+	})
+}
+
+// HasGoneOnBehind reports whether the code has stopped waiting for a step, and has then begun more than clean-ups.
+func (r *Run) HasGoneOnBehind(s *Step) bool {
+	return len(s.ends) > 0 && slices.ContainsFunc(r.trail[s.ends[0].place:], func(e *event) bool { return e.end == nil && e.step.endsCleanUp() })
 }
 
 // Repeat lets a step run again in its place, with a new key.

@@ -169,7 +169,7 @@ func (l *loader) readRedo() {
 		}
 		s.voidUpTo, s.ends, s.beganAgainAfter, s.refusedInPlace = len(l.events), nil, 0, false
 		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
-		if s.traits &^= unwound | asked | freed; s.marks&dropped != 0 {
+		if s.traits &^= unwound | precedesError | asked | freed; s.marks&dropped != 0 {
 			l.retired = append(l.retired, *s)
 		}
 	}

@@ -387,6 +387,23 @@ func (s *Step) Close() {
 	}
 }
 
+// Numbered returns the name of a step with its number, which the first step with a name does not show otherwise.
+func (s *Step) Numbered() string {
+	if s.Unique == s.Name {
+		return s.Name + "#1"
+	}
+	return s.Unique
+}
+
+// NameInQuestion returns the name under which an operator is asked about a step around a clean-up. The children of one workflow share
+// their name, and must not all be repeated for the sake of a single child.
+func (s *Step) NameInQuestion() string {
+	if s.Kind == Delegate && s.name.count > 1 {
+		return s.Numbered()
+	}
+	return s.CommonName()
+}
+
 // String names the step in a message.
 func (s *Step) String() string {
 	if s.Kind == All || s.Kind == AllDelegates || s.Kind == Any {

@@ -7,12 +7,13 @@ import "github.com/pawl-go/pawl/internal/rewind"
 type traits uint8
 
 const (
-	declaredBits traits = 3 // a rewind.Choice
-	cleansUp     traits = 1 << (iota + 1)
-	unwound             // it is the last clean-up of an attempt that has ended with an error
-	asked               // the run was parked because of that clean-up
-	freed               // a DropUndos has sent its Finally
-	passedOver          // it has not run, since it was added to a run that is canceled
+	declaredBits  traits = 3 // a rewind.Choice
+	cleansUp      traits = 1 << (iota + 1)
+	unwound              // it is the last clean-up of an attempt that has ended with an error
+	asked                // the run was parked because of that clean-up
+	freed                // a DropUndos has sent its Finally
+	passedOver           // it has not run, since it was added to a run that is canceled
+	precedesError        // it is the last clean-up before an error, and other steps have come between it and the error
 )
 
 const (
@@ -25,7 +26,10 @@ func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
 	r.unmarkIfRenewed(s)
 	t := traits(choice) | s.traits&(freed|passedOver)
 	if inCleanUp {
-		t, r.lastCleanUp = t|cleansUp|s.traits&(unwound|asked), s
+		t, r.lastCleanUp = t|cleansUp|s.traits&(unwound|precedesError), s
+	}
+	if t&unwound != 0 {
+		t |= s.traits & asked
 	}
 	r.setTraits(s, t)
 }
@@ -58,7 +62,7 @@ func (l *loader) readMarks() {
 
 // Entry describes the step as far as the trail knows it.
 func (s *Step) Entry() rewind.Entry {
-	e := rewind.Entry{Declared: rewind.Choice(s.traits & declaredBits), CleanUp: s.traits&cleansUp != 0}
+	e := rewind.Entry{Name: s.CommonName(), Delegate: s.Kind == Delegate, Declared: rewind.Choice(s.traits & declaredBits), CleanUp: s.traits&cleansUp != 0}
 	if s.stands() && s.Kind != DropUndos && !s.Freed() {
 		e.State = rewind.Stands
 	}

@@ -31,6 +31,10 @@ const (
 // Entry is a recorded step. A list of entries is in the order in which the code has come to them.
 type Entry struct {
 	State State
+	// Name is the same in each round of a loop. It only ever leads to a question.
+	Name string
+	// Delegate is true for a step that cannot run again before the beginning, since its id may be taken.
+	Delegate bool
 	// Failed is true if the code has got an error that a retry may renew, and Temporary if a retry always renews that error.
 	Failed, Temporary bool
 	// Waited is true for the end of a wait.

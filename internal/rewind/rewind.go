@@ -25,6 +25,8 @@ const (
 type Cause struct {
 	Reason Reason
 	From   int
+	// Strict is true in edition 2, in which a declaration answers only for its own step.
+	Strict bool
 }
 
 // Fate says what becomes of an entry.
@@ -78,7 +80,7 @@ func Rewind(entries []Entry, why Cause) Plan {
 		replaced = replaced || e.State == Undone || e.State == Stands && s.Fate != Stay
 		p.Steps[p.Begin+i] = s
 	}
-	p.repeatBeforeCleanUp(entries, why.Reason)
+	p.repeatBeforeCleanUp(entries, why)
 	return p
 }
 
@@ -150,31 +152,4 @@ func fateOf(e Entry, why Reason) Step {
 		return Step{Fate: NewKey}
 	}
 	return Step{Fate: repeats, Unknown: true}
-}
-
-// repeatBeforeCleanUp applies if a clean-up has happened since the beginning. Nothing says what it has taken back, so all earlier
-// steps that may be repeated run again, and so do the clean-ups behind them. Without such a step, any other may be missing.
-func (p *Plan) repeatBeforeCleanUp(entries []Entry, why Reason) {
-	if why == Repetition || !slices.ContainsFunc(entries[p.Begin:], Entry.TakesBack) {
-		return
-	}
-	retaken := false
-	for i, e := range entries {
-		switch s := &p.Steps[i]; {
-		case e.Chosen == Keep:
-		case e.TakesBack():
-			if retaken && e.HasUndo && why == Redo && i >= p.Begin { // also in doubt, since it gets a new key
-				*s = Step{Fate: Undo}
-			} else if retaken {
-				*s = Step{Fate: NewKey}
-			}
-		case e.choice() == Repeat && !e.CleanUp && e.State != Answered:
-			if retaken = true; i < p.Begin && e.State == Stands {
-				s.Fate = NewKey
-			}
-		}
-	}
-	for i, e := range entries[:p.Begin] {
-		p.Steps[i].Unknown = !retaken && e.State == Stands && !e.HasUndo && !e.CleanUp && e.choice() == Undeclared
-	}
 }

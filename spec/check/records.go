@@ -308,8 +308,11 @@ func (c *Checker) resume(e *trace.Event) error {
 	if err := c.s.Resume(id); err != nil {
 		return err
 	}
-	c.reclaim(c.s.Request(id))
-	return nil
+	if c.reclaim(c.s.Request(id)); e.Kind != trace.Resume || e.Caller == "" {
+		return nil
+	}
+	put(c, c.caller, id, spec.ID(e.Caller))
+	return c.s.Rejoin(id, spec.ID(e.Caller))
 }
 
 // drop deletes a scheduled, failed or parked invocation.

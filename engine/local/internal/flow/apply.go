@@ -151,6 +151,7 @@ func (f *Flow) moveIn(p *Pending) {
 // finish removes p from the flow, so that it never runs again (the guarantee
 // NoRetryAfterSuccess), and delivers its outcome to all that wait for it.
 func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
+	f.abandonCalls(p, x)
 	parent := p.Parent
 	undone := p.UndosAt(x.Outcome)
 	f.bequeath(p, x, undone)
@@ -270,6 +271,8 @@ func (f *Flow) Conclude(p *Pending, x *record.Ending, at engine.Position) {
 		f.ApplyOutcome(p, x, at)
 		return
 	}
+	f.abandonCalls(p, x)
+	f.passAnswerOn(p, x.Outcome)
 	f.answer(p, nil, engine.Response{ID: x.ID, Outcome: x.Outcome, At: at})
 	f.leaveEvents(p, x)
 	f.settle(p)

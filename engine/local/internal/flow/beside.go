@@ -137,6 +137,13 @@ func Independent(r *engine.Request) *engine.Request {
 // Resume applies the op resumed: p enters the flow at its end, or goes on in
 // the place that it has held. Its failed actions, calls and questions are made anew, except those in stay.
 func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
+	r := Independent(p.Request)
+	r.Delegation = p.Request.Delegation
+	f.resumeAs(p, r, stay, at)
+}
+
+// resumeAs is Resume with the request that p has afterwards.
+func (f *Flow) resumeAs(p *Pending, r *engine.Request, stay []engine.ID, at engine.Position) {
 	f.Rows.touch(p)
 	f.takeUp(p)
 	f.noteResumed(p)
@@ -146,13 +153,11 @@ func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
 	}
 	p.End, p.Lost = nil, 0
 	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
-	final := engine.SetOf(stay)
-	p.renew(func(k *Kept) bool { return !final[k.ID] })
+	p.renewAllBut(stay)
 	f.list.stand(p, at)
 	p.endStay()
-	awaited := p.Request.Delegation
-	p.Request = Independent(p.Request)
-	p.Request.Delegation = awaited
+	p.Request = r
+	f.markRejoining(p)
 	if p.Status == Failed {
 		p.Request.Within = 0 // its deadline has ended with it
 	}
@@ -163,6 +168,7 @@ func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
 		p.Status = InFlow
 		f.tally(p, InFlow, 1)
 		p.Actor.holder = nil
+		f.adopt(p)
 		f.deliver(p)
 		f.hold(p, false)
 		return

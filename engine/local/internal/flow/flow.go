@@ -131,6 +131,8 @@ type volatile struct {
 	// Decided lists the invocations that have an operator's outcome, and whose callees have ended. The engine ends those
 	// that are at no component.
 	Decided []*Pending
+	// Abandoned has the parked calls that their canceled runs have not come to again. The engine skips them.
+	Abandoned []*Pending
 	// MayDeliver reports whether anything may be delivered now. Nil means always.
 	MayDeliver func() bool
 	// Held has the actors that wait for MayDeliver, each with the place of its first request that was held back.

@@ -211,6 +211,8 @@ func (p *Pending) made() (list []engine.Made) {
 		for _, x := range p.knownKeys() {
 			switch {
 			case p.keptAs(x.key) != nil:
+			case x.rejoins:
+				list = append(list, engine.Made{ID: x.parked})
 			case !x.call:
 				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress(), Since: p.inheritedUse(&x)})
 			case x.state == keyStands && !x.noEffect && x.result == nil: // else the call only takes that result
@@ -236,6 +238,11 @@ func (p *Pending) made() (list []engine.Made) {
 		m := k.made(p.Request.IsRun())
 		if k.kind == keptCall && k.succeeded() && len(k.Outcome.Value) < room {
 			m.Result, room = k.Outcome, room-len(k.Outcome.Value)
+		}
+		if k.kind == keptCall && k.again {
+			if x := p.callFact(k.ID); x != nil && x.rejoins {
+				m.ID = x.parked
+			}
 		}
 		list = append(list, m)
 	}

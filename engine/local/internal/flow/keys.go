@@ -48,6 +48,7 @@ type keyFact struct {
 	// parked is the id of the call while it must not run beside a repetition: see parkedcalls.go.
 	parked  engine.ID
 	resumed bool
+	rejoins bool            // see rejoin.go
 	input   uint64          // inputDigest of the parked call
 	result  *engine.Outcome // of a resumed call that has succeeded or was settled, until a stand-in has taken it
 }
@@ -351,6 +352,7 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Uint(16, x.input)
 		w.Bytes(19, x.saved)
 		w.Uint(30, uint64(x.since))
+		w.Flag(32, x.rejoins)
 		if x.link != nil {
 			encodeLink(w, x.link)
 		}
@@ -433,6 +435,8 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 		case 31:
 			x.result = &engine.Outcome{}
 			x.result.Failure, d.Err = record.DecodeFailure(d.Body, 0)
+		case 32:
+			x.rejoins = d.Num != 0
 		case fieldLink:
 			x.link, d.Err = decodeLink(d.Body)
 		}

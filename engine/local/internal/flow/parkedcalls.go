@@ -9,8 +9,8 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// A call with Once that is parked can go on in two ways: an operator resumes it, or its caller makes the call again. Both together
-// would do the work twice, so whichever comes first decides:
+// A call with Once that is parked and does not rejoin its caller (rejoin.go) can go on in two ways: an operator resumes it, or its caller
+// makes the call again. Both together would do the work twice, so whichever comes first decides:
 //
 //   - If the call, or a call that led to it, is made again, the parked call never runs again.
 //   - After a resume, a repeated call runs no code, and gets the result of the resumed call. It runs normally if that
@@ -18,10 +18,12 @@ import (
 
 // parkedCall links such a call with its former callers, which no longer wait for it. A change makes a new value.
 type parkedCall struct {
-	callers  []engine.ID // each has a keyFact for the call, or gets one when its callee ends
+	callers  []engine.ID // each has a keyFact for the call, or gets one when its callee ends, or has delegated such a caller
 	repeated bool        // a caller has repeated the call, or a call that led to it
 	standsIn bool        // this invocation is the repeated call, and waits for the resumed call
 	awaited  bool        // see settledcalls.go
+
+	blocksCaller bool // see Pending.BlocksCaller
 }
 
 // ErrRepeated is the reason why a repeated call that holds undos cannot be resumed. A resume ends any other repeated call.
@@ -69,7 +71,13 @@ func (p *Pending) linkParked(why *engine.Failure) {
 		c = c.Parent
 		callers = append(callers, c.Request.ID)
 	}
-	p.owing().parked = &parkedCall{callers: append(callers, c.FormerCallers()...), awaited: why.UnsettledCall() != "" && (c.Request.IsRun() || c.isAwaitedByRun())}
+	if g := c.Request.Delegation; g != nil && g.OfRun && !c.Request.IsRun() {
+		callers = append(callers, g.For)
+	}
+	p.owing().parked = &parkedCall{
+		callers: append(callers, c.FormerCallers()...), awaited: why.UnsettledCall() != "" && (c.Request.IsRun() || c.isAwaitedByRun()),
+		blocksCaller: p.Request.InPlace && p.callerOn(p.Request.Actor) != nil,
+	}
 }
 
 // parkedBelow yields the facts of the parked or resumed calls among x and the calls below it. x may be nil.
@@ -96,7 +104,7 @@ func (f *Flow) markRepeated(p *Pending) {
 		return
 	}
 	for x := range p.Parent.callFact(p.Request.ID).parkedBelow {
-		if old := f.Requests[x.parked]; old != nil && old.awaitsOperator() && !old.Repeated() {
+		if old := f.Requests[x.parked]; old.mayRejoin() && !x.rejoins {
 			f.Rows.touch(old)
 			old.owing().parked = &parkedCall{repeated: true}
 		}
@@ -113,7 +121,7 @@ func (f *Flow) MayRepeat(p *Pending, call *engine.Request) error {
 		return nil
 	}
 	for x := range repeated.parkedBelow {
-		if f.Requests[x.parked].isAwaitedByRun() {
+		if f.Requests[x.parked].isAwaitedByRun() && !x.rejoins {
 			return &engine.Error{Code: engine.ErrBadState, Invocation: x.parked.String(), Err: errors.New("the earlier call waits for a settlement")}
 		}
 		if x.resumed {
@@ -140,7 +148,7 @@ func (p *Pending) LearnResumedCalls(outcomeOf func(engine.ID) (*engine.Outcome, 
 		}
 		if o != nil && o.Failure == nil {
 			keys := amended(p.ownKeys(), call.parked, func(x *keyFact) {
-				x.state, x.result, x.resumed, x.parked = keyStands, &engine.Outcome{Value: o.Value}, false, engine.ID{}
+				x.state, x.result, x.resumed, x.rejoins, x.parked = keyStands, &engine.Outcome{Value: o.Value}, false, false, engine.ID{}
 			})
 			p.owing().keys = keys
 		}
@@ -149,13 +157,18 @@ func (p *Pending) LearnResumedCalls(outcomeOf func(engine.ID) (*engine.Outcome, 
 }
 
 // MayRenew decides whether the failed delegate p, which may be nil, may run again. It returns an error if an operator has resumed a parked
-// call of p that is still open. For each such call that has ended without a known result it returns a report, since p repeats the call.
+// call of p that is still open. For each such call that has ended without a known result it returns a report, since p repeats the call;
+// in edition 2 it asks.
 func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 	if p == nil {
 		return nil, nil
 	}
+	strict := f.continuesCalls(p)
 	for x := range (&keyFact{below: p.ownKeys()}).parkedBelow {
 		switch call := f.Requests[x.parked]; {
+		case strict && (x.result != nil || call.mayRejoin()):
+		case strict && call == nil && p.leadsTo(x.parked) != "":
+			return nil, &Undeclared{child: p.Request.Actor, names: []string{p.leadsTo(x.parked)}, hasLostCall: true}
 		case anySpent(x.below):
 			return nil, errors.New("one of its calls is parked, and may be resumed alone")
 		case call == nil:
@@ -166,6 +179,22 @@ func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 		}
 	}
 	return reports, nil
+}
+
+// leadsTo returns the name under which an operator decides on a parked call of the failed delegate p. It is empty if the code has gone on
+// without that call.
+func (p *Pending) leadsTo(call engine.ID) string {
+	final := engine.SetOf(p.finalRefusals())
+	for _, s := range append(p.renewedSteps(0, p.Trail()), p.looseSteps(0, p.Trail())...) { // only questions depend on the origin
+		switch x := p.callFact(s.ID); {
+		case x == nil || s.Kept == nil || !s.Kept.failed() || final[s.ID] || amended([]keyFact{*x}, call, func(*keyFact) {}) == nil:
+		case p.Request.IsRun():
+			return s.CommonName()
+		default:
+			return engine.StepName(p.Request.Delegation.Name)
+		}
+	}
+	return ""
 }
 
 // noteResumed tells the former callers of p that an operator has resumed it.
@@ -184,7 +213,7 @@ func (f *Flow) bequeathResumed(p *Pending, end *record.Ending, undone []*engine.
 	f.amendCallers(p, func(x *keyFact) {
 		x.below, x.calls, x.cut, x.resumed = below, p.standingCalls(), p.unrecorded(end), false
 		if !linked {
-			x.parked = engine.ID{}
+			x.parked, x.rejoins = engine.ID{}, false
 		}
 		if end.Outcome.Failure == nil {
 			x.state, x.result = keyStands, &engine.Outcome{Value: end.Outcome.Value}
@@ -240,6 +269,7 @@ func (c *parkedCall) encode(w *record.Encoder) {
 	w.Flag(1, c.repeated)
 	w.Flag(3, c.standsIn)
 	w.Flag(4, c.awaited)
+	w.Flag(5, c.blocksCaller)
 	for _, id := range c.callers {
 		encodeID(w, 2, id)
 	}
@@ -259,6 +289,8 @@ func decodeParkedCall(b []byte) (*parkedCall, error) {
 			c.standsIn = d.Num != 0
 		case 4:
 			c.awaited = d.Num != 0
+		case 5:
+			c.blocksCaller = d.Num != 0
 		}
 	}
 	return c, d.Err

@@ -18,9 +18,12 @@ import (
 type redoEffects struct {
 	// Requests has the undos and the reports of the dropped effects, the last effect first.
 	Requests []*engine.Request
+	// Skips has the parked callees that are made anew.
+	Skips []engine.ID
 
-	dropped, renewed map[engine.ID]bool // entries, questions and undos
-	freed            []engine.ID        // the ended children that start anew
+	dropped, renewed map[engine.ID]bool        // entries, questions and undos
+	lost             map[engine.ID][]engine.ID // the callees of each step that cannot go on
+	freed            []engine.ID               // the ended children that start anew
 	answers          map[engine.ID]map[string]*engine.Failure
 }
 
@@ -28,7 +31,12 @@ type redoEffects struct {
 func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
 	x.dropped, x.renewed = map[engine.ID]bool{}, map[engine.ID]bool{}
 	x.pinFirstUses()
-	final := engine.SetOf(x.StayAtResume())
+	stay := x.finalRefusals()
+	if x.Status == Parked && x.End != nil && (x.asksForChoices() || x.End.Outcome.Failure.RenewsNothing()) {
+		stay = x.StayAtResume()
+		x.addNotes(x.resumeNotes(stay))
+	}
+	final := engine.SetOf(stay)
 	for _, k := range x.Keeps {
 		x.renewed[k.ID] = !final[k.ID] && (resumes || k.kind == keptJoin && k.failed() && first < len(x.steps))
 	}
@@ -39,6 +47,9 @@ func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
 		case s.PassedOver() && s.Kept == nil: // see replay.Run.Reopen
 			x.trail.Drop(s.Step)
 			continue
+		case d.Fate == engine.RedoAsks:
+		case d.Fate == engine.RedoRepeat && x.strict:
+			repeated = append(repeated, s.Step)
 		case x.renewed[s.ID] && !s.Kept.succeeded() && s.Kept.kind < keptJoin:
 			if d.Fate, d.Choose = engine.RedoAgain, ""; x.entryOf(s).Stands() {
 				d.Fate = engine.RedoSameKey
@@ -50,7 +61,7 @@ func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
 		}
 		x.show(s, d)
 	}
-	for _, s := range x.looseSteps() {
+	for _, s := range x.looseSteps(x.origin, x.trail) {
 		if x.wasUndone(s) {
 			x.trail.Release(s.Step)
 			x.drop(s, engine.RedoWasUndone)
@@ -111,6 +122,11 @@ func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
 	x.clearLabels()
 	keeps := func(s *replay.Step) bool { return loose[s] }
 	x.trail.Redo(from, keeps)
+	for _, s := range x.steps[first:] {
+		if loose[s.Step] && x.hasParkedCall(s) && !x.leavesEffect(s.ID) { // a release may correct its input
+			x.trail.Spend(s.Step)
+		}
+	}
 	x.trail.RedoneAt(x.now, from, keeps)
 	slices.Reverse(x.Requests)
 }
@@ -267,6 +283,7 @@ func (f *Flow) redo(p *Pending, x *record.ProgressOp, at engine.Position) error 
 	p.owed.labels, _ = changed.labelsAndRelease()
 	p.dependUpTo(at)
 	p.indexKeeps()
+	f.markRejoining(p)
 	p.endStay()
 	p.Setback, p.failures, p.namedWaits, p.Retrying = p.nextTry(), 0, 0, false
 	f.list.stand(p, at)

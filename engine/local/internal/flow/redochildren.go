@@ -55,6 +55,11 @@ func (x *Redo) readDelegates() error {
 		case child == nil || !slices.ContainsFunc(d.joins, child.DelegateOf):
 		case d.answer != nil && !child.Ended:
 			return fmt.Errorf("%v is being canceled: try again when it has ended", s.Step)
+		case child.Ended && !child.Request.IsRun():
+			d.child = child
+			if err := x.LearnCalls(child.Pending); err != nil {
+				return err
+			}
 		default:
 			d.child = child
 		}

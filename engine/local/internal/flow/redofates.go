@@ -18,12 +18,17 @@ import (
 func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 	unrecognizable, askedAgain := x.unrecognizable(first), map[string]bool{}
 	entries, beside := make([]rewind.Entry, len(x.steps)), x.besideFailures()
+	cleansUp := x.goesOverCleanUp(first)
 	for i, s := range x.steps {
 		e := x.reviewed(s)
 		e.Chosen, e.Beside = x.choiceFor(s), beside[s.Step]
 		switch {
-		case i < first && s.Kind == replay.Delegate: // its id may be taken, so it cannot run again in its place
-			e = rewind.Entry{}
+		case i < first && s.Kind == replay.Delegate:
+			if d := x.delegates[s.Unique]; !cleansUp || d == nil || d.answer == nil || !x.hasSucceeded(s.Unique) {
+				e = rewind.Entry{}
+			} else if err := x.describeDelegate(s, &e); err != nil {
+				return nil, err
+			}
 		case i < first && s.Freed(): // a past round has taken it back
 			e = rewind.Entry{}
 		case i < first:
@@ -33,6 +38,8 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 			if err := x.describeDelegate(s, &e); err != nil {
 				return nil, err
 			}
+		case x.strict && e.State == rewind.NoEffect && x.hasParkedCall(s):
+			e.State = rewind.InDoubt
 		case x.startsRun(s) && e.State == rewind.Stands:
 			if err := x.keepStart(s, &e, i == named); err != nil {
 				return nil, err
@@ -51,20 +58,31 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 		}
 		entries[i] = e
 	}
-	decisions, asks := make([]engine.RedoStep, len(entries)), false
-	for i, d := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.Redo, From: first}).Steps {
+	decisions, asks, retaken := make([]engine.RedoStep, len(entries)), false, false
+	for i, d := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.Redo, From: first, Strict: x.strict}).Steps {
 		s, e := x.steps[i], entries[i]
 		if i == named && e.State == rewind.Stands && d.Fate == rewind.Stay && e.Chosen != rewind.Keep && !x.ambiguous {
 			d = rewind.Step{Fate: rewind.NewKey, Unknown: true}
 		}
 		decisions[i] = engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fateOf(s, e, d), Missing: i >= first && x.isMissing(s)}
+		isRepeatedInPlace := i < first && d.Fate == rewind.NewKey && s.Kind != replay.Delegate
+		if isRepeatedInPlace && e.State == rewind.InDoubt {
+			decisions[i].Fate = engine.RedoRepeat
+		}
+		retaken = retaken || isRepeatedInPlace
 		switch {
+		case retaken && s.Kind == replay.Delegate && e.TakesBack() && e.Chosen == rewind.Keep && x.strict && x.isAskedAbout(s):
+			return nil, fmt.Errorf("%v cleans up behind a step that runs again, which would otherwise stay: pass --repeat %q", s.Step, s.NameInQuestion())
 		case !d.Unknown:
+		case isRepeatedInPlace: // it may belong to a past round
+			decisions[i].Fate, decisions[i].Choose, asks = engine.RedoAsks, s.Numbered(), true
 		case !x.strict && i != named && !e.CleanUp:
 			decisions[i].Choose = s.CommonName()
 		case !x.strict, e.CleanUp && asks: // the choice for an earlier step may settle a clean-up
 		case x.choiceFor(s) != rewind.Undeclared:
 			return nil, impossibleChoice(s, x.choiceFor(s))
+		case i < first:
+			decisions[i].Fate, decisions[i].Choose, asks = engine.RedoAsks, s.NameInQuestion(), true
 		default:
 			decisions[i].Fate, decisions[i].Choose, asks = engine.RedoAsks, s.CommonName(), true
 		}
@@ -175,16 +193,16 @@ func (x *Redo) keepStart(s Step, e *rewind.Entry, isNamed bool) error {
 }
 
 // stepsBelow returns the entries of a run that has succeeded, or nil if they are not all known.
-func (x *Redo) stepsBelow(id engine.ID) ([]rewind.Entry, error) {
-	child, err := x.Read(id)
+func (o *redoOrder) stepsBelow(id engine.ID) ([]rewind.Entry, error) {
+	child, err := o.Read(id)
 	if child == nil || !child.Succeeded || child.Request.Step > 1 || !child.hasTrail() {
 		return nil, err
 	}
 	entries := []rewind.Entry{}
-	for _, s := range child.Steps(x.origin, child.Trail()) {
+	for _, s := range child.Steps(o.origin, child.Trail()) {
 		e := child.entryOf(s)
 		if s.Kind == replay.Delegate {
-			if e.Below, err = x.stepsBelow(s.ID); err != nil {
+			if e.Below, err = o.stepsBelow(s.ID); err != nil {
 				return nil, err
 			}
 		}
@@ -224,14 +242,27 @@ func (x *Redo) besideFailures() map[*replay.Step]bool {
 
 // choiceFor returns the operator's choice for a step.
 func (x *Redo) choiceFor(s Step) (choice rewind.Choice) {
+	if name := s.Numbered(); x.strict && s.hasName() && slices.Contains(x.choices.Repeat, name) { // it is an exception from the choice for all rounds
+		x.chosen[name] = true
+		return rewind.Repeat
+	}
 	for i, names := range [][]string{x.choices.Repeat, x.choices.Keep} {
 		for _, name := range names {
-			if s.hasName() && (name == s.Unique || human.Matches(name, s.Name) || human.Matches(name, s.CommonName())) {
+			if s.hasName() && (name == s.Unique || name == s.Numbered() || human.Matches(name, s.Name) || human.Matches(name, s.CommonName())) {
 				choice, x.chosen[name] = []rewind.Choice{rewind.Repeat, rewind.Keep}[i], true
 			}
 		}
 	}
 	return choice
+}
+
+func (x *Redo) repeats(s Step) bool { return x.choiceFor(s) == rewind.Repeat }
+
+func (x *Redo) keeps(s Step) bool { return x.choiceFor(s) == rewind.Keep }
+
+// goesOverCleanUp reports whether a redo of edition 2 that begins at a position has to decide on the delegates before it.
+func (x *Redo) goesOverCleanUp(first int) bool {
+	return x.strict && slices.ContainsFunc(x.steps[first:], func(s Step) bool { return s.Entry().TakesBack() })
 }
 
 // checkChoices returns an error if a name of the operator fits no step while the plan has a step without a choice, as after a typo.

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // A redo lets a run repeat its steps from one of them on (docs/internals/books.md). This file decides where the redo begins, and
@@ -78,6 +79,8 @@ type Source struct {
 	IsFree func(run engine.Actor) (bool, error)
 	// Review asks the deployed code about a run. It returns nil if no component answers.
 	Review func(*Copy) *replay.Review
+	// LearnCalls calls Pending.LearnResumedCalls of a last row.
+	LearnCalls func(*Pending) error
 }
 
 // ErrNoStep is the error of a redo from a step that neither the run nor one of its children has.
@@ -88,16 +91,25 @@ func PlanRedo(run *Copy, from string, o engine.RedoOptions, clears []string, ori
 	if at := run.redoneFrom(from); o.Once && !at.IsZero() && !run.Stopped() {
 		return &Redo{Copy: run, Plan: engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Choices: o.RedoChoices, Redone: at}}, nil
 	}
-	x, err := (&redoOrder{origin, now, source, o.RedoChoices, o.Once, map[string]bool{}, newClearing(clears)}).plan(run, from)
+	order := &redoOrder{origin, now, source, o.RedoChoices, o.Once, map[string]bool{}, newClearing(clears)}
+	if o.Resume {
+		return order.planResume(run)
+	}
+	x, err := order.plan(run, from)
 	if err != nil {
 		return nil, err
 	}
 	x.Plan.Choices = o.RedoChoices
 	x.remember(from)
-	return x, cmp.Or(x.checkChoices(), x.clears.check())
+	return x, cmp.Or(x.checkChoices(), x.clears.check(), x.completePlan())
 }
 
 func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
+	if run.Ended {
+		if err := o.LearnCalls(run.Pending); err != nil {
+			return nil, err
+		}
+	}
 	x := &Redo{Copy: run, redoOrder: o, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
 	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(o.origin, x.trail)
 	x.spans, x.strict = spansOf(x.steps, x.trail), run.Edition() >= engine.Edition2
@@ -134,7 +146,10 @@ func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
 		var cleared []engine.ID
 		cleared, x.Plan.Cleared = x.clears.actionsOf(x.Pending)
 		x.clearProgress(cleared)
-		x.change(first, decisions, resumes)
+		stalls := x.stalls()
+		if x.change(first, decisions, resumes); x.strict {
+			err = x.askAboutCalls(stalls)
+		}
 	}
 	return x, err
 }
@@ -146,8 +161,15 @@ func (x *Redo) beginning(first int, from string) int {
 			first, x.Plan.Why = i, why
 		}
 	}
-	if cleanUp := x.trail.AskedCleanUp(); from == "" && (len(x.choices.Repeat) > 0 || x.asksForChoices()) {
+	if cleanUp := x.trail.AskedCleanUp(); from == "" && (len(x.choices.Repeat) > 0 || x.asksForChoices()) && (!x.keepsAllAsked() || !x.trail.GoOnBefore(cleanUp)) {
 		moveTo("the run has cleaned up with this step", func(s Step) bool { return s.Step == cleanUp })
+	}
+	if from == "" && x.strict {
+		failed := x.failedAt()
+		moveTo("the run has failed with the error of this step", func(s Step) bool { return s.Step == failed })
+	}
+	if i := x.askedStall(); i < first {
+		first, x.Plan.Why = i, "the run has passed on the error of this step"
 	}
 	moveTo("the deadline of the run has ended this step", func(s Step) bool {
 		return wasCanceled(s) || x.MissedDeadline && s.Kept != nil && s.Kept.failed() && s.Kept.Outcome.Failure.Is(engine.ErrCanceled)
@@ -157,10 +179,49 @@ func (x *Redo) beginning(first int, from string) int {
 	} else {
 		moveTo("the failure of the run has undone this step", x.lostAtEnd)
 	}
+	if x.goesOverCleanUp(first) {
+		moveTo("this delegate runs again before a clean-up", func(s Step) bool {
+			return s.Kind == replay.Delegate && cmp.Or(x.choiceFor(s), s.Entry().Declared) == rewind.Repeat
+		})
+	}
 	if i := firstFreedInRound(x.steps[:first]); i >= 0 {
 		first, x.Plan.Why = i, "a DropUndos has sent the Finally of this step"
 	}
 	return first
+}
+
+// keepsAllAsked reports whether the run asks about some steps, and the operator keeps them all.
+func (x *Redo) keepsAllAsked() bool {
+	if !x.asksForChoices() || slices.ContainsFunc(x.steps, x.repeats) {
+		return false
+	}
+	return !slices.ContainsFunc(x.steps, func(s Step) bool { return x.isAskedAbout(s) && !x.keeps(s) })
+}
+
+func (x *Redo) isAskedAbout(s Step) bool {
+	return x.asksForChoices() && slices.Contains(x.End.Outcome.Failure.Undeclared(), s.NameInQuestion())
+}
+
+// failedAt returns the step whose final refusal a failed run has passed on, or nil. Unless a redo begins there, the run fails again.
+func (x *Redo) failedAt() (step *replay.Step) {
+	outcome := x.outcome
+	if !x.Ended && x.Status == Failed {
+		outcome = x.End.Outcome
+	}
+	if outcome == nil {
+		return nil
+	}
+	final, delegates := engine.SetOf(x.finalRefusals()), x.delegatesByName()
+	for _, s := range x.steps {
+		switch k := s.answerIn(delegates); {
+		case k == nil || !k.failed() || !carries(outcome.Failure, k.Outcome.Failure):
+		case !final[k.ID]:
+			return nil
+		default:
+			step = s.Step
+		}
+	}
+	return step
 }
 
 func wasCanceled(s Step) bool { return s.End != nil && s.End.How == replay.Canceled }
@@ -177,7 +238,7 @@ func (x *Redo) check(from string) error {
 	for _, id := range x.retired() {
 		known[id] = true
 	}
-	for _, s := range slices.Concat(x.steps, x.looseSteps()) {
+	for _, s := range slices.Concat(x.steps, x.looseSteps(x.origin, x.trail)) {
 		known[s.ID] = true
 	}
 	if slices.ContainsFunc(x.Undos(), func(u *engine.Request) bool { return x.wasSent(u) && !known[u.Undo.Of] }) {
@@ -199,13 +260,6 @@ func (x *Redo) retired() (ids []engine.ID) {
 // ErrCanceledRun is the error of a redo after a cancel.
 var ErrCanceledRun = errors.New("the run was canceled, which is final: start a new run")
 
-func (x *Redo) looseSteps() (list []Step) {
-	for _, s := range x.trail.Loose() {
-		list = append(list, x.stepOf(x.origin, replay.Recorded{Step: s}))
-	}
-	return list
-}
-
 // find returns the position of the first step with a name behind the last DropUndos, or of the step with a name and a number. For a
 // single run, a name that only one step has needs no number. Otherwise find returns the number of the steps, and ErrNoStep.
 func (x *Redo) find(name string) (int, error) {
@@ -217,7 +271,7 @@ func (x *Redo) find(name string) (int, error) {
 			final = len(all)
 		case name == s.Name:
 			all = append(all, i)
-		case name == numbered(s):
+		case name == s.Numbered():
 			return i, nil
 		}
 	}
@@ -229,17 +283,9 @@ func (x *Redo) find(name string) (int, error) {
 		return all[0], nil
 	case len(all) > 0:
 		return len(x.steps), fmt.Errorf("%w since its last DropUndos: %q. To redo a step that is final, name it with its number, as in %q",
-			ErrNoStep, name, numbered(x.steps[all[final-1]]))
+			ErrNoStep, name, x.steps[all[final-1]].Numbered())
 	}
 	return len(x.steps), fmt.Errorf("%w: %q%s", ErrNoStep, name, x.lastStep())
-}
-
-// numbered returns the name of a step with its number, which the first step with a name does not show otherwise.
-func numbered(s Step) string {
-	if s.Unique == s.Name {
-		return s.Name + "#1"
-	}
-	return s.Unique
 }
 
 // lastStep completes the text of ErrNoStep.

@@ -72,12 +72,12 @@ func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins
 	steps := p.renewedSteps(origin, trail)
 	reports, undeclared := p.goBack(steps, trail, undone)
 	if undeclared != nil && p.Edition() >= engine.Edition2 {
-		return nil, nil, &Undeclared{old.Actor, undeclared}
+		return nil, nil, &Undeclared{child: old.Actor, names: undeclared}
 	}
 	if err := p.reopenTrail(steps, trail, undone, openUndos); err != nil {
 		return nil, nil, err
 	}
-	return p.ReopenOp(slices.DeleteFunc(p.StayAtResume(), func(id engine.ID) bool { return undone[id] })), reports, nil
+	return p.ReopenOp(slices.DeleteFunc(p.finalRefusals(), func(id engine.ID) bool { return undone[id] })), reports, nil
 }
 
 // UndoInvocations returns the invocations that do the work of an undo, in their order. An undo for a workflow only starts a run.

@@ -44,15 +44,16 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 			entries[i].State = rewind.NoEffect
 		}
 	}
-	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Renewal})
+	strict := p.Edition() >= engine.Edition2
+	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Renewal, Strict: strict})
 	for i, s := range steps {
 		switch d := plan.Steps[i]; {
-		case undone[s.ID] || d.Fate == rewind.Stay && (!d.Unknown || i < plan.Begin):
-		case d.Fate == rewind.Stay || s.Kept == nil: // a delegate cannot run again in its place
+		case undone[s.ID] || d.Fate == rewind.Stay && (!d.Unknown || i < plan.Begin && !strict):
+		case d.Fate == rewind.Stay || d.Unknown || s.Kept == nil: // a delegate cannot run again in its place
 			reports = append(reports, unknownEffect(p.Request, s.ID, fmt.Sprintf(
 				"%v keeps its result, but the parent's retry repeats %v, which the failure has undone. In a workflow, RepeatStep or KeepStep "+
 					"declares whether a step has to follow", s.Step, steps[plan.Begin].Step)))
-			if d.Unknown && !slices.Contains(undeclared, s.CommonName()) {
+			if (d.Unknown || s.Kind == replay.Delegate) && !slices.Contains(undeclared, s.CommonName()) {
 				undeclared = append(undeclared, s.CommonName())
 			}
 		default:
@@ -70,9 +71,15 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 type Undeclared struct {
 	child engine.Actor
 	names []string
+	// hasLostCall is true for the error of MayRenew.
+	hasLostCall bool
 }
 
 func (u *Undeclared) Error() string {
+	if u.hasLostCall {
+		return fmt.Sprintf("the run would resume its failed child %v, whose parked call an operator has resumed or skipped since. No record says what "+
+			"that call has done. To make it again, resume the run with --repeat for %q", u.child, u.names[0])
+	}
 	return fmt.Sprintf("the run would resume its failed child %v, which repeats the steps that its failure has undone. Nothing says whether "+
 		"these later steps of the child must happen again: %q. Resume the run with --keep or --repeat for each", u.child, u.names)
 }

@@ -206,6 +206,8 @@ func (f *Flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) err
 		f.Begin(x.ID, uint32(x.Nums[4]))
 	case op == record.OpParked && p.Status == InFlow:
 		f.Park(p, uint32(x.Nums[5]), x.Fail, x.Time, at)
+	case op == record.OpResumed && p.awaitsOperator() && f.Requests[x.Caller] != nil:
+		f.Rejoin(p, &x, at)
 	case op == record.OpResumed && (p.Status == Parked || p.Status == Failed):
 		f.Resume(p, x.Stay, at)
 	case op == record.OpSettled && p.Status != InFlow && p.Status != Asleep:

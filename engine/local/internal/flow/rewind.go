@@ -44,11 +44,8 @@ func (p *Pending) DescribeCall(r *engine.Response) {
 	}
 }
 
-// StayAtResume returns the final refusals, which an operator's resume does not renew.
-func (p *Pending) StayAtResume() (stay []engine.ID) {
-	if p.Status == Parked && p.End != nil && p.End.Outcome.Failure.RenewsNothing() {
-		return p.stayUnchanged()
-	}
+// finalRefusals returns the failed entries on which the code has acted, and which no resume renews.
+func (p *Pending) finalRefusals() (stay []engine.ID) {
 	entries := make([]rewind.Entry, len(p.Keeps))
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
@@ -60,7 +57,12 @@ func (p *Pending) StayAtResume() (stay []engine.ID) {
 	}
 	trail := p.Trail()
 	trail.NoteEffectsBelow(p.leavesEffect)
-	seen := trail.Refusals() // the order of the entries does not show which branches ran side by side
+	seen := trail.Refusals()       // the order of the entries does not show which branches ran side by side
+	for _, s := range p.stalls() { // the call of a branch may be parked after the error of another branch
+		if _, known := seen[s.ID]; s.Kind == replay.Call && !known && !trail.HasGoneOnBehind(s.Step.Step) {
+			seen[s.ID] = false
+		}
+	}
 	for i, s := range slices.Backward(rewind.Rewind(entries, rewind.Cause{Reason: rewind.Retry}).Steps) {
 		final, known := seen[p.Keeps[i].ID]
 		if (final || !known && entries[i].Failed && s.Fate == rewind.Stay) && !mutant.Is(mutant.FinalRefusalRenewed) {

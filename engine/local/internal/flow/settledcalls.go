@@ -1,15 +1,12 @@
 package flow
 
 import (
-	"slices"
-
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // A call of a run that is parked for a settlement must not be repeated, since the repetition would send old keys, or pay under new ones.
-// So the run is parked at that call, and its code sees no error. The settlement resumes both, and the run's stand-in (parkedcalls.go)
-// gets the outcome of the call, also if that is an error.
+// So the run is parked at that call, and its code sees no error. If the settlement comes before the run is parked, the call goes on alone.
+// The run's stand-in (parkedcalls.go) then gets the outcome of the call, also if that is an error.
 
 // isAwaitedByRun reports whether p, which may be nil, is such a call.
 func (p *Pending) isAwaitedByRun() bool {
@@ -27,22 +24,6 @@ func (f *Flow) awaitingRun(call *Pending) *Pending {
 		}
 	}
 	return nil
-}
-
-// RunParkedAt returns the run that is parked at such a call, or nil, and the entries that its resume must not renew.
-func (f *Flow) RunParkedAt(call *Pending) (run *Pending, stay []engine.ID) {
-	if run = f.awaitingRun(call); run == nil || run.Status != Parked || run.End.Outcome.Failure.UnsettledCall() == "" {
-		return nil, nil
-	}
-	return run, run.stayUnchanged()
-}
-
-// stayUnchanged is StayAtResume after engine.Failure.RenewsNothing. Only actions without an answer and unsettled calls go on.
-func (p *Pending) stayUnchanged() []engine.ID {
-	return slices.DeleteFunc(p.Unrenewed(), func(id engine.ID) bool {
-		k := p.KeptOf(id)
-		return k.kind == keptAction && !k.failed() || k.kind == keptCall && k.failed() && k.Outcome.Failure.UnsettledCall() != ""
-	})
 }
 
 // forgetTakenError lets the next repetition run again, after the stand-in p has given its caller the error of a settled call.

@@ -38,6 +38,9 @@ func (p *Pending) hasSettlement() bool {
 	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptRead && strings.HasPrefix(k.name, settledKey) })
 }
 
+// notHappened is the refusal that the resume after a settlement renews.
+const notHappened = "an operator has found that the action has not happened"
+
 // settledKey begins the name of the note.
 const settledKey = "@settled "
 
@@ -85,7 +88,7 @@ func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settleme
 	outcome, finding := s.Outcome, "has happened"
 	stay = append(p.Unrenewed(), k.ID)
 	if outcome == nil {
-		outcome, finding = &engine.Outcome{Failure: &engine.Failure{Message: "an operator has found that the action has not happened"}}, "has not happened"
+		outcome, finding = &engine.Outcome{Failure: &engine.Failure{Message: notHappened}}, "has not happened"
 		stay = slices.DeleteFunc(stay, func(id engine.ID) bool { return id == k.ID })
 	} else if outcome.Failure != nil {
 		finding = "is refused"
@@ -101,7 +104,7 @@ func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settleme
 // writeSettledInput lets a settled step have another input: with its new key, or if the run is parked for that very difference.
 func (f *Flow) writeSettledInput(w *record.Encoder, p *Pending, k *Kept, newKey bool) {
 	trail := p.Trail()
-	steps := p.Steps(f.Origin, trail)
+	steps := p.stepsAndLoose(f.Origin, trail)
 	i := slices.IndexFunc(steps, func(s Step) bool { return s.ID == k.ID })
 	switch plan := p.End.Outcome.Failure.AcceptPlan(); {
 	case i < 0:

@@ -25,6 +25,26 @@ func (p *Pending) Steps(origin engine.Origin, trail *replay.Run) []Step {
 	return list
 }
 
+// answerIn returns Kept, or for a delegate its entry in the result of Pending.delegatesByName.
+func (s Step) answerIn(delegates map[string]*Kept) *Kept {
+	if s.Kind == replay.Delegate {
+		return delegates[s.Unique]
+	}
+	return s.Kept
+}
+
+// looseSteps returns the steps that keep their records after a redo, and to which the code has not come again.
+func (p *Pending) looseSteps(origin engine.Origin, trail *replay.Run) (list []Step) {
+	for _, s := range trail.Loose() {
+		list = append(list, p.stepOf(origin, replay.Recorded{Step: s}))
+	}
+	return list
+}
+
+func (p *Pending) stepsAndLoose(origin engine.Origin, trail *replay.Run) []Step {
+	return append(p.Steps(origin, trail), p.looseSteps(origin, trail)...)
+}
+
 func (p *Pending) stepOf(origin engine.Origin, recorded replay.Recorded) Step {
 	s := Step{Recorded: recorded, ID: recorded.FirstID(origin, p.Request)}
 	if s.Kept = p.keptAs(s.ID); s.Kept != nil {
@@ -57,8 +77,7 @@ func (f *Flow) Save(p *Pending, asResumed bool) func(engine.Origin) *engine.Save
 	return func(origin engine.Origin) *engine.SavedRun {
 		if s.Origin = origin; s.Parked && asResumed {
 			run.indexKeeps()
-			stay := engine.SetOf(run.StayAtResume())
-			run.renew(func(k *Kept) bool { return !stay[k.ID] })
+			run.renewAllBut(run.StayAtResume())
 		}
 		s.Made = run.made()
 		for _, k := range run.Keeps {

@@ -17,7 +17,7 @@ import (
 // CopyOf returns a copy of p whose steps can be read without the engine's mutex.
 func (f *Flow) CopyOf(p *Pending) *Pending {
 	f.Seen += min(len(p.Keeps)/longStep, LeastPerHold)
-	c := &Pending{Request: p.Request, Status: p.Status, Keeps: slices.Clone(p.Keeps), owed: p.owed}
+	c := &Pending{Request: p.Request, Status: p.Status, End: p.End, Keeps: slices.Clone(p.Keeps), owed: p.owed}
 	c.unshareJoins()
 	return c
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -83,11 +84,20 @@ func (x *SmallOp) Setback() engine.Setback {
 // Resumed writes that an operator has resumed an invocation. Stay lists its failed actions, calls and
 // questions that are not made anew.
 func (w *Encoder) Resumed(id engine.ID, stay []engine.ID) {
+	w.Rejoined(&SmallOp{ID: id, Stay: stay})
+}
+
+// Rejoined is Resumed with SmallOp.Caller and SmallOp.Input.
+func (w *Encoder) Rejoined(x *SmallOp) {
 	at := w.Open(OpResumed)
-	w.ID(id)
-	w.Bytes(8, PackIDs(stay))
+	w.ID(x.ID)
+	w.Bytes(8, PackIDs(x.Stay))
+	if !x.Caller.IsZero() {
+		w.Bytes(9, PackIDs([]engine.ID{x.Caller}))
+		w.Bytes(10, x.Input)
+	}
 	w.Shut(at)
-	w.Books = w.Books || stay != nil
+	w.Books = w.Books || x.Stay != nil
 }
 
 // Advanced writes when a reminder has fired, and when it is due again.
@@ -174,6 +184,10 @@ type SmallOp struct {
 	Fired time.Time // of advanced
 	Fail  *engine.Failure
 	Stay  []engine.ID // see Encoder.Resumed and engine.Setback.Unseen
+
+	// Caller is the invocation that a resumed call rejoins, or zero. Input is nil unless that call gets another input.
+	Caller engine.ID
+	Input  []byte
 }
 
 // DecodeIDOp reads ops that begin with an id: begin, parked, resumed, due, ...
@@ -194,6 +208,10 @@ func DecodeIDOp(b []byte) (x SmallOp, err error) {
 			x.Nums[d.Field] = d.Num
 		case d.Field == 8:
 			x.Stay = UnpackIDs(d.Body)
+		case d.Field == 9:
+			x.Caller = cmp.Or(UnpackIDs(d.Body)...)
+		case d.Field == 10:
+			x.Input = d.Bytes()
 		}
 	}
 	return x, d.Err

@@ -170,7 +170,9 @@ func (x *traced) idOp(op protowire.Number, i *record.SmallOp) {
 			e.End = ""
 		}
 	case record.OpResumed:
-		e.Kind = trace.Resume
+		if e.Kind = trace.Resume; !i.Caller.IsZero() {
+			e.Caller = i.Caller.String()
+		}
 	case record.OpSettled:
 		e.Kind = trace.Drop
 	case record.OpDue:

@@ -32,7 +32,7 @@ func (l *life) repairOne() {
 	for l.mend(); !maps.Equal(l.mended, l.partner.mend()); { // a release lets a patient run go on to its next trouble
 		l.mend()
 	}
-	stopped := slices.DeleteFunc(l.parked(), func(in engine.Info) bool { return !in.Request.IsRun() })
+	stopped := slices.DeleteFunc(l.parked(), func(in engine.Info) bool { return !in.Request.IsRun() && in.Request.Delegation == nil })
 	if in := l.info(l.id); in.Status == engine.StatusFailed {
 		stopped = []engine.Info{in}
 	}
@@ -54,6 +54,14 @@ func (l *life) repairOne() {
 // follow reads the plan of the advised act, and does that act.
 func (l *life) follow(in *engine.Info) {
 	ctx, id, advice := context.Background(), in.Request.ID, report.AdviseOn(in)
+	if !in.Request.IsRun() {
+		l.note("the delegate %v is resumed: %s", in.Request.Actor, in.Why)
+		l.must(l.operator().Resume(ctx, id))
+		return
+	}
+	if !in.GivenUp { // a refusal needs no repair, but the customer tries again
+		advice = &report.Advice{Act: report.Redo}
+	}
 	l.note("%v is %s, with the advice %s: %s", in.Request.Actor, in.Status, advice.Act, in.Why)
 	l.acts = append(l.acts, string(advice.Act))
 	l.partner.with(func() { l.partner.hasFailed = false })

@@ -25,7 +25,7 @@ func TestAdvice(t *testing.T) {
 	t.Parallel()
 	paying, counted := step{ID: 4, Verb: pay}, step{ID: 5, Verb: batch, Blocks: []block{{{ID: 6, Verb: transfer}}, {}}}
 	fanOut := func(how style) step {
-		return step{ID: 7, Verb: branches, Style: patiently, Blocks: []block{{around(server, 8, how, typo)}, {around(server, 9, how)}}}
+		return step{ID: 7, Verb: branches, Style: patiently, Blocks: []block{{around(server, 8, how, typo)}, {around(server, 9, how, step{ID: 10, Verb: sleep})}}}
 	}
 	for name, c := range map[string]struct {
 		acts    string
@@ -158,7 +158,9 @@ func TestACallThatWentOnAlone(t *testing.T) {
 func TestARedoRepeatsAChildThatHasCleanedUp(t *testing.T) {
 	t.Parallel()
 	live(t, 1, block{around(server, 8, childDeletes, typo)}, func(l *life) {
-		l.mend()
+		l.repairOne()
+		keeps := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{"delete8"}}})
+		l.expect(l.operator().Redo(keeps, l.id, "", "") != nil, "a choice leaves the next server behind")
 		l.redo(l.id, "create8", nil)
 		l.wait()
 		l.judge(engine.StatusDone)

@@ -92,7 +92,7 @@ func (s *shop) step(ctx context.Context, x step, t task) (err error) {
 	case call, tail, delegate:
 		return s.callClerk(ctx, x, t, inner)
 	case child:
-		_, err = order.Delegate(ctx, x.name(), inner).Wait(ctx)
+		_, err = startChild(ctx, x.name(), inner).Wait(ctx)
 	case batch:
 		return s.batch(ctx, x, inner)
 	case branches:
@@ -168,11 +168,15 @@ func (s *shop) callClerk(ctx context.Context, x step, t, inner task) (err error)
 	return fmt.Errorf("%s: %w", x.name(), err)
 }
 
+func startChild(ctx context.Context, name string, t task) *pawl.Question[pawl.None] {
+	return pawl.Delegate(ctx, name, order.Ref(name), order.Run, t)
+}
+
 func (s *shop) batch(ctx context.Context, x step, inner task) error {
 	var waits []func(context.Context) (pawl.None, error)
 	for i, b := range x.Blocks {
 		inner.Block = b
-		waits = append(waits, order.Delegate(ctx, fmt.Sprint(x.name(), "-", i), inner).Wait)
+		waits = append(waits, startChild(ctx, fmt.Sprint(x.name(), "-", i), inner).Wait)
 	}
 	for _, wait := range waits {
 		if _, err := wait(ctx); err != nil && !errors.Is(err, errRejected) {
@@ -210,7 +214,7 @@ func (s *shop) withServer(ctx context.Context, x step) error {
 		if !inChild {
 			return s.act(ctx, a, x.name())
 		}
-		_, err := order.Delegate(ctx, a.name(), task{Block: block{a}, Server: x.name()}).Wait(ctx)
+		_, err := startChild(ctx, a.name(), task{Block: block{a}, Server: x.name()}).Wait(ctx)
 		return err
 	}
 	if x.Style == logs {

@@ -1,0 +1,253 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// A plan lists all that happens again, also what the run itself repeats once it goes on: its renewed steps, the steps within renewed calls
+// and delegates, and the steps before its clean-ups. This file reads those from copies of the rows, as the act leaves them.
+
+// forecaster keeps the first error of its reads.
+type forecaster struct {
+	*redoOrder
+	redone map[engine.ID]*Redo // the children whose rows the redo changes
+	err    error
+}
+
+// planResume returns the plan of a resume. For a run that has not stopped, that is what the run is about to repeat.
+func (o *redoOrder) planResume(run *Copy) (*Redo, error) {
+	if run.indexKeeps(); run.Stopped() {
+		stay := run.StayAtResume()
+		run.addNotes(run.resumeNotes(stay))
+		run.renewAllBut(stay)
+	}
+	f := &forecaster{redoOrder: o}
+	plan := engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Steps: f.steps(run.Pending)}
+	return &Redo{Copy: run, Plan: plan}, f.err
+}
+
+func (p *Pending) addNotes(notes []engine.Result) {
+	for _, note := range notes {
+		if p.keptAs(note.ID) == nil {
+			p.replaceKeeps(append(slices.Clip(p.Keeps), Kept{ID: note.ID, Outcome: &note.Outcome, kind: keptRead}))
+			p.indexKeeps()
+		}
+	}
+}
+
+func (p *Pending) renewAllBut(stay []engine.ID) {
+	final := engine.SetOf(stay)
+	p.renew(func(k *Kept) bool { return !final[k.ID] })
+}
+
+// completePlan adds the forecast to the plan of a redo and to those of its children.
+func (x *Redo) completePlan() error {
+	f := &forecaster{redoOrder: x.redoOrder, redone: map[engine.ID]*Redo{}}
+	for i, child := range x.Children {
+		f.redone[child.Request.ID], f.err = child, cmp.Or(f.err, child.completePlan())
+		x.Plan.Children[i] = child.Plan
+	}
+	if !x.strict {
+		return f.err
+	}
+	listed := map[[2]string]int{}
+	for i, s := range x.Plan.Steps {
+		listed[[2]string{s.Kind, s.Name}] = i
+	}
+	for _, s := range x.steps {
+		i, has := listed[[2]string{s.Kind.String(), s.Unique}]
+		if !has {
+			continue
+		}
+		d := &x.Plan.Steps[i]
+		if x.dropped[s.ID] || d.Fate == engine.RedoRepeat {
+			d.Below = f.anew(x.Pending, s)
+		}
+		for _, id := range x.lost[s.ID] {
+			d.Below = append(d.Below, f.allStepsOf(id)...)
+		}
+	}
+	row := x.Taken()
+	changed, err := DecodeStored(row.Encode())
+	if err != nil {
+		return err
+	}
+	ahead := f.steps
+	if x.Ended && !x.Reopens() {
+		ahead = f.renewal
+	}
+	for _, s := range ahead(changed) {
+		if i, has := listed[[2]string{s.Kind, s.Name}]; has {
+			x.Plan.Steps[i].Below = append(x.Plan.Steps[i].Below, s.Below...)
+		} else if s.Fate != engine.RedoAsks && x.Stopped() { // the run asks when it comes there
+			x.Plan.Steps = append(x.Plan.Steps, s)
+		}
+	}
+	return f.err
+}
+
+func (f *forecaster) read(id engine.ID) *Copy {
+	c, err := f.Read(id)
+	if f.err = cmp.Or(f.err, err); c != nil {
+		c.indexKeeps()
+	}
+	return c
+}
+
+// steps returns the forecast for a row whose entries are renewed already.
+func (f *forecaster) steps(p *Pending) (list []engine.RedoStep) {
+	trail := p.Trail()
+	steps := p.renewedSteps(f.origin, trail)
+	goingBack, delegates := f.overCleanUps(p, steps, trail), p.delegatesByName()
+	for _, s := range append(steps, p.looseSteps(f.origin, trail)...) {
+		d := engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: goingBack[s.Step]}
+		switch k := s.Kept; {
+		case d.Fate == engine.RedoAsks:
+			d.Choose = s.NameInQuestion()
+		case d.Fate != "":
+			d.Below = f.anew(p, s)
+		case s.Kind == replay.Delegate && p.renews(delegates[s.Unique], s.Unique) && f.redone[s.ID] == nil:
+			if child := f.read(s.ID); child != nil && child.Ended && !child.Succeeded {
+				d.Fate, d.Below = engine.RedoGoesOn, f.renewal(child.Pending)
+			}
+		case k == nil:
+		case k.again && k.Outcome.Failure.Message == undoneOutcome.Failure.Message:
+			d.Fate, d.Below = engine.RedoWasUndone, f.anew(p, s)
+		case k.again && k.kind == keptCall:
+			d.Fate, d.Below = f.call(p.callFact(k.ID))
+		case k.again:
+			d.Fate = engine.RedoAgain
+		case k.doubt && k.Outcome == nil:
+			d.Fate = engine.RedoSameKey
+		}
+		if d.Fate != "" && s.hasName() {
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+// renews reports whether p resumes a delegate, whose entry of delegatesByName may be nil.
+func (p *Pending) renews(delegate *Kept, name string) bool {
+	return delegate != nil && delegate.failed() && p.keptAs(delegate.ID).renewed && !p.KeepsError(delegate.ID, name)
+}
+
+// renewal returns the forecast for the last row of a failed delegate, which it changes.
+func (f *forecaster) renewal(p *Pending) (list []engine.RedoStep) {
+	f.err = cmp.Or(f.err, f.LearnCalls(p))
+	undone, err := p.spendUndone()
+	if err != nil { // the delegate keeps its error
+		return nil
+	}
+	trail := p.Trail()
+	p.goBack(p.renewedSteps(f.origin, trail), trail, undone)
+	p.renewAllBut(slices.DeleteFunc(p.finalRefusals(), func(id engine.ID) bool { return undone[id] }))
+	return f.steps(p)
+}
+
+// call returns the forecast for a call that is made again. Its fact may be nil.
+func (f *forecaster) call(x *keyFact) (engine.RedoFate, []engine.RedoStep) {
+	switch {
+	case x == nil:
+		return engine.RedoAgain, nil
+	case x.result != nil:
+		return engine.RedoKeepsResult, nil
+	case x.state == keySpent:
+		return engine.RedoWasUndone, withNewKeys(x.below)
+	case !x.parked.IsZero():
+		if parked := f.read(x.parked); parked != nil && parked.mayRejoin() {
+			parked.renewAllBut(parked.stayAtRejoin())
+			ahead := slices.DeleteFunc(slices.Clone(parked.ownKeys()), func(x keyFact) bool { return !x.inherited || parked.keptAs(x.key) != nil })
+			return engine.RedoGoesOn, append(f.steps(parked.Pending), f.repeated(ahead)...)
+		}
+	}
+	if x.entry().Stands() {
+		return engine.RedoSameKey, f.repeated(x.below)
+	}
+	return engine.RedoAgain, f.repeated(x.below)
+}
+
+// repeated returns the forecast for the facts that a repetition inherits.
+func (f *forecaster) repeated(facts []keyFact) (list []engine.RedoStep) {
+	for i := range facts {
+		x := &facts[i]
+		d := x.inPlan(engine.RedoAgain)
+		if x.call {
+			d.Fate, d.Below = f.call(x)
+		} else if x.state == keyStands {
+			d.Fate = engine.RedoSameKey
+		}
+		if d.Name != "" {
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+func (x *keyFact) inPlan(fate engine.RedoFate) engine.RedoStep {
+	if x.call {
+		return engine.RedoStep{Name: x.name, Kind: replay.Call.String(), Fate: fate}
+	}
+	return engine.RedoStep{Name: x.name, Kind: replay.Action.String(), Fate: fate}
+}
+
+// anew returns what is known of the steps within a call or a delegate that begins anew.
+func (f *forecaster) anew(p *Pending, s Step) []engine.RedoStep {
+	if x := p.callFact(s.ID); s.Kind == replay.Call && x != nil {
+		return withNewKeys(x.below)
+	}
+	if s.Kind != replay.Delegate {
+		return nil
+	}
+	return f.allStepsOf(s.ID)
+}
+
+func (f *forecaster) allStepsOf(id engine.ID) (list []engine.RedoStep) {
+	child := f.read(id)
+	if child == nil {
+		return nil
+	}
+	for _, s := range child.renewedSteps(f.origin, child.Trail()) {
+		if s.Kind <= replay.Delegate {
+			list = append(list, engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: engine.RedoRepeat, Below: f.anew(child.Pending, s)})
+		}
+	}
+	return list
+}
+
+func withNewKeys(facts []keyFact) (list []engine.RedoStep) {
+	for i := range facts {
+		if d := facts[i].inPlan(engine.RedoAgain); d.Name != "" {
+			d.Below = withNewKeys(facts[i].below)
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+// overCleanUps returns the fates of the steps over which a run goes back if its code goes on before its last clean-ups (replay.Run.GoBack).
+func (f *forecaster) overCleanUps(p *Pending, steps []Step, trail *replay.Run) map[*replay.Step]engine.RedoFate {
+	entries := map[*replay.Step]rewind.Entry{}
+	if trail.Strict = p.Edition() >= engine.Edition2; !trail.HasCleanedUp() {
+		return nil
+	}
+	delegates := p.delegatesByName()
+	for _, s := range steps {
+		e := p.entryOf(s)
+		if k := delegates[s.Unique]; s.Kind == replay.Delegate && k != nil && k.succeeded() {
+			var err error
+			e.Below, err = f.stepsBelow(s.ID)
+			f.err = cmp.Or(f.err, err)
+		} else if s.Kind == replay.Delegate && !e.CleanUp || s.Freed() {
+			e.State = rewind.NoEffect
+		}
+		entries[s.Step] = e
+	}
+	trail.Describe = func(s *replay.Step) rewind.Entry { return entries[s] }
+	return trail.FatesAfterCleanUp()
+}

@@ -1,0 +1,87 @@
+package local
+
+import (
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// This file makes the records by which a run and its parked callees go on or end together. The rules are in internal/flow/rejoin.go and
+// stalls.go. mu is held.
+
+// rejoinCalls resumes the parked calls that some requests of p stand for. The requests then find those calls in the flow.
+func (e *Engine) rejoinCalls(p *flow.Pending, requests []*engine.Request) error {
+	for _, r := range requests {
+		call, err := e.mu.flow.Rejoining(p, r)
+		if call != nil {
+			err = e.rejoinCall(p, call, r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *Engine) rejoinCall(caller, call *flow.Pending, r *engine.Request) error {
+	w := record.NewEncoder()
+	defer w.Free()
+	op, reports := call.RejoinOp(caller, r)
+	reports = e.sendable(reports, e.set.Now())
+	for _, report := range reports {
+		w.Request(report, engine.ID{}, false)
+	}
+	w.Rejoined(op)
+	_, err := e.recordOp(w, func(at engine.Position) {
+		call.Timing = flow.Timing{Entered: record.Nanos(e.set.Now())}
+		e.mu.flow.SendUndos(&record.Ending{Undos: reports}, at)
+		e.mu.flow.Rejoin(call, op, at)
+	})
+	return err
+}
+
+// resumeWithCalls records the ops in w and an operator's resume of p. A parked call goes on with its caller, so that caller is resumed instead.
+func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engine.ID) (engine.Position, error) {
+	f := e.mu.flow
+	switch caller := f.GoesOnWith(p); {
+	case caller == nil:
+	case caller.Status == flow.Parked:
+		stay = caller.StayAtResume()
+		f.WriteResumeNotes(w, caller, stay)
+		return e.resumeWithCalls(w, caller, stay)
+	case !w.Empty():
+		return e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
+	case caller.Status == flow.InFlow:
+		return engine.Position(e.last.Load()), nil
+	default:
+		return 0, fmt.Errorf("the call goes on when %v comes to it again, and that run is waiting: look at the run, or skip the call", caller.Request.Actor)
+	}
+	for _, call := range f.StalledCalls(p) {
+		if call.BlocksCaller() {
+			alone := record.NewEncoder()
+			_, err := e.recordResume(alone, call, call.StayAtResume())
+			if alone.Free(); err != nil {
+				return 0, err
+			}
+		}
+	}
+	return e.recordResume(w, p, stay)
+}
+
+// skipCalls ends those of some callees that are still parked, and sends their undos. A callee that cleans up is still needed.
+func (e *Engine) skipCalls(calls []*flow.Pending, why string) error {
+	for _, p := range calls {
+		if p == nil || p.Status != flow.Parked && !e.mu.flow.HasFailed(p) || p.Request.CleansUp {
+			continue
+		}
+		if _, err := e.conclude(p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, why)}, record.FlagOperator); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runGivenUp is the reason of that skip if the run is canceled or skipped.
+const runGivenUp = "the run that has called it is given up"

@@ -1,0 +1,117 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// A clean-up is not among the last steps of the trail if a handler or another branch has gone on behind it. The run cannot go back there by
+// itself, since the trail does not say which later steps depend on the error. So a run of edition 2 asks an operator before a new effect that
+// would run behind its own clean-up.
+
+// takesBack reports whether the step is a clean-up that may have happened.
+func (s *Step) takesBack() bool { return s.Entry().TakesBack() }
+
+// checkCleanUpAhead returns a *CleanedUp if a new effect begins where an earlier attempt has cleaned up, or before a clean-up that an error
+// has followed.
+func (r *Run) checkCleanUpAhead(kind Kind, name string, in Input) error {
+	if !r.Strict || !kinds[kind].effect {
+		return nil
+	}
+	cleanUp := r.cleanUpBehindStep(kind, name, in)
+	if cleanUp == nil {
+		return nil
+	}
+	var names []string
+	for _, s := range r.liveSteps() {
+		e := r.Describe(s)
+		mayBeLock := e.Declared == rewind.Repeat || e.Declared == rewind.Undeclared && !e.HasUndo
+		if s.begin.done && e.Stands() && !e.CleanUp && mayBeLock {
+			names = append(names, s.NameInQuestion())
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	slices.Sort(names)
+	r.setTraits(cleanUp, cleanUp.traits|asked)
+	return &CleanedUp{
+		CleanUp: cleanUp, Steps: slices.Compact(names), Parks: true, MayBeAdded: !r.hasErrorAhead(),
+		next: fmt.Sprintf("the %v %q", kind, name), strict: true, isFollowed: true,
+	}
+}
+
+// cleanUpBehindStep returns the clean-up for that question, or nil. A step that would take a later record of its name counts as new, since
+// that record may belong to another branch.
+func (r *Run) cleanUpBehindStep(kind Kind, text string, in Input) *Step {
+	next, n := r.ahead(), r.names[nameKey{kind.String(), text}]
+	if next == nil || next.step.name == n && next.end == nil {
+		return nil
+	}
+	var records []*Step
+	if n != nil {
+		records = n.records
+	}
+	isOwn := func(s *Step) bool {
+		return !s.begin.done && (in.Digest != 0 && s.Input.Digest == in.Digest || r.Unordered())
+	}
+	if slices.ContainsFunc(records, isOwn) || n != nil && slices.ContainsFunc(n.byInput[in.Digest], isOwn) {
+		return nil
+	}
+	free := slices.IndexFunc(records, func(s *Step) bool { return !s.begin.done && s.marks&reserved == 0 })
+	cleanUp, nextEnd := r.nextCleanUp()
+	switch {
+	case cleanUp == nil, free < 0 && r.needsProof(kind, text), free >= 0 && records[free].begin.place < nextEnd:
+		return nil
+	case cleanUp.begin.place < nextEnd, free < 0 && r.hasErrorAhead():
+		return cleanUp
+	}
+	return nil
+}
+
+// nextCleanUp returns the first clean-up that the code has not come to, or nil, and the place of the next recorded end.
+func (r *Run) nextCleanUp() (cleanUp *Step, nextEnd int) {
+	nextEnd = len(r.trail)
+	for _, e := range r.trail[r.cursor:] {
+		switch {
+		case cleanUp != nil && nextEnd < e.place:
+			return cleanUp, nextEnd
+		case e.done || e.step.marks&(spent|waived) != 0:
+		case e.end != nil:
+			nextEnd = min(nextEnd, e.place)
+		case cleanUp == nil && e.step.takesBack():
+			cleanUp = e.step
+		}
+	}
+	return cleanUp, nextEnd
+}
+
+func (r *Run) hasErrorAhead() bool {
+	return slices.ContainsFunc(r.trail[r.cursor:], func(e *event) bool { return !e.done && e.step.traits&precedesError != 0 })
+}
+
+// AskedCleanUp returns the clean-up at which a resume with choices begins, or nil.
+func (r *Run) AskedCleanUp() *Step {
+	for _, s := range r.liveSteps() {
+		if s.traits&(asked|unwound) == asked {
+			return s
+		}
+	}
+	return r.FirstUnwound()
+}
+
+// GoOnBefore lets new steps run before a clean-up of checkCleanUpAhead, and reports whether the step is one. An operator has found that it
+// takes nothing back that they need.
+func (r *Run) GoOnBefore(cleanUp *Step) bool {
+	if cleanUp == nil || cleanUp.traits&(asked|unwound) != asked {
+		return false
+	}
+	for _, s := range r.liveSteps() {
+		r.setTraits(s, s.traits&^precedesError)
+	}
+	r.setTraits(cleanUp, cleanUp.traits&^asked)
+	r.mark(cleanUp, waived)
+	return true
+}
