@@ -14,7 +14,7 @@ var arrows = map[string][]string{
 	"queue":                    {"queue/..."},
 	"service":                  {"queue/..."},
 	"mesh":                     {"internal/sys/handshake", "internal/sys/socket", "mesh/..."},
-	"engine":                   {"internal/human", "engine/chain", "engine/shape", "engine/trace", "internal/wording"},
+	"engine":                   {"internal/shell", "internal/human", "engine/chain", "engine/shape", "engine/trace", "internal/wording"},
 	"engine/shape":             {},
 	"engine/actors":            {"engine"},
 	"engine/chain":             {"engine"},
@@ -25,7 +25,7 @@ var arrows = map[string][]string{
 	"internal/httpapi/console": {},
 	"engine/trace":             {},
 	"engine/enginetest":        {"internal/fate", "internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
-	"engine/local":             {"internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording"},
+	"engine/local":             {"internal/shell", "internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording"},
 	"engine/tape":              {"engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":             {"engine", "engine/shelf"},
 	"engine/keeper":            {"engine", "engine/internal/shards", "internal/backup", "engine/keeper/internal/duty", "engine/local", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue"},
@@ -37,6 +37,7 @@ var arrows = map[string][]string{
 	"engine/hosts":             {"engine", "engine/local", "engine/remote", "internal/sys/inlet", "queue/replica/..."},
 	"internal/testkit/browser": {"internal/sys/system"},
 	"internal/human":           {},
+	"internal/shell":           {},
 	"internal/wording":         {},
 	"internal/sys/inlet":       {},
 	"internal/member":          {"engine", "internal/dispatch", "internal/lines", "internal/release", "internal/topics", "internal/httpapi/v1", "internal/webhook"},
@@ -89,7 +90,7 @@ var arrows = map[string][]string{
 	"engine/keeper/keepertest": {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/sys/system", "queue/replica/faultnet", "spec/check"}, // its tests are programs
 	"queue/replica/config":     {"internal/human", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "queue/..."},
 	"internal/sys/handshake":   {},
-	"queue/replica":            {"internal/sys/handshake", "internal/sys/socket", "queue/..."},
+	"queue/replica":            {"internal/shell", "internal/sys/handshake", "internal/sys/socket", "queue/..."},
 	"internal/chaos":           {"internal/chaos", "internal/human", "internal/testkit/spawn", "internal/sys/system", "spec/check"},
 	"examples/shipping":        {"", "engine/kafka", "engine/postgres", "examples/shipping/...", "internal/..."}, // it is the evaluation too
 	"queue/replica/control":    {"internal/sys/socket", "queue/..."},
