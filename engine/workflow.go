@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 // A workflow is an actor type whose only method is WorkflowMethod. A run of the workflow is the invocation of that method
@@ -35,7 +37,7 @@ var ClosedQuestion = Outcome{Failure: Fail(ErrExpired, "the workflow has closed 
 
 // HowToFreeID returns the advice for a run whose id is needed for another start.
 func HowToFreeID(run Actor) string {
-	return fmt.Sprintf("a start with this id finds this run, whatever its input: free the id with `pawl purge %s`, which also drops its offers", oneLine(run.String()))
+	return fmt.Sprintf("a start with this id finds this run, whatever its input: free the id with `%s`, which also drops its offers", shell.Command("pawl purge", "", run.String()))
 }
 
 // RejectedStart returns the failure of a run of edition 2 whose input does not fit. Its starters get that failure in place of ErrParked.

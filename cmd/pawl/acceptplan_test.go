@@ -36,7 +36,7 @@ func TestAStoppedRunHasOneCommand(t *testing.T) {
 		report.Resume: "\n  pawl runs resume loan/ann",
 		report.Settle: "\n  pawl runs settle loan/ann",
 		report.Redo:   "\n  pawl runs redo loan/ann",
-		report.Choose: "\n  pawl runs resume loan/ann (--keep|--repeat) \"lock\" --dry-run",
+		report.Choose: "\n  pawl runs resume loan/ann (--keep|--repeat) lock --dry-run",
 	} {
 		run := differingRun("ann", nil)
 		run.Advice = &report.Advice{Act: act, Cause: "Why.", Text: "What to do.", Steps: []string{"lock"}}

@@ -8,28 +8,35 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
-// adviceText returns the cause for which some runs have stopped, and the recommended act with its command. Target selects these runs,
-// and first names one of them.
-func adviceText(a *report.Advice, target, first string) string {
+// adviceText returns the cause for which some runs have stopped, and the recommended act with its command. First names one of the runs.
+// The flags in filter select all of them, and are empty for a single run.
+func adviceText(a *report.Advice, filter, first string) string {
 	text := cli.Visible(a.Cause + " " + a.Text)
+	onAll := func(name, flags string) string {
+		if filter == "" {
+			return text + "\n  " + shell.Command(name, flags, first)
+		}
+		return text + "\n  " + shell.Command(name+" "+filter, flags)
+	}
 	switch a.Act {
 	case report.Resume:
-		return text + "\n  pawl runs resume " + target
+		return onAll("pawl runs resume", "")
 	case report.Settle:
 		if a.Callee != "" {
-			return text + "\n  pawl invocations settle " + shellWord(a.Callee)
+			return text + "\n  " + shell.Command("pawl invocations settle", "", a.Callee)
 		}
-		return text + "\n  pawl runs settle " + shellWord(first)
+		return text + "\n  " + shell.Command("pawl runs settle", "", first)
 	case report.Redo:
-		return text + "\n  pawl runs redo " + target
+		return onAll("pawl runs redo", "")
 	case report.Choose:
-		var flags []string
+		var flags strings.Builder
 		for _, name := range a.Steps {
-			flags = append(flags, cli.Visible(fmt.Sprintf("(--keep|--repeat) %q", name)))
+			fmt.Fprintf(&flags, "(--keep|--repeat) %s ", shell.Word(name))
 		}
-		return fmt.Sprintf("%s\n  pawl runs resume %s %s --dry-run", text, target, strings.Join(flags, " "))
+		return onAll("pawl runs resume", flags.String()+"--dry-run")
 	}
 	return text
 }
@@ -43,5 +50,5 @@ func repairsOf(in *v1.Invocation) string {
 	if advice == nil {
 		return ""
 	}
-	return adviceText(advice, cli.Visible(runName(in)), runName(in))
+	return adviceText(advice, "", runName(in))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/backup"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 func (c *commands) backupCommand() *cobra.Command {
@@ -46,7 +47,7 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 				return err
 			}
 			if b.Repaired > 0 {
-				fmt.Fprintf(c.Errs, "damaged parts were written again (%d): check the disk, and run pawl backup %s --verify\n", b.Repaired, args[0])
+				fmt.Fprintf(c.Errs, "damaged parts were written again (%d): check the disk, and run %s\n", b.Repaired, shell.Command("pawl backup", "--verify", args[0]))
 			}
 			if keep > 0 {
 				if err := backup.Keep(args[0], keep, now); err != nil {
@@ -66,10 +67,10 @@ func (c *commands) verifyCopies(dir string) error {
 		return err
 	}
 	if len(all) == 0 {
-		return &cli.Failure{Exit: v1.ExitNotFound, Text: dir + " has no copy", Next: "pawl backup " + dir}
+		return &cli.Failure{Exit: v1.ExitNotFound, Text: dir + " has no copy", Next: shell.Command("pawl backup", "", dir)}
 	}
 	if err := backup.Verify(all); err != nil {
-		return &cli.Failure{Exit: v1.ExitFound, Text: err.Error(), Next: "pawl backup " + dir}
+		return &cli.Failure{Exit: v1.ExitFound, Text: err.Error(), Next: shell.Command("pawl backup", "", dir)}
 	}
 	return c.Show(copies(all...))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -107,7 +108,7 @@ func (c *commands) limitsSet() *cobra.Command {
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		for flag, n := range map[string]int{"at-once": to.AtOnce, "each": to.Each, "rate": to.Rate} {
 			if n <= 0 && cmd.Flags().Changed(flag) {
-				return cli.Usagef("--%s must be positive; pawl limits pause %s lets nothing begin", flag, args[0])
+				return cli.Usagef("--%s must be positive; %s lets nothing begin", flag, shell.Command("pawl limits pause", "", args[0]))
 			}
 		}
 		if to == (engine.Override{}) || (to.Rate == 0) != (to.Per == 0) {

@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 func (c *commands) redoCommand() *cobra.Command {
@@ -164,7 +165,7 @@ func describePlans(plans *v1.Redone) string {
 		b.WriteString("Pawl cannot know whether these steps should happen again. Without a choice it does as shown, with a report:\n")
 	}
 	for _, name := range slices.Sorted(maps.Keys(open)) {
-		fmt.Fprintf(&b, "  --keep %[1]q or --repeat %[1]q\n", name)
+		fmt.Fprintf(&b, "  --keep %[1]s or --repeat %[1]s\n", shell.Word(name))
 	}
 	return b.String()
 }

@@ -19,7 +19,7 @@ func TestRedoOfManyRunsCanBeRepeated(t *testing.T) {
 	}
 	const all, waiting = "invocations redo --type subscription --status waiting --from charge", `waiting +3\n`
 	s.reaches(waiting, "invocations count --type subscription")
-	s.says(`--keep "mail" or --repeat "mail"`, all+" --dry-run")
+	s.says(`--keep mail or --repeat mail`, all+" --dry-run")
 	s.reaches("is redone", "invocations redo subscription/ann --from charge --keep mail --yes") // a command that was interrupted
 	s.reaches(`charge#2(.|\n)*month#2`, "invocations steps subscription/ann")
 	s.reaches(waiting, "invocations count --type subscription")

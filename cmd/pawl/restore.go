@@ -21,6 +21,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/internal/backup"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 func (c *commands) restoreCommand() *cobra.Command {
@@ -63,7 +64,7 @@ is refused before anything is created, with a list of those trees.`,
 				return c.restore(cmd.Context(), b, to, dryRun)
 			}
 		}
-		return &cli.Failure{Exit: v1.ExitNotFound, Text: args[0] + " has no copy " + name, Next: "pawl restore " + args[0] + " --ls"}
+		return &cli.Failure{Exit: v1.ExitNotFound, Text: args[0] + " has no copy " + name, Next: shell.Command("pawl restore", "--ls", args[0])}
 	}
 	return cmd
 }

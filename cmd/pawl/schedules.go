@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -125,7 +126,7 @@ func (c *commands) schedulesVerb(verb, done, short string) *cobra.Command {
 			}
 			for _, name := range args[1:] {
 				if !slices.ContainsFunc(there, func(r v1.Reminder) bool { return r.Name == name }) {
-					return &cli.Failure{Exit: v1.ExitNotFound, Text: a.String() + " has no reminder " + name, Next: "pawl schedules ls " + a.String()}
+					return &cli.Failure{Exit: v1.ExitNotFound, Text: a.String() + " has no reminder " + name, Next: shell.Command("pawl schedules ls", "", a.String())}
 				}
 			}
 			for _, name := range args[1:] {

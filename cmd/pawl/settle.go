@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 func (c *commands) settleCommand() *cobra.Command {
@@ -34,7 +35,7 @@ func (c *commands) settleCommand() *cobra.Command {
 		switch in.Step = strings.Join(args[1:], ""); {
 		case in.Step == "" && in.Seen == "" && !hasOutcome && !in.NewKey:
 		case in.Step == "" || in.Seen == "":
-			return cli.Usagef("a settlement needs the step and --seen: %s %s prints both", cmd.CommandPath(), cli.Visible(args[0]))
+			return cli.Usagef("a settlement needs the step and --seen: %s prints both", shell.Command(cmd.CommandPath(), "", args[0]))
 		case hasOutcome == in.NewKey:
 			return cli.Usagef("a settlement needs one of --value JSON, --error MESSAGE with --code CODE, and --new-key")
 		case hasOutcome:
@@ -60,31 +61,26 @@ func (c *commands) settle(cmd *cobra.Command, cl *client.Client, id string, in v
 		return fmt.Errorf("%s is %s, and has no action in doubt: the action of an undo, a callee or a child needs the id of that invocation, from pawl invocations ls", name, act.Status)
 	}
 	for _, d := range act.Doubts {
-		fmt.Fprintln(c.Out, doubtText(d, cmd.CommandPath()+" "+shellWord(id)))
+		fmt.Fprintln(c.Out, doubtText(d, cmd.CommandPath(), id))
 	}
 	fmt.Fprintf(c.Out, "%s stays %s until you settle it. A resume tries again with the same key, unless that key is too old.\n", cli.Visible(id), act.Status)
 	return nil
 }
 
 // doubtText returns an action in doubt with the commands that settle it.
-func doubtText(d engine.Doubt, command string) string {
-	command = fmt.Sprintf("  %s %s --seen %s", command, shellWord(d.Step), d.Seen)
+func doubtText(d engine.Doubt, name, id string) string {
+	command := func(flags string) string {
+		return shell.Command(name, "--seen "+shell.Word(d.Seen)+" "+flags, id, d.Step)
+	}
 	if d.Settled {
-		return fmt.Sprintf("%s is settled as having happened. To correct its result:\n%s --value JSON\n", cli.Visible(d.Step), command)
+		return fmt.Sprintf("%s is settled as having happened. To correct its result:\n  %s\n", cli.Visible(d.Step), command("--value JSON"))
 	}
 	age := ""
 	if !d.Since.IsZero() {
 		age = fmt.Sprintf(", first sent up to %s ago", cli.Short(time.Since(d.Since)))
 	}
 	return fmt.Sprintf("%s may have happened. Ask its provider about the idempotency key %s%s.\n"+
-		"If it has happened, with the result that its function would have returned, or null:\n%[4]s --value JSON\nIf it has not, and no request is still on its way:\n%[4]s --new-key\n"+
-		"If it was refused, with the exact class name or registered code of that error; this drops its undo:\n%[4]s --error MESSAGE --code CODE\n", cli.Visible(d.Step), d.Key, age, command)
-}
-
-// shellWord returns a name as a shell has to get it.
-func shellWord(name string) string {
-	if name = cli.Visible(name); strings.ContainsAny(name, " !\"#$&'()*;<>?[\\]^`{|}~") {
-		return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
-	}
-	return name
+		"If it has happened, with the result that its function would have returned, or null:\n  %s\nIf it has not, and no request is still on its way:\n  %s\n"+
+		"If it was refused, with the exact class name or registered code of that error; this drops its undo:\n  %s\n",
+		cli.Visible(d.Step), d.Key, age, command("--value JSON"), command("--new-key"), command("--error MESSAGE --code CODE"))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 func (c *commands) stateCommand() *cobra.Command {
@@ -42,7 +43,7 @@ func (c *commands) stateCommand() *cobra.Command {
 						l.Add(e, cell.Key, "", cell.Key+"["+e.Key+"]", cli.Brief(e.Value, 100))
 					}
 					if cell.More {
-						l.Add(cell, cell.Key, "", cell.Key+"[...]", "more: pawl state get "+args[0]+" "+cell.Key)
+						l.Add(cell, cell.Key, "", cell.Key+"[...]", "more: "+shell.Command("pawl state get", "", args[0], cell.Key))
 					}
 				}
 				l.All = cells
@@ -173,7 +174,7 @@ func (c *commands) noCell(cmd *cobra.Command, cl *client.Client, a engine.Actor,
 	if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 		return err
 	}
-	f := &cli.Failure{Exit: v1.ExitNotFound, Text: p.Detail, Next: "pawl state ls " + a.String()}
+	f := &cli.Failure{Exit: v1.ExitNotFound, Text: p.Detail, Next: shell.Command("pawl state ls", "", a.String())}
 	cells, err := cl.State(cmd.Context(), a)
 	if err != nil {
 		return f // the first error says more

@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -102,7 +103,7 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	case h.State == report.NoHost:
 		text = "no component has it"
 	case h.State == report.Limited && h.Paused:
-		text = "is paused: pawl limits unpause " + h.Limit
+		text = "is paused: " + shell.Command("pawl limits unpause", "", h.Limit)
 	case h.State == report.Limited:
 		text = cmp.Or(h.Why, "waits for a limit") + ": see pawl limits ls"
 	case h.State == report.Question:

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
@@ -47,7 +48,7 @@ func StoppedByLoss(dir string) error {
 func lossError(dir, why string) error {
 	return fmt.Errorf("%w (%s), as after a host was restored from a disk snapshot. Nothing is deleted. "+
 		"To keep the records, run `pawl hosts replace` on each host that lacks them, and take over by force on the one that has them. "+
-		"To go on without them, run `pawl hosts replace` on that one, and `pawl hosts accept-loss --data %s` here", ErrLoss, why, dir)
+		"To go on without them, run `pawl hosts replace` on that one, and `pawl hosts accept-loss --data %s` here", ErrLoss, why, shell.Word(dir))
 }
 
 // AcceptLoss lets a host that has stopped with ErrLoss start again. It returns the file that records the loss.

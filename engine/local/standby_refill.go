@@ -15,6 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
@@ -54,7 +55,7 @@ func (s *settings) needState(why error) error {
 // replaceAdvice is the advice for a host whose state does not fit its journal.
 func (s *settings) replaceAdvice() string {
 	if s.interrupt != nil {
-		return fmt.Sprintf("run `pawl hosts replace --data %s` and start this host again, which then gets the data of the keeper", s.dir)
+		return fmt.Sprintf("run `pawl hosts replace --data %s` and start this host again, which then gets the data of the keeper", shell.Word(s.dir))
 	}
 	return "replace the data directory by a copy of the directory of a stopped standby, without the file journal/replica.promises"
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica/core"
@@ -109,7 +110,7 @@ func openQueue(h *Host, cfg QueueConfig) (*Queue, error) {
 	fail := func(err error) (*Queue, error) {
 		err = fmt.Errorf("open replicated queue %s: %w", cfg.Name, err)
 		if errors.Is(err, errBlock) {
-			err = fmt.Errorf("%w; look at it with `pawl queue verify`; if other hosts have the queue whole, `pawl queue replication repair %s`, and it is copied anew", err, cfg.Dir)
+			err = fmt.Errorf("%w; look at it with `pawl queue verify`; if other hosts have the queue whole, `%s`, and it is copied anew", err, shell.Command("pawl queue replication repair", "", cfg.Dir))
 		}
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/wording"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -81,7 +82,7 @@ func (c *CLI) Meaning(err error) (exit v1.Exit, next string) {
 		if u.ID == "" {
 			return v1.ExitOutcomeUnknown, "it may or may not happen: look with pawl invocations ls; with --key it can be sent again"
 		}
-		return v1.ExitOutcomeUnknown, "it goes on: pawl invocations wait " + u.ID
+		return v1.ExitOutcomeUnknown, "it goes on: " + shell.Command("pawl invocations wait", "", u.ID)
 	}
 	if _, ok := errors.AsType[*client.Unreachable](err); ok {
 		return v1.ExitNobody, "start the application, or say where it is: " + engineForms
@@ -104,7 +105,7 @@ func nextOf(p *v1.Problem) string {
 		if p.Invocation == "" {
 			return ""
 		}
-		return "pawl invocations show " + p.Invocation
+		return shell.Command("pawl invocations show", "", p.Invocation)
 	}
 	switch p.Code {
 	case engine.ErrNotFound:
@@ -112,9 +113,9 @@ func nextOf(p *v1.Problem) string {
 			return "pawl events --after 0 begins with the oldest event that is kept"
 		}
 	case engine.ErrParked:
-		return fmt.Sprintf("pawl invocations show %[1]s; then resume, answer, skip or cancel %[1]s", p.Invocation)
+		return fmt.Sprintf("pawl invocations show %[1]s; then resume, answer, skip or cancel %[1]s", shell.Word(p.Invocation))
 	case engine.ErrOutcomeUnknown:
-		return "pawl invocations wait " + p.Invocation
+		return shell.Command("pawl invocations wait", "", p.Invocation)
 	case engine.ErrNoHost:
 		return "start a process that hosts the type; pawl ps lists the hosted types"
 	case engine.ErrOverloaded:

@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -163,7 +164,7 @@ func examineJournal(dir string) []finding {
 		err = readFirst(path, names)
 	}
 	if err != nil {
-		return append(out, finding{"journal", false, err.Error() + "; pawl queue verify " + path})
+		return append(out, finding{"journal", false, err.Error() + "; " + shell.Command("pawl queue verify", "", path)})
 	}
 	return append(out, finding{"journal", true, "this version reads it"})
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 )
@@ -109,7 +110,7 @@ func setDataAside(dir string) (string, error) {
 func examineContent(ctx context.Context, dir string) (out []finding) {
 	journal, remedy := filepath.Join(dir, "journal"), "restore a backup"
 	if _, err := os.Stat(filepath.Join(journal, queue.CopyMark)); err == nil {
-		remedy = "stop this host, run pawl hosts replace --data " + dir + ", and start it"
+		remedy = "stop this host, run pawl hosts replace --data " + shell.Word(dir) + ", and start it"
 	}
 	switch hosts, err := replica.StoredHosts(journal); {
 	case err != nil:
@@ -128,7 +129,7 @@ func examineContent(ctx context.Context, dir string) (out []finding) {
 	case err != nil:
 		out = append(out, finding{"records", false, err.Error()})
 	case r.Damaged():
-		out = append(out, finding{"records", false, "the journal is damaged (pawl queue verify " + journal + "): " + remedy})
+		out = append(out, finding{"records", false, "the journal is damaged (" + shell.Command("pawl queue verify", "", journal) + "): " + remedy})
 	default:
 		out = append(out, finding{"records", true, cli.BytesText(r.Bytes) + " of journal are intact"})
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 // This file asks package rewind what a redo does with each step, and adds the choices of the operator.
@@ -93,10 +94,10 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 // impossibleChoice returns the error for a step that the redo would still have to guess at.
 func impossibleChoice(s Step, choice rewind.Choice) error {
 	if choice == rewind.Repeat {
-		return fmt.Errorf("%v is still open, so it cannot begin anew: let it go on with --keep %q", s.Step, s.CommonName())
+		return fmt.Errorf("%v is still open, so it cannot begin anew: let it go on with --keep %s", s.Step, shell.Word(s.CommonName()))
 	}
-	return fmt.Errorf("%v cannot keep its result, since it has not succeeded, or since other work could take its record: pass --repeat %q, or redo from a later step",
-		s.Step, s.CommonName())
+	return fmt.Errorf("%v cannot keep its result, since it has not succeeded, or since other work could take its record: pass --repeat %s, or redo from a later step",
+		s.Step, shell.Word(s.CommonName()))
 }
 
 // unrecognizable returns the actions that may stand, and cannot keep their records since other work might take those.

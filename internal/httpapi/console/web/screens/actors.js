@@ -4,6 +4,7 @@ import { link, parameters, pick, query } from '../address.js'
 import { seesPayloads, useLive } from '../api.js'
 import { many } from '../format.js'
 import { Act, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs } from '../parts.js'
+import { command } from '../shell.js'
 import { written } from './find.js'
 
 const Id = ({ of: a }) => html`<a class="row name" href=${link(a.path.slice('/v1/'.length))}>${a.id}</a> ${a.paused && html`<${Status} of="paused" />`}`
@@ -38,7 +39,7 @@ export function Actors() {
       <${Filter} names=${['prefix']} example="the beginning of an id" />
       <${Tabs} name="type" current=${type} choices=${types?.items.map(t => [t.name, t.name]) ?? []} />
       ${page && html`<${List} type=${type} items=${page.items} />`}
-      ${say && !page?.items.length && html`<${Empty} title="No actor matches" command="pawl call ${type ?? 'TYPE'}/ID METHOD">
+      ${say && !page?.items.length && html`<${Empty} title="No actor matches" command=${command('pawl call', '', (type ?? 'TYPE') + '/ID', 'METHOD')}>
         An actor is listed while it has state or requests.<//>`}
       <${Pages} next=${page?.next} />
     <//>`

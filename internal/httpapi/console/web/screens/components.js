@@ -5,6 +5,7 @@ import { Dialog, open } from '../dialog.js'
 import { Field } from '../form.js'
 import { clock, duration, many, number, rate, sum, time } from '../format.js'
 import { Act, ActorLink, commas, Empty, Facts, html, Screen, Status, Table } from '../parts.js'
+import { word } from '../shell.js'
 import { Releases } from './releases.js'
 
 const changes = { join: 'joined', leave: 'left', lost: 'was lost; its calls run again' }
@@ -60,7 +61,7 @@ export function Components() {
   const rateOf = c => sum(stats?.methods.filter(m => c.types.includes(m.type)) ?? [], m => m.rate)
   return html`
     <${Screen} title="Components and hosts" say=${html`<${Sentence} hosting=${hosting} types=${types.items} keepers=${keepers} shards=${shards} />`}>
-      ${!hosting.length ? html`<${Empty} title="No component hosts actors" command="pawl run --app ${all.app} --actors TYPE -- COMMAND">
+      ${!hosting.length ? html`<${Empty} title="No component hosts actors" command="pawl run --app ${word(all.app ?? 'APP')} --actors TYPE -- COMMAND">
           Start a program that hosts actor types.<//>` : html`
         <${Table} columns=${['Component', 'Types', ['Version', 'wide'], ['actors in memory', 'right wide'], ['queued', 'right'],
           ['calls/s of its types', 'right wide'], ['joined', 'right wide'], '']}>

@@ -3,6 +3,7 @@ import { changed, parameters, query } from '../address.js'
 import { seesPayloads, useLive } from '../api.js'
 import { many, most, number, percent, sum } from '../format.js'
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Table } from '../parts.js'
+import { command } from '../shell.js'
 
 const nameOf = index => `${index.type}.${index.cell}`
 const slowly = { every: 5, stale: 30 }
@@ -55,7 +56,7 @@ export function Find() {
         <a href=${changed({ index: nameOf(x), value: '', cursor: '' })} aria-current=${x === index}>${nameOf(x)}</a>`)}
       </div>
       ${page?.items.length > 0 && html`<${value ? Found : Counts} items=${page.items} all=${index.actors} />`}
-      ${page?.items.length === 0 && html`<${Empty} title="No actor matches" command="pawl actors count ${index.type} ${index.cell}">
+      ${page?.items.length === 0 && html`<${Empty} title="No actor matches" command=${command('pawl actors count', '', index.type, index.cell)}>
         An actor is found once it has written the field.<//>`}
       ${!seesPayloads() && html`<p class="third">The values are hidden from your role.</p>`}
       <${Pages} next=${page?.next} />

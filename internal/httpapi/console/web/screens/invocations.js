@@ -6,6 +6,7 @@ import { now, useLive } from '../api.js'
 import { clock, duration, many, number, sum, time, whenNext } from '../format.js'
 import { methodName, openStatuses, plain, statuses } from '../names.js'
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
+import { command } from '../shell.js'
 
 const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until', 'label', 'at', 'release', 'only']
 
@@ -78,7 +79,7 @@ export function Invocations() {
           ['Created', 'right wide'], ['Duration', 'right'], ['', 'wide']]}>
           ${rows.map(x => html`<${Row} key=${x.id} of=${x} chosen=${ids.includes(x.id)} choose=${() => flip(x.id)} />`)}
         <//>`}
-      ${page && !rows.length && html`<${Empty} title="No invocation matches" command="pawl call ${given.type ?? 'TYPE'}/ID METHOD">
+      ${page && !rows.length && html`<${Empty} title="No invocation matches" command=${command('pawl call', '', (given.type ?? 'TYPE') + '/ID', 'METHOD')}>
         With since:7d or an id, the history is searched too. Leave out a part of the filter, or make one.<//>`}
       <${Pages} next=${page?.next} />
       ${ids.length > 0 && html`

@@ -5,6 +5,7 @@ import { duration, nanoseconds, number, percent, sum, time } from '../format.js'
 import { openStatuses } from '../names.js'
 import { Empty, html, Screen, Status, Table, Tabs } from '../parts.js'
 import { Plot } from '../plot.js'
+import { command } from '../shell.js'
 import { Causes, causesOf, RunsSentence } from './causes.js'
 import { BarButton } from './releases.js'
 import { Count, counted, Reading, underWay, windows } from './workflows.js'
@@ -73,7 +74,7 @@ export function Workflow({ names: [name] }) {
     <${Screen} ...${frame} say=${html`<${RunsSentence} workflows=${[w]} filter=${{ type }} />`}>
       ${!w.hosted && html`<p class="banner">No process has this workflow, so its runs cannot go on.</p>`}
       <${Causes} of=${causesOf([w])} />
-      ${w.steps ? html`<${Steps} of=${w} />` : html`<${Empty} title="Its steps appear here" command="pawl start ${type}/ID INPUT">Pawl learns them from the runs.<//>`}
+      ${w.steps ? html`<${Steps} of=${w} />` : html`<${Empty} title="Its steps appear here" command=${command('pawl start', '', type + '/ID', 'INPUT')}>Pawl learns them from the runs.<//>`}
       ${w.releases.length > 0 && html`<div class="columns"><${Rates} of=${w} from=${all.from} interval=${all.interval_ns} /><${Releases} of=${w} /></div>`}
     <//>`
 }
