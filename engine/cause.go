@@ -15,18 +15,24 @@ var labelledID = regexp.MustCompile(`(?i)(request|req|trace|correlation)[-_ ]?id
 // texts differ only in the actor's id, in ids of requests, and in words that contain a digit. Words that are
 // joined by hyphens count as one, since a part of a UUID may have no digit.
 func CauseOf(r *Request, f *Failure) string {
-	b := append(make([]byte, 0, 256), r.Actor.Type+"."+r.Method...)
-	if f != nil {
-		between := func(c rune) bool { return c < '0' || c > '9' && c < 'A' }
-		own, text := strings.FieldsFunc(r.Actor.ID, between), f.Text()
-		if lower := strings.ToLower(text); strings.Contains(lower, "id") || strings.Contains(lower, "req_") { // the pattern is slow
-			text = labelledID.ReplaceAllString(text, "")
-		}
-		for joined := range strings.FieldsFuncSeq(text, func(c rune) bool { return c != '-' && between(c) }) {
-			for word := range strings.FieldsFuncSeq(joined, between) {
-				if !strings.ContainsAny(joined, "0123456789") && !slices.Contains(own, word) && !looksRandom(word) {
-					b = append(append(b, ' '), word...)
-				}
+	if f == nil {
+		return causeName(r.Actor.Type+"."+r.Method, "", "")
+	}
+	return causeName(r.Actor.Type+"."+r.Method, f.Text(), r.Actor.ID)
+}
+
+// causeName returns the digest of a subject, and of the words of an error's text that are no ids.
+func causeName(subject, text, actorID string) string {
+	b := append(make([]byte, 0, 256), subject...)
+	between := func(c rune) bool { return c < '0' || c > '9' && c < 'A' }
+	own := strings.FieldsFunc(actorID, between)
+	if lower := strings.ToLower(text); strings.Contains(lower, "id") || strings.Contains(lower, "req_") { // the pattern is slow
+		text = labelledID.ReplaceAllString(text, "")
+	}
+	for joined := range strings.FieldsFuncSeq(text, func(c rune) bool { return c != '-' && between(c) }) {
+		for word := range strings.FieldsFuncSeq(joined, between) {
+			if !strings.ContainsAny(joined, "0123456789") && !slices.Contains(own, word) && !looksRandom(word) {
+				b = append(append(b, ' '), word...)
 			}
 		}
 	}

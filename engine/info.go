@@ -57,6 +57,9 @@ type Info struct {
 	// GivenUp is true for a parked invocation that has not ended, and false for a tell
 	// that ended with an error.
 	GivenUp bool
+	Passed  Passed `cbor:",omitempty"`
+	// Place orders the parked invocations of a shard as they have first stood in the flow, however often they were resumed.
+	Place uint64 `cbor:",omitempty"`
 
 	Component string // the one on which its actor is placed
 	Callees   []ID   // callees in the flow now, the newest 100 at most

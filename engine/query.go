@@ -19,7 +19,7 @@ type Query struct {
 	Root             ID     // those with this outermost caller
 	Key              string
 	Error            string    // a part of the text of the last error
-	Cause            string    // see CauseOf
+	Cause            string    // see CauseOf and ProblemOf
 	Since            time.Time // created or ended then or later
 	Until            time.Time // created before then
 
@@ -99,7 +99,7 @@ func (q *Query) Selects(in *Info, of Origin) bool {
 		!q.Root.IsZero() && q.Root != r.Root().ID,
 		q.Key != "" && !of.HasKey(r.ID, q.Key),
 		q.Error != "" && (fail == nil || !strings.Contains(fail.Text(), q.Error)),
-		q.Cause != "" && q.Cause != CauseOf(r, fail),
+		q.Cause != "" && !in.hasCause(q.Cause),
 		!q.Until.IsZero() && !r.Created.Before(q.Until),
 		!q.Since.IsZero() && r.Created.Before(q.Since) && in.Ended.Before(q.Since):
 		return false

@@ -126,7 +126,7 @@ func (s *snapshot) take(p *flow.Pending, place engine.Cursor) {
 		return
 	}
 	f, now := s.e.mu.flow, s.e.set.Now()
-	in := p.Brief(now)
+	in := f.Brief(p, now)
 	switch in.Cursor = place; {
 	case !s.early.Selects(&in, s.e.origin):
 		return
@@ -222,7 +222,7 @@ func (s source) DescribeRun(id engine.ID) (in engine.Info, run *flow.Pending, er
 		return in, nil, err
 	}
 	now := e.set.Now()
-	in = p.Brief(now)
+	in = e.mu.flow.Brief(p, now)
 	e.mu.flow.Relate(p, &in, now)
 	in.Doubts = p.Doubts()
 	if p.Request.IsRun() {

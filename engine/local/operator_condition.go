@@ -14,7 +14,7 @@ func (e *Engine) meets(ctx context.Context, p *flow.Pending) error {
 	if c == nil || p == nil {
 		return nil
 	}
-	in := p.Brief(e.set.Now())
+	in := e.mu.flow.Brief(p, e.set.Now())
 	if c.Query.At != "" {
 		p.DescribeSteps(&in, e.origin)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Advice says why a run has stopped, and what to do. The command line and the console both show it. The recommended act never repeats an
+// Advice says why an invocation has stopped, and what to do. The command line and the console both show it. The recommended act never repeats an
 // effect by itself: a redo and a resume with choices show their plan first.
 type Advice struct {
 	Cause string `json:"cause"` // one sentence
@@ -19,6 +19,7 @@ type Advice struct {
 	// Steps has the names for the act Choose.
 	Steps  []string `json:"steps,omitempty"`
 	Callee string   `json:"callee,omitempty"` // with Settle: the invocation to settle, if that is not the run
+	Undos  []string `json:"undos,omitempty"`  // with AwaitUndos: the ids of the ten open undos that run first
 }
 
 // Act is the kind of an operator's act that an Advice recommends.
@@ -32,6 +33,10 @@ const (
 	Settle Act = "settle" // see engine.Settlement
 	Redo   Act = "redo"   // without a step
 	Parent Act = "parent" // the advice for the run's parent holds
+
+	None       Act = "none"        // the run has ended with an error that the application has declared
+	AwaitUndos Act = "await_undos" // the run has ended, and its undos have not
+	Review     Act = "review"      // skip or resume each request by its id: see engine.Passed
 )
 
 // Advise returns nil unless a request is a run that is parked or has failed with f.
@@ -42,6 +47,8 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 	step, differs := f.DiffersAt()
 	key := f.AgingKey()
 	switch names := f.Undeclared(); {
+	case status == engine.StatusFailed && f.Kind == engine.FailureApp && f.Code != "":
+		return &Advice{Act: None, Cause: "The run has ended with an error that the application has declared.", Text: "Nothing needs a repair."}
 	case status == engine.StatusFailed && r.Delegation != nil:
 		return &Advice{Act: Parent, Cause: "The run has failed, and its parent has got the error.", Text: "Repair the parent, which resumes this run."}
 	case status == engine.StatusFailed:
@@ -76,6 +83,12 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 
 // AdviseOn is Advise for one invocation with an error, whose steps are known.
 func AdviseOn(in *engine.Info) *Advice {
+	if in.Passed != "" {
+		return advisePassed(in.Passed)
+	}
+	if len(in.OpenUndos) > 0 {
+		return adviseOnUndos(in.OpenUndos)
+	}
 	a := Advise(in.Request, in.Status, in.Outcome.Failure)
 	for _, d := range in.Doubts {
 		if a != nil && a.Act != Settle && d.Settled && slices.Contains(in.At, d.Step) {
@@ -84,6 +97,47 @@ func AdviseOn(in *engine.Info) *Advice {
 				Text: "If that result is wrong or has the wrong type, settle the action again. Otherwise: " + a.Text,
 			}
 		}
+	}
+	return a
+}
+
+// adviseGroup returns the advice for the problem of which x is the oldest invocation, or nil.
+func (x *Call) adviseGroup(isOutage bool) *Advice {
+	if x.Passed != "" {
+		return advisePassed(x.Passed)
+	}
+	a := Advise(x.Request, x.Status, x.Error)
+	if !isOutage || a != nil && a.Act != Resume {
+		return a
+	}
+	a = &Advice{Act: Resume, Cause: "Actions have failed with this error, and may have happened.", Text: "Remove the cause, and resume the parked work. Each action keeps its idempotency key."}
+	if key := x.Error.AgingKey(); key != nil {
+		a.Text += fmt.Sprintf(" The key that was parked first is %s old: if the provider has forgotten a key, settle that action instead.", ageOf(key))
+	}
+	return a
+}
+
+func advisePassed(how engine.Passed) *Advice {
+	a := &Advice{Act: Review, Text: "Skip the request, or resume it alone if its work is still wanted."}
+	switch how {
+	case engine.Overtaken:
+		a.Cause = "Later requests to the actor have passed the request, so a resume could overwrite their work."
+	case engine.CallerGone:
+		a.Cause = "The caller has gone on or has ended without the request, and does not expect its effects."
+	default:
+		a.Cause = "Later requests to the actor may have passed the request: the record cannot tell."
+	}
+	return a
+}
+
+func adviseOnUndos(open []engine.ID) *Advice {
+	const most = 10
+	a := &Advice{
+		Act: AwaitUndos, Cause: "The run has ended, and some of its undos or children have not.",
+		Text: "If an undo keeps failing, remove the cause. If an undo is parked, also resume that undo.",
+	}
+	for _, id := range open[max(0, len(open)-most):] {
+		a.Undos = append(a.Undos, id.String())
 	}
 	return a
 }

@@ -31,9 +31,10 @@ type Call struct {
 	InLine  bool            // it waits for its turn, not for an answer
 	Several bool            // it waits for further callees
 	GivenUp bool            // see engine.Info
-	Lost    uint32          // attempts that have ended with their process
-	Stored  bool            // it is on disk, and in the census only since it waits for a delegate there
-	Stop    *Stop           // of a call in a line that waits for no other
+	Passed  engine.Passed
+	Lost    uint32 // attempts that have ended with their process
+	Stored  bool   // it is on disk, and in the census only since it waits for a delegate there
+	Stop    *Stop  // of a call in a line that waits for no other
 }
 
 // Stop describes the end of a chain of waiting calls.
@@ -103,7 +104,7 @@ func Select(calls []Call, q *engine.Query, of engine.Origin, found func(int)) {
 	for i := range calls {
 		c := &calls[i]
 		in.Request, in.Status, in.LastError, in.Ended = c.Request, c.Status, c.Error, time.Unix(0, c.Ended)
-		if !c.Stored && q.Selects(&in, of) {
+		if in.Passed = c.Passed; !c.Stored && q.Selects(&in, of) {
 			found(i)
 		}
 	}

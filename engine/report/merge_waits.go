@@ -153,9 +153,18 @@ func (all causes) add(problems []*Problem) {
 			continue
 		}
 		if x.Since.Before(g.Since) {
-			g.Name, g.Error, g.Since, g.GivenUp, g.Report = x.Name, x.Error, x.Since, x.GivenUp, x.Report
+			if g.Type != x.Type {
+				g.Actors = nil
+			}
+			g.Name, g.Error, g.Since, g.GivenUp, g.Report, g.Advice = x.Name, x.Error, x.Since, x.GivenUp, x.Report, x.Advice
 		}
-		g.Count, g.Held, g.Actors = g.Count+x.Count, g.Held+x.Held, append(g.Actors, x.Actors...)
+		if g.Type == x.Type {
+			g.Actors = append(g.Actors, x.Actors...)
+		}
+		for _, m := range x.Methods {
+			g.countMethod(m)
+		}
+		g.Count, g.Held = g.Count+x.Count, g.Held+x.Held
 		g.InTrouble += x.InTrouble
 		g.Actors = g.Actors[:min(len(g.Actors), mostActors)]
 		g.Action, g.Tries, g.Deaths, g.Next = cmp.Or(g.Action, x.Action), max(g.Tries, x.Tries), max(g.Deaths, x.Deaths), earlier(g.Next, x.Next)

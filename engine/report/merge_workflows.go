@@ -49,7 +49,7 @@ func (c *RunsOfCause) add(x *RunsOfCause) {
 	c.Count, c.Since = c.Count+x.Count, earlier(c.Since, x.Since)
 	c.Releases = join(c.Releases, x.Releases, func(version string) string { return version }, func(*string, string) {})
 	if x.Last.After(c.Last) {
-		c.Last, c.Example, c.Error, c.Differs, c.After = x.Last, x.Example, x.Error, x.Differs, x.After
+		c.Last, c.Example, c.Error, c.Differs, c.After, c.Advice = x.Last, x.Example, x.Error, x.Differs, x.After, x.Advice
 	}
 }
 

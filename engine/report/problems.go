@@ -42,10 +42,15 @@ type Problem struct {
 	GivenUp bool      `json:"given_up"` // of parked ones; false: tells that ended with an error
 	Error   string    `json:"error"`
 	Since   time.Time `json:"since"`            // when the oldest was parked, or its step was requested
-	Actors  []string  `json:"actors"`           // at most five
+	Actors  []string  `json:"actors"`           // at most five, of the type in Name
 	Held    int       `json:"held,omitempty"`   // other calls that wait for them
 	Report  *Report   `json:"report,omitempty"` // of the oldest, if they are reports
-	Advice  *Advice   `json:"advice,omitempty"` // for the oldest, if they are parked runs
+	Advice  *Advice   `json:"advice,omitempty"` // for the oldest, if they are parked runs, an outage, or were passed
+
+	// Only parked ones have these.
+	Passed engine.Passed `json:"passed,omitempty"`
+	// Methods counts the invocations by method, for the first 100 methods. Only an outage has several: see engine.ProblemOf.
+	Methods []MethodCount `json:"methods,omitempty"`
 
 	// Only those that keep failing have these.
 	Action string    `json:"action,omitempty"` // empty if the method fails
@@ -55,6 +60,24 @@ type Problem struct {
 	InTrouble int `json:"in_trouble,omitempty"`
 
 	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during
+}
+
+// MethodCount counts the invocations of a Problem that have one method.
+type MethodCount struct {
+	Type   string `json:"type"`
+	Method string `json:"method"`
+	Count  int    `json:"count"`
+}
+
+func (p *Problem) countMethod(m MethodCount) {
+	i, found := slices.BinarySearchFunc(p.Methods, m, func(a, b MethodCount) int {
+		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Method, b.Method))
+	})
+	if found {
+		p.Methods[i].Count += m.Count
+	} else if len(p.Methods) < MostCauses {
+		p.Methods = slices.Insert(p.Methods, i, m)
+	}
 }
 
 const mostActors = 5 // of a Problem
@@ -100,6 +123,7 @@ func (c *Census) Problems() *Problems {
 				out.Runs++
 			}
 			of[i] = x.join(parked, x.Ended)
+			of[i].countMethod(MethodCount{x.Request.Actor.Type, x.Request.Method, 1})
 		case x.Stop != nil && x.Stop.Stalled != "":
 			out.Stalled++
 			stalled := Call{Request: x.Request, Error: &engine.Failure{Message: x.Stop.Stalled}}
@@ -123,19 +147,29 @@ func (c *Census) Problems() *Problems {
 	return out
 }
 
+func (x *Call) cause() (name string, isOutage bool) {
+	if x.Status == engine.StatusParked {
+		return engine.ProblemOf(x.Request, x.Error, x.Passed)
+	}
+	return engine.CauseOf(x.Request, x.Error), false
+}
+
 // join adds the call to the group of its cause, and returns that.
 func (x *Call) join(groups map[string]*Problem, since int64) *Problem {
-	cause := engine.CauseOf(x.Request, x.Error)
+	cause, isOutage := x.cause()
 	g := groups[cause]
 	if g == nil {
-		g = &Problem{Cause: cause}
+		g = &Problem{Cause: cause, Passed: x.Passed}
 		groups[cause] = g
 	}
 	if t := time.Unix(0, since); g.Count == 0 || t.Before(g.Since) {
+		if g.Type != x.Request.Actor.Type {
+			g.Actors = nil
+		}
 		g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), t, x.GivenUp
-		g.Report, g.Advice = AsReport(x.Request), Advise(x.Request, x.Status, x.Error)
+		g.Report, g.Advice = AsReport(x.Request), x.adviseGroup(isOutage)
 	}
-	if id := x.Request.Actor.ID; len(g.Actors) < mostActors && !slices.Contains(g.Actors, id) {
+	if id := x.Request.Actor.ID; g.Type == x.Request.Actor.Type && len(g.Actors) < mostActors && !slices.Contains(g.Actors, id) {
 		g.Actors = append(g.Actors, id)
 	}
 	g.Count++

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -33,7 +32,7 @@ type Workflow struct {
 	Stopped [RatePoints]int `json:"stopped"`
 
 	Releases []*RunsOfRelease `json:"releases"` // the one that has begun a run last is first
-	Causes   []*RunsOfCause   `json:"causes"`   // at most 20: the parked runs first, then the retrying ones, then the failed ones
+	Causes   []*RunsOfCause   `json:"causes"`   // at most 20: the parked runs first, then the retrying, the failed and the refused runs
 	// Steps is only set if the inquiry names the workflow. It has at most 200 steps, in the order of a sample of the runs.
 	Steps []*RunsAtStep `json:"steps,omitempty"`
 }
@@ -69,16 +68,6 @@ type RunsAtStep struct {
 	ByStatus ByStatus      `json:"by_status"`
 	Since    time.Time     `json:"since,omitzero"`     // when the open run that has been here longest has come, or was parked
 	Usual    time.Duration `json:"usual_ns,omitempty"` // the median duration in the sample
-}
-
-// Troubles are the statuses that have causes, the most urgent first.
-var Troubles = []engine.Status{engine.StatusParked, engine.StatusRetrying, engine.StatusFailed}
-
-// MostUrgent sorts causes, and returns those for Workflow.Causes.
-func MostUrgent(causes []*RunsOfCause) []*RunsOfCause {
-	return top(causes, 20, func(a, b *RunsOfCause) int {
-		return cmp.Or(slices.Index(Troubles, a.Status)-slices.Index(Troubles, b.Status), b.Count-a.Count, cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.At, b.At))
-	})
 }
 
 // MostSteps bounds Workflow.Steps.

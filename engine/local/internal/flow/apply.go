@@ -47,6 +47,7 @@ func (f *Flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 	}
 	f.enter(p)
 	f.markRepeated(p)
+	f.inheritAside(p)
 	return p
 }
 
@@ -78,6 +79,7 @@ func (f *Flow) Begin(id engine.ID, n uint32) {
 // ApplyOutcome applies the op outcome: the rules end, tail-other and tail-self.
 func (f *Flow) ApplyOutcome(p *Pending, x *record.Ending, at engine.Position) {
 	f.measure(p, x)
+	f.overtake(p, x)
 	f.leaveEvents(p, x)
 	f.SendUndos(x, at)
 	if x.Outcome.Tail != nil {
@@ -105,6 +107,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	t.Shielded = p.Request.Shielded
 	p.closeStep()
 	p.forgetTried()
+	p.forgetAside(t)
 	p.endStay()
 	f.withdraw(p, t.After)
 	early := f.carryUndos(p, t)

@@ -199,6 +199,7 @@ func (f *Flow) keepFailed(p *Pending, x *record.Ending, at engine.Position) {
 	f.Requests[p.Request.ID] = p
 	f.list.stand(p, at)
 	f.Rows.add(p)
+	p.stepAside()
 	f.addFailed(p)
 	f.NudgeIfParked(p)
 }
@@ -224,6 +225,7 @@ func (f *Flow) HasFailed(p *Pending) bool { return p.Status == Failed && f.Reque
 // StoreAway applies the op stored.
 func (f *Flow) StoreAway(p *Pending) {
 	f.takeUp(p)
+	f.markPassed(p, engine.MaybeOvertaken)
 	f.Ledger.Failed.Add(p.Request)
 	f.store(p)
 }

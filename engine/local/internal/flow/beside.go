@@ -12,6 +12,7 @@ import (
 func (f *Flow) setAside(p *Pending, s Status) {
 	p.Status = s
 	f.tally(p, s, 1)
+	f.listUnpassed(p)
 	p.Older = f.Beside[p.Request.Actor]
 	if p.Older != nil {
 		p.Older.next = p
@@ -22,6 +23,7 @@ func (f *Flow) setAside(p *Pending, s Status) {
 // takeUp undoes setAside: p goes into the flow, or is dropped.
 func (f *Flow) takeUp(p *Pending) {
 	f.tally(p, p.Status, -1)
+	f.unlistUnpassed(p)
 	switch {
 	case p.next != nil:
 		p.next.Older = p.Older
@@ -83,6 +85,7 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 	f.bequeathParked(p, o)
 	f.release(p, false)
 	f.Reminders.forgetFiring(p)
+	p.stepAside()
 	if p.Request.InPlace {
 		f.tally(p, InFlow, -1)
 		p.Disown()

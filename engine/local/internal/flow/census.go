@@ -116,8 +116,8 @@ func (c *counter) oldestCallee(p *Pending) (oldest *Pending) {
 
 // end describes a request that waits for no other.
 func (c *counter) end(x *report.Call, p *Pending) {
-	f, in := c.f, p.Brief(c.At)
-	x.Status, x.Error, x.GivenUp = in.Status, in.LastError, in.GivenUp
+	f, in := c.f, c.f.Brief(p, c.At)
+	x.Status, x.Error, x.GivenUp, x.Passed = in.Status, in.LastError, in.GivenUp, in.Passed
 	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt, Stalled: in.Stalled}
 	if x.Status == engine.StatusRetrying {
 		s.Action, s.Tries = in.Action, failedTries(&in)

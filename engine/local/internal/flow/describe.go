@@ -73,6 +73,7 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 	case Parked, Failed:
 		in.Status, in.GivenUp = engine.StatusParked, p.Status == Parked
 		in.Began, in.Ran = p.End.Began(), p.End.Ran
+		in.Passed, in.Place = p.passedOnRecord(), p.firstPlace()
 	case Asleep:
 		in.Status = engine.StatusWaiting
 		if p.Suspended() {

@@ -66,5 +66,5 @@
 //	shard, parcels                   which shard the data are, and the messages to and from the others
 //	rows, rowtracker, snapshot       checkpoints; import and format, backups
 //	rowparts, rowlists               the row of a long run, which is stored in parts
-//	describe, census, recency        what operators see
+//	describe, census, recency        what operators see; overtaken and passed, the parked requests whose resume may do harm
 package flow

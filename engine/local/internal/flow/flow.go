@@ -60,6 +60,8 @@ type recorded struct {
 	Bytes [statuses]int
 	// Beside has the newest scheduled, parked or failed request of each actor. Pending.Older leads to the others.
 	Beside map[engine.Actor]*Pending
+	// unpassed has the parked and failed requests of each actor that no later request has passed, by aside.place.
+	unpassed map[engine.Actor][]*Pending
 	// Failed lists the failed tells in memory, the oldest first. It may still have tells that an operator has settled.
 	Failed []*Pending
 	// Actors has an entry for each actor with requests, a component or unsaved state.
@@ -178,6 +180,7 @@ func New(done *completed.Index) *Flow {
 			Sessions:       map[uint64]record.JoinedOp{},
 			Requests:       map[engine.ID]*Pending{},
 			Beside:         map[engine.Actor]*Pending{},
+			unpassed:       map[engine.Actor][]*Pending{},
 			Actors:         actors.NewTable[*ActorEntry](),
 			Paused:         map[engine.Actor]bool{},
 			Tombs:          map[engine.ID]*Pending{},

@@ -25,6 +25,7 @@ type owed struct {
 	suspension *suspension  // nil unless the invocation is a suspended run
 	stay       *engine.Stay // see stay.go
 	parts      *savedParts  // see rowparts.go
+	aside      *aside       // see overtaken.go
 
 	labels  engine.Labels // see labels.go, as for release
 	release string

@@ -204,6 +204,7 @@ func (p *Taken) Encode() []byte {
 	w.Uint(32, uint64(p.Announced))
 	encodeKeys(w, fieldKey, p.ownKeys())
 	p.parkedCall().encode(w)
+	p.aside().encode(w)
 	if p.CancelMark != nil {
 		p.CancelMark.encode(w)
 	}
@@ -327,6 +328,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().keys, d.Err = keys, err
 		case fieldParkedCall:
 			p.owing().parked, d.Err = decodeParkedCall(d.Body)
+		case fieldAside:
+			p.owing().aside, d.Err = decodeAside(d.Body)
 		case fieldStay:
 			x, err := record.DecodeProgress(d.Body)
 			p.setStay(x)

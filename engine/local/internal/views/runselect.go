@@ -48,7 +48,7 @@ type takeEntry func(*runEntry, *runGroup)
 // isSelected reports whether the conditions of q on the fields of a group hold.
 func (g *runGroup) isSelected(q *engine.Query, origin engine.Origin) bool {
 	shared := engine.Query{Type: q.Type, Method: q.Method, Status: q.Status, Kinds: q.Kinds, OnlyRuns: q.OnlyRuns || q.Labels != "", Only: q.Only, At: q.At, Release: q.Release}
-	return shared.Selects(&g.Info, origin) && (q.Error == "" || g.cause != "") && (q.Cause == "" || q.Cause == cmp.Or(g.cause, engine.CauseOf(g.Request, nil)))
+	return shared.Selects(&g.Info, origin) && (q.Error == "" || g.cause != "") && (q.Cause == "" || q.Cause == g.problem || q.Cause == cmp.Or(g.cause, engine.CauseOf(g.Request, nil)))
 }
 
 // ownConditions are the conditions of a query on the fields of a runEntry.

@@ -47,16 +47,17 @@ type runEntry struct {
 }
 
 type groupKey struct {
-	typ, method, release, at, cause string
-	status                          engine.Status
-	kind                            engine.Kind
-	isRun, isReport, givenUp        bool
+	typ, method, release, at, cause, problem string
+	status                                   engine.Status
+	kind                                     engine.Kind
+	isRun, isReport, givenUp                 bool
 }
 
 // runGroup describes the first invocation of a group, without the fields of runEntry.
 type runGroup struct {
 	engine.Info
-	cause string // is empty without an error
+	cause   string // is empty without an error
+	problem string // see engine.ProblemOf; empty unless the group is parked
 }
 
 // isIndexed reports whether the index has a stored invocation.
@@ -64,9 +65,12 @@ func isIndexed(r *engine.Request) bool { return r.Method == engine.WorkflowMetho
 
 func groupOf(in *engine.Info) groupKey {
 	r := in.Request
-	key := groupKey{r.Actor.Type, r.Method, in.Release, strings.Join(in.At, stepMark), "", in.Status, r.Kind, r.IsRun(), r.IsReport(), in.GivenUp}
+	key := groupKey{r.Actor.Type, r.Method, in.Release, strings.Join(in.At, stepMark), "", "", in.Status, r.Kind, r.IsRun(), r.IsReport(), in.GivenUp}
 	if in.LastError != nil {
 		key.cause = engine.CauseOf(r, in.LastError)
+	}
+	if in.Status == engine.StatusParked {
+		key.problem, _ = engine.ProblemOf(r, in.LastError, in.Passed)
 	}
 	return key
 }
@@ -86,7 +90,7 @@ func (t *runTable) add(in *engine.Info) {
 			shared.Undo = &engine.Undo{When: r.Undo.When}
 		}
 		t.numbers[key] = n
-		t.groups = append(t.groups, runGroup{engine.Info{Request: shared, Status: in.Status, At: in.At, Release: in.Release, GivenUp: in.GivenUp}, key.cause})
+		t.groups = append(t.groups, runGroup{engine.Info{Request: shared, Status: in.Status, At: in.At, Release: in.Release, GivenUp: in.GivenUp}, key.cause, key.problem})
 	}
 	t.entries = append(t.entries, runEntry{
 		id: r.ID, at: in.Cursor.At, n: in.Cursor.N, group: n, text: textOf(in),

@@ -145,10 +145,7 @@ func (v *Views) describeWorkflow(w *report.Workflow, groups []*groupSum, withSte
 	if withSteps {
 		w.Steps = stepsOf(groups, samples, patterns)
 	}
-	w.Causes = causesOf(groups, patterns)
-	for _, c := range w.Causes {
-		err = cmp.Or(err, v.describeExample(c))
-	}
+	w.Causes = report.DescribeUrgent(causesOf(groups, patterns), func(c *report.RunsOfCause) { err = cmp.Or(err, v.describeExample(c)) })
 	return err
 }
 
@@ -179,13 +176,13 @@ func causesOf(groups []*groupSum, patterns map[string]string) []*report.RunsOfCa
 		if g.cause == "" || !slices.Contains(report.Troubles, g.Status) {
 			continue
 		}
-		key, first, last := [3]string{g.cause, string(g.Status)}, time.Unix(0, g.first), time.Unix(0, g.last)
+		key, first, last := [3]string{cmp.Or(g.problem, g.cause), string(g.Status)}, time.Unix(0, g.first), time.Unix(0, g.last)
 		if len(g.At) == 1 { // the runs at several steps share a line without a step
 			key[2] = patterns[engine.StepName(g.At[0])]
 		}
 		c := byKey[key]
 		if c == nil {
-			c = &report.RunsOfCause{Cause: g.cause, Status: g.Status, At: key[2], GivenUp: g.GivenUp, Since: first, Releases: []string{}}
+			c = &report.RunsOfCause{Cause: key[0], Status: g.Status, At: key[2], GivenUp: g.GivenUp, Since: first, Releases: []string{}}
 			byKey[key], list = c, append(list, c)
 		}
 		if c.Count += g.count; first.Before(c.Since) {
@@ -198,7 +195,7 @@ func causesOf(groups []*groupSum, patterns map[string]string) []*report.RunsOfCa
 			c.Releases = append(c.Releases, g.Release)
 		}
 	}
-	return report.MostUrgent(list)
+	return list
 }
 
 // describeExample reads the error of a cause's example. The index keeps no text, which might be that of an erased run.

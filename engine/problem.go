@@ -1,0 +1,56 @@
+package engine
+
+import (
+	"regexp"
+	"strings"
+	"time"
+)
+
+// ProblemOf returns the opaque name of the parked invocations that one act repairs. Query.Cause takes such a name like that of CauseOf.
+// The runs, undos and calls whose actions have failed with the same error are one outage, whatever their methods are. Requests that
+// were passed never share a name with others. F may be nil.
+func ProblemOf(r *Request, f *Failure, passed Passed) (name string, isOutage bool) {
+	if text := errorOfAction(f); text != "" && !r.IsReport() {
+		if !needsMoreThanResume(f) {
+			return causeName("outage "+string(passed), urlPath.ReplaceAllString(text, "$1"), r.Actor.ID), true
+		}
+	} else if r.IsRun() || r.IsReport() {
+		return CauseOf(r, f), false
+	}
+	return causeName(CauseOf(r, f)+" "+string(passed), "", ""), false
+}
+
+// urlPath matches the path of a URL, in which the charges and the refunds of one provider differ.
+var urlPath = regexp.MustCompile(`(://[^/\s]+|url: )/\S*`)
+
+// errorOfAction returns the error of the last try, if f says that an action has run out of tries; else "". It reads the messages of
+// package dispatch, since only the text passes through the callers in all languages.
+func errorOfAction(f *Failure) string {
+	if f == nil {
+		return ""
+	}
+	for _, words := range []string{`" has failed in try `, `" after try `} {
+		if _, rest, found := strings.Cut(f.Text(), words); found {
+			_, rest, _ = strings.Cut(rest, ": ")
+			rest, _, _ = strings.Cut(rest, ". Remove the cause and resume")
+			return rest
+		}
+	}
+	return ""
+}
+
+// needsMoreThanResume reports whether f waits for a release, for a choice or for a settlement.
+func needsMoreThanResume(f *Failure) bool {
+	key := f.AgingKey()
+	return f.AwaitsRelease() || f.Undeclared() != nil || key != nil && !time.Now().Before(key.Until)
+}
+
+// hasCause reports whether a name of CauseOf or of ProblemOf selects the invocation.
+func (in *Info) hasCause(cause string) bool {
+	if in.Status == StatusParked {
+		if name, _ := ProblemOf(in.Request, in.LastError, in.Passed); name == cause {
+			return true
+		}
+	}
+	return cause == CauseOf(in.Request, in.LastError)
+}
