@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"strings"
 
@@ -8,7 +10,9 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/shell"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // adviceText returns the cause for which some runs have stopped, and the recommended act with its command. First names one of the runs.
@@ -51,4 +55,53 @@ func repairsOf(in *v1.Invocation) string {
 		return ""
 	}
 	return adviceText(advice, "", runName(in))
+}
+
+// undoRepairs returns a line for each open undo of an advice, which may be nil, with the command that helps.
+func undoRepairs(ctx context.Context, cl *client.Client, a *report.Advice) (text string) {
+	if a == nil {
+		return ""
+	}
+	verbs := map[engine.Status]string{engine.StatusParked: "resume", engine.StatusRetrying: "retry"}
+	for _, id := range a.Undos {
+		if u, err := cl.Invocation(ctx, id); err == nil { // else the undo has ended meanwhile
+			text += fmt.Sprintf("\n%s is %s:\n  %s", cli.Visible(wording.Code(u.Type, u.Method)), u.Status,
+				shell.Command("pawl invocations "+cmp.Or(verbs[u.Status], "show"), "", id))
+		}
+	}
+	return text
+}
+
+// repairOfProblem returns the advice for the parked invocations of a problem, with a command that selects exactly these, or "".
+func repairOfProblem(p *report.Problem) string {
+	a, filter := p.Advice, "--cause "+shell.Word(p.Cause)
+	switch {
+	case isReport(p):
+		return ""
+	case a == nil:
+		return "Remove the cause, and resume the parked work.\n  pawl invocations resume " + filter
+	case a.Act == report.Review:
+		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations ls " + filter
+	case a.Act == report.Resume && !hasOnlyRuns(p):
+		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations resume " + filter
+	}
+	return adviceText(a, filter, p.Type+"/"+p.Actor)
+}
+
+func hasOnlyRuns(p *report.Problem) bool {
+	return p.Method == engine.WorkflowMethod && len(p.Methods) < 2
+}
+
+// passedNote returns the part of a resume's plan that names the requests which were passed, or "".
+func passedNote(chosen []v1.ActedOn) string {
+	var lines []string
+	for _, one := range chosen {
+		if in := one.Invocation; in != nil && in.Passed != "" && in.Advice != nil {
+			lines = append(lines, cli.Visible(fmt.Sprintf("  %s %s: %s", in.ID, stepName(in.Type, in.Actor, in.Method), in.Advice.Cause)))
+		}
+	}
+	if lines == nil {
+		return ""
+	}
+	return fmt.Sprintf("this resumes %d request(s) that may no longer be wanted, and that the commands of pawl problems leave out:\n%s", len(lines), strings.Join(lines, "\n"))
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/wording"
@@ -156,9 +157,19 @@ func addInvocation(l *cli.List, in *v1.Invocation) {
 	why := in.Why
 	if why == "" {
 		why = cli.Brief(in.Value, 40)
+	} else if in.Passed != "" {
+		why = "(" + strings.ReplaceAll(string(in.Passed), "_", " ") + ") " + why
 	}
-	l.Add(*in, in.ID, statusColour(in.Status), in.ID, string(in.Status), in.Type+"/"+in.Actor, wording.Method(in.Method),
+	l.Add(*in, in.ID, colourOf(in), in.ID, string(in.Status), in.Type+"/"+in.Actor, wording.Method(in.Method),
 		strconv.Itoa(in.Attempts), cli.Ago(in.Created), why)
+}
+
+// colourOf is statusColour, except that a run which needs no repair is not red.
+func colourOf(in *v1.Invocation) cli.Colour {
+	if in.Advice != nil && in.Advice.Act == report.None {
+		return cli.Dim
+	}
+	return statusColour(in.Status)
 }
 
 func statusColour(s engine.Status) cli.Colour {
@@ -232,6 +243,9 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("id", in.ID)
 	line("status", string(in.Status))
 	line("why", cli.Visible(in.Why))
+	if in.Passed != "" && in.Advice != nil {
+		line("advice", in.Advice.Cause+" "+in.Advice.Text)
+	}
 	if wording.IsReserved(in.Method) {
 		line(wording.Method(in.Method), cli.Visible(in.Type+"/"+in.Actor))
 	} else {

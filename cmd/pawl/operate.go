@@ -71,6 +71,11 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 				if err := c.Confirm(fmt.Sprintf("%s %d %s(s)?", b.verb, len(l.Rows), c.noun())); err != nil {
 					return err
 				}
+			} else if note := passedNote(chosen); b.verb == "resume" && note != "" {
+				fmt.Fprintln(c.Errs, note)
+			}
+			if b.verb == "resume" && len(ids) == 0 {
+				slices.Reverse(chosen) // the oldest first, so that the requests of each actor keep their order
 			}
 			return c.doAll(cmd, cl, b, f, chosen)
 		})
@@ -104,6 +109,9 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 	}
 	if len(in.Keep)+len(in.Repeat) > 0 && len(out.Items) > 0 {
 		l.Note, err = choicesNote(cmd.Context(), cl, in.Resume, out.Items)
+	}
+	if note := passedNote(out.Items); b.verb == "resume" && note != "" {
+		l.Say("%s", note)
 	}
 	return l, out.Items, err
 }

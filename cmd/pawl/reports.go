@@ -57,7 +57,7 @@ func (c *commands) problemsCommand() *cobra.Command {
 func listProblems(l *cli.List, all *report.Problems) {
 	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "TRIES", "NEXT", "ERROR"}, "nothing is failing or parked"
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
-		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodName(p.Name), cli.Ago(p.Since), tries, next, wording.Plain(p.Error))
+		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), tries, next, wording.Plain(p.Error))
 	}
 	if all.Dying || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
 		l.Empty = ""
@@ -89,7 +89,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 		l.Say("%s", all.DeathsText())
 	}
 	if all.OnDisk > 0 {
-		l.Say("%d more failed tells are parked on disk, and not grouped here: pawl invocations ls --status parked", all.OnDisk)
+		l.Say("%d more failed tells are parked on disk, and not grouped here. List all parked work: pawl invocations ls --status parked", all.OnDisk)
 	}
 	if all.Overdue > 0 {
 		l.Say("%d run(s) have not gone on a minute after the end of their wait: pawl waits shows what holds them up", all.Overdue)
@@ -104,16 +104,15 @@ func listProblems(l *cli.List, all *report.Problems) {
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
 	}
-	has := func(is func(*report.Problem) bool) bool { return slices.ContainsFunc(all.Items, is) }
 	for _, p := range all.Items {
-		if p.Advice != nil {
-			l.Say("%s: %s", p.Cause, adviceText(p.Advice, "--cause "+p.Cause, p.Type+"/"+p.Actor))
+		if text := repairOfProblem(p); text != "" {
+			l.Say("%s: %s", p.Cause, text)
 		}
 	}
-	if has(func(p *report.Problem) bool { return !isReport(p) && p.Method != engine.WorkflowMethod }) {
-		l.Say("run the parked ones again: pawl invocations resume --cause CAUSE\nif the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle ID")
+	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return !isReport(p) && !hasOnlyRuns(p) }) {
+		l.Say("if the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle ID")
 	}
-	if has(isReport) {
+	if slices.ContainsFunc(all.Items, isReport) {
 		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +
 			"to take an effect back with its undo: pawl invocations resume ID\nto keep the effect, or when you have dealt with a report: pawl invocations skip ID")
 	}
@@ -123,6 +122,22 @@ func listProblems(l *cli.List, all *report.Problems) {
 func isReport(p *report.Problem) bool {
 	code, _, _ := strings.Cut(p.Error, ":")
 	return p.Report != nil || code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp
+}
+
+// methodsOf returns the method of a problem, or its first methods with their counts.
+func methodsOf(p *report.Problem) string {
+	const most = 4
+	if len(p.Methods) < 2 {
+		return methodName(p.Name)
+	}
+	var parts []string
+	for _, m := range p.Methods[:min(len(p.Methods), most)] {
+		parts = append(parts, fmt.Sprintf("%d %s", m.Count, wording.Code(m.Type, m.Method)))
+	}
+	if len(p.Methods) > most {
+		parts = append(parts, "...")
+	}
+	return strings.Join(parts, ", ")
 }
 
 func methodName(n report.Name) string { return wording.Code(n.Type, n.Method) }

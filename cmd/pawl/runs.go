@@ -131,7 +131,7 @@ func listRuns(ctx context.Context, cl *client.Client, f client.Filter, most int)
 
 func addRun(l *cli.List, in *v1.Invocation) {
 	l.Head = []string{"RUN", "STATUS", "AT", "RELEASE", "AGE", "WHY, OR ITS RESULT"}
-	l.Add(*in, runName(in), statusColour(in.Status), runName(in), string(in.Status), cmp.Or(strings.Join(in.At, ", "), "-"), cmp.Or(in.Release, "-"),
+	l.Add(*in, runName(in), colourOf(in), runName(in), string(in.Status), cmp.Or(strings.Join(in.At, ", "), "-"), cmp.Or(in.Release, "-"),
 		cli.Ago(in.Created), cmp.Or(withoutRemedies(in.Why), cli.Brief(in.Value, 40)))
 }
 
@@ -168,7 +168,7 @@ func (c *commands) runsShow() *cobra.Command {
 			c.describeRun(&run.Invocation, &run.Timeline)
 			fmt.Fprintln(c.Out)
 			drawSteps(l, &run.Timeline)
-			l.Note = repairsOf(&run.Invocation)
+			l.Note = repairsOf(&run.Invocation) + undoRepairs(cmd.Context(), cl, run.Advice)
 			return c.Show(l)
 		})
 	}

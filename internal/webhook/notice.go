@@ -32,13 +32,15 @@ type Notice struct {
 	Example  string `json:"example"`          // as in "order/ann"
 	Step     string `json:"step,omitempty"`   // at which a run is parked, or the action that keeps failing
 	Error    string `json:"error"`
+
+	mixed bool // the invocations have several methods
 }
 
 // postTimeout bounds one POST.
 const postTimeout = 10 * time.Second
 
 func (a *announcer) noticeOf(id string, p *report.Problem) *Notice {
-	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Held: p.Held, Since: p.Since, Error: p.Error}, p.Name
+	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Held: p.Held, Since: p.Since, Error: p.Error, mixed: len(p.Methods) > 1}, p.Name
 	if p.Report != nil {
 		n.Event, of = "report", p.Report.Of
 	}
@@ -84,8 +86,10 @@ func (n *Notice) sentence() string {
 	subject := fmt.Sprintf("%d %ss of %s are %s, such as %s", n.Count, noun, of, state, example)
 	if n.Count == 1 {
 		subject = fmt.Sprintf("a %s of %s is %s (%s)", noun, of, state, example)
+	} else if n.mixed {
+		subject, list = fmt.Sprintf("%d runs, undos or calls are parked with one error, such as %s", n.Count, example), "invocations"
 	}
-	return fmt.Sprintf("%s: %s: %s\npawl %s ls --cause %s", plain(n.App), subject, plain(n.Error), list, n.Cause)
+	return fmt.Sprintf("%s: %s: %s\npawl %s ls --cause %s --status parked", plain(n.App), subject, plain(n.Error), list, n.Cause)
 }
 
 // A redirect would turn the POST into a GET, whose success says nothing.

@@ -41,6 +41,9 @@ func (h *Handler) choose(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 			list = append(list, in.selects(&info, b, engine.Condition{Query: q, Shown: b.shown(&info)}))
 		}
 	}
+	if b.resumes {
+		sortForResume(list, in.DryRun)
+	}
 	return list, nil
 }
 
@@ -90,7 +93,10 @@ func (h *Handler) named(ctx context.Context, in *Many, b *bulk) (list []ActedOn,
 
 // selects describes an invocation before the command.
 func (m *Many) selects(info *engine.Info, b *bulk, c engine.Condition) ActedOn {
-	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status, actor: info.Request.Actor, condition: c}
+	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status, actor: info.Request.Actor, condition: c, place: info.Place, parkedAs: c.Shown}
+	if c.Shown == "" && info.Status == engine.StatusParked {
+		one.parkedAs = info.State()
+	}
 	if m.DryRun {
 		all := invocationOf(info)
 		all.Input, all.Value = nil, nil

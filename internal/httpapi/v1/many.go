@@ -91,6 +91,8 @@ type ActedOn struct {
 
 	actor     engine.Actor // of an invocation; it selects the shard
 	condition engine.Condition
+	place     uint64 // see engine.Info.Place
+	parkedAs  string // engine.Info.State at the selection, which may be that of a dry run
 }
 
 // bulk is a command for many invocations.
@@ -104,6 +106,8 @@ type bulk struct {
 	namedReports bool
 	// anyStep is true if the command means the same at each step, so that an invocation may go on within the filter.
 	anyStep bool
+	// resumes is true for the command resume: see resumemany.go.
+	resumes bool
 }
 
 func notOver(s engine.Status) bool { return !s.Over() }
@@ -122,7 +126,7 @@ var bulks = map[string]bulk{
 		}
 		return err
 	}},
-	"resume": {on: isParked, namedReports: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+	"resume": {on: isParked, namedReports: true, resumes: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
 		return in.Resume.apply(ctx, op, id)
 	}},
 	"retry": {on: isRetrying, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
@@ -200,7 +204,7 @@ func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error
 		turns <- struct{}{}
 		acts.Go(func() {
 			op := shards[list[i].actor.Shard(len(shards))].Operator() // no other shard holds the act up
-			list[i].Status, refusals[i] = h.actOn(engine.WithCondition(ctx, &list[i].condition), op, list[i].ID, in, b)
+			list[i].Status, refusals[i] = h.actOn(engine.WithCondition(ctx, &list[i].condition), op, &list[i], in, b)
 			<-turns
 		})
 	}
@@ -208,13 +212,13 @@ func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error
 }
 
 // actOn applies the command to one invocation, and returns its new status.
-func (h *Handler) actOn(ctx context.Context, op engine.Operator, text string, in *Many, b *bulk) (engine.Status, error) {
-	id, err := h.parseID(text)
+func (h *Handler) actOn(ctx context.Context, op engine.Operator, one *ActedOn, in *Many, b *bulk) (engine.Status, error) {
+	id, err := h.parseID(one.ID)
 	if err != nil {
 		return "", err
 	}
-	if err := b.do(ctx, op, id, in); err != nil {
-		return "", h.unfit(ctx, text, id, err)
+	if err := b.do(ctx, op, id, in); err != nil && (!b.resumes || !in.isDoneAlready(ctx, op, id, one.parkedAs, err)) {
+		return "", h.unfit(ctx, one.ID, id, err)
 	}
 	info, err := op.Invocation(ctx, id)
 	if errors.Is(err, engine.ErrNotFound) {

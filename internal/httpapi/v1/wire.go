@@ -31,7 +31,8 @@ type Invocation struct {
 	Differs bool               `json:"differs,omitempty"` // the run is parked since its replay differs from its record
 	Accept  *engine.AcceptPlan `json:"accept,omitempty"`  // the plan of a resume with accept, for such a run
 	Report  *report.Report     `json:"report,omitempty"`  // nil unless it is a report that waits for an operator
-	Advice  *report.Advice     `json:"advice,omitempty"`  // nil unless it is a run that is parked or has failed
+	Advice  *report.Advice     `json:"advice,omitempty"`  // for a run that has stopped, and for a request that was passed
+	Passed  engine.Passed      `json:"passed,omitempty"`  // why the resume of a parked request may do harm
 	Doubts  []engine.Doubt     `json:"doubts,omitempty"`  // the actions that an operator can settle; lists leave them out
 
 	FormerForm      string `json:"kind"`           // deprecated: form
@@ -39,7 +40,7 @@ type Invocation struct {
 }
 
 func invocationOf(in *engine.Info) Invocation {
-	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor), Doubts: in.Doubts}
+	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor), Doubts: in.Doubts, Passed: in.Passed}
 	out.FormerForm, out.FormerComponent = out.Form, out.Component
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
