@@ -72,12 +72,25 @@ const Accept = ({ plans }) => html`
     <option value="new">Run the step as a new step, without undoing the recorded one</option>
   </select></label>`
 
+const nameOf = ({ invocation: x }) => (x.report || x.method.startsWith('@') ? callName(x.report?.of ?? x) : `${x.type}/${x.actor} ${x.method}`)
+
+/** Names the requests of a resume that were passed. With `include`, the operator has to ask for them. */
+const Passed = ({ of, include }) => of.length > 0 && html`
+  <ul class="plum">
+    ${of.slice(0, 20).map(x => html`<li><b>${nameOf(x)}</b>: ${x.invocation.advice?.cause}</li>`)}
+    ${of.length > 20 && html`<li>and ${number(of.length - 20)} more</li>`}
+  </ul>
+  ${include && html`<${Check} label="Also resume ${many(of.length, 'request')} that may no longer be wanted" onChange=${event => include(event.target.checked)} />`}`
+
 /** Asks about the invocations that a dry run has found, and acts on those that are still in that state, and in the `filter`. */
-function Confirm({ verb, words, found, filter, owed, reach, then }) {
+function Confirm({ verb, words, selected, counted = selected.length, filter, owed, reach, then }) {
   const { label, ask = n => `${label} ${n}?`, done, effect, ofRuns = effect, fields, body, undos, route = verb } = { ...verbs[verb], ...words }
   const [result, setResult] = useState(null)
-  const noun = ['run', 'report'].find(sort => found.every(x => x.invocation[sort])) ?? 'invocation'
-  const names = new Map(found.map(({ id, invocation: x }) => [id, x.report || x.method.startsWith('@') ? callName(x.report?.of ?? x) : `${x.type}/${x.actor} ${x.method}`]))
+  const [withPassed, include] = useState(selected.length === 1)
+  const passed = verb === 'resume' ? selected.filter(x => x.invocation.passed) : []
+  const found = withPassed || !passed.length ? selected : selected.filter(x => !x.invocation.passed)
+  const noun = ['run', 'report'].find(sort => selected.every(x => x.invocation[sort])) ?? 'invocation'
+  const names = new Map(found.map(x => [x.id, nameOf(x)]))
   async function submit(values) {
     const ids = [...names.keys()].reverse() // the oldest first, so that resumed ones keep their order
     const states = new Map(found.map(x => [x.id, x.shown]))
@@ -99,12 +112,14 @@ function Confirm({ verb, words, found, filter, owed, reach, then }) {
   }
   const count = many(found.length, noun)
   return html`
-    <${Dialog} title=${ask(count, label)} verb=${verb === 'cancel' ? `Cancel ${count}` : label} submit=${submit}>
+    <${Dialog} title=${ask(count, label)} verb=${verb === 'cancel' ? `Cancel ${count}` : label} waits=${!found.length} submit=${submit}>
+      ${counted !== selected.length && html`<p class="plum">The page has counted ${number(counted)}, and the act applies to ${number(selected.length)}.</p>`}
       <p class="second">${noun === 'run' ? ofRuns : effect}</p>
       <ul>
         ${[...names.values()].slice(0, 5).map(name => html`<li>${name}</li>`)}
         ${found.length > 5 && html`<li class="third">and ${number(found.length - 5)} more</li>`}
       </ul>
+      <${Passed} of=${passed} include=${selected.length > 1 && include} />
       ${noun !== 'report' && html`<${Reach} of=${reach} />`}
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
@@ -116,14 +131,15 @@ function Confirm({ verb, words, found, filter, owed, reach, then }) {
 /**
  * Buttons for acts on invocations. `on` is {filter}, or {ids} with an optional filter `if`. By default their `status` determines the
  * buttons. `words` has the label and the effect of each act that lacks them. Further buttons, the children, stand before Cancel.
+ * `count` is the number that the page shows for `on`. The dialog warns if its dry run finds another number.
  */
-export function Acts({ on, then, calm, status, words = {}, offer = offerFor([status]), children }) {
+export function Acts({ on, count, then, calm, status, words = {}, offer = offerFor([status]), children }) {
   const begin = verb => attempt(async () => {
     const { value } = await request('POST', 'invocations:' + (verbs[verb].route ?? verb), { body: { ...on, dry_run: true } })
     const { needs } = verbs[verb] // one route tries an action and ends a sleep
     const found = value.items.filter(x => (needs ? x.status === needs : !isOver(x.status)) && !(verb === 'resume' && x.invocation.report))
     if (!found.length) return 'Nothing is left to do: their state has changed.'
-    open(html`<${Confirm} verb=${verb} words=${words[verb]} found=${found} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
+    open(html`<${Confirm} verb=${verb} words=${words[verb]} selected=${found} counted=${count} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
   })
   const button = verb => html`
     <${Act} look=${['resume', 'retry', 'send'].includes(verb) && !calm && offer.length < 5 ? 'main' : ''} onClick=${() => begin(verb)}>

@@ -1,4 +1,5 @@
 // An error, and the two values of a replay that differs from its record.
+import { invocationLink } from './address.js'
 import { parse } from './api.js'
 import { plain } from './names.js'
 import { html, isObject } from './parts.js'
@@ -34,7 +35,8 @@ function Side({ title, text, member, part }) {
 }
 
 /** Shows why some runs have stopped, and what to do. */
-export const Advice = ({ of }) => of && html`<p class="advice">${plain(of.cause)} <b>${of.text}</b></p>`
+export const Advice = ({ of }) => of && html`<p class="advice">${plain(of.cause)} <b>${of.text}</b>
+  ${of.undos?.map(id => html` <a class="mono linked" href=${invocationLink(id)}>${id}</a>`)}</p>`
 
 /** Leaves out the sentences of an error that name flags of the command line. The Advice takes their place. */
 const withoutFlags = text => text.replace(/\. (?:Correct the code and resume|Deploy code that fits,|Deploy a release with that patch|Resume the run with --).*?(?=\. (?:New steps|Changed steps|Steps that|The run is canceled)|$)/s, '')

@@ -110,6 +110,15 @@ function History({ history: { steps, partial } }) {
     </section>`
 }
 
+/** The history of an actor counts only its newest parked requests, so the count comes from the filter of the buttons. */
+function Parked({ filter }) {
+  const [counts] = useLive('invocations:count' + query(filter))
+  return counts?.total > 0 && html`<section>
+    <h2><a class="plum" href=${link('invocations', filter)}>${number(counts.total)} parked</a></h2>
+    <${Acts} on=${{ filter }} count=${counts.total} status="parked" />
+  </section>`
+}
+
 function Side({ owner, holder, questions, open, history: { at, pending, parked, line = [] } }) {
   const [reminders] = useLive(owner.path + '/reminders', { every: 10 })
   const own = { type: owner.type, id: owner.actor }
@@ -128,10 +137,7 @@ function Side({ owner, holder, questions, open, history: { at, pending, parked, 
         html`<div class="first-acts"><${Acts} on=${{ ids: [first.id] }} offer=${first.status === 'retrying' ? ['retry', 'cancel'] : ['cancel']} /></div>`}`)}
       ${pending > line.length && html`<a class="third" href=${link('invocations', { ...own, status: 'queued', order: 'oldest' })}>and ${number(pending - line.length)} more</a>`}
       ${!pending && html`<p class="second">It is empty.</p>`}
-      ${parked > 0 && html`<section>
-        <h2><a class="plum" href=${link('invocations', { ...own, status: 'parked' })}>${number(parked)} parked</a></h2>
-        <${Acts} on=${{ filter: { ...own, status: 'parked' } }} status="parked" />
-      </section>`}
+      ${parked > 0 && html`<${Parked} filter=${{ ...own, status: 'parked' }} />`}
       <${Offers} of=${offers?.items} />
       <section>
         <h2>Reminders<${Act} look="end" onClick=${() => remind(owner)}>Add…<//></h2>

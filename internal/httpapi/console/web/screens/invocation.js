@@ -2,7 +2,7 @@
 import { Acts, call } from '../acts.js'
 import { link, parameters } from '../address.js'
 import { useLive } from '../api.js'
-import { Trouble } from '../difference.js'
+import { Advice, Trouble } from '../difference.js'
 import { clock, duration, most, nanoseconds, nextTry, number, time } from '../format.js'
 import { callName, codeName, methodName, plain, runLink } from '../names.js'
 import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
@@ -110,7 +110,8 @@ function StepDetails({ row, info, first }) {
           html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Its question</a>`}
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
-      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status}><${SettleButton} of=${info} /><//>`}
+      ${info?.passed && html`<${Advice} of=${info.advice} />`}
+      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} calm=${info.passed}><${SettleButton} of=${info} /><//>`}
       ${over && first && !first.method.startsWith('@') && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
       <${Events} title="Events" of=${notesOf(row)} />
       ${!step.question && html`<h3>Input</h3><${Json} of=${step.input} />`}

@@ -12,6 +12,7 @@ const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key'
 
 /** The fact that helps most: the error, the end of the chain, the reason, or the input. */
 function Remark({ of }) {
+  if (of.passed) return html`<span class="tag">${of.passed.replace('_', ' ')}</span>${plain(of.last_error)}`
   if (of.held_by && !of.last_error) return html`held up by <${ActorLink} of=${of.held_by} />`
   return plain(of.last_error) || (of.status !== 'running' && plain(of.why)) || html`<${Short} of=${of.input} />`
 }
@@ -87,7 +88,7 @@ export function Invocations() {
           <b>${number(chosen === 'all' ? fit : ids.length)} selected</b>
           ${chosen !== 'all' && !unfiltered && fit > ids.length &&
             html`<button class="button quiet" onClick=${() => setChosen('all')}>All ${number(fit)} that match</button>`}
-          <${Acts} on=${chosen === 'all' ? { filter } : { ids, if: given }} then=${() => setChosen([])} calm
+          <${Acts} on=${chosen === 'all' ? { filter } : { ids, if: given }} count=${chosen === 'all' ? fit : ids.length} then=${() => setChosen([])} calm
             offer=${offerFor(chosen === 'all' ? selected.filter(s => count([s])) : rows.filter(x => ids.includes(x.id) && !x.report).map(x => x.status))} />
           ${rows.some(x => x.report && ids.includes(x.id)) && html`<a class="button" href=${link('reports')}>Decide on reports</a>`}
           <button class="button quiet" aria-label="Select none" onClick=${() => setChosen([])}>×</button>

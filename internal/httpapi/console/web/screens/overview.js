@@ -1,12 +1,11 @@
 // Overview: the state in a sentence, three plots, and the methods that take the time.
-import { Acts } from '../acts.js'
 import { link, parameters, query } from '../address.js'
 import { useLive } from '../api.js'
 import { clock, duration, many, nanoseconds, number, percent, rate, sum, time } from '../format.js'
 import { isWorkflow, workflowLink } from '../names.js'
 import { ActorLink, Empty, html, Screen, Status, Table, Tabs, useSteady } from '../parts.js'
 import { Plot, Spark } from '../plot.js'
-import { errorOf, filterOf, ProblemLink, ProblemsSentence, Tries } from './problems.js'
+import { errorOf, filterOf, ProblemActs, ProblemLink, ProblemsSentence, Tries } from './problems.js'
 import { HolderStatus } from './waits.js'
 
 function Sentence({ waits: { waiting, holders: [first] }, problems }) {
@@ -74,7 +73,7 @@ const Problems = ({ failing = [], items }) => html`
           <p class="why" title=${p.error}>${errorOf(p)}</p>
           ${p.tries > 0 && html`<p class="why third"><${Tries} of=${p} /></p>`}
         </div>
-        <${Acts} on=${{ filter: filterOf(p) }} offer=${[p.tries ? 'retry' : 'resume']} calm />
+        <${ProblemActs} of=${p} brief />
       </div>`)}
     ${!items.length && !failing.length && html`<p class="item second">No call is failing or parked.</p>`}
   </section>`

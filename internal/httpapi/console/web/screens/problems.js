@@ -8,41 +8,55 @@ import { codeName, isWorkflow, plain } from '../names.js'
 import { ActorLink, commas, Empty, html, Screen, Status } from '../parts.js'
 import { Repairs } from './causes.js'
 
-/** Returns the filter for the invocations of a problem. One that is tried again has `tries`. */
-export const filterOf = ({ type, cause, tries }) => ({ type, status: tries ? 'retrying' : 'parked', cause })
+/** Reports whether a problem is an outage that has parked the invocations of several methods. */
+export const isMixed = problem => problem.methods?.length > 1
 
-const listOf = problem => link(isWorkflow(problem) ? 'runs' : 'invocations', filterOf(problem))
+const hasOnlyRuns = problem => isWorkflow(problem) && !isMixed(problem)
+
+/** Returns the filter for the invocations of a problem. One that is tried again has `tries`. */
+export const filterOf = p => ({ ...(!isMixed(p) && { type: p.type }), status: p.tries ? 'retrying' : 'parked', cause: p.cause })
+
+const listOf = problem => link(hasOnlyRuns(problem) ? 'runs' : 'invocations', filterOf(problem))
 
 export const ProblemLink = ({ of, look = '' }) => html`
-  <a class="row ${look}" href=${listOf(of)}>${codeName(of)}${of.action && `, action ${of.action}`}</a>`
+  <a class="row ${look}" href=${listOf(of)}>${isMixed(of) ? of.methods.map(m => `${number(m.count)} ${codeName(m)}`).join(', ') : codeName(of)}${of.action && `, action ${of.action}`}</a>`
 
 export const errorOf = ({ error, action }) => (action ? plain(error).replace(/^action ".*?": /, '') : plain(error))
 
 export const Tries = ({ of }) => html`${of.count > 1 && of.tries > 1 && 'up to '}${many(of.tries, 'failed try', 'failed tries')}, ${nextTry(of.next)}`
 
-const Cause = ({ of }) => html`
+/** The buttons of a problem. Requests that were passed are never resumed together. With `brief` there is only the advised act. */
+export function ProblemActs({ of, brief }) {
+  const selection = { on: { filter: filterOf(of) }, count: of.count, status: filterOf(of).status }
+  const review = html`<a class="button" href=${listOf(of)}>Review</a>`
+  if (of.passed) return html`<${Acts} ...${selection} offer=${brief ? [] : ['skip']}>${review}<//>`
+  if (brief) return html`<${Acts} ...${selection} offer=${[of.tries ? 'retry' : 'resume']} calm />`
+  if (isMixed(of)) return html`<${Acts} ...${selection} offer=${['resume']}>${review}<//>`
+  return hasOnlyRuns(of) ? html`<${Repairs} ...${selection} advice=${of.advice} />` : html`<${Acts} ...${selection} />`
+}
+
+export const Problem = ({ of }) => html`
   <article class="cause">
     <p class="large ${of.tries ? 'amber' : 'plum'}">${number(of.count)}</p>
     <div>
       <p>
         <${ProblemLink} of=${of} look="strong" />${' '}
         ${of.tries ? html`<${Status} of="retrying"><${Tries} of=${of} /><//>`
-          : html`<${Status} of="parked">${isWorkflow(of) ? 'parked' : of.given_up ? 'parked: given up' : 'parked: a tell has failed'}<//>`}
+          : html`<${Status} of="parked">${isWorkflow(of) || isMixed(of) ? 'parked' : of.given_up ? 'parked: given up' : 'parked: a tell has failed'}<//>`}
         <span class="third"> since ${clock(of.since)}</span>
       </p>
       <${Advice} of=${of.advice} />
       <${Trouble} text=${errorOf(of)} />
       <p>
         ${commas(of.actors.map(actor => html`<${ActorLink} of=${{ ...of, actor }} />`))}
-        ${of.actors.length === 5 && of.count > 5 && html`, <a class="second" href=${listOf(of)}>all ${number(of.count)}</a>`}
+        ${(isMixed(of) || (of.actors.length === 5 && of.count > 5)) && html`, <a class="second" href=${listOf(of)}>all ${number(of.count)}</a>`}
         ${of.held > 0 && html` · <a class="second" href=${link('waits')}>${many(of.held, 'more call waits', 'more calls wait')} for ${of.count > 1 ? 'them' : 'it'}</a>`}
       </p>
     </div>
-    ${isWorkflow(of) ? html`<${Repairs} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} advice=${of.advice} />`
-      : html`<${Acts} on=${{ filter: filterOf(of) }} status=${filterOf(of).status} />`}
+    <${ProblemActs} of=${of} />
   </article>`
 
-/** The band of running invocations that no filter selects. Its buttons act on the oldest. */
+/** The band of running invocations that no filter selects. Several of them get a link to the oldest in place of buttons. */
 const Running = ({ of, why }) => html`
   <article class="cause">
     <p class="large red">${number(of.count)}</p>
@@ -51,13 +65,14 @@ const Running = ({ of, why }) => html`
       <pre tabindex="0">${why}</pre>
       <p>${commas(of.actors.map(actor => html`<${ActorLink} of=${{ ...of, actor }} />`))}</p>
     </div>
-    <${Acts} on=${{ ids: [of.id] }} offer=${['answer', 'cancel']} />
+    ${of.count > 1 ? html`<div class="buttons"><a class="button" href=${link('invocations/' + of.id)}>Show the oldest</a></div>`
+      : html`<${Acts} on=${{ ids: [of.id] }} offer=${['answer', 'cancel']} />`}
   </article>`
 
 /** The sentence about all problems. With `to`, its counts are links. */
 export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, dying, stalled, on_disk }, to }) {
   const calls = of.parked - runs - reports
-  const causes = of.causes - of.items.filter(p => p.report || isWorkflow(p)).length
+  const causes = of.causes - of.items.filter(p => p.report || (p.methods ?? [p]).every(isWorkflow)).length
   const part = text => (to ? html`<a href=${to}>${text}</a>` : text)
   return html`
     ${dying && html`${part('Processes keep dying')}.${' '}`}
@@ -71,7 +86,7 @@ export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, dy
 
 export function Problems() {
   const [all, error] = useLive('problems', { stale: 0 })
-  const bands = list => list?.toSorted((a, b) => time(a.since) - time(b.since)).map(p => html`<${Cause} key=${p.cause + Boolean(p.tries)} of=${p} />`)
+  const bands = list => list?.toSorted((a, b) => time(a.since) - time(b.since)).map(p => html`<${Problem} key=${p.cause + Boolean(p.tries)} of=${p} />`)
   const parked = all && all.parked - (all.reports ?? 0)
   const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk
   const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />

@@ -24,7 +24,7 @@ export function ReportButtons({ of, on, calm }) {
     send: { label: `Send the ${undo}`, effect: `Pawl sends the undo ${codeName(of)}, which takes the effect back.` },
     close: { label: 'Keep it', effect: `The effect stays, and ${codeName(of)} is never sent.` },
   } : { close: { label: 'Mark as handled', effect: 'Pawl has nothing to send, and only closes the report. If something has to be done, do it by hand first.' } }
-  return html`<${Acts} on=${on} offer=${Object.keys(words)} words=${words} calm=${calm} />`
+  return html`<${Acts} on=${on} count=${of.count} offer=${Object.keys(words)} words=${words} calm=${calm} />`
 }
 
 export const SourceLink = ({ of, look = 'linked' }) => html`<a class=${look} href=${isWorkflow(of) ? runLink(of) : invocationLink(of.id)}>${callName(of)}</a>`

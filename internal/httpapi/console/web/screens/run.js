@@ -56,7 +56,7 @@ function Buttons({ run, step }) {
     <${Acts} on=${on} calm=${['deploy', 'settle'].includes(act)} offer=${isOver(run.status) ? [] : [...offer, 'cancel']}>
       ${run.status === 'waiting' && step?.kind === 'question' && html`<a class="button main" href=${link('questions', { type: run.type, id: run.actor })}>Answer…</a>`}
       <${SettleButton} of=${run} />
-      ${mayRedo(run) && html`<${RedoButton} on=${on} from=${from ? exactStep(from) : ''} look=${run.status === 'failed' ? 'main' : ''}>${from ? `Redo from ${from}…` : 'Redo…'}<//>`}
+      ${mayRedo(run) && html`<${RedoButton} on=${on} from=${from ? exactStep(from) : ''} look=${act === 'redo' ? 'main' : ''}>${from ? `Redo from ${from}…` : 'Redo…'}<//>`}
     <//>`
 }
 

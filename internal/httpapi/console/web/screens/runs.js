@@ -24,11 +24,11 @@ const Row = ({ of, chosen, choose }) => html`
   </tr>`
 
 /** The buttons that can work for runs with some statuses. */
-function Buttons({ on, present, at, then, calm }) {
-  if (present.length === 1 && ['parked', 'retrying', 'failed'].includes(present[0])) return html`<${Repairs} on=${on} status=${present[0]} at=${at} then=${then} calm=${calm} />`
+function Buttons({ on, count, present, at, then, calm }) {
+  if (present.length === 1 && ['parked', 'retrying', 'failed'].includes(present[0])) return html`<${Repairs} on=${on} count=${count} status=${present[0]} at=${at} then=${then} calm=${calm} />`
   const offer = [present.includes('parked') && 'resume', present.includes('retrying') && 'retry', !present.every(isOver) && 'cancel'].filter(Boolean)
   const redoable = present.filter(s => ['parked', 'failed', 'waiting', 'retrying', 'done'].includes(s))
-  return html`<${Acts} on=${on} offer=${offer} then=${then} calm>
+  return html`<${Acts} on=${on} count=${count} offer=${offer} then=${then} calm>
     ${redoable.length > 0 && html`<${RedoButton} on=${on.ids ? { ids: on.ids } : { filter: { ...on.filter, status: redoable.join() } }} then=${then} />`}<//>`
 }
 
@@ -61,7 +61,8 @@ export function Runs() {
   const flip = id => setChosen(chosen.includes(id) ? chosen.filter(x => x !== id) : [...chosen, id])
   const matching = (given.status?.split(',') ?? statuses).filter(s => counts?.by_status[s])
   const tab = s => [s, html`<${Status} of=${s} /><span class="third">${number(counts?.by_status[s] ?? 0)}</span>`]
-  const tools = given.status && matching.length > 0 && html`<${Buttons} on=${{ filter }} present=${matching} at=${given.status === 'failed' ? given.at : undefined} />`
+  const tools = given.status && matching.length > 0 && html`<${Buttons} on=${{ filter }} count=${sum(matching, s => counts.by_status[s])}
+    calm=${rows.some(x => x.advice?.act === 'none')} present=${matching} at=${given.status === 'failed' ? given.at : undefined} />`
   const box = html`<input type="checkbox" aria-label="Select all" checked=${selected.length === rows.length} onChange=${() => setChosen(selected.length ? [] : rows.map(x => x.id))} />`
   return html`
     <${Screen} title="Runs" above=${html`<a href=${link('workflows')}>Workflows</a>`} tools=${tools} error=${error}

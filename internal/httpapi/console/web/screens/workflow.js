@@ -6,9 +6,9 @@ import { openStatuses } from '../names.js'
 import { Empty, html, Screen, Status, Table, Tabs } from '../parts.js'
 import { Plot } from '../plot.js'
 import { command } from '../shell.js'
-import { Causes, causesOf, RunsSentence } from './causes.js'
+import { Causes, causesOf, Refusals, RunsSentence } from './causes.js'
 import { BarButton } from './releases.js'
-import { Count, counted, Reading, underWay, windows } from './workflows.js'
+import { Count, counted, Outages, Reading, troublesOf, underWay, windows } from './workflows.js'
 
 const openAt = step => sum(openStatuses, s => step.by_status[s] ?? 0)
 const stepColumns = [['here', underWay, ''], ...counted.slice(1, 4)]
@@ -39,7 +39,7 @@ function Rates({ of: w, from, interval }) {
   return html`
     <section>
       <h2>The last ${parameters().window ? 'day' : 'hour'}<span class="third">for each ${nanoseconds(interval)}</span></h2>
-      <p class="large">${total(w.started, 'started', '')}${total(w.done, 'done', '')}${total(w.stopped, 'parked or failed', 'red')}</p>
+      <p class="large">${total(w.started, 'started', '')}${total(w.done, 'done', '')}${total(w.stopped, 'parked or failed', causesOf([w]).length ? 'red' : '')}</p>
       <${Plot} times=${times} format=${number} lines=${[{ values: w.started, stroke: 'age2', fill: 'wash' }, { values: w.done, stroke: 'age4', dash: [4, 3] }, { values: w.stopped, stroke: 'red' }]} />
     </section>`
 }
@@ -66,15 +66,19 @@ function Releases({ of: { name: type, releases } }) {
 export function Workflow({ names: [name] }) {
   const type = decodeURIComponent(name)
   const [all, error] = useLive('workflows' + query({ type, window: parameters().window }), { stale: 5 })
+  const [problems] = useLive('problems', { stale: 0 })
   const w = all?.items[0]
   const tools = html`<${Tabs} name="window" choices=${windows} /><a class="button" href=${link('runs', { type })}>All runs</a>`
   const frame = { title: type, above: html`<a href=${link('workflows')}>Workflows</a>`, tools, error }
   if (!w) return html`<${Screen} ...${frame} say=${all ? `There is no workflow ${type}.` : html`<${Reading} />`} />`
+  const { outages, causes } = troublesOf([w], problems)
   return html`
     <${Screen} ...${frame} say=${html`<${RunsSentence} workflows=${[w]} filter=${{ type }} />`}>
       ${!w.hosted && html`<p class="banner">No process has this workflow, so its runs cannot go on.</p>`}
-      <${Causes} of=${causesOf([w])} />
+      <${Outages} of=${outages} />
+      <${Causes} of=${causes} />
       ${w.steps ? html`<${Steps} of=${w} />` : html`<${Empty} title="Its steps appear here" command=${command('pawl start', '', type + '/ID', 'INPUT')}>Pawl learns them from the runs.<//>`}
+      <${Refusals} of=${w} />
       ${w.releases.length > 0 && html`<div class="columns"><${Rates} of=${w} from=${all.from} interval=${all.interval_ns} /><${Releases} of=${w} /></div>`}
     <//>`
 }

@@ -2,16 +2,17 @@
 import { link, parameters, query } from '../address.js'
 import { useLive } from '../api.js'
 import { many, nanoseconds, number, sum } from '../format.js'
-import { workflowLink } from '../names.js'
+import { isWorkflow, workflowLink } from '../names.js'
 import { Empty, html, Screen, Table, Tabs } from '../parts.js'
 import { Spark } from '../plot.js'
 import { Causes, causesOf, RunsSentence } from './causes.js'
+import { isMixed, Problem } from './problems.js'
 
 export const windows = [['', 'hour'], ['24h', 'day']]
 export const underWay = 'running,waiting,queued,scheduled'
 
 /** The columns that count runs: [title, statuses, colour]. */
-export const counted = [['on the way', underWay, ''], ['retrying', 'retrying', 'amber'], ['parked', 'parked', 'plum'], ['failed', 'failed', 'red'], ['done', 'done', 'second']]
+export const counted = [['on the way', underWay, ''], ['retrying', 'retrying', 'amber'], ['parked', 'parked', 'plum'], ['failed', 'failed', ''], ['done', 'done', 'second']]
 
 /** A cell with the number of the runs that have some statuses, as a link to them. */
 export function Count({ of: byStatus, column: [title, status, colour], filter }) {
@@ -32,14 +33,24 @@ const Row = ({ of: w }) => html`
 
 export const Reading = () => html`<em>Reading the runs…</em>`
 
+/** Returns the outages that have parked runs of some workflows together with other work, and the remaining causes. */
+export function troublesOf(workflows, problems) {
+  const all = causesOf(workflows)
+  const outages = problems?.items.filter(p => isMixed(p) && all.some(c => c.cause === p.cause)) ?? []
+  return { outages, causes: all.filter(c => !outages.some(p => p.cause === c.cause)) }
+}
+
+export const Outages = ({ of }) => of.length > 0 && html`<div class="causes">${of.map(p => html`<${Problem} key=${p.cause} of=${p} />`)}</div>`
+
 export function Workflows() {
   const { window } = parameters()
   const [all, error] = useLive('workflows' + query({ window }), { keep: true, stale: 5 })
   const [problems] = useLive('problems', { stale: 0 })
   const tools = html`<${Tabs} name="window" choices=${windows} />`
   if (!all) return html`<${Screen} title="Workflows" tools=${tools} say=${html`<${Reading} />`} error=${error} />`
-  const causes = causesOf(all.items)
-  const calls = problems ? problems.parked - (problems.runs ?? 0) - (problems.reports ?? 0) : 0
+  const { outages, causes } = troublesOf(all.items, problems)
+  const callsOfOutages = sum(outages.flatMap(p => p.methods).filter(m => !isWorkflow(m)), m => m.count)
+  const calls = problems ? problems.parked - (problems.runs ?? 0) - (problems.reports ?? 0) - callsOfOutages : 0
   return html`
     <${Screen} title="Workflows" tools=${tools} say=${html`<${RunsSentence} workflows=${all.items} reports=${problems?.reports} />`}>
       ${(calls > 0 || problems?.dying || problems?.stalled > 0) && html`<p class="banner">
@@ -47,6 +58,7 @@ export function Workflows() {
         <a class="button" href=${link('problems')}>Problems</a></p>`}
       ${problems?.held_starts > 0 && html`<p class="banner">
         <span>${many(problems.held_starts, 'run waits', 'runs wait')} to begin, the oldest for ${nanoseconds(problems.held_for_ns ?? 0)}: their workers or the engine do not keep up. If that lasts, see Waits, and add workers.</span></p>`}
+      <${Outages} of=${outages} />
       <${Causes} of=${causes.slice(0, 4)} named />
       ${causes.length > 4 && html`<p class="second">The pages of the workflows have ${number(causes.length - 4)} more causes.</p>`}
       ${all.items.length ? html`<section>
