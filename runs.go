@@ -54,7 +54,7 @@ type Step struct {
 	Tries   int             // of an action
 	// Progress is what an action without a value has saved last with [SaveProgress], as JSON of up to 4 KiB.
 	Progress json.RawMessage
-	// Settled says which operator has settled the action last, and how.
+	// Settled says which operator has settled the action last, and how, or with which two inputs an accepted difference has sent its key.
 	Settled string
 
 	Began time.Time

@@ -71,6 +71,8 @@ type RedoStep struct {
 	Choose string `json:"choose,omitempty"`
 	// Missing is true if the deployed code has not come to the step in a dry pass, so that the step is unlikely to run again.
 	Missing bool `json:"missing,omitempty"`
+	// Overtaken is true for a parked call that goes on although later requests to its actor have passed it.
+	Overtaken bool `json:"overtaken,omitempty"`
 	// Below lists what happens again within a call or a delegate.
 	Below []RedoStep `json:"below,omitempty"`
 }

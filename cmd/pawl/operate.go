@@ -109,6 +109,8 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 	}
 	if len(in.Keep)+len(in.Repeat) > 0 && len(out.Items) > 0 {
 		l.Note, err = choicesNote(cmd.Context(), cl, in.Resume, out.Items)
+	} else if out.Plans != nil {
+		l.Say("%s", strings.TrimSpace(describeGroups(out.Plans)))
 	}
 	if note := passedNote(out.Items); b.verb == "resume" && note != "" {
 		l.Say("%s", note)

@@ -111,7 +111,7 @@ var fateWords = map[engine.RedoFate]string{
 	engine.RedoSameKey:     "may have happened, and runs again with the same key",
 	engine.RedoKeepsAnswer: "keeps its answer",
 	engine.RedoGoesOn:      "goes on",
-	engine.RedoAsks:        "has happened, has neither an undo nor a declaration, and needs your choice",
+	engine.RedoAsks:        "has happened, and needs your choice",
 }
 
 // missingFateWords replace those that promise another run of a step.
@@ -152,13 +152,11 @@ func describePlans(plans *v1.Redone) string {
 		fmt.Fprintf(&b, "%d run(s), such as %s, were redone from this step already, and are left alone: --again redoes them\n", n, cli.Visible(plans.Already[0].Run))
 	}
 	open := map[string]bool{}
-	for _, group := range v1.GroupPlans(plans.Items) {
-		addOpenChoices(open, &group.Plan)
-		if b.WriteString(cli.Visible(group.Plan.Run)); group.Count > 1 {
-			fmt.Fprintf(&b, " and %d more", group.Count-1)
-		}
-		b.WriteString(describePlan(&group.Plan, "  "))
+	groups := v1.GroupPlans(plans.Items)
+	for i := range groups {
+		addOpenChoices(open, &groups[i].Plan)
 	}
+	b.WriteString(describeGroups(groups))
 	if (&engine.RedoPlan{Children: plans.Items}).Undecided() != nil {
 		b.WriteString("Pawl cannot know whether these steps should happen again. The redo needs a choice for each:\n")
 	} else if len(open) > 0 {
@@ -166,6 +164,17 @@ func describePlans(plans *v1.Redone) string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(open)) {
 		fmt.Fprintf(&b, "  --keep %[1]s or --repeat %[1]s\n", shell.Word(name))
+	}
+	return b.String()
+}
+
+func describeGroups(groups []v1.RedoGroup) string {
+	var b strings.Builder
+	for _, group := range groups {
+		if b.WriteString(cli.Visible(group.Plan.Run)); group.Count > 1 {
+			fmt.Fprintf(&b, " and %d more", group.Count-1)
+		}
+		b.WriteString(describePlan(&group.Plan, "  "))
 	}
 	return b.String()
 }
@@ -191,19 +200,28 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 	default:
 		fmt.Fprintf(&b, ": from %s, since %s\n", cli.Visible(plan.From), plan.Why)
 	}
-	for _, s := range plan.Steps {
-		fate := fateWords[s.Fate]
-		if s.Missing {
-			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not come to it"
-		}
-		fmt.Fprintf(&b, "%sthe %s %s %s\n", indent, s.Kind, cli.Visible(s.Name), fate)
-	}
+	b.WriteString(describePlanSteps(plan.Steps, indent))
 	for _, name := range plan.Cleared {
 		fmt.Fprintf(&b, "%sthe action %s loses its saved progress\n", indent, cli.Visible(name))
 	}
 	for i := range plan.Children {
 		workflow, _, _ := strings.Cut(plan.Children[i].Run, "/")
 		fmt.Fprintf(&b, "%sits child %s%s", indent, cli.Visible(workflow), describePlan(&plan.Children[i], indent+"  "))
+	}
+	return b.String()
+}
+
+func describePlanSteps(steps []engine.RedoStep, indent string) string {
+	var b strings.Builder
+	for _, s := range steps {
+		fate := fateWords[s.Fate]
+		if s.Missing {
+			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not come to it"
+		}
+		if s.Overtaken {
+			fate += ", although later requests to its actor have passed it"
+		}
+		fmt.Fprintf(&b, "%sthe %s %s %s\n%s", indent, s.Kind, cli.Visible(s.Name), fate, describePlanSteps(s.Below, indent+"  "))
 	}
 	return b.String()
 }

@@ -177,6 +177,9 @@ func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 			if wait := v.Since.Add(e.set.MissingTimeout).Sub(now); wait > 0 {
 				return wait, nil
 			}
+			if f.WaitsWithRun(p) {
+				continue
+			}
 			why := fmt.Sprintf("no component has hosted %q for %v", p.Request.Actor.Type, e.set.MissingTimeout)
 			if n := f.Placement.NeedOf(p.Actor); n.Method != "" {
 				why = fmt.Sprintf("no component has had %s for %v", wording.Code(n.Type, n.Method), e.set.MissingTimeout)

@@ -59,7 +59,7 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engi
 		return 0, fmt.Errorf("the call goes on when %v comes to it again, and that run is waiting: look at the run, or skip the call", caller.Request.Actor)
 	}
 	for _, call := range f.StalledCalls(p) {
-		if call.BlocksCaller() {
+		if call.BlocksCaller() && call.Status == flow.Parked {
 			alone := record.NewEncoder()
 			_, err := e.recordResume(alone, call, call.StayAtResume())
 			if alone.Free(); err != nil {

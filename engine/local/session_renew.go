@@ -78,6 +78,8 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 		failure := join.Renews.Failure
 		if u, ok := errors.AsType[*flow.Undeclared](refusal); ok && p.EditionInForce() != 0 { // a component of 0.6 would give that error to the code
 			failure = u.Answer(failure)
+		} else if failure.PassesParked() {
+			failure = flow.NotResumed(failure, refusal)
 		}
 		reports = nil
 		e.set.Logger.Warn("a failed delegate is not resumed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())

@@ -72,13 +72,15 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		}
 	case f.AwaitsRelease():
 		return &Advice{Act: Deploy, Cause: "The code of the run has failed.", Text: "Deploy a correction. The run then goes on by itself, and no recorded step is repeated."}
+	case f.PassesParked():
+		return &Advice{Act: Resume, Cause: "A callee of the run is parked.", Text: "Remove the cause, and resume the run. The callee goes on with it, and keeps its idempotency keys."}
 	case key != nil:
 		return &Advice{Act: Resume, Cause: "An action of the run has failed, and may have happened.", Text: fmt.Sprintf(
 			"Remove the cause, and resume the run. The action keeps its idempotency key. That key is %s old: if the provider has forgotten it, settle the action instead.", ageOf(key))}
 	case f.InDoubt():
 		return &Advice{Act: Resume, Cause: "An action of the run has failed, and may have happened.", Text: "Remove the cause, and resume the run. The action keeps its idempotency key."}
 	}
-	return &Advice{Act: Resume, Cause: "The code of the run has failed.", Text: "Remove the cause or deploy a correction, and resume the run. No recorded step is repeated."}
+	return &Advice{Act: Resume, Cause: "The code of the run has failed.", Text: "Remove the cause or deploy a correction, and resume the run. The plan of the resume lists each step that happens again."}
 }
 
 // AdviseOn is Advise for one invocation with an error, whose steps are known.

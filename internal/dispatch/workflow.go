@@ -100,6 +100,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	}
 	if r.hasRecord {
 		r.replay.NoteUnbegun(r.isRecorded)
+		r.replay.InDoubt = r.isInDoubt
 	}
 	if c.rehearsal != nil {
 		c.rehearsal.Begin(rehearsedRun{r}, r.replay, r.inherited != nil)

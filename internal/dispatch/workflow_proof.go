@@ -269,7 +269,7 @@ func (r *Run) survey() {
 	defer r.c.mu.Unlock()
 	all.Include(r.conflict)
 	r.plan, g.fault = all.Plan(), new(*g.fault)
-	for s := range r.replay.WithoutResult {
+	for _, s := range slices.AppendSeq(r.replay.Loose(), r.replay.WithoutResult) {
 		if name := s.NameInPlan(); r.isInDoubt(s) && slices.Contains(r.plan.Changed, name) && !slices.Contains(r.plan.InDoubt, name) {
 			r.plan.InDoubt = append(r.plan.InDoubt, name)
 		}
@@ -278,7 +278,7 @@ func (r *Run) survey() {
 }
 
 // reportAbandoned tells operators at once of the effects that an accepted replay has left behind, if the run, which may be nil,
-// stays open. The engine reports each of them, with its undo, when the run ends.
+// stays open. The engine reports each of them, with its undo, when the run ends. It also reports the keys that have got a second input.
 func (r *Run) reportAbandoned(end ending) {
 	if r == nil {
 		return
@@ -290,8 +290,11 @@ func (r *Run) reportAbandoned(end ending) {
 			names = append(names, c.Step.NameInPlan())
 		}
 	}
-	staysOpen := end.how == rests || end.Retry != nil
+	staysOpen, resent := end.how == rests || end.Retry != nil, r.replay.Resent()
 	r.c.mu.Unlock()
+	for _, s := range resent {
+		_ = r.reportDoubt("resent "+s.Unique, fmt.Sprintf("%v was in doubt, and %s. Ask the provider, and then skip this report", s, s.Resent)) // if it is refused, so is the attempt
+	}
 	if names != nil && staysOpen {
 		_ = r.attempt.reportEffect(r.idOf("abandoned", names[0]), fmt.Sprintf("an operator has accepted a replay that differs, and the run goes on "+
 			"without these effects, which have happened: %s. Check whether a new step has repeated one, and then skip this report", rehearsal.Counted(names))) // if it is refused, so is the attempt

@@ -174,5 +174,8 @@ func (p *Pass) result() Forecast {
 	if f.Added = p.added; f.Kind == GoesOn && f.Added != nil {
 		f.Kind = NewStep
 	}
+	if p.trail != nil {
+		f.question = p.trail.WouldAsk()
+	}
 	return f
 }

@@ -86,6 +86,11 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 	if !s.IsNew() && p.met == nil {
 		p.lastOld = s
 	}
+	if p.met != nil && s.IsRepeated() { // the run goes back, and has not come to this step yet
+		if id := s.FirstID(p.saved.Origin, p.run.Request()); p.run.Find(id) == nil {
+			p.fill(s, id)
+		}
+	}
 	if p.passBeyond(s) || !s.IsNew() || !p.beforeFrontier() {
 		return
 	}

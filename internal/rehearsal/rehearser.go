@@ -17,6 +17,8 @@ type Forecast struct {
 	Step   string   // the name of the step at which it would stop or differ, if there is one
 	Reason string   // is the same for all runs with this kind of difference
 	Detail string   // has the values of this run
+
+	question error // see replay.Run.WouldAsk
 }
 
 // ForecastKind classifies a Forecast. Users see these words.
@@ -41,6 +43,9 @@ func (x *Rehearser) Raises(saved *engine.SavedRun) bool {
 // Rehearse replays a run until it only waits, or ends. The run Stalls if its code makes no step for stallAfter; 0 is for never.
 func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (Forecast, error) {
 	j, err := x.Judge(ctx, saved, stallAfter)
+	if j.question != nil && j.Kind == NewStep && j.Added != nil {
+		return Forecast{Kind: Parks, Step: j.Added[0], Reason: "a new step would run after its clean-up", Detail: j.question.Error()}, err
+	}
 	if err != nil || j.Kind != Parks {
 		return j.Forecast, err
 	}

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -21,7 +22,23 @@ type acceptance struct {
 	accepts  Acceptance
 	covers   *engine.AcceptPlan // nil if the decision covers all steps
 	accepted []*Conflict        // over which this replay has gone on
+	resent   []*Step
+
+	// InDoubt, which may be nil, reports whether a step is an action without a result that may have happened.
+	InDoubt func(*Step) bool
 }
+
+// noteSecondInput is called before a record takes another input by that decision.
+func (r *Run) noteSecondInput(s *Step, in Input) {
+	if r.InDoubt != nil && s.Kind == ActionWithInput && s.Input.Excerpt != "" && r.InDoubt(s) {
+		s.Resent = fmt.Sprintf("its key was sent with the input %s, and then with %s: the provider may have acted on either", s.Input.Excerpt, in.Excerpt)
+		r.annotate(annotationResent, s.Resent, s.number)
+		r.resent = append(r.resent, s)
+	}
+}
+
+// Resent returns the steps that have got Step.Resent in this attempt.
+func (r *Run) Resent() []*Step { return r.resent }
 
 // Accept adds an operator's decision to the trail. It holds until a replay comes to the frontier. It covers the steps of a plan, or all
 // steps if the plan is nil.

@@ -18,6 +18,7 @@ import (
 //	former   name              the name that older code has for the step
 //	decoded  flag, digests     the code has decoded the step's answer for the first time: see readings.go
 //	input    flag, digests     the same for the run's input
+//	resent   text              the two inputs with which the key of the step was sent
 //	began    time              the time of the world at which the step has begun, which only the timeline shows
 //	ended    time              the same for its end
 const (
@@ -30,6 +31,7 @@ const (
 	annotationFormer  = "f"
 	annotationDecoded = "d"
 	annotationInput   = "i"
+	annotationResent  = "2"
 	annotationBegan   = "b"
 	annotationEnded   = "e"
 )
@@ -110,6 +112,8 @@ func (l *loader) readPatch(name string, n int) {
 	case n >= len(l.steps):
 	case kind == annotationDecoded:
 		l.readReading(&l.steps[n].reading, body)
+	case kind == annotationResent:
+		l.steps[n].Resent = body
 	case kind == annotationFormer:
 		l.steps[n].formerName = body
 	case kind == annotationBegan:

@@ -14,6 +14,17 @@ import (
 // takesBack reports whether the step is a clean-up that may have happened.
 func (s *Step) takesBack() bool { return s.Entry().TakesBack() }
 
+// askBeforeCleanUp is checkCleanUpAhead, but lets a dry pass go on.
+func (r *Run) askBeforeCleanUp(kind Kind, name string, in Input, isDry bool) error {
+	if !isDry {
+		return r.checkCleanUpAhead(kind, name, in)
+	}
+	if r.wouldAsk == nil {
+		r.wouldAsk = r.checkCleanUpAhead(kind, name, in)
+	}
+	return nil
+}
+
 // checkCleanUpAhead returns a *CleanedUp if a new effect begins where an earlier attempt has cleaned up, or before a clean-up that an error
 // has followed.
 func (r *Run) checkCleanUpAhead(kind Kind, name string, in Input) error {

@@ -47,6 +47,9 @@ func (r *Run) settleLoans() error {
 		switch c := r.loans[0]; {
 		case r.acceptsChanged(c.Step) != 0:
 			c.Step.corrects, r.accepted = true, append(r.accepted, c)
+			if c.Reason == InputDiffers {
+				r.noteSecondInput(c.Step, c.Input)
+			}
 			r.Unbind(c.Step)
 		case c.parks || r.Checked:
 			return c

@@ -23,6 +23,7 @@ type rewinds struct {
 	cleanUps    []*Step // see lastCleanUps; nil once the run has decided
 	// Describe completes Step.Entry with what only the engine has recorded, such as an undo.
 	Describe func(*Step) rewind.Entry
+	wouldAsk error
 	retired  []Step // the former selves of the dropped and the repeated steps
 }
 
@@ -167,10 +168,10 @@ func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) err
 	marked := last.traits&unwound != 0
 	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }
 	if !slices.ContainsFunc(steps, isAhead) || r.findsRecord(kind, name, marked) {
-		if canceled || isDry {
+		if canceled {
 			return nil
 		}
-		return r.checkCleanUpAhead(kind, name, in)
+		return r.askBeforeCleanUp(kind, name, in, isDry)
 	}
 	if !canceled && r.isAddedBeforeCleanUps(kind, name) && (isDry || r.needsProof(kind, name)) {
 		return nil
@@ -183,10 +184,8 @@ func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) err
 	switch {
 	case unknown == nil:
 		return ErrAgain
-	case !marked && isDry:
-		return nil
 	case !marked:
-		return r.checkCleanUpAhead(kind, name, in)
+		return r.askBeforeCleanUp(kind, name, in, isDry)
 	}
 	c := &CleanedUp{CleanUp: unknown, Steps: names, Parks: r.Strict || r.Checked && last.traits&asked == 0, next: fmt.Sprintf("the %v %q", kind, name), strict: r.Strict}
 	if c.Parks {

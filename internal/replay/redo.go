@@ -223,6 +223,9 @@ func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
 	if s == nil {
 		return nil, nil
 	}
+	if s.Input.Digest == 0 && s.Input.Excerpt != "" && s.marks&(dropped|spent) == 0 { // see Unbind
+		in = s.Input
+	}
 	switch differs := s.Input.Digest != in.Digest && s.Kind == kind && s.marks&spent == 0; {
 	case s.marks&dropped != 0, differs && r.acceptsChanged(s) == AsNew:
 		r.mark(s, replaced)
@@ -231,6 +234,8 @@ func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
 		return nil, nil
 	case differs && r.acceptsChanged(s) == 0:
 		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in}
+	case differs:
+		r.noteSecondInput(s, in)
 	}
 	s.marks, s.Input, s.begin = 0, in, nil
 	r.writePlace()

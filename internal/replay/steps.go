@@ -65,6 +65,8 @@ type Step struct {
 	// Unique is the name under which the engine keeps the result: "remind", and then "remind#2".
 	Unique string
 	Input  Input
+	// Resent names the two inputs with which an operator's decision has sent the key of an action. It is mostly empty.
+	Resent string
 
 	name           *name
 	number         int

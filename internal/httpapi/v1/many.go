@@ -77,6 +77,8 @@ type Acted struct {
 	Undos map[string][]report.Owed `json:"undos,omitempty"`
 	// Reach counts the callees and the delegates that are canceled with the invocations of a dry run.
 	Reach report.Reach `json:"reach,omitempty"`
+	// Plans says which steps happen again in the runs that the dry run of a resume selects.
+	Plans []RedoGroup `json:"plans,omitempty"`
 }
 
 // ActedOn is an item of Acted: an invocation with its status after the command (before
@@ -175,6 +177,10 @@ func (h *Handler) many(verb string) serve {
 		refusals := make([]error, len(chosen))
 		if !in.DryRun {
 			h.actOnAll(r.Context(), chosen, refusals, &in, &b)
+		} else if b.resumes {
+			if out.Plans, err = h.plansOfResume(r.Context(), chosen); err != nil {
+				return err
+			}
 		} else if verb == "cancel" || verb == "skip" || verb == "answer" {
 			if out.Undos, out.Reach, err = h.undosOf(r.Context(), chosen); err != nil {
 				return err

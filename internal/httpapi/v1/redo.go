@@ -48,6 +48,20 @@ type Redone struct {
 // redosAtOnce is the number of runs that are redone side by side, so that they share flushes.
 const redosAtOnce = 64
 
+// sideBySide calls do for the numbers below n, redosAtOnce at a time.
+func sideBySide(n int, do func(int)) {
+	turns := make(chan struct{}, redosAtOnce)
+	var all sync.WaitGroup
+	for i := range n {
+		turns <- struct{}{}
+		all.Go(func() {
+			do(i)
+			<-turns
+		})
+	}
+	all.Wait()
+}
+
 // redo serves POST /v1/invocations:redo.
 func (h *Handler) redo(w http.ResponseWriter, r *http.Request) error {
 	var in Redo
@@ -63,19 +77,12 @@ func (h *Handler) redo(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	plans, refusals := make([]*engine.RedoPlan, len(chosen)), make([]*Problem, len(chosen))
-	turns := make(chan struct{}, redosAtOnce)
-	var all sync.WaitGroup
-	for i := range chosen {
-		turns <- struct{}{}
-		all.Go(func() {
-			var err error
-			if plans[i], err = h.redoOne(r.Context(), chosen[i].ID, &in); err != nil {
-				refusals[i] = h.redoRefusal(r.Context(), chosen[i].ID, err)
-			}
-			<-turns
-		})
-	}
-	all.Wait()
+	sideBySide(len(chosen), func(i int) {
+		var err error
+		if plans[i], err = h.redoOne(r.Context(), chosen[i].ID, &in); err != nil {
+			refusals[i] = h.redoRefusal(r.Context(), chosen[i].ID, err)
+		}
+	})
 	out := Redone{Items: []engine.RedoPlan{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
 	for i, refusal := range refusals {
 		switch {
@@ -157,6 +164,9 @@ func appendStepNames(names []string, plan *engine.RedoPlan) []string {
 		if names = append(names, step.Name); step.Choose != "" && step.Choose != step.Name {
 			names = append(names, step.Choose)
 		}
+		if step.Below != nil {
+			names = appendStepNames(names, &engine.RedoPlan{Steps: step.Below})
+		}
 	}
 	for i := range plan.Children {
 		names = appendStepNames(names, &plan.Children[i])
@@ -178,6 +188,7 @@ func withPatterns(plan engine.RedoPlan, patterns map[string]string) engine.RedoP
 		if step.Name = patterns[step.Name]; step.Choose != "" {
 			step.Choose = patterns[step.Choose]
 		}
+		step.Below = withPatterns(engine.RedoPlan{Steps: step.Below}, patterns).Steps
 		if shape, _ := json.Marshal(step); !isRepeated(string(shape)) { // a step always encodes
 			plan.Steps = append(plan.Steps, step)
 		}

@@ -28,3 +28,22 @@ func (in *Resume) isDoneAlready(ctx context.Context, op engine.Operator, id engi
 	now, err := op.Invocation(ctx, id)
 	return err == nil && now.Status != engine.StatusCanceled && strings.HasPrefix(parkedAs, now.Identity()) && parkedAs != now.State()
 }
+
+// plansOfResume returns Acted.Plans. It leaves out the runs that repeat nothing, and those that have gone on since their selection.
+func (h *Handler) plansOfResume(ctx context.Context, chosen []ActedOn) ([]RedoGroup, error) {
+	ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{Resume: true})
+	plans, refusals := make([]engine.RedoPlan, len(chosen)), make([]error, len(chosen))
+	sideBySide(len(chosen), func(i int) {
+		id, err := h.parseID(chosen[i].ID)
+		if in := chosen[i].Invocation; err != nil || in == nil || in.Status != engine.StatusParked || id != h.rt.Session().Origin().RunID(engine.Actor{Type: in.Type, ID: in.Actor}) {
+			return
+		}
+		if plan, err := h.rt.Session().Operator().PlanRedo(ctx, id, ""); err == nil {
+			plans[i] = *plan
+			plans[i].Digest = "" // only a redo takes one
+		} else if engine.CodeOf(err).Retryable() {
+			refusals[i] = err
+		}
+	})
+	return GroupPlans(slices.DeleteFunc(plans, func(p engine.RedoPlan) bool { return p.Steps == nil })), cmp.Or(refusals...)
+}

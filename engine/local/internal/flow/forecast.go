@@ -15,8 +15,9 @@ import (
 // forecaster keeps the first error of its reads.
 type forecaster struct {
 	*redoOrder
-	redone map[engine.ID]*Redo // the children whose rows the redo changes
-	err    error
+	redone  map[engine.ID]*Redo // the children whose rows the redo changes
+	rejoins bool                // see rejoin.go
+	err     error
 }
 
 // planResume returns the plan of a resume. For a run that has not stopped, that is what the run is about to repeat.
@@ -26,7 +27,7 @@ func (o *redoOrder) planResume(run *Copy) (*Redo, error) {
 		run.addNotes(run.resumeNotes(stay))
 		run.renewAllBut(stay)
 	}
-	f := &forecaster{redoOrder: o}
+	f := &forecaster{redoOrder: o, rejoins: run.Edition() >= engine.Edition2}
 	plan := engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Steps: f.steps(run.Pending)}
 	return &Redo{Copy: run, Plan: plan}, f.err
 }
@@ -47,7 +48,7 @@ func (p *Pending) renewAllBut(stay []engine.ID) {
 
 // completePlan adds the forecast to the plan of a redo and to those of its children.
 func (x *Redo) completePlan() error {
-	f := &forecaster{redoOrder: x.redoOrder, redone: map[engine.ID]*Redo{}}
+	f := &forecaster{redoOrder: x.redoOrder, redone: map[engine.ID]*Redo{}, rejoins: x.Edition() >= engine.Edition2 || !x.Request.IsRun()}
 	for i, child := range x.Children {
 		f.redone[child.Request.ID], f.err = child, cmp.Or(f.err, child.completePlan())
 		x.Plan.Children[i] = child.Plan
@@ -77,13 +78,18 @@ func (x *Redo) completePlan() error {
 	if err != nil {
 		return err
 	}
-	ahead := f.steps
+	var ahead []engine.RedoStep
 	if x.Ended && !x.Reopens() {
-		ahead = f.renewal
+		_, ahead = f.renewal(changed)
+	} else {
+		ahead = f.steps(changed)
 	}
-	for _, s := range ahead(changed) {
+	for _, s := range ahead {
 		if i, has := listed[[2]string{s.Kind, s.Name}]; has {
-			x.Plan.Steps[i].Below = append(x.Plan.Steps[i].Below, s.Below...)
+			d := &x.Plan.Steps[i]
+			if d.Below, d.Overtaken = append(d.Below, s.Below...), s.Overtaken; s.Fate == engine.RedoKeepsResult && d.Fate != engine.RedoAsks {
+				d.Fate = s.Fate
+			}
 		} else if s.Fate != engine.RedoAsks && x.Stopped() { // the run asks when it comes there
 			x.Plan.Steps = append(x.Plan.Steps, s)
 		}
@@ -113,13 +119,13 @@ func (f *forecaster) steps(p *Pending) (list []engine.RedoStep) {
 			d.Below = f.anew(p, s)
 		case s.Kind == replay.Delegate && p.renews(delegates[s.Unique], s.Unique) && f.redone[s.ID] == nil:
 			if child := f.read(s.ID); child != nil && child.Ended && !child.Succeeded {
-				d.Fate, d.Below = engine.RedoGoesOn, f.renewal(child.Pending)
+				d.Fate, d.Below = f.renewal(child.Pending)
 			}
 		case k == nil:
 		case k.again && k.Outcome.Failure.Message == undoneOutcome.Failure.Message:
 			d.Fate, d.Below = engine.RedoWasUndone, f.anew(p, s)
 		case k.again && k.kind == keptCall:
-			d.Fate, d.Below = f.call(p.callFact(k.ID))
+			f.call(&d, p.callFact(k.ID))
 		case k.again:
 			d.Fate = engine.RedoAgain
 		case k.doubt && k.Outcome == nil:
@@ -138,38 +144,41 @@ func (p *Pending) renews(delegate *Kept, name string) bool {
 }
 
 // renewal returns the forecast for the last row of a failed delegate, which it changes.
-func (f *forecaster) renewal(p *Pending) (list []engine.RedoStep) {
+func (f *forecaster) renewal(p *Pending) (engine.RedoFate, []engine.RedoStep) {
 	f.err = cmp.Or(f.err, f.LearnCalls(p))
 	undone, err := p.spendUndone()
 	if err != nil { // the delegate keeps its error
-		return nil
+		return engine.RedoKeepsResult, nil
 	}
 	trail := p.Trail()
 	p.goBack(p.renewedSteps(f.origin, trail), trail, undone)
 	p.renewAllBut(slices.DeleteFunc(p.finalRefusals(), func(id engine.ID) bool { return undone[id] }))
-	return f.steps(p)
+	return engine.RedoGoesOn, f.steps(p)
 }
 
-// call returns the forecast for a call that is made again. Its fact may be nil.
-func (f *forecaster) call(x *keyFact) (engine.RedoFate, []engine.RedoStep) {
+// call completes the step of a call that is made again. Its fact may be nil.
+func (f *forecaster) call(d *engine.RedoStep, x *keyFact) {
+	var parked *Copy
+	if x != nil && !x.parked.IsZero() {
+		parked = f.read(x.parked)
+	}
 	switch {
 	case x == nil:
-		return engine.RedoAgain, nil
+		d.Fate = engine.RedoAgain
 	case x.result != nil:
-		return engine.RedoKeepsResult, nil
+		d.Fate = engine.RedoKeepsResult
 	case x.state == keySpent:
-		return engine.RedoWasUndone, withNewKeys(x.below)
-	case !x.parked.IsZero():
-		if parked := f.read(x.parked); parked != nil && parked.mayRejoin() {
-			parked.renewAllBut(parked.stayAtRejoin())
-			ahead := slices.DeleteFunc(slices.Clone(parked.ownKeys()), func(x keyFact) bool { return !x.inherited || parked.keptAs(x.key) != nil })
-			return engine.RedoGoesOn, append(f.steps(parked.Pending), f.repeated(ahead)...)
-		}
+		d.Fate, d.Below = engine.RedoWasUndone, withNewKeys(x.below)
+	case parked != nil && parked.mayRejoin() && f.rejoins:
+		parked.renewAllBut(parked.stayAtRejoin())
+		ahead := slices.DeleteFunc(slices.Clone(parked.ownKeys()), func(x keyFact) bool { return !x.inherited || parked.keptAs(x.key) != nil })
+		d.Fate, d.Below = engine.RedoGoesOn, append(f.steps(parked.Pending), f.repeated(ahead)...)
+		d.Overtaken = parked.passedOnRecord() == engine.Overtaken
+	case x.entry().Stands():
+		d.Fate, d.Below = engine.RedoSameKey, f.repeated(x.below)
+	default:
+		d.Fate, d.Below = engine.RedoAgain, f.repeated(x.below)
 	}
-	if x.entry().Stands() {
-		return engine.RedoSameKey, f.repeated(x.below)
-	}
-	return engine.RedoAgain, f.repeated(x.below)
 }
 
 // repeated returns the forecast for the facts that a repetition inherits.
@@ -178,7 +187,7 @@ func (f *forecaster) repeated(facts []keyFact) (list []engine.RedoStep) {
 		x := &facts[i]
 		d := x.inPlan(engine.RedoAgain)
 		if x.call {
-			d.Fate, d.Below = f.call(x)
+			f.call(&d, x)
 		} else if x.state == keyStands {
 			d.Fate = engine.RedoSameKey
 		}

@@ -82,6 +82,8 @@ func (f *Flow) callerStoppedAt(p *Pending) *Pending {
 		c, call := f.Requests[id], p.Request.ID.String()
 		switch {
 		case c == nil:
+		case c.Status != Failed && f.awaitsCall(c, p):
+			return c
 		case c.awaitsOperator():
 			if namesCall(c.End.Outcome.Failure, call) {
 				return c

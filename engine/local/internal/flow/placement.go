@@ -275,6 +275,19 @@ type Vigil struct {
 	Since   time.Time
 }
 
+// WaitsWithRun begins the wait of the call p anew, and returns true, if the run of edition 2 or the delegate above it has no host either. No code waits for the call
+// then, and the error would only reach the run when the workers are back.
+func (f *Flow) WaitsWithRun(p *Pending) bool {
+	for c := p.Parent; c != nil; c = c.Parent {
+		g := c.Request.Delegation
+		if !c.Hosted() && (c.Edition() >= engine.Edition2 || g != nil && g.OfRun) {
+			f.expire(p)
+			return true
+		}
+	}
+	return false
+}
+
 // expire lets p wait for a host no longer than the engine's clock allows.
 func (f *Flow) expire(p *Pending) {
 	if !p.MayExpire() {

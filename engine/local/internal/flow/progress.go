@@ -21,11 +21,12 @@ type owed struct {
 	keys  []keyFact         // see keys.go
 	index *undoIndex        // nil while there are few undos
 
-	parked     *parkedCall  // see parkedcalls.go
-	suspension *suspension  // nil unless the invocation is a suspended run
-	stay       *engine.Stay // see stay.go
-	parts      *savedParts  // see rowparts.go
-	aside      *aside       // see overtaken.go
+	parked     *parkedCall   // see parkedcalls.go
+	suspension *suspension   // nil unless the invocation is a suspended run
+	stay       *engine.Stay  // see stay.go
+	parts      *savedParts   // see rowparts.go
+	aside      *aside        // see overtaken.go
+	awaited    *awaitedCalls // see stalls.go
 
 	labels  engine.Labels // see labels.go, as for release
 	release string

@@ -20,10 +20,24 @@ func (f *Flow) markRejoining(p *Pending) {
 	if p.ownKeys() == nil || !f.continuesCalls(p) {
 		return
 	}
+	marks := map[engine.ID]bool{}
 	for _, x := range p.parkedBelowRenewed() {
-		keys := amended(p.ownKeys(), x.parked, func(x *keyFact) { x.rejoins = f.Requests[x.parked].mayRejoin() })
+		marks[x.parked] = f.Requests[x.parked].mayRejoin()
+	}
+	if len(marks) > 0 {
+		keys := withRejoins(p.ownKeys(), marks)
 		p.owing().keys = keys
 	}
+}
+
+// withRejoins returns a copy of a tree of facts with those marks.
+func withRejoins(facts []keyFact, marks map[engine.ID]bool) []keyFact {
+	facts = slices.Clone(facts)
+	for i := range facts {
+		x := &facts[i]
+		x.rejoins, x.below = marks[x.parked], withRejoins(x.below, marks)
+	}
+	return facts
 }
 
 // continuesCalls reports whether p is a run of edition 2, the delegate of such a run, or a call that has rejoined.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -32,21 +33,47 @@ func (p *Pending) continues() bool {
 	if p.Status != Parked || p.End == nil || p.Edition() < engine.Edition2 || !p.hasTrail() {
 		return false
 	}
-	last := p.KeptOf(resumedAt)
-	return !p.mayBeParkedByRefusal() || last == nil || string(last.Outcome.Value) != p.place()
+	return !p.stopsAgain(p.End.Outcome.Failure)
 }
 
-func (p *Pending) mayBeParkedByRefusal() bool {
-	why, isUnanswered := p.End.Outcome.Failure, func(k Kept) bool { return k.doubt && k.Outcome == nil && k.failing != nil }
+// stopsAgain reports whether a bug parks p where its last resume has found it.
+func (p *Pending) stopsAgain(why *engine.Failure) bool {
+	last := p.KeptOf(resumedAt)
+	return last != nil && p.mayBeParkedByRefusal(why) && string(last.Outcome.Value) == p.place()
+}
+
+// WarningOfRenewals adds to the reason for which p is parked that its next resume repeats refused steps, if that is so.
+func (p *Pending) WarningOfRenewals(why *engine.Failure) *engine.Failure {
+	if !p.stopsAgain(why) {
+		return why
+	}
+	warned := *why
+	first, rest, _ := strings.Cut(why.Message, "\n")
+	warned.Message = strings.TrimSpace(first + ". A resume has not helped, so the next resume also repeats refused steps: read its plan first\n" + rest)
+	return &warned
+}
+
+// hasOpenRefusal reports whether such a resume would renew more than one that keeps some entries.
+func (p *Pending) hasOpenRefusal(stay []engine.ID) bool {
+	final := engine.SetOf(p.finalRefusals())
+	return slices.ContainsFunc(stay, func(id engine.ID) bool {
+		k := p.KeptOf(id)
+		if k.kind == keptJoin && k.succeeded() {
+			_, hasRefusal := p.unansweredIn(k)
+			return hasRefusal && !final[id] && !k.renewed
+		}
+		return k.kind != keptJoin && !final[id] && !k.again
+	})
+}
+
+func (p *Pending) mayBeParkedByRefusal(why *engine.Failure) bool {
+	isUnanswered := func(k Kept) bool { return k.doubt && k.Outcome == nil && k.failing != nil }
 	return !why.AwaitsRelease() && !why.PassesParked() && why.Undeclared() == nil && !slices.ContainsFunc(p.Keeps, isUnanswered)
 }
 
 // StayAtResume returns the entries that an operator's resume does not renew.
 func (p *Pending) StayAtResume() []engine.ID {
-	switch {
-	case p.continues():
-		return p.stayToContinue()
-	case p.Status == Parked && p.End != nil && p.End.Outcome.Failure.RenewsNothing():
+	if p.continues() || p.Status == Parked && p.End != nil && p.End.Outcome.Failure.RenewsNothing() {
 		return p.stayToContinue()
 	}
 	return p.finalRefusals()
@@ -111,7 +138,7 @@ func (p *Pending) resumeNotes(stay []engine.ID) (notes []engine.Result) {
 		return nil
 	}
 	stays := engine.SetOf(stay)
-	if len(stay) > 0 && p.mayBeParkedByRefusal() {
+	if p.mayBeParkedByRefusal(p.End.Outcome.Failure) && p.hasOpenRefusal(stay) {
 		notes = append(notes, engine.Result{ID: resumedAt, Outcome: engine.Outcome{Value: []byte(p.place())}})
 	}
 	for i := range p.Keeps {
@@ -135,7 +162,7 @@ func (f *Flow) WriteResumeNotes(w *record.Encoder, p *Pending, stay []engine.ID)
 // stayAtRejoin is StayAtResume for a call that rejoins its caller. An operator may have settled its actions.
 func (p *Pending) stayAtRejoin() []engine.ID {
 	stay := p.StayAtResume()
-	if p.Status == Parked && (!p.mayBeParkedByRefusal() || p.hasSettlement()) {
+	if p.Status == Parked && (!p.mayBeParkedByRefusal(p.End.Outcome.Failure) || p.hasSettlement()) {
 		stay = p.stayToContinue()
 	}
 	return slices.DeleteFunc(stay, func(id engine.ID) bool {

@@ -1,8 +1,10 @@
 package flow
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -28,7 +30,9 @@ func (s stall) isRenewed() bool { return s.entry.again || s.entry.kind == keptJo
 
 // stalls returns those of p, in the order of their steps.
 func (p *Pending) stalls() (list []stall) {
-	mayStall := func(k Kept) bool { return k.kind == keptJoin || k.kind == keptCall && k.failed() }
+	mayStall := func(k Kept) bool {
+		return k.failed() && k.Outcome.Failure.PassesParked() || k.kind == keptJoin && k.succeeded() && bytes.Contains(k.Outcome.Value, []byte(engine.ErrParked))
+	}
 	if p.EditionInForce() < engine.Edition2 || !p.Request.IsRun() || !slices.ContainsFunc(p.Keeps, mayStall) {
 		return nil
 	}
@@ -89,8 +93,10 @@ func (f *Flow) StalledCalls(p *Pending) (calls []*Pending) {
 }
 
 // callsAhead returns the parked calls that will rejoin p or its callees.
-func (f *Flow) callsAhead(p *Pending) []*Pending {
-	calls := f.callsOf(slices.DeleteFunc(p.stalls(), func(s stall) bool { return s.Kind != replay.Delegate || !s.isRenewed() }))
+func (f *Flow) callsAhead(p *Pending) (calls []*Pending) {
+	if slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptJoin && k.renewed }) {
+		calls = f.callsOf(slices.DeleteFunc(p.stalls(), func(s stall) bool { return s.Kind != replay.Delegate || !s.isRenewed() }))
+	}
 	for _, x := range p.parkedBelowRenewed() {
 		if call := f.Requests[x.parked]; x.rejoins && call.mayRejoin() {
 			calls = append(calls, call)
@@ -103,7 +109,7 @@ func (f *Flow) callsOf(stalls []stall) (calls []*Pending) {
 	for _, s := range stalls {
 		ids, _ := s.failure.ParkedCalls()
 		for _, id := range ids {
-			if call := f.Requests[id]; call.mayRejoin() && !call.Request.IsRun() && !slices.Contains(calls, call) {
+			if call := f.Requests[id]; call.mayRejoin() && !call.Request.IsRun() {
 				calls = append(calls, call)
 			}
 		}
@@ -118,11 +124,43 @@ func (f *Flow) GoesOnWith(call *Pending) *Pending {
 		if p == nil || p.Status == Failed || call.BlocksCaller() || call.Request.InPlace && p.Status != Parked { // the caller may wait for that actor
 			continue
 		}
-		if slices.Contains(f.StalledCalls(p), call) || slices.Contains(f.callsAhead(p), call) {
+		if f.awaitsCall(p, call) {
 			return p
 		}
 	}
 	return nil
+}
+
+// awaitedCalls has the answers of awaitsCall for a parked run, since a list of its thousands of callees would read its trail for each. It is not stored.
+type awaitedCalls struct {
+	end     *record.Ending
+	entries int
+	calls   map[*Pending]bool
+}
+
+// awaitsCall reports whether p is parked with a call, or is on its way to that call.
+func (f *Flow) awaitsCall(p, call *Pending) bool {
+	if p.Status != Parked || p.owed == nil {
+		return slices.Contains(f.callsAhead(p), call)
+	}
+	known := p.owed.awaited
+	if known == nil || known.end != p.End || known.entries != len(p.Keeps) {
+		known = &awaitedCalls{p.End, len(p.Keeps), map[*Pending]bool{}}
+		for _, c := range append(f.StalledCalls(p), f.callsAhead(p)...) {
+			known.calls[c] = true
+		}
+		p.owing().awaited = known
+	}
+	return known.calls[call]
+}
+
+// NotResumed adds to the error of a delegate that has passed on the error parked why its run cannot resume it.
+func NotResumed(ofDelegate *engine.Failure, why error) *engine.Failure {
+	const intro = ". The delegate was not resumed, since "
+	f := *ofDelegate
+	f.Message, _, _ = strings.Cut(f.Message, intro)
+	f.Message += intro + why.Error() + ". If that does not change, cancel the run"
+	return &f
 }
 
 // BlocksCaller reports whether p is a parked call that holds the actor of one of its callers, which therefore cannot come to the call again.

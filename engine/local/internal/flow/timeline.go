@@ -78,7 +78,11 @@ func (p *Pending) awaits() []engine.ID {
 // Timeline returns the steps of a run that its code has named, without reads and without the waits for several.
 func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 	p.indexKeeps()
-	steps, hasSettlement := p.Steps(origin, p.Trail()), p.hasSettlement()
+	trail := p.Trail()
+	steps, hasSettlement := p.Steps(origin, trail), p.hasSettlement()
+	if p.awaitsOperator() { // the code may never come again to the effects that a redo has kept
+		steps = append(steps, slices.DeleteFunc(p.looseSteps(origin, trail), func(s Step) bool { return s.Kept == nil || !s.Kept.stands() })...)
+	}
 	delegates := p.delegatesByName()
 	list, undos := make([]TimedStep, 0, len(steps)), map[engine.ID]*engine.Request{}
 	for _, u := range p.Undos() {
@@ -92,7 +96,7 @@ func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 			s.Kept = delegates[s.Unique]
 		}
 		t := p.timed(&s)
-		t.Undo, t.step = undos[s.ID], s.Step
+		t.Undo, t.step, t.Settled = undos[s.ID], s.Step, s.Resent
 		if hasSettlement && p.settlementOf(s.ID) != nil {
 			t.Settled, t.Tries = string(p.settlementOf(s.ID).Outcome.Value), max(t.Tries-1, 1) // its result counts as a try
 		}

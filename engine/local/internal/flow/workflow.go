@@ -235,6 +235,11 @@ func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Accepta
 	if a != "" && p.Edition() >= engine.Edition2 {
 		plan = cmp.Or(p.Brief(f.Now()).LastError.AcceptPlan(), &engine.AcceptPlan{})
 	}
+	isPatient := slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return o.Patient })
+	if plan != nil && a == engine.AcceptRecorded && plan.InDoubt != nil && isPatient {
+		return &engine.Error{Code: engine.ErrBadMethod, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
+			"the actions %q have no recorded result, and one idempotency key has one input: ask the provider, and settle them", plan.InDoubt)}
+	}
 	if plan != nil && a == engine.AcceptRecorded && plan.Runs != nil && len(plan.Abandons)+len(plan.Unproven) > 0 {
 		if len(trail.KeptAhead()) == 0 { // else the decision also turns the patches off that may lead to the new steps
 			return mayRepeat(p, plan)

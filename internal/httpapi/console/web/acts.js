@@ -7,6 +7,7 @@ import { Check, Field, schemaOf, ValueFields, valueOf } from './form.js'
 import { many, number } from './format.js'
 import { callName, codeName, isOver, methodName, plain } from './names.js'
 import { Act, html, Json } from './parts.js'
+import { Plan } from './plan.js'
 import { clearing, ClearProgress } from './progress.js'
 import { Reach, Undos } from './undos.js'
 
@@ -19,7 +20,7 @@ const verbs = {
     needs: 'parked',
     done: 'Resumed',
     effect: 'Each method runs again with the same input. Its recorded actions are not repeated, except those that were refused.',
-    ofRuns: 'Each goes on with the code that is deployed now. Recorded steps are not repeated. A step that was refused is tried again.',
+    ofRuns: 'Each goes on with the code that is deployed now. Recorded steps are not repeated, unless a plan below lists them.',
     body: ({ accept }) => (accept ? { accept } : {}),
   },
   skip: { label: 'Skip', needs: 'parked', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
@@ -83,7 +84,7 @@ const Passed = ({ of, include }) => of.length > 0 && html`
   ${include && html`<${Check} label="Also resume ${many(of.length, 'request')} that may no longer be wanted" onChange=${event => include(event.target.checked)} />`}`
 
 /** Asks about the invocations that a dry run has found, and acts on those that are still in that state, and in the `filter`. */
-function Confirm({ verb, words, selected, counted = selected.length, filter, owed, reach, then }) {
+function Confirm({ verb, words, selected, counted = selected.length, filter, owed, reach, plans, then }) {
   const { label, ask = n => `${label} ${n}?`, done, effect, ofRuns = effect, fields, body, undos, route = verb } = { ...verbs[verb], ...words }
   const [result, setResult] = useState(null)
   const [withPassed, include] = useState(selected.length === 1)
@@ -119,6 +120,7 @@ function Confirm({ verb, words, selected, counted = selected.length, filter, owe
         ${[...names.values()].slice(0, 5).map(name => html`<li>${name}</li>`)}
         ${found.length > 5 && html`<li class="third">and ${number(found.length - 5)} more</li>`}
       </ul>
+      ${plans && html`<div class="plans">${plans.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} />`)}</div>`}
       <${Passed} of=${passed} include=${selected.length > 1 && include} />
       ${noun !== 'report' && html`<${Reach} of=${reach} />`}
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
@@ -139,7 +141,7 @@ export function Acts({ on, count, then, calm, status, words = {}, offer = offerF
     const { needs } = verbs[verb] // one route tries an action and ends a sleep
     const found = value.items.filter(x => (needs ? x.status === needs : !isOver(x.status)) && !(verb === 'resume' && x.invocation.report))
     if (!found.length) return 'Nothing is left to do: their state has changed.'
-    open(html`<${Confirm} verb=${verb} words=${words[verb]} selected=${found} counted=${count} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} then=${then} />`)
+    open(html`<${Confirm} verb=${verb} words=${words[verb]} selected=${found} counted=${count} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} plans=${value.plans} then=${then} />`)
   })
   const button = verb => html`
     <${Act} look=${['resume', 'retry', 'send'].includes(verb) && !calm && offer.length < 5 ? 'main' : ''} onClick=${() => begin(verb)}>

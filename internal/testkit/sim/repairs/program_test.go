@@ -111,6 +111,9 @@ func (g *generator) step(v verb, depth int, inMethod bool) step {
 	case branches:
 		s.Style, s.Blocks = oneOf(g.Rand, "", patiently), []block{g.block(depth+1, false), g.block(depth+1, false)}
 	}
+	if v == delegate && s.Blocks[0][len(s.Blocks[0])-1].Verb == tail { // rare-cases.md: an undo from before a tail call ends a delegate for good
+		s.Verb = call
+	}
 	if inMethod && s.Trouble == reworded {
 		s.Trouble = ""
 	}

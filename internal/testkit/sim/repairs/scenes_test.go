@@ -25,7 +25,7 @@ func TestAdvice(t *testing.T) {
 	t.Parallel()
 	paying, counted := step{ID: 4, Verb: pay}, step{ID: 5, Verb: batch, Blocks: []block{{{ID: 6, Verb: transfer}}, {}}}
 	fanOut := func(how style) step {
-		return step{ID: 7, Verb: branches, Style: patiently, Blocks: []block{{around(server, 8, how, typo)}, {around(server, 9, how, step{ID: 10, Verb: sleep})}}}
+		return step{ID: 7, Verb: branches, Style: patiently, Blocks: []block{{around(server, 8, how, typo)}, {around(server, 9, how), {ID: 10, Verb: sleep}}}}
 	}
 	for name, c := range map[string]struct {
 		acts    string

@@ -45,9 +45,6 @@ type life struct {
 
 const mostCrashes = 4 // an invocation that runs during many more deaths is parked as their suspect
 
-// waitForHosts keeps the error no_host from the programs. Without it, seed 250 of TestSettled shows a known fault of docs/reference/rare-cases.md.
-const waitForHosts = 100 * keyMemory
-
 var quiet = slog.New(slog.DiscardHandler)
 
 func (d days) live(t *testing.T, seed uint64) *life {
@@ -60,7 +57,7 @@ func (d days) live(t *testing.T, seed uint64) *life {
 		l.passTrouble()
 		l.observe()
 		l.spendCrashes()
-	}, pawltest.Seed(seed), pawltest.Config(pawl.Config{MissingTimeout: waitForHosts}))
+	}, pawltest.Seed(seed))
 	return l
 }
 

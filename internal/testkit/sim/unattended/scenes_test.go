@@ -92,6 +92,13 @@ func (s *scene) expect(requests ...string) {
 	}
 }
 
+func (s *scene) expectInput(want string) {
+	s.Advance(time.Minute)
+	if steps, err := transfer.Steps(s.Context(), "ann"); len(steps) != 1 || string(steps[0].Input) != want {
+		s.Errorf("the steps are %+v: %v", steps, err)
+	}
+}
+
 var found = &engine.Outcome{Value: []byte(`"found"`)}
 
 func TestOnlyASettlementPassesTheAgeOfAKey(t *testing.T) {
@@ -126,7 +133,19 @@ func TestOneKeyHasOneInput(t *testing.T) {
 	for name, end := range map[string]func(*scene){
 		"it has happened": func(s *scene) { s.settle(found); s.expect("key 1: 9900", "recall 9900: found") },
 		"it has not":      func(s *scene) { s.settle(nil); s.expect("key 1: 9900", "key 2: 9000", "recall 9000: wired") },
-		"a roll-back":     func(s *scene) { s.deploy("1", 9900); s.expect("key 1: 9900", "recall 9900: wired") },
+		"an acceptance": func(s *scene) {
+			if s.Admin().ResumeAccepting(s.Context(), s.id, pawl.AcceptRecorded) == nil {
+				s.Error("the key may get another input")
+			}
+		},
+		"a redo": func(s *scene) {
+			must(s, s.Admin().Redo(s.Context(), s.id, "wire", nil))
+			s.expectInput("9900")
+			s.settle(found)
+			s.expect("key 1: 9900", "recall 9900: found")
+			s.expectInput("9900")
+		},
+		"a roll-back": func(s *scene) { s.deploy("1", 9900); s.expect("key 1: 9900", "recall 9900: wired") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			playScene(t, func(s *scene) {

@@ -67,6 +67,7 @@ func TestRareSeeds(t *testing.T) {
 		125: "a restart loses the error of a resumed call",
 		274: "a restart loses the value of a resumed call",
 		155: "a resume renews the refused call of another branch",
+		250: "a call gets no_host while no worker is up",
 		499: "a resume after a bug renews a refused call",
 	} {
 		if _, err := settled.judge(t, seed); err != nil {
