@@ -89,9 +89,13 @@ func (m *misfit) recursIn(other *findings) bool {
 
 // Judge decides whether the new steps of a run may begin.
 func (x *Rehearser) Judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (Judgement, error) {
+	return x.judge(ctx, saved, stallAfter, true)
+}
+
+func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration, isProof bool) (Judgement, error) {
 	owned := map[int]bool{}
 	pass := func(kind passKind) (*Pass, error) {
-		return x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, kind: kind, owned: owned})
+		return x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, kind: kind, owned: owned, isProof: isProof})
 	}
 	first, err := pass(emptyResults)
 	if err != nil {

@@ -29,6 +29,7 @@ type Pass struct {
 	search   *keptSearch  // nil unless the pass looks for kept steps
 	survey   *survey      // nil unless the pass lists the differences
 	restarts int
+	isProof  bool // an attempt waits for the judgement
 
 	run        Run // nil until the attempt begins
 	trail      *replay.Run
@@ -47,7 +48,7 @@ type Pass struct {
 func (p *Pass) again() *Pass {
 	next := &Pass{
 		saved: p.saved, delivery: p.delivery, calls: maps.Clone(p.calls), delegates: maps.Clone(p.delegates), stallAfter: p.stallAfter,
-		kind: p.kind, owned: p.owned, search: p.search, survey: p.survey, restarts: p.restarts + 1, added: p.added, findings: p.findings,
+		isProof: p.isProof, kind: p.kind, owned: p.owned, search: p.search, survey: p.survey, restarts: p.restarts + 1, added: p.added, findings: p.findings,
 	}
 	p.trail.Reached(p.owned)
 	next.delivery.Made = p.run.Made()
@@ -86,11 +87,7 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 	if !s.IsNew() && p.met == nil {
 		p.lastOld = s
 	}
-	if p.met != nil && s.IsRepeated() { // the run goes back, and has not come to this step yet
-		if id := s.FirstID(p.saved.Origin, p.run.Request()); p.run.Find(id) == nil {
-			p.fill(s, id)
-		}
-	}
+	p.fillOpen(s)
 	if p.passBeyond(s) || !s.IsNew() || !p.beforeFrontier() {
 		return
 	}

@@ -86,6 +86,20 @@ func (p *Pass) fill(s *replay.Step, id engine.ID) {
 	}
 }
 
+// fillOpen gives a placeholder to a recorded step without a result that would keep the pass from the records of its branch: a step that
+// runs again in its place, or any open step before those that a redo has kept.
+func (p *Pass) fillOpen(s *replay.Step) {
+	if !p.trail.Strict || s.IsNew() || s.HasRecordedEnd() || s.Kind > replay.Call || p.search == nil && (!p.isProof || !s.Added()) {
+		return
+	}
+	id := s.FirstID(p.saved.Origin, p.run.Request())
+	if m := p.run.Find(id); m == nil {
+		p.fill(s, id)
+	} else if p.isUnanswered(s, m) {
+		p.fill(s, m.ID)
+	}
+}
+
 // PlaceholderOfDelegate returns nil unless a delegate is new in a dry pass. The pass may be nil.
 func (p *Pass) PlaceholderOfDelegate(s *replay.Step) *engine.Outcome {
 	if p == nil {

@@ -42,7 +42,7 @@ func (x *Rehearser) Raises(saved *engine.SavedRun) bool {
 
 // Rehearse replays a run until it only waits, or ends. The run Stalls if its code makes no step for stallAfter; 0 is for never.
 func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (Forecast, error) {
-	j, err := x.Judge(ctx, saved, stallAfter)
+	j, err := x.judge(ctx, saved, stallAfter, false)
 	if j.question != nil && j.Kind == NewStep && j.Added != nil {
 		return Forecast{Kind: Parks, Step: j.Added[0], Reason: "a new step would run after its clean-up", Detail: j.question.Error()}, err
 	}

@@ -188,6 +188,11 @@ func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) err
 		return r.askBeforeCleanUp(kind, name, in, isDry)
 	}
 	c := &CleanedUp{CleanUp: unknown, Steps: names, Parks: r.Strict || r.Checked && last.traits&asked == 0, next: fmt.Sprintf("the %v %q", kind, name), strict: r.Strict}
+	if isDry && r.Strict && slices.ContainsFunc(r.steps, (*Step).IsNew) { // the pass judges an earlier step, at which the run will ask
+		r.wouldAsk = c
+		r.waive(steps)
+		return nil
+	}
 	if c.Parks {
 		r.setTraits(last, last.traits|asked)
 		return c

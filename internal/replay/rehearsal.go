@@ -56,9 +56,6 @@ func (r *Run) beganAgainBehindRenewed(s *Step) bool {
 // IsNew reports whether the trail of the earlier attempts lacks the step.
 func (s *Step) IsNew() bool { return s.begin == nil }
 
-// IsRepeated reports whether the step runs again in its place: see Run.Repeat.
-func (s *Step) IsRepeated() bool { return s.repeats > 0 }
-
 // WouldAsk returns the question with which a real attempt would stop before a clean-up, or nil.
 func (r *Run) WouldAsk() error { return r.wouldAsk }
 

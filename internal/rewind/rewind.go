@@ -71,7 +71,11 @@ func Rewind(entries []Entry, why Cause) Plan {
 		p.Begin = i
 	}
 	replaced := false // an effect has a successor, to which an old answer, or the hidden steps of a delegate, may not apply
+	cleansUp := slices.ContainsFunc(entries[p.Begin:], Entry.TakesBack)
 	for i, e := range entries[p.Begin:] {
+		if why.Strict && (cleansUp && e.isUndeclared() || (cleansUp || replaced) && e.choice() == Repeat) { // its effect may be gone
+			e.Beside = false
+		}
 		s := fateOf(e, why.Reason)
 		if e.Hidden && !replaced && e.Chosen != Repeat {
 			s = Step{Fate: SameKey}

@@ -2,6 +2,7 @@ package gosdk
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -61,7 +62,10 @@ func TestARenewedChildGetsTheResultOfItsResumedCall(t *testing.T) {
 			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
 				if script != "" {
-					return checkOut(ctx, script)
+					if result, err := checkOut(ctx, script); err == nil {
+						return result, nil
+					}
+					return "", errors.New("no checkout")
 				}
 				result, err := pawl.Delegate(ctx, "child", scripted.Ref("child"), scripted.Run, "bug tell").Wait(ctx)
 				if err != nil {
@@ -79,7 +83,10 @@ func TestARenewedChildGetsTheResultOfItsResumedCall(t *testing.T) {
 			}
 		}
 		wantDebited(w, 1)
-		resumeRun(w, run)
+		if resumeRun(w, run); edition == 2 { // the first resume renews no refusal
+			wantParkedFor(w, run, "the next resume also repeats refused steps")
+			resumeRun(w, run)
+		}
 		wantScriptDone(w)
 		wantDebited(w, 1)
 		wantReports(w)

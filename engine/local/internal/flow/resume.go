@@ -94,12 +94,16 @@ func (p *Pending) stayToContinue() []engine.ID {
 	})
 }
 
-// isNoAnswer reports whether the error of a step is a part of the stop of p: the step is parked itself, or p has passed on its bug.
+// isNoAnswer reports whether the error of a step is a part of the stop of p: the step is parked itself, p has passed on its bug,
+// or p has failed with it before the frontier.
 func (p *Pending) isNoAnswer(f *engine.Failure) bool {
 	if _, hasPlainLink := f.ParkedCalls(); f.PassesParked() {
 		return !hasPlainLink
 	}
 	why := p.End.Outcome.Failure
+	if _, differs := why.DiffersAt(); differs && len(why.Causes) > 0 && why.Causes[0].Kind == engine.FailureApp { // see replay.FailedBefore
+		return carries(why.Causes[0], f)
+	}
 	return f.Is(engine.CodeUndeclared) || replay.StopsRun(f) || !why.AwaitsRelease() && !isRefusal(f) && carries(why, f)
 }
 

@@ -169,6 +169,7 @@ func (p *Pending) BlocksCaller() bool { return p.parkedCall() != nil && p.parked
 // abandonCalls lists the parked callees of a run for Flow.Abandoned, if a cancel, its deadline or a skip ends it with x.
 func (f *Flow) abandonCalls(p *Pending, x *record.Ending) {
 	if f.Live && f.Count[Parked] > 0 && x.Outcome.Failure != nil && x.Flags&(record.FlagStopped|record.FlagOperator) != 0 {
-		f.Abandoned = slices.Concat(f.Abandoned, f.callsAhead(p))
+		stalls, _ := p.stalledAt(x.Outcome.Failure)
+		f.Abandoned = slices.Concat(f.Abandoned, f.callsOf(stalls), f.callsAhead(p))
 	}
 }

@@ -26,6 +26,8 @@ type life struct {
 	releases int
 	id       engine.ID
 	acts     []string // of the operator, such as "resume"
+
+	isGivenUp bool // the exemption "late child" of docs/reference/rare-cases.md
 }
 
 // live starts an order, and calls repair when it has stopped.

@@ -20,7 +20,9 @@ const mostRepairs = 60
 // repairAll follows Pawl's advice until the order is done, and judges the world.
 func (l *life) repairAll() {
 	for i := 0; i < mostRepairs && l.partner.harm == nil && l.info(l.id).Status != engine.StatusDone; i++ {
-		l.repairOne()
+		if l.repairOne(); l.isGivenUp {
+			return
+		}
 	}
 	l.judge(engine.StatusDone)
 }
@@ -48,7 +50,7 @@ func (l *life) repairOne() {
 	l.wait()
 	after := l.info(before.Request.ID)
 	isSame := after.Status == before.Status && after.Outcome.Failure.Message == before.Outcome.Failure.Message
-	l.expect(!isSame || !maps.Equal(l.mended, l.partner.met) || !slices.Equal(before.At, after.At), "the advice has not ended the stop: %s", after.Why)
+	l.expect(!isSame || l.isGivenUp || !maps.Equal(l.mended, l.partner.met) || !slices.Equal(before.At, after.At), "the advice has not ended the stop: %s", after.Why)
 }
 
 // follow reads the plan of the advised act, and does that act.
@@ -71,10 +73,24 @@ func (l *life) follow(in *engine.Info) {
 	case report.Deploy: // the code is right
 		l.planResume(id)
 		l.must(l.operator().ResumeAccepting(ctx, id, engine.AcceptRecorded))
+	case report.Settle:
+		l.settle(in)
 	default:
 		l.planResume(id)
 		l.must(l.operator().Resume(ctx, id))
 	}
+}
+
+// settle asks the partner about the action whose input has changed.
+func (l *life) settle(in *engine.Info) {
+	changed := in.Outcome.Failure.AcceptPlan().InDoubt[0]
+	doubt := in.Doubts[slices.IndexFunc(in.Doubts, func(d engine.Doubt) bool { return engine.StepName(d.Step) == changed })]
+	s := engine.Settlement{Step: doubt.Step, Seen: doubt.Seen}
+	if l.partner.standing[doubt.Key] != "" {
+		s.Outcome = &engine.Outcome{Value: []byte("{}")}
+	}
+	l.planResume(in.Request.ID)
+	l.must(l.operator().Settle(context.Background(), in.Request.ID, s))
 }
 
 func (l *life) planResume(id engine.ID) *engine.RedoPlan {
@@ -102,6 +118,10 @@ func (l *life) redo(id engine.ID, from string, asked []string) {
 		plan, err := l.operator().PlanRedo(ctx, id, from)
 		if asked = nil; err != nil && insists.MatchString(err.Error()) { // a step that has not succeeded has no result to keep
 			name := insists.FindStringSubmatch(err.Error())[1]
+			if strings.Contains(err.Error(), "the delegate") && !mayRepeat(name) { // it has succeeded after the failure of its run, and would happen twice
+				l.isGivenUp, l.acts = true, append(l.acts, "give up")
+				return
+			}
 			choices.Keep, choices.Repeat = slices.DeleteFunc(choices.Keep, func(x string) bool { return x == name }), append(choices.Repeat, name)
 			continue
 		}

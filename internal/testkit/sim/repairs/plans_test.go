@@ -48,5 +48,9 @@ func (l *life) cancel() {
 	for i := 0; i < mostRepairs && l.partner.harm == nil && !l.info(l.id).Status.Over(); i++ { // a bug keeps the code from its clean-up
 		l.repairOne()
 	}
-	l.judge(engine.StatusCanceled)
+	if l.info(l.id).Status == engine.StatusDone { // the corrected code has had no step left that the cancel could end
+		l.judge(engine.StatusDone)
+	} else {
+		l.judge(engine.StatusCanceled)
+	}
 }

@@ -16,6 +16,8 @@ class RedoStep:
     kind: str
     fate: str
     """One of again, was_undone, undo, report, repeat, keeps_result, same_key, keeps_answer and goes_on."""
+    below: tuple["RedoStep", ...] = ()
+    """What happens again within a call or a delegate."""
 
 
 @dataclass(frozen=True)
@@ -35,8 +37,12 @@ class RedoPlan:
     repeat: tuple[str, ...] = ()
 
 
+def _step_of(step: Message) -> RedoStep:
+    return RedoStep(step["name"], step["kind"], step["fate"], tuple(map(_step_of, step.get("below", ()))))
+
+
 def _plan_of(plan: Message) -> RedoPlan:
-    steps = [RedoStep(step["name"], step["kind"], step["fate"]) for step in plan.get("steps", ())]
+    steps = [_step_of(step) for step in plan.get("steps", ())]
     children = [_plan_of(child) for child in plan.get("children", ())]
     keep, repeat = (tuple(plan.get("choices", {}).get(choice, ())) for choice in ("keep", "repeat"))
     texts = plan["run"], plan.get("from", ""), plan.get("why", "")

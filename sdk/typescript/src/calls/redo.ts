@@ -18,7 +18,13 @@ export interface RedoPlan {
   from?: string
   /** The reason if that is not the step that was named. */
   why?: string
-  steps?: { name: string; kind: string; fate: 'again' | 'was_undone' | 'undo' | 'report' | 'repeat' | 'keeps_result' | 'same_key' | 'keeps_answer' | 'goes_on' }[]
+  steps?: {
+    name: string
+    kind: string
+    fate: 'again' | 'was_undone' | 'undo' | 'report' | 'repeat' | 'keeps_result' | 'same_key' | 'keeps_answer' | 'goes_on'
+    /** What happens again within a call or a delegate. */
+    below?: RedoPlan['steps']
+  }[]
   children?: RedoPlan[]
   choices?: RedoChoices
   digest?: string
