@@ -188,11 +188,11 @@ lives: ## ROUNDS=20 times 630 lives of workflows in each language, through relea
 
 CLUSTERS ?= 1000
 TWINS ?= 500
-REPAIRS ?= 2000
+REPAIRS ?= 10000
 sim-unattended: ## TWINS=500 patient programs on bad days beside their calm twins, and 10,000 runs in an outage
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unattended -count=1 -timeout 60m -v -programs $(TWINS) -from $(FROM) -runs 10000
 
-sim-repairs: ## REPAIRS=2000 half-declared programs whose operator follows Pawl's advice; each plan is checked against the world
+sim-repairs: ## REPAIRS=10000 half-declared programs whose operator follows Pawl's advice; each plan is checked against the world
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/repairs -count=1 -timeout 60m -v -programs $(REPAIRS) -from $(FROM)
 
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time

@@ -81,7 +81,7 @@ func (g *Group[T]) end(i int) {
 }
 
 // Wait waits for all branches, and returns their values in the order of Go. The first error cancels the context of the
-// other branches: their waits end, and they begin no further step. Wait returns that error when they have ended.
+// other branches: their waits end, and they begin no further step outside of [CleanUp]. Wait returns that error when they have ended.
 func (g *Group[T]) Wait() ([]T, error) {
 	var first error
 	for _, err := range g.Results() {

@@ -22,8 +22,11 @@ import (
 //
 // CleanUp does not cover a question or a delegate that has begun outside of f, or the delegates of a method.
 func CleanUp(ctx context.Context, f func(context.Context) error) error {
-	o, err := stepOrigin(ctx, "CleanUp")
+	o, err := stepOrigin(context.WithoutCancel(ctx), "CleanUp")
 	if err != nil {
+		return err
+	}
+	if err := canceledBranch(ctx, o.run()); err != nil && !o.run().CleansUpCanceledBranch() {
 		return err
 	}
 	if err := cmp.Or(o.try.Check(), o.try.NeedsReplay("CleanUp")); err != nil {

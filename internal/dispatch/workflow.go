@@ -294,7 +294,11 @@ func (r *Run) conclude(end ending) {
 	r.c.mu.Lock()
 	g := r.attempt.progress.Load()
 	if s := r.replay.Unreached(); end.Failure != nil && (s != nil || r.inherits()) {
-		g.fault = cmp.Or(g.fault, replay.FailedBefore(s, end.Failure))
+		fault := replay.FailedBefore(s, end.Failure)
+		if refused := r.replay.RefusedAfterGoingBack(); refused != nil && g.fault == nil && !isBug(end.Failure) {
+			fault, r.asksOperator = fault.Asking([]string{refused.CommonName()}), true
+		}
+		g.fault = cmp.Or(g.fault, fault)
 	} else if s := r.skippedWait(end); s != nil {
 		g.fault, r.differsAt = replay.FailedBefore(s, end.Failure), new(s.CommonName())
 	} else if err := r.replay.Finish(); err != nil {

@@ -20,6 +20,13 @@ func InCleanUp(ctx context.Context) bool { return shielded(ctx) }
 
 func shielded(ctx context.Context) bool { return ctx.Value(shieldKey{}) != nil }
 
+// CleansUpCanceledBranch is replay.Run.CleansUpCanceledBranch.
+func (r *Run) CleansUpCanceledBranch() bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.replay.CleansUpCanceledBranch()
+}
+
 // NeedsReplay returns an error if the engine is of format 42 or older, and so would ignore something.
 func (attempt *Attempt) NeedsReplay(what string) error {
 	if attempt.c.polls() {

@@ -32,6 +32,7 @@ type ends struct {
 	waitedUntil int  // the place at which the latest sleep or question began whose end the replay has passed
 
 	refused       []engine.ID // the refusals that the code has got, in their order
+	refusedEarly  *Step       // the last of them that lies before the frontier, or nil
 	refusedByWait int         // counts those before the last end of a wait
 }
 
@@ -103,7 +104,9 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 	if isWait {
 		r.refusedByWait = len(r.refused)
 	} else if w.end.isRefusal() {
-		r.refused = append(r.refused, w.end.Refusal)
+		if r.refused = append(r.refused, w.end.Refusal); inPlace || w.step.refusedInPlace {
+			r.refusedEarly = w.step
+		}
 	}
 	e := w.recorded
 	if r.lastWasNew = e == nil; e != nil {

@@ -20,6 +20,7 @@ const tagRepeats = 25 // step: the record keeps its place, loses its result, and
 // rewinds is the part of a Run for going back.
 type rewinds struct {
 	lastCleanUp *Step   // of this attempt
+	hasGoneOn   bool    // behind lastCleanUp
 	cleanUps    []*Step // see lastCleanUps; nil once the run has decided
 	// Describe completes Step.Entry with what only the engine has recorded, such as an undo.
 	Describe func(*Step) rewind.Entry
@@ -32,7 +33,8 @@ type rewinds struct {
 func (r *Run) MarkUnwound() {
 	if s := r.lastCleanUp; s != nil && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || s.added && s.repeats == 0 || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
-	} else if s != nil && r.Strict && !r.Behind() {
+	}
+	if s := r.lastCleanUp; s != nil && r.Strict && r.hasGoneOn && !r.Behind() {
 		r.setTraits(s, s.traits|precedesError)
 	}
 }
@@ -304,6 +306,15 @@ func (r *Run) MayGoBackOverDelegate() bool {
 // HasGoneOnBehind reports whether the code has stopped waiting for a step, and has then begun more than clean-ups.
 func (r *Run) HasGoneOnBehind(s *Step) bool {
 	return len(s.ends) > 0 && slices.ContainsFunc(r.trail[s.ends[0].place:], func(e *event) bool { return e.end == nil && e.step.endsCleanUp() })
+}
+
+// RefusedAfterGoingBack returns the step that was refused while one branch has gone back ahead of the others' records, or nil. The run cannot
+// end with that error, and no release is at fault.
+func (r *Run) RefusedAfterGoingBack() *Step {
+	if r.Strict && slices.ContainsFunc(r.steps, func(s *Step) bool { return s.repeats > 0 }) {
+		return r.refusedEarly
+	}
+	return nil
 }
 
 // Repeat lets a step run again in its place, with a new key.

@@ -50,8 +50,9 @@ type Run struct {
 type runFlags uint8
 
 const (
-	unordered runFlags = 1 << iota // see Run.Unordered
-	reported                       // operators know of a borrowed record
+	unordered        runFlags = 1 << iota // see Run.Unordered
+	reported                              // operators know of a borrowed record
+	cleansUpBranches                      // see Run.CleansUpCanceledBranch
 )
 
 // Mutant is a rule that is left out on purpose.
@@ -217,6 +218,15 @@ func (r *Run) StartAt(t time.Time, record bool) {
 
 // Now returns the recorded clock: the time at which the code got its last end.
 func (r *Run) Now() time.Time { return time.UnixMilli(r.clock) }
+
+// CleansUpCanceledBranch reports whether a branch of Go whose group has failed runs its clean-up. A trail of release 0.7 lacks such
+// clean-ups, and a replay must not free a lock that the run has taken again since.
+func (r *Run) CleansUpCanceledBranch() bool {
+	if !r.Replaying() {
+		r.setFlag(cleansUpBranches)
+	}
+	return r.flags&cleansUpBranches != 0
+}
 
 func (r *Run) setFlag(f runFlags) (changed bool) {
 	if changed = r.flags&f == 0; changed {

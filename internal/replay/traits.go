@@ -32,6 +32,7 @@ func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
 		t |= s.traits & asked
 	}
 	r.setTraits(s, t)
+	r.hasGoneOn = !inCleanUp && (r.hasGoneOn || s.endsCleanUp())
 }
 
 // Free records that a DropUndos sends the Finally of a step.

@@ -205,7 +205,7 @@ func (x *Redo) isAskedAbout(s Step) bool {
 // failedAt returns the step whose final refusal a failed run has passed on, or nil. Unless a redo begins there, the run fails again.
 func (x *Redo) failedAt() (step *replay.Step) {
 	outcome := x.outcome
-	if !x.Ended && x.Status == Failed {
+	if !x.Ended && (x.Status == Failed || x.asksForChoices()) {
 		outcome = x.End.Outcome
 	}
 	if outcome == nil {
@@ -214,7 +214,7 @@ func (x *Redo) failedAt() (step *replay.Step) {
 	final, delegates := engine.SetOf(x.finalRefusals()), x.delegatesByName()
 	for _, s := range x.steps {
 		switch k := s.answerIn(delegates); {
-		case k == nil || !k.failed() || !carries(outcome.Failure, k.Outcome.Failure):
+		case k == nil || !k.failed() || !carries(outcome.Failure, k.Outcome.Failure), x.Status == Parked && !x.isAskedAbout(s):
 		case !final[k.ID]:
 			return nil
 		default:

@@ -101,7 +101,7 @@ func (p *Pending) isNoAnswer(f *engine.Failure) bool {
 		return !hasPlainLink
 	}
 	why := p.End.Outcome.Failure
-	if _, differs := why.DiffersAt(); differs && len(why.Causes) > 0 && why.Causes[0].Kind == engine.FailureApp { // see replay.FailedBefore
+	if why.Is(engine.ErrBadState) && len(why.Causes) > 0 && why.Causes[0].Kind == engine.FailureApp { // see replay.FailedBefore
 		return carries(why.Causes[0], f)
 	}
 	return f.Is(engine.CodeUndeclared) || replay.StopsRun(f) || !why.AwaitsRelease() && !isRefusal(f) && carries(why, f)

@@ -27,6 +27,22 @@ func TestPlans(t *testing.T) {
 	t.Logf("%d programs have needed these acts: %v", *programs, acts)
 }
 
+func TestRareSeeds(t *testing.T) {
+	t.Parallel()
+	for seed, fault := range map[uint64]string{
+		181:  "a dry pass stands at the repeated step of another branch",
+		276:  "a dry pass ends at the question about an outer clean-up",
+		474:  "a canceled branch does not clean up",
+		564:  "a step is refused while its branch goes back",
+		1139: "a cancel leaves the callee of a branch",
+		1236: "a dry pass stands at the open step of another branch",
+		1417: "a child before a failed child keeps a result that a clean-up has taken back",
+		1649: "the wait for a child hides that a branch has gone on behind a clean-up",
+	} {
+		t.Run(fault, func(t *testing.T) { live(t, seed, randomProgram(seed), (*life).repairOrCancel) })
+	}
+}
+
 // repairOrCancel cancels every sixth order that is parked after a few repairs.
 func (l *life) repairOrCancel() {
 	for range l.random.IntN(3) {

@@ -50,6 +50,7 @@ const (
 	childDeletes style = "child deletes"  // the clean-up is a child
 	childGuards  style = "child firewall" // so is the firewall
 	sharesNames  style = "shares names"   // the actions of the server have no number in their names
+	changes      style = "changes"        // like reworded, with another trouble
 	sameActor    style = "same actor"
 	withoutOnce  style = "without Once"
 	catches      style = "catches" // the code goes on after the error parked

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 )
 
 const allDeclared = 15
@@ -178,5 +179,20 @@ func TestPastRoundsAreAskedAbout(t *testing.T) {
 		l.wait()
 		keys := l.partner.keys
 		l.expect(keys["create6"] == 1 && keys["create7"] == 1 && keys["work8"] == 1, "the partner has got %v", keys)
+	})
+}
+
+// The flag is released, so a program that is not patient may still send a key with a second input.
+func TestASecondInputLeavesATrace(t *testing.T) {
+	t.Parallel()
+	live(t, 1, block{{ID: 1, Verb: mail, Trouble: lost, Style: changes}}, func(l *life) {
+		l.repairOne()
+		l.expect(report.AdviseOn(new(l.info(l.id))).Act == report.Settle, "the advice is not to settle")
+		clear(l.partner.inputs)
+		clear(l.partner.keys)
+		l.must(l.operator().ResumeAccepting(context.Background(), l.id, engine.AcceptRecorded))
+		l.wait()
+		steps, err := order.Steps(l.Context(), "ann")
+		l.expect(len(steps) == 1 && strings.Contains(steps[0].Settled, "in other words") && len(l.Pending()) == 1, "the steps are %+v: %v", steps, err)
 	})
 }

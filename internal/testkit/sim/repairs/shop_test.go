@@ -107,7 +107,7 @@ func (s *shop) step(ctx context.Context, x step, t task) (err error) {
 
 func (s *shop) act(ctx context.Context, x step, server string) error {
 	name, r := x.name(), request{What: x.name(), Server: server, Trouble: x.Trouble}
-	if x.Trouble == reworded && s.mended != nil {
+	if (x.Trouble == reworded || x.Style == changes) && s.mended != nil {
 		r.Text = " in other words"
 	}
 	if x.Style == sharesNames {
