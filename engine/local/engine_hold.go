@@ -24,7 +24,8 @@ type guarded struct {
 	// joined is closed when a component has joined. The first goroutine that waits for that creates the channel.
 	joined chan struct{}
 	// resumed has the runs that a release has resumed lately.
-	resumed resumedRuns
+	resumed recentActs
+	skipped recentActs // the callees that were skipped with their runs
 	// releaseTries has the types whose patient actions are to be tried soon.
 	releaseTries releaseTries
 	// swept is closed when a sweep has ended. The first goroutine that waits for that creates the channel.

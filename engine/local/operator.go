@@ -315,6 +315,9 @@ func (e *Engine) fetchWithCallers(id engine.ID) (*flow.Pending, error) {
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, func(*flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchParked(id)
+		if withRun := o.e.mu.skipped.take(id, o.e.set.Now()); withRun && p == nil && err == nil {
+			return engine.Position(o.e.last.Load()), nil
+		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")})
 		}

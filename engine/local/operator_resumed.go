@@ -9,22 +9,23 @@ import (
 )
 
 // A script deploys a correction, and then resumes the parked runs. The release may have resumed them first (retryDiffering), and
-// they may have ended by then. The script's resume succeeds all the same.
+// they may have ended by then. The script's resume succeeds all the same. So does its act on a run or a callee that the act on the other
+// has covered (parkedcalls.go).
 
-// resumedRuns has the runs that a release has resumed lately, and no operator since. It is not recorded.
-type resumedRuns struct {
+// recentActs has the invocations on which the engine has acted in this way lately, and no operator since. It is not recorded.
+type recentActs struct {
 	ids  map[engine.ID]bool
 	last time.Time
 }
 
 const (
-	// resumedCountsFor is the time after which resumedRuns forgets its runs.
+	// resumedCountsFor is the time after which recentActs forgets its runs.
 	resumedCountsFor = time.Hour
 	// replayTakes bounds the wait of a resume with a decision for the verdict of a replay.
 	replayTakes = 5 * time.Second
 )
 
-func (r *resumedRuns) add(id engine.ID, now time.Time) {
+func (r *recentActs) add(id engine.ID, now time.Time) {
 	if r.expire(now); r.ids == nil {
 		r.ids = map[engine.ID]bool{}
 	}
@@ -32,14 +33,14 @@ func (r *resumedRuns) add(id engine.ID, now time.Time) {
 }
 
 // take reports whether the run is one of them, and removes it.
-func (r *resumedRuns) take(id engine.ID, now time.Time) bool {
+func (r *recentActs) take(id engine.ID, now time.Time) bool {
 	r.expire(now)
 	has := r.ids[id]
 	delete(r.ids, id)
 	return has
 }
 
-func (r *resumedRuns) expire(now time.Time) {
+func (r *recentActs) expire(now time.Time) {
 	if now.Sub(r.last) > resumedCountsFor {
 		r.ids = nil
 	}

@@ -38,6 +38,7 @@ func (e *Engine) rejoinCall(caller, call *flow.Pending, r *engine.Request) error
 		call.Timing = flow.Timing{Entered: record.Nanos(e.set.Now())}
 		e.mu.flow.SendUndos(&record.Ending{Undos: reports}, at)
 		e.mu.flow.Rejoin(call, op, at)
+		e.mu.resumed.add(r.ID, e.set.Now())
 	})
 	return err
 }
@@ -48,6 +49,7 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engi
 	switch caller := f.GoesOnWith(p); {
 	case caller == nil:
 	case caller.Status == flow.Parked:
+		e.mu.resumed.add(caller.Request.ID, e.set.Now())
 		stay = caller.StayAtResume()
 		f.WriteResumeNotes(w, caller, stay)
 		return e.resumeWithCalls(w, caller, stay)
@@ -76,6 +78,7 @@ func (e *Engine) skipCalls(calls []*flow.Pending, why string) error {
 		if p == nil || p.Status != flow.Parked && !e.mu.flow.HasFailed(p) || p.Request.CleansUp {
 			continue
 		}
+		e.mu.skipped.add(p.Request.ID, e.set.Now())
 		if _, err := e.conclude(p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, why)}, record.FlagOperator); err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@
 //	readings.go  the members of inputs and events that the code has read
 //	refusals.go  which refusals are final, and what a retry renews
 //	goback.go    a run repeats its locks before it goes on after a clean-up; traits.go has what steps declare
+//	repeat.go    a step runs again in its place
 //	cleanupahead.go a run asks before a new step whose clean-up other steps have followed
 //	reopen.go    what a failed child does again when its parent renews it
 //	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended

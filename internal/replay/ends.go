@@ -18,13 +18,14 @@ const (
 
 // ends has the open waits. Its queues may also have waits that are over.
 type ends struct {
-	prompt   []*Wait // ready, and not recorded
-	replayed []*Wait // with a recorded end, in its order
-	held     []*Wait
-	fresh    []*Wait // ready with a new end, in the order in which those happened
-	foreign  []*Wait // likewise, of foreign threads
-	count    [stages]int
-	inPlace  int // counts the waits for added steps, which the replay waits for
+	prompt    []*Wait // ready, and not recorded
+	replayed  []*Wait // with a recorded end, in its order
+	held      []*Wait
+	repeating []*Wait // see repeatsLater
+	fresh     []*Wait // ready with a new end, in the order in which those happened
+	foreign   []*Wait // likewise, of foreign threads
+	count     [stages]int
+	inPlace   int // counts the waits for added steps, which the replay waits for
 
 	atFrontier  bool
 	impatient   bool // see StopWaiting
@@ -44,6 +45,9 @@ func (r *Run) Next(code Code, now func() time.Time) (*Wait, error) {
 		return w, nil
 	}
 	if r.inPlace == 0 {
+		if w := r.nextRepeated(); w != nil {
+			return r.beginRepeated(w, code), nil
+		}
 		if w := r.nextRecorded(code); w != nil {
 			if w.stage != Ready || !w.mayGoOn(code) || w.recorded.place > r.cursor && !r.asksNoMore(code) {
 				return nil, nil

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/rewind"
@@ -14,8 +12,6 @@ import (
 // A run never goes on as if it had not cleaned up. A bug or a retry unwinds the code through its clean-ups, which free its locks.
 // If the code later comes to a new step before those clean-ups, the run goes back: it drops them, and repeats the steps that
 // are declared rewind.Repeat in their places.
-
-const tagRepeats = 25 // step: the record keeps its place, loses its result, and gets a new unique name
 
 // rewinds is the part of a Run for going back.
 type rewinds struct {
@@ -306,36 +302,4 @@ func (r *Run) MayGoBackOverDelegate() bool {
 // HasGoneOnBehind reports whether the code has stopped waiting for a step, and has then begun more than clean-ups.
 func (r *Run) HasGoneOnBehind(s *Step) bool {
 	return len(s.ends) > 0 && slices.ContainsFunc(r.trail[s.ends[0].place:], func(e *event) bool { return e.end == nil && e.step.endsCleanUp() })
-}
-
-// RefusedAfterGoingBack returns the step that was refused while one branch has gone back ahead of the others' records, or nil. The run cannot
-// end with that error, and no release is at fault.
-func (r *Run) RefusedAfterGoingBack() *Step {
-	if r.Strict && slices.ContainsFunc(r.steps, func(s *Step) bool { return s.repeats > 0 }) {
-		return r.refusedEarly
-	}
-	return nil
-}
-
-// Repeat lets a step run again in its place, with a new key.
-func (r *Run) Repeat(s *Step) { r.write(tagRepeats, uint64(s.number)) }
-
-func (l *loader) readRepeat() {
-	s := l.step()
-	l.retired = append(l.retired, *s)
-	for _, e := range s.ends {
-		e.done = true
-	}
-	first := strings.TrimSuffix(s.Unique, "@"+strconv.Itoa(s.repeats+1))
-	s.repeats++
-	s.Unique, s.ends, s.added = first+"@"+strconv.Itoa(s.repeats+1), nil, true
-	s.marks |= spent
-}
-
-// Retired returns the first ids of the results that going back has replaced. These effects are not unused.
-func (r *Run) Retired(run *engine.Request) (ids []engine.ID) {
-	for i := range r.retired {
-		ids = append(ids, r.retired[i].FirstID(0, run)) // only questions depend on the origin
-	}
-	return ids
 }

@@ -97,8 +97,9 @@ type Step struct {
 
 	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
 
-	traits  traits
-	repeats int // counts the entries repeats
+	traits    traits
+	repeats   int    // counts the entries repeats
+	formerEnd *event // that the last of them has dropped, or nil
 }
 
 // mark is a recorded fact about a record.

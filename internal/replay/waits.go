@@ -106,6 +106,9 @@ func (r *Run) Open(w *Wait, s *Step) {
 		if w.Abandons && w.recorded.end.How == Abandoned && r.Mutant != OpenStepsRunAtOnce {
 			r.Move(w, Held)
 		}
+	case r.repeatsLater(s):
+		r.Move(w, Held)
+		r.repeating = insert(r.repeating, w, func(x, y *Wait) int { return cmp.Compare(x.step.formerEnd.place, y.step.formerEnd.place) })
 	case s.added && (s.dry || r.catchingUp()) && !r.mayPark(s) && r.Mutant != AddedStepsEndLate:
 		w.inPlace = true
 		r.inPlace++

@@ -89,7 +89,7 @@ func (p *Pending) stayToContinue() []engine.ID {
 			unanswered, _ := p.unansweredIn(k)
 			return unanswered != nil
 		default:
-			return !k.failed() || p.isNoAnswer(k.Outcome.Failure)
+			return !k.failed() || k.doubt && !p.End.Outcome.Failure.AwaitsRelease() || p.isNoAnswer(k.Outcome.Failure)
 		}
 	})
 }

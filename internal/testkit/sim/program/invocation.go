@@ -157,6 +157,9 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	if v.above != nil && req.Caller == nil && req.Delegation == nil { // it has answered that it is parked, and goes on without an operator: see resumeOrSkip
 		v.parked, v.above = true, nil
 	}
+	if req.Caller != nil && req.Undo == nil { // a parked call may have rejoined another repetition of its caller
+		v.above = w.invocation(req.Caller.ID)
+	}
 	if v.returnedAt = (time.Time{}); v.name != "" {
 		return v
 	}

@@ -66,19 +66,29 @@ func (l *life) follow(in *engine.Info) {
 	}
 	l.note("%v is %s, with the advice %s: %s", in.Request.Actor, in.Status, advice.Act, in.Why)
 	l.acts = append(l.acts, string(advice.Act))
-	l.partner.with(func() { l.partner.hasFailed = false })
+	l.partner.with(func() { l.partner.hasFailed = slices.Contains(l.acts, "cancel") })
 	switch advice.Act {
 	case report.Choose, report.Redo:
 		l.redo(id, "", advice.Steps)
-	case report.Deploy: // the code is right
-		l.planResume(id)
-		l.must(l.operator().ResumeAccepting(ctx, id, engine.AcceptRecorded))
+	case report.Deploy:
+		if l.planResume(id); l.operator().ResumeAccepting(ctx, id, engine.AcceptRecorded) != nil {
+			l.rollBackWords()
+		}
 	case report.Settle:
 		l.settle(in)
 	default:
 		l.planResume(id)
 		l.must(l.operator().Resume(ctx, id))
 	}
+}
+
+// rollBackWords deploys code that fits the mails which were sent in their first words.
+func (l *life) rollBackWords() {
+	l.firstWords = map[string]bool{}
+	for _, input := range l.partner.inputs {
+		l.firstWords[input] = true
+	}
+	l.deploy()
 }
 
 // settle asks the partner about the action whose input has changed.

@@ -38,6 +38,8 @@ func TestRareSeeds(t *testing.T) {
 		1236: "a dry pass stands at the open step of another branch",
 		1417: "a child before a failed child keeps a result that a clean-up has taken back",
 		1649: "the wait for a child hides that a branch has gone on behind a clean-up",
+		3545: "a branch that goes back runs ahead of the others",
+		7389: "a resume does not renew the action in doubt of another branch",
 	} {
 		t.Run(fault, func(t *testing.T) { live(t, seed, randomProgram(seed), (*life).repairOrCancel) })
 	}
@@ -64,9 +66,7 @@ func (l *life) cancel() {
 	for i := 0; i < mostRepairs && l.partner.harm == nil && !l.info(l.id).Status.Over(); i++ { // a bug keeps the code from its clean-up
 		l.repairOne()
 	}
-	if l.info(l.id).Status == engine.StatusDone { // the corrected code has had no step left that the cancel could end
-		l.judge(engine.StatusDone)
-	} else {
-		l.judge(engine.StatusCanceled)
-	}
+	end := l.info(l.id).Status // corrected code may come to its own end before any step that the cancel ends
+	l.expect(end.Over(), "the canceled order is %s", end)
+	l.judge(end)
 }

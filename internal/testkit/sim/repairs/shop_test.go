@@ -24,6 +24,7 @@ func init() {
 type shop struct {
 	partner      *partner
 	mended       map[string]bool // nil in the first release
+	firstWords   map[string]bool // the mails whose new words are rolled back
 	isPatient    bool
 	declaresOnce bool // the calls of methods are declared
 }
@@ -33,6 +34,9 @@ type task struct {
 	Block  block
 	Server string
 	Clerk  string // the actor of a method
+
+	// MayBeAbandoned is true in a branch that another branch may end. Its callees and children then outlive its clean-up, also on a calm day.
+	MayBeAbandoned bool
 }
 
 func (s *shop) register(app *pawl.App) {
@@ -76,7 +80,10 @@ func (s *shop) perform(ctx context.Context, t task) error {
 }
 
 func (s *shop) step(ctx context.Context, x step, t task) (err error) {
-	inner := task{Server: t.Server}
+	inner := task{Server: t.Server, MayBeAbandoned: t.MayBeAbandoned}
+	if t.MayBeAbandoned && x.Verb != branches {
+		inner.Server = ""
+	}
 	if x.Blocks != nil {
 		inner.Block = x.Blocks[0]
 	}
@@ -98,7 +105,7 @@ func (s *shop) step(ctx context.Context, x step, t task) (err error) {
 	case branches:
 		return s.branch(ctx, x, inner)
 	case server:
-		return s.withServer(ctx, x)
+		return s.withServer(ctx, x, t.MayBeAbandoned)
 	default:
 		return s.act(ctx, x, t.Server)
 	}
@@ -107,7 +114,7 @@ func (s *shop) step(ctx context.Context, x step, t task) (err error) {
 
 func (s *shop) act(ctx context.Context, x step, server string) error {
 	name, r := x.name(), request{What: x.name(), Server: server, Trouble: x.Trouble}
-	if (x.Trouble == reworded || x.Style == changes) && s.mended != nil {
+	if (x.Trouble == reworded || x.Style == changes) && s.mended != nil && !s.firstWords[name] {
 		r.Text = " in other words"
 	}
 	if x.Style == sharesNames {
@@ -187,9 +194,6 @@ func (s *shop) batch(ctx context.Context, x step, inner task) error {
 }
 
 func (s *shop) branch(ctx context.Context, x step, inner task) error {
-	if x.Style != patiently { // the callees and children of an abandoned branch outlive a clean-up around the branches
-		inner.Server = ""
-	}
 	g := pawl.Branches[pawl.None](ctx, 0)
 	var first error
 	var panicked any
@@ -198,7 +202,7 @@ func (s *shop) branch(ctx context.Context, x step, inner task) error {
 			if x.Style == patiently {
 				defer func() { first, panicked, err = cmp.Or(first, err), cmp.Or(panicked, recover()), nil }()
 			}
-			return pawl.None{}, s.perform(ctx, task{Block: b, Server: inner.Server})
+			return pawl.None{}, s.perform(ctx, task{Block: b, Server: inner.Server, MayBeAbandoned: inner.MayBeAbandoned || x.Style != patiently})
 		})
 	}
 	_, err := g.Wait()
@@ -208,7 +212,7 @@ func (s *shop) branch(ctx context.Context, x step, inner task) error {
 	return cmp.Or(err, first)
 }
 
-func (s *shop) withServer(ctx context.Context, x step) error {
+func (s *shop) withServer(ctx context.Context, x step, mayBeAbandoned bool) error {
 	part := func(ctx context.Context, v verb, bit int, inChild bool) error {
 		a := step{ID: x.ID, Verb: v, Declares: x.Declares >> bit, Style: x.Style}
 		if !inChild {
@@ -226,10 +230,10 @@ func (s *shop) withServer(ctx context.Context, x step) error {
 	if err := part(ctx, "create", 0, false); err != nil {
 		return err
 	}
-	if err := part(ctx, "firewall", 1, x.Style == childGuards); err != nil {
+	if err := part(ctx, "firewall", 1, x.Style == childGuards && !mayBeAbandoned); err != nil {
 		return err
 	}
-	if err := s.perform(ctx, task{Block: x.Blocks[0], Server: x.name()}); err != nil {
+	if err := s.perform(ctx, task{Block: x.Blocks[0], Server: x.name(), MayBeAbandoned: mayBeAbandoned}); err != nil {
 		return err
 	}
 	return part(ctx, "work", 2, false)
