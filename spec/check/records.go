@@ -293,6 +293,11 @@ func (c *Checker) park(e *trace.Event) error {
 	if err := c.s.Park(id, valueOf(e)); err != nil {
 		return err
 	}
+	for _, m := range slices.Clone(c.s.F) {
+		if m.Response && m.Return == id { // of a call whose wait the code has abandoned
+			_ = c.s.Forget(m.ID) // no attempt is left to read it
+		}
+	}
 	c.forgive(c.caller[id], e.ID)
 	c.ended(id, valueOf(e))
 	return nil

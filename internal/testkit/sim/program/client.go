@@ -240,5 +240,6 @@ func (w *world) isGone(c *component) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c.gone.Store(true)
+	w.hostsChangedAt = time.Now()
 	w.change()
 }

@@ -54,6 +54,7 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	w.mu.Lock()
 	w.names++
 	number := w.names
+	w.hostsChangedAt = time.Now()
 	w.mu.Unlock()
 	c := &component{life: l, slot: slot, process: p, joinedAt: time.Now(), name: fmt.Sprintf("c%d-%d", slot+1, number)}
 	var types []*dispatch.Type
@@ -139,6 +140,12 @@ func (c *component) host(t Type) *dispatch.Type {
 }
 
 func (c *component) edition() engine.Edition { return c.life.w.p.Editions[c.build] }
+
+// triesOnRelease reports whether a change of the hosts may have ended the wait of a patient action since its last try. The engine does
+// that within two rounds of 5 s. world.mu is held.
+func (c *component) triesOnRelease(last time.Time) bool {
+	return c.isPatient() && last.Sub(c.life.w.hostsChangedAt) < 11*time.Second
+}
 
 // isPatient is true for a quarter of the programs of edition 2.
 func (c *component) isPatient() bool { return c.edition() == engine.Edition2 && c.life.w.p.Seed%4 == 2 }

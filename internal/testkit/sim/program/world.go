@@ -122,23 +122,24 @@ type world struct {
 	purged    map[engine.Actor][]string // by an operator: the steps and firings that were not to come any more
 
 	// The rest is for programs with a bank.
-	bank         bank
-	holds        map[string]*hold                 // by key
-	recoversAt   time.Time                        // see cutOffInCluster
-	invocations  map[string]*invocation           // by id
-	runs         map[int]int                      // counts the invocations of each script that have names of their own
-	happened     map[string]int                   // see run.happens
-	lastTry      map[string]time.Time             // of each key
-	offered      map[string]bool                  // by invocation and question: its offer is committed
-	reported     map[string]bool                  // the keys and delegates that Pawl has reported to operators
-	deferring    map[engine.Actor]*invocation     // the invocation whose deferred method is next on the actor
-	cleaning     map[*dispatch.Attempt]*component // the running attempts that clean up
-	locks        map[string]bool                  // whether a step holds its lock, once it has taken it
-	lockKeys     map[string]bool
-	sleeps       map[string]time.Time // the earliest end of each sleep, by place
-	readings     int                  // counts the calls of methodRead
-	resumedCalls []*invocation        // made once, in the order of their resumes
-	webhooks     int                  // counts the troubles Webhook, and the replies
+	bank           bank
+	holds          map[string]*hold                 // by key
+	recoversAt     time.Time                        // see cutOffInCluster
+	hostsChangedAt time.Time                        // when a component has last joined or ended
+	invocations    map[string]*invocation           // by id
+	runs           map[int]int                      // counts the invocations of each script that have names of their own
+	happened       map[string]int                   // see run.happens
+	lastTry        map[string]time.Time             // of each key
+	offered        map[string]bool                  // by invocation and question: its offer is committed
+	reported       map[string]bool                  // the keys and delegates that Pawl has reported to operators
+	deferring      map[engine.Actor]*invocation     // the invocation whose deferred method is next on the actor
+	cleaning       map[*dispatch.Attempt]*component // the running attempts that clean up
+	locks          map[string]bool                  // whether a step holds its lock, once it has taken it
+	lockKeys       map[string]bool
+	sleeps         map[string]time.Time // the earliest end of each sleep, by place
+	readings       int                  // counts the calls of methodRead
+	resumedCalls   []*invocation        // made once, in the order of their resumes
+	webhooks       int                  // counts the troubles Webhook, and the replies
 }
 
 // answer is how a request of a client ended.

@@ -91,15 +91,22 @@ func (l *life) rollBackWords() {
 	l.deploy()
 }
 
-// settle asks the partner about the action whose input has changed.
+// settle asks the partner about the action whose input has changed, or whose key is too old.
 func (l *life) settle(in *engine.Info) {
-	changed := in.Outcome.Failure.AcceptPlan().InDoubt[0]
-	doubt := in.Doubts[slices.IndexFunc(in.Doubts, func(d engine.Doubt) bool { return engine.StepName(d.Step) == changed })]
+	l.planResume(in.Request.ID)
+	if callee, err := engine.ParseID(report.AdviseOn(in).Callee); err == nil {
+		in = new(l.info(callee))
+	}
+	plan, aging := in.Outcome.Failure.AcceptPlan(), in.Outcome.Failure.AgingKey()
+	doubt := in.Doubts[slices.IndexFunc(in.Doubts, func(d engine.Doubt) bool {
+		return plan != nil && slices.Contains(plan.InDoubt, engine.StepName(d.Step)) || plan == nil && d.Step == aging.Step
+	})]
 	s := engine.Settlement{Step: doubt.Step, Seen: doubt.Seen}
 	if l.partner.standing[doubt.Key] != "" {
 		s.Outcome = &engine.Outcome{Value: []byte("{}")}
+	} else {
+		l.announceSteps([]engine.RedoStep{{Name: doubt.Step, Fate: engine.RedoAgain}})
 	}
-	l.planResume(in.Request.ID)
 	l.must(l.operator().Settle(context.Background(), in.Request.ID, s))
 }
 

@@ -39,6 +39,7 @@ func TestRareSeeds(t *testing.T) {
 		1417: "a child before a failed child keeps a result that a clean-up has taken back",
 		1649: "the wait for a child hides that a branch has gone on behind a clean-up",
 		3545: "a branch that goes back runs ahead of the others",
+		7335: "the check of the trace keeps the answer to an abandoned call",
 		7389: "a resume does not renew the action in doubt of another branch",
 	} {
 		t.Run(fault, func(t *testing.T) { live(t, seed, randomProgram(seed), (*life).repairOrCancel) })
