@@ -98,7 +98,10 @@ func (a *Admin) Cancel(ctx context.Context, id, reason string) error {
 
 // Resume runs a parked invocation again. It goes to the end of the flow, and a tell no longer has its deadline.
 //
-// A parked [Once] call succeeds once. If its caller has repeated the call, Resume only ends it; skip the call to send the undos that
+// In edition 2, a run that has passed on [ErrParked] and its parked callee go on together, whichever is resumed. The resume of a parked run
+// repeats no refused step, unless a bug has parked the run again where its last resume has found it.
+//
+// Any other parked [Once] call succeeds once. If its caller has repeated the call, Resume only ends it; skip the call to send the undos that
 // it holds. A repetition after the resume gets the result of the resumed call, or [ErrParked] if that call has not succeeded by then.
 func (a *Admin) Resume(ctx context.Context, id string) error {
 	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error { return op.Resume(ctx, id) })

@@ -75,7 +75,7 @@ const (
 	ErrDeadlock = engine.ErrDeadlock
 	// ErrParked (parked) is chosen when an invocation was given up; the message begins with
 	// the cause. Remove the cause and resume it, or answer or cancel it. For a nested caller
-	// the error is final.
+	// the error is final, but a run of edition 2 that returns it is parked with its callee.
 	ErrParked = engine.ErrParked
 	// ErrCanceled (canceled) is chosen when an operator has ended the invocation, or its
 	// caller failed before it began. Steps that were completed before remain so.

@@ -1,74 +1,105 @@
 package rewind
 
 import (
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// entriesOf reads words whose letters are: s stands, d is in doubt, u is undone, a is answered, f has failed, w has waited, b has an
-// effect below it; R, P and K are declared to read, repeat and keep; p and k are chosen; + has an undo, c cleans up, ! is unwound.
-func entriesOf(text string) (entries []Entry) {
-	for i, word := range strings.Fields(text) {
-		e := Entry{Order: i}
-		has := func(letter rune) bool { return strings.ContainsRune(word, letter) }
-		for letter, state := range map[rune]State{'s': Stands, 'd': InDoubt, 'u': Undone, 'a': Answered} {
-			if has(letter) {
-				e.State = state
-			}
-		}
-		for letter, choice := range map[rune]Choice{'R': Read, 'P': Repeat, 'K': Keep} {
-			if has(letter) {
-				e.Declared = choice
-			} else if has(letter-'A'+'a') && letter != 'R' {
-				e.Chosen = choice
-			}
-		}
-		if e.Failed, e.Waited, e.HasUndo, e.CleanUp, e.Unwound = has('f'), has('w'), has('+'), has('c'), has('!'); has('b') {
-			e.Below = []Entry{{Below: []Entry{{State: Stands}}}}
-		}
-		entries = append(entries, e)
-	}
-	return entries
+// A scenario in testdata is a paragraph: comments, the act, and a line for each step of the record with its fate.
+//
+//	redo from ship, edition 1
+//	charge: stands undo -> stays
+//	ship: doubt -> same key
+//
+// The act is a key of reasons. The facts of a step are the keys of facts, and each "/" begins those of a step below it. A fate that ends
+// with "?" is a question, in edition 1 a report.
+
+var reasons = map[string]Reason{
+	"retry": Retry, "retry a batch": RetryOfBatch, "go on": CleanedUp, "renew the child": Renewal, "repeat the call": Repetition, "redo": Redo,
 }
 
-func TestRewind(t *testing.T) {
-	for _, c := range []struct {
-		why           Cause
-		entries, want string // - stays, N has a new key, S the same key, U is undone; ? is unknown
-	}{
-		{Cause{Reason: Retry}, "f s f f", "- - N N"},
-		{Cause{Reason: Retry}, "f w fd", "- - S"},
-		{Cause{Reason: Retry}, "f fb", "- S"},
-		{Cause{Reason: Retry}, "f fc! sc!", "N - -"},
-		{Cause{Reason: Retry}, "f s", "- -"},
-		{Cause{Reason: RetryOfBatch}, "f s", "N -"},
-		{Cause{Reason: RetryOfBatch}, "f s f", "- - N"},
-		{Cause{CleanedUp, 5}, "sc sP s sc sK sc", "- N - N - N"},
-		{Cause{CleanedUp, 2}, "s s+ sc", "-? - N?"},
-		{Cause{Reason: Renewal}, "sP s u sP sK sR s a f", "- - N N - - -? -? -"},
-		{Cause{Reason: Renewal}, "sP u sc f", "N N N -"},
-		{Cause{Reason: Repetition}, "s sP f", "- - -"},
-		{Cause{Reason: Repetition}, "s u s sK f", "- N N? - -"},
-		{Cause{Reason: Repetition}, "s sR sK", "N? N -"},
-		{Cause{Redo, 1}, "s s+ sP sR sK s d f fb a", "- U N N - N? S N S -?"},
-		{Cause{Redo, 0}, "s+k sKp sk ap ak", "- N - N -"},
-		{Cause{Redo, 0}, "sP dc+ dc", "N U N"},
-		{Cause{Redo, 2}, "s u f", "- N N"},
-		{Cause{Redo, 0}, "f a", "N -"},
-	} {
-		var got []string
-		for _, s := range Rewind(entriesOf(c.entries), c.why).Steps {
-			got = append(got, "-NSU"[s.Fate:s.Fate+1]+map[bool]string{true: "?"}[s.Unknown])
+var facts = map[string]func(*Entry){
+	"stands":   func(e *Entry) { e.State = Stands },
+	"doubt":    func(e *Entry) { e.State = InDoubt },
+	"undone":   func(e *Entry) { e.State = Undone },
+	"answered": func(e *Entry) { e.State = Answered },
+	"failed":   func(e *Entry) { e.Failed = true },
+	"waited":   func(e *Entry) { e.Waited = true },
+	"added":    func(e *Entry) { e.Order += 100 },
+	"undo":     func(e *Entry) { e.HasUndo = true },
+	"clean-up": func(e *Entry) { e.CleanUp = true },
+	"unwound":  func(e *Entry) { e.Unwound = true },
+	"child":    func(e *Entry) { e.Delegate = true },
+	"beside":   func(e *Entry) { e.Beside = true },
+
+	"ReadStep":   func(e *Entry) { e.Declared = Read },
+	"RepeatStep": func(e *Entry) { e.Declared = Repeat },
+	"KeepStep":   func(e *Entry) { e.Declared = Keep },
+	"--repeat":   func(e *Entry) { e.Chosen = Repeat },
+	"--keep":     func(e *Entry) { e.Chosen = Keep },
+}
+
+var fates = map[Fate]string{Stay: "stays", NewKey: "new key", SameKey: "same key", Undo: "undo"}
+
+func entryOf(t *testing.T, text string) (e Entry) {
+	parts := strings.Split(text, "/")
+	for word := range strings.FieldsSeq(parts[0]) {
+		if facts[word] == nil {
+			t.Fatalf("%q is no fact", word)
 		}
-		if strings.Join(got, " ") != c.want {
-			t.Errorf("%+v of %q gives %q, want %q", c.why, c.entries, got, c.want)
+		facts[word](&e)
+	}
+	for _, below := range parts[1:] {
+		e.Below = append(e.Below, entryOf(t, below))
+	}
+	return e
+}
+
+func play(t *testing.T, scenario string) {
+	lines := slices.DeleteFunc(strings.Split(scenario, "\n"), func(line string) bool { return strings.HasPrefix(line, "#") })
+	act, isLenient := strings.CutSuffix(lines[0], ", edition 1")
+	act, from, _ := strings.Cut(act, " from ")
+	reason, isKnown := reasons[act]
+	if !isKnown {
+		t.Fatalf("%q is no act", act)
+	}
+	why := Cause{Reason: reason, Strict: !isLenient}
+	var entries []Entry
+	var want []string
+	for i, line := range lines[1:] {
+		name, rest, _ := strings.Cut(line, ": ")
+		text, fate, _ := strings.Cut(rest, " -> ")
+		e := entryOf(t, text)
+		e.Name, _, _ = strings.Cut(name, "#")
+		if e.Order += i; name == from {
+			why.From = i
+		}
+		entries, want = append(entries, e), append(want, fate)
+	}
+	for i, s := range Rewind(entries, why).Steps {
+		if got := fates[s.Fate] + map[bool]string{true: "?"}[s.Unknown]; got != want[i] {
+			t.Errorf("%q has the fate %q in\n%s", lines[i+1], got, scenario)
 		}
 	}
 }
 
-func TestRefusalOfAnAddedStepIsNotFinal(t *testing.T) {
-	entries := []Entry{{Failed: true, Order: 2}, {State: Stands, Order: 1}}
-	if got := Rewind(entries, Cause{Reason: Retry}).Steps[0].Fate; got != NewKey {
-		t.Errorf("the refusal has the fate %d, although the effect behind it is older", got)
+func TestScenarios(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.txt")
+	if len(files) == 0 {
+		t.Fatal("no scenarios:", err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for scenario := range strings.SplitSeq(strings.TrimSpace(strings.ReplaceAll(string(text), "\r", "")), "\n\n") {
+				play(t, scenario)
+			}
+		})
 	}
 }

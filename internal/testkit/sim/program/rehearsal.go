@@ -42,8 +42,8 @@ func (w *world) rehearse() error {
 		return err
 	}
 	for _, v := range found.Verdicts {
-		failsAgain := v.Parked && v.Forecast == string(rehearsal.Fails) && v.Detail == scriptFails // at its frontier, for a final refusal
-		failsAgain = failsAgain || strings.Contains(v.Detail, "with --keep")                       // it asks an operator, since the script lacks a declaration
+		failsAgain := v.Parked && v.Forecast == string(rehearsal.Fails) && v.Detail == scriptFails                          // at its frontier, for a final refusal
+		failsAgain = failsAgain || strings.Contains(v.Detail, "with --keep") || strings.Contains(v.Detail, "with --repeat") // it asks an operator, since the script lacks a declaration
 		if w.res.Rehearsed += v.Count; v.Forecast != string(rehearsal.GoesOn) && !failsAgain {
 			return fmt.Errorf("a rehearsal: the unchanged code gives %+v", v)
 		}

@@ -27,7 +27,7 @@ type life struct {
 	id       engine.ID
 	acts     []string // of the operator, such as "resume"
 
-	isGivenUp bool // the exemption "late child" of docs/reference/rare-cases.md
+	isGivenUp bool // the only redo would repeat a child that has succeeded
 }
 
 // live starts an order, and calls repair when it has stopped.

@@ -55,7 +55,7 @@ func (l *life) repairOne() {
 
 // follow reads the plan of the advised act, and does that act.
 func (l *life) follow(in *engine.Info) {
-	ctx, id, advice := context.Background(), in.Request.ID, report.AdviseOn(in)
+	ctx, id, advice := context.Background(), in.Request.ID, report.Advise(in.Request, in.Status, in.Outcome.Failure)
 	if !in.Request.IsRun() {
 		l.note("the delegate %v is resumed: %s", in.Request.Actor, in.Why)
 		l.must(l.operator().Resume(ctx, id))
