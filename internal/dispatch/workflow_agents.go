@@ -71,6 +71,11 @@ func (r *Run) loadLanes(adapter string) (*agentLanes, map[string]json.RawMessage
 	for _, s := range r.replay.RecordedAgentRuns(adapter) {
 		lanes.used[r.recordedLane(s)] = true
 	}
+	for _, s := range r.replay.KeptAhead() {
+		if role, of := r.replay.RoleOf(s); role == replay.AgentBegin && of == adapter {
+			lanes.used[r.recordedLane(s)] = true
+		}
+	}
 	if r.lanes == nil {
 		r.lanes = map[string]*agentLanes{}
 	}

@@ -18,6 +18,9 @@ func AgentInput(agent, prompt, shown string) Input {
 
 const promptBits = 1<<44 - 1
 
+// Prompt returns the part of an AgentInput for the prompt.
+func (in Input) Prompt() uint64 { return in.Digest & promptBits }
+
 // likeness ranks two inputs of agents' runs: 3 if they are equal, 2 for the same prompt, 1 for the same agent, and otherwise 0.
 func likeness(x, y Input) (rank int) {
 	differences := x.Digest ^ y.Digest
@@ -38,8 +41,6 @@ type agentRuns struct {
 	addedRuns  []*Step     // that a release has added before the frontier
 }
 
-func agentRunKey(adapter string) nameKey { return nameKey{Read.String(), "agent " + adapter} }
-
 // RecordedAgentRuns returns the records of the runs of an adapter from the earlier attempts.
 func (r *Run) RecordedAgentRuns(adapter string) []*Step {
 	if n := r.names[agentRunKey(adapter)]; n != nil {
@@ -59,11 +60,6 @@ func (r *Run) UnlistedAgentActions(adapter string) (actions []*Step) {
 		}
 	}
 	return actions
-}
-
-func (s *Step) isActionOf(adapter string) bool {
-	rest, has := strings.CutPrefix(s.Name, adapter)
-	return has && s.Kind == ActionWithInput && strings.HasPrefix(rest, "/")
 }
 
 // BeginAgentRun is Begin for the run of an agent. Without a free record of its input, the run borrows the most similar one.
@@ -110,7 +106,8 @@ func (r *Run) reserveActions(adapter string) {
 
 // hasActionsBehind is false for a record whose actions a redo has dropped, so that there is nothing to borrow.
 func (r *Run) hasActionsBehind(adapter string, s *Step) bool {
-	return slices.ContainsFunc(r.trail[s.begin.place:], func(e *event) bool { return e.step.isActionOf(adapter) })
+	return slices.ContainsFunc(r.trail[s.begin.place:], func(e *event) bool { return e.step.isActionOf(adapter) }) ||
+		r.Strict && slices.ContainsFunc(r.KeptAhead(), func(kept *Step) bool { return kept.isActionOf(adapter) })
 }
 
 // isDoubtful is false for a loan that an earlier attempt has settled.

@@ -232,6 +232,8 @@ func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
 		return nil, nil
 	case differs && r.last != nil && r.last.name == n && r.last.Input.Digest == in.Digest && !r.last.got: // a further try, and the record is of later work
 		return nil, nil
+	case differs && r.Strict && r.isModelCall(s): // the record is of another run of an agent
+		return nil, nil
 	case differs && r.acceptsChanged(s) == 0:
 		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in}
 	case differs:

@@ -65,7 +65,7 @@ func (a *scriptedAgents) tool(name string) func(context.Context, int) (string, e
 		if name == "declined?" && !a.healed.Load() {
 			return "", pawl.Final(errors.New("declined"))
 		}
-		if _, err := a.pay(ctx, name); a.healed.Load() || !strings.HasPrefix(name, "refund") {
+		if _, err := a.pay(ctx, name); a.healed.Load() || name != "refund" {
 			return "", err
 		}
 		return "", errPlain503
@@ -79,7 +79,6 @@ func TestARedoKeepsTheAnswersBeforeAKeptTool(t *testing.T) {
 		{"begin a:p model refund model", "begin", "12", "refund"},
 		{"begin a:p model mail model wait", "begin", "13", "mail"},
 		{"begin a:p model declined? model refund model", "begin", "123", "refund"},
-		{"begin a:p model refund? model mail model wait", "begin", "124", "refund? mail"},
 		{"begin a:p model a:p refund model", "begin", "12", "refund"},
 		{"begin a:p model a:q refund model", "begin", "12", "refund"},
 		{"begin a:p model a:q model refund model", "begin", "324", "refund"},

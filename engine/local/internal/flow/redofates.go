@@ -59,8 +59,12 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 		}
 		entries[i] = e
 	}
+	why := rewind.Cause{Reason: rewind.Redo, From: first, Strict: x.strict}
+	if err := x.keepAnswers(entries, rewind.Rewind(entries, why).Steps, first); err != nil {
+		return nil, err
+	}
 	decisions, asks, retaken := make([]engine.RedoStep, len(entries)), false, false
-	for i, d := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.Redo, From: first, Strict: x.strict}).Steps {
+	for i, d := range rewind.Rewind(entries, why).Steps {
 		s, e := x.steps[i], entries[i]
 		if i == named && e.State == rewind.Stands && d.Fate == rewind.Stay && e.Chosen != rewind.Keep && !x.ambiguous {
 			d = rewind.Step{Fate: rewind.NewKey, Unknown: true}
