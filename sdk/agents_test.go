@@ -41,6 +41,7 @@ func TestAgentFrameworks(t *testing.T) {
 		})
 	}
 	inParallel(t, "releases", func(t *testing.T) { run(t, dir, env, rig.Python(t), "releases.py") })
+	inParallel(t, "approvals", func(t *testing.T) { run(t, dir, env, rig.Python(t), "approvals.py") })
 	inParallel(t, "vercel_releases", func(t *testing.T) { run(t, dir, env, "node", "vercel_releases.mjs") })
 	inParallel(t, "vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })
 	inParallel(t, "types", func(t *testing.T) {

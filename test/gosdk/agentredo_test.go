@@ -22,7 +22,7 @@ type scriptedAgents struct {
 }
 
 // deploy hosts a workflow that follows a script. "AGENT:PROMPT" begins the run of an agent, "model" calls the model, "wait" sleeps for
-// a day, and any other word is a tool.
+// a day, "begin" is a step of the workflow, and any other word is a tool. A plus marks the continuation of a run.
 func (a *scriptedAgents) deploy(w *pawltest.World, version, script string) *pawltest.Component {
 	return deploy(w, version, func(app *pawl.App) {
 		pawl.Edition(app, 2)
@@ -38,7 +38,7 @@ func (a *scriptedAgents) play(ctx context.Context, script string) (answers strin
 		switch agent, prompt, begins := strings.Cut(word, ":"); {
 		case begins:
 			turn = 0
-			lane, err = dispatch.From(ctx).Run().BeginAgentRun("agent", agent, prompt, prompt)
+			lane, err = dispatch.From(ctx).Run().BeginAgentRun("agent", strings.TrimPrefix(agent, "+"), prompt, prompt)
 		case word == "model":
 			turn++
 			answer, err = pawl.ActOn(ctx, fmt.Sprint("agent/model ", turn), a.ask, lane.Number, pawl.ReadStep)

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { generateText, ToolLoopAgent } from 'ai'
+import { generateText, jsonSchema, ToolLoopAgent } from 'ai'
 import { MockLanguageModelV3 } from 'ai/test'
 import * as pawl from 'pawl'
 import { durable } from 'pawl/vercel-ai'
@@ -95,4 +95,29 @@ test('an added run is rehearsed, and takes no record', async () => {
   const { release, wake } = await suspended(reading(['b']))
   assert.match((await pawl.rehearse([release(reading(['a', 'b']))])).summary, /would run the new step "agent\/model 1"(: the later|$)/)
   assert.deepEqual(await wake(reading(['a', 'b'])), [['read a', 'read b'], 2])
+})
+
+test('a continuation after an approval belongs to its run under other instructions', async () => {
+  let refunds = 0
+  const call = { type: 'tool-call', toolCallId: 'c1', toolName: 'refund', input: '{}' }
+  const refunding = new MockLanguageModelV3({
+    doGenerate: async ({ prompt }) => ({
+      content: [prompt.at(-1).role === 'tool' ? { type: 'text', text: 'done' } : call],
+      finishReason: { unified: 'stop' }, usage: { inputTokens: {}, outputTokens: {} }, warnings: [],
+    }),
+  })
+  const tools = { refund: { inputSchema: jsonSchema({ type: 'object' }), execute: () => ++refunds } }
+  const support = instructions => async () => {
+    const messages = [{ role: 'user', content: 'broken' }]
+    for (let round = 0; ; round++) {
+      const settings = { model: refunding, instructions, tools, toolApproval: { refund: 'user-approval' }, runtimeContext: { round } }
+      const result = await new ToolLoopAgent(durable(settings)).generate({ messages })
+      const request = result.content.find(part => part.type === 'tool-approval-request')
+      if (!request) return result.text
+      messages.push(...result.responseMessages, { role: 'tool', content: [{ type: 'tool-approval-response', approvalId: request.approvalId, approved: true }] })
+    }
+  }
+  const { release, wake } = await suspended(support('kind'))
+  assert.deepEqual((await pawl.rehearse([release(support('brief'))])).misfits, [])
+  assert.deepEqual([(await wake(support('brief')))[0], refunds, refunding.doGenerateCalls.length], ['done', 1, 2])
 })
