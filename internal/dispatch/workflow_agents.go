@@ -27,16 +27,17 @@ type agentLanes struct {
 }
 
 // BeginAgentRun returns the lane of the run of an agent, whose input is the agent and the prompt. Messages have the text shown.
-func (r *Run) BeginAgentRun(adapter, agent, prompt, shown string) (AgentLane, error) {
+// Continues is true if the run has no prompt of its own, and goes on where an earlier run has paused.
+func (r *Run) BeginAgentRun(adapter, agent, prompt, shown string, continues bool) (AgentLane, error) {
 	r.c.mu.Lock()
-	lane, err := r.findLane(adapter, replay.AgentInput(agent, prompt, shown))
+	lane, err := r.findLane(adapter, replay.AgentInput(agent, prompt, shown), continues)
 	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
 	return lane, cmp.Or(err, r.report(report))
 }
 
 // findLane is called with Component.mu held, as are the functions below.
-func (r *Run) findLane(adapter string, in replay.Input) (lane AgentLane, _ error) {
+func (r *Run) findLane(adapter string, in replay.Input, continues bool) (lane AgentLane, _ error) {
 	if err := r.check(); err != nil {
 		return lane, err
 	}
@@ -47,7 +48,7 @@ func (r *Run) findLane(adapter string, in replay.Input) (lane AgentLane, _ error
 	if lanes.unlisted {
 		return lane, nil
 	}
-	s, err := r.replay.BeginAgentRun(adapter, in)
+	s, err := r.replay.BeginAgentRun(adapter, in, continues)
 	if err != nil {
 		r.halt(err)
 		return lane, cmp.Or(r.attempt.Check(), errors.New("the attempt has ended"))

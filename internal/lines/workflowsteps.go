@@ -143,11 +143,14 @@ const abilityAgentRuns = "agent_runs"
 
 // beginAgentRun returns the lane of the run of an agent.
 func (w *workflowRun) beginAgentRun(m *Message) (*engine.Outcome, error) {
-	var in struct{ Agent, Prompt, Shown string }
+	var in struct {
+		Agent, Prompt, Shown string
+		Continues            bool
+	}
 	if err := json.Unmarshal(m.Input, &in); err != nil {
 		return nil, errorf(engine.ErrBadPayload, "the input of an agent_run has the texts agent, prompt and shown: %v", err)
 	}
-	lane, err := w.steps.BeginAgentRun(m.Name, in.Agent, in.Prompt, in.Shown)
+	lane, err := w.steps.BeginAgentRun(m.Name, in.Agent, in.Prompt, in.Shown, in.Continues)
 	return valued(lane), err
 }
 

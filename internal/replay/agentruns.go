@@ -35,10 +35,11 @@ func likeness(x, y Input) (rank int) {
 
 const sameInput = 3
 
-// agentRuns is the part of a Run for the runs of agents that have not found a record with their input.
+// agentRuns is the part of a Run for the runs of agents in this attempt.
 type agentRuns struct {
 	agentLoans []*Conflict // that are not settled
 	addedRuns  []*Step     // that a release has added before the frontier
+	continuations
 }
 
 // RecordedAgentRuns returns the records of the runs of an adapter from the earlier attempts.
@@ -63,7 +64,22 @@ func (r *Run) UnlistedAgentActions(adapter string) (actions []*Step) {
 }
 
 // BeginAgentRun is Begin for the run of an agent. Without a free record of its input, the run borrows the most similar one.
-func (r *Run) BeginAgentRun(adapter string, in Input) (*Step, error) {
+// Continues is true for a continuation (continuations.go).
+func (r *Run) BeginAgentRun(adapter string, in Input, continues bool) (*Step, error) {
+	runs := r.runsWithPrompt(adapter, in)
+	var head *Step
+	if continues {
+		head = runs.head()
+	}
+	s, err := r.findAgentRun(adapter, in, head)
+	if err == nil {
+		r.noteAgentRun(runs, begunRun{s, in}, head)
+	}
+	return s, err
+}
+
+// findAgentRun returns the record of a run. Head is the record of the run that it continues, or nil.
+func (r *Run) findAgentRun(adapter string, in Input, head *Step) (*Step, error) {
 	var best *Step
 	for _, s := range r.RecordedAgentRuns(adapter) {
 		isFree := !s.begin.done && (s.marks&reserved == 0 || s.Input.Digest == in.Digest)
@@ -80,13 +96,14 @@ func (r *Run) BeginAgentRun(adapter string, in Input) (*Step, error) {
 		return nil, ErrAgain
 	}
 	switch {
-	case best == nil || !r.hasActionsBehind(adapter, best):
+	case best == nil || !r.hasActionsBehind(adapter, best) && !best.mayContinue(head):
 	case r.accepts == AsNew && best.marks&misused == 0:
 		r.mark(best, reserved|waived)
 	default:
 		best.begin.done, r.agentLoans = true, append(r.agentLoans, &Conflict{Step: best, Reason: PromptDiffers, Input: in})
 		return best, nil
 	}
+	r.rebindKeptContinuation(head, in)
 	s, err := r.add(Read, agentRunKey(adapter).name, in)
 	if err == nil && s.added {
 		r.addedRuns = append(r.addedRuns, s)
@@ -140,7 +157,7 @@ func (r *Run) hasRival(loan *Conflict, loans []*Conflict) bool {
 	record, rank := loan.Step, likeness(loan.Step.Input, loan.Input)
 	fits := func(s *Step, x, y Input) bool { return s != record && s.name == record.name && likeness(x, y) >= rank }
 	return slices.ContainsFunc(loans, func(c *Conflict) bool {
-		return fits(c.Step, c.Input, record.Input) || fits(c.Step, c.Step.Input, loan.Input)
+		return !r.areInOrder(c, loan) && (fits(c.Step, c.Input, record.Input) || fits(c.Step, c.Step.Input, loan.Input))
 	}) || slices.ContainsFunc(r.addedRuns, func(s *Step) bool {
 		return fits(s, s.Input, record.Input)
 	}) || slices.ContainsFunc(record.name.records, func(s *Step) bool {

@@ -38,7 +38,7 @@ func (a *scriptedAgents) play(ctx context.Context, script string) (answers strin
 		switch agent, prompt, begins := strings.Cut(word, ":"); {
 		case begins:
 			turn = 0
-			lane, err = dispatch.From(ctx).Run().BeginAgentRun("agent", strings.TrimPrefix(agent, "+"), prompt, prompt)
+			lane, err = dispatch.From(ctx).Run().BeginAgentRun("agent", strings.TrimPrefix(agent, "+"), prompt, prompt, agent[0] == '+')
 		case word == "model":
 			turn++
 			answer, err = pawl.ActOn(ctx, fmt.Sprint("agent/model ", turn), a.ask, lane.Number, pawl.ReadStep)

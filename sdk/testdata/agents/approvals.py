@@ -34,7 +34,7 @@ class Case:
     approvals: int = 0
 
 
-async def refund() -> str:
+async def refund(order: int) -> str:
     keys.append(tool_key())
     return "refunded"
 
@@ -139,8 +139,8 @@ class OpenAIAgents(PydanticAI):
         return result.final_output
 
     def test_a_redo_keeps_the_key_of_a_call_that_the_model_has_repeated(self) -> None:
-        async def pay() -> str:
-            await refund()
+        async def pay(order: int) -> str:
+            await refund(order)
             if len(keys) <= 2:
                 raise RuntimeError("503")
             return "paid"

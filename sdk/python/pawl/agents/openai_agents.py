@@ -93,7 +93,9 @@ class _Run:
         self._own_provider = config.model_provider if given is None else None
         prompt = repr([agent.name, None if isinstance(input, RunState) else input])
         first = input._original_input if isinstance(input, RunState) else input
-        identity = Identity(agent.name, options.get("context"), repr(first), f"{agent.name}: {first}")
+        identity = Identity(
+            agent.name, options.get("context"), repr(first), f"{agent.name}: {first}", first is not input
+        )
         adapter = runner._adapter
         actions = AgentActions.inside(adapter, parent, prompt) if parent else adapter.begin(prompt, identity)
         try:

@@ -147,7 +147,9 @@ def _identity_of(ctx: RunContext[Any]) -> Identity:
     ]
     prompts = [part.content for message in ctx.messages for part in message.parts if isinstance(part, UserPromptPart)]
     texts = [_text_of(prompt) for prompt in [*prompts, ctx.prompt] if prompt]
-    return Identity(parts, ctx.deps, repr(texts), "".join(texts[-1:]))
+    answers = [message for message in ctx.messages if isinstance(message, ModelResponse)]
+    continues = not ctx.prompt and bool(answers and answers[-1].tool_calls)
+    return Identity(parts, ctx.deps, repr(texts), "".join(texts[-1:]), continues)
 
 
 def _is_durable(capabilities: Sequence[object]) -> bool:

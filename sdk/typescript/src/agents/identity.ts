@@ -18,5 +18,6 @@ export function inputOf({ agent, prompt }: Identity): object {
   const settings = agent.map(setting => (setting !== undefined && isData(setting) ? textOf(comparable('the agent', setting)) : null))
   const messages: unknown[] = Array.isArray(prompt) ? prompt : [{ role: 'user', content: prompt }]
   const texts = messages.filter(message => (message as { role?: string }).role === 'user').map(message => JSON.stringify((message as { content?: unknown }).content) ?? '')
-  return { agent: digestOf(settings.join('\n')), prompt: digestOf(texts.join('\n')), shown: texts.at(-1)?.slice(0, shownLength) }
+  const continues = (messages.at(-1) as { role?: string } | undefined)?.role === 'tool'
+  return { agent: digestOf(settings.join('\n')), prompt: digestOf(texts.join('\n')), shown: texts.at(-1)?.slice(0, shownLength), continues }
 }
