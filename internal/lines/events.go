@@ -90,13 +90,18 @@ func describeAnswersTo(parts []*dispatch.Question, all []engine.Answered) []Answ
 // abilityRaces has the op event, by which an application says whether its code has got an event that a wait has returned.
 const abilityRaces = "races"
 
-func (r *run) noteEventUse(m *Message) {
+func (r *run) noteEventUse(m *Message) error {
 	r.mu.Lock()
 	q := r.mu.questions[m.Inv]
 	r.mu.Unlock()
-	if q != nil {
+	switch {
+	case q == nil:
+	case m.Text != "":
+		return q.ReportUnread(m.Text)
+	default:
 		q.SetReceived(m.Used)
 	}
+	return nil
 }
 
 // abilityRequests has the ops request, refuse and reject of a workflow, and the members of and action in an offer.

@@ -139,7 +139,7 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 	case "needs_result":
 		w.steps.NeedsResult()
 	case "event":
-		w.noteEventUse(m)
+		return w.noteEventUse(m)
 	case "reject":
 		w.reject(m)
 	case "members":

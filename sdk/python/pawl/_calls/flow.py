@@ -10,6 +10,7 @@ from .._running.context import context, running, within
 from .._running.edition import Edition
 from .._running.guard import context_of
 from .._running.limit import Limit, limit_members
+from .._running.losers import note_answer
 from .._running.method import UNDO, Answer, decode_answer
 from .._running.misuse import misuse
 from .._running.placeholder import placeholder
@@ -235,6 +236,7 @@ def answer_of(run: Run, question: Question[T], one: Message) -> Answer[T]:
     if not isinstance(question, Delegated):
         readings = [(e.get("value"), REJECTED if a.error else a.value) for e, a in zip(events, answers)]
         report_reading(run, question.id, kind, readings)
+        note_answer(run, question.id)
         if answers[0].error and "error" not in one and run.is_workflow and run.link.can("requests"):
             run.link.notify(run, {"op": "reject", "inv": question.id, "text": str(answers[0].error)})
     return _batch_of(events, answers, one["name"]) if "answers" in one else answers[0]

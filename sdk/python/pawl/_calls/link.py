@@ -17,6 +17,7 @@ from .._running.execution import Execution, Instance
 from .._running.idle import IdleRuns, answers_itself
 from .._running.method import WORKFLOW
 from .._running.raised import exception_of
+from .._running.losers import watch_races
 from .._running.run import Run, line_of, log
 from .._running.state import Type
 from .._running.waiting import Reply, before_blocking, block, running_loop
@@ -85,6 +86,7 @@ class Link:
                 watch_pools()
                 if Edition.is_strict():
                     watch_threads()
+                    watch_races()
             if any("edition" in t.description for t in types):
                 self.need("edition")
             if any("patient" in t.description for t in types):

@@ -17,6 +17,7 @@ from .backoff import policy_of
 from .context import Context, context, hooked
 from .edition import Edition
 from .guard import Guard
+from .losers import report_unread
 from .method import Method
 from .offloop import start_in_thread, value_of
 from .problems import log_exception
@@ -93,11 +94,14 @@ class Execution(Run):
                 end |= value.members
             elif (value := at("the result", method.result.encode, value)) is not None:
                 end["value"] = value
+            report_unread(self)
             line = self._commit(end)
         except BaseException as e:
             await self._stop_actions(e)
             if self.rests:
                 self._close_unawaited()
+            elif isinstance(e, Exception) and not isinstance(e, Retry):
+                report_unread(self)
             self._end(self._failure(meaning_of(e)), at_once=True)  # the loop may be about to stop
             if not isinstance(e, Exception) and self.loop:
                 raise

@@ -43,6 +43,7 @@ export interface Part {
   /** The id, or the number of a delegate. */
   readonly id: string | number | Promise<string>
   readonly validator?: Schema
+  readonly isSleep?: boolean
   /** Is called whenever the code waits for the part. */
   awaited?(): void
 }

@@ -1,8 +1,11 @@
 // The loser of a Promise.race still waits, so a receive that has lost takes the next event, which no code then gets. No promise can
 // tell that its listener has lost a race. So this file wraps Promise.race and Promise.any, and the engine reports such events.
+// running/losers.ts does so for a receive inside an async function.
 
 import { callingWorkflow } from '../running/context.js'
+import { isForeign, Losers } from '../running/losers.js'
 import { parts } from './question.js'
+import { inEdition2 } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 
 /** The listeners of a wait. */
@@ -104,12 +107,15 @@ export function watchRaces(): void {
   for (const name of ['race', 'any'] as const) {
     const native = Promise[name] as (values: unknown) => Promise<unknown>
     Reflect.set(Promise, name, function (this: unknown, values: unknown) {
-      if (!Array.isArray(values) || !callingWorkflow()) return native.call(this, values)
+      const run = callingWorkflow()
+      if (!Array.isArray(values) || !run) return native.call(this, values)
       const race = uncounted(() => native.call(this, values))
       values.forEach(listenTo)
       const racing = values.flatMap(value => listenersOf.get(derived.get(value)?.wait ?? value) ?? [])
       const ended = () => racing.forEach(listeners => listeners.lost++)
       if (racing.length > 0) race.then(ended, ended)
+      const foreign = values.filter(isForeign)
+      if (run.replay && foreign.length > 0 && inEdition2()) (run.replay.losers ??= new Losers()).watch(race, foreign)
       return race
     })
   }

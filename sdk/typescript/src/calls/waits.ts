@@ -52,7 +52,7 @@ export function begin<T>(run: Run, what: string, m: Fields & { name: string }, v
   id.catch(() => {}) // the wait throws the error
   const complaint = () => `${run.name} does not await ${what}${run.places.at(begun)}: add await, or pass it to all or any`
   run.unawaited.add(complaint)
-  parts.set(wait, { run, name: m.name, id, validator, awaited: () => run.unawaited.delete(complaint) })
+  parts.set(wait, { run, name: m.name, id, validator, isSleep: m['op'] === 'sleep', awaited: () => run.unawaited.delete(complaint) })
   return wait
 }
 
@@ -175,6 +175,8 @@ async function valueOf(part: Part, id: string | number, answer: Message): Promis
   const eventOf = (one: Message): unknown => received('the answer', restored(one).value)
   const parsing = parsedOnce(part.run, part.validator, answer.answers?.map(eventOf) ?? eventOf(answer), { name: part.name, id: String(id) })
   if (part.validator) parsing.catch((e: unknown) => reportRejection(part.run, String(id), e))
+  const losers = part.run.replay?.losers
+  if (losers && !part.isSleep && typeof id === 'string') parsing.then(() => losers.receive(id), () => {})
   return parsing
 }
 

@@ -132,6 +132,7 @@ export class Execution extends Run {
       if (this.#waitsFor(({ what }) => what !== 'await' && what !== 'attach', () => this.#end(value))) return
       Copies.check(this)
       if (this.mistake) throw this.mistake
+      this.#reportUnread()
       const run = this.message.run
       this.#commit(value instanceof TailCall ? { op: 'end', run, ...value.members } : { op: 'end', run, value: data('the result', value) })
       this.link.ended(this)
@@ -168,9 +169,16 @@ export class Execution extends Run {
     const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own tries
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     noteFailure(this, e)
+    if (!again) this.#reportUnread()
     if (!again && !this.over && !this.message.dry && !this.message.rehearsal && !this.link.where) this.#logBug(e)
     this.link.send({ op: 'end', run: this.message.run, error: problemOf(e), where: this.link.where?.(e), ...again })
     this.link.ended(this)
+  }
+
+  #reportUnread(): void {
+    if (!this.replay?.losers || this.over || !this.link.can('races')) return
+    const text = 'an async function that had lost a Promise.race has taken it, and nothing has read the result: use any, whose losers take no event'
+    for (const inv of this.replay.losers.takeUnread()) this.effect({ op: 'event', inv, used: true, text })
   }
 
   #logBug(err: unknown): void {

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto'
 import type { Fields, Message } from '../wire/messages.js'
 import { arrivals } from '../wire/transport.js'
 import { Ahead } from './ahead.js'
+import type { Losers } from './losers.js'
 
 /** A Timeout or an Immediate. Only `_destroyed` shows its end: a destroy hook would slow down every promise of the process. */
 export interface Timer {
@@ -25,6 +26,8 @@ export class Replay {
   named = false
   /** Settles when the running validators have ended. */
   validating?: Promise<unknown>
+  /** @internal Is set by the first race in edition 2. */
+  losers?: Losers
   readonly ahead = new Ahead()
   readonly #seed: string
   #draws?: Map<string, number>

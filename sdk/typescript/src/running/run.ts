@@ -238,12 +238,14 @@ export abstract class Run {
   track<T>(what: string, promise: Promise<T>, action = false, begun = this.places.note()): Promise<T> {
     const work: Work = { what, action, begun, promise, awaited: false, settled: false }
     const open = (this.open ??= new Set()).add(work)
+    const cause = this.replay?.losers?.cause
     const advance = () => {
       if (work.awaited && work.settled) open.delete(work)
       this.guard?.turn()
     }
     const settles = () => {
       work.settled = true
+      this.replay?.losers?.resume(cause)
       advance()
       return !this.ended && !this.muted && (action || !this.failed)
     }
