@@ -212,7 +212,7 @@ func Attach[Out any](ctx context.Context, id string) *Future[Out] {
 		return &Future[Out]{app: o.app, err: &Error{Code: ErrNotFound, Invocation: id, Err: err}}
 	}
 	if o.run() != nil {
-		return &Future[Out]{app: o.app, later: &attachment{o, parsed}}
+		return &Future[Out]{app: o.app, later: &attachment{origin: o, id: parsed}}
 	}
 	return &Future[Out]{app: o.app, p: o.comp.Attach(parsed)}
 }

@@ -76,7 +76,11 @@ func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...
 	if err != nil {
 		return &Future[Out]{err: err}
 	}
-	return w.Attach(ctx, id)
+	f := w.Attach(ctx, id)
+	if f.later != nil {
+		f.later.start = r.run().LastStart(f.later.id)
+	}
+	return f
 }
 
 // Delegate starts the run with an id as a child of the calling workflow, and returns a question whose answer is the child's result:
@@ -95,13 +99,14 @@ func (w Workflow[In, Out]) Attach(ctx context.Context, id string) *Future[Out] {
 	if err != nil {
 		return &Future[Out]{err: err}
 	}
-	return &Future[Out]{app: o.app, later: &attachment{o, o.comp.Session().Origin().RunID(w.Ref(id).actor())}}
+	return &Future[Out]{app: o.app, later: &attachment{origin: o, id: o.comp.Session().Origin().RunID(w.Ref(id).actor())}}
 }
 
 // attachment is an invocation to which a Future attaches only while somebody waits.
 type attachment struct {
 	origin
-	id engine.ID
+	id    engine.ID
+	start *dispatch.Start // nil unless a run has started the invocation
 }
 
 // wait returns the outcome. A run records it.
@@ -109,6 +114,9 @@ func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 	outcome := func(ctx context.Context) (*engine.Outcome, error) { return a.comp.Await(ctx, a.id) }
 	if a.run() == nil {
 		return outcome(ctx)
+	}
+	if a.start != nil {
+		outcome = a.start.Outcome
 	}
 	step, err := a.run().Observe("attach " + a.id.String())
 	if err != nil {

@@ -98,18 +98,29 @@ func (c *Component) Attach(id engine.ID) *Wait {
 
 // Await waits for the outcome of an invocation, and leaves nothing behind if ctx ends first.
 func (c *Component) Await(ctx context.Context, id engine.ID) (*engine.Outcome, error) {
-	p := c.Attach(id)
+	return c.Attach(id).outcomeOrLeave(ctx)
+}
+
+func (p *Wait) outcomeOrLeave(ctx context.Context) (*engine.Outcome, error) {
 	o, err := p.Outcome(ctx)
-	if err != nil && p.err == nil {
-		p.c.mu.Lock()
-		p.c.removeWait(p)
-		others := p.c.mu.waits[id] != nil
-		p.c.mu.Unlock()
-		if !others {
-			p.c.session.Detach(id)
-		}
+	if err != nil {
+		p.leave()
 	}
 	return o, err
+}
+
+// leave ends the wait of an Attach, and spares the other waits for its invocation.
+func (p *Wait) leave() {
+	if p.err != nil {
+		return
+	}
+	p.c.mu.Lock()
+	p.c.removeWait(p)
+	others := p.c.mu.waits[p.id] != nil
+	p.c.mu.Unlock()
+	if !others {
+		p.c.session.Detach(p.id)
+	}
 }
 
 func (c *Component) attach(ctx context.Context, id engine.ID) *Wait {

@@ -34,6 +34,7 @@ type Run struct {
 	tooMany   bool // the code has been told of the limit of steps
 	labels    runLabels
 	lanes     map[string]*agentLanes // by the name of the adapter
+	starts    map[engine.ID]*Start   // see LastStart
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
 	undecided    map[string]bool      // the delegates that a clean-up may have taken back, by their unique names

@@ -110,6 +110,7 @@ func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request) (engine
 		if r.declare(ctx, n.step, call.Declared); n.Result == nil && r.passOver(ctx, n.step) {
 			return req.ID, nil
 		}
+		r.noteStart(n, req)
 		id, err = r.sendWith(n, []byte(req.ID.String()), engine.Effects{Requests: []*engine.Request{req}})
 	}
 	if err != nil {

@@ -47,6 +47,7 @@ type Body struct {
 	Stay      bool                       `json:"stay,omitempty"`      // of an act or an idle: the method must not rest
 	Answers   []Answered                 `json:"answers,omitzero"`    // of a run, or the done of a wait
 	Of        int64                      `json:"of,omitempty"`        // the request that is abandoned, or has taken an answer
+	Start     int64                      `json:"start,omitempty"`     // the request of a run that has started the invocation of an attach
 	Topic     string                     `json:"topic,omitempty"`     // of a publish, a subscribe or an unsubscribe
 	Map       string                     `json:"map,omitempty"`       // the name of a map or a log
 	Limit     int                        `json:"limit,omitempty"`     // of the entries of a map, a log or an index

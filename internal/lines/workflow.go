@@ -32,7 +32,9 @@ type workflowRun struct {
 	describes bool
 	// waits has the requests that the application may abandon. Only functions of inOrder use it.
 	waits map[int64]abandonable
-	ahead ahead
+	// starts has the starts of other runs, by the numbers of their requests. Only functions of inOrder use it.
+	starts map[int64]*dispatch.Start
+	ahead  ahead
 	// receiving is the newest question whose record is left to its wait, or nil. Only functions of inOrder use it.
 	receiving *dispatch.Question
 }
@@ -177,6 +179,9 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 	case "wait", "await":
 		return w.beginWait(ctx, m)
 	case "attach":
+		if start := w.starts[m.Start]; start != nil {
+			return w.beginRead(ctx, m, start.Outcome)
+		}
 		return w.beginRead(ctx, m, attach(c, m))
 	case "select", "count":
 		return w.beginRead(ctx, m, search(c, m))

@@ -38,6 +38,10 @@ func (w *workflowRun) beginCall(ctx context.Context, m *Message) (later, error) 
 		return nil, err
 	case m.Op == "start":
 		id, err := w.try.Tell(m.labelled(ctx), call)
+		if w.starts == nil {
+			w.starts = map[int64]*dispatch.Start{}
+		}
+		w.starts[m.N] = w.steps.LastStart(id)
 		return w.prompt(done(m.N, valued(id.String()), err)), nil
 	case readOnly(c, &call):
 		reading, err := w.steps.Read(call)
@@ -56,7 +60,7 @@ func (w *workflowRun) beginCall(ctx context.Context, m *Message) (later, error) 
 // beginRead begins a request that reads something else than an actor's result.
 func (w *workflowRun) beginRead(ctx context.Context, m *Message, read waiter) (later, error) {
 	asked := *m
-	asked.N, asked.Run, asked.Where, asked.Labels = 0, 0, "", nil
+	asked.N, asked.Run, asked.Start, asked.Where, asked.Labels = 0, 0, 0, "", nil
 	reading, err := w.steps.Observe(string(encode(&asked)))
 	if err != nil {
 		return nil, err

@@ -21,6 +21,7 @@ import (
 //	resent   text              the two inputs with which the key of the step was sent
 //	began    time              the time of the world at which the step has begun, which only the timeline shows
 //	ended    time              the same for its end
+//	sent     time              the engine.Request.Created of the start of another run
 const (
 	annotationMark    = "\x00"
 	annotationRelease = "r"
@@ -34,6 +35,7 @@ const (
 	annotationResent  = "2"
 	annotationBegan   = "b"
 	annotationEnded   = "e"
+	annotationSent    = "t"
 )
 
 // A value is recorded whole up to wholeValue bytes, and otherwise as its outline. Once the values of a run have valueBudget bytes,
@@ -120,6 +122,8 @@ func (l *loader) readPatch(name string, n int) {
 		l.steps[n].beganAt = timeIn(body)
 	case kind == annotationEnded:
 		l.steps[n].endedAt = timeIn(body)
+	case kind == annotationSent:
+		l.steps[n].sentAt = timeIn(body)
 	case kind == annotationSubject:
 		l.steps[n].subject, l.steps[n].release = []byte(body), l.writer
 	case kind == annotationValue:
@@ -147,6 +151,20 @@ func (r *Run) noteWorldTime(kind string, s *Step, now time.Time) {
 	if t := now.UnixMilli(); t-r.clock > clockMayLag {
 		r.annotate(kind, string(binary.AppendUvarint(nil, uint64(t))), s.number)
 	}
+}
+
+// SendsAt records the time at which a step sends the start of another run.
+func (r *Run) SendsAt(s *Step, t time.Time) {
+	s.sentAt = t.UnixNano()
+	r.annotate(annotationSent, string(binary.AppendUvarint(nil, uint64(s.sentAt))), s.number)
+}
+
+// SentAt returns that time, or the zero time if the trail lacks it.
+func (s *Step) SentAt() time.Time {
+	if s.sentAt == 0 {
+		return time.Time{}
+	}
+	return time.Unix(0, s.sentAt)
 }
 
 func timeIn(body string) int64 {

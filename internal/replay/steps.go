@@ -90,6 +90,7 @@ type Step struct {
 	formerName       string // see Run.NoteFormerName
 	reading          reading
 	beganAt, endedAt int64 // see annotations.go
+	sentAt           int64 // see Run.SendsAt, in Unix nanoseconds
 
 	run         engine.ID // see Run.StartsRun
 	keepsEffect bool      // it is loose, and known to have happened

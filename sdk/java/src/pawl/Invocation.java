@@ -20,11 +20,17 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   private final String id;
   private final Codec result;
   private final ActorMethod method; // or null
+  private final Long start; // the number of the request with which a workflow has started the invocation, or null
 
   Invocation(String id, Codec result, ActorMethod method) {
+    this(id, result, method, null);
+  }
+
+  Invocation(String id, Codec result, ActorMethod method, Long start) {
     this.id = id;
     this.result = result;
     this.method = method;
+    this.start = start;
   }
 
   public String id() {
@@ -33,7 +39,7 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
 
   @Override
   public O result() throws X {
-    return Context.request(Message.of("attach").with("inv", id)).value(result, method);
+    return Context.request(Message.of("attach").with("inv", id).with("start", start)).value(result, method);
   }
 
   /** Describes the invocation, without waiting for its end. */

@@ -248,6 +248,8 @@ public final class Target<O, X extends Exception> {
   }
 
   private Invocation<O, X> started(Message m) {
-    return new Invocation<>(Context.request(m).id(), method.result(), method);
+    Run run = Context.maybeRunning("start");
+    String id = Context.request(m, run).id();
+    return new Invocation<>(id, method.result(), method, run != null && run.isWorkflow() ? m.number("n") : null);
   }
 }

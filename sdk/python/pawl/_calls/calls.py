@@ -2,7 +2,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
 
-from .._running.context import hooked, maybe_running, running
+from .._running.context import hooked, maybe_running, replay_here, running
 from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
 from .._running.waiting import Done, Work, block, tracked
@@ -191,6 +191,7 @@ class Invocation(Done, Generic[R]):
     def __init__(self, id: Work[str] | str, result: Codec, what: str = "start") -> None:
         super().__init__(what, None if isinstance(id, str) else id)
         self._value, self._result = self._value or id, result
+        self._start: Message | None = None  # the request with which a workflow has started the invocation
 
     @property
     def id(self) -> str:
@@ -201,7 +202,10 @@ class Invocation(Done, Generic[R]):
         return block(self.aresult(), "await invocation.aresult()")
 
     def aresult(self) -> Work[R]:
-        return tracked("aresult", request({"op": "attach", "inv": self.id}, self._result))
+        m: Message = {"op": "attach", "inv": self.id}
+        if self._start:
+            m["start"] = self._start["n"]
+        return tracked("aresult", request(m, self._result))
 
     def status(self) -> Status:
         """Describes the invocation, without waiting for its end."""
@@ -244,7 +248,9 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     m = {"op": "start", **target.members(input), **moment(after), **deadline_members(within)}
     if key is not None:
         m["key"] = text("a key", key)
-    return Invocation(request(m), target.method.result)
+    started: Invocation[Any] = Invocation(request(m), target.method.result)
+    started._start = m if replay_here() else None  # pyright: ignore[reportPrivateUsage]
+    return started
 
 
 @overload

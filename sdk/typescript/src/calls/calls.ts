@@ -1,5 +1,5 @@
 import { objectOf, targetOf } from './actor.js'
-import { context, running } from '../running/context.js'
+import { callingWorkflow, context, running } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import { data } from '../values/data.js'
@@ -8,7 +8,7 @@ import { Declaration, declaredOf } from './declaration.js'
 import { link } from './process.js'
 import { call, request } from './request.js'
 import { UndoFunction } from './undofunction.js'
-import { moment, seconds, text, undoMethod, type Duration, type Fn, type Target } from '../wire/messages.js'
+import { moment, seconds, text, undoMethod, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
 
 /** A method of a reference or of `this`, which is named and not called. */
 export type Method<I extends unknown[], O = unknown> = (...input: I) => O
@@ -131,13 +131,18 @@ export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Ar
 export function start(method: Fn, input?: unknown, { key, after, within }: StartOptions = {}): Promise<Invocation<unknown>> {
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
   if (deadline) link().need('cancel')
-  return request({ op: 'start', ...targetOf(method, input), key: key === undefined ? key : text('a key', key), ...moment(after), within: deadline }, id => attach(id as string))
+  const m: Fields = { op: 'start', ...targetOf(method, input), key: key === undefined ? key : text('a key', key), ...moment(after), within: deadline }
+  const inWorkflow = !!callingWorkflow()
+  return request(m, id => invocation(id as string, inWorkflow ? m['n'] : undefined))
 }
 
 /** Refers to an invocation by its id. */
-export const attach = <O = unknown>(id: string): Invocation<O> => ({
+export const attach = <O = unknown>(id: string): Invocation<O> => invocation(id)
+
+/** `startedBy` is the number of the request with which a workflow has started the invocation. */
+const invocation = <O>(id: string, startedBy?: unknown): Invocation<O> => ({
   id,
-  result: () => request({ op: 'attach', inv: text('an id', id) }),
+  result: () => request({ op: 'attach', inv: text('an id', id), start: startedBy }),
   status: () => statusOf(id),
   cancel: reason => stop(id, reason),
 })
