@@ -56,6 +56,7 @@ class Losers(Program):
     def test_a_canceled_loser_leaves_the_event(self) -> None:
         async def later(loser: asyncio.Task[str], _: asyncio.Event) -> str:
             loser.cancel()
+            await asyncio.wait([loser])
             return await pawl.receive("note", str)
 
         self.assertEqual(self.reports(later), 0)
