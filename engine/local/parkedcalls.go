@@ -61,12 +61,9 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engi
 		return 0, fmt.Errorf("the call goes on when %v comes to it again, and that run is waiting: look at the run, or skip the call", caller.Request.Actor)
 	}
 	for _, call := range f.StalledCalls(p) {
-		if call.BlocksCaller() && call.Status == flow.Parked {
-			alone := record.NewEncoder()
-			_, err := e.recordResume(alone, call, call.StayAtResume())
-			if alone.Free(); err != nil {
-				return 0, err
-			}
+		if call.BlocksCaller() {
+			return 0, fmt.Errorf("its parked callee %v holds the actor of a caller, so the run cannot come to that call again. Resume the callee first, "+
+				"unless the callee needs a lock that the run has freed; or cancel the run", call.Request.ID)
 		}
 	}
 	return e.recordResume(w, p, stay)
