@@ -55,12 +55,18 @@ func (r *Run) readDelegates() error {
 		return nil
 	}
 	plan, err := r.c.session.Operator().PlanRedo(engine.WithRedoOptions(r.attempt, engine.RedoOptions{Resume: true}), r.attempt.req.ID, "")
-	if err != nil {
+	if engine.CodeOf(err).Retryable() {
 		return err
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	r.undecided = map[string]bool{}
+	if plan == nil { // an operator decides on all
+		for _, s := range r.replay.Steps() {
+			r.undecided[s.Unique] = true
+		}
+		return nil
+	}
 	for _, s := range plan.Steps {
 		if s.Kind == replay.Delegate.String() {
 			r.undecided[s.Name] = s.Fate == engine.RedoAsks
