@@ -331,6 +331,7 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	}
 	w.mu.Unlock()
 	w.note("an operator resumes %v: %s", id, in.Why)
+	defer w.noteResumedWith(v)()
 	switch err := op.Resume(ctx, id); {
 	case !skips:
 		return err
@@ -339,6 +340,30 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	}
 	w.note("that is refused, and the operator skips %v", id)
 	return op.Skip(ctx, id)
+}
+
+// noteResumedWith is called before the resume of v, and done afterwards. The resume of a callee resumes the run that is parked with it.
+func (w *world) noteResumedWith(v *invocation) (done func()) {
+	isParked := func(x *invocation) bool {
+		id, _ := engine.ParseID(x.id) // the engine has written it
+		in, err := w.life.checker.Operator().Invocation(context.Background(), id)
+		return err == nil && in.Status == engine.StatusParked
+	}
+	var parked []*invocation
+	for x := v.origin; x != nil; x = x.origin {
+		if isParked(x) {
+			parked = append(parked, x)
+		}
+	}
+	return func() {
+		resumed := slices.DeleteFunc(parked, isParked)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		for _, x := range resumed {
+			x.renews(true)
+			x.returnedAt, x.failures = time.Time{}, map[int]int{}
+		}
+	}
 }
 
 // resumeOrSkipAll resumes the parked invocations. After half of the time it also skips those that are parked again, since a run
