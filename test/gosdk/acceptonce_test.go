@@ -75,7 +75,8 @@ func acceptOnce(w *pawltest.World, edition int, script, withTax, plan string) {
 	wantParked(w, run, `"audit"`)
 	var in struct{ Accept map[string][]string }
 	askConsole(w, v1, "/v1/invocations/"+run.ID(), &in)
-	if fmt.Sprint(in.Accept) != "map[abandons:[audit] "+plan+"]" {
+	isNoDifference := edition == 1 && withTax == "priced" // that edition lets a release remove a field of an event
+	if !isNoDifference && fmt.Sprint(in.Accept) != "map[abandons:[audit] "+plan+"]" {
 		w.Errorf("the plan is %v", in.Accept)
 	}
 	wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
@@ -84,15 +85,24 @@ func acceptOnce(w *pawltest.World, edition int, script, withTax, plan string) {
 }
 
 func TestTheInputOfARunWithoutStepsIsAcceptedOnce(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
-		old := taxing(edition, nil, "nap nap", untaxed{})
-		deploy(w, "v1", old).Drain()
-		deploy(w, "v2", taxing(edition, nil, "nap nap", taxed{})).Drain()
-		deploy(w, "v1", old)
-		client := deploy(w, "v2", func(*pawl.App) {})
-		run := pawl.Workflow[taxed, string]("flow").Start(client.App().Context(w.Context()), "a", taxed{Tax: 19})
-		wantParked(w, run, `"Tax"`)
-		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
-		wantResult(w, aFlow.Attach(w.Context(), "a"), 4, "done")
-	})
+	for next, parked := range map[string]string{"pay go": "", "go": `"pay"`} { // the decision covers no later difference
+		inBothEditions(t, func(w *pawltest.World, edition int) {
+			o := &outside{}
+			old := taxing(edition, o, "pay go", untaxed{})
+			deploy(w, "v1", old).Drain()
+			deploy(w, "v2", taxing(edition, o, "pay go", taxed{})).Drain()
+			v1, client := deploy(w, "v1", old), deploy(w, "v2", func(*pawl.App) {})
+			run := pawl.Workflow[taxed, string]("flow").Start(client.App().Context(w.Context()), "a", taxed{Tax: 19})
+			wantParked(w, run, `"Tax"`)
+			wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
+			w.Advance(day)
+			v1.Drain()
+			deploy(w, "v1", taxing(edition, o, next, untaxed{}))
+			if offerTo(w, "a", "go"); parked != "" {
+				wantParked(w, run, parked)
+			} else {
+				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+			}
+		})
+	}
 }

@@ -68,6 +68,26 @@ class ReleasesTest {
     }
   }
 
+  @Checked
+  @Name("order")
+  static class Mounting extends Workflow {
+    public void run(Disk disk) {
+      act("create", Disk.class, key -> disk);
+      receive("go", Boolean.class);
+      receive("mounted", Boolean.class);
+    }
+  }
+
+  @Checked
+  @Name("order")
+  static class Encrypting extends Workflow {
+    public void run(EncryptedDisk disk) {
+      act("create", EncryptedDisk.class, key -> disk);
+      perform("audit");
+      receive("go", Boolean.class);
+    }
+  }
+
   @BeforeEach
   @AfterEach
   void reset() {
@@ -112,6 +132,29 @@ class ReleasesTest {
     assertEquals("parked [charge]", lead(Typo.class));
     deploy("v1", Charging.class);
     settled("done");
+  }
+
+  String accept(String id, boolean dryRun) throws Exception {
+    var resume = new ProcessBuilder(System.getenv("PAWL_BIN"), "invocations", "resume", id, "--accept", "recorded", "--dry-run=" + dryRun, "--engine", data.toString());
+    return new String(resume.redirectErrorStream(true).start().getInputStream().readAllBytes());
+  }
+
+  @Test
+  void aRollBackOverAFieldAndAStepIsAcceptedOnce() throws Exception {
+    deploy("v1", Mounting.class);
+    deploy("v2", Encrypting.class);
+    String id = ref(Encrypting.class, "1").start(Encrypting::run, new EncryptedDisk(1, true)).id();
+    settled("waiting");
+    deploy("v1", Mounting.class);
+    ref(Mounting.class, "1").offer("go", true, "go");
+    settled("parked");
+    String plan = accept(id, true);
+    assertTrue(plan.matches("(?s).*@input has changed.*audit has happened.*encrypted does not fit.*"), plan);
+    accept(id, false);
+    assertEquals("waiting", settled("waiting", "parked"));
+    deploy("v1", Mounting.class);
+    ref(Mounting.class, "1").offer("mounted", true, "mounted");
+    assertEquals("done [audit]", settled("done", "parked") + " " + EFFECTS);
   }
 
   @Test
