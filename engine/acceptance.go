@@ -38,6 +38,9 @@ type AcceptPlan struct {
 	// Unproven has the effects that have happened, and that no dry pass has come to, since the code needs the result of a new step.
 	// If the code does not reach them, a run of edition 1 abandons them, and a run of edition 2 is parked again.
 	Unproven []string `json:"unproven,omitempty"`
+	// Causes has the differences that the SDK has found, such as "member tax" for a member of a result that its type lacks.
+	// Only AcceptRecorded lets the run go on past them.
+	Causes []string `json:"causes,omitempty"`
 }
 
 // Planned returns a copy of a failure from [Failure.Differing] for which AcceptPlan returns a plan.

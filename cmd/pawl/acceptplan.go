@@ -15,7 +15,9 @@ import (
 func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 	changed := "has changed, and keeps its recorded result"
 	inDoubt := "may have happened with the recorded input, and its key is SENT AGAIN with the new input: settle it instead"
+	cause := "does not fit the code, and the run goes on as the code is"
 	if accept == engine.AcceptNew {
+		cause = "does not fit the code, and parks the run again"
 		changed = "has changed, and RUNS AGAIN without an undo of the recorded step"
 		inDoubt = "may have happened with the recorded input, and RUNS AGAIN with a new key: settle it instead"
 	}
@@ -31,6 +33,7 @@ func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 			count(plan.Runs, "is new, and RUNS")
 			count(slices.DeleteFunc(slices.Clone(plan.Changed), func(name string) bool { return slices.Contains(plan.InDoubt, name) }), changed)
 			count(plan.InDoubt, inDoubt)
+			count(plan.Causes, cause)
 			count(plan.Abandons, "has happened, and is abandoned with a report")
 			count(plan.Unproven, "has happened, and the code may not reach it")
 		}

@@ -215,13 +215,6 @@ func (r *Run) isInDoubt(s *replay.Step) bool {
 // Rehearsed reports whether the attempt is a part of a rehearsal, so that nothing that it does counts.
 func (attempt *Attempt) Rehearsed() bool { return attempt.c.rehearsal != nil }
 
-// FromNewer reports whether a newer release has started the run, so that the binding must park it if its input would lose a member.
-func (r *Run) FromNewer() bool {
-	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
-	return r.attempt.e.d.FromNewer && !r.replay.Accepts()
-}
-
 // Describe gives the run replay.Input.Defaults for its next step. A host calls it before each step that has an input, if WantsDefaults.
 func (r *Run) Describe(defaults []byte) {
 	r.c.mu.Lock()

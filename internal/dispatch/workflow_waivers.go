@@ -46,6 +46,14 @@ func (r *Run) Waivers() (causes []string, accepts bool) {
 func (r *Run) Waive(cause string) {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
+	if !slices.Contains(r.waived, cause) {
+		r.c.rehearsal.NoteCause(cause)
+	}
+	r.waive(cause)
+}
+
+// waive is called with Component.mu held.
+func (r *Run) waive(cause string) {
 	if r.attempt.Check() == nil && len(r.waived) < mostWaivers && len(cause) <= mostCauseBytes && !slices.Contains(r.waived, cause) {
 		r.keepLater(&engine.Result{ID: r.waiverID(len(r.waived)), Note: engine.NoteRead, Outcome: engine.Outcome{Value: []byte(cause)}})
 		r.waived = append(r.waived, cause)
@@ -59,4 +67,20 @@ func (r *Run) Passes(cause string) bool {
 		r.Waive(cause)
 	}
 	return accepts || slices.Contains(causes, cause)
+}
+
+// FromNewer reports whether a newer release has started the run, so that the binding must park the run if its input would lose a member.
+// An operator's decision holds for all later replays on this release. A still older release may lack further members.
+func (r *Run) FromNewer() bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if !r.attempt.e.d.FromNewer {
+		return false
+	}
+	cause := "the input on the release " + r.c.cfg.Version
+	if r.replay.Accepts() {
+		r.waive(cause)
+		return false
+	}
+	return !slices.Contains(r.waived, cause)
 }

@@ -35,7 +35,7 @@ func (s *survey) examine(trail *replay.Run) {
 	}
 	certain := len(trail.Accepted())
 	_ = trail.Finish() // the survey accepts each conflict
-	s.Differences = Differences{}
+	s.Differences = Differences{Causes: s.Causes}
 	for i, c := range trail.Accepted() {
 		switch name := c.Step.NameInPlan(); {
 		case !c.Missing():
@@ -45,6 +45,13 @@ func (s *survey) examine(trail *replay.Run) {
 		default:
 			s.Unproven = append(s.Unproven, name)
 		}
+	}
+}
+
+// NoteCause is called when the code goes on past a difference that the SDK has found. The pass may be nil.
+func (p *Pass) NoteCause(cause string) {
+	if p != nil && p.survey != nil && p.forecast.Kind == "" && !slices.Contains(p.survey.Causes, cause) {
+		p.survey.Causes = append(p.survey.Causes, cause)
 	}
 }
 
@@ -138,6 +145,7 @@ func (d *Differences) AddedTo(message string, named []string) string {
 const (
 	mostNamesShown = 10
 	mostPlanBytes  = 1800
+	mostCauseBytes = 500
 )
 
 // Counted returns `"aml", "collect" (3 times)`.
@@ -170,14 +178,17 @@ func distinct(names []string) []string {
 
 // Plan returns the first names of each list. A run of edition 2 is parked again for the others.
 func (d *Differences) Plan() *engine.AcceptPlan {
-	first := func(names []string) []string {
+	first := func(names []string, most int) []string {
 		names, size := distinct(names), 0
 		for i, name := range names {
-			if size += len(name) + 3; size > mostPlanBytes {
+			if size += len(name) + 3; size > most {
 				return names[:i]
 			}
 		}
 		return names
 	}
-	return &engine.AcceptPlan{Runs: first(d.Runs), Abandons: first(d.Abandons), Changed: first(d.Changed), Unproven: first(d.Unproven)}
+	return &engine.AcceptPlan{
+		Runs: first(d.Runs, mostPlanBytes), Abandons: first(d.Abandons, mostPlanBytes), Changed: first(d.Changed, mostPlanBytes),
+		Unproven: first(d.Unproven, mostPlanBytes), Causes: first(d.Causes, mostCauseBytes),
+	}
 }

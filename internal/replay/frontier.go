@@ -7,6 +7,9 @@ import (
 
 // tryFrontier ends the replay if no recorded end is to come. No open wait has one.
 func (r *Run) tryFrontier(code Code) error {
+	if r.atFrontier && len(r.steps) > 0 { // a trail without steps begins at its frontier, and a decision then covers only the input
+		r.Accept(0, nil)
+	}
 	usedUp := r.ahead() == nil && (code != Busy || r.Unordered())
 	if r.atFrontier || !usedUp && (!r.asksNoMore(code) || r.Count(Held, Ready) == 0) {
 		return nil

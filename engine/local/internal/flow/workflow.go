@@ -227,7 +227,7 @@ func (p *Pending) hasResults() bool {
 // WriteResumedTrail adds an operator's decision, which may be empty, to the trail of a run that is resumed. In edition 2,
 // AcceptRecorded lets no new step run that may replace an effect, as a renamed step does.
 func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Acceptance) error {
-	if !p.hasTrail() {
+	if !p.hasTrail() && (a == "" || !f.differsAtInput(p)) {
 		return nil
 	}
 	trail := p.Trail()
@@ -251,6 +251,11 @@ func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Accepta
 		w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, &page, f.Now()))
 	}
 	return nil
+}
+
+// differsAtInput reports whether a run without a trail is parked because its input does not fit the code.
+func (f *Flow) differsAtInput(p *Pending) bool {
+	return p.Request.IsRun() && !p.hasResults() && p.Brief(f.Now()).LastError.AcceptPlan() != nil
 }
 
 func mayRepeat(p *Pending, plan *engine.AcceptPlan) error {

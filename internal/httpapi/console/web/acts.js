@@ -59,6 +59,7 @@ const fates = {
   in_doubt: 'May have happened with the recorded input, and will be sent again with the new input unless you settle it',
   abandons: 'Happened, and will be abandoned with a report',
   unproven: 'Happened, and perhaps no longer reached',
+  causes: 'Does not fit the code, and is accepted only with the recorded results',
 }
 
 /** Shows the plans of some runs whose replay differs, and asks for the decision. */
