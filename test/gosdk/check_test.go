@@ -176,3 +176,18 @@ func TestCheckRecommendsChecked(t *testing.T) {
 		t.Errorf("the log has %s", got)
 	}
 }
+
+func TestCheckCountsTheRunsThatItReplays(t *testing.T) {
+	dir := t.TempDir()
+	for i, want := range []string{`replayed 0 runs"`, `replayed 1 run"`, `replayed 2 runs"`} {
+		var log strings.Builder
+		app, ctx := openIn(t, dir, pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}, inEdition(2, nil, "?go"))
+		must(t, app.Check(ctx))
+		must(t, errors.Join(aFlow.Start(ctx, strconv.Itoa(i), 0).Err(), app.Close()))
+		if !strings.Contains(log.String(), want) {
+			t.Errorf("the log lacks %s:\n%s", want, &log)
+		}
+	}
+	app, ctx := openIn(t, dir, pawl.Config{}, registerSale)
+	wantMisfits(t, app.Check(ctx), "the type flow is gone")
+}

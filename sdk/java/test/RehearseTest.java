@@ -99,7 +99,8 @@ class RehearseTest {
 
   @Test
   void aWorkflowWithServicesIsRehearsedOnlyWithAFactory() {
-    assertEquals(List.of(), check(List.of(Injected.class)));
+    assertLinesMatch(List.of("the check cannot build the workflow order, which has 4 open runs.*"), check(List.of(Injected.class)));
+    assertEquals(List.of(), check(List.of(Injected.class), "order"));
     assertLinesMatch(List.of(".*4 would go on with a difference at \"charge\".*"), check(type -> new Injected(() -> {}), List.of(Injected.class)));
   }
 
