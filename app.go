@@ -208,8 +208,9 @@ func (a *App) start(ctx context.Context) error {
 		if p, ok := a.probe.(probe.Resting); ok && p.Rests() {
 			cfg.Component.Sleepers = -1
 		}
-	} else { // a test sends no notice
+	} else { // a test sends no notice, and would repeat the warning at each restart
 		cfg.Webhook = os.Getenv(webhook.Variable)
+		dispatch.WarnOfEdition(a.cfg.Logger, types)
 	}
 	m, err := member.New(a.eng, cfg)
 	if err != nil {

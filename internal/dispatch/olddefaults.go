@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"log/slog"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -19,21 +20,38 @@ func (attempt *Attempt) Edition() engine.Edition {
 	return attempt.e.actor.typ.Edition
 }
 
-// adviseEditionAtStart is adviseEdition for a component with a workflow or an undo function.
+// WarnOfEdition logs a warning, and returns true, if one of the types is a workflow of edition 1. A binding calls it once for its program,
+// which may have several components.
+func WarnOfEdition(log *slog.Logger, types []*Type) bool {
+	warns := slices.ContainsFunc(types, isWorkflowOfEdition1)
+	if warns {
+		log.Warn("this program does not declare edition 2, so a release that renames a step can make open runs repeat that step, and pay twice: " + stepsToEdition2)
+	}
+	return warns
+}
+
+const stepsToEdition2 = "docs/reference/edition-1.md has the steps to edition 2"
+
+func isWorkflowOfEdition1(t *Type) bool {
+	return t.Edition == engine.Edition1 && t.Methods[engine.WorkflowMethod] != nil
+}
+
+// adviseEditionAtStart is adviseEdition for a component with an undo function.
 func (c *Component) adviseEditionAtStart() {
 	for _, t := range c.cfg.Types {
-		if t.Methods[engine.WorkflowMethod] != nil || t.Methods[engine.UndoMethod] != nil {
+		if t.Methods[engine.UndoMethod] != nil {
 			c.adviseEdition(t)
 		}
 	}
 }
 
-// adviseEdition logs one line in the life of a component whose code is of edition 1.
+// adviseEdition logs one line in the life of a component of edition 1 that has undos, and no workflow for WarnOfEdition.
 func (c *Component) adviseEdition(t *Type) {
 	if t.Edition == engine.Edition1 {
 		c.advisesEdition.Do(func() {
-			c.log.Info("this program is of edition 1, in which a release or an unexpected error can repeat a step or lose an undo: " +
-				"docs/reference/edition-1.md has the steps to edition 2")
+			if !slices.ContainsFunc(c.cfg.Types, isWorkflowOfEdition1) {
+				c.log.Info("this program is of edition 1, in which an unexpected error can repeat a step or lose an undo: " + stepsToEdition2)
+			}
 		})
 	}
 }

@@ -99,6 +99,7 @@ func (l *link) hello(m *Message) error {
 			return err
 		}
 	}
+	l.isWarned = l.isWarned || dispatch.WarnOfEdition(l.log, h.Types)
 	l.send(&Message{Op: "hello", Body: Body{HelloOp: HelloOp{V: Version, Can: Abilities}}})
 	return nil
 }

@@ -67,6 +67,7 @@ type link struct {
 	// Only the reader uses these.
 	components []*dispatch.Component
 	hosted     map[string]bool
+	isWarned   bool // by dispatch.WarnOfEdition
 
 	readers readers
 	workers workers
