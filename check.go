@@ -36,6 +36,7 @@ func (e *MisfitError) Error() string {
 
 // Check compares the registered types with the recorded data. Call it instead of [App.Start]
 // before a deployment, while the old build runs. It hosts no actors and changes no state.
+// It logs how many runs it has replayed.
 //
 // It returns a [*MisfitError] that lists:
 //   - types that have data, unless another program hosts them now;

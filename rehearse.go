@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -98,8 +99,8 @@ func (a *App) checkRuns(ctx context.Context, s engine.Session, types []*dispatch
 	if err != nil {
 		return nil, err
 	}
-	if found.Summary != "" {
-		a.cfg.Logger.Info(found.Summary)
+	for line := range strings.SplitSeq(found.Summary, "\n") {
+		a.cfg.Logger.Info(line)
 	}
 	return found.Misfits, nil
 }

@@ -8,6 +8,9 @@ const silentClose = "neither going to disk nor a close runs a handler or logs, a
 // wordingOfTimeline wants the words `asks "paid"` for the wait for an event.
 const wordingOfTimeline = "the timeline has each step once, and no hint for a loop"
 
+// checkWithoutFactory wants a check to pass that cannot replay the open runs.
+const checkWithoutFactory = "aWorkflowWithServicesIsRehearsedOnlyWithAFactory"
+
 // releases lists the released commits for TestReleases, with the reason for each test that is left out.
 var releases = []release{
 	{commit: "aaaa089", goTests: ".", converted: []string{"inv.Status != status", "string(inv.Status) != status"}, leftOut: map[string][]string{
@@ -68,6 +71,7 @@ var releases = []release{
 			silentClose, wordingOfTimeline,
 		},
 		"python": {"test_a_patch_is_only_for_the_future"}, // it wants two places that ask for one patch to disagree
+		"java":   {checkWithoutFactory},
 		"go": {
 			"TestCancelOfASuspendedRun",           // it wants no report of an action without an undo that a cancel cuts off
 			"TestRedo",                            // it wants no report of an answer that a redo keeps behind a repeated charge
@@ -82,7 +86,7 @@ var releases = []release{
 		// The tests of a refused undo want "@undo" in the text of an error.
 		"typescript": {silentClose, wordingOfTimeline, "a refused undo is parked, and holds up no other"},
 		"python":     {"test_a_refused_undo_is_parked"},
-		"java":       {"aRefusedUndoIsParkedAndHoldsUpNoOther"},
+		"java":       {"aRefusedUndoIsParkedAndHoldsUpNoOther", checkWithoutFactory},
 	}},
-	{commit: "ab6a1a8b", goTests: "test/gosdk"},
+	{commit: "ab6a1a8b", goTests: "test/gosdk", leftOut: map[string][]string{"java": {checkWithoutFactory}}},
 }

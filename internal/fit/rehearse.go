@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 )
 
@@ -39,6 +41,8 @@ type Release struct {
 	Sample int
 	// Ignore lists the workflows ("order") that are left out, and the steps ("order.audit") that are no misfits.
 	Ignore []string
+	// Unbuilt lists the workflows of the release that Code lacks, since the application could not make their objects.
+	Unbuilt []string
 }
 
 // RehearseFile replays a saved run. The code may take any time, as it does in a debugger.
@@ -71,34 +75,81 @@ func (r *Release) Rehearse(ctx context.Context, op engine.Operator) (*Rehearsal,
 			return nil, fmt.Errorf("rehearse the runs of %s: %w", workflow, err)
 		}
 	}
-	return t.rehearsal(r.Ignore), nil
+	misfits, err := r.judgeUnbuilt(ctx, op, &t)
+	if err != nil {
+		return nil, err
+	}
+	found := t.rehearsal(r.Ignore)
+	found.Misfits = append(found.Misfits, misfits...)
+	return found, nil
+}
+
+// judgeUnbuilt returns a misfit for each of the Unbuilt that has open runs, and counts their runs as omitted.
+func (r *Release) judgeUnbuilt(ctx context.Context, op engine.Operator, t *tally) (misfits []string, _ error) {
+	for _, workflow := range r.Unbuilt {
+		if slices.Contains(r.Ignore, workflow) {
+			continue
+		}
+		open, parked, err := runsOf(ctx, op, workflow)
+		if err != nil {
+			return nil, fmt.Errorf("list the runs of %s: %w", workflow, err)
+		}
+		if t.omitted += len(open) + len(parked); len(open) > 0 {
+			misfits = append(misfits, fmt.Sprintf("the check cannot build the workflow %s, which has %s. Pass a factory to the check, or start a Spring application "+
+				"with --pawl.check. To deploy without a replay, pass %q to the check as a name to ignore", workflow, counted(len(open), "open run"), workflow))
+		}
+	}
+	return misfits, nil
+}
+
+// counted returns "1 run" or "1,200 runs".
+func counted(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return human.Count(n) + " " + noun
 }
 
 // Check is Rehearse for the check before a deployment, which must also pass on an engine that cannot save runs.
+// The summary begins with the number of replayed runs, so that a check of the wrong engine stands out.
 func (r *Release) Check(ctx context.Context, op engine.Operator) (*Rehearsal, error) {
 	found, err := r.Rehearse(ctx, op)
 	if errors.Is(err, engine.ErrNoMethod) {
-		return &Rehearsal{Summary: "the open runs are not rehearsed: upgrade the engine's process"}, nil
+		found = &Rehearsal{Summary: "the open runs are not rehearsed: upgrade the engine's process"}
+	} else if err != nil {
+		return nil, err
 	}
-	return found, err
+	replayed := 0
+	for _, v := range found.Verdicts {
+		replayed += v.Count
+	}
+	found.Summary = strings.TrimSpace("the check has replayed " + counted(replayed, "run") + "\n" + found.Summary)
+	return found, nil
 }
 
 const notEnded = engine.StatusScheduled + "," + engine.StatusQueued + "," + engine.StatusRunning + "," + engine.StatusWaiting + "," +
 	engine.StatusRetrying + "," + engine.StatusParked
 
-// choose returns the runs to replay. Their ids are hashes, so the lowest are a fair sample, and the same in the next check.
-func (r *Release) choose(ctx context.Context, op engine.Operator, workflow string) (chosen []engine.ID, omitted int, _ error) {
-	var open, parked []engine.ID
+func runsOf(ctx context.Context, op engine.Operator, workflow string) (open, parked []engine.ID, _ error) {
 	for in, err := range op.Invocations(ctx, engine.Query{Type: workflow, Method: engine.WorkflowMethod, Status: notEnded}) {
 		switch {
 		case err != nil:
-			return nil, 0, err
+			return nil, nil, err
 		case !in.Request.IsRun():
 		case in.Status == engine.StatusParked:
 			parked = append(parked, in.Request.ID)
 		default:
 			open = append(open, in.Request.ID)
 		}
+	}
+	return open, parked, nil
+}
+
+// choose returns the runs to replay. Their ids are hashes, so the lowest are a fair sample, and the same in the next check.
+func (r *Release) choose(ctx context.Context, op engine.Operator, workflow string) (chosen []engine.ID, omitted int, _ error) {
+	open, parked, err := runsOf(ctx, op, workflow)
+	if err != nil {
+		return nil, 0, err
 	}
 	for _, ids := range [][]engine.ID{open, parked} {
 		if slices.SortFunc(ids, engine.ID.Compare); r.Sample > 0 && len(ids) > r.Sample {

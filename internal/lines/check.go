@@ -64,6 +64,9 @@ func (l *link) check(m *Message) (waiter, error) {
 		if err != nil {
 			return nil, err
 		}
+		if m.Rehearsal == 0 {
+			return valued(f), nil
+		}
 		runs, err := release.Check(ctx, l.client.Session().Operator())
 		if err != nil {
 			return nil, err

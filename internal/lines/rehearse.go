@@ -19,10 +19,11 @@ type rehearsedCode struct {
 	slots  *slots
 }
 
-// release returns the types of a check or a rehearse. It leaves out the workflows that the application cannot run.
+// release returns the types of a check or a rehearse.
 func (l *link) release(m *Message) (*fit.Release, error) {
 	of := &rehearsedCode{number: m.Rehearsal, slots: newSlots(defaultRuns)}
 	var types []*dispatch.Type
+	var unbuilt []string
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
 		t, err := l.typeOf(name, m.Types[name])
 		if err != nil {
@@ -31,12 +32,16 @@ func (l *link) release(m *Message) (*fit.Release, error) {
 		t.New = func(id string) dispatch.Instance {
 			return &instance{l: l, typ: m.Types[name], actor: engine.Actor{Type: name, ID: id}, number: l.numbers.Add(1), rehearsal: of}
 		}
-		if m.Rehearsal != 0 && !slices.Contains(m.Without, name) {
+		switch {
+		case m.Rehearsal == 0:
+		case !slices.Contains(m.Without, name):
 			types = append(types, t)
+		case t.Methods[engine.WorkflowMethod] != nil:
+			unbuilt = append(unbuilt, name)
 		}
 	}
 	sample, err := fit.ParseSample(m.Sample)
-	return &fit.Release{Code: l.client.Rehearser(types), Sample: sample, Ignore: m.Ignore}, err
+	return &fit.Release{Code: l.client.Rehearser(types), Sample: sample, Ignore: m.Ignore, Unbuilt: unbuilt}, err
 }
 
 func (l *link) rehearse(m *Message) (waiter, error) {

@@ -96,7 +96,8 @@ public final class Pawl {
   /**
    * Returns a sentence for everything recorded that these classes would not understand, without hosting them. Ignore
    * has the types ("Cart"), fields, methods and steps ("Order.note") that were changed on purpose. It also replays the open
-   * runs of workflows as rehearse does, at most PAWL_CHECK_SAMPLE of each, and prints their summary.
+   * runs of workflows as rehearse does, at most PAWL_CHECK_SAMPLE of each, and prints their summary. A workflow with open runs
+   * that needs a factory is a finding.
    */
   public static List<String> check(Collection<Class<? extends Actor>> classes, String... ignore) {
     return Check.of(classes, List.of(ignore));
