@@ -1,5 +1,7 @@
 package pawl;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -42,6 +44,13 @@ final class App {
     link.host(types);
     link.start();
     return own = link;
+  }
+
+  /** Returns the data directory that link would create, or null. */
+  static synchronized Path missingDirectory() {
+    if (exploring != null || own != null && own.failure == null) return null;
+    String directory = Dialer.directoryOf(options.engine);
+    return !directory.isEmpty() && Files.notExists(Path.of(directory)) ? Path.of(directory).toAbsolutePath().normalize() : null;
   }
 
   static synchronized void connect(Options o) {

@@ -16,13 +16,16 @@ final class Check {
   private Check() {}
 
   static List<String> of(Collection<Class<? extends Actor>> classes, List<String> ignore) {
-    Link link = App.link();
-    return ofLayouts(classes.stream().map(link::layoutOf).map(Check::runnable).toList(), ignore);
+    return Rehearser.onRecordedData(link -> request(link, classes.stream().map(link::layoutOf).map(Check::runnable).toList(), ignore));
   }
 
   static List<String> ofLayouts(List<? extends Layout> layouts, List<String> ignore) {
+    return Rehearser.onRecordedData(link -> request(link, layouts, ignore));
+  }
+
+  private static List<String> request(Link link, List<? extends Layout> layouts, List<String> ignore) {
     Message request = Message.of("check").with("ignore", ignore).with("sample", System.getenv("PAWL_CHECK_SAMPLE"));
-    Result result = Rehearser.requestWithCode(App.link(), layouts, request, Result.class);
+    Result result = Rehearser.requestWithCode(link, layouts, request, Result.class);
     if (result.summary != null) System.err.println(result.summary);
     return misfits(result, layouts, ignore);
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.List;
@@ -39,6 +40,12 @@ final class Dialer {
       tcp.close();
       throw e;
     }
+  }
+
+  /** Returns the data directory that dial would open, or "" for a server or a shared engine. */
+  static String directoryOf(String engine) {
+    if (engine.startsWith("local:")) return URLDecoder.decode(engine.replaceAll("^local:|\\?.*", "").replace("+", "%2B"), UTF_8);
+    return engine.matches("(?s)[^/]{2,}:.*") ? "" : engine;
   }
 
   static Connection child(List<String> flags, Map<String, String> variables) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** Lets the engine replay the runs of workflows on the code of this process, without any effect. */
 final class Rehearser {
@@ -23,17 +24,29 @@ final class Rehearser {
   }
 
   static Rehearsal ofEngine(List<Hosted> code, int sample, List<String> ignore) {
-    return rehearse(App.link(), code, Message.of("rehearse").with("sample", Integer.toString(sample)).with("ignore", ignore));
+    return onRecordedData(link -> rehearse(link, code, Message.of("rehearse").with("sample", Integer.toString(sample)).with("ignore", ignore)));
   }
 
   /** Replays a saved run beside an empty engine. */
   static Rehearsal ofFile(List<Hosted> code, Path file, List<String> ignore) throws IOException {
     Message request = Message.of("rehearse").with("file", Files.readString(file)).with("ignore", ignore);
+    return onEmptyEngine(link -> rehearse(link, code, request));
+  }
+
+  /** Uses the link of the process, or an empty engine in place of a data directory that does not exist. */
+  static <T> T onRecordedData(Function<Link, T> use) {
+    Path missing = App.missingDirectory();
+    if (missing == null) return use.apply(App.link());
+    Log.warn("the data directory " + missing + " does not exist, so there is nothing to check: is that the application's engine?");
+    return Unchecked.call(() -> onEmptyEngine(use));
+  }
+
+  private static <T> T onEmptyEngine(Function<Link, T> use) throws IOException {
     Path directory = Files.createTempDirectory("pawl-");
     var link = new Link(() -> Dialer.child(List.of(), Map.of("PAWL_ENGINE", directory.toString(), "PAWL_OUTBOX", "")), new Options());
     link.start();
     try {
-      return rehearse(link, code, request);
+      return use.apply(link);
     } finally {
       link.leave(App.GRACE);
       link.closed.join();

@@ -8,7 +8,6 @@ from typing import Any
 
 from .._calls.actor import Actor
 from .._calls.link import Link
-from .._calls.process import link
 from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.run import log
@@ -20,7 +19,7 @@ from .._values.data import Mismatch, at
 from .._values.unknown import changed_on_purpose
 from .._wire.marks import restore
 from .._wire.messages import Message
-from .rehearse import request_with_code
+from .rehearse import reading_link, request_with_code
 
 _PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
 
@@ -33,7 +32,8 @@ def check(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction", ignore: S
     ignore: types ("Cart"), fields, methods and steps ("Order.note") that were changed on purpose.
     """
     types = [Type(cls) for cls in classes]
-    found = request_with_code(link(), types, {"op": "check", "ignore": list(ignore), "sample": os.environ.get("PAWL_CHECK_SAMPLE", "")})
+    with reading_link() as own:
+        found = request_with_code(own, types, {"op": "check", "ignore": list(ignore), "sample": os.environ.get("PAWL_CHECK_SAMPLE", "")})
     if "summary" in found:
         print(found["summary"], file=sys.stderr)
     return _misfits(found, types, ignore)

@@ -11,10 +11,11 @@ from typing import Any, Literal
 
 from .._calls.actor import Actor
 from .._calls.link import Link
-from .._calls.process import link
+from .._calls.process import link, missing_directory
 from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.method import WORKFLOW
+from .._running.run import log
 from .._running.state import Type
 from .._running.waiting import block
 from .._running.wakers import watch_pools
@@ -64,7 +65,7 @@ def rehearse(
     request: Message = {"op": "rehearse", "sample": str(sample), "ignore": list(ignore)}
     if file is not None:
         request["file"] = Path(file).read_text("utf-8", "replace")
-    with contextlib.nullcontext(link()) if file is None else _temporary_link() as own:
+    with reading_link() if file is None else _temporary_link() as own:
         own.need("rehearse")
         found = request_with_code(own, [Type(cls) for cls in classes], request)
     verdicts = [Verdict(**{f.name: v[f.name] for f in fields(Verdict)}) for v in found["verdicts"]]
@@ -82,6 +83,14 @@ def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
     found = block(own.request(described), f"await asyncio.to_thread(pawl.{request['op']}, ...)")["value"]
     del own.rehearsals[number]  # after an interrupt, further runs may come
     return found
+
+
+def reading_link() -> contextlib.AbstractContextManager[Link]:
+    """Returns the link of the process, or a link to an empty engine in place of a data directory that does not exist."""
+    if directory := missing_directory():
+        log.warning("the data directory %s does not exist, so there is nothing to check: is that the application's engine?", directory)
+        return _temporary_link()
+    return contextlib.nullcontext(link())
 
 
 @contextlib.contextmanager

@@ -6,7 +6,7 @@ import threading
 from .._running.context import context
 from .._running.state import Type
 from .._running.waiting import running_loop
-from .._wire.transport import dial
+from .._wire.transport import dial, directory_of
 from .link import Link
 
 
@@ -43,3 +43,11 @@ def link(types: list[Type] | None = None) -> Link:
             Process.link = own
             own.start()
         return own
+
+
+def missing_directory() -> str | None:
+    """Returns the data directory that `link` would create, or None."""
+    if Process.exploration or Process.link and not Process.link.failure:
+        return None
+    directory = directory_of(Process.engine)
+    return os.path.abspath(directory) if directory and not os.path.exists(directory) else None

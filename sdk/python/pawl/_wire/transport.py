@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import io
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -123,9 +124,21 @@ class Writer:
             self._connection = None
 
 
+def _or_default(engine: str | None) -> str:
+    return engine or os.environ.get("PAWL_ENGINE") or "./data"
+
+
+def directory_of(engine: str | None) -> str | None:
+    """Returns the data directory that `dial` would open, or None for a server or a shared engine."""
+    engine = _or_default(engine)
+    if engine.startswith("local:"):
+        return urllib.parse.unquote(engine.removeprefix("local:").partition("?")[0])
+    return None if re.match(r"[^/]{2,}:", engine) else engine
+
+
 def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Connection:
     """Connects once. After a PawlError, another try is useless."""
-    engine = engine or os.environ.get("PAWL_ENGINE") or "./data"
+    engine = _or_default(engine)
     token = (token or os.environ.get("PAWL_TOKEN", "")).strip()
     if not engine.startswith(("unix:", "http:", "https:")):
         outbox = outbox or os.environ.get("PAWL_OUTBOX", "")

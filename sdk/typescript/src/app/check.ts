@@ -1,7 +1,6 @@
 // The check before a deployment, which serve also makes.
 
-import { link } from '../calls/process.js'
-import { requestWithCode } from './rehearse.js'
+import { onRecordedData, requestWithCode } from './rehearse.js'
 import { typeOf, type Servable } from './type.js'
 import { errorOf } from '../wire/errors.js'
 import type { Link } from '../calls/link.js'
@@ -39,7 +38,7 @@ interface Findings {
  */
 export async function check(classes: Servable[], { ignore = [] }: { ignore?: string[] } = {}): Promise<string[]> {
   const types = classes.map(typeOf)
-  const found = await requestWithCode<Findings>(link(), types, { op: 'check', ignore, sample: process.env['PAWL_CHECK_SAMPLE'] })
+  const found = await onRecordedData(own => requestWithCode<Findings>(own, types, { op: 'check', ignore, sample: process.env['PAWL_CHECK_SAMPLE'] }))
   if (found.summary) console.error(found.summary)
   return misfitsIn(found, types, ignore)
 }

@@ -4,10 +4,11 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Link } from '../calls/link.js'
-import { link } from '../calls/process.js'
+import { link, missingDirectory } from '../calls/process.js'
 import type { Hosted } from '../running/execution.js'
 import { inEdition2 } from '../wire/edition.js'
 import { errorOf } from '../wire/errors.js'
+import { logLine } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 import { child } from '../wire/transport.js'
 import { typeOf, type Servable } from './type.js'
@@ -57,7 +58,7 @@ export async function rehearse(workflows: Servable[], { sample = 0, file, ignore
     own.need('rehearse')
     return requestWithCode(own, workflows.map(typeOf), request)
   }
-  return file === undefined ? ask(link()) : onEmptyEngine(ask)
+  return file === undefined ? onRecordedData(ask) : onEmptyEngine(ask)
 }
 
 let rehearsals = 0
@@ -71,6 +72,14 @@ export async function requestWithCode<T>(own: Link, types: Hosted[], request: Fi
   if (reply.error) throw errorOf(reply.error) // further runs may still come
   own.rehearsals.delete(rehearsal)
   return reply.value as T // one sample that is not data must not hide the others
+}
+
+/** @internal Uses the link of the process, or an empty engine in place of a data directory that does not exist. */
+export function onRecordedData<T>(use: (own: Link) => Promise<T>): Promise<T> {
+  const directory = missingDirectory()
+  if (!directory) return use(link())
+  logLine('warn', `the data directory ${directory} does not exist, so there is nothing to check: is that the application's engine?`)
+  return onEmptyEngine(use)
 }
 
 async function onEmptyEngine<T>(use: (own: Link) => Promise<T>): Promise<T> {

@@ -1,9 +1,11 @@
 // The one link of this process.
 
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { context } from '../running/context.js'
 import { setLogger } from '../wire/logging.js'
 import type { Options } from '../wire/messages.js'
-import { dialer } from '../wire/transport.js'
+import { dialer, directoryOf } from '../wire/transport.js'
 import { Link } from './link.js'
 
 let options: Options = {}
@@ -19,6 +21,13 @@ export function link(): Link {
   if (exploration.link) return exploration.link
   if (!own || own.failure) own = new Link(dialer(options), options.runs, options.version ?? process.env['PAWL_APP_VERSION'])
   return own
+}
+
+/** @internal Returns the data directory that `link` would create, if any. */
+export function missingDirectory(): string | undefined {
+  if (exploration.link || (own && !own.failure)) return undefined
+  const directory = directoryOf(options)
+  return directory && !existsSync(directory) ? resolve(directory) : undefined
 }
 
 /** Says where the engine is, if `PAWL_ENGINE` does not, and where log lines go. Call it before any other use of Pawl. */

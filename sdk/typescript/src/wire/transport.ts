@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
 import { resolve, sep } from 'node:path'
+import { unescape } from 'node:querystring'
 import { PawlError } from './errors.js'
 import { installed } from './home.js'
 import { logLine } from './logging.js'
@@ -54,7 +55,15 @@ function warnOfDataInBuild(engine: string): void {
   }
 }
 
-export function dialer({ engine = process.env['PAWL_ENGINE'] || './data', token = process.env['PAWL_TOKEN'], outbox }: Options): Dial {
+const defaultEngine = (): string => process.env['PAWL_ENGINE'] || './data'
+
+/** Returns the data directory that a dialer would open, unless the engine is a server or shared. */
+export function directoryOf({ engine = defaultEngine() }: Options): string | undefined {
+  if (engine.startsWith('local:')) return unescape(engine.replace(/^local:|\?.*/g, ''))
+  return /^[^/]{2,}:/.test(engine) ? undefined : engine
+}
+
+export function dialer({ engine = defaultEngine(), token = process.env['PAWL_TOKEN'], outbox }: Options): Dial {
   const isServer = /^(unix|https?):/.test(engine)
   if (isServer && outbox) throw new PawlError('bad_method', 'the option outbox is for an engine that this process starts: give --outbox to pawl serve')
   if (isServer) return server(engine, token?.trim())
