@@ -30,6 +30,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
 
   private ConfigurableListableBeanFactory beans;
   private PawlProperties properties;
+  private boolean checks;
   private volatile Pawl.Registration observing; // null unless it runs
   private volatile CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -37,6 +38,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
     properties = Binder.get(beans.getBean(Environment.class)).bindOrCreate("pawl", PawlProperties.class);
+    checks = DeploymentCheck.isRequested(beans.getBean(Environment.class));
     connect();
   }
 
@@ -44,7 +46,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
     if (owner == this) return;
     if (owner != null) owner.stop();
     String outbox = beans.getBean(Environment.class).getProperty("pawl.outbox", "");
-    Pawl.connect(outbox.isEmpty() ? properties.options() : properties.options().outbox(outbox));
+    Pawl.connect(outbox.isEmpty() || checks ? properties.options() : properties.options().outbox(outbox));
     if (HAS_JDBC) Database.use(new SpringTransactions(beans));
     owner = this;
   }
@@ -52,6 +54,7 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
   @Override
   public void start() {
     connect();
+    if (checks) DeploymentCheck.runAndExit(beans, actors());
     observing = Pawl.around(new Observer(beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP)));
     Pawl.serve(new ActorFactory(beans), properties.host() ? actors() : List.of());
     if (properties.host()) keepAlive();
@@ -100,6 +103,6 @@ final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, D
 
   @Override
   public int getPhase() {
-    return BEFORE_THE_WEB_SERVER;
+    return checks ? Integer.MIN_VALUE : BEFORE_THE_WEB_SERVER; // no listener of a queue starts before a check
   }
 }
