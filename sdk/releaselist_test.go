@@ -88,5 +88,8 @@ var releases = []release{
 		"python":     {"test_a_refused_undo_is_parked"},
 		"java":       {"aRefusedUndoIsParkedAndHoldsUpNoOther", checkWithoutFactory},
 	}},
-	{commit: "ab6a1a8b", goTests: "test/gosdk", leftOut: map[string][]string{"java": {checkWithoutFactory}}},
+	{commit: "ab6a1a8b", goTests: "test/gosdk", leftOut: map[string][]string{
+		"typescript": {silentClose}, // it also wants no warning at the start of a program of edition 1
+		"java":       {checkWithoutFactory},
+	}},
 }

@@ -247,6 +247,7 @@ test('neither going to disk nor a close runs a handler or logs, and the memory o
   process.env.PAWL_SUSPEND_AFTER = '0'
   pawl.connect({ engine: `local:${data}?durability=process` })
   await pawl.serve(flow)
+  logs[1].resetCalls() // the warning of edition 1
   const run = await start(flow.ref('a'))
   setFlagsFromString('--expose-gc')
   const gc = runInNewContext('gc')
