@@ -40,4 +40,6 @@ class DefaultOutput(unittest.TestCase):
     def test_a_check_counts_the_runs_and_misses_a_workflow(self) -> None:
         engine = "local:my%20data?durability=process"
         self.stderr("pawl.serve(order); pawl.start(order.ref('1'))", engine=engine)
-        self.assertIn("replayed 1 run\n", self.stderr("assert not pawl.check(order); assert pawl.check(refund)", engine=engine))
+        self.assertIn(
+            "replayed 1 run\n", self.stderr("assert not pawl.check(order); assert pawl.check(refund)", engine=engine)
+        )

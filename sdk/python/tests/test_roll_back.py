@@ -42,9 +42,20 @@ class RollBack(Program):
         order = self.release("v1", self.code(Untaxed))
         pawl.offer(order.ref("1"), "go", True)
         self.assertEqual(self.settled(order).status, "parked")
-        resume = [os.environ["PAWL_BIN"], "invocations", "resume", run.id, "--accept", "recorded", "--engine", self.data]
+        resume = [
+            os.environ["PAWL_BIN"],
+            "invocations",
+            "resume",
+            run.id,
+            "--accept",
+            "recorded",
+            "--engine",
+            self.data,
+        ]
         plan = subprocess.check_output([*resume, "--dry-run"], stderr=subprocess.STDOUT, text=True)
-        self.assertRegex(plan, "(?s)@input has changed.*audit has happened.*member tax does not fit.*priced has changed")
+        self.assertRegex(
+            plan, "(?s)@input has changed.*audit has happened.*member tax does not fit.*priced has changed"
+        )
         subprocess.run(resume, check=True, capture_output=True)
         self.eventually(lambda: order.runs(at="packed"))
         order = self.release("v1", self.code(Untaxed))

@@ -88,7 +88,10 @@ def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
 def reading_link() -> contextlib.AbstractContextManager[Link]:
     """Returns the link of the process, or a link to an empty engine in place of a data directory that does not exist."""
     if directory := missing_directory():
-        log.warning("the data directory %s does not exist, so there is nothing to check: is that the application's engine?", directory)
+        log.warning(
+            "the data directory %s does not exist, so there is nothing to check: is that the application's engine?",
+            directory,
+        )
         return _temporary_link()
     return contextlib.nullcontext(link())
 
