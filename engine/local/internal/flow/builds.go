@@ -16,6 +16,8 @@ type Build struct {
 	// ran has the bits of the actors that were placed on it; actors may share a bit. If it is nil,
 	// any actor may have run there.
 	ran *[ranBits / 64]uint64
+	// begun is the fence token of the last run that was placed on the build to begin there.
+	begun uint64
 }
 
 const (
@@ -58,6 +60,11 @@ func (pl *Placement) BuildOf(m *Member, sessions map[uint64]record.JoinedOp) *Bu
 // Before reports whether b is older than other.
 func (b *Build) Before(other *Build) bool { return other != nil && (b == nil || b.Rank < other.Rank) }
 
+// hasTurnBefore reports whether b has waited longer than other for a run to begin.
+func (b *Build) hasTurnBefore(other *Build) bool {
+	return b != nil && other != nil && b.begun < other.begun
+}
+
 // run notes that an actor is placed on the build.
 func (b *Build) run(a engine.Actor) {
 	if b != nil && b.ran != nil {
@@ -81,13 +88,31 @@ func ranBit(a engine.Actor) uint64 {
 	return h.Sum64() % ranBits
 }
 
+// isUnbegunRun reports whether p is a run of which no code has run.
+func (p *Pending) isUnbegunRun() bool {
+	return p.Request.IsRun() && p.Request.Step == 1 && p.Attempts == 0 && len(p.Keeps) == 0
+}
+
+// mayHaveHad is mayHaveRun for the actor of p. Where the bits are lost, the record of a run names its releases, except those of lost attempts.
+func (b *Build) mayHaveHad(p *Pending) bool {
+	if _, begunBy := p.labelsAndRelease(); b.ran == nil && begunBy != "" && p.Lost == 0 {
+		return begunBy == b.version || slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.Version == b.version })
+	}
+	return !p.isUnbegunRun() && b.mayHaveRun(p.Request.Actor)
+}
+
 // OldestFor returns the oldest build that may run a method of an actor: of those that have the
 // method, the newest on which the actor may have run.
-func OldestFor(a engine.Actor, hosts []Hosting, method string, has func(Hosting, string) bool) (oldest *Build) {
+func OldestFor(a engine.Actor, hosts []Hosting, method string, has func(Hosting, string) bool) *Build {
+	return newestBuild(hosts, func(o Hosting) bool { return has(o, method) && o.Member.Build.mayHaveRun(a) })
+}
+
+// newestBuild returns the newest build of the hosts that match, or nil. It calls matches only for hosts with a build.
+func newestBuild(hosts []Hosting, matches func(Hosting) bool) (newest *Build) {
 	for _, o := range hosts {
-		if b := o.Member.Build; oldest.Before(b) && has(o, method) && b.mayHaveRun(a) {
-			oldest = b
+		if b := o.Member.Build; newest.Before(b) && matches(o) {
+			newest = b
 		}
 	}
-	return oldest
+	return newest
 }

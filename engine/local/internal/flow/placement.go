@@ -182,14 +182,17 @@ func (p *Pending) Hosted() bool { return p.Component != nil && !p.Component.Gone
 
 // place finds a component for an actor: of those that have the method of the request
 // that is next there, and are not too old for the actor, the one with the fewest actors.
+// Under light traffic those numbers are equal, so the releases then take turns to begin runs.
 func (f *Flow) place(a *ActorEntry) bool {
 	var best *Member
-	method := a.Next().Request.Method
-	hosts := f.hostsFor(a.Next())
-	oldest := OldestFor(a.Actor(), hosts, method, Hosting.has)
+	p := a.Next()
+	method, hosts, begins := p.Request.Method, f.hostsFor(p), p.isUnbegunRun()
+	oldest := newestBuild(hosts, func(o Hosting) bool { return o.has(method) && o.Member.Build.mayHaveHad(p) })
 	for _, o := range hosts {
-		if (best == nil || o.Member.Live < best.Live) && o.has(method) && !o.Member.Build.Before(oldest) {
-			best = o.Member
+		m := o.Member
+		isBetter := best == nil || m.Live < best.Live || m.Live == best.Live && begins && m.Build.hasTurnBefore(best.Build)
+		if isBetter && o.has(method) && !m.Build.Before(oldest) {
+			best = m
 		}
 	}
 	if best == nil {
@@ -199,6 +202,9 @@ func (f *Flow) place(a *ActorEntry) bool {
 	a.Component, a.Token = best, f.Tokens
 	best.Live++
 	best.Build.run(a.Actor())
+	if begins && best.Build != nil {
+		best.Build.begun = a.Token
+	}
 	return true
 }
 

@@ -64,8 +64,12 @@ func (rs Releases) bars(version string) bool {
 
 // Unbarred returns those of some hosts whose releases are not barred.
 func (rs Releases) Unbarred(hosts []Hosting) []Hosting {
-	return only(hosts, func(o Hosting) bool { return !rs.bars(o.Member.Version) })
+	return only(hosts, func(o Hosting) bool { return !rs.bars(o.Member.Version) || isBuiltIn(o.Name) })
 }
+
+// isBuiltIn reports whether an actor type is one of Pawl's own, for topics and subscriptions. Those run no code of a release, and a purge
+// needs them, so a bar does not hold for them.
+func isBuiltIn(typ string) bool { return strings.HasPrefix(typ, "pawl.") }
 
 // noteRelease is the part of ApplyJoin for the session's version.
 func (f *Flow) noteRelease(op record.JoinedOp) {

@@ -175,7 +175,7 @@ func (f *Flow) leaveUnsuited(p *Pending) {
 		if !slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m }) {
 			f.Unplace(a)
 		}
-	case f.Releases.bars(m.Version) && p.Attempts == 0 && !p.Request.InPlace:
+	case f.Releases.bars(m.Version) && !isBuiltIn(*a.Type) && p.Attempts == 0 && !p.Request.InPlace:
 		a.Forget()
 		f.Unplace(a)
 	}
