@@ -231,7 +231,18 @@ func parseID(id string) (engine.ID, error) {
 	return parsed, nil
 }
 
-// Bar keeps the components with a version from getting runs, undos and requests to actors, which is the first thing to do after a bad release. A run
+// UseRelease makes the components with a version the current release, as for a roll-back, and ends their bar. They get all work that they can do, and the
+// other releases of their types only the work that needs them. The choice outlasts restarts. A release that first joins later shares the work with
+// the chosen release. UseRelease returns [ErrNotFound] for a version that has never joined.
+func (a *Admin) UseRelease(ctx context.Context, version string) error {
+	op, err := a.operator()
+	if err != nil {
+		return err
+	}
+	return op.UseRelease(ctx, version)
+}
+
+// Bar keeps the components with a version from getting runs, undos and requests to actors, even those that no other release fits. A run
 // in their memory goes on until it goes to disk, and an actor until its queue is empty. The bar outlasts restarts. Bar returns [ErrNotFound] for a version that has never joined.
 func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }
 

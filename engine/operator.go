@@ -81,6 +81,9 @@ type Operator interface {
 	// Bar keeps the components of a release from getting work, or lets them get work again. An attempt that is in memory goes on until its
 	// run goes to disk, and an actor stays until its line is empty. Bar returns ErrNotFound unless a component with that version has hosted actors.
 	Bar(ctx context.Context, version string, on bool) error
+	// UseRelease makes a release current, and ends its bar. The other releases with one of its types get only the work that needs them.
+	// Work moves as after Bar, which also has the same error.
+	UseRelease(ctx context.Context, version string) error
 	// PauseReminder stops the firings of a reminder, or lets them go on. One that repeats does not
 	// make up for those of the pause. It returns ErrNotFound if there is no such reminder.
 	PauseReminder(ctx context.Context, a Actor, name string, on bool) error

@@ -2,6 +2,8 @@ package main
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,7 +16,7 @@ import (
 )
 
 func (c *commands) releasesCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "releases", Short: "Show which versions of the application open runs still need, and bar a bad one", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "releases", Short: "Show which versions of the application open runs still need, and roll back", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		err := showReport(c, cmd, "/v1/releases", nil, drawReleases)
 		if err == nil && c.HadGaps() { // a script must not retire a release for which it sees no runs
@@ -23,6 +25,7 @@ func (c *commands) releasesCommand() *cobra.Command {
 		return err
 	}
 	cmd.AddCommand(
+		c.useReleaseCommand(),
 		c.barCommand("bar", "barred", "Give no more work to a release; the runs in its memory and its busy actors go on there", true),
 		c.barCommand("unbar", "unbarred", "Let a barred release get work again", false))
 	return c.Watchable(cmd)
@@ -33,13 +36,9 @@ func drawReleases(l *cli.List, all *report.Releases) {
 	needs := &cli.List{Head: []string{"NEEDED", "BY RUNS", "PARKED", "WORKFLOW", "DIFFERS AT", "ON", "EXAMPLE"}}
 	var sentences []string
 	for _, r := range all.Items {
-		name, state := cmp.Or(r.Version, "(none)"), "down"
-		if r.Barred {
-			state = "barred"
-		} else if r.Components > 0 {
-			state = "up"
-		}
-		l.Add(r, r.Version, "", name, state, strconv.Itoa(r.Components), strconv.Itoa(r.Runs))
+		name := cmp.Or(r.Version, "(none)")
+		l.Add(r, r.Version, "", name, stateOfRelease(r), strconv.Itoa(r.Components), strconv.Itoa(r.Runs))
+		noteRetirement(l, r)
 		for _, n := range r.NeededBy {
 			needs.Add(n, "", "", name, strconv.Itoa(n.Runs), strconv.Itoa(n.Parked), n.Workflow, n.Step, cmp.Or(n.DiffersOn, "(none)"), n.Workflow+"/"+n.Example)
 		}
@@ -50,6 +49,63 @@ func drawReleases(l *cli.List, all *report.Releases) {
 	if sentences != nil {
 		needs.Note, l.Below = strings.Join(sentences, "; "), []*cli.List{needs}
 	}
+}
+
+func stateOfRelease(r report.Release) string {
+	switch {
+	case r.Barred:
+		return "barred"
+	case r.Current:
+		return "current"
+	case r.Components == 0:
+		return "down"
+	case r.Retiring:
+		return "retiring"
+	}
+	return "up"
+}
+
+const currentIsDown = "%s is current, and none of its components is up: start one, since runs may wait for it"
+
+// noteRetirement says how far the change to the current release has come.
+func noteRetirement(l *cli.List, r report.Release) {
+	switch {
+	case r.Current && !r.Barred && r.Components == 0:
+		l.Say(currentIsDown, r.Version)
+	case !r.Retiring || r.Components == 0:
+	case r.CanGo:
+		l.Say("%s can go: no open run needs it", r.Version)
+	case r.Runs > 0:
+		l.Say("keep %s: %d open run(s) may need it", r.Version, r.Runs)
+	default:
+		l.Say("keep %s until its requests and undos have ended, and a release is up that takes its work", r.Version)
+	}
+}
+
+func (c *commands) useReleaseCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "use VERSION", Short: "Make a release current, as for a roll-back: other releases get only the work that needs them", Args: cli.Args(1, 1),
+		Long: `Make a release current, and end its bar. It gets all new runs, the open runs that fit it,
+and the actors. The other releases retire: they get only the work that needs them.
+"pawl releases" says when they can go.
+
+A release that first joins later, such as a correction, gets work without this command.
+The retiring releases stay so until you make one of them current.`,
+		Example: `  pawl releases use v41`,
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return c.With(cmd, func(cl *client.Client) error {
+			if err := cl.UseRelease(cmd.Context(), args[0]); err != nil {
+				return err
+			}
+			up, err := cl.Components(cmd.Context()) // after an error only the warning is missing
+			if err == nil && !slices.ContainsFunc(up.Items, func(x v1.Component) bool { return x.Version == args[0] && len(x.Types) > 0 }) {
+				fmt.Fprintf(c.Errs, currentIsDown+"\n", cli.Visible(args[0]))
+			}
+			return c.Did("using", args[0])
+		})
+	}
+	return cmd
 }
 
 func (c *commands) barCommand(verb, done, short string, on bool) *cobra.Command {

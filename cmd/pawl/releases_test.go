@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-// The release v2 renames the charge of an open run. The list of releases and a bar survive a backup and a restore.
+// The release v2 renames the charge of an open run. The list of releases, a bar and the current release survive a backup and a restore.
 func TestReleasesShowWhatRunsNeed(t *testing.T) {
 	const invoice pawl.Workflow[int, string] = "invoice"
 	charges, dir := make(chan int, 2), t.TempDir()
@@ -52,6 +52,14 @@ func TestReleasesShowWhatRunsNeed(t *testing.T) {
 	comesToPrint(`v1 is still needed by 1 run, which differs at "charge"`, "releases")
 	prints(t, v1.ExitNotFound, "v1", "releases", "bar", "v3")
 	prints(t, v1.ExitDone, "barred", "releases", "bar", "v2")
+	prints(t, v1.ExitDone, "", "start", "invoice/bo", "5")
+	prints(t, v1.ExitDone, "purged", "purge", "invoice/bo", "--yes")
+	prints(t, v1.ExitNotFound, "v1", "releases", "use", "v3")
+	prints(t, v1.ExitDone, "using v1", "releases", "use", "v1")
+	_ = app.Close()
+
+	app = deploy("v2", "pay")
+	comesToPrint("a release is up that takes its work v1 is current, and none of its components is up", "releases")
 	saved := t.TempDir()
 	prints(t, v1.ExitDone, "main", "backup", saved)
 	_ = app.Close()
@@ -59,7 +67,7 @@ func TestReleasesShowWhatRunsNeed(t *testing.T) {
 	dir = t.TempDir()
 	prints(t, v1.ExitDone, "restored", "restore", saved, "--to", "local:"+dir)
 	ctx := deploy("v1", "charge").Context(t.Context())
-	comesToPrint("v2 barred 0 0 v1 up 1 0", "releases")
+	comesToPrint("v2 barred 0 0 v1 current 1 0", "releases")
 	if got, err := invoice.Attach(ctx, "ann").Wait(ctx); got != "shipped" || len(charges) != 1 {
 		t.Errorf("the run gives %q, %v, and has charged %d times; want shipped, and 1 charge", got, err, len(charges))
 	}

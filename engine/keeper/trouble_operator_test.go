@@ -120,6 +120,7 @@ func TestABulkCommandThatNeedsAMissingShardChangesNothing(t *testing.T) {
 			{"/v1/invocations:cancel", fmt.Sprintf(`{"ids":[%q],"soft":true}`, ids[0]), "do not answer: 2, 3"},
 			{"/v1/actors:purge", `{"type":"Wallet","older":"1s"}`, "do not answer: 2, 3"},
 			{"/v1/actors:purge", fmt.Sprintf(`{"type":"Wallet","ids":["%s:later",%q]}`, groups[0], groups[3]), "do not answer: "},
+			{"/v1/releases/v1/use", "", "do not answer: 2, 3"},
 			{"/v1/releases/v1/bar", "", "do not answer: 2, 3"},
 		} {
 			post(c[0], c[1], http.StatusServiceUnavailable, c[2])

@@ -16,21 +16,34 @@ import (
 
 // Bar implements engine.Operator.
 func (o operator) Bar(ctx context.Context, version string, on bool) error {
+	return o.changeReleases(ctx, version, func(_ flow.Releases, r flow.Release) flow.Releases {
+		r.Barred = on
+		return flow.Releases{r}
+	})
+}
+
+// UseRelease implements engine.Operator.
+func (o operator) UseRelease(ctx context.Context, version string) error {
+	return o.changeReleases(ctx, version, flow.Releases.Using)
+}
+
+// changeReleases records the releases that change returns, and delivers the work that has waited for that change.
+func (o operator) changeReleases(ctx context.Context, version string, change func(all flow.Releases, named flow.Release) flow.Releases) error {
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		known := f.Releases.Find(version)
 		if known == nil {
 			return 0, unknownRelease(f.Releases, version)
 		}
-		release := *known
-		release.Barred = on
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		w.GuardLives()
-		w.Progress(record.OpWorkflow, release.Op())
+		for _, r := range change(f.Releases, *known) {
+			w.Progress(record.OpWorkflow, r.Op())
+		}
 		at, err := o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
 		for _, m := range slices.Clone(o.e.mu.members) {
-			if err == nil && !on && m.Version == version && !m.Gone {
+			if err == nil && !m.Gone {
 				o.e.placeWaiting(m)
 				o.e.wakeReaders()
 			}
@@ -106,13 +119,15 @@ type releaseCensus struct {
 	known flow.Releases
 	items map[string]*report.Release
 	needs map[releaseNeed]*report.Need
+	// occupied has the releases with a request in progress or an open undo.
+	occupied map[string]bool
 }
 
 type releaseNeed struct{ release, workflow, step, differsOn string }
 
 // releases answers engine.SubjectReleases. It reads the row of each run on disk.
 func (e *Engine) releases(ctx context.Context, part bool) (*report.Releases, error) {
-	c := releaseCensus{items: map[string]*report.Release{}, needs: map[releaseNeed]*report.Need{}}
+	c := releaseCensus{items: map[string]*report.Release{}, needs: map[releaseNeed]*report.Need{}, occupied: map[string]bool{}}
 	if e.countReleasesInMemory(&c); len(c.known) == 0 {
 		return &report.Releases{Items: []report.Release{}}, nil
 	}
@@ -131,7 +146,8 @@ func (e *Engine) countReleasesInMemory(c *releaseCensus) {
 	defer e.mu.Unlock()
 	c.known = slices.Clone(e.mu.flow.Releases)
 	for _, r := range c.known {
-		c.item(r.Version).Barred = r.Barred
+		item := c.item(r.Version)
+		item.Barred, item.Current, item.Retiring = r.Barred, r.Standing == flow.Current, r.Standing == flow.Retiring
 	}
 	for _, m := range e.mu.members {
 		if len(m.Types) > 0 && m.Version != "" {
@@ -152,6 +168,7 @@ func (c *releaseCensus) item(version string) *report.Release {
 
 // count adds a run. An older release that is down, and on which the run differs, is no reason to keep another.
 func (c *releaseCensus) count(p *flow.Pending) {
+	c.occupied[p.OccupiedRelease()] = true
 	if !p.Request.IsRun() || p.Request.IsReport() || p.Status == flow.Failed || len(p.Keeps) == 0 && p.TriedReleases() == nil {
 		return
 	}
@@ -176,12 +193,21 @@ func (c *releaseCensus) count(p *flow.Pending) {
 	}
 }
 
+// hasSuccessor reports whether a release is up that takes the work of a retiring release.
+func (c *releaseCensus) hasSuccessor(version string) bool {
+	retiring := *c.known.Find(version)
+	return slices.ContainsFunc(c.known, func(r flow.Release) bool {
+		return r.Standing != flow.Retiring && !r.Barred && c.items[r.Version].Components > 0 && r.CompetesWith(retiring)
+	})
+}
+
 func (c *releaseCensus) report(part bool) *report.Releases {
 	for key, n := range c.needs {
 		c.items[key.release].NeededBy = append(c.items[key.release].NeededBy, *n)
 	}
 	all := &report.Releases{}
 	for _, r := range c.items {
+		r.CanGo = r.Retiring && r.Runs == 0 && !c.occupied[r.Version] && c.hasSuccessor(r.Version)
 		r.Complete(part)
 		all.Items = append(all.Items, *r)
 	}

@@ -95,6 +95,7 @@ func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan st
 	}
 	f := s.e.mu.flow
 	a, hosts := f.Actors.Get(r.Actor), f.Releases.Unbarred(f.Placement.Hosts[r.Actor.Type])
+	hosts = f.Releases.Preferred(hosts, r.Method, flow.Hosting.MayRead)
 	oldest := flow.OldestFor(r.Actor, hosts, r.Method, flow.Hosting.MayRead)
 	for _, o := range hosts {
 		if o.MayRead(r.Method) && (!o.Member.Build.Before(oldest) || a != nil && a.Component == o.Member) && (best == nil || a != nil && a.Component == o.Member) {

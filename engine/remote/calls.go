@@ -329,6 +329,8 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.Unpause(ctx, c.Actor)
 	case wire.OpSetLimit:
 		err = o.SetLimit(ctx, c.Name, c.Override)
+	case wire.OpUseRelease:
+		err = o.UseRelease(ctx, c.Name)
 	case wire.OpBar:
 		err = o.Bar(ctx, c.Name, c.On)
 	case wire.OpPauseReminder:

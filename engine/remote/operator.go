@@ -166,6 +166,14 @@ func (o operator) Bar(ctx context.Context, version string, on bool) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpBar, Name: version, On: on})
 }
 
+// UseRelease implements engine.Operator.
+func (o operator) UseRelease(ctx context.Context, version string) error {
+	if o.s.revision.Load() < 7 {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("making a release current needs a newer release of Pawl at the server: upgrade it first, or bar the bad release")}
+	}
+	return o.act(ctx, &wire.Call{Op: wire.OpUseRelease, Name: version})
+}
+
 // PauseReminder implements engine.Operator.
 func (o operator) PauseReminder(ctx context.Context, a engine.Actor, name string, on bool) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpPauseReminder, Actor: a, Name: name, On: on})

@@ -21,6 +21,11 @@ type Release struct {
 	NeededBy   []Need `json:"needed_by"`  // those of them that another release cannot continue, the most frequent first
 	// Summary says that in a sentence; empty if no run needs the release.
 	Summary string `json:"summary"`
+
+	Current  bool `json:"current"`  // an operator has chosen the release for all work that it can do
+	Retiring bool `json:"retiring"` // an operator has chosen another release
+	// CanGo is true for a retiring release without open runs, open undos and requests in progress, while a release is up that takes its work.
+	CanGo bool `json:"can_go"`
 }
 
 // Need counts the runs of a workflow whose replay differs at one step.

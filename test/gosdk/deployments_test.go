@@ -66,24 +66,28 @@ func TestABarredReleaseRunsNoMethod(t *testing.T) {
 	})
 }
 
+// deployLocks starts a release whose runs hold a lock for a day. Its undo function pays the version.
+func deployLocks(w *pawltest.World, o *outside, version string) {
+	deploy(w, version, func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
+			if _, err := pawl.Act(ctx, "lock", func(context.Context) (int, error) { return 0, nil }, unlockDigest.Finally()); err != nil {
+				return "", err
+			}
+			return "", pawl.Sleep(ctx, "work", day)
+		})
+		pawl.RegisterUndo(app, unlockDigest, func(ctx context.Context, _ pawl.None, _ string, _ *pawl.None) error {
+			_, err := o.pay(ctx, version)
+			return err
+		})
+	})
+}
+
 func TestABarredReleaseRunsNoUndoFunction(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		for _, version := range []string{"good", "bad"} {
-			deploy(w, version, func(app *pawl.App) {
-				pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
-					if _, err := pawl.Act(ctx, "lock", func(context.Context) (int, error) { return 0, nil }, unlockDigest.Finally()); err != nil {
-						return "", err
-					}
-					return "", pawl.Sleep(ctx, "work", day)
-				})
-				pawl.RegisterUndo(app, unlockDigest, func(ctx context.Context, _ pawl.None, _ string, _ *pawl.None) error {
-					_, err := o.pay(ctx, version)
-					return err
-				})
-			})
-		}
+		deployLocks(w, o, "good")
+		deployLocks(w, o, "bad")
 		for _, id := range []string{"a", "b", "c", "d"} {
 			aFlow.Start(w.Context(), id, 0)
 		}

@@ -281,6 +281,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", "/v1/releases", "/v1/releases", ""},
 		{200, "GET", "/v1/workflows", "/v1/workflows?window=24h", ""},
 		{204, "POST", "/v1/releases/{version}/unbar", "/v1/releases/v1/unbar", ""},
+		{204, "POST", "/v1/releases/{version}/use", "/v1/releases/v1/use", ""},
 		{200, "GET", "/v1/types", "/v1/types?all=true", ""},
 		{200, "GET", "/v1/events", "/v1/events?after=0&follow=false", ""},
 		{200, "POST", actor + "/call/{method}", box + "/call/Note", `"x"`},

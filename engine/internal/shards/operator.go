@@ -122,6 +122,17 @@ func (o operator) Bar(ctx context.Context, version string, on bool) error {
 	return err
 }
 
+// UseRelease goes to all shards, like Bar. A shard that the release has not joined yet is an error, since that shard would keep its choice.
+func (o operator) UseRelease(ctx context.Context, version string) error {
+	changed, err := askThoseWith(ctx, o.all(), func(ctx context.Context, shard int) (struct{}, error) {
+		return struct{}{}, o.at(shard).UseRelease(ctx, version)
+	})
+	if err == nil && len(changed) < len(o.all()) {
+		return &engine.Error{Code: engine.ErrUnavailable, Err: errors.New("the release has not joined all shards yet, and is current only in some: repeat the command")}
+	}
+	return err
+}
+
 // Ready needs only one shard in a view with gaps, since the process serves that shard.
 func (o operator) Ready(ctx context.Context) error {
 	ask := func(ctx context.Context, shard int) (struct{}, error) {

@@ -98,6 +98,7 @@ func (o operator) releases(ctx context.Context, q engine.Inquiry) ([]byte, error
 	}
 	for i := range all.Items {
 		r := &all.Items[i]
+		r.CanGo = false
 		subject := cmp.Or(r.Version, "the code without a version")
 		if r.Summary != "" {
 			subject = r.Summary + ", and"

@@ -283,10 +283,11 @@ func TestActsByID(t *testing.T) {
 		}
 		s.await("order", a.Actor.ID, engine.StatusDone)
 	}
+	s.must(op.UseRelease(ctx, "v1"))
 	s.must(op.Bar(ctx, "v1", true))
 	for shard, session := range s.sessions {
-		if all, err := engine.Inquire[report.Releases](ctx, session.Operator(), engine.Inquiry{Subject: engine.SubjectReleases}); err != nil || !all.Items[0].Barred {
-			t.Errorf("shard %d has not barred the release: %v, %v", shard, all, err)
+		if all, err := engine.Inquire[report.Releases](ctx, session.Operator(), engine.Inquiry{Subject: engine.SubjectReleases}); err != nil || !all.Items[0].Barred || !all.Items[0].Current {
+			t.Errorf("shard %d has not chosen and barred the release: %v, %v", shard, all, err)
 		}
 	}
 	if err := op.Bar(ctx, "v9", true); !errors.Is(err, engine.ErrNotFound) {

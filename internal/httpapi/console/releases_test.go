@@ -41,4 +41,11 @@ func TestABadReleaseIsBarred(t *testing.T) {
 	p.Click("dialog button", "Bar")
 	s.until("releases", `"version":"v42","components":1,"barred":true`)
 	p.Shows("td button", "Unbar…")
+
+	deploy("v41", "charge")
+	s.until("releases", `"version":"v41","components":1,"barred":false,"runs":0`)
+	p.Click("td button", "Make current…")
+	p.Click("dialog button", "Make current")
+	s.until("releases", `"can_go":true`)
+	p.Shows("section", "v41 can go")
 }

@@ -32,11 +32,16 @@ func releaseOf(ctx context.Context, s engine.Session, component string) string {
 
 // bar serves POST /v1/releases/{version}/bar and unbar.
 func (h *Handler) bar(on bool) serve {
+	return h.onRelease(func(op engine.Operator, ctx context.Context, version string) error { return op.Bar(ctx, version, on) })
+}
+
+// onRelease serves an act on a release, which all shards have to record.
+func (h *Handler) onRelease(act func(engine.Operator, context.Context, string) error) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if err := h.needAllShards(r.Context()); err != nil {
 			return err
 		}
-		if err := h.rt.Session().Operator().Bar(r.Context(), r.PathValue("version"), on); err != nil {
+		if err := act(h.rt.Session().Operator(), r.Context(), r.PathValue("version")); err != nil {
 			return err
 		}
 		w.WriteHeader(http.StatusNoContent)

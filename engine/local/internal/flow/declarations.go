@@ -13,13 +13,13 @@ import (
 const mostReplaced = 4
 
 // SetsBack reports whether a component, which may be nil, would bring back a declaration that a newer release has replaced before the
-// component joined. That holds only while such a release is up and not barred, so a roll-back takes effect.
+// component joined. That holds only while such a release is up and not barred, so a roll-back takes effect. A retiring release counts as older.
 func (f *Flow) SetsBack(by *Member, set, old *engine.Reminder) bool {
-	if by == nil || !old.Overrules(set, by.Number) || f.Releases.Find(by.Version) == nil || !f.Releases.IsNewer(old.Replaced.By, by.Version) {
+	if by == nil || !old.Overrules(set, by.Number) || f.Releases.Find(by.Version) == nil || !f.Releases.supersedes(old.Replaced.By, by.Version) {
 		return false
 	}
 	for _, s := range f.Sessions {
-		if !f.Releases.IsNewer(old.Replaced.By, s.Version) && !f.Releases.bars(s.Version) {
+		if !f.Releases.supersedes(old.Replaced.By, s.Version) && !f.Releases.bars(s.Version) {
 			return true
 		}
 	}

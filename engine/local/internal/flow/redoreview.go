@@ -13,7 +13,8 @@ import (
 // Reviewer returns the component with the newest release that may get a run, or nil.
 func (f *Flow) Reviewer(p *Pending) (newest *Member) {
 	for _, o := range f.Placement.Hosts[p.Request.Actor.Type] {
-		if f.admits(o, p) && (newest == nil || !f.Releases.IsNewer(newest.Version, o.Member.Version)) {
+		isPassedOver := f.Releases.standing(o.Member.Version) == Retiring && !f.mayGet(o.Member, p)
+		if f.admits(o, p) && !isPassedOver && (newest == nil || !f.Releases.IsNewer(newest.Version, o.Member.Version)) {
 			newest = o.Member
 		}
 	}
@@ -23,8 +24,7 @@ func (f *Flow) Reviewer(p *Pending) (newest *Member) {
 // askCode gets a review if the redo goes back over an effect without an undo, or over a run that has differed.
 func (x *Redo) askCode(first int) {
 	lacksUndo := func(s Step) bool { return x.undos[s.ID] == nil && x.entryOf(s).Stands() }
-	differs := func(t TriedRelease) bool { return t.Differs }
-	if !slices.ContainsFunc(x.steps[first:], lacksUndo) && !slices.ContainsFunc(x.TriedReleases(), differs) {
+	if !slices.ContainsFunc(x.steps[first:], lacksUndo) && !x.hasDifferedAnywhere() {
 		return
 	}
 	if x.review = x.Review(x.Copy); x.review == nil {

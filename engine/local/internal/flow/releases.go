@@ -9,17 +9,23 @@ import (
 
 // Release is a version whose components have hosted actors.
 type Release struct {
-	Version string
-	Rank    uint64   // the first session that had it
-	Types   []string // that its components have hosted, sorted
-	Barred  bool     // it gets no work
+	Version  string
+	Rank     uint64   // the first session that had it
+	Types    []string // that its components have hosted, sorted
+	Barred   bool     // it gets no work
+	Standing Standing
+}
+
+func (r Release) hosts(typ string) bool {
+	_, has := slices.BinarySearch(r.Types, typ)
+	return has
 }
 
 // Releases has the releases in the order in which they have first joined. Checkpoints and backups have them, so a roll-back is
 // recognized also after a restart of the engine.
 type Releases []Release
 
-// mostReleases bounds the releases that are neither up nor barred.
+// mostReleases bounds the releases that are not up, barred or current.
 const mostReleases = 64
 
 // fieldReleases is the field of the marker for each release.
@@ -46,7 +52,7 @@ func (rs Releases) IsNewer(version, than string) bool {
 // Hosting returns the versions that have hosted a type, the oldest first.
 func (rs Releases) Hosting(typ string) (versions []string) {
 	for _, r := range rs {
-		if _, has := slices.BinarySearch(r.Types, typ); has {
+		if r.hosts(typ) {
 			versions = append(versions, r.Version)
 		}
 	}
@@ -76,13 +82,16 @@ func (f *Flow) noteRelease(op record.JoinedOp) {
 	if op.Version == "" || len(op.Types) == 0 {
 		return
 	}
+	if f.Releases.Find(op.Version) == nil {
+		f.Releases.endPrecedence(Release{Version: op.Version, Types: slices.Sorted(slices.Values(op.Types))})
+	}
 	r := f.findOrAddRelease(op.Version, op.Rank)
 	r.Types = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Types, op.Types))))
 	kept := map[string]bool{}
 	for _, s := range f.Sessions {
 		kept[s.Version] = true
 	}
-	if i := slices.IndexFunc(f.Releases, func(r Release) bool { return !r.Barred && !kept[r.Version] }); i >= 0 && len(f.Releases) > mostReleases+len(kept) {
+	if i := slices.IndexFunc(f.Releases, func(r Release) bool { return !r.Barred && r.Standing != Current && !kept[r.Version] }); i >= 0 && len(f.Releases) > mostReleases+len(kept) {
 		f.Releases = slices.Delete(f.Releases, i, i+1)
 	}
 }
@@ -95,17 +104,17 @@ func (f *Flow) findOrAddRelease(version string, rank uint64) *Release {
 	return f.Releases.Find(version)
 }
 
-// Op returns the op that records the release as it is. It serves an operator's bar, checkpoints and backups.
+// Op returns the op that records the release as it is. It serves an operator's acts, checkpoints and backups.
 func (r Release) Op() *record.ProgressOp {
 	x := &record.ProgressOp{Name: r.Version, Body: []byte(strings.Join(r.Types, "\x00")), Shielded: r.Barred, Workflow: record.DescribesRelease}
-	x.ID.Lo = r.Rank
+	x.ID.Lo, x.Attempt = r.Rank, uint32(r.Standing)
 	return x
 }
 
 // applyRelease applies that op.
 func (f *Flow) applyRelease(x *record.ProgressOp) {
 	r := f.findOrAddRelease(x.Name, x.ID.Lo)
-	r.Types, r.Barred = strings.Split(string(x.Body), "\x00"), x.Shielded
+	r.Types, r.Barred, r.Standing = strings.Split(string(x.Body), "\x00"), x.Shielded, Standing(x.Attempt)
 }
 
 func (f *Flow) encodeReleases(w *record.Encoder) {

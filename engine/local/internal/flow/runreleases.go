@@ -88,6 +88,10 @@ func (p *Pending) hasDiffered(m *Member) bool {
 	return p.differsOn(release) || len(tried) > mostReleases && release != m.Version && slices.ContainsFunc(tried, isLater)
 }
 
+func (p *Pending) hasDifferedAnywhere() bool {
+	return slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.Differs })
+}
+
 func (p *Pending) differsOn(version string) bool {
 	return slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.Version == version && t.Differs })
 }
@@ -129,9 +133,18 @@ func writeContinuedBy(w *record.Encoder, p *Pending, begunBy string) {
 	}
 }
 
-// hostsFor returns the components that may get a request. A run goes to a release on which it has differed only if no other is up. An undo
-// function goes to a release that is older than its record only if no other is up.
+// hostsFor returns the components that may get a request.
 func (f *Flow) hostsFor(p *Pending) []Hosting {
+	hosts := f.fittingHosts(p)
+	if p.Request.IsRun() {
+		hosts = f.withoutRolledBack(hosts, p)
+	}
+	return f.Releases.Preferred(hosts, p.Request.Method, Hosting.has)
+}
+
+// fittingHosts is hostsFor without regard to the current release. A run goes to a release on which it has differed only if no other is up. An undo
+// function goes to a release that is older than its record only if no other is up.
+func (f *Flow) fittingHosts(p *Pending) []Hosting {
 	hosts := f.Placement.Hosts[p.Request.Actor.Type]
 	if !f.hasChoice(p) {
 		return f.Releases.Unbarred(hosts)
@@ -165,6 +178,10 @@ func (f *Flow) admits(o Hosting, p *Pending) bool {
 
 func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
 
+func (f *Flow) mayGet(m *Member, p *Pending) bool {
+	return slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m })
+}
+
 // leaveUnsuited ends the placement of a request that is about to be delivered to a component that hostsFor leaves out. An actor with
 // state moves only while its component has nothing of it but the instance.
 func (f *Flow) leaveUnsuited(p *Pending) {
@@ -172,10 +189,10 @@ func (f *Flow) leaveUnsuited(p *Pending) {
 	switch m := a.Component; {
 	case m == nil || m.Gone || a.Line.Len() != 1:
 	case f.hasChoice(p):
-		if !slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m }) {
+		if !f.mayGet(m, p) {
 			f.Unplace(a)
 		}
-	case f.Releases.bars(m.Version) && !isBuiltIn(*a.Type) && p.Attempts == 0 && !p.Request.InPlace:
+	case f.Releases.mayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace && !f.mayGet(m, p):
 		a.Forget()
 		f.Unplace(a)
 	}
@@ -252,6 +269,9 @@ func (p *Pending) Unrenewed() (stay []engine.ID) {
 func (f *Flow) lacks(p *Pending) string {
 	typ := p.Request.Actor.Type
 	if p.Component == nil && len(f.Placement.Hosts[typ]) > 0 && len(f.hostsFor(p)) == 0 {
+		if len(f.fittingHosts(p)) > 0 {
+			return typ + " in a release that is not rolled back"
+		}
 		if slices.ContainsFunc(f.Placement.Hosts[typ], func(o Hosting) bool { return !f.Releases.bars(o.Member.Version) }) {
 			return typ + " in a build of Pawl that knows edition 2"
 		}

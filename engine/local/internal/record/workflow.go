@@ -66,6 +66,7 @@ const Restates WorkflowKind = 26
 // The kinds for releases of the application. A build of format 43 may skip the first three, unless their record has the op lives.
 const (
 	// DescribesRelease has the version in Name, the rank in ID.Lo, and the types in Body. Shielded is true for a barred release.
+	// Attempt is 1 for a current release and 2 for a retiring release, which a build of format 45 may ignore.
 	DescribesRelease WorkflowKind = iota + 40
 	// ContinuedBy: a component with the version Name has continued the run.
 	ContinuedBy

@@ -206,6 +206,12 @@ func (c *Client) Ready(ctx context.Context, within time.Duration) error {
 	return err
 }
 
+// UseRelease makes a release current.
+func (c *Client) UseRelease(ctx context.Context, version string) error {
+	_, _, err := c.do(ctx, http.MethodPost, "/v1/releases/"+v1.Segment(version)+"/use", nil, refuseGaps(), nil)
+	return err
+}
+
 // Bar keeps a release from getting work, or lets it get work again.
 func (c *Client) Bar(ctx context.Context, version string, on bool) error {
 	verb := "/unbar"

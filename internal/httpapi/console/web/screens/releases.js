@@ -15,23 +15,42 @@ function bar({ version, barred, summary }) {
   <//>`)
 }
 
+function makeCurrent({ version, components }) {
+  const submit = () => request('POST', `releases/${segment(version)}/use`).then(() => `${version} is current.`)
+  open(html`<${Dialog} title="Make ${version} current?" verb="Make current" submit=${submit}>
+    <p>Its components get all new runs, the open runs that fit them, and the actors. The other releases get only the work that needs them. A release that first joins later gets work as usual.</p>
+    ${!components && html`<p class="red">No component of ${version} is up. Runs may wait until you start one.</p>`}
+  <//>`)
+}
+
+function stateOf({ barred, current, retiring, components }) {
+  if (barred) return ['failed', 'barred']
+  if (!components) return current ? ['failed', 'current, down'] : ['done', 'down']
+  return ['running', current ? 'current' : retiring ? 'retiring' : 'up']
+}
+
+export function ReleaseState({ of }) {
+  const [look, text] = stateOf(of)
+  return html`<${Status} of=${look}>${text}<//>`
+}
+
 export const BarButton = ({ of }) => html`<${Act} look="row" onClick=${() => bar(of)}>${of.barred ? 'Unbar…' : 'Bar…'}<//>`
 
 /** The report reads each run on disk, so it is refreshed slowly. */
 export function Releases() {
   const [all] = useLive('releases', { every: 30 })
-  const shown = all?.items.filter(r => r.components || r.runs || r.barred || r.summary) ?? []
+  const shown = all?.items.filter(r => r.components || r.runs || r.barred || r.current || r.summary) ?? []
   return shown.length > 0 && html`
     <section>
       <h2>Releases</h2>
       <${Table} columns=${['Release', 'State', ['open runs', 'right'], 'Needed', '']}>
         ${shown.map(r => html`<tr key=${r.version}>
           <td class="strong">${r.version || 'without a version'}</td>
-          <td><${Status} of=${r.barred ? 'failed' : r.components ? 'running' : 'done'}>${r.barred ? 'barred' : r.components ? 'up' : 'down'}<//></td>
+          <td><${ReleaseState} of=${r} /></td>
           <td class="right">${number(r.runs)}</td>
-          <td class="grow">${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>`}${r.needed_by.length > 0 && html`, such as${' '}
+          <td class="grow">${r.can_go && `${r.version} can go: no open run needs it`}${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>`}${r.needed_by.length > 0 && html`, such as${' '}
             ${commas(r.needed_by.slice(0, 3).map(n => html`<${ActorLink} of=${{ type: n.workflow, actor: n.example, method: '@workflow' }} />`))}`}</td>
-          <td>${r.version && html`<${BarButton} of=${r} />`}</td>
+          <td>${r.version && html`${!r.current && html`<${Act} look="row" onClick=${() => makeCurrent(r)}>Make current…<//>`} <${BarButton} of=${r} />`}</td>
         </tr>`)}
       <//>
     </section>`

@@ -3,11 +3,11 @@ import { link, parameters, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { duration, nanoseconds, number, percent, sum, time } from '../format.js'
 import { openStatuses } from '../names.js'
-import { Empty, html, Screen, Status, Table, Tabs } from '../parts.js'
+import { Empty, html, Screen, Table, Tabs } from '../parts.js'
 import { Plot } from '../plot.js'
 import { command } from '../shell.js'
 import { Causes, causesOf, Refusals, RunsSentence } from './causes.js'
-import { BarButton } from './releases.js'
+import { BarButton, ReleaseState } from './releases.js'
 import { Count, counted, Outages, Reading, troublesOf, underWay, windows } from './workflows.js'
 
 const openAt = step => sum(openStatuses, s => step.by_status[s] ?? 0)
@@ -51,7 +51,7 @@ function Releases({ of: { name: type, releases } }) {
     const r = all?.items.find(x => x.version === version)
     return html`<tr key=${version}>
       <td class="title"><a class="name medium" href=${link('runs', { type, release: version || 'none' })}>${version || 'no version'}</a>${' '}
-        ${version && r && html`<${Status} of=${r.barred ? 'failed' : r.components ? 'running' : 'done'}>${r.barred ? 'barred' : r.components ? 'up' : 'down'}<//>`}</td>
+        ${version && r && html`<${ReleaseState} of=${r} />`}</td>
       ${counted.map(column => html`<${Count} of=${by_status} column=${column} filter=${{ type, release: version || 'none' }} />`)}
       <td class="right">${version && (r?.components > 0 || r?.barred) && html`<${BarButton} of=${r} />`}</td>
     </tr>`
