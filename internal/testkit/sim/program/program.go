@@ -115,6 +115,7 @@ type Program struct {
 	Versions   Versions
 	Editions   [builds]engine.Edition // of each build; see WithEdition
 	SideBySide bool                   // the second release runs beside the first
+	RollsBack  bool                   // an operator makes each release current that comes back, and a host of the former release stays
 
 	Replies      bool // its runs reply to their events: see WithReplies
 	DeskOperator bool // an operator resumes its desks

@@ -38,6 +38,7 @@ type tally struct {
 	programs, failures, points, lives int
 	finallys, relocks                 int
 	renewals, redos, rehearsed        int
+	afterRollBack                     int
 	returns, stops, resumptions       int
 	restores, newKeys, sameKeys       int
 	met                               map[program.Change]int
@@ -63,6 +64,7 @@ func (c *tally) add(r *program.Result) {
 	c.finallys += r.Holds
 	c.relocks += r.Relocks
 	c.renewals += r.Renewals
+	c.afterRollBack += r.AfterRollBack
 	c.returns, c.stops = c.returns+r.Returns, c.stops+r.Stops
 	c.resumptions += r.Resumptions
 	c.restores, c.newKeys, c.sameKeys = c.restores+r.Restores, c.newKeys+r.NewKeys, c.sameKeys+r.SameKeys
@@ -147,9 +149,10 @@ func TestReleases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runAll(t, *programs/3, randomReleases, program.Record)
+	c := runAll(t, *programs/3, func(seed uint64) *program.Program { return program.WithRollBacks(randomReleases(seed)) }, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a run that goes to the older of two releases", c.returns)
+	c.require(t, "a run that is started after a roll-back", c.afterRollBack)
 	c.require(t, "a run that is stopped", c.stops)
 	for _, edit := range program.Changes {
 		c.require(t, fmt.Sprintf("a run that meets the edit %q", edit), c.met[edit])

@@ -40,10 +40,13 @@ func WithEdition(p *Program) *Program {
 // isStrict reports whether a run is of edition 2 as soon as it meets changed code.
 func (p *Program) isStrict() bool { return p.Editions[1] == engine.Edition2 }
 
-// buildOf returns the build with which a component joins now. Side by side, the last host keeps the first build beside the second release.
+// buildOf returns the build with which a component joins now.
 func (w *world) buildOf(slot int) int {
-	if w.p.Walk == nil || w.rollout == 1 && w.p.SideBySide && slot == len(w.p.Components)-1 {
+	if w.p.Walk == nil {
 		return 0
+	}
+	if w.keepsFormerBuild(slot) {
+		return w.p.Walk[w.rollout-1]
 	}
 	return w.p.Walk[w.rollout]
 }
@@ -60,6 +63,11 @@ func (w *world) deploy() error {
 	}
 	w.rollout++
 	w.note("build %d is deployed as %q", w.p.Walk[w.rollout], w.versionOf(w.p.Walk[w.rollout]))
+	if w.p.RollsBack {
+		if err := w.useRelease(); err != nil {
+			return err
+		}
+	}
 	for _, c := range w.life.comps {
 		if c.slot < len(w.p.Components) && !c.gone.Load() && (c.build != w.buildOf(c.slot) || w.p.Versions == ByRelease) {
 			w.drain([]*component{c}, func() error { return w.life.join(c.slot) })

@@ -29,6 +29,7 @@ func (w *world) begins(r *run) {
 	}
 	if w.p.Bank {
 		w.attemptBegins(r)
+		w.checkRollBack(r)
 		w.noteBuild(r)
 	}
 	for o := range w.running {

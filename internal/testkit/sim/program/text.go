@@ -49,6 +49,7 @@ func (p *Program) String() string {
 	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
 	b.WriteString(when(p.Walk != nil, "the releases have the builds %v, and the versions %q\n", p.Walk, p.Versions))
 	b.WriteString(when(p.isStrict(), "the builds have the editions %v\n", p.Editions))
+	b.WriteString(when(p.RollsBack, "an operator makes each release current that comes back\n"))
 	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
 	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n"))

@@ -52,9 +52,10 @@ type Result struct {
 
 	Rehearsed int // counts the replays of rehearsals
 
-	Met     map[Change]int // counts the runs that have come to a build with each edit from another build
-	Stops   int            // counts the runs that a deployment has found parked for a difference
-	Returns int            // counts the runs that have gone to the older of two releases
+	Met           map[Change]int // counts the runs that have come to a build with each edit from another build
+	Stops         int            // counts the runs that a deployment has found parked for a difference
+	Returns       int            // counts the runs that have gone to the older of two releases
+	AfterRollBack int            // counts the runs that were started after a roll-back
 
 	Restores int // counts the backups that were restored into new servers, or after a loss
 	NewKeys  int // counts the actions that have run again after the end of Keep
@@ -103,6 +104,7 @@ type world struct {
 
 	nextRehearsal int // the step of the schedule
 	rollout       int // the index of the present one
+	rollBack      rollBack
 	viewedAt      int // the step of the schedule at the last look at the views
 	views         int // counts the looks at that step
 
