@@ -43,7 +43,7 @@ func testTutorials(t *testing.T, packages string) {
 }
 
 // testJavaTutorial compiles the tutorial and runs its test. With -long it follows the whole page, which builds four times
-// and starts Spring five times.
+// and starts Spring six times.
 func testJavaTutorial(t *testing.T, packages, version string) {
 	p := newJavaProject(t)
 	defer p.sh("rm -rf ~/.m2/repository/io/github/pawl-go/*/" + version)
@@ -62,6 +62,8 @@ type reader struct {
 	only         string                  // if set, the one command to run
 	files        []string                // those that are saved
 	jobs         map[string]*rig.Process // by the variables that have their ids
+	ports        []string                // of the services
+	stopTraffic  func()                  // is set when the roll-back begins
 }
 
 func newReader(p *project, replacements ...string) *reader {
@@ -71,7 +73,7 @@ func newReader(p *project, replacements ...string) *reader {
 var (
 	job      = regexp.MustCompile(`^(.*\D(\d{4,5})\b.*) & (\w+)=\$!$`) // its command, its port and its variable
 	kill     = regexp.MustCompile(`^kill (-9 )?\$(\w+); wait \$\w+$`)
-	onlyRead = regexp.MustCompile(`^(grep|pawl runs (ls|show))\b`)
+	onlyRead = regexp.MustCompile(`^(grep|pawl releases$|pawl runs (ls|show))\b`)
 )
 
 func (r *reader) follow(language string) {
@@ -81,6 +83,7 @@ func (r *reader) follow(language string) {
 			r.Fatal(err)
 		}
 		r.replacements = append(r.replacements, port, fmt.Sprint(free))
+		r.ports = append(r.ports, fmt.Sprint(free))
 	}
 	page := strings.NewReplacer(r.replacements...).Replace(r.read("../docs/" + language + ".md"))
 	for _, b := range block.FindAllStringSubmatch(page, -1) {
@@ -101,6 +104,9 @@ func (r *reader) follow(language string) {
 				}
 			}
 		}
+	}
+	if r.only == "" && r.stopTraffic == nil {
+		r.Error("the page has no roll-back")
 	}
 	if r.only == "" && len(r.jobs) != 4 {
 		r.Errorf("the page starts %d kinds of processes: has its form changed?", len(r.jobs))
@@ -128,8 +134,14 @@ func (r *reader) enter(command, want string) {
 		r.jobs[m[3]] = r.start("env " + m[1])
 		r.jobs[m[3]].Listening("localhost:" + m[2])
 	} else if m := kill.FindStringSubmatch(command); m != nil {
+		if r.stopTraffic != nil {
+			r.stopTraffic()
+		}
 		r.jobs[m[2]].Apply(map[string]func(int) error{"": system.Terminate, "-9 ": system.Kill}[m[1]])
 		r.jobs[m[2]].Wait()
+	} else if strings.HasPrefix(command, "pawl releases use ") {
+		r.expect(command, want)
+		r.stopTraffic = r.startTraffic()
 	} else if command == "createdb shop" {
 		url := rig.Postgres(r, "", "fsync=off").URL()
 		r.replacements = []string{"postgres://localhost/shop", url}
