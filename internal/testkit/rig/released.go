@@ -55,3 +55,11 @@ func Released(t testing.TB, commit string) string {
 	}
 	return name
 }
+
+// BuildReleased is spawn.BuildReleased, for a test that has called Released.
+func BuildReleased(t testing.TB, commit, pkg string) string {
+	t.Helper()
+	name, err := spawn.BuildReleased(t.Context(), commit, pkg, t.TempDir())
+	must(t, err)
+	return name
+}

@@ -42,6 +42,23 @@ func Released(ctx context.Context, commit string) (string, error) {
 	return name, os.Rename(built, name)
 }
 
+// BuildReleased builds a command of the working tree, named from its root, with the packages of a released commit. It works in the
+// empty directory dir, and returns the path of the program.
+func BuildReleased(ctx context.Context, commit, pkg, dir string) (string, error) {
+	root, err := Root()
+	if err != nil {
+		return "", err
+	}
+	if err := checkOut(ctx, commit, dir); err != nil {
+		return "", err
+	}
+	if err := os.CopyFS(filepath.Join(dir, "guest"), os.DirFS(filepath.Join(root, pkg))); err != nil {
+		return "", err
+	}
+	built := filepath.Join(dir, "built")
+	return built, run(ctx, dir, "go", "build", "-buildvcs=false", "-trimpath", "-ldflags=-w", "-o", built, "./guest")
+}
+
 // checkOut writes the files of a commit into a directory.
 func checkOut(ctx context.Context, commit, dir string) error {
 	root, err := Root()

@@ -11,7 +11,8 @@ var release = []part{
 	{name: "queue", tests: in("queue mesh service"), make: "plainfiles"},
 	{name: "mutants", make: "mutants"},
 	{name: "command", tests: in("cmd")},
-	{name: "upgrades", tests: named("cmd/pawl", "TestUpgradeOfHosts TestUpgradeOnPostgres TestEmptyDirectoryAmongOlderHosts TestRestoreIntoShards")},
+	{name: "upgrades", tests: named("cmd/pawl", "TestUpgradeOfHosts TestUpgradeOnPostgres TestEmptyDirectoryAmongOlderHosts TestRestoreIntoShards "+
+		"TestRollBackOfCanary TestRollBackOfRepairs TestRaiseOfFormat TestFormatThatIsNotKept")},
 	{name: "kills", tests: in("test")},
 	{name: "examples", tests: append(in("examples"), modules("examples/uploads")...), make: "evaluation"},
 	{name: "console", tests: in("internal/httpapi/console internal/testkit/browser")},

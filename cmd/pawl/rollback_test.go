@@ -1,0 +1,235 @@
+//go:build systems
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+)
+
+// oldestKept is the oldest format that this build leaves as it is.
+const oldestKept = 44
+
+// serveWith starts the server of a program, and returns it with its URL.
+func serveWith(t *testing.T, program string, flags ...string) (*rig.Process, string) {
+	p := rig.Start(t, program, nil, program, slices.Concat([]string{"serve", "--app", "orders", "--listen", "127.0.0.1:0"}, flags)...)
+	return p, "pawl://" + p.Line("/ui/ tcp=")
+}
+
+func terminate(p *rig.Process) {
+	p.Apply(system.Terminate)
+	p.Wait()
+}
+
+// endings are the ways in which a canary is taken back, by the data that its successor reads.
+var endings = map[string]func(*rig.Process){"checkpoint": terminate, "journal": (*rig.Process).Kill}
+
+var listedRun = regexp.MustCompile(`(?m)^\w+/\S+`)
+
+// listsRuns waits until the command line of a program lists exactly these runs with a status.
+func listsRuns(t *testing.T, program, url, status string, want []string) {
+	t.Helper()
+	eventually(t, func() error {
+		out, err := exec.CommandContext(t.Context(), program, "runs", "ls", "--status", status, "--limit", "0", "--app", "orders", "--engine", url).Output()
+		if got := slices.Sorted(slices.Values(listedRun.FindAllString(string(out), -1))); err != nil || !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+			return fmt.Errorf("the runs with the status %s are %v, want %v: %v", status, got, want, err)
+		}
+		return nil
+	})
+}
+
+const raft pawl.Workflow[int, string] = "raft"
+
+// rafts is an application of edition 1 that knows the status of each of its runs.
+type rafts struct {
+	t       *testing.T
+	older   string // the program of the release
+	started int
+	runs    map[string][]string
+}
+
+func newRafts(t *testing.T, commit string) *rafts {
+	return &rafts{t: t, older: rig.Released(t, commit), runs: map[string][]string{}}
+}
+
+// work checks the lists of runs, ends the waiting runs, and starts more runs than goldenFlags keep in memory.
+func (r *rafts) work(url string) {
+	t := r.t
+	r.checkLists(url)
+	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
+	succeeds(t, err)
+	defer app.Close()
+	pawl.RegisterWorkflow(app, raft, func(ctx context.Context, n int) (string, error) {
+		if n%4 == 0 {
+			return "", fmt.Errorf("raft %d has sunk", n)
+		}
+		return pawl.Receive[string](ctx, "news")
+	})
+	succeeds(t, app.Start(t.Context()))
+	ctx := app.Context(t.Context())
+	for _, run := range r.runs["waiting"] {
+		succeeds(t, pawl.Offer(ctx, raft.Ref(strings.TrimPrefix(run, "raft/")), "news", "landed"))
+	}
+	r.runs["succeeded"], r.runs["waiting"] = append(r.runs["succeeded"], r.runs["waiting"]...), nil
+	for range 12 {
+		status := "waiting"
+		if r.started++; r.started%4 == 0 {
+			status = "failed"
+		}
+		succeeds(t, raft.Start(ctx, fmt.Sprint(r.started), r.started).Err())
+		r.runs[status] = append(r.runs[status], fmt.Sprint("raft/", r.started))
+	}
+	r.checkLists(url)
+}
+
+func (r *rafts) checkLists(url string) {
+	for status, runs := range r.runs {
+		listsRuns(r.t, r.older, url, status, runs)
+	}
+}
+
+// TestRollBackOfCanary lets this build keep the data of a release for a while. Then the real program of that release takes over.
+func TestRollBackOfCanary(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, oldestKept, func(t *testing.T, commit string, _ int) {
+		t.Run("directory", func(t *testing.T) { canaryInDirectory(newRafts(t, commit)) })
+		t.Run("hosts", func(t *testing.T) { canaryAmongHosts(newRafts(t, commit)) })
+		t.Run("postgres", func(t *testing.T) { canaryOnShared(newRafts(t, commit), rig.Postgres(t, "").URL()+"?") })
+		t.Run("kafka", func(t *testing.T) {
+			canaryOnShared(newRafts(t, commit), "kafka://"+rig.Kafka(t, 1).Brokers()+"?single=yes&redis="+rig.Redis(t).URL()+"&")
+		})
+	})
+}
+
+func canaryInDirectory(r *rafts) {
+	t, dir := r.t, r.t.TempDir()
+	flags := append([]string{"--data", dir + "/data"}, goldenFlags...)
+	older, url := serveWith(t, r.older, flags...)
+	r.work(url)
+	for name, end := range endings {
+		terminate(older)
+		canary, canaryURL := serveWith(t, "pawl", flags...)
+		r.work(canaryURL)
+		backup := dir + "/" + name
+		prints(t, v1.ExitDone, "orders", "backup", backup, "--engine", canaryURL)
+		if out, err := exec.CommandContext(t.Context(), r.older, "restore", backup, "--to", "local:"+backup+"-restored").CombinedOutput(); err != nil {
+			t.Fatalf("restore the backup of the canary: %v\n%s", err, out)
+		}
+		end(canary)
+		older, url = serveWith(t, r.older, flags...)
+		r.work(url)
+	}
+	if _, err := os.Stat(dir + "/data/state-unusable"); err == nil {
+		t.Error("the checkpoint was put aside")
+	}
+}
+
+func canaryAmongHosts(r *rafts) {
+	h := newTrio(r.t, "", goldenFlags...)
+	h.program = r.older
+	h.start(0, 1, 2)
+	h.keeper(2)
+	r.work(h.url())
+	load := startTakers(r.t, h.url())
+	defer load.end()
+	for _, end := range endings {
+		h.upgrade(0)
+		h.makeKeeper(0)
+		r.work(h.url())
+		end(h.hosts[0])
+		load.after("the canary is gone")
+		r.work(h.url())
+		h.program = r.older
+		h.start(0)
+		h.makeKeeper(0)
+		r.work(h.url())
+	}
+	h.allRun()
+}
+
+func canaryOnShared(r *rafts, url string) {
+	t, client := r.t, url+"keeper=no"
+	flags := append([]string{"--engine", url + "lost=stop"}, goldenFlags...)
+	older, _ := serveWith(t, r.older, flags...)
+	r.work(client)
+	load := startTakers(t, client)
+	defer load.end()
+	for _, end := range endings {
+		canary := goldenKeeper(t, url)
+		terminate(older)
+		canary.Line("this process keeps the engine")
+		older, _ = serveWith(t, r.older, flags...)
+		r.work(client)
+		end(canary)
+		load.after("the canary is gone")
+		r.work(client)
+	}
+}
+
+// TestRaiseOfFormat raises the format of the data of 0.6, after which that release leaves them alone.
+func TestRaiseOfFormat(t *testing.T) {
+	t.Parallel()
+	program, pg := rig.Released(t, "e06e65ad"), rig.Postgres(t, "")
+	for name, raise := range map[string]func(t *testing.T, url string){
+		"feature": func(t *testing.T, url string) { hostFerries(t, url, true).Close() },
+		"command": func(t *testing.T, url string) {
+			prints(t, v1.ExitDone, "raised", "raise-format", "--yes", "--app", "orders", "--engine", url)
+		},
+	} {
+		warnsAndRaises := func(t *testing.T, url string) {
+			doctor := []string{"doctor", "--app", "orders", "--engine", url}
+			comesToPrint(t, "the data have format 44", doctor...)
+			raise(t, url)
+			if out := comesToPrint(t, "durability", doctor...); strings.Contains(out, "the data have format") {
+				t.Errorf("the format is not raised:\n%s", out)
+			}
+		}
+		t.Run(name+"/directory", func(t *testing.T) {
+			dir := t.TempDir() + "/data"
+			older, _ := serveWith(t, program, "--data", dir)
+			terminate(older)
+			newer, url := serveWith(t, "pawl", "--data", dir)
+			warnsAndRaises(t, url)
+			terminate(newer)
+			rig.Start(t, "older", nil, program, "serve", "--app", "orders", "--data", dir).Line("reads up to format 44")
+		})
+		t.Run(name+"/postgres", func(t *testing.T) {
+			url := pg.URL() + "?schema=" + name + "&"
+			older, _ := serveWith(t, program, "--engine", url)
+			newer := goldenKeeper(t, url)
+			terminate(older)
+			newer.Line("the data have format 44")
+			older, _ = serveWith(t, program, "--engine", url+"keeper=prefer")
+			load := startTakers(t, url+"keeper=no")
+			defer load.end()
+			warnsAndRaises(t, url+"keeper=no")
+			load.after("the format is raised")
+			newer.Kill()
+			older.Line("start a newer Pawl")
+			goldenKeeper(t, url)
+			load.after("a newer keeper is back")
+		})
+	}
+}
+
+// TestFormatThatIsNotKept expects the warnings while a release with such a format is still the keeper.
+func TestFormatThatIsNotKept(t *testing.T) {
+	t.Parallel()
+	url, warning := rig.Postgres(t, "").URL()+"?", fmt.Sprintf("keeps only the formats %d to %d", oldestKept, local.Format)
+	serveWith(t, rig.Released(t, "ae02bb2f"), "--engine", url)
+	comesToPrint(t, warning, "doctor", "--app", "orders", "--engine", url)
+	startGoldenKeeper(t, url).Line(warning)
+}
