@@ -68,7 +68,7 @@ type repair struct {
 
 const (
 	stopped    = "toll=down start parked "
-	passedToll = "fare gate toll"
+	passedToll = "fare gate toll wharf"
 	detoured   = "detour fare"
 )
 
@@ -84,17 +84,17 @@ var repairs = map[string]repair{
 	"call-parked":       {stopped, "resume", passedToll},
 	"call-in-flight":    {stopped + "toll=silent resume retried", "", passedToll},
 	"call-succeeded":    {stopped + "toll=granted resume waiting", "", passedToll},
-	"call-failed":       {stopped + "toll=declined resume waiting", "", detoured},
+	"call-failed":       {stopped + "toll=granted wharf=declined resume waiting", "", detoured},
 	"call-parked-again": {stopped + "resume retried parked", "resume", passedToll},
-	"call-ended":        {stopped + "toll=declined resume waiting news succeeded", "", detoured},
-	"call-settled":      {stopped + "--value={} waiting", "", "fare gate"},
+	"call-ended":        {stopped + "toll=granted wharf=declined resume waiting news done", "", detoured},
+	"call-settled":      {stopped + "--value={} waiting", "", "fare gate wharf"},
 	"call-refused":      {stopped + "--error=declined waiting", "", detoured},
 	"call-twice":        {stopped + "resume retried parked toll=granted resume waiting", "", passedToll},
 
 	"guided-parked":       {stopped, "resume", passedToll},
 	"guided-in-flight":    {stopped + "toll=silent resume retried", "", passedToll},
 	"guided-succeeded":    {stopped + "toll=granted resume waiting", "", passedToll},
-	"guided-failed":       {stopped + "toll=declined resume waiting", "", detoured},
+	"guided-failed":       {stopped + "toll=granted wharf=declined resume waiting", "", detoured},
 	"guided-parked-again": {stopped + "resume retried parked", "resume", passedToll},
 	"join-in-flight":      {stopped + "toll=silent resume retried", "", passedToll},
 	"join-succeeded":      {stopped + "toll=granted resume waiting", "", passedToll},
@@ -211,7 +211,7 @@ func TestRollBackOfRepairs(t *testing.T) {
 				t.Run(id, func(t *testing.T) { b.finish(t, id, r) })
 			}
 			if !t.Failed() {
-				listsRuns(t, older, b.url, "succeeded", all)
+				listsRuns(t, older, b.url, "done", all)
 			}
 		})
 	}
@@ -221,7 +221,7 @@ func (b *barges) finish(t *testing.T, id string, r repair) {
 	for word := range strings.FieldsSeq(r.after + " news") {
 		b.do(t, id, word)
 	}
-	b.do(t, id, "(succeeded|parked|failed)")
+	b.do(t, id, "(done|parked|failed)")
 	result := "passages: 1"
 	if r.paid == detoured {
 		result = "passages: 0"

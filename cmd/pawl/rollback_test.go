@@ -20,9 +20,6 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
-// oldestKept is the oldest format that this build leaves as it is.
-const oldestKept = 44
-
 // serveWith starts the server of a program, and returns it with its URL.
 func serveWith(t *testing.T, program string, flags ...string) (*rig.Process, string) {
 	p := rig.Start(t, program, nil, program, slices.Concat([]string{"serve", "--app", "orders", "--listen", "127.0.0.1:0"}, flags)...)
@@ -83,7 +80,7 @@ func (r *rafts) work(url string) {
 	for _, run := range r.runs["waiting"] {
 		succeeds(t, pawl.Offer(ctx, raft.Ref(strings.TrimPrefix(run, "raft/")), "news", "landed"))
 	}
-	r.runs["succeeded"], r.runs["waiting"] = append(r.runs["succeeded"], r.runs["waiting"]...), nil
+	r.runs["done"], r.runs["waiting"] = append(r.runs["done"], r.runs["waiting"]...), nil
 	for range 12 {
 		status := "waiting"
 		if r.started++; r.started%4 == 0 {
@@ -104,7 +101,7 @@ func (r *rafts) checkLists(url string) {
 // TestRollBackOfCanary lets this build keep the data of a release for a while. Then the real program of that release takes over.
 func TestRollBackOfCanary(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, oldestKept, func(t *testing.T, commit string, _ int) {
+	eachRelease(t, local.OldestFormat, func(t *testing.T, commit string, _ int) {
 		t.Run("directory", func(t *testing.T) { canaryInDirectory(newRafts(t, commit)) })
 		t.Run("hosts", func(t *testing.T) { canaryAmongHosts(newRafts(t, commit)) })
 		t.Run("postgres", func(t *testing.T) { canaryOnShared(newRafts(t, commit), rig.Postgres(t, "").URL()+"?") })
@@ -216,6 +213,7 @@ func TestRaiseOfFormat(t *testing.T) {
 			load := startTakers(t, url+"keeper=no")
 			defer load.end()
 			warnsAndRaises(t, url+"keeper=no")
+			newer.Line(fmt.Sprint("format=", local.Format))
 			load.after("the format is raised")
 			newer.Kill()
 			older.Line("start a newer Pawl")
@@ -228,7 +226,7 @@ func TestRaiseOfFormat(t *testing.T) {
 // TestFormatThatIsNotKept expects the warnings while a release with such a format is still the keeper.
 func TestFormatThatIsNotKept(t *testing.T) {
 	t.Parallel()
-	url, warning := rig.Postgres(t, "").URL()+"?", fmt.Sprintf("keeps only the formats %d to %d", oldestKept, local.Format)
+	url, warning := rig.Postgres(t, "").URL()+"?", fmt.Sprintf("keeps only the formats %d to %d", local.OldestFormat, local.Format)
 	serveWith(t, rig.Released(t, "ae02bb2f"), "--engine", url)
 	comesToPrint(t, warning, "doctor", "--app", "orders", "--engine", url)
 	startGoldenKeeper(t, url).Line(warning)

@@ -19,7 +19,7 @@ type home struct {
 	Addr   string `json:"addr"`
 	Token  string `json:"token"`
 	Cert   []byte `json:"cert"`   // SHA-256 of the certificate; nil: without TLS
-	Format int    `json:"format"` // local.Format of the keeper
+	Format int    `json:"format"` // of the data (format.go); local.Format in the home of an heir
 
 	Lease    time.Duration `json:"lease,omitempty"`    // of the keeper; 0: the default
 	Outwaits time.Duration `json:"outwaits,omitempty"` // the lease of its predecessor, which may not be over

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine/local"
@@ -12,7 +13,16 @@ import (
 )
 
 // journal is the log as the engine wants it.
-type journal struct{ *tape.Log }
+type journal struct {
+	*tape.Log
+	format      int          // that the claim states
+	claimsAgain *atomic.Bool // if true, Close does not resign
+}
+
+func newJournal(log *tape.Log, format int) journal { return journal{log, format, new(atomic.Bool)} }
+
+// ClaimedFormat returns the least format that the data have.
+func (j journal) ClaimedFormat() int { return j.format }
 
 // NewTailer implements local.Journal.
 func (j journal) NewTailer(from queue.Index) local.Tailer { return j.Log.NewTailer(from) }
@@ -42,7 +52,9 @@ func (j journal) Mark(i queue.Index) ([]byte, error) { return json.Marshal(j.Mar
 func (j journal) Close() error {
 	ctx, stop := context.WithTimeout(context.Background(), time.Second)
 	defer stop()
-	_ = j.Resign(ctx) // if it cannot, the others wait until its lease is over
+	if !j.claimsAgain.Load() {
+		_ = j.Resign(ctx) // if it cannot, the others wait until its lease is over
+	}
 	return j.Log.Close()
 }
 

@@ -76,12 +76,14 @@ type Engine struct {
 	handOver chan struct{} // asks the keeper to resign in favour of a process with fewer shards
 	started  chan error    // has the first result of reportStart
 
-	scout     *scout
-	door      *door                     // used by run only; nil: this process does not listen
-	homes     lastHome                  // used by run only
-	watched   atomic.Pointer[tape.Log]  // nil while run does not follow the log
-	witnessed atomic.Pointer[witnessed] // nil: this process has noticed no loss
-	giveUp    context.CancelCauseFunc   // ends Open, if it has not returned
+	scout         *scout
+	door          *door // used by run only; nil: this process does not listen
+	raised        raise // used by run only
+	formatWarning sync.Once
+	homes         lastHome                  // used by run only
+	watched       atomic.Pointer[tape.Log]  // nil while run does not follow the log
+	witnessed     atomic.Pointer[witnessed] // nil: this process has noticed no loss
+	giveUp        context.CancelCauseFunc   // ends Open, if it has not returned
 
 	mu        sync.Mutex
 	tenure    core.Tenure   // of the keeper
@@ -190,6 +192,7 @@ func (e *Engine) Dial(ctx context.Context) (net.Conn, string, error) {
 
 // moved notes who the keeper is. Connections to the last one end.
 func (e *Engine) moved(t core.Tenure, h home) {
+	e.warnOfFormat(h)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.err = nil

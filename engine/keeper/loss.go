@@ -21,6 +21,7 @@ func lossError(k tape.Keeper, accepted bool) error {
 func (e *Engine) succeed(k tape.Keeper, own home) home {
 	last, _ := decodeHome(k.Home) // there may be none
 	own.Lease, own.Outwaits, own.Losses = e.cfg.Log.Lease, last.Lease, e.losses(last)
+	own.Format = e.formatBehind(k, last)
 	own.Before = append(last.Before[max(0, len(last.Before)+1-tenuresKept):], newestOf(k))
 	var cause string
 	switch {

@@ -103,6 +103,6 @@ func Seize(ctx context.Context, sys System, cfg Config, o engine.Options) (*loca
 	if err := p.log.Claim(ctx, nil); err != nil {
 		return nil, nil, errors.Join(err, p.close())
 	}
-	eng, err := e.open(p)
+	eng, err := e.open(p, newJournal(p.log, local.OldestFormat))
 	return eng, p.log, err
 }

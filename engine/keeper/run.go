@@ -35,6 +35,12 @@ func (e *Engine) attend(ctx context.Context) {
 		if err == nil {
 			err = e.take(ctx, p)
 		}
+		for errors.Is(err, errRaised) {
+			e.scout.closed()
+			if p, err = e.part(e.life); err == nil {
+				err = e.take(ctx, p)
+			}
+		}
 		dismissed := ctx.Err() != nil && errors.Is(err, context.Canceled)
 		if !dismissed || e.life.Err() != nil {
 			e.reportStart(err)
@@ -98,7 +104,7 @@ func (e *Engine) take(ctx context.Context, p *part) error {
 		default:
 			e.scout.claimed(p.log)
 			e.remember(p.log)
-			err = e.keep(p, e.door, last.Damaged)
+			err = e.keep(p, e.door, own.Format, last.Damaged)
 		}
 		e.closeDoor() // also after a claim that failed, since it may count
 		if e.life.Err() == nil {
@@ -125,11 +131,11 @@ var (
 )
 
 // open opens the engine after a claim. The engine owns the log and the shelf from here on.
-func (e *Engine) open(p *part) (*local.Shared, error) {
+func (e *Engine) open(p *part, j journal) (*local.Shared, error) {
 	if err := p.log.Refresh(e.life); err != nil {
 		return nil, errors.Join(err, p.close())
 	}
-	eng, err := local.OpenShared(e.life, journal{p.log}, p.shelf, uint64(p.log.Claimed()), e.cfg.Engine, e.opts)
+	eng, err := local.OpenShared(e.life, j, p.shelf, uint64(p.log.Claimed()), e.cfg.Engine, e.opts)
 	// A process that fails to open the engine resigns. If it could not, the log or a rival was the cause.
 	if k := p.log.Keeper(); err != nil && k.Resigned && k.Tenure == p.log.Claimed() && !errors.Is(err, shelf.ErrFellBack) {
 		err = fmt.Errorf("%w: %w", errCannotKeep, err)
@@ -138,9 +144,10 @@ func (e *Engine) open(p *part) (*local.Shared, error) {
 }
 
 // keep has the engine open, and serves it, until this process has lost its tenure or closes.
-func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
+func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 	began, tenure := time.Now(), p.log.Claimed()
-	eng, err := e.open(p)
+	j := newJournal(p.log, format)
+	eng, err := e.open(p, j)
 	if err != nil {
 		return err
 	}
@@ -159,8 +166,10 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	e.moved(tenure, d.near)
 	var saving sync.WaitGroup
 	defer saving.Wait()
-	saving.Go(func() { _ = eng.SaveHome(d.home.encode()) }) // a shelf that fails ends the engine
-	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "opened in", time.Since(began).Round(time.Millisecond))
+	shelved := d.home
+	shelved.Format = format
+	saving.Go(func() { _ = eng.SaveHome(shelved.encode()) }) // a shelf that fails ends the engine
+	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "format", format, "opened in", time.Since(began).Round(time.Millisecond))
 	if host, _, _ := net.SplitHostPort(d.home.Addr); net.ParseIP(host).IsLoopback() {
 		e.opts.Logger.Info("only processes of this machine reach the keeper; for other machines add advertise=HOST to the URL")
 	}
@@ -172,6 +181,10 @@ func (e *Engine) keep(p *part, d *door, behindDamage bool) error {
 	case <-e.handOver:
 		eng.Save(2 * time.Second)
 		err = errHandedOver
+	case <-outgrown(eng, format):
+		format, _ = eng.DataFormat()
+		e.raised, err = raise{tenure, format}, errRaised
+		j.claimsAgain.Store(true)
 	}
 	err = errors.Join(err, server.Close())
 	stopCouriers()

@@ -18,6 +18,9 @@ const look = 10 * time.Millisecond
 // written nothing for longer than its lease although the log answers. Whether this process can reach the keeper does not
 // matter, so that a process behind a firewall deposes nobody.
 func (e *Engine) watch(ctx context.Context, p *part) error {
+	if e.claimsAgain(p.log.Keeper()) {
+		return nil
+	}
 	for {
 		gone, err := e.awaitVacancy(ctx, p)
 		// A rival's claim may have been read since the decision. A claim behind it would depose a living keeper.
@@ -83,6 +86,7 @@ func answers(ctx context.Context, log *tape.Log, within time.Duration) bool {
 // note directs the connections of this process to the keeper, and reports whether this process may succeed it.
 func (e *Engine) note(k tape.Keeper) (may bool) {
 	h, err := e.homes.decode(k.Home)
+	e.warnOfFormat(h)
 	gone := k.Resigned || k.Silent > h.silence()
 	switch {
 	case k.Damaged: // the parameter accepts this loss

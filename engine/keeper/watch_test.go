@@ -128,7 +128,7 @@ func TestLostRecordsStopTheEngine(t *testing.T) {
 
 func TestNoAnswerWithoutLease(t *testing.T) {
 	inMemory(t, func(t *testing.T, m *memory) {
-		j := journal{m.keeper(t, local.Format)}
+		j := newJournal(m.keeper(t, local.Format), local.Format)
 		i, _ := j.Append([]byte("counts"))
 		if err := j.WaitDurable(t.Context(), i); err != nil {
 			t.Fatal(err)

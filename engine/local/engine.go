@@ -91,6 +91,10 @@ type Engine struct {
 
 	// last is the newest applied record. It is stored under mu and read without.
 	last atomic.Uint64
+	// format is the flow's Format, for readers without mu.
+	format atomic.Int64
+	// raised is closed and replaced, under mu, when a record raises the format.
+	raised chan struct{}
 
 	// limiter is the flow's limiter, for use without mu.
 	limiter *limiter.Limiter
@@ -195,6 +199,7 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 		if w.Call != nil {
 			e.mu.flow.ApplySession(w.Call)
 		}
+		e.noteFormat(w)
 		e.mu.flow.Seen++
 		e.mu.flow.Copied += size
 		if size >= e.mu.refused {

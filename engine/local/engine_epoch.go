@@ -32,7 +32,7 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 		}
 	}
 	x := f.NextEpoch(e.opened)
-	x.App = e.set.App
+	x.App, x.Format = e.set.App, e.formatOfEpoch()
 	if e.gathering != nil {
 		x.Continues = f.Last
 	}
@@ -49,6 +49,9 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	}
 	f.ApplyOpened(&x)
 	e.origin = x.Origin
+	if e.format.Store(int64(f.Format)); f.Format < Format {
+		e.set.Logger.Warn(FormatAdvice(f.Format))
+	}
 	e.openBorder(shard)
 	e.applied(at)
 	if e.gathering == nil {

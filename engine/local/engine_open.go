@@ -186,7 +186,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	e.lease.patience, e.lease.hurry = context.WithCancel(context.Background())
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
-	e.prover.asked = make(chan *proof, 1)
+	e.prover.asked, e.raised = make(chan *proof, 1), make(chan struct{})
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, e.letGo())
@@ -266,6 +266,9 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	marker, err := e.restore()
 	if err != nil {
 		return err
+	}
+	if format := e.mu.flow.RestoredFormat; format != 0 && format < OldestFormat {
+		e.set.Logger.Warn(FormatAdvice(format))
 	}
 	if err := e.loadCompleted(marker); err != nil {
 		return err

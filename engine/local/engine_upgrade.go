@@ -16,8 +16,7 @@ import (
 //   - Code that can do without a kind, as it did in earlier releases, asks mayWrite first.
 //   - Any other record that would end a running host is refused by append, as on a full disk.
 //
-// A process that reads an older format never applies the records of Kafka or PostgreSQL, since it does
-// not take over from a newer keeper. So these engines, like a single server, may write every kind.
+// On every engine mayWrite also keeps such code from raising the format of the data (engine_format.go).
 
 // The formats of the releases whose hosts do not state theirs.
 const (
@@ -43,9 +42,14 @@ func (e *Engine) olderHosts(yield func(replica.Peer, int) bool) {
 	}
 }
 
-// mayWrite reports whether all hosts read a kind of op, also those that are down. Nothing signals a
+// mayWrite reports whether the data have the format of a kind of op, and all hosts read that kind. Nothing signals a
 // change, so a caller that postpones work asks again after lookEvery. mu may be held.
 func (e *Engine) mayWrite(op protowire.Number) bool {
+	return record.FormatOf(op) <= max(OldestFormat, int(e.format.Load())) && e.allHostsRead(op)
+}
+
+// allHostsRead reports whether all hosts read a kind of op, also those that are down.
+func (e *Engine) allHostsRead(op protowire.Number) bool {
 	for _, format := range e.olderHosts {
 		if format < record.FormatOf(op) {
 			return false
@@ -73,7 +77,3 @@ func (e *Engine) examineFormats() (found []engine.Finding) {
 	}
 	return found
 }
-
-// Format is the newest kind of op that this version writes. A process does not take over a shared journal from
-// a keeper with a higher one.
-const Format = int(record.Newest)

@@ -24,7 +24,7 @@ func (s *session) rejoinRequest(ef *engine.Effects) (repeats bool, _ error) {
 	e, o := s.e, &ef.Offers[0]
 	withdraws := o.Kind == engine.OfferWithdrawal
 	if withdraws && !e.mayWrite(record.OpEditions) {
-		return false, &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("a request cannot be withdrawn until all hosts are upgraded")}
+		return false, &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("a request cannot be withdrawn until all hosts are upgraded, and pawl raise-format has raised the format of the data")}
 	}
 	if o.Sender.IsZero() {
 		return false, nil

@@ -119,7 +119,7 @@ func (e *Engine) SkipFirstEra(workflow string) error {
 
 // planToForget adds the time at which the counter of a run is deleted, if the engine forgets ids. mu is held.
 func (e *Engine) planToForget(x *ledger.Changes, run *ledger.EndedRun) {
-	if e.set.forgetIDs > 0 && run.Request.IsRun() && e.mayWrite(record.OpEditions) {
+	if e.set.forgetIDs > 0 && run.Request.IsRun() && e.allHostsRead(record.OpEditions) {
 		x.ForgetIDAt(run.Ended.Add(e.set.forgetIDs), run.Request)
 	}
 }

@@ -327,6 +327,8 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.Pause(ctx, c.Actor)
 	case wire.OpUnpause:
 		err = o.Unpause(ctx, c.Actor)
+	case wire.OpRaiseFormat:
+		err = o.RaiseFormat(ctx)
 	case wire.OpSetLimit:
 		err = o.SetLimit(ctx, c.Name, c.Override)
 	case wire.OpUseRelease:

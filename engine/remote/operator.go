@@ -138,6 +138,14 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome})
 }
 
+// RaiseFormat implements engine.Operator.
+func (o operator) RaiseFormat(ctx context.Context) error {
+	if o.s.revision.Load() < 7 {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("the keeper has Pawl 0.7 or earlier, and the data have its format: upgrade the keeper first")}
+	}
+	return o.act(ctx, &wire.Call{Op: wire.OpRaiseFormat})
+}
+
 // Skip implements engine.Operator.
 func (o operator) Skip(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, &wire.Call{Op: wire.OpSkip, ID: id})

@@ -10,7 +10,7 @@ import (
 
 // Revision rises with the ops, events and fields that the other side must not meet unprepared. An
 // unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, 2 to format 41,
-// 3 to format 42, 4 to format 43, 5 to format 44, and 6 to format 45. Revision 7 adds OpSettle and OpUseRelease.
+// 3 to format 42, 4 to format 43, 5 to format 44, and 6 to format 45. Revision 7 adds OpSettle, OpUseRelease and OpRaiseFormat.
 const Revision = 7
 
 // Hello is a component's first message. With Resume it comes back as the
@@ -164,10 +164,13 @@ const OpSettle Op = 81
 // OpUseRelease is engine.Operator.UseRelease, from Revision 7. Name has the version.
 const OpUseRelease Op = 85
 
+// OpRaiseFormat is engine.Operator.RaiseFormat, from Revision 7.
+const OpRaiseFormat Op = 86
+
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
 	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders ||
-		op == OpPlanRedo || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease
+		op == OpPlanRedo || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease || op == OpRaiseFormat
 }
 
 // Unanswered reports whether a call of the op makes a record, and has no reply.
@@ -176,7 +179,7 @@ func (op Op) Unanswered() bool { return op == OpRetry || op == OpNote }
 // Records reports whether a call of the op may make a record, which must not be made twice.
 func (op Op) Records() bool {
 	return op >= OpSend && op <= OpPostpone || op.Unanswered() || op >= OpCancel && op <= OpWrite || op == OpReply ||
-		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease
+		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease || op == OpRaiseFormat
 }
 
 // Call is a request of a component to the server. N is the number of the event that it

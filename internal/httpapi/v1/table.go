@@ -127,6 +127,7 @@ func (h *Handler) table() []described {
 		{"DELETE", "/v1/limits/{name}", h.setLimit, "Restore the limit of the code", "", nil, nil, 204},
 		{"GET", "/v1/releases", h.report(engine.SubjectReleases), "The versions of the application, and the open runs that still need them", "", nil, report.Releases{}, 0},
 		{"POST", "/v1/releases/{version}/use", h.onRelease(engine.Operator.UseRelease), "Make a release current: other releases get only the work that needs them", "", nil, nil, 204},
+		{"POST", "/v1/format/raise", h.raiseFormat, "Give the data the keeper's format, which older releases of Pawl refuse", "", nil, nil, 204},
 		{"POST", "/v1/releases/{version}/bar", h.bar(true), "Give no more work to a release", "", nil, nil, 204},
 		{"POST", "/v1/releases/{version}/unbar", h.bar(false), "Let a barred release get work again", "", nil, nil, 204},
 		{"GET", "/v1/session", h.session, "The name and role of the sender, and the application", "", nil, Session{}, 0},

@@ -57,7 +57,7 @@ type Sluice struct{ passages pawl.Value[int] }
 
 // Pass returns the number of its successes.
 func (s *Sluice) Pass(ctx context.Context, run string) (int, error) {
-	for _, debt := range []string{"gate", "toll"} {
+	for _, debt := range []string{"gate", "toll", "wharf"} {
 		if err := pay(ctx, run, debt); err != nil {
 			return 0, err
 		}

@@ -107,7 +107,7 @@ func (x *exporter) next() {
 }
 
 func (x *exporter) begin(f *flow.Flow) {
-	writer := flow.ThisWriter
+	writer := f.Writer()
 	if f.Shard != nil {
 		writer.Shard, writer.Shards = f.Shard.Index, len(f.Shard.Peers)
 	}

@@ -26,6 +26,8 @@ type Flow struct {
 type recorded struct {
 	// App is the name of the application.
 	App string
+	// Format is the format of the data: the highest that a checkpoint, a backup or a record has stated or needed, and at least record.OldestKept.
+	Format int
 	// Origin identifies the data. Ids that come from keys are derived from it.
 	Origin engine.Origin
 	// Shard says which shard these data are, and counts their parcels. It is nil for the only log of an application.
@@ -156,7 +158,9 @@ type volatile struct {
 	Rows *rowTracker
 	// Parts serves the rows of long runs.
 	Parts Parts
-	// MayWrite reports whether all hosts read a kind of op. Only the ops that the flow prepares depend on it.
+	// RestoredFormat is the format of the checkpoint from which the flow is restored, or 0.
+	RestoredFormat int
+	// MayWrite reports whether all hosts read a kind of op, and the data have its format. Only the ops that the flow prepares depend on it.
 	MayWrite func(protowire.Number) bool
 	// done is told of every invocation that ends.
 	done *completed.Index
@@ -177,6 +181,7 @@ type volatile struct {
 func New(done *completed.Index) *Flow {
 	f := &Flow{
 		recorded: recorded{
+			Format:         record.OldestKept,
 			Sessions:       map[uint64]record.JoinedOp{},
 			Requests:       map[engine.ID]*Pending{},
 			Beside:         map[engine.Actor]*Pending{},

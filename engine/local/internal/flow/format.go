@@ -16,7 +16,7 @@ var ErrNewer = errors.New("the data are newer than this program")
 // Writer identifies the Pawl that has written a checkpoint or a backup. Their decoders skip
 // unknown fields, so an older build would open them and lose a part.
 type Writer struct {
-	Format  uint64
+	Format  uint64 // of the data
 	Release string
 	// Shard and Shards are set in the copy of an application with two or more shards, which has a part for each.
 	Shard, Shards int
@@ -27,6 +27,17 @@ const MarkerWriter = 100
 
 // ThisWriter identifies this build.
 var ThisWriter = Writer{Format: uint64(record.Newest), Release: release.Version()}
+
+// Writer returns ThisWriter with the format of the flow's data.
+func (f *Flow) Writer() Writer { return Writer{Format: uint64(f.Format), Release: ThisWriter.Release} }
+
+// adoptFormat raises the format of the data to that of an encoded Writer, and returns the writer's format.
+func (f *Flow) adoptFormat(encoded []byte) int {
+	b, _ := decodeWriter(encoded) // checkWriter reports the error
+	stated := int(min(b.Format, ThisWriter.Format))
+	f.Format = max(f.Format, stated)
+	return stated
+}
 
 // Encode returns the stored form of the writer.
 func (b Writer) Encode() []byte {

@@ -19,6 +19,7 @@ func (f *Flow) ReplayRecord(b []byte, at engine.Position) error {
 		if err := f.replayOp(d.Field, d.Body, at); err != nil {
 			return fmt.Errorf("replay record %v: op %d: %w", queue.Index(at), d.Field, err)
 		}
+		f.Format = max(f.Format, record.FormatOf(d.Field))
 	}
 	if d.Err != nil {
 		return fmt.Errorf("replay record %v: %w", queue.Index(at), d.Err)

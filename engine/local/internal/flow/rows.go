@@ -51,7 +51,7 @@ func pausedRowKey(a engine.Actor) []byte {
 // EncodeMarker is the part of the flow that is no row of its own.
 func (f *Flow) EncodeMarker() []byte {
 	w := &record.Encoder{}
-	w.Bytes(MarkerWriter, ThisWriter.Encode())
+	w.Bytes(MarkerWriter, f.Writer().Encode())
 	w.Uint(1, uint64(f.Last))
 	w.Uint(2, f.Epoch)
 	w.Str(3, f.App)
@@ -90,6 +90,7 @@ func (f *Flow) DecodeMarker(b []byte) error {
 		switch d.Field {
 		case MarkerWriter:
 			d.Err = checkWriter(d.Body)
+			f.RestoredFormat = f.adoptFormat(d.Body)
 		case 1:
 			f.Last = engine.Position(d.Num)
 		case 2:

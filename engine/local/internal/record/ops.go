@@ -55,6 +55,9 @@ const (
 // Newest is the highest kind of op that this version writes.
 const Newest = OpEditions
 
+// OldestKept is the oldest format whose builds read the checkpoints of this version, as long as no record has needed a newer format.
+const OldestKept = int(OpLives)
+
 // Guard writes the op guard, at which a build of format 37 stops. Write it before an op with a new
 // field that a reader must not skip, since decoders ignore unknown fields, and before a new op below 37,
 // so that such a build names the right reason. Rows need none: a checkpoint names its format.
@@ -72,9 +75,13 @@ func FormatOf(op protowire.Number) int {
 	return int(op)
 }
 
-// Format returns the oldest format whose builds read the record. It copies the record.
+// Format returns the oldest format whose builds read the record. It copies a record with large values.
 func (w *Encoder) Format() (format int) {
-	for d := (Decoder{Rest: w.Whole()}); d.Next(); {
+	whole := w.Buf
+	if len(w.inserts) > 0 {
+		whole = w.Whole()
+	}
+	for d := (Decoder{Rest: whole}); d.Next(); {
 		format = max(format, FormatOf(d.Field))
 	}
 	return format

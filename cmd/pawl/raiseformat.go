@@ -1,0 +1,32 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+func (c *commands) raiseFormatCommand() *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use: "raise-format", Short: "Finish an upgrade of Pawl: give the data the keeper's format", Args: cli.Args(0, 0),
+		Long: "Finish an upgrade of Pawl: give the data the keeper's format.\n\nData keep the format of the older release, which can take them back, until this command or " +
+			"the first use of a feature raises it. Afterwards only a backup leads back. pawl doctor reports data of an older format.",
+	}
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		return c.With(cmd, func(cl *client.Client) error {
+			if !yes {
+				if err := c.Confirm("Raise the format, so that a release with an older format cannot open the data?"); err != nil {
+					return err
+				}
+			}
+			if err := cl.RaiseFormat(cmd.Context()); err != nil {
+				return err
+			}
+			return c.Did("raised", "format")
+		})
+	}
+	return cmd
+}

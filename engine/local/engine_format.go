@@ -1,0 +1,89 @@
+package local
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// Data keep their format when a newer build opens them, so that the older release can take them back. The format rises only with
+// a record that needs a higher format: at the first use of a feature, or at an operator's command.
+
+const (
+	// Format is the newest format that this build reads, and the format of the data that it begins.
+	Format = int(record.Newest)
+	// OldestFormat is the oldest format that this build keeps. Opening older data raises them to OldestFormat.
+	OldestFormat = record.OldestKept
+)
+
+// formatOfEpoch returns the format that the record of the next epoch states. mu is held.
+func (e *Engine) formatOfEpoch() int {
+	if e.mu.flow.Epoch == 0 {
+		return Format
+	}
+	if j, ok := e.set.shared.(interface{ ClaimedFormat() int }); ok {
+		return max(e.mu.flow.Format, j.ClaimedFormat())
+	}
+	return e.mu.flow.Format
+}
+
+// noteFormat raises the format of the data to that of an appended record. mu is held.
+func (e *Engine) noteFormat(w *record.Encoder) {
+	f := e.mu.flow
+	if f.Format >= Format {
+		return
+	}
+	if needed := w.Format(); needed > f.Format {
+		e.set.Logger.Warn("the format of the data is raised: a release with the former format needs a backup", "from", f.Format, "to", needed)
+		f.Format = needed
+		e.format.Store(int64(needed))
+		close(e.raised)
+		e.raised = make(chan struct{})
+	}
+}
+
+// DataFormat returns the format of the data, and a channel that is closed when a record raises that format.
+func (e *Engine) DataFormat() (format int, raised <-chan struct{}) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.mu.flow.Format, e.raised
+}
+
+// RaiseFormat implements engine.Operator.
+func (o operator) RaiseFormat(ctx context.Context) error {
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
+		if f.Format >= Format {
+			return f.Last, nil
+		}
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Call = o.as(ctx).call
+		w.GuardEditions()
+		return o.e.recordOp(w, func(engine.Position) {})
+	})
+}
+
+// FormatAdvice says what this build does with data of a format. It returns "" unless that format is older than Format.
+func FormatAdvice(format int) string {
+	switch {
+	case format >= Format:
+		return ""
+	case format < OldestFormat:
+		return fmt.Sprintf("the data have format %d, and this Pawl keeps only the formats %d to %d: once it has opened them as a keeper or a host, "+
+			"only a backup from before that time leads back to the older release", format, OldestFormat, Format)
+	}
+	return fmt.Sprintf("the data have format %d, so the older release can still take over. The first use of edition 2, of a request as a step, of a refusal of requests or "+
+		"of forget_ids raises them to format %d, from which only a backup leads back. Until then no start waits on disk, and no request is withdrawn: "+
+		"run pawl raise-format when all processes are upgraded for good", format, Format)
+}
+
+// examineDataFormat reports data of an older format. mu is not held.
+func (e *Engine) examineDataFormat() []engine.Finding {
+	if format, _ := e.DataFormat(); format < Format {
+		return []engine.Finding{engine.Found("format", engine.Warning, "%s", FormatAdvice(format))}
+	}
+	return nil
+}
