@@ -81,21 +81,21 @@ var repairs = map[string]repair{
 	"bug-again":       {"toll=declined bug=down start parked resume parked", "resume", "fare toll"},
 	"bug-mended":      {"toll=declined bug=down start parked bug=granted resume waiting", "", detoured},
 
-	"call-parked":       {stopped, "resume", passedToll},
+	"call-parked":       {stopped, "callee resume", passedToll},
 	"call-in-flight":    {stopped + "toll=silent resume retried", "", passedToll},
 	"call-succeeded":    {stopped + "toll=granted resume waiting", "", passedToll},
 	"call-failed":       {stopped + "toll=granted wharf=declined resume waiting", "", detoured},
-	"call-parked-again": {stopped + "resume retried parked", "resume", passedToll},
+	"call-parked-again": {stopped + "resume retried parked", "callee resume", passedToll},
 	"call-ended":        {stopped + "toll=granted wharf=declined resume waiting news done", "", detoured},
 	"call-settled":      {stopped + "--value={} waiting", "", "fare gate wharf"},
 	"call-refused":      {stopped + "--error=declined waiting", "", detoured},
 	"call-twice":        {stopped + "resume retried parked toll=granted resume waiting", "", passedToll},
 
-	"guided-parked":       {stopped, "resume", passedToll},
+	"guided-parked":       {stopped, "callee resume", passedToll},
 	"guided-in-flight":    {stopped + "toll=silent resume retried", "", passedToll},
 	"guided-succeeded":    {stopped + "toll=granted resume waiting", "", passedToll},
 	"guided-failed":       {stopped + "toll=granted wharf=declined resume waiting", "", detoured},
-	"guided-parked-again": {stopped + "resume retried parked", "resume", passedToll},
+	"guided-parked-again": {stopped + "resume retried parked", "callee resume", passedToll},
 	"join-in-flight":      {stopped + "toll=silent resume retried", "", passedToll},
 	"join-succeeded":      {stopped + "toll=granted resume waiting", "", passedToll},
 }
@@ -158,6 +158,10 @@ func (b *barges) do(t *testing.T, id, word string) {
 		t.Log(b.run(t, "offer", run, "news", `"landed"`))
 	case word == "resume":
 		t.Log(b.run(t, "runs", "resume", run))
+	case word == "callee": // 0.7 does not resume a run and its callee together
+		payer = "Sluice"
+		t.Log(b.run(t, "invocations", "resume", invocation()))
+		b.await(t, "Pass", "invocations", "ls", "--type", payer, "--id", id, "--status", "done")
 	case word == "retry":
 		t.Log(b.run(t, "invocations", "retry", invocation()))
 	case word == "retried":
@@ -204,15 +208,21 @@ func TestRollBackOfRepairs(t *testing.T) {
 			clear(b.office.moods)
 			b.office.mu.Unlock()
 			b.program = older
-			start(older, olderWorker)
+			server, successor := start(older, olderWorker)
 			var all []string
 			for id, r := range repairs {
 				all = append(all, "barge/"+id)
 				t.Run(id, func(t *testing.T) { b.finish(t, id, r) })
 			}
-			if !t.Failed() {
-				listsRuns(t, older, b.url, "done", all)
+			if t.Failed() {
+				return
 			}
+			listsRuns(t, older, b.url, "done", all)
+			b.await(t, `Sluice/call-in-flight\W+Pass`, "invocations", "ls", "--status", "done", "--limit", "0")
+			server.Kill()
+			successor.Kill()
+			_, url := serveWith(t, "pawl", "--data", dir) // the upgrade is tried again
+			listsRuns(t, older, url, "done", all)
 		})
 	}
 }

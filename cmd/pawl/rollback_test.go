@@ -84,7 +84,7 @@ func (r *rafts) work(url string) {
 	for range 12 {
 		status := "waiting"
 		if r.started++; r.started%4 == 0 {
-			status = "failed"
+			status = "parked"
 		}
 		succeeds(t, raft.Start(ctx, fmt.Sprint(r.started), r.started).Err())
 		r.runs[status] = append(r.runs[status], fmt.Sprint("raft/", r.started))

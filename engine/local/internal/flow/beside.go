@@ -150,23 +150,9 @@ func (f *Flow) resumeAs(p *Pending, r *engine.Request, stay []engine.ID, at engi
 	f.Rows.touch(p)
 	f.takeUp(p)
 	f.noteResumed(p)
-	p.reclaimAbandoned()
-	if p.End != nil { // else p is reopened, and may never have begun
-		p.Attempts = max(1, p.Attempts)
-	}
-	p.End, p.Lost = nil, 0
-	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
-	p.renewAllBut(stay)
+	p.restartAs(r, stay)
 	f.list.stand(p, at)
-	p.endStay()
-	p.Request = r
 	f.markRejoining(p)
-	if p.Status == Failed {
-		p.Request.Within = 0 // its deadline has ended with it
-	}
-	if p.Request.IsReport() {
-		p.Request.After, p.Request.Undo.When = nil, engine.UndoOnError
-	}
 	if p.Actor != nil && p.Actor.holder == p {
 		p.Status = InFlow
 		f.tally(p, InFlow, 1)
@@ -180,6 +166,25 @@ func (f *Flow) resumeAs(p *Pending, r *engine.Request, stay []engine.ID, at engi
 	f.Places++
 	p.Place = f.Places
 	f.enter(p)
+}
+
+// restartAs is the part of resumeAs that changes only p. The row is touched already.
+func (p *Pending) restartAs(r *engine.Request, stay []engine.ID) {
+	p.reclaimAbandoned()
+	if p.End != nil { // else p is reopened, and may never have begun
+		p.Attempts = max(1, p.Attempts)
+	}
+	p.End, p.Lost = nil, 0
+	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
+	p.renewAllBut(stay)
+	p.endStay()
+	p.Request = r
+	if p.Status == Failed {
+		p.Request.Within = 0 // its deadline has ended with it
+	}
+	if p.Request.IsReport() {
+		p.Request.After, p.Request.Undo.When = nil, engine.UndoOnError
+	}
 }
 
 // unhold gives the actor free that a parked step has held.

@@ -13,7 +13,7 @@ import (
 // caller's next attempt gets the id of the parked call. When the code comes to that call, the call rejoins its caller: it is resumed as a
 // nested call, with its results and its undos. So it goes on only after the steps that the run repeats before it, such as a lock.
 //
-// The op is a resume that names the caller. A build that ignores the caller resumes the call alone (parkedcalls.go).
+// The op is a resume that names the caller. Release 0.7 ignores the caller, and gets other ops (rejoinsubstitutes.go).
 
 // markRejoining marks the parked calls below the renewed calls of p. The row is touched already.
 func (f *Flow) markRejoining(p *Pending) {
@@ -104,12 +104,16 @@ func (f *Flow) Rejoin(p *Pending, op *record.SmallOp, at engine.Position) {
 	caller.indexKeeps()
 	f.Rows.touch(p)
 	p.owing().parked = nil
+	f.resumeAs(p, p.requestAtRejoin(caller, op), op.Stay, at)
+}
+
+func (p *Pending) requestAtRejoin(caller *Pending, op *record.SmallOp) *engine.Request {
 	r := new(*p.Request)
 	r.Kind, r.Caller, r.Depth, r.Once = engine.KindNested, &caller.Request.Frame, caller.Request.Depth+1, true
 	if op.Input != nil {
 		r.Payload = op.Input
 	}
-	f.resumeAs(p, r, op.Stay, at)
+	return r
 }
 
 // passAnswerOn gives the former callers of a parked call the value with which an operator has ended it, so that none repeats the call.

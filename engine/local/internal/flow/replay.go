@@ -15,7 +15,7 @@ import (
 // ReplayRecord applies a record of the journal.
 func (f *Flow) ReplayRecord(b []byte, at engine.Position) error {
 	d := record.Decoder{Rest: b}
-	for d.Next() {
+	for d.NextOp() {
 		if err := f.replayOp(d.Field, d.Body, at); err != nil {
 			return fmt.Errorf("replay record %v: op %d: %w", queue.Index(at), d.Field, err)
 		}

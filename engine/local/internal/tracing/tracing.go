@@ -28,7 +28,7 @@ type traced struct {
 func Record(t trace.Recorder, f *flow.Flow, b []byte, at engine.Position, m record.Maker) error {
 	x := traced{f: f, at: at, maker: m}
 	d := record.Decoder{Rest: b}
-	for d.Next() {
+	for d.NextOp() {
 		if err := x.op(d.Field, d.Body); err != nil {
 			return fmt.Errorf("trace record %v: op %d: %w", queue.Index(at), d.Field, err)
 		}

@@ -96,7 +96,7 @@ func (v *Views) eachRecord(ctx context.Context, from, to queue.Index, f func(que
 }
 
 func (y *cycleCatalog) add(at queue.Index, ops []byte) {
-	for d := (record.Decoder{Rest: ops}); d.Next(); {
+	for d := (record.Decoder{Rest: ops}); d.NextOp(); {
 		y.op(d.Field, d.Body)
 	}
 	y.next, y.size = at+1, y.size+len(ops)

@@ -58,7 +58,7 @@ func (t *Teller) Tell(out []engine.Event, b []byte, at engine.Position) ([]engin
 func (t *Teller) record(out []engine.Event, b []byte, at engine.Position) ([]engine.Event, error) {
 	t.at, t.n, t.out = at, 0, out
 	d := record.Decoder{Rest: b}
-	for d.Next() {
+	for d.NextOp() {
 		if t.wants != nil && !t.wants(d.Field, d.Body) {
 			continue
 		}

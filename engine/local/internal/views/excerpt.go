@@ -77,7 +77,7 @@ type pastStep struct {
 func (x *excerpt) record(at queue.Index, b []byte) error {
 	x.kept.Reset()
 	d := record.Decoder{Rest: b}
-	for d.Next() {
+	for d.NextOp() {
 		x.pace.Step()
 		switch {
 		case d.Field == record.OpWrites:

@@ -209,7 +209,7 @@ func (r *recollection) wants(b *chronicle.Block) bool {
 func (r *recollection) read(ops []byte) error {
 	r.begun = true
 	d, run := record.Decoder{Rest: ops}, r.Run.Request.ID
-	for d.Next() {
+	for d.NextOp() {
 		switch {
 		case d.Field == record.OpImported:
 			d.Err = r.TakeImported(d.Body)

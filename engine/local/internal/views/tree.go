@@ -26,7 +26,7 @@ func (t *treeReader) read(ops []byte, at engine.Position) error {
 	s, d := senders{ops: ops}, record.Decoder{Rest: ops}
 	var when time.Time
 	var person string
-	for stamped := false; d.Next(); {
+	for stamped := false; d.NextOp(); {
 		detail, wanted, err := t.examine(d.Field, d.Body, &s, d.Rest)
 		t.told.at, t.told.out = at, t.told.out[:0]
 		if wanted && err == nil {
