@@ -113,6 +113,7 @@ func TestUpgradeOfHosts(t *testing.T) {
 		}
 		if format < local.Format {
 			comesToPrint(t, fmt.Sprintf("%s reads up to format %d", h.addrs[1], format), "doctor", "--engine", h.url())
+			comesToPrint(t, "upgrade that host", "raise-format", "--yes", "--engine", h.url())
 		}
 
 		h.makeKeeper(1)
@@ -122,6 +123,7 @@ func TestUpgradeOfHosts(t *testing.T) {
 		h.upgrade(1)
 		h.allRun()
 		inherit(t, h.url(), "mixed")
+		prints(t, v1.ExitDone, "raised", "raise-format", "--yes", "--engine", h.url())
 		if out, _ := command(t, "doctor", "--engine", h.url()); strings.Contains(out, "reads up to format") || strings.Contains(out, "older release") {
 			t.Errorf("the upgrade is not over:\n%s", out)
 		}
