@@ -30,8 +30,11 @@ var ferries = map[string]pawl.Status{
 	"doubting": "waiting",  // it has caught a refusal that followed an unanswered try
 	"parent":   "waiting",  // its child is like the run "parked"
 	"catching": "waiting",  // it has caught the error of a parked callee
-	"passing":  "failed",   // it has passed that error on, and its fare is repaid
+	"passing":  "failed",   // it has passed that error on under 0.7, or else given up with noBerth, and its fare is repaid
 }
+
+// noBerth is the message of a run that gives up at a parked callee.
+const noBerth = "no berth"
 
 // Pier is the actor that ferries call.
 type Pier struct {
@@ -104,6 +107,9 @@ func (h *harbor) ferry(ctx context.Context, run string) (string, error) {
 	_, err = pawl.Call(ctx, pawl.Actor[*Pier](run), (*Pier).Dock, run)
 	if trouble == "catching" && errors.Is(err, pawl.ErrParked) {
 		return pawl.Receive[string](ctx, "news")
+	}
+	if errors.Is(err, pawl.ErrParked) { // the error itself would park the run
+		return "", pawl.Final(errors.New(noBerth))
 	}
 	return "", err
 }
@@ -188,7 +194,9 @@ func (f *fleet) finishFerries(prefix string) {
 	for trouble, want := range map[string]error{
 		"parked": nil, "parent": nil, "catching": nil, "passing": pawl.ErrParked, "retrying": pawl.ErrOutcomeUnknown, "doubting": pawl.ErrOutcomeUnknown,
 	} {
-		if got, err := ferry.Attach(f.ctx, prefix+trouble).Wait(f.ctx); !errors.Is(err, want) || err == nil && got != "crossed" {
+		got, err := ferry.Attach(f.ctx, prefix+trouble).Wait(f.ctx)
+		hasGivenUp := trouble == "passing" && strings.Contains(fmt.Sprint(err), noBerth)
+		if !errors.Is(err, want) && !hasGivenUp || err == nil && got != "crossed" {
 			f.t.Errorf("the ferry %s ends with %q and the error %v, want %v", prefix+trouble, got, err, want)
 		}
 		succeeds(f.t, ferry.WaitUndos(f.ctx, prefix+trouble))
