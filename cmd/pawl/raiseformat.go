@@ -18,7 +18,11 @@ func (c *commands) raiseFormatCommand() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
 			if !yes {
-				if err := c.Confirm("Raise the format, so that a release with an older format cannot open the data?"); err != nil {
+				all, err := cl.Components(cmd.Context())
+				if err != nil {
+					return err
+				}
+				if err := c.Confirm("Raise the format of " + all.App + ", so that a release with an older format cannot open its data?"); err != nil {
 					return err
 				}
 			}
