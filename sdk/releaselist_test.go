@@ -91,5 +91,6 @@ var releases = []release{
 	{commit: "ab6a1a8b", goTests: "test/gosdk", leftOut: map[string][]string{
 		"typescript": {silentClose}, // it also wants no warning at the start of a program of edition 1
 		"java":       {checkWithoutFactory},
+		"go":         {"TestARenewedChildGetsTheResultOfItsResumedCall"}, // it wants a run of edition 2 to fail when it passes on the error parked
 	}},
 }

@@ -103,8 +103,9 @@ func (f *Flow) markRepeated(p *Pending) {
 	if f.Count[Parked]+f.Count[Failed] == 0 || !p.repeatable() || p.Parent == nil || p.standsIn() {
 		return
 	}
-	for x := range p.Parent.callFact(p.Request.ID).parkedBelow {
-		if old := f.Requests[x.parked]; old.mayRejoin() && !x.rejoins {
+	repeated := p.Parent.callFact(p.Request.ID)
+	for x := range repeated.parkedBelow {
+		if old := f.Requests[x.parked]; old.mayRejoin() && (!x.rejoins || x == repeated) { // release 0.7 repeats a call that would rejoin
 			f.Rows.touch(old)
 			old.owing().parked = &parkedCall{repeated: true}
 		}
