@@ -154,6 +154,16 @@ func (r *Run) Continue(s *Step, former string) {
 	}
 }
 
+// RefusalsInPlace returns the refusals that the code has got before the frontier. It is called before any replay.
+func (r *Run) RefusalsInPlace() (ids []engine.ID) {
+	for _, e := range r.trail {
+		if e.end != nil && !e.done && e.end.isRefusal() && e.step.refusedInPlace {
+			ids = append(ids, e.end.refusals()...)
+		}
+	}
+	return ids
+}
+
 // openRefusals returns the refusals of added steps that a retry would renew. It is called before the replay.
 func (r *Run) openRefusals() (list []*event) {
 	for _, e := range r.trail {

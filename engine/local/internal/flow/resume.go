@@ -80,11 +80,13 @@ func (p *Pending) StayAtResume() []engine.ID {
 }
 
 func (p *Pending) stayToContinue() []engine.ID {
-	final := engine.SetOf(p.finalRefusals())
+	final, blocking := engine.SetOf(p.finalRefusals()), p.blockingRefusals()
 	return slices.DeleteFunc(p.Unrenewed(), func(id engine.ID) bool {
 		switch k := p.KeptOf(id); {
 		case final[id]:
 			return false
+		case blocking[id]:
+			return true
 		case k.kind == keptJoin && k.succeeded():
 			unanswered, _ := p.unansweredIn(k)
 			return unanswered != nil
@@ -94,16 +96,21 @@ func (p *Pending) stayToContinue() []engine.ID {
 	})
 }
 
-// isNoAnswer reports whether the error of a step is a part of the stop of p: the step is parked itself, p has passed on its bug,
-// or p has failed with it before the frontier.
+// blockingRefusals returns the refusals that may keep the replay of a parked run from its recorded steps: those of added steps.
+func (p *Pending) blockingRefusals() map[engine.ID]bool {
+	why := p.End.Outcome.Failure
+	if _, differs := why.DiffersAt(); !differs && why.Undeclared() == nil {
+		return nil
+	}
+	return engine.SetOf(p.Trail().RefusalsInPlace())
+}
+
+// isNoAnswer reports whether the error of a step is a part of the stop of p: the step is parked itself, or p has passed on its bug.
 func (p *Pending) isNoAnswer(f *engine.Failure) bool {
 	if _, hasPlainLink := f.ParkedCalls(); f.PassesParked() {
 		return !hasPlainLink
 	}
 	why := p.End.Outcome.Failure
-	if why.Is(engine.ErrBadState) && len(why.Causes) > 0 && why.Causes[0].Kind == engine.FailureApp { // see replay.FailedBefore
-		return carries(why.Causes[0], f)
-	}
 	return f.Is(engine.CodeUndeclared) || replay.StopsRun(f) || !why.AwaitsRelease() && !isRefusal(f) && carries(why, f)
 }
 
@@ -141,12 +148,12 @@ func (p *Pending) resumeNotes(stay []engine.ID) (notes []engine.Result) {
 	if !p.continues() {
 		return nil
 	}
-	stays := engine.SetOf(stay)
+	stays, blocking := engine.SetOf(stay), p.blockingRefusals()
 	if p.mayBeParkedByRefusal(p.End.Outcome.Failure) && p.hasOpenRefusal(stay) {
 		notes = append(notes, engine.Result{ID: resumedAt, Outcome: engine.Outcome{Value: []byte(p.place())}})
 	}
 	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.kind == keptJoin && k.succeeded() && !k.renewed && !stays[k.ID] {
+		if k := &p.Keeps[i]; k.kind == keptJoin && k.succeeded() && !k.renewed && !stays[k.ID] && !blocking[k.ID] {
 			if names, hasOthers := p.unansweredIn(k); hasOthers {
 				list, _ := json.Marshal(names) // texts always encode
 				notes = append(notes, engine.Result{ID: renewedOnly(k.ID), Outcome: engine.Outcome{Value: list}})
