@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -42,7 +43,7 @@ func listsRuns(t *testing.T, program, url, status string, want []string) {
 	eventually(t, func() error {
 		out, err := exec.CommandContext(t.Context(), program, "runs", "ls", "--status", status, "--limit", "0", "--app", "orders", "--engine", url).Output()
 		if got := slices.Sorted(slices.Values(listedRun.FindAllString(string(out), -1))); err != nil || !slices.Equal(got, slices.Sorted(slices.Values(want))) {
-			return fmt.Errorf("the runs with the status %s are %v, want %v: %v", status, got, want, err)
+			return errors.Join(fmt.Errorf("the runs with the status %s are %v, want %v", status, got, want), err)
 		}
 		return nil
 	})
