@@ -64,12 +64,25 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engi
 		return 0, fmt.Errorf("the call goes on when %v comes to it again, and that run is waiting: look at the run, or skip the call", caller.Request.Actor)
 	}
 	for _, call := range f.StalledCalls(p) {
-		if call.BlocksCaller() {
-			return 0, fmt.Errorf("its parked callee %v holds the actor of a caller, so the run cannot come to that call again. Resume the callee first, "+
-				"unless the callee needs a lock that the run has freed; or cancel the run", call.Request.ID)
+		if call.BlocksCaller() && call.Status == flow.Parked {
+			if err := e.resumeAhead(call, p); err != nil {
+				return 0, err
+			}
 		}
 	}
 	return e.recordResume(w, p, stay)
+}
+
+// resumeAhead lets a call go on alone that keeps its run from coming to it again.
+func (e *Engine) resumeAhead(call, run *flow.Pending) error {
+	if run.HasCleanedUpSinceStall() {
+		return fmt.Errorf("its parked callee %v holds the actor of a caller, and would have to go on behind the run's clean-up. "+
+			"Resume the callee first if it needs nothing that the clean-up has taken back, or cancel the run", call.Request.ID)
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	_, err := e.recordResume(w, call, call.StayAtResume())
+	return err
 }
 
 // skipCalls ends those of some callees that are still parked, and sends their undos. A callee that cleans up is still needed.

@@ -166,6 +166,13 @@ func NotResumed(ofDelegate *engine.Failure, why error) *engine.Failure {
 // BlocksCaller reports whether p is a parked call that holds the actor of one of its callers, which therefore cannot come to the call again.
 func (p *Pending) BlocksCaller() bool { return p.parkedCall() != nil && p.parkedCall().blocksCaller }
 
+// HasCleanedUpSinceStall reports whether a clean-up of the run p follows a step that has passed on the error parked.
+func (p *Pending) HasCleanedUpSinceStall() bool {
+	steps, stalls := p.Steps(0, p.Trail()), p.stalls() // only questions depend on the origin
+	first := slices.IndexFunc(steps, func(s Step) bool { return len(stalls) > 0 && s.ID == stalls[0].ID })
+	return slices.ContainsFunc(steps[first+1:], func(s Step) bool { return s.Entry().TakesBack() })
+}
+
 // abandonCalls lists the parked callees of a run for Flow.Abandoned, if a cancel, its deadline or a skip ends it with x.
 func (f *Flow) abandonCalls(p *Pending, x *record.Ending) {
 	if f.Live && f.Count[Parked] > 0 && x.Outcome.Failure != nil && x.Flags&(record.FlagStopped|record.FlagOperator) != 0 {

@@ -20,7 +20,7 @@ const verbs = {
     needs: 'parked',
     done: 'Resumed',
     effect: 'Each method runs again with the same input. Its recorded actions are not repeated, except those that were refused.',
-    ofRuns: 'Each goes on with the code that is deployed now. Recorded steps are not repeated, unless a plan below lists them.',
+    ofRuns: 'Each goes on with the code that is deployed now. Recorded steps are not repeated. If there are exceptions, a plan below lists them.',
     body: ({ accept }) => (accept ? { accept } : {}),
   },
   skip: { label: 'Skip', needs: 'parked', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
