@@ -86,8 +86,9 @@ func (g *Group[T]) Wait() ([]T, error) {
 	var first error
 	for _, err := range g.Results() {
 		if err != nil && first == nil {
-			first = err
-			g.cancel(errBranchCanceled)
+			if first = err; !errors.Is(err, ErrEnded) { // after the panic of a branch, a cancel would be recorded as the error of an open action
+				g.cancel(errBranchCanceled)
+			}
 		}
 	}
 	values := make([]T, len(g.results))

@@ -41,6 +41,7 @@ func TestRareSeeds(t *testing.T) {
 		3545: "a branch that goes back runs ahead of the others",
 		7335: "the check of the trace keeps the answer to an abandoned call",
 		7389: "a resume does not renew the action in doubt of another branch",
+		9560: "the panic of a branch cancels the action of another branch",
 	} {
 		t.Run(fault, func(t *testing.T) { live(t, seed, randomProgram(seed), (*life).repairOrCancel) })
 	}
