@@ -205,7 +205,7 @@ func (x *keyFact) inPlan(fate engine.RedoFate) engine.RedoStep {
 	return engine.RedoStep{Name: x.name, Kind: replay.Action.String(), Fate: fate}
 }
 
-// anew returns what is known of the steps within a call or a delegate that begins anew.
+// anew lists the recorded steps of a call or a delegate that will run again from its start, with new keys.
 func (f *forecaster) anew(p *Pending, s Step) []engine.RedoStep {
 	if x := p.callFact(s.ID); s.Kind == replay.Call && x != nil {
 		return withNewKeys(x.below)

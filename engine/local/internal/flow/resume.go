@@ -53,7 +53,7 @@ func (p *Pending) WarningOfRenewals(why *engine.Failure) *engine.Failure {
 	return &warned
 }
 
-// hasOpenRefusal reports whether such a resume would renew more than one that keeps some entries.
+// hasOpenRefusal reports whether stay has a refusal that is not final, which a second resume would renew.
 func (p *Pending) hasOpenRefusal(stay []engine.ID) bool {
 	final := engine.SetOf(p.finalRefusals())
 	return slices.ContainsFunc(stay, func(id engine.ID) bool {

@@ -28,7 +28,7 @@ func (s stall) hasPlainLink() bool {
 
 func (s stall) isRenewed() bool { return s.entry.again || s.entry.kind == keptJoin && s.entry.renewed }
 
-// stalls returns those of p, in the order of their steps.
+// stalls returns the stalls of the run p, in the order of their steps.
 func (p *Pending) stalls() (list []stall) {
 	mayStall := func(k Kept) bool {
 		return k.failed() && k.Outcome.Failure.PassesParked() || k.kind == keptJoin && k.succeeded() && bytes.Contains(k.Outcome.Value, []byte(engine.ErrParked))
