@@ -59,6 +59,21 @@ func Limited[A, In, Out any](m func(A, context.Context, In) (Out, error), l Limi
 	})
 }
 
+// LimitRuns bounds the open runs of a workflow: in all by AtOnce, and for each value of the label Share by Each. The limit has no rate.
+//
+//	pawl.RegisterWorkflow(app, Refund, refund, pawl.LimitRuns(pawl.Limit{Name: "refunds", Share: "tenant", Each: 3}))
+//
+// A run has its place until the run and its undos have ended, also while it sleeps or is parked. Further runs wait on disk, where they
+// take events and cancels. Workflows whose limits have the same name share the places. A child that would wait for the place of its own
+// ancestor fails with [ErrDeadlock]. With shards, each shard has that many places.
+func LimitRuns(l Limit) TypeOption {
+	return typeFunc(func(r *registration) {
+		if err := r.t.rt.LimitRuns(engine.Limit(l)); err != nil {
+			r.mistake("LimitRuns: %w", err)
+		}
+	})
+}
+
 // Override is an operator's change of a [Limit]. Its fields that are not zero replace those of the
 // code; Rate and Per do so together.
 type Override struct {

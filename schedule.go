@@ -29,6 +29,16 @@ const (
 	FireNone                // skip missed firings
 )
 
+// Overlap selects what happens to a firing while the run of an earlier firing, or an undo of that run, is open.
+type Overlap int
+
+// The values of Overlap. A skipped firing is a run that ends as canceled, before its code begins.
+const (
+	OverlapAllow Overlap = iota // begin the run; the default
+	OverlapSkip                 // skip the firing
+	OverlapWait                 // wait; except with FireAll, further firings are skipped while one firing waits
+)
+
 // Periodic is the schedule of a reminder that repeats.
 type Periodic struct {
 	every            time.Duration
@@ -37,6 +47,7 @@ type Periodic struct {
 	cron, zone       string
 	from             time.Time
 	misfire          Misfire
+	overlap          Overlap
 }
 
 // Every returns a schedule with the period d, which must be positive. The first firing is after
@@ -75,8 +86,11 @@ func (p Periodic) From(t time.Time) Periodic { p.from = t; return p }
 // Misfire sets what happens to missed firings. The default is [FireOnce].
 func (p Periodic) Misfire(m Misfire) Periodic { p.misfire = m; return p }
 
+// Overlap sets what happens to a firing of a workflow while an earlier run of the schedule is open. The default is [OverlapAllow].
+func (p Periodic) Overlap(o Overlap) Periodic { p.overlap = o; return p }
+
 func (p Periodic) schedule(r *engine.Reminder) (err error) {
-	r.Every, r.Cron, r.Zone, r.Misfire = p.every, p.cron, p.zone, engine.Misfire(p.misfire)
+	r.Every, r.Cron, r.Zone, r.Misfire, r.Overlap = p.every, p.cron, p.zone, engine.Misfire(p.misfire), engine.Overlap(p.overlap)
 	r.Declare(p.from)
 	switch {
 	case p.byMonths:

@@ -54,6 +54,8 @@ type Type struct {
 	Edition Edition `cbor:",omitempty"`
 	// Patient is true if the code has a patient default policy, so that its waiting actions are tried on a new release.
 	Patient bool `cbor:",omitempty"`
+	// OpenRuns bounds the open runs of a workflow, together with those of the other workflows whose limits have its name. It is nil for no bound.
+	OpenRuns *Limit `cbor:",omitempty"`
 }
 
 // Closed reports whether the type has no methods but those in Methods.

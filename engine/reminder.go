@@ -49,7 +49,8 @@ type Reminder struct {
 	Due     time.Time     // the next firing, wall clock
 	Every   time.Duration // 0: once
 	Misfire Misfire
-	Labels  Labels // of its firings
+	Overlap Overlap `cbor:",omitempty"`
+	Labels  Labels  // of its firings
 	// Cron is an expression for the firings after Due, in the time zone Zone, in place of Every.
 	Cron, Zone string
 
@@ -110,7 +111,7 @@ func (r *Reminder) ByMonths() bool { return strings.HasPrefix(r.Cron, "@every ")
 // code names one, and zero if Due is computed from the present time.
 func (r *Reminder) Declare(from time.Time) {
 	if r.Repeats() {
-		r.Declared = Derive("declared", r.Method, string(r.Payload), r.Cron, r.Zone, fmt.Sprint(int64(r.Every), int(r.Misfire), from.UnixMicro())).Lo | 1
+		r.Declared = Derive("declared", r.Method, string(r.Payload), r.Cron, r.Zone, fmt.Sprint(int64(r.Every), int(r.Misfire), from.UnixMicro())+r.Overlap.Name()).Lo | 1
 	}
 }
 

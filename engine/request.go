@@ -124,6 +124,8 @@ type Request struct {
 	// Repeats is true for a request to a workflow that starts its run under an id of its own: the firing of a repeating
 	// reminder, or an undo that has found its id taken.
 	Repeats bool
+	// Overlap is set for the firing of a schedule that does not overlap, and for the run that the firing starts.
+	Overlap Overlap `cbor:",omitempty"`
 	// InPlace is true if the step was entered by a tail call to its own actor that kept
 	// the lock: it takes the place of the step before it.
 	InPlace bool
@@ -194,6 +196,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Created: r.Created,
 		Within:  r.Within,
 		Labels:  r.Labels,
+		Overlap: r.Overlap,
 		Undo:    r.Undo,
 
 		NotBefore:  r.NotBefore,

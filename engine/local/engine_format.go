@@ -61,7 +61,7 @@ func (o operator) RaiseFormat(ctx context.Context) error {
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
-		w.GuardEditions()
+		w.GuardPlaces()
 		return o.e.recordOp(w, func(engine.Position) {})
 	})
 }

@@ -88,6 +88,9 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 	if m.NeedsEditions() { // the record is refused while an older host runs
 		w.GuardEditions()
 	}
+	if m.LimitsRuns() {
+		w.GuardPlaces()
+	}
 	w.Joined(record.OpJoined, &op)
 	indexes := e.indexesWith(&m.Component)
 	flow.WriteIndexed(w, record.OpIndexed, indexes)

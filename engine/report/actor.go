@@ -118,6 +118,7 @@ type Schedule struct {
 	Cron     string          `json:"cron,omitempty"`
 	Zone     string          `json:"zone,omitempty"`
 	Misfire  string          `json:"misfire,omitempty"`
+	Overlap  string          `json:"overlap,omitempty"`
 	Last     time.Time       `json:"last,omitzero"` // when the last firing was due
 	Paused   bool            `json:"paused,omitempty"`
 	Edited   bool            `json:"edited,omitempty"` // by an operator

@@ -22,6 +22,18 @@ type Limit struct {
 	Longest  time.Duration   `json:"longest_ns"`        // of the present waits
 	Shares   []Share         `json:"shares,omitempty"`  // the 100 of which most wait
 	Waiters  []LimitWaiter   `json:"waiters,omitempty"` // the 20 oldest
+	// OpenRuns is true for a limit on open runs. Running then counts the places that are taken.
+	OpenRuns bool `json:"open_runs,omitempty"`
+	// Places has up to 100 of those: first the places for which the Waiters wait, and then the oldest.
+	Places []Place `json:"places,omitempty"`
+}
+
+// Place is a run that counts towards a limit on open runs.
+type Place struct {
+	Name
+	Since time.Time `json:"since"`
+	Share string    `json:"share,omitempty"`
+	Ended bool      `json:"ended,omitempty"` // only its undos or its children are still open
 }
 
 // Share is the use of a limit with one value of its label.

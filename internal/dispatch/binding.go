@@ -114,6 +114,7 @@ type Type struct {
 	Strict            bool          // a method begins, and continues after a call, only on committed records
 	ActionsOnly       bool          // see engine.Type and early.go
 	Keep              time.Duration // see engine.Type
+	OpenRuns          *engine.Limit // see engine.Type, and LimitRuns
 	Linger            time.Duration // of a workflow; 0 for Config.Linger
 	Checked           bool          // see Run.Checked
 	Stateless         bool          // it has no cells, as a workflow, so a new instance reads none

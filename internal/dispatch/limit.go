@@ -20,6 +20,18 @@ func (m *Method) SetLimit(l engine.Limit) error {
 	return l.Check()
 }
 
+// LimitRuns gives a workflow, whose method is declared already, a limit on its open runs.
+func (t *Type) LimitRuns(l engine.Limit) error {
+	switch {
+	case t.Methods[engine.WorkflowMethod] == nil:
+		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("%s is no workflow, and cannot have a limit on open runs", t.Name)}
+	case t.OpenRuns != nil:
+		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("%s has the limit %q on its open runs, and cannot have a second limit", t.Name, t.OpenRuns.Name)}
+	}
+	t.OpenRuns = &l
+	return l.CheckForRuns()
+}
+
 // seat is the place of an attempt under the limit of its method. The attempt has a permit while
 // its code runs, and none while one of its goroutines waits in the dispatcher. So a holder of a
 // permit never waits for a turn or another permit, and limits cause no deadlock.

@@ -74,6 +74,9 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 	if ch.Remove {
 		return nil
 	}
+	if err := ch.CheckOverlap(); err != nil {
+		return err
+	}
 	if ch.Repeats() && ch.Due.Year() < earliestYear {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the reminder %q begins in the year %d: use a time from %d on", ch.Name, ch.Due.Year(), earliestYear)}
 	}
@@ -131,7 +134,7 @@ func comesFrom(r, set *engine.Reminder) bool {
 	}
 	late := r.Due.Sub(set.Due)
 	return r.Method == set.Method && r.Every == set.Every && r.Cron == set.Cron && r.Zone == set.Zone &&
-		r.Misfire == set.Misfire && bytes.Equal(r.Payload, set.Payload) &&
+		r.Misfire == set.Misfire && r.Overlap == set.Overlap && bytes.Equal(r.Payload, set.Payload) &&
 		(late == 0 || set.Cron != "" || late > 0 && set.Every > 0 && late%set.Every == 0)
 }
 

@@ -163,6 +163,7 @@ func request(c *coder, m *engine.Request) {
 	c.flag(34, &m.Repeats)
 	c.flag(41, &m.Shielded)
 	c.text(50, &m.Release)
+	number(c, 55, &m.Overlap)
 }
 
 func delegation(c *coder, m *engine.Delegation) {

@@ -132,7 +132,7 @@ func (r *Reminder) Firing(now time.Time, o engine.Origin) *engine.Request {
 	return &engine.Request{
 		Frame: engine.Frame{ID: r.FiringID(r.Due, o), Actor: r.Actor},
 		Step:  1, Kind: engine.KindTell, Method: r.Method, Payload: r.Payload, Created: now, NotBefore: r.Due, Labels: r.Labels, Reminder: r.Name,
-		Repeats: r.Method == engine.WorkflowMethod && r.Repeats(),
+		Repeats: r.Method == engine.WorkflowMethod && r.Repeats(), Overlap: r.OverlapOfFirings(),
 	}
 }
 
@@ -285,7 +285,7 @@ func (it DueItem) Schedule() report.Schedule {
 	}
 	s := report.Schedule{Name: report.Name{Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method}, Reminder: r.Name, Due: it.When, Input: r.Payload}
 	s.Misfire, s.Last, s.Paused, s.Edited = r.Misfire.Name(), r.Last, r.Paused, r.Edited
-	s.Cron, s.Zone = r.Cron, r.Zone
+	s.Cron, s.Zone, s.Overlap = r.Cron, r.Zone, r.Overlap.Name()
 	if r.Every > 0 {
 		s.Every = r.Every.String()
 	}

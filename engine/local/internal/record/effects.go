@@ -87,6 +87,9 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 	if c.ByMonths() {
 		w.Shut(w.Open(OpGuard))
 	}
+	if c.Overlap != engine.OverlapAllow {
+		w.GuardPlaces()
+	}
 	at := w.Open(OpReminder)
 	w.Actor(1, c.Actor)
 	w.Str(3, c.Name)
@@ -105,6 +108,7 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 		w.Flag(14, c.Edited)
 		w.Flag(15, c.Paused)
 		w.Time(16, c.Last)
+		w.Uint(17, uint64(c.Overlap))
 		if r := c.Replaced; r != nil {
 			w.Str(20, r.By)
 			w.Uint(21, r.Session)
@@ -159,6 +163,8 @@ func DecodeReminder(b []byte) (c engine.ReminderChange, err error) {
 			c.Paused = d.Num != 0
 		case 16:
 			c.Last = d.Time()
+		case 17:
+			c.Overlap = engine.Overlap(d.Num)
 		case 20:
 			replaced().By = string(d.Body)
 		case 21:

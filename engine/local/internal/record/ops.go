@@ -50,10 +50,11 @@ const (
 	OpRuns      protowire.Number = 43
 	OpLives     protowire.Number = 44
 	OpEditions  protowire.Number = 45
+	OpPlaces    protowire.Number = 46
 )
 
 // Newest is the highest kind of op that this version writes.
-const Newest = OpEditions
+const Newest = OpPlaces
 
 // OldestKept is the oldest format whose builds read the checkpoints of this version, as long as no record has needed a newer format.
 const OldestKept = int(OpLives)
@@ -98,6 +99,9 @@ func (w *Encoder) GuardLives() { w.Shut(w.Open(OpLives)) }
 
 // GuardEditions writes the op editions, at which a build of format 44 stops.
 func (w *Encoder) GuardEditions() { w.Shut(w.Open(OpEditions)) }
+
+// GuardPlaces writes the op places, at which a build of format 45 stops.
+func (w *Encoder) GuardPlaces() { w.Shut(w.Open(OpPlaces)) }
 
 // ErrBad is the error for bytes that cannot be decoded.
 var ErrBad = errors.New("not a record of ours")

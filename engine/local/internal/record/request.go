@@ -148,6 +148,7 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Uint(26, r.Generation)
 	w.Uint(33, uint64(r.Within))
 	w.Uint(34, r.KeyScope)
+	w.Uint(55, uint64(r.Overlap))
 	if r.Undo != nil {
 		w.undo(r.Undo)
 	}
@@ -225,6 +226,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.Within = time.Duration(d.Num)
 		case 50:
 			r.Release = names.Of(d.Body)
+		case 55:
+			r.Overlap = engine.Overlap(d.Num)
 		case 34:
 			r.KeyScope = d.Num
 		case 22, 23, 24, 25, 26:
