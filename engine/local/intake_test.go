@@ -17,10 +17,15 @@ const (
 )
 
 // startRuns starts some runs of the type B, a millisecond apart.
-func (w *timed) startRuns(prefix string, n int) (runs []*engine.Request) {
+func (w *timed) startRuns(prefix string, n int) []*engine.Request {
+	return w.startLabeled(prefix, n, "")
+}
+
+func (w *timed) startLabeled(prefix string, n int, labels engine.Labels) (runs []*engine.Request) {
 	for i := range n {
 		r := tell(w.s, "B", prefix+strconv.Itoa(i))
 		r.ID, r.Keyed, r.Method, r.Created = w.s.Origin().RunID(r.Actor), true, engine.WorkflowMethod, w.e.set.Now()
+		r.Labels = labels
 		w.send(w.s, engine.Attempt{}, r)
 		w.now.Add(int64(time.Millisecond))
 		runs = append(runs, r)
@@ -86,5 +91,41 @@ func TestNoStartWaitsForEverBehindNewOnes(t *testing.T) {
 		w.finish(s, attempt(d.Request, 1), nil, value(""))
 		w.startRuns("new"+strconv.Itoa(n)+"-", 1)
 		w.awake()
+	}
+}
+
+func TestRunsOnDiskAreAmongTheWaits(t *testing.T) {
+	w := newTimed(t)
+	w.join("worker", "B")
+	w.startRuns("", 4*burst)
+	w.awake()
+	w.at(2 * time.Minute)
+	onDisk, c := 4*burst-w.awake(), &report.Census{At: w.e.set.Now()}
+	(source{operator{e: w.e}}).TakeCensus(c)
+	if waits := c.Waits(); waits.Waiting != onDisk || waits.Longest < time.Minute || waits.Holders[0].Type != "B" {
+		t.Errorf("%d runs are on disk, and the waits are %+v", onDisk, waits)
+	}
+}
+
+func TestHeldStartsFollowPrioritiesAndShares(t *testing.T) {
+	for name, labels := range map[string]engine.Labels{"priority": "tenant=big,priority=high", "share": "tenant=small"} {
+		for _, restarts := range []bool{false, true} {
+			t.Run(name+" "+strconv.FormatBool(restarts), func(t *testing.T) {
+				w := newTimed(t)
+				w.startLabeled("import", 2*burst, "tenant=big")
+				urgent := w.startLabeled("urgent", 10, labels)
+				if w.awake(); restarts {
+					w.reopen()
+					w.s, w.p = w.join("c", "A")
+				}
+				w.s.Acquire(&engine.Permit{Limit: engine.Limit{Name: "bank", Share: "tenant"}}, nil)
+				w.awake()
+				s, p := w.join("worker", "B")
+				w.finishRuns(s, p, 2*burst+len(urgent))
+				if n := slices.Index(p.delivered(), urgent[9].ID); n > 2*mostUnbegun {
+					t.Errorf("%d runs have begun before the last urgent run", n)
+				}
+			})
+		}
 	}
 }
