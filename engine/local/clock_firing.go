@@ -65,7 +65,7 @@ func (e *Engine) resolveReminders(by *flow.Pending, client *flow.Member, ef *eng
 			}
 			c.Last = old.LastDue()
 		}
-		if c.Repeats() && !c.Due.After(c.Last) && !c.Due.After(now) { // it reaches back into the time of the old one
+		if !c.Remove && c.Repeats() && !c.Due.After(c.Last) && !c.Due.After(now) { // it reaches back into the time of the old one
 			c.Due = (&flow.Reminder{Reminder: c.Reminder}).After(now)
 			c.Remove = c.Due.IsZero()
 		}
