@@ -148,6 +148,9 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte)
 	if try.Rehearsed() {
 		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.build}.Invoke(try, m, arg)
 	}
+	if isOfClaims(i.id.Type) {
+		return i.c.life.w.runClaim(try, i.c, i.c.build)
+	}
 	if isOfDesks(i.id.Type) {
 		return i.c.life.w.runDesk(try, i.c.build)
 	}

@@ -97,6 +97,7 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	for _, s := range r.sights {
 		s.sure = true
 	}
+	r.show(signAction)
 	w.checkHolds(r)
 	for _, key := range r.final {
 		w.bank.of(key).final = true

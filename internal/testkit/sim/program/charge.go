@@ -237,6 +237,7 @@ func (i *instance) cleanUp(try *dispatch.Attempt, arg []byte) dispatch.Result {
 		if err == nil && action.Kept == nil {
 			defer action.Close()
 			if err = w.linger(try, time.Second); err == nil {
+				w.showUndo(try, i.c, of)
 				w.takeBack(try.Request(), of)
 				err = action.End(&engine.Outcome{})
 			}

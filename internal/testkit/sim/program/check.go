@@ -57,6 +57,7 @@ func (w *world) check() error {
 		return err
 	}
 	c.checkCauses()
+	c.checkTurns()
 	if w.p.Bank || w.p.Shards > 0 {
 		var err error
 		if w.res.seen, err = c.visible(); err != nil {

@@ -44,6 +44,10 @@ type asking struct {
 // ever left. It returns false when the world has ended.
 func (a *asking) ask() bool {
 	switch a.Verb {
+	case FileClaims:
+		return a.fileClaims()
+	case FillPlaces:
+		return a.fillPlaces()
 	case Visit:
 		return a.visit()
 	case SendNotes:

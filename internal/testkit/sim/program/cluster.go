@@ -142,6 +142,9 @@ func (c *cluster) finish() error {
 	if err := c.until(w.drained); err != nil {
 		return err
 	}
+	if err := w.probePlaces(func() error { return c.until(w.drained) }); err != nil {
+		return err
+	}
 	if err := w.undisturbed(); err != nil {
 		return err
 	}

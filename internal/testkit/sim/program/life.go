@@ -108,8 +108,9 @@ func (c *component) host(t Type) *dispatch.Type {
 		FormerSteps:       map[string]string{renamedPrefix + "*": "*"},
 		OtherPlaceholders: true,
 		ParkOnPanic:       t.Parks,
+		OpenRuns:          c.life.w.p.OpenRuns[t.Name],
 	}
-	if t.Name == digestUndoType {
+	if t.Name == digestUndoType || t.Name == claimUndoType {
 		hosted.Methods = map[string]*dispatch.Method{engine.UndoMethod: {Name: engine.UndoMethod}}
 		return hosted
 	}

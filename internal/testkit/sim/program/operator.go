@@ -187,7 +187,7 @@ func (w *world) open() (list []engine.Info, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if t := in.Request.Actor.Type; isOfDesks(t) || isOfOrders(t) || isOfDigests(t) { // only their clients cancel those
+		if t := in.Request.Actor.Type; isOfDesks(t) || isOfOrders(t) || isOfDigests(t) || isOfClaims(t) { // only their clients cancel those
 			continue
 		}
 		// A firing waits behind a run that is in memory, and ends at once beside a run that is suspended.
@@ -332,6 +332,7 @@ func (w *world) resumeOrSkip(in *engine.Info) error {
 	w.mu.Unlock()
 	w.note("an operator resumes %v: %s", id, in.Why)
 	defer w.noteResumedWith(v)()
+	defer w.scriptGoesBack(in)()
 	switch err := op.Resume(ctx, id); {
 	case !skips:
 		return err

@@ -53,6 +53,9 @@
 //
 // With [WithDigests] runs that follow each other share a lock, and poll jobs that an undo stops or whose progress an operator clears.
 //
+// With [WithTurns] and [WithLimitedRuns] runs wait for places, under limits on open runs and in schedules that do not overlap. The world never
+// sees more open runs than a limit allows, and at the end new runs can fill all places.
+//
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in both editions,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // [WithEdition] gives any program edition 2, in which the bank also answers with plain errors.
@@ -125,6 +128,9 @@ type Program struct {
 
 	RehearsesLess bool // it has so many open runs that the usual rehearsals would take most of its time
 	BriefKeep     bool // its digests keep their ids for less time than their undos take: see WithDigests
+
+	OpenRuns  map[string]*engine.Limit // by workflow; workflows that share their places have the same pointer. See WithTurns
+	Schedules []engine.Reminder        // that do not overlap
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }

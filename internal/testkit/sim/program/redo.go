@@ -78,6 +78,11 @@ func (w *world) redo() error {
 // redoAsPlanned reports whether the redo is accepted. It is refused if a component has the run.
 func (w *world) redoAsPlanned(ctx context.Context, id engine.ID, from string, plan *engine.RedoPlan) bool {
 	w.setFull(false)
+	if w.p.OpenRuns != nil {
+		if in, err := w.life.checker.Operator().Invocation(ctx, id); err == nil {
+			defer w.scriptGoesBack(&in)()
+		}
+	}
 	err := w.life.checker.Operator().Redo(ctx, id, from, plan.Digest)
 	if w.note("an operator redoes %+v: %v", *plan, err); err == nil {
 		w.mu.Lock()

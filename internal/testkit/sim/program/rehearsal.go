@@ -66,6 +66,9 @@ func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) d
 	if isOfOrders(i.id.Type) {
 		return i.real.runOfOrders(try)
 	}
+	if isOfClaims(i.id.Type) {
+		return i.real.runClaim(try, nil, i.build)
+	}
 	if isOfDesks(i.id.Type) {
 		return i.real.runDesk(try, i.build)
 	}

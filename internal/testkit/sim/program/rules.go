@@ -31,6 +31,7 @@ func (w *world) begins(r *run) {
 		w.attemptBegins(r)
 		w.checkRollBack(r)
 		w.noteBuild(r)
+		r.show(signCode)
 	}
 	for o := range w.running {
 		switch {
@@ -80,6 +81,7 @@ func (w *world) returns(r *run) {
 	defer w.mu.Unlock()
 	if r.counts() {
 		r.invocation.returnedAt, r.invocation.tails = time.Now(), r.script.tails()
+		r.show(signReturn)
 	}
 }
 

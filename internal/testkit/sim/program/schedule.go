@@ -115,6 +115,8 @@ func (w *world) sleep() error {
 	}
 	if w.p.Bank { // the engine ends some invocations by itself
 		until = min(until, time.Since(w.began)+longWait)
+	} else if w.p.OpenRuns != nil { // a schedule would go on firing after a violation
+		until = min(until, time.Since(w.began)+time.Minute)
 	}
 	limit := time.NewTimer(until - time.Since(w.began))
 	defer limit.Stop()

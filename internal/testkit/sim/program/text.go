@@ -19,6 +19,10 @@ func (p *Program) String() string {
 	for i, calls := range p.Clients {
 		fmt.Fprintf(&b, "client %d\n", i+1)
 		for _, c := range calls {
+			if c.Verb == FileClaims || c.Verb == FillPlaces {
+				fmt.Fprintf(&b, "  %s\n", c.Verb)
+				continue
+			}
 			if c.Verb == Shop {
 				b.WriteString("  starts, cancels and repairs orders\n")
 				continue
@@ -54,6 +58,7 @@ func (p *Program) String() string {
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
 	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n"))
 	b.WriteString(when(p.DeskRepairs, "an operator resumes and redoes desks\n") + when(p.Forgets, "the journal keeps no outcomes\n"))
+	b.WriteString(p.turnsText())
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")
 	}

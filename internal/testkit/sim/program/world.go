@@ -50,6 +50,8 @@ type Result struct {
 	RequestEnds map[string]bool // has "reply" and the code of each error with which a request of an order has ended
 	DigestCounts
 
+	TurnCases []string // names the cases that runs which take turns have met
+
 	Rehearsed int // counts the replays of rehearsals
 
 	Met           map[Change]int // counts the runs that have come to a build with each edit from another build
@@ -74,6 +76,7 @@ type world struct {
 	deskRedos int // counts the redos of desks that an operator has begun
 
 	warehouse warehouse
+	turns     turnWorld
 
 	journals journals
 	events   events
@@ -262,6 +265,9 @@ func (w *world) run() error {
 		if err = w.reopen("all has drained", 0, w.disk.Crash); err == nil {
 			err = w.schedule()
 		}
+	}
+	if err == nil {
+		err = w.probePlaces(w.schedule)
 	}
 	if err == nil {
 		err = w.check()
