@@ -83,6 +83,9 @@ func holderName(h *report.Holder) string {
 	if h.Limit != "" {
 		return "Limit " + cli.Visible(h.Limit)
 	}
+	if h.Actor == "" {
+		return cli.Visible(cmp.Or(wording.Plain(h.Missing), h.Type))
+	}
 	return cli.Visible(cmp.Or(wording.Plain(h.Missing), h.Type+"/"+h.Actor))
 }
 
@@ -106,6 +109,8 @@ func holderState(h *report.Holder, w *report.Waits) string {
 		text = "is paused: " + shell.Command("pawl limits unpause", "", h.Limit)
 	case h.State == report.Limited:
 		text = cmp.Or(h.Why, "waits for a limit") + ": see pawl limits ls"
+	case h.State == report.Overload, h.State == report.Overlap:
+		text = h.Why
 	case h.State == report.Question:
 		text = "waits for the answer to a question: see pawl questions"
 	case h.State == report.Circle:

@@ -128,7 +128,7 @@ func (s source) ExplainHolders(w *report.Waits) {
 	defer s.e.mu.Unlock()
 	for _, h := range w.Holders {
 		s.e.mu.flow.Meter.Estimate(h)
-		if h.State == report.Limited {
+		if h.State == report.Limited && h.Why == "" {
 			h.Why = s.e.limiter.Why(h.Waiter)
 		}
 	}

@@ -196,6 +196,11 @@ func (s *snapshot) describeStored(p *flow.Pending) *engine.Info {
 	if !s.early.Selects(&in, s.e.origin) {
 		return &in
 	}
+	if s.details && p.WaitingTicket() != nil {
+		s.e.mu.Lock()
+		s.e.mu.flow.ExplainPlace(p, &in)
+		s.e.mu.Unlock()
+	}
 	if s.details {
 		in.Why = in.Explain(now)
 	}

@@ -92,6 +92,7 @@ func (e *Engine) countUnwoken(c *report.Census, firstDue int64) error {
 		}
 		if due.Kind == ledger.RunWakes && !due.Held {
 			c.Runs.Overdue++
+			c.AddUnwoken(due.Type, 1, due.When)
 		}
 	}
 	return nil

@@ -1,13 +1,16 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/limiter"
+	"github.com/pawl-go/pawl/engine/local/internal/places"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
@@ -28,7 +31,10 @@ func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) 
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		w.Override(name, x)
-		return o.e.recordOp(w, func(engine.Position) { f.Limits.Override(name, x) })
+		return o.e.recordOp(w, func(engine.Position) {
+			f.Limits.Override(name, x)
+			f.Alarm() // places may be free
+		})
 	})
 }
 
@@ -45,7 +51,18 @@ func (e *Engine) limits() *report.Limits {
 			e.shareMutex()
 		}
 	}
-	return &report.Limits{Items: all}
+	return &report.Limits{Items: e.withRunLimits(all)}
+}
+
+// withRunLimits adds the limits on open runs to those of the limiter, which also lists each name that an operator has changed. mu is held, and shared.
+func (e *Engine) withRunLimits(all []report.Limit) []report.Limit {
+	f := e.mu.flow
+	for _, name := range f.NamesOfRunLimits() {
+		all = slices.DeleteFunc(all, func(l report.Limit) bool { return l.Code == engine.Limit{Name: name} && l.Running+l.Waiting == 0 })
+		all = append(all, cmp.Or(f.Limits.OpenRuns, places.New(f.RunLimit)).Use(name, e.set.Now(), e.shareMutex))
+	}
+	slices.SortStableFunc(all, func(x, y report.Limit) int { return cmp.Compare(x.Name, y.Name) })
+	return all
 }
 
 // openLimiter gives the flow its limiter, before the epoch begins.

@@ -84,6 +84,9 @@ func (e *Engine) endPurge(id engine.Actor) {
 	if f.Purging[id] == 0 {
 		delete(f.Purging, id)
 	}
+	if f.HasTicketWork() {
+		f.Alarm()
+	}
 	if a := f.Actors.Get(id); a != nil {
 		f.TellPause(a)
 	}

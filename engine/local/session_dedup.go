@@ -170,6 +170,7 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 	ef.Crossing.SentBy(p)
 	for i, r := range ef.Requests {
 		between()
+		p.PassOnOverlap(r)
 		switch err := s.classify(&k, i, r, ef.Fingerprints[r], p, looked); {
 		case s.arrival != nil && errors.Is(err, engine.ErrKeyReused):
 			flow.ReportReusedKey(r, s.arrival)

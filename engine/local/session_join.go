@@ -88,14 +88,13 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 	if m.NeedsEditions() { // the record is refused while an older host runs
 		w.GuardEditions()
 	}
-	if m.LimitsRuns() {
-		w.GuardPlaces()
-	}
 	w.Joined(record.OpJoined, &op)
 	indexes := e.indexesWith(&m.Component)
 	flow.WriteIndexed(w, record.OpIndexed, indexes)
-	return e.recordOp(w, func(engine.Position) {
+	f.WriteRunLimits(w, m)
+	return e.recordOp(w, func(at engine.Position) {
 		f.ApplyJoin(op)
+		f.ApplyProgress(w, at)
 		f.Indexes.Declare(indexes)
 		f.NoteComing(engine.EventJoin, m.Number, m.Joined)
 		e.enrol(m)

@@ -171,7 +171,7 @@ func (e *Engine) recordLosses(l record.Losses, lost func(*flow.Pending) bool) (a
 		if err != nil {
 			return nil, 0, err
 		}
-		flow.Lose(&part, p, lost, behind, e.limiter)
+		flow.Lose(&part, p, lost, behind || f.HasNeverHadPlace(p), e.limiter)
 		if p.Abandoned(lost) {
 			abandoned = append(abandoned, p.Request.ID)
 		}

@@ -54,7 +54,7 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	} else if next != 0 && a.BeginPass(due, now) {
 		wait = 0
 	}
-	if wait > 0 && !f.HasChores() {
+	if wait > 0 && !f.HasChores() && !f.HasTicketWork() {
 		return wait, nil
 	}
 	first, end := f.Ledger.Chores.Range()
@@ -78,6 +78,9 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 	}
 	if err == nil {
 		err = sweeper{operator{e: e}}.requeueChores()
+	}
+	if err == nil {
+		err = e.givePlaces()
 	}
 	if err == nil {
 		err = e.agenda.TakeTurn(dueSweep{e}, share)
@@ -107,6 +110,12 @@ func (d dueSweep) Lock()                 { d.e.mu.Lock() }
 func (d dueSweep) Unlock()               { d.e.mu.Unlock() }
 func (d dueSweep) Flow() *flow.Flow      { return d.e.mu.flow }
 func (d dueSweep) Ledger() ledger.Reader { return d.e.ledger }
+
+// Read implements agenda.Sweep.
+func (d dueSweep) Read(due *ledger.DueEntry) (*flow.Pending, error) {
+	d.e.readForDue(due)
+	return d.e.readStored(due.ID)
+}
 
 // Do does the work of an entry whose time has come.
 func (d dueSweep) Do(due *ledger.DueEntry) error {

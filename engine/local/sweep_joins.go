@@ -79,11 +79,17 @@ func (s sweeper) storeAgain(id engine.ID) error {
 		if p == nil || p.Join() == nil || p.StaysInMemory() {
 			return 0, nil
 		}
-		w := record.NewEncoder()
-		defer w.Free()
-		w.IDOp(record.OpStored, id)
-		return s.e.recordOp(w, func(engine.Position) { f.SleepOn(p) })
+		return 0, s.e.sleepOn(p)
 	})
+	return err
+}
+
+// sleepOn stores an invocation again that was loaded, and is still asleep. mu is held.
+func (e *Engine) sleepOn(p *flow.Pending) error {
+	w := record.NewEncoder()
+	defer w.Free()
+	w.IDOp(record.OpStored, p.Request.ID)
+	_, err := e.recordOp(w, func(engine.Position) { e.mu.flow.SleepOn(p) })
 	return err
 }
 

@@ -31,27 +31,46 @@ func (l *Line) Why(t *Ticket) string {
 	return fmt.Sprintf("at most %d begin in %v", l.limit.Rate, l.limit.Per)
 }
 
-// Use describes the line. Of the names of its waiters, it sets only the ids.
+// Limit returns the limit that is in force.
+func (l *Line) Limit() engine.Limit { return l.limit }
+
+// WaitingFor returns the number of tickets that wait with one value of the limit's label.
+func (l *Line) WaitingFor(value string) int { return cmp.Or(l.shares[value], &share{}).waiting }
+
+// Oldest returns up to n of the tickets that wait, the oldest first.
+func (l *Line) Oldest(n int) (tickets []*Ticket) {
+	for e := l.waiting.Front(); e != nil && len(tickets) < n; e = e.Next() {
+		tickets = append(tickets, e.Value.(*Ticket))
+	}
+	return tickets
+}
+
+// Use describes the line, without its Shares. Of the names of its waiters, it sets only the ids.
 func (l *Line) Use(now time.Time) report.Limit {
 	u := report.Limit{Limit: l.limit, Code: l.code, Override: l.override, Running: l.running, Waiting: l.Waiting()}
-	for e := l.waiting.Front(); e != nil && len(u.Waiters) < MostWaiters; e = e.Next() {
-		t := e.Value.(*Ticket)
+	for _, t := range l.Oldest(MostWaiters) {
 		u.Longest = max(u.Longest, now.Sub(t.since))
 		u.Waiters = append(u.Waiters, report.LimitWaiter{
 			Name: report.Name{ID: t.For.String()}, Since: t.since, Share: t.Share, Why: l.Why(t),
 			Priority: [...]string{"begun", "high", "normal", "low"}[t.priority()],
 		})
 	}
+	return u
+}
+
+// Shares returns report.Limit.Shares. The line may change in each call of between.
+func (l *Line) Shares(between func()) (busiest []report.Share) {
 	if l.limit.Share == "" {
-		return u
+		return nil
 	}
 	for value, s := range l.shares {
 		x := report.Share{Value: value, Running: s.running, Waiting: s.waiting}
-		if i, _ := slices.BinarySearchFunc(u.Shares, x, busier); i < mostShares {
-			u.Shares = slices.Insert(u.Shares[:min(len(u.Shares), mostShares-1)], i, x)
+		if i, _ := slices.BinarySearchFunc(busiest, x, busier); i < mostShares {
+			busiest = slices.Insert(busiest[:min(len(busiest), mostShares-1)], i, x)
 		}
+		between()
 	}
-	return u
+	return busiest
 }
 
 func busier(a, b report.Share) int {

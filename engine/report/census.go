@@ -39,7 +39,7 @@ type Call struct {
 
 // Stop describes the end of a chain of waiting calls.
 type Stop struct {
-	State       string    `json:"state"` // the status of the call, or paused, no_host, limit, circle or question
+	State       string    `json:"state"` // the status of the call, or one of the states below
 	Missing     string    `json:"missing,omitempty"`
 	Limit       string    `json:"limit,omitempty"`
 	Began       time.Time `json:"began,omitzero"`
@@ -59,6 +59,8 @@ const (
 	Limited  = "limit"
 	Circle   = "circle"
 	Question = "question" // the call waits for the answer to one
+	Overload = "overload" // runs wait on disk until their workers and the engine keep up
+	Overlap  = "overlap"  // firings wait for earlier runs of their schedules
 )
 
 // Census is the result of one walk over the requests that have not ended.
@@ -71,6 +73,29 @@ type Census struct {
 	Changes               []Change // the newest ones
 	OnDisk                int      // counts all invocations on disk. Calls has the retrying runs among them
 	Runs                  RunCounts
+	Queues                []Queue
+}
+
+// Queue sums up the runs that wait on disk for one cause.
+type Queue struct {
+	Type  string // of the oldest run, as for Why and Since
+	Stop  Stop
+	Why   string
+	Count int
+	Since time.Time
+}
+
+// AddUnwoken adds runs of a workflow that are due, and stay on disk for lack of room. The oldest has waited since a time.
+func (c *Census) AddUnwoken(typ string, runs int, since time.Time) {
+	i := slices.IndexFunc(c.Queues, func(q Queue) bool { return q.Type == typ && q.Stop.State == Overload })
+	if i < 0 {
+		why := "its runs wait on disk, since their workers or the engine do not keep up"
+		i, c.Queues = len(c.Queues), append(c.Queues, Queue{Type: typ, Stop: Stop{State: Overload}, Why: why, Since: since})
+	}
+	q := &c.Queues[i]
+	if q.Count += runs; since.Before(q.Since) {
+		q.Since = since
+	}
 }
 
 // RunCounts counts the runs of workflows that only wait, in memory or on disk.

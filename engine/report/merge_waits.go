@@ -11,13 +11,16 @@ import (
 
 func mergeWaits(_ *engine.Inquiry, parts []Waits) *Waits {
 	sum := &Waits{Holders: []*Holder{}, Lines: map[string]int{}, Past: mergeMoments(parts)}
-	shared := map[holderKey]*Holder{} // only a limit and a missing host hold up calls in several shards
+	shared := map[holderKey]*Holder{} // only a limit, a missing host and a Queue hold up calls in several shards
 	for _, p := range parts {
 		sum.At, sum.Longest = later(sum.At, p.At), max(sum.Longest, p.Longest)
 		sum.Waiting, sum.Retrying, sum.More, sum.Backlog = sum.Waiting+p.Waiting, sum.Retrying+p.Retrying, sum.More+p.More, sum.Backlog+p.Backlog
 		addCounts(sum.Lines, p.Lines)
 		for _, h := range p.Holders {
-			key := holderKey{missing: h.Missing, limit: h.Limit}
+			key := holderKey{missing: h.Missing, limit: h.Limit, queue: h.queue()}
+			if key.queue != "" {
+				key.actor.Type = h.Type
+			}
 			if known := shared[key]; known != nil && key != (holderKey{}) {
 				known.add(h)
 			} else {

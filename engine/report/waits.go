@@ -23,7 +23,7 @@ type Waits struct {
 }
 
 // Holder is a call that waits for no other call, a paused actor, a limit, a type or method that no
-// component has (Actor is then empty), or a circle of calls that wait for each other.
+// component has or a workflow with a Queue (Actor is then empty), or a circle of calls that wait for each other.
 type Holder struct {
 	Name
 	Stop
@@ -62,7 +62,7 @@ type Group struct {
 // Marks counts waiting calls.
 type Marks struct {
 	Count int    `json:"count"`
-	Ages  [5]int `json:"ages"` // waiting for less than 1 s, 10 s, 1 min, 10 min, and longer
+	Ages  [5]int `json:"ages"` // waiting for less than 1 s, 10 s, 1 min, 10 min, and longer; all runs of a Queue count as its oldest
 	// Calls are all of them, the oldest first, if at most 16 wait in the application.
 	Calls []Waiter `json:"calls,omitempty"`
 }
@@ -106,7 +106,8 @@ type holderKey struct {
 	actor   engine.Actor
 	missing string
 	limit   string
-	asleep  bool // such a call does not hold its actor
+	queue   string // the state of a Queue that is not for a limit
+	asleep  bool   // such a call does not hold its actor
 }
 
 // Waits draws the picture.
@@ -122,7 +123,10 @@ func (c *Census) Waits() *Waits {
 			retrying++
 		}
 	}
-	if d.waiting <= mostNamed {
+	for i := range c.Queues {
+		d.addQueue(&c.Queues[i])
+	}
+	if d.waiting <= mostNamed && len(c.Queues) == 0 {
 		for i, m := range d.namedIn {
 			m.Calls = append(m.Calls, WaiterOf(d.named[i].Request, d.named[i].Since))
 			slices.SortFunc(m.Calls, func(a, b Waiter) int { return a.Since.Compare(b.Since) })
@@ -139,6 +143,25 @@ func (c *Census) Waits() *Waits {
 		h.finish()
 	}
 	return w
+}
+
+// addQueue adds runs on disk. If no component has their workflow, they join the runs in memory that wait for a component.
+func (d *drawing) addQueue(q *Queue) {
+	oldest := &Call{Request: &engine.Request{Frame: engine.Frame{Actor: engine.Actor{Type: q.Type}}}, Since: q.Since.UnixNano(), InLine: true}
+	h := d.holders[holderKey{missing: q.Type}]
+	if h == nil || q.Stop.State != Overload {
+		h = d.holder(oldest, &q.Stop)
+		h.Why = q.Why
+	}
+	d.count(&h.root, oldest, q.Count)
+}
+
+// queue returns the state of the stop if only a Queue has that state, and otherwise "".
+func (s *Stop) queue() string {
+	if s.State == Overload || s.State == Overlap {
+		return s.State
+	}
+	return ""
 }
 
 // stuck reports whether a call is worth showing even if no other waits for it.
@@ -163,13 +186,13 @@ func (d *drawing) place(i int32) *Group {
 		g = g.callers(x.Request)
 	}
 	if d.groups[i] = g; x.On >= 0 || x.InLine {
-		d.count(g, x)
+		d.count(g, x, 1)
 	}
 	return g
 }
 
 func (d *drawing) holder(x *Call, s *Stop) *Holder {
-	key := holderKey{missing: s.Missing, limit: s.Limit, asleep: s.State == Question}
+	key := holderKey{missing: s.Missing, limit: s.Limit, asleep: s.State == Question, queue: s.queue()}
 	if s.Missing == "" && s.Limit == "" {
 		key.actor = x.Request.Actor
 	}
@@ -213,7 +236,8 @@ func (g *Group) callers(r *engine.Request) *Group {
 	return b
 }
 
-func (d *drawing) count(g *Group, x *Call) {
+// count counts n calls like x.
+func (d *drawing) count(g *Group, x *Call, n int) {
 	h, m, waited, age := g.holder, &g.Begun, time.Duration(d.At.UnixNano()-x.Since), 0
 	if x.InLine {
 		m = &g.Line
@@ -221,16 +245,16 @@ func (d *drawing) count(g *Group, x *Call) {
 	for age < len(ages) && waited >= ages[age] {
 		age++
 	}
-	m.Count++
-	m.Ages[age]++
-	h.Held, h.Longest = h.Held+1, max(h.Longest, waited)
+	m.Count += n
+	m.Ages[age] += n
+	h.Held, h.Longest = h.Held+n, max(h.Longest, waited)
 	if !x.Request.Nested() {
-		h.Outside++
+		h.Outside += n
 	}
 	if x.Several {
 		g.Several++
 	}
-	if d.waiting++; d.waiting <= mostNamed {
+	if d.waiting += n; d.waiting <= mostNamed {
 		d.named, d.namedIn = append(d.named, x), append(d.namedIn, m)
 	}
 }
@@ -238,7 +262,7 @@ func (d *drawing) count(g *Group, x *Call) {
 func (h *Holder) finish() {
 	h.Name, h.Error = NameOf(h.call.Request), text(h.call.Error)
 	switch h.State {
-	case NoHost, Limited:
+	case NoHost, Limited, Overload, Overlap:
 		h.Name, h.Waiter = Name{Type: h.Type}, h.call.Request.ID
 	case Paused:
 		h.Name = Name{Type: h.Type, Actor: h.Actor}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -50,7 +51,7 @@ func (r *Run) LastStart(id engine.ID) *Start {
 	return r.starts[id]
 }
 
-// Outcome waits for the outcome of the started run. It parks the waiting run if another run may have taken the id.
+// Outcome waits for the outcome of the started run. It parks the waiting run if another run may have taken the id, or if the started run waits for its place.
 func (s *Start) Outcome(ctx context.Context) (*engine.Outcome, error) {
 	p := s.by.c.Attach(s.id) // before the check, so that no run can take the id unnoticed in between
 	if err := s.check(ctx); err != nil {
@@ -68,6 +69,9 @@ func (s *Start) check(ctx context.Context) error {
 		return nil
 	case err != nil:
 		err = fmt.Errorf("look up the run of %v: %w", s.step, err)
+	case r.attempt.e.actor.typ.OpenRuns != nil && in.Limit != "" && slices.Contains(in.WaitsFor, r.attempt.req.ID):
+		err = fmt.Errorf("the run would wait for %v, which waits for the place of this run (limit %s). Give that run a workflow with another limit, "+
+			"or raise the limit, and resume", in.Request.Actor, in.Limit)
 	case in.Request.Generation == 0 || in.Request.Created.UnixNano() <= s.sent.UnixNano():
 		return nil
 	default:

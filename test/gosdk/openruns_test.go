@@ -195,6 +195,21 @@ var storiesOfPlaces = map[string]func(d *desk){
 			d.Errorf("the run gives %v", err)
 		}
 	},
+	"a run does not wait for a run that needs its place": func(d *desk) {
+		d.host(places(1, 0))
+		d.start("a1")
+		d.decide("a1", "start and wait")
+		d.has("a1")
+		if run := d.run("a1"); run.Status != "parked" || !strings.Contains(run.Why, "raise the limit") {
+			d.Fatalf("the run is %s: %s", run.Status, run.Why)
+		}
+		d.must(d.Admin().SetLimit(d.Context(), "cases", pawl.Override{AtOnce: 2}))
+		d.must(d.Admin().Resume(d.Context(), d.run("a1").ID))
+		d.decide("a1:other", "accept")
+		if d.has("a1"); d.run("a1").Status != "done" {
+			d.Errorf("the run is %s", d.run("a1").Status)
+		}
+	},
 	"an operator changes the limit": func(d *desk) {
 		d.host(places(1, 0))
 		d.start("a1 a2 a3")

@@ -21,8 +21,6 @@ const (
 	TurnShare = 64
 	// skippedPerShare entries of other lanes are read in about the time in which one entry is done.
 	skippedPerShare = 64
-	// leastStarts is the number of held starts that a turn wakes while chores wait for the next turn.
-	leastStarts = 4
 )
 
 // Lane names the entries of ledger.Due that keep their order.
@@ -74,14 +72,6 @@ func (l Lane) review(f *flow.Flow, now time.Time) {
 	}
 }
 
-// shareOf returns the lane's part of a turn. Starts cause chores, so their part does not grow with the chores.
-func (l Lane) shareOf(share int) int {
-	if l.work == starts {
-		return min(share, TurnShare)
-	}
-	return share
-}
-
 // lag is the range of keys in which a lane has entries that a pass has skipped.
 type lag struct {
 	Lane
@@ -94,6 +84,8 @@ type Sweep interface {
 	Flow() *flow.Flow // needs the mutex
 	Ledger() ledger.Reader
 	Do(*ledger.DueEntry) error
+	// Read returns a copy of the stored run of an entry, or nil.
+	Read(*ledger.DueEntry) (*flow.Pending, error)
 }
 
 // Agenda is the progress of the sweep in ledger.Due. Only the sweep uses it, or the clock while no sweep runs.
@@ -113,15 +105,15 @@ func (a *Agenda) BeginPass(due *ledger.Due, now time.Time) bool {
 	return true
 }
 
-// NoteSkipped tells the flow the times of the earliest skipped entry and of the oldest held start. The mutex is held.
+// NoteSkipped tells the flow the times of the earliest skipped entry and of the oldest held starts. The mutex is held.
 func (a *Agenda) NoteSkipped(f *flow.Flow) {
-	var first, held int64
+	var first int64
+	clear(f.Intake.OldestHeld)
 	for _, x := range a.lags {
 		if first = ledger.Sooner(first, x.first.Time()); x.work == starts {
-			held = ledger.Sooner(held, x.first.Time())
+			f.Intake.OldestHeld[x.typ] = x.first.Time()
 		}
 	}
-	f.Intake.OldestHeld = held
 	f.Ledger.Due.SetSkipped(first)
 }
 
@@ -151,7 +143,7 @@ func (a *Agenda) UntilNextTurn(f *flow.Flow, now time.Time) time.Duration {
 		if !x.hasRoom(f) {
 			x.review(f, now)
 		}
-		if x.hasRoom(f) {
+		if x.hasRoom(f) || x.work == starts && !f.HeldOrderOf(x.typ).IsListed {
 			wait = 0
 		} else if len(f.Placement.Hosts[x.typ]) > 0 {
 			wait = min(wait, flow.StartingFor/10)
@@ -164,7 +156,7 @@ func (a *Agenda) UntilNextTurn(f *flow.Flow, now time.Time) time.Duration {
 func (a *Agenda) TakeTurn(s Sweep, share int) error {
 	a.sweep = s
 	for _, x := range a.lags {
-		if err := a.catchUp(x, x.shareOf(share)); err != nil {
+		if err := a.catchUp(x, share); err != nil {
 			return err
 		}
 	}
@@ -188,14 +180,11 @@ func (a *Agenda) mayDo(l Lane, key ledger.DueKey) bool {
 	return l.hasRoom(a.sweep.Flow())
 }
 
-func (a *Agenda) choresWait() bool {
-	a.sweep.Lock()
-	defer a.sweep.Unlock()
-	return a.sweep.Flow().HasChores()
-}
-
 // catchUp does a share of the skipped entries of a lane.
 func (a *Agenda) catchUp(x *lag, share int) error {
+	if x.work == starts { // starts cause chores, so their share does not grow with the chores
+		return a.beginStarts(x, min(share, TurnShare))
+	}
 	if !a.mayDo(x.Lane, x.first) {
 		return nil
 	}
@@ -215,9 +204,7 @@ func (a *Agenda) catchUp(x *lag, share int) error {
 			if err := a.sweep.Do(due); err != nil {
 				return err
 			}
-			if left -= skippedPerShare; x.work == starts && a.choresWait() {
-				left -= (TurnShare/leastStarts - 1) * skippedPerShare
-			}
+			left -= skippedPerShare
 		}
 	}
 	x.last = ""
@@ -238,7 +225,7 @@ func (a *Agenda) continuePass(share int) error {
 		switch l := LaneOf(due); {
 		case skipped == share*skippedPerShare:
 			return nil
-		case a.lagOf(l) != nil || done[l] == l.shareOf(share) || !a.mayDo(l, due.Key):
+		case l.work == starts || a.lagOf(l) != nil || done[l] == share || !a.mayDo(l, due.Key):
 			a.skip(due)
 			skipped++
 		default:

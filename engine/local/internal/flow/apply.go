@@ -59,9 +59,8 @@ func (f *Flow) enter(p *Pending) {
 	f.adopt(p)
 	p.markStandIn()
 	p.Actor = f.Entry(p.Request.Actor)
-	if f.line(p); !f.holdsStart(p) {
-		f.deliver(p)
-	}
+	f.line(p)
+	f.deliverStart(p)
 }
 
 // Begin applies the op begin: an attempt after the first, or one that
@@ -186,7 +185,7 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	f.keepRun(p, x, at)
 	if x.Flags&record.FlagKept != 0 {
 		f.keepFailed(p, x, at)
-	} else if !f.Live {
+	} else if f.endTickets(p, x.Outcome); !f.Live {
 		f.spare.give(p)
 	}
 }
@@ -281,6 +280,7 @@ func (f *Flow) Conclude(p *Pending, x *record.Ending, at engine.Position) {
 	f.settle(p)
 	f.complete(p.Request, at)
 	f.keepRun(p, x, at)
+	f.endTickets(p, x.Outcome)
 }
 
 // Purge applies the op purged: the state and the reminders of an actor are dropped. Its

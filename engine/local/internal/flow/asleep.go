@@ -41,6 +41,7 @@ func (f *Flow) store(p *Pending) (row []byte) {
 	id, row := p.Request.ID, f.ledgerRow(p)
 	f.Ledger.Stored.Add(id, p.Cursor(), row)
 	f.countStored(p, 1)
+	f.NoteIfUncounted(p)
 	if p.waiter != nil {
 		f.Watchers[id] = append(p.waiters, p.waiter)
 	}

@@ -17,9 +17,8 @@ func (f *Flow) TakeCensus(census *report.Census, between func()) {
 	c.Backlog, c.ParkedOnDisk, c.OnDisk, c.Changes = f.Ledger.Backlog.Queued.Count, f.Ledger.Failed.Len(), f.Ledger.Stored.Len(), f.Comings
 	walk := f.BeginWalk(engine.Cursor{})
 	defer walk.End()
-	if f.StoredRuns.addTo(census, between); c.Runs.Held > 0 && f.Intake.OldestHeld != 0 {
-		c.Runs.HeldFor = max(0, c.At.Sub(time.Unix(0, f.Intake.OldestHeld)))
-	}
+	f.StoredRuns.addTo(census, between)
+	f.addQueues(census)
 	for p, _ := walk.Next(); p != nil; p, _ = walk.Next() {
 		switch {
 		case p.Status == Ended:
@@ -30,6 +29,18 @@ func (f *Flow) TakeCensus(census *report.Census, between func()) {
 			c.follow(p)
 		}
 		between()
+	}
+}
+
+// addQueues adds the held starts, and the runs that wait for a place, to a census.
+func (f *Flow) addQueues(c *report.Census) {
+	if f.Limits.OpenRuns != nil {
+		c.Queues = f.Limits.OpenRuns.Queues()
+	}
+	for typ, held := range f.StoredRuns.Held {
+		since := time.Unix(0, cmp.Or(f.Intake.OldestHeld[typ], c.At.UnixNano()))
+		c.Runs.HeldFor = max(c.Runs.HeldFor, c.At.Sub(since))
+		c.AddUnwoken(typ, held, since)
 	}
 }
 

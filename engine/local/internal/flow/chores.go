@@ -50,6 +50,7 @@ const fieldCanceledJoin = 13
 func (f *Flow) EncodeLedger() []byte {
 	var w record.Encoder
 	f.Ledger.EncodeCounts(&w)
+	f.encodeRunLimits(&w)
 	if f.Ledger.Stored.Len() > 0 && !f.StoredRuns.Unknown {
 		f.StoredRuns.encode(&w)
 	}
@@ -69,6 +70,8 @@ func (f *Flow) decodeLedger(b []byte) error {
 		switch d.Field {
 		case fieldCanceledJoin:
 			d.Err = f.decodeCanceledJoin(d.Body)
+		case fieldRunLimit:
+			d.Err = f.replayProgress(record.OpWorkflow, d.Body, 0)
 		case fieldStoredRuns:
 			d.Err = f.StoredRuns.decode(d.Body)
 		}

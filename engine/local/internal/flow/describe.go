@@ -145,6 +145,7 @@ func (f *Flow) Relate(p *Pending, in *engine.Info, now time.Time) {
 		f.Seen += len(in.Callees) + len(in.WaitsFor)
 		in.HeldBy = f.holderOf(p, now)
 	}
+	f.ExplainPlace(p, in)
 	in.Why = in.Explain(now)
 	if p.Repeated() && len(p.Undos()) > 0 {
 		in.Why += "; " + ErrRepeated.Error()

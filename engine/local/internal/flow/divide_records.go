@@ -151,6 +151,7 @@ func (c Counts) Share(owns func(join engine.ID) bool) Counts {
 	share := NewCounts()
 	share.f.Ledger.BeginShare(c.f.Ledger)
 	share.f.Places, share.f.StoredRuns.Unknown = c.f.Places, c.f.StoredRuns.Unknown
+	share.f.runLimits = c.f.runLimits
 	for join, mark := range c.f.canceledJoins {
 		if owns(join) {
 			share.f.canceledJoins[join] = mark

@@ -10,7 +10,7 @@ import (
 )
 
 // Lose decides the fate of p, if lost holds for it or its caller: their attempts, if any,
-// are gone. behind says that p has a tell of the backlog before it.
+// are gone. behind says that p has a tell of the backlog before it, or lacks the place that it needs to begin.
 //
 //   - A request that is in held(a) may have begun: it counts as begun once. The attempt is
 //     a lost one if it was recorded as begun since the last time, or if it is presumed.
@@ -65,6 +65,9 @@ func (f *Flow) ApplyLosses(l *record.Losses, at engine.Position) {
 	}
 	for _, n := range l.Sessions {
 		delete(f.Sessions, n)
+	}
+	if len(f.runLimits) > 0 {
+		f.Alarm() // see ChangesOfRunLimits
 	}
 	for _, c := range l.Counted {
 		if p := f.Requests[c.ID]; p != nil && p.Status == InFlow {

@@ -95,6 +95,8 @@ type recorded struct {
 	Releases Releases
 	// Limits has the changes that operators have made to limits.
 	Limits Limits
+	// runLimits has the limits on open runs, by workflow.
+	runLimits map[string]runLimit
 	// Indexes has the declared indexes, and the writes that they do not reflect yet.
 	Indexes Indexes
 	// Importing is nil unless a backup is being restored.
@@ -124,6 +126,10 @@ type volatile struct {
 	Woken Woken
 	// Intake decides how many new runs do so.
 	Intake Intake
+	// Applicants has the runs that wait for a ticket.
+	Applicants Applicants
+	// Recount is nil unless a limit on open runs is new.
+	Recount *Recount
 	// Awaited has the open questions for which a running attempt waits, each with its rivals.
 	Awaited map[engine.ID][]engine.ID
 	// Nudged lists the slots of such questions, in which the next sweep has to look for offers. A slot without a name
@@ -193,12 +199,14 @@ func New(done *completed.Index) *Flow {
 			canceledJoins:  map[engine.ID]*cancelMark{},
 			canceledStarts: map[engine.ID]*record.ProgressOp{},
 			UntoldJoins:    map[engine.ID]struct{}{},
+			runLimits:      map[string]runLimit{},
 			Limits:         Limits{Overrides: map[string]engine.Override{}},
 		},
 		volatile: volatile{
 			Placement: Placement{Hosts: map[string][]Hosting{}, Missing: map[Need]*Absence{}},
 			Pages:     Pages{Limit: math.MaxInt32, Gates: map[engine.Actor]*Gate{}, Open: map[string]int{}, Passes: map[string]*TypePass{}},
 			Held:      map[*ActorEntry]uint64{},
+			Intake:    Intake{OldestHeld: map[string]int64{}},
 			Purging:   map[engine.Actor]int{},
 			Rows:      &rowTracker{},
 			done:      done,
@@ -223,7 +231,7 @@ func (f *Flow) GoLive() {
 	}
 	InOrder(waiting)
 	for _, p := range waiting {
-		if p.Actor.Stranded() && p.Actor.Next() == p {
+		if p.Actor.Stranded() && p.Actor.Next() == p && !f.mustAwaitTicket(p) {
 			f.miss(p.Actor)
 		}
 		f.expire(p)

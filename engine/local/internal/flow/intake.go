@@ -24,8 +24,8 @@ const (
 
 // Intake has the new runs of each workflow that have recorded nothing yet. None of it is recorded.
 type Intake struct {
-	// OldestHeld is the time at which the oldest of the held starts was held, as the sweep has last seen it, in Unix nanoseconds.
-	OldestHeld int64
+	// OldestHeld is the time at which the oldest of the held starts of each workflow was held, as the sweep has last seen it, in Unix nanoseconds.
+	OldestHeld map[string]int64
 
 	byType map[string]*intake
 }
@@ -33,7 +33,8 @@ type Intake struct {
 // intake is the intake of one workflow.
 type intake struct {
 	room[newRun]
-	mayPass int // the number of new starts that may pass the held ones
+	mayPass int        // the number of new starts that may pass the held ones
+	held    *HeldOrder // nil until a start is held
 }
 
 type newRun struct {
@@ -78,17 +79,27 @@ func (p *Pending) isNewStart() bool {
 }
 
 // IsHeld reports whether p is a held start.
-func (p *Pending) IsHeld() bool { return p.IsPutBack() && p.rests == 0 && p.Attempts == 0 }
+func (p *Pending) IsHeld() bool {
+	return p.IsPutBack() && !p.WakesAt().IsZero() && p.rests == 0 && p.Attempts == 0
+}
+
+// deliverStart delivers p, which has entered the flow or has got a place, unless p has to be held. A run gets its places first, so
+// that the runs wait for places in the order of their starts.
+func (f *Flow) deliverStart(p *Pending) {
+	if _, misses := f.MissingPlace(p); misses || !f.holdsStart(p) {
+		f.deliver(p)
+	}
+}
 
 // holdsStart reports whether p, which has just entered the flow, is a start that has to wait. If so, p is not delivered, and the engine puts it back.
 func (f *Flow) holdsStart(p *Pending) bool {
-	if !f.Live || !p.isNewStart() {
+	if !f.Live || !p.isNewStart() || p.admission != 0 {
 		return false
 	}
 	typ := p.Request.Actor.Type
 	x, size, othersWait := f.intakeOf(typ), f.intakeSize(typ), f.StoredRuns.Held[typ] > 0
 	first, end := f.Ledger.Chores.Range()
-	if x.count+1 >= size || int(end-first) > size || othersWait && x.mayPass == 0 { // the last place is for a held start, so in_memory=1 holds each start
+	if x.count+1 >= size || int(end-first) > size || othersWait && (x.mayPass == 0 || x.held.outranks(p.Request)) { // the last place is for a held start, so in_memory=1 holds each start
 		p.admission, f.Woken.Surplus = toBeHeld, append(f.Woken.Surplus, p)
 		f.Alarm()
 		return true
@@ -101,8 +112,11 @@ func (f *Flow) holdsStart(p *Pending) bool {
 }
 
 // OutrunsSweep reports whether a start of a client would be held although the components have room, since the sweep has not yet woken the
-// starts that it would pass. It is false behind a server, where the component bounds its starts itself.
+// starts that it would pass; or whether the start would join many applicants for tickets. It is false behind a server, where the component bounds its starts itself.
 func (f *Flow) OutrunsSweep(from *Member, typ string) bool {
+	if _, limited := f.runLimits[typ]; limited && !from.distant && len(f.Applicants.queue) > intakePerHost {
+		return true
+	}
 	if from.distant || f.StoredRuns.Held[typ] == 0 {
 		return false
 	}

@@ -90,7 +90,7 @@ func (f *Flow) endLate(i int) {
 	}
 	f.Unplace(l.ActorEntry)
 	f.Tidy(l.ActorEntry)
-	if l.Stranded() {
+	if l.Stranded() && !f.mustAwaitTicket(l.Next()) {
 		f.place(l.ActorEntry) // if it fails, each request begins to wait for a component
 	}
 	f.DeliverLine(l.ActorEntry)

@@ -3,6 +3,7 @@ package flow
 import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/limiter"
+	"github.com/pawl-go/pawl/engine/local/internal/places"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -10,6 +11,7 @@ import (
 type Limits struct {
 	Overrides map[string]engine.Override // by name
 	Limiter   *limiter.Limiter           // is not recorded; nil until the epoch begins
+	OpenRuns  *places.Table              // is not recorded; nil until the sweep needs the table
 }
 
 // Override applies the op override.
@@ -18,7 +20,7 @@ func (ls *Limits) Override(name string, o engine.Override) {
 	if o == (engine.Override{}) {
 		delete(ls.Overrides, name)
 	}
-	if ls.Limiter != nil {
+	if ls.OpenRuns.FollowRules(); ls.Limiter != nil {
 		ls.Limiter.Override(name, o)
 	}
 }

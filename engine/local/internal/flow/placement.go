@@ -116,7 +116,7 @@ func (f *Flow) deliverNow(p *Pending) {
 	if !f.Live || a.holder != nil {
 		return // until the parked step is resumed or dropped, see hold
 	}
-	if f.setsAside(p) {
+	if f.mustAwaitTicket(p) || f.setsAside(p) {
 		return
 	}
 	f.leaveUnsuited(p)
@@ -228,7 +228,7 @@ func (pl *Placement) Add(m *Member, sessions map[uint64]record.JoinedOp) {
 // TryPlace places a stranded actor if a component has the method of its next request. If it returns
 // true, the caller delivers the line.
 func (f *Flow) TryPlace(a *ActorEntry) bool {
-	if !a.Stranded() {
+	if !a.Stranded() || f.mustAwaitTicket(a.Next()) {
 		return false
 	}
 	placed := f.place(a)

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -33,6 +34,9 @@ type owed struct {
 	tried   []TriedRelease // see runreleases.go
 	edition engine.Edition // see edition.go
 	refused []string       // see requests.go
+
+	tickets  []ledger.Ticket // see tickets.go, as for reopened
+	reopened bool
 }
 
 // owing replaces p.owed by a copy, which the caller may change at once. The row is touched already.
@@ -129,6 +133,10 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	case op == record.OpWorkflow && x.Workflow == record.DescribesRelease:
 		f.applyRelease(x)
 		return nil
+	case op == record.OpWorkflow && x.Workflow == record.LimitsRuns:
+		return f.applyRunLimit(x)
+	case op == record.OpWorkflow && x.Workflow == record.SetsTicket:
+		return f.applyTicket(p, x, at)
 	case p == nil:
 		return nil
 	}

@@ -113,6 +113,7 @@ func (r Release) Op() *record.ProgressOp {
 
 // applyRelease applies that op.
 func (f *Flow) applyRelease(x *record.ProgressOp) {
+	defer f.Alarm() // see ChangesOfRunLimits
 	r := f.findOrAddRelease(x.Name, x.ID.Lo)
 	r.Types, r.Barred, r.Standing = strings.Split(string(x.Body), "\x00"), x.Shielded, Standing(x.Attempt)
 }

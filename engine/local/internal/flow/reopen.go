@@ -152,6 +152,7 @@ func (f *Flow) reopen(x *record.ProgressOp, at engine.Position) error {
 	p.Asked, p.Timing.Entered = at, record.Nanos(x.When)
 	p.dependUpTo(at)
 	p.reindex(0)
+	f.renewTickets(p)
 	f.Rows.add(p)
 	f.Requests[x.Invocation] = p
 	f.setAside(p, Parked) // unlike a failed tell, it keeps its deadline

@@ -212,7 +212,7 @@ func (f *Flow) replayIDOp(op protowire.Number, b []byte, at engine.Position) err
 	case op == record.OpResumed && (p.Status == Parked || p.Status == Failed):
 		f.Resume(p, x.Stay, at)
 	case op == record.OpSettled && p.Status != InFlow && p.Status != Asleep:
-		f.settle(p)
+		f.Discard(p)
 	case op == record.OpStored && p.Status == Failed:
 		f.StoreAway(p)
 	case op == record.OpStored && p.Status == Asleep:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -222,6 +223,10 @@ func (p *Taken) Encode() []byte {
 	for _, name := range p.refusedNames() {
 		w.Str(fieldRefused, name)
 	}
+	for _, t := range p.tickets() {
+		w.Bytes(fieldTicket, t.Encode())
+	}
+	w.Flag(fieldReopened, p.IsReopened())
 	for _, t := range p.TriedReleases() {
 		w.Progress(fieldTriedRelease, t.op(engine.ID{}))
 	}
@@ -341,6 +346,12 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().release = string(d.Body)
 		case fieldRefused:
 			p.addRefused(string(d.Body))
+		case fieldTicket:
+			t, err := ledger.DecodeTicket(d.Body, names)
+			tickets := append(p.tickets(), t)
+			p.owing().tickets, d.Err = tickets, err
+		case fieldReopened:
+			p.owing().reopened = true
 		case fieldEdition:
 			p.owing().edition = engine.Edition(d.Num)
 		case fieldTriedRelease:

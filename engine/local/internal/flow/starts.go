@@ -42,7 +42,10 @@ func (p *Pending) GivesWay(finger uint64) bool {
 }
 
 // Discard applies the op settled to a run that gives way. Its offers wait for the next run.
-func (f *Flow) Discard(p *Pending) { f.settle(p) }
+func (f *Flow) Discard(p *Pending) {
+	f.settle(p)
+	f.endTickets(p, nil)
+}
 
 // spendNextRuns clears engine.Offer.NextRun of the first offer to each run that the same record starts.
 func (ef *Effects) spendNextRuns() {

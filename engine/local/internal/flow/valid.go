@@ -110,7 +110,7 @@ func (f *Flow) validLines() error {
 		if a.Component == nil && a.Line.Len() == 0 && a.Changes == nil {
 			return fmt.Errorf("F6: entry of %v", id)
 		}
-		if f.Live && a.Stranded() && !f.noted(a) && a.Next().Paging != leaving {
+		if f.Live && a.Stranded() && !f.noted(a) && a.Next().Paging != leaving && f.Applicants.blocked[a] == nil {
 			return fmt.Errorf("F8: %v is stranded, and nothing would free it", id)
 		}
 	}

@@ -208,7 +208,7 @@ func (p *Pending) NeedsToPutBack() protowire.Number {
 	return record.OpRuns
 }
 
-// IsPutBack reports whether p is a suspended run that only waits for room.
+// IsPutBack reports whether p is a suspended run that only waits for room, or for a place.
 func (p *Pending) IsPutBack() bool {
-	return p.Suspended() && len(p.owed.suspension.awaits) == 0 && !p.WakesAt().IsZero()
+	return p.Suspended() && len(p.owed.suspension.awaits) == 0 && (!p.WakesAt().IsZero() || p.WaitingTicket() != nil)
 }

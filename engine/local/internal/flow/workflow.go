@@ -120,6 +120,9 @@ func (f *Flow) sleepIn(p *Pending, s *suspension) {
 	if p.owing().suspension = s; !s.until.IsZero() {
 		f.Ledger.Workflows.WakeAt(s.until, p.Request, p.IsHeld())
 	}
+	if f.Live && p.IsHeld() {
+		f.HeldOrderOf(p.Request.Actor.Type).Add(p)
+	}
 	f.sleep(p)
 }
 

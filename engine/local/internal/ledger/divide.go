@@ -28,7 +28,7 @@ var owners = map[string]func(record.Entry) (Owner, error){
 	mapRuns: everyShard, mapEras: everyShard, mapDeparted: everyShard,
 	mapEndedRuns: idInKey, mapEndedRows: idInKey, mapRetrying: idInKey, mapStarters: idInKey, mapHeldResults: idInKey,
 	mapQueued: actorInKey, mapDelayed: actorInKey, mapReminders: actorInKey, mapTimers: ownerOfTimer,
-	mapDue: ownerOfDue, mapChores: ownerOfChore, mapSetAside: idInKey,
+	mapDue: ownerOfDue, mapChores: ownerOfChore, mapSetAside: idInKey, mapTickets: ownerOfTicket,
 }
 
 // OwnerOf returns the owner of an entry.
@@ -129,6 +129,8 @@ func (l *Ledger) Count(e record.Entry) error {
 		l.Departures.any = true
 	case mapSetAside:
 		l.SetAside.any = true
+	case mapTickets:
+		l.Tickets.any = true
 	case mapDue:
 		l.Due.next = Sooner(l.Due.next, DueKey(e.Key).Time())
 	case mapChores:

@@ -45,6 +45,7 @@ const (
 	mapHeldResults = "held"
 	mapDeparted    = "departed"
 	mapSetAside    = "aside"
+	mapTickets     = "tickets"
 )
 
 // The sizes of the parts of keys, in bytes.

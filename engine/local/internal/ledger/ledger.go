@@ -29,6 +29,7 @@ type Ledger struct {
 
 	Departures Departures
 	SetAside   SetAside
+	Tickets    Tickets
 
 	set setter
 }
@@ -47,7 +48,7 @@ func New(set, create func(cell, key string, value []byte), wake func()) *Ledger 
 	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}
 	l.Joins, l.Failed, l.Runs, l.Backlog = Joins{set: set}, Failed{set: set}, Runs{set: set}, Backlog{set: set}
 	l.Workflows = Workflows{set: set, due: &l.Due, stored: &l.Stored}
-	l.Parcels = Parcels{set: set, create: create}
+	l.Parcels, l.Tickets = Parcels{set: set, create: create}, Tickets{set: set}
 	l.Eras = Eras{numbers: map[string]uint64{}}
 	return l
 }
@@ -85,7 +86,7 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 	}
 }
 
-// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, 20, 21, 40 and 41, and the eras.
+// EncodeCounts writes all counts but those of the backlog, as fields 3 to 12, 20, 21, 40, 41 and 46, and the eras.
 func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	w.Uint(3, uint64(l.Questions.named))
 	w.Uint(4, uint64(l.Stored.count))
@@ -100,6 +101,7 @@ func (l *Ledger) EncodeCounts(w *record.Encoder) {
 	l.Eras.encode(w)
 	w.Flag(fieldDepartures, l.Departures.any)
 	w.Flag(fieldSetAside, l.SetAside.any)
+	w.Flag(fieldTickets, l.Tickets.any)
 	w.Uint(20, uint64(l.Requests.open))
 	w.Uint(21, uint64(l.Offers.cancels))
 }
@@ -115,6 +117,8 @@ func (l *Ledger) DecodeCounts(b []byte) error {
 			l.Departures.any = true
 		} else if d.Field == fieldSetAside {
 			l.SetAside.any = true
+		} else if d.Field == fieldTickets {
+			l.Tickets.any = true
 		} else if int(d.Field) < len(n) {
 			n[d.Field] = d.Num
 		}

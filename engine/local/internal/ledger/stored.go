@@ -77,6 +77,21 @@ func (r Reader) Rows(ctx context.Context) iter.Seq2[[]byte, error] {
 	}
 }
 
+// VisitRows visits a page of the rows from a key on, without the tells of the backlog. It returns the key of the next page, or "" at the end.
+func (r Reader) VisitRows(from string, visit func(row []byte) error) (next string, _ error) {
+	page, err := r.scan(mapStored, "", from, largePage)
+	for i := 0; i < len(page) && err == nil; i++ {
+		var row []byte
+		if row, err = r.withParts(page[i].Value); row != nil && err == nil && !bytes.HasPrefix(row, []byte(queuedMark)) {
+			err = visit(row)
+		}
+	}
+	if len(page) == largePage {
+		next = page[largePage-1].Entry + "\x00"
+	}
+	return next, err
+}
+
 // Listed is a stored invocation with its place in lists.
 type Listed struct {
 	ID     engine.ID

@@ -37,6 +37,11 @@ func (s *Workflows) WakeAt(t time.Time, run *engine.Request, held bool) {
 	s.due.add(t, wakeID(run.ID), withType(run.Actor.Type, value))
 }
 
+// HeldEntry returns the entry that WakeAt has made for a held start.
+func HeldEntry(typ string, run engine.ID, t time.Time) *DueEntry {
+	return &DueEntry{Key: DueKey(dueKey(t, wakeID(run))), Type: typ, When: t, Kind: RunWakes, ID: run, Held: true}
+}
+
 // Woken undoes WakeAt.
 func (s *Workflows) Woken(t time.Time, run engine.ID) { s.due.Remove(t, wakeID(run)) }
 

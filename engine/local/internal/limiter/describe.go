@@ -75,7 +75,9 @@ func (r *Limiter) Uses() []report.Limit {
 	all := []report.Limit{}
 	r.mu.Lock()
 	for _, l := range r.limits {
-		all = append(all, l.Use(r.now()))
+		u := l.Use(r.now())
+		u.Shares = l.Shares(func() {})
+		all = append(all, u)
 	}
 	for _, c := range r.crowds {
 		all = append(all, c.use(r.now()))

@@ -27,6 +27,7 @@ type Limiter struct {
 	crowds  map[string]*crowd               // has the full bounds of components, by the name of their limit
 	// elsewhere has the permits of each invocation that wait in another shard.
 	elsewhere map[engine.ID][]*engine.Permit
+	shared    []string // see SharedLabels
 }
 
 // limit is a line with the timer of its rate.
@@ -65,6 +66,11 @@ func (r *Limiter) Acquire(m *Holder, p *engine.Permit, granted func(engine.Grant
 	if m.ended {
 		return engine.GrantLater
 	}
+	for x := p; x != nil && len(r.shared) < mostShared; x = x.With {
+		if label := x.Limit.Share; label != "" && !slices.Contains(r.shared, label) {
+			r.shared = append(r.shared, label)
+		}
+	}
 	if p.Crowd != nil {
 		r.showCrowd(m, p)
 		return engine.GrantLater
@@ -94,6 +100,19 @@ func (r *Limiter) Acquire(m *Holder, p *engine.Permit, granted func(engine.Grant
 		r.serve(l)
 	}
 	return g
+}
+
+// mostShared bounds the result of SharedLabels.
+const mostShared = 8
+
+// SharedLabels returns the labels by which the limits of any permits were shared. The limiter may be nil. The caller must not change the result.
+func (r *Limiter) SharedLabels() []string {
+	if r == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.shared
 }
 
 // declare returns a limit that a component uses. The code of the newest component counts. mu is held.

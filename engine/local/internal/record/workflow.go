@@ -88,6 +88,15 @@ const ClearsProgress WorkflowKind = 54
 // StopsStart marks an op stop that stands in the record of its request.
 const StopsStart WorkflowKind = 60
 
+// The kinds for the places of runs, in data of format 46.
+const (
+	// LimitsRuns sets or removes the limit on the open runs of the workflow Name. Body has the limit.
+	LimitsRuns WorkflowKind = iota + 70
+	// SetsTicket adds, changes or removes the ticket in Body. The op suspends its run if the ticket waits, and otherwise lets the run
+	// go on. With Shielded the run has begun, and stays where it is.
+	SetsTicket
+)
+
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 

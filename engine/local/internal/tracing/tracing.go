@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/queue"
@@ -327,6 +328,12 @@ func (x *traced) notesOfRun(op protowire.Number, p *record.ProgressOp) {
 			x.add(e)
 		}
 	case run == nil:
+	case p.Workflow == record.SetsTicket:
+		if t, _ := ledger.DecodeTicket(p.Body, nil); t.State == ledger.TicketWaits { // the flow reports an error
+			note(trace.OpSuspends)
+		} else if run.Suspended() && !p.Shielded {
+			note(trace.OpWakes)
+		}
 	case run.Suspended():
 		if op == record.OpReply || p.Workflow == record.Wakes || op == record.OpResult && p.Kind == record.TriesNow {
 			note(trace.OpWakes)

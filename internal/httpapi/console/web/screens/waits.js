@@ -9,10 +9,11 @@ import { ActorLink, Empty, html, Screen, Status, Table, Tabs } from '../parts.js
 import { linkOf, Picture, scaleFor, titleOf } from './picture.js'
 
 const ages = ['1 s', '10 s', '1 min', '10 min', 'longer']
-const keyOf = h => JSON.stringify([h.type, h.actor, h.missing, h.limit, h.state === 'question'])
+const keyOf = h => JSON.stringify([h.type, h.actor, h.missing, h.limit, ['question', 'overlap'].indexOf(h.state)])
 
 export function HolderStatus({ of: { state, attempts, tries, action, paused, type, missing } }) {
   if (state === 'limit' && paused) return html`<${Status} of="paused" />`
+  if (state === 'overload' || state === 'overlap') return html`<${Status} of="limit">${state === 'overload' ? 'overloaded' : 'waits for an earlier firing'}<//>`
   const words = {
     retrying: action ? `${action}, ${many(tries, 'failed try', 'failed tries')}` : `attempt ${attempts}`,
     no_host: missing === type ? 'no host' : `no host has ${missing}`, queued: 'about to begin', canceled: 'canceled, still running',

@@ -1,0 +1,271 @@
+// Package places decides which run gets the next place under a limit on open runs, or in a schedule that does not overlap.
+//
+// The ledger has a ticket for each run that has a place or waits for a place. A [Table] is the index of these tickets in memory. Each limit
+// is a line of package permits, so places follow the same priorities and shares as permits, and freeing a place costs constant time. The
+// schedules are the shares of one further line, with one place each. See decision 210.
+//
+// The package is pure, and not safe for concurrent use.
+package places
+
+import (
+	"container/list"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/permits"
+)
+
+// Table indexes the tickets of the ledger. It grants no place before [Table.EndLoad].
+type Table struct {
+	rules   Rules
+	entries map[uint64]*Entry // by number
+	lines   []*line           // in the order of their turns
+	holders map[engine.ID][]*Entry
+	watches map[engine.ID][]*Entry // has the ended tickets, by the undo or child for which they wait
+	due     []*Entry               // see Next
+	newest  time.Time              // keeps the lines in order if the clock is set back
+
+	// LoadFrom is the number of the first ticket that is not loaded.
+	LoadFrom uint64
+	// changed has the changes of such tickets, which a page of the ledger may lack. It is nil once all tickets are loaded.
+	changed map[uint64]ledger.Ticket
+}
+
+// Rules returns a limit as the code declares it, and the operator's change of that limit.
+type Rules func(name string) (engine.Limit, engine.Override)
+
+// Entry is a ticket in a table.
+type Entry struct {
+	ledger.Ticket
+	// Outdated is true if the run waits under a limit that its workflow no longer has. The entry is then in no line.
+	Outdated bool
+	// Passed counts the first of the Aftermath that the sweep has seen ended. Quiet is true if that holds for all, and chores were waiting then.
+	Passed int
+	Quiet  bool
+
+	permit         engine.Permit
+	inLine         permits.Ticket
+	inAll, inShare *list.Element // nil unless the entry has a place
+}
+
+// line is a limit, with the entries that have its places.
+type line struct {
+	*permits.Line
+	taken   list.List
+	byShare map[string]*list.List
+	waiting map[*permits.Ticket]*Entry
+}
+
+// New returns a table that has to be loaded.
+func New(rules Rules) *Table {
+	return &Table{
+		rules: rules, entries: map[uint64]*Entry{}, holders: map[engine.ID][]*Entry{}, watches: map[engine.ID][]*Entry{},
+		changed: map[uint64]ledger.Ticket{},
+	}
+}
+
+// IsLoaded reports whether the table, which may be nil, has all tickets.
+func (t *Table) IsLoaded() bool { return t != nil && t.changed == nil }
+
+// Load adds the next ticket of the ledger. Outdated says whether its limit is no longer that of its workflow.
+func (t *Table) Load(x ledger.Ticket, outdated bool) {
+	if newer, changed := t.changed[x.Number]; changed {
+		x = newer
+	}
+	switch t.LoadFrom = x.Number + 1; {
+	case x.State == ledger.TicketGone:
+	case x.State == ledger.TicketWaits && outdated:
+		e := &Entry{Ticket: x, Outdated: true}
+		t.entries[x.Number], t.due = e, append(t.due, e)
+	default:
+		t.Add(x)
+	}
+}
+
+// EndLoad follows the last Load.
+func (t *Table) EndLoad() {
+	t.changed = nil
+	t.FollowRules()
+}
+
+// FollowRules is called when the rules have changed. The table may be nil.
+func (t *Table) FollowRules() {
+	if t != nil {
+		for _, l := range t.lines {
+			t.configure(l)
+		}
+	}
+}
+
+func (t *Table) configure(l *line) {
+	code, override := engine.Limit{Each: 1}, engine.Override{}
+	if l.Name() != "" {
+		code, override = t.rules(l.Name())
+	}
+	override.Rate, override.Per, override.Paused = 0, 0, override.Paused || !t.IsLoaded()
+	l.Declare(code)
+	l.Override(override)
+}
+
+// line finds or makes the line of a limit.
+func (t *Table) line(name string) *line {
+	if i := slices.IndexFunc(t.lines, func(l *line) bool { return l.Name() == name }); i >= 0 {
+		return t.lines[i]
+	}
+	l := &line{Line: permits.NewLine(name, time.Time{}), byShare: map[string]*list.List{}, waiting: map[*permits.Ticket]*Entry{}}
+	t.configure(l)
+	t.lines = append(t.lines, l)
+	return l
+}
+
+// Add adds a ticket, and reports whether the ticket has a place. A ticket that does not wait gets a place even if none is free.
+func (t *Table) Add(x ledger.Ticket) (hasPlace bool) {
+	e, l := &Entry{Ticket: x}, t.line(x.Limit)
+	e.permit = engine.Permit{For: x.Run, Share: x.Share, Priority: x.Priority, Held: x.State != ledger.TicketWaits}
+	if e.inLine.Permit, t.entries[x.Number] = &e.permit, e; !e.permit.Held && x.Since.After(t.newest) {
+		t.newest = x.Since
+	}
+	if l.Add(&e.inLine, t.newest) == engine.GrantLater {
+		l.waiting[&e.inLine] = e
+		return false
+	}
+	if t.take(l, e); x.State == ledger.TicketEnded {
+		t.due = append(t.due, e)
+	}
+	return true
+}
+
+func (t *Table) take(l *line, e *Entry) {
+	if l.byShare[e.Share] == nil {
+		l.byShare[e.Share] = list.New()
+	}
+	delete(l.waiting, &e.inLine)
+	e.inAll, e.inShare = l.taken.PushBack(e), l.byShare[e.Share].PushBack(e)
+	t.holders[e.Run] = append(t.holders[e.Run], e)
+}
+
+// Change follows a recorded change of a ticket. The table may be nil.
+func (t *Table) Change(x ledger.Ticket) {
+	if t == nil {
+		return
+	}
+	e := t.entries[x.Number]
+	if e == nil {
+		if !t.IsLoaded() {
+			t.changed[x.Number] = x
+		}
+		return
+	}
+	switch e.State, e.Since, e.Aftermath = x.State, x.Since, x.Aftermath; x.State {
+	case ledger.TicketGone:
+		t.remove(e)
+	case ledger.TicketEnded:
+		t.due = append(t.due, e)
+	}
+}
+
+func (t *Table) remove(e *Entry) {
+	if delete(t.entries, e.Number); e.Outdated {
+		return
+	}
+	l := t.line(e.Limit)
+	l.Remove(&e.inLine)
+	if delete(l.waiting, &e.inLine); e.inAll == nil {
+		return
+	}
+	l.taken.Remove(e.inAll)
+	if l.byShare[e.Share].Remove(e.inShare); l.byShare[e.Share].Len() == 0 {
+		delete(l.byShare, e.Share)
+	}
+	if t.holders[e.Run] = slices.DeleteFunc(t.holders[e.Run], func(x *Entry) bool { return x == e }); len(t.holders[e.Run]) == 0 {
+		delete(t.holders, e.Run)
+	}
+}
+
+// HasNext reports whether Next would return an entry.
+func (t *Table) HasNext() bool {
+	return len(t.due) > 0 || slices.ContainsFunc(t.lines, func(l *line) bool {
+		_, mayGrant := l.Due(t.newest)
+		return mayGrant
+	})
+}
+
+// Next returns an entry that needs the sweep, or nil: a ticket that waits and has got a place or is outdated, or an ended ticket whose aftermath
+// may be over. The ticket may be gone.
+func (t *Table) Next() (e *Entry) {
+	if len(t.due) > 0 {
+		e, t.due[0], t.due = t.due[0], nil, t.due[1:]
+		return e
+	}
+	for i, l := range t.lines {
+		if granted := l.Next(t.newest); granted != nil {
+			e, t.lines = l.waiting[granted], append(slices.Delete(t.lines, i, i+1), l)
+			t.take(l, e)
+			return e
+		}
+	}
+	return nil
+}
+
+// Again lets Next return some entries once more.
+func (t *Table) Again(entries []*Entry) { t.due = append(t.due, entries...) }
+
+// Watch lets Next return an ended ticket again when an invocation has ended.
+func (t *Table) Watch(id engine.ID, e *Entry) { t.watches[id] = append(t.watches[id], e) }
+
+// NoteEnd reports whether a ticket has watched an invocation, which has ended. The table may be nil.
+func (t *Table) NoteEnd(id engine.ID) bool {
+	if t == nil || t.watches[id] == nil {
+		return false
+	}
+	t.Again(t.watches[id])
+	delete(t.watches, id)
+	return true
+}
+
+// HasPlace reports whether a ticket has got a place, which may not be recorded yet.
+func (t *Table) HasPlace(number uint64) bool {
+	e := t.entries[number]
+	return e != nil && e.inAll != nil
+}
+
+// Competes reports whether a run has one of the places for which a ticket of a pool may have to wait.
+func (t *Table) Competes(run engine.ID, p ledger.Pool) bool {
+	limit := t.line(p.Limit).Limit()
+	return slices.ContainsFunc(t.holders[run], func(e *Entry) bool {
+		return e.Limit == p.Limit && (limit.AtOnce > 0 || limit.Each > 0 && e.Share == p.Share)
+	})
+}
+
+// Waiting returns the number of the tickets that wait in a pool.
+func (t *Table) Waiting(p ledger.Pool) int { return t.line(p.Limit).WaitingFor(p.Share) }
+
+// Blockers returns the first few of the entries whose places fill a pool, or else its whole limit. It returns nil if a place is free.
+func (t *Table) Blockers(p ledger.Pool, most int) []*Entry {
+	full, _ := t.line(p.Limit).full(p.Share)
+	return first(full, most)
+}
+
+// full returns the places that leave no room for a share, or nil, and their bound.
+func (l *line) full(share string) (*list.List, int) {
+	switch limit, ofShare := l.Limit(), l.byShare[share]; {
+	case limit.Each > 0 && ofShare != nil && ofShare.Len() >= limit.Each:
+		return ofShare, limit.Each
+	case limit.AtOnce > 0 && l.taken.Len() >= limit.AtOnce:
+		return &l.taken, limit.AtOnce
+	}
+	return nil, 0
+}
+
+// first returns up to n entries of a list, which may be nil.
+func first(of *list.List, n int) (entries []*Entry) {
+	if of == nil {
+		return nil
+	}
+	for x := of.Front(); x != nil && len(entries) < n; x = x.Next() {
+		entries = append(entries, x.Value.(*Entry))
+	}
+	return entries
+}

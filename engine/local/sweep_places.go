@@ -1,0 +1,255 @@
+package local
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/places"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// This file has the decisions about the places of runs. The rules are in internal/flow/tickets.go. Only the sweep adds tickets and
+// grants places. A change of a limit may replace the table whenever the mutex is released.
+
+// One turn of the sweep loads at most loadedTickets, grants or frees changedTickets, and answers decidedApplicants.
+const (
+	loadedTickets     = 4096
+	changedTickets    = 64
+	decidedApplicants = 1024
+)
+
+// reviewRunLimits records the changes of the limits on open runs that follow from the end of a component. mu is held.
+func (e *Engine) reviewRunLimits(time.Time) (_ time.Duration, err error) {
+	if ops := e.mu.flow.ChangesOfRunLimits(); ops != nil {
+		_, err = e.recordProgress(record.OpWorkflow, ops...)
+	}
+	return never, err
+}
+
+// usher gives out the places in one turn of the sweep. Its methods need mu, and may release mu meanwhile.
+type usher struct {
+	e     *Engine
+	f     *flow.Flow
+	table *places.Table
+}
+
+// givePlaces does the work of flow.Flow.HasTicketWork. It follows the chores of its turn.
+func (e *Engine) givePlaces() error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	f := e.mu.flow
+	if !f.HasTicketWork() {
+		return nil
+	}
+	if f.Recount != nil {
+		return usher{e: e, f: f}.recountOpenRuns(f.Recount)
+	}
+	if f.Limits.OpenRuns == nil {
+		f.Limits.OpenRuns = places.New(f.RunLimit)
+	}
+	u := usher{e, f, f.Limits.OpenRuns}
+	if !u.table.IsLoaded() {
+		return u.load()
+	}
+	err := u.changeTickets()
+	for n := 0; n < decidedApplicants && err == nil && u.isCurrent(); n++ {
+		x, found := f.NextApplicant()
+		if !found {
+			break
+		}
+		err = u.answer(x)
+		e.shareMutex()
+	}
+	return err
+}
+
+func (u usher) isCurrent() bool { return u.f.Limits.OpenRuns == u.table }
+
+// load reads the next tickets of the ledger into the table.
+func (u usher) load() error {
+	var page []ledger.Ticket
+	err := u.e.unlocked(func() error {
+		for t, err := range u.e.ledger.Tickets(u.table.LoadFrom) {
+			if err != nil || len(page) == loadedTickets {
+				return err
+			}
+			page = append(page, t)
+		}
+		return nil
+	})
+	for _, t := range page {
+		u.table.Load(t, u.f.IsOutdated(&t))
+		u.e.shareMutex()
+	}
+	if err == nil && len(page) < loadedTickets {
+		u.table.EndLoad()
+	}
+	return err
+}
+
+// changeTickets frees the places of ended runs, and passes free places on.
+func (u usher) changeTickets() (err error) {
+	var again []*places.Entry
+	for n := 0; n < changedTickets && err == nil && u.isCurrent(); n++ {
+		x := u.table.Next()
+		if x == nil {
+			break
+		}
+		switch x.State {
+		case ledger.TicketWaits:
+			err = u.endWait(x)
+		case ledger.TicketEnded:
+			err = u.freeIfOver(x)
+		}
+		if err != nil || x.Quiet && x.State == ledger.TicketEnded {
+			again = append(again, x)
+		}
+		u.e.shareMutex()
+	}
+	u.table.Again(again)
+	return err
+}
+
+// endWait wakes a run that has got a place, or whose ticket is outdated.
+func (u usher) endWait(x *places.Entry) error {
+	p, err := u.e.find(x.Run)
+	if err != nil || x.State != ledger.TicketWaits || !u.isCurrent() {
+		return err
+	}
+	t := x.Ticket
+	if t.State, t.Since = ledger.TicketTaken, u.f.Now(); x.Outdated || p == nil {
+		t.State = ledger.TicketGone
+	}
+	if p != nil {
+		if p, err = u.e.takeIn(p); err != nil {
+			return err
+		}
+	}
+	return u.record(p, t)
+}
+
+// freeIfOver frees the place of an ended run, or watches the first open invocation of its aftermath. A chore may still send the undo of
+// a child, so while chores wait, the place is freed only if the next turn finds nothing open either.
+func (u usher) freeIfOver(x *places.Entry) error {
+	firstChore, _ := u.f.Ledger.Chores.Range()
+	lookedAtAll, seen := x.Passed == 0, map[engine.ID]bool{x.Run: true}
+	for ; x.Passed < len(x.Aftermath); x.Passed++ {
+		over, err := u.e.visitOpen(x.Aftermath[x.Passed], x.Run, seen, func(p *flow.Pending) bool {
+			if !p.Request.IsReport() {
+				u.table.Watch(p.Request.ID, x)
+			}
+			return p.Request.IsReport()
+		})
+		if !over {
+			x.Quiet = false
+			return err
+		}
+		u.e.shareMutex()
+	}
+	if _, end := u.f.Ledger.Chores.Range(); !x.Quiet && (end > firstChore || !lookedAtAll) {
+		x.Passed, x.Quiet = 0, true
+		return nil
+	}
+	return u.record(nil, ledger.Ticket{Number: x.Number})
+}
+
+// answer gives an applicant a ticket, or ends the run if it must not wait.
+func (u usher) answer(x flow.Applicant) error {
+	ancestors, err := u.ancestorsOf(x.Pending)
+	if err != nil || !u.isCurrent() || u.f.Purging[x.Request.Actor] > 0 {
+		return err
+	}
+	u.f.EndApplication(x)
+	defer u.f.DeliverBehind(x)
+	p := x.Pending
+	pool, misses := u.f.MissingPlace(p)
+	switch {
+	case u.f.Requests[p.Request.ID] != p, p.Status != flow.InFlow, p.Component != nil, u.f.CancelOf(p) != nil:
+		return nil
+	case !misses: // the record that has ended the limit must be committed first
+		return u.record(p, ledger.Ticket{Run: p.Request.ID})
+	case p.WaitingTicket() != nil: // something else than a place has woken the run
+		return u.record(p, *p.WaitingTicket())
+	}
+	return u.issue(p, u.f.NewTicket(p, pool), ancestors)
+}
+
+// issue records a new ticket, unless the run would have to wait and must not.
+func (u usher) issue(p *flow.Pending, t ledger.Ticket, ancestors []engine.ID) (err error) {
+	var refusal *engine.Failure
+	var flags uint64
+	if u.table.Add(t) {
+		t.State = ledger.TicketTaken
+	} else if t.Limit != "" {
+		refusal = u.refuseChild(p, t.Pool, ancestors)
+	} else {
+		refusal, flags = u.skipFiring(p, t.Pool), record.FlagStopped
+	}
+	if refusal == nil {
+		if err = u.record(p, t); err == nil {
+			return nil
+		}
+	}
+	if u.table.Change(ledger.Ticket{Number: t.Number}); refusal != nil {
+		_, err = u.e.conclude(p, &engine.Outcome{Failure: refusal}, flags)
+	}
+	return err
+}
+
+// skipFiring returns the failure of a firing that does not wait for the place of its schedule, or nil.
+func (u usher) skipFiring(p *flow.Pending, pool ledger.Pool) *engine.Failure {
+	overlap, othersWait := p.Request.Overlap, u.table.Waiting(pool) > 1
+	if p.IsReopened() || overlap == engine.OverlapQueue || overlap == engine.OverlapWait && !othersWait {
+		return nil
+	}
+	why := u.table.Why(pool)
+	if othersWait {
+		why += ", and another firing waits"
+	}
+	u.e.again.Warn("a firing of a schedule is skipped", "actor", p.Request.Actor.String(), "reason", why)
+	return flow.FailureOf(p, engine.ErrCanceled, "skipped: "+why)
+}
+
+// refuseChild returns the failure of a run that would wait for the place of an ancestor, or nil.
+func (u usher) refuseChild(p *flow.Pending, pool ledger.Pool, ancestors []engine.ID) *engine.Failure {
+	for _, id := range ancestors {
+		if u.table.Competes(id, pool) && u.table.Blockers(pool, 1) != nil {
+			return flow.FailureOf(p, engine.ErrDeadlock, fmt.Sprintf(
+				"the run would wait for a place of the limit %q that its own ancestor has (%s): give the children a workflow with another limit", pool.Limit, u.table.Why(pool)))
+		}
+	}
+	return nil
+}
+
+// ancestorsOf returns the invocations that wait for p through calls and delegations.
+func (u usher) ancestorsOf(p *flow.Pending) (ids []engine.ID, err error) {
+	for seen := map[engine.ID]bool{}; p != nil && err == nil && !seen[p.Request.ID]; {
+		seen[p.Request.ID] = true // a later run may have the id of an ancestor
+		switch g := p.Request.Delegation; {
+		case p.Parent != nil:
+			ids, p = append(ids, p.Parent.Request.ID), p.Parent
+		case g != nil:
+			ids = append(ids, g.For)
+			p, err = u.e.find(g.For)
+		default:
+			p = nil
+		}
+	}
+	return ids, err
+}
+
+// record records the change of a ticket. Run is its open run, or nil.
+func (u usher) record(run *flow.Pending, t ledger.Ticket) error {
+	if err := u.e.usable(); err != nil {
+		return err
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	w.GuardPlaces()
+	w.Progress(record.OpWorkflow, u.f.TicketOp(run, t))
+	_, err := u.e.recordOp(w, func(at engine.Position) { u.f.ApplyProgress(w, at) })
+	return err
+}
