@@ -211,8 +211,9 @@ func (s *Session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome
 		p.Request = e.Requests[0]
 	}
 	return s.step(p, func() (engine.Position, error) {
+		r := s.Request(by)
 		at, err := s.Session.Finish(by, e, o)
-		s.overUnlessRepeated(by, err)
+		s.forget(r, err)
 		return at, err
 	})
 }
@@ -220,8 +221,9 @@ func (s *Session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome
 // Park implements engine.Session.
 func (s *Session) Park(by engine.Attempt, f *engine.Failure) (engine.Position, error) {
 	return s.step(s.by(Park, by), func() (engine.Position, error) {
+		r := s.Request(by)
 		at, err := s.Session.Park(by, f)
-		s.overUnlessRepeated(by, err)
+		s.forget(r, err)
 		return at, err
 	})
 }
@@ -231,19 +233,13 @@ func (s *Session) Postpone(by engine.Attempt) (engine.Position, error) {
 	return s.step(s.by(Postpone, by), func() (engine.Position, error) { return s.Session.Postpone(by) })
 }
 
-// overUnlessRepeated is over, unless the component keeps the request and tries its record again, as on a full disk.
-func (s *Session) overUnlessRepeated(by engine.Attempt, err error) {
-	if engine.CodeOf(err) != engine.ErrUnavailable {
-		s.over(by)
-	}
-}
-
-// over forgets the request of a step that has ended.
-func (s *Session) over(by engine.Attempt) {
+// forget forgets the request, which may be nil, of a step that has ended, unless the component tries its record again, as on a full disk.
+// The next run with that id may have been delivered meanwhile.
+func (s *Session) forget(r *engine.Request, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if r := s.mu.requests[by.ID]; r != nil && r.Step == by.Step {
-		delete(s.mu.requests, by.ID)
+	if r != nil && s.mu.requests[r.ID] == r && engine.CodeOf(err) != engine.ErrUnavailable {
+		delete(s.mu.requests, r.ID)
 	}
 }
 
