@@ -73,6 +73,15 @@ var stressTables = []*table{{
 		{"10 times", "postgres, 10 times"},
 	},
 }, {
+	name: "turns", seconds: 240, command: "bench/turns", runs: 3, quick: "--waiting 200 --import 20",
+	columns: []column{p50, {"slowest", "max_us"}, peak, {"starts/s", "starts_per_s"}},
+	rows: []row{
+		{"a place passes on, while 10,000 runs wait in 1,000 tenants", "few"},
+		{"while 100,000 wait in 10,000 tenants", "many"},
+		{"an order behind another tenant's import of 20,000", "normal"},
+		{"the same with a high priority", "high"},
+	},
+}, {
 	name: "large", seconds: 110, command: "bench/large --on postgres --divide 8", runs: 3, quick: "--divide 500",
 	columns: []column{{"reads each", "reads"}, rate},
 	details: []column{{"read each", "read_bytes"}},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -24,6 +25,7 @@ type desk struct {
 	*pawltest.World
 	mu     sync.Mutex
 	open   []string
+	most   int // that have been open at once
 	mended bool
 }
 
@@ -33,6 +35,7 @@ func (d *desk) set(id string, open bool) (pawl.None, error) {
 	if d.open = slices.DeleteFunc(d.open, func(x string) bool { return x == id }); open {
 		d.open = append(d.open, id)
 	}
+	d.most = max(d.most, len(d.open))
 	return pawl.None{}, nil
 }
 
@@ -243,6 +246,31 @@ var storiesOfPlaces = map[string]func(d *desk){
 		old.Drain()
 		d.has("a3 a4 a5 a6")
 	},
+	"a new limit finds the open runs in all pages of the store": func(d *desk) {
+		const open = 300
+		old := d.host()
+		for n := range open {
+			d.start("a" + strconv.Itoa(n))
+		}
+		d.Advance(time.Hour)
+		old.Drain()
+		d.host(places(open+1, 0))
+		d.start("b1 b2")
+		d.Crash()
+		if d.Advance(time.Hour); d.most != open+1 {
+			d.Errorf("%d cases are open", d.most)
+		}
+	},
+	"a release gives the limit another name and a label": func(d *desk) {
+		old := d.host(pawl.LimitRuns(pawl.Limit{Name: "all", AtOnce: 1}))
+		d.start("a1 a2 a3 b1 b2")
+		d.has("a1")
+		old.Drain()
+		d.host(places(0, 1))
+		d.has("a1 b1")
+		d.decide("a1", "accept")
+		d.has("a2 b1")
+	},
 	"the limit holds while only an older process is up": func(d *desk) {
 		d.host()
 		d.host(places(1, 0)).Drain()
@@ -291,4 +319,19 @@ func TestRunsTakeTurns(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) { story(&desk{World: w}) })
 		})
 	}
+}
+
+func TestPlacesHoldAtEveryFailure(t *testing.T) {
+	t.Parallel()
+	pawltest.Explore(t, func(w *pawltest.World) {
+		d := &desk{World: w}
+		d.host(places(1, 0))
+		d.start("a1 a2 a3")
+		d.decide("a2", "accept")
+		d.decide("a1", "reject")
+		d.Advance(2 * time.Hour)
+		if d.has("a3"); d.most != 1 {
+			w.Errorf("%d cases were open at once", d.most)
+		}
+	}, pawltest.Failures(1))
 }

@@ -9,7 +9,7 @@
 //	status      waits for       is in
 //	InFlow      its turn        the line of its actor; a tell far back may be in the backlog of the ledger
 //	Scheduled   its time        Flow.Due; a far one may be in the backlog
-//	Asleep      an answer       the ledger, unless a caller waits for it; a run of a workflow also waits for a time
+//	Asleep      an answer       the ledger, unless a caller waits for it; a run of a workflow also waits for a time or a place
 //	Parked      an operator     Flow.Beside
 //	Failed      an operator     Flow.Beside; an old one is in the ledger
 //
@@ -27,7 +27,7 @@
 //   - It calls the engine.Handler of a [Member], to deliver a request or a response. During a replay no component has
 //     joined, so the flow calls no handler.
 //   - It adds writes to the [Changes] of an actor, also of the ledger's actor. A checkpoint takes these, and a [Snapshot].
-//   - It lists work for the engine: Flow.Decided, Placement.Freed, Pages.Leaving, the chores of the ledger.
+//   - It lists work for the engine: Flow.Decided, Placement.Freed, Pages.Leaving, Flow.Applicants, the chores of the ledger.
 //   - It calls Flow.Wake or Pages.Wake when such work is due.
 //
 // All calls of the application wait for the engine's mutex, so no method may take long. The flow counts the entries at
