@@ -65,7 +65,7 @@ func Limited[A, In, Out any](m func(A, context.Context, In) (Out, error), l Limi
 //
 // A run has its place until the run and its undos have ended, also while it sleeps or is parked. Further runs wait on disk, where they
 // take events and cancels. Workflows whose limits have the same name share the places. A child that would wait for the place of its own
-// ancestor fails with [ErrDeadlock]. With shards, each shard has that many places.
+// ancestor fails with [ErrDeadlock]. A run that is an undo, or a child of a clean-up, takes no place. With shards, each shard has that many places.
 func LimitRuns(l Limit) TypeOption {
 	return typeFunc(func(r *registration) {
 		if err := r.t.rt.LimitRuns(engine.Limit(l)); err != nil {

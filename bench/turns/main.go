@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
@@ -94,10 +95,11 @@ func placeUrgentOrders(ctx context.Context, dir string, imported int, all map[st
 
 // outputOf runs a process that prints JSON.
 func outputOf[T any](cmd *exec.Cmd) (result T, _ error) {
-	cmd.Stderr = os.Stderr
+	var log strings.Builder
+	cmd.Stderr = &log
 	out, err := cmd.Output()
 	if err != nil {
-		return result, fmt.Errorf("run %v: %w", cmd.Args, err)
+		return result, fmt.Errorf("run %v: %w\n%s", cmd.Args, err, &log)
 	}
 	return result, json.Unmarshal(out, &result)
 }

@@ -48,6 +48,7 @@ async def main(size: int, priority: str) -> None:
             delays.append(time.monotonic() - began)
             await asyncio.sleep(size / 40_000)
     print(json.dumps(delays), flush=True)
+    await asyncio.to_thread(pawl.close)
 
 
 asyncio.run(main(int(sys.argv[1]), sys.argv[2]))

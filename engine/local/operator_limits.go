@@ -59,7 +59,7 @@ func (e *Engine) withRunLimits(all []report.Limit) []report.Limit {
 	f := e.mu.flow
 	for _, name := range f.NamesOfRunLimits() {
 		all = slices.DeleteFunc(all, func(l report.Limit) bool { return l.Code == engine.Limit{Name: name} && l.Running+l.Waiting == 0 })
-		all = append(all, cmp.Or(f.Limits.OpenRuns, places.New(f.RunLimit)).Use(name, e.set.Now(), e.shareMutex))
+		all = append(all, cmp.Or(f.Limits.OpenRuns, places.New(f)).Use(name, e.set.Now(), e.shareMutex))
 	}
 	slices.SortStableFunc(all, func(x, y report.Limit) int { return cmp.Compare(x.Name, y.Name) })
 	return all

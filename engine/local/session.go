@@ -221,7 +221,7 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*flow.Pending, 
 				return nil, err
 			}
 		}
-		all := f.Count[flow.InFlow] - f.Woken.Len() + f.Ledger.Backlog.Queued.Count + f.StoredRuns.AllHeld()
+		all := f.Count[flow.InFlow] - f.Woken.Len() + f.Ledger.Backlog.Queued.Count + f.StoredRuns.AllHeld() + f.Limits.OpenRuns.AllWaiting()
 		if all >= s.e.set.Pending {
 			return nil, overloaded(r, all, s.e.set.Pending, "in the application")
 		}

@@ -48,12 +48,13 @@ func (e *Engine) givePlaces() error {
 		return usher{e: e, f: f}.recountOpenRuns(f.Recount)
 	}
 	if f.Limits.OpenRuns == nil {
-		f.Limits.OpenRuns = places.New(f.RunLimit)
+		f.Limits.OpenRuns = places.New(f)
 	}
 	u := usher{e, f, f.Limits.OpenRuns}
 	if !u.table.IsLoaded() {
 		return u.load()
 	}
+	defer e.saveMoves()
 	err := u.changeTickets()
 	for n := 0; n < decidedApplicants && err == nil && u.isCurrent(); n++ {
 		x, found := f.NextApplicant()

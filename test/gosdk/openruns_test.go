@@ -174,7 +174,9 @@ var storiesOfPlaces = map[string]func(d *desk){
 		d.host(places(1, 0))
 		d.start("a1 a2")
 		d.decide("a1", "bug")
-		d.has("a1")
+		if d.has("a1"); !strings.Contains(d.run("a2").Why, "case/a1 (parked)") {
+			d.Errorf("the next run %s", d.run("a2").Why)
+		}
 		d.mended = true
 		d.must(d.Admin().Resume(d.Context(), d.run("a1").ID))
 		d.has("a2")

@@ -20,7 +20,7 @@ func (ls *Limits) Override(name string, o engine.Override) {
 	if o == (engine.Override{}) {
 		delete(ls.Overrides, name)
 	}
-	if ls.OpenRuns.FollowRules(); ls.Limiter != nil {
+	if ls.OpenRuns.FollowLimits(); ls.Limiter != nil {
 		ls.Limiter.Override(name, o)
 	}
 }

@@ -79,7 +79,7 @@ func (f *Flow) applyRunLimit(x *record.ProgressOp) error {
 		f.Recount = &Recount{}
 	}
 	f.LastSession = max(f.LastSession, l.session) // a backup has only the living sessions
-	f.Limits.OpenRuns.FollowRules()
+	f.Limits.OpenRuns.FollowLimits()
 	f.Alarm()
 	return err
 }
@@ -133,7 +133,7 @@ func (f *Flow) ChangesOfRunLimits() (ops []*record.ProgressOp) {
 	return ops
 }
 
-// RunLimit implements places.Rules. Of several workflows with the limit, that of the newest component counts.
+// RunLimit implements places.Flow. Of several workflows with the limit, that of the newest component counts.
 func (f *Flow) RunLimit(name string) (engine.Limit, engine.Override) {
 	newest := runLimit{Limit: engine.Limit{Name: name}}
 	for _, workflow := range slices.Sorted(maps.Keys(f.runLimits)) {
@@ -142,6 +142,12 @@ func (f *Flow) RunLimit(name string) (engine.Limit, engine.Override) {
 		}
 	}
 	return newest.Limit, f.Limits.Overrides[name]
+}
+
+// IsParked implements places.Flow.
+func (f *Flow) IsParked(run engine.ID) bool {
+	p := f.Requests[run]
+	return p != nil && p.awaitsOperator()
 }
 
 // NamesOfRunLimits returns the names of the limits on open runs, in order.

@@ -45,7 +45,7 @@ func (p *Pending) WaitingTicket() *ledger.Ticket {
 // IsReopened reports whether p is a run that has ended before, and has not got its places again.
 func (p *Pending) IsReopened() bool { return p.owed != nil && p.owed.reopened }
 
-// MissingPlace returns the pool in which p needs its next place. An undo needs none, since it belongs to the place of its own run.
+// MissingPlace returns the pool in which p needs its next place. An undo or a clean-up needs none, since it belongs to the place of its own run.
 func (f *Flow) MissingPlace(p *Pending) (_ ledger.Pool, misses bool) {
 	r := p.Request
 	if len(f.runLimits) == 0 && r.Overlap == engine.OverlapAllow || !r.IsRun() || p.CleansUp() {
@@ -88,7 +88,7 @@ func (f *Flow) NewTicket(p *Pending, pool ledger.Pool) ledger.Ticket {
 	r := p.Request
 	t := ledger.Ticket{Number: f.Places + 1, Run: r.ID, Actor: r.Actor, Pool: pool, Priority: engine.PriorityNormal, State: ledger.TicketWaits, Since: f.Now()}
 	if pool.Limit != "" {
-		t.Priority = priorityOf(r)
+		t.Priority, t.Share = priorityOf(r), strings.Clone(t.Share) // else the ticket keeps all labels in memory
 	}
 	return t
 }
@@ -155,6 +155,9 @@ func (f *Flow) replaceTicket(p *Pending, t ledger.Ticket) {
 
 func (f *Flow) setTicket(t ledger.Ticket) {
 	f.Ledger.Tickets.Set(&t)
+	if t.State == ledger.TicketWaits {
+		f.Pages.Unsaved++
+	}
 	f.Limits.OpenRuns.Change(t)
 	f.alarmForTickets()
 }

@@ -26,9 +26,11 @@ func (t *Table) Why(p ledger.Pool) string {
 	for _, e := range first(full, mostNamed) {
 		if names = append(names, e.Actor.String()); e.State == ledger.TicketEnded {
 			names[len(names)-1] += " (its undos or children)"
+		} else if t.flow.IsParked(e.Run) {
+			names[len(names)-1] += " (parked)"
 		}
 	}
-	switch _, override := t.rules(p.Limit); {
+	switch _, override := t.flow.RunLimit(p.Limit); {
 	case override.Paused:
 		return "an operator has paused it"
 	case full == nil:
@@ -61,7 +63,7 @@ func (t *Table) Use(name string, now time.Time, between func()) report.Limit {
 			seen[e], u.Places = true, append(u.Places, report.Place{Name: e.name(), Since: e.Since, Share: e.Share, Ended: e.State == ledger.TicketEnded})
 		}
 	}
-	_, u.Override = t.rules(name)
+	_, u.Override = t.flow.RunLimit(name)
 	u.OpenRuns, u.Shares = true, l.Shares(between)
 	return u
 }
@@ -75,7 +77,7 @@ func (t *Table) Queues() (queues []report.Queue) {
 	for _, l := range t.lines {
 		for _, x := range l.Oldest(1) {
 			e := l.waiting[x]
-			_, override := t.rules(e.Limit)
+			_, override := t.flow.RunLimit(e.Limit)
 			stop := report.Stop{State: report.Limited, Limit: e.Limit, Paused: override.Paused}
 			if e.Limit == "" {
 				stop.State = report.Overlap

@@ -19,7 +19,7 @@ import (
 
 // Table indexes the tickets of the ledger. It grants no place before [Table.EndLoad].
 type Table struct {
-	rules   Rules
+	flow    Flow
 	entries map[uint64]*Entry // by number
 	lines   []*line           // in the order of their turns
 	holders map[engine.ID][]*Entry
@@ -33,8 +33,13 @@ type Table struct {
 	changed map[uint64]ledger.Ticket
 }
 
-// Rules returns a limit as the code declares it, and the operator's change of that limit.
-type Rules func(name string) (engine.Limit, engine.Override)
+// Flow is the state of the engine, as far as a table needs it.
+type Flow interface {
+	// RunLimit returns a limit as the code declares it, and the operator's change of that limit.
+	RunLimit(name string) (engine.Limit, engine.Override)
+	// IsParked reports whether a run is in memory, and waits for an operator.
+	IsParked(run engine.ID) bool
+}
 
 // Entry is a ticket in a table.
 type Entry struct {
@@ -59,9 +64,9 @@ type line struct {
 }
 
 // New returns a table that has to be loaded.
-func New(rules Rules) *Table {
+func New(f Flow) *Table {
 	return &Table{
-		rules: rules, entries: map[uint64]*Entry{}, holders: map[engine.ID][]*Entry{}, watches: map[engine.ID][]*Entry{},
+		flow: f, entries: map[uint64]*Entry{}, holders: map[engine.ID][]*Entry{}, watches: map[engine.ID][]*Entry{},
 		changed: map[uint64]ledger.Ticket{},
 	}
 }
@@ -87,11 +92,11 @@ func (t *Table) Load(x ledger.Ticket, outdated bool) {
 // EndLoad follows the last Load.
 func (t *Table) EndLoad() {
 	t.changed = nil
-	t.FollowRules()
+	t.FollowLimits()
 }
 
-// FollowRules is called when the rules have changed. The table may be nil.
-func (t *Table) FollowRules() {
+// FollowLimits is called when a limit has changed. The table may be nil.
+func (t *Table) FollowLimits() {
 	if t != nil {
 		for _, l := range t.lines {
 			t.configure(l)
@@ -102,7 +107,7 @@ func (t *Table) FollowRules() {
 func (t *Table) configure(l *line) {
 	code, override := engine.Limit{Each: 1}, engine.Override{}
 	if l.Name() != "" {
-		code, override = t.rules(l.Name())
+		code, override = t.flow.RunLimit(l.Name())
 	}
 	override.Rate, override.Per, override.Paused = 0, 0, override.Paused || !t.IsLoaded()
 	l.Declare(code)
@@ -241,6 +246,14 @@ func (t *Table) Competes(run engine.ID, p ledger.Pool) bool {
 
 // Waiting returns the number of the tickets that wait in a pool.
 func (t *Table) Waiting(p ledger.Pool) int { return t.line(p.Limit).WaitingFor(p.Share) }
+
+// AllWaiting returns the number of all tickets that wait. The table may be nil.
+func (t *Table) AllWaiting() (n int) {
+	for i := 0; t != nil && i < len(t.lines); i++ {
+		n += t.lines[i].Waiting()
+	}
+	return n
+}
 
 // Blockers returns the first few of the entries whose places fill a pool, or else its whole limit. It returns nil if a place is free.
 func (t *Table) Blockers(p ledger.Pool, most int) []*Entry {

@@ -8,7 +8,9 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
-func onePlace(name string) (engine.Limit, engine.Override) {
+type onePlace struct{ Flow }
+
+func (onePlace) RunLimit(name string) (engine.Limit, engine.Override) {
 	return engine.Limit{Name: name, AtOnce: 1}, engine.Override{}
 }
 
@@ -18,7 +20,7 @@ func ticket(n uint64, state ledger.TicketState) ledger.Ticket {
 }
 
 func TestLoadFollowsChangesAndGrantsNothing(t *testing.T) {
-	table := New(onePlace)
+	table := New(onePlace{})
 	table.Change(ticket(1, ledger.TicketGone)) // after its page was read
 	for n := range uint64(3) {
 		table.Load(ticket(n+1, ledger.TicketWaits), false)
