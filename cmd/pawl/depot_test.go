@@ -89,6 +89,9 @@ func depot() {
 		outside = app.Context(ctx)
 		pawl.Register[Parcel](app, pawl.Limited((*Parcel).Weigh, pawl.Limit{Name: "scales", AtOnce: 4, Share: "tenant"}))
 		pawl.RegisterWorkflow(app, "customs", customs)
+		if os.Getenv("CLAIMS") != "" {
+			pawl.RegisterWorkflow(app, "claim", customs, pawl.LimitRuns(pawl.Limit{Name: "claims", Share: "tenant", Each: 1}))
+		}
 		err = app.Run(ctx)
 	}
 	if err != nil {

@@ -5,13 +5,27 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
-// A server begins to deliver when it has heard the hello, so a component of edition 2 must not say it to a server of 0.6.
-func TestEdition2SaysNoHelloToAnOlderServer(t *testing.T) {
-	for _, needsEditions := range []bool{false, true} {
+// A server begins to deliver when it has heard the hello, so a component must not say it to a server that would ignore its options.
+func TestNoHelloToAnOlderServer(t *testing.T) {
+	of06, of07 := wire.Protocol, wire.Protocol
+	of06.Version, of07.Version = 3, 4
+	limited := engine.Type{OpenRuns: &engine.Limit{Name: "cases", AtOnce: 1}}
+	for _, c := range []struct {
+		server  handshake.Protocol
+		hosted  engine.Type
+		refused bool
+	}{
+		{of06, engine.Type{}, false},
+		{of06, engine.Type{Edition: engine.Edition2}, true},
+		{of07, engine.Type{Edition: engine.Edition2}, false},
+		{of07, limited, true},
+		{wire.Protocol, limited, false},
+	} {
 		listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
@@ -24,7 +38,7 @@ func TestEdition2SaysNoHelloToAnOlderServer(t *testing.T) {
 				return
 			}
 			defer conn.Close()
-			if h, err := handshake.Greet(conn, handshake.Protocol{Name: wire.Protocol.Name, Version: 3, Oldest: 3}, nil, false); err == nil {
+			if h, err := handshake.Greet(conn, c.server, nil, false); err == nil {
 				hello, _ := h.Hear(wire.HelloLimit)
 				heard <- string(hello)
 				_ = h.Say(nil)
@@ -34,10 +48,10 @@ func TestEdition2SaysNoHelloToAnOlderServer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		err = new(Client).shake(conn, "", []byte("hello"), needsEditions)
+		err = new(Client).shake(conn, "", []byte("hello"), &engine.Component{Types: []engine.Type{c.hosted}})
 		_, _ = conn.Close(), listener.Close()
-		if refused := err != nil && strings.Contains(err.Error(), "hosts nothing"); refused != needsEditions || (<-heard == "") != needsEditions {
-			t.Errorf("a component that needs editions (%t) gets %v", needsEditions, err)
+		if refused := err != nil && strings.Contains(err.Error(), "hosts nothing"); refused != c.refused || (<-heard == "") != c.refused {
+			t.Errorf("%+v: the component gets %v", c, err)
 		}
 	}
 }

@@ -189,6 +189,10 @@ func TestRefusals(t *testing.T) {
 		strings.Replace(hello, "A", "pawl.topic", 1): "cannot be the name",
 		hello + "\n" + `{"op":"dance"}`:              "dance",
 		hello + "\n[]":                               "not a message",
+
+		`{"op":"hello","v":1,"types":{"A":{"methods":["m"],"limit_runs":{"name":"l","at_once":1}}}}`:      "A is no workflow",
+		`{"op":"hello","v":1,"types":{"w":{"methods":["@workflow"],"limit_runs":{"name":"l","rate":1}}}}`: "cannot have a rate",
+		`{"op":"hello","v":1,"types":{"w":{"methods":["@workflow"],"limit_runs":{"name":"l","cost":2}}}}`: "has a cost",
 	} {
 		inWorld(t, func(w *world) {
 			if got := w.connect(0, lines).gets("bye").Error.Message; !strings.Contains(got, want) {

@@ -110,7 +110,7 @@ type player struct {
 
 // The beginning of every connection, and the end of every case: no further line has been sent.
 const (
-	greeting = `> {"op":"hello","v":1,"sdk":"*","can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"inputs?":"*","threads?":"*"}}}
+	greeting = `> {"op":"hello","v":1,"sdk":"*","can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"limit_runs?":{"name":"flows","at_once":1000,"share":"tenant","each":500},"inputs?":"*","threads?":"*"}}}
 < {"op":"hello","v":1,"can":"$can"}`
 	silence = `< {"op":"ping"}
 > {"op":"pong"}`
@@ -155,7 +155,7 @@ func (p *player) expect(pattern string) error {
 		}
 		return p.expect(pattern)
 	}
-	if m := parse(got); err == nil && m["op"] == "need" && m["name"] == "workflows" { // an SDK that hosts flow may send it before the engine's hello
+	if m := parse(got); err == nil && m["op"] == "need" && (m["name"] == "workflows" || m["name"] == "limit_runs") { // an SDK that hosts flow may send it before the engine's hello
 		return p.expect(pattern)
 	}
 	if m := parse(got); err == nil && m["op"] == "note" { // an SDK may record a value as its validator has parsed it

@@ -3,7 +3,10 @@
 package console_test
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -50,4 +53,53 @@ func TestLimitIsChangedInAnOutage(t *testing.T) {
 	p.Click("td button", "Run…")
 	p.Click("dialog button", "Run")
 	s.until("actors/Mailbox/jun/state", `"news"`)
+}
+
+func TestPlacesAndSkippedFiringsAreShown(t *testing.T) {
+	const claims pawl.Workflow[int, int] = "claim"
+	s := &shop{T: t}
+	app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "roastery", Logger: slog.New(slog.DiscardHandler)})
+	s.must(err)
+	t.Cleanup(func() { app.Close() })
+	limit := pawl.Limit{Name: "claims", Share: "tenant", Each: 1} // of the runs, and of an action
+	pawl.RegisterWorkflow(app, claims, func(ctx context.Context, cents int) (int, error) {
+		if _, err := pawl.Act(ctx, "open", func(context.Context) (int, error) { return cents, nil }, limit); err != nil {
+			return 0, err
+		}
+		return pawl.Receive[int](ctx, "verdict")
+	}, pawl.LimitRuns(limit))
+	s.must(app.Start(t.Context()))
+	server := httptest.NewServer(app.Console())
+	t.Cleanup(server.Close)
+	s.ctx, s.url = app.Context(t.Context()), server.URL
+
+	for _, id := range []string{"first", "second", "third"} {
+		claims.Start(pawl.WithLabel(s.ctx, "tenant", "acme"), id, 5)
+		s.until("invocations?only=runs&at=verdict", "first")
+	}
+	p := s.open("limits")
+	p.Shows(".say", "2 runs wait for the limit claims.")
+	p.Shows("main", "claim/first")
+	picture(p, "limits-places")
+	_, text := s.send("GET", "/metrics", "")
+	for _, want := range []string{`pawl_limit_waiting{limit="claims"} 0`, `pawl_limit_waiting{limit="claims",of="runs"} 2`} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the metrics lack %s", want)
+		}
+	}
+
+	s.must(pawl.Schedule(s.ctx, claims.Ref("all"), "leap", claims.Run, 5, pawl.Cron("0 9 29 2 *", "").Overlap(pawl.OverlapSkip)))
+	for range 2 {
+		s.do("POST", "actors/claim/all/reminders/leap/run", "")
+	}
+	s.until("invocations?only=runs&status=canceled", "skipped:")
+	p.Click("nav a", "Schedules")
+	p.Shows("main", "overlap: skip")
+	p.Shows("main", "last skipped at")
+	picture(p, "schedules-skipped")
+	p.Click("td a", "last skipped at")
+	p.Shows(".say", "1 run of claim is canceled.")
+	if all, err := app.Admin().Schedules(s.ctx, "claim", 1); err != nil || all[0].Overlap != pawl.OverlapSkip {
+		t.Errorf("the schedules are %+v, %v", all, err)
+	}
 }

@@ -30,7 +30,9 @@ public class Suite extends Actor {
 
   @Name("flow")
   @Keep(seconds = 60)
+  @LimitRuns("FLOWS")
   static class Flow extends Workflow {
+    static final Limit FLOWS = Limit.named("flows").atOnce(1000).share("tenant").each(500);
     static final Duration MINUTE = Duration.ofMinutes(1);
 
     public Object run(String how) {
@@ -224,6 +226,13 @@ public class Suite extends Actor {
   public long monthly() {
     ref(this).target(Suite::monthly).schedule("bill", When.months(3, "Europe/Vienna").from(due().orElseThrow()));
     return due().orElseThrow().getEpochSecond();
+  }
+
+  public void hourly() {
+    var nap = ref(Flow.class, "a").target(Flow::run, "nap");
+    var alone = When.cron("@hourly").overlap(When.Overlap.SKIP);
+    nap.schedule("alone", alone);
+    nap.schedule("together", alone.overlap(When.Overlap.ALLOW));
   }
 
   public void nightly() {

@@ -221,6 +221,10 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
         pawl.schedule("bill", pawl.months(3, start=pawl.current().due), self.monthly, zone="Europe/Vienna")
         return int(pawl.current().due.timestamp())
 
+    def hourly(self) -> None:
+        pawl.schedule("alone", "@hourly", flow.ref("a"), "nap", overlap="skip")
+        pawl.schedule("together", "@hourly", flow.ref("a"), "nap", overlap="allow")
+
     def nightly(self):
         pawl.schedule("nightly", "@daily", self.limited, zone="Europe/Vienna", misfire="none")
 
@@ -387,7 +391,10 @@ def named(answer):
     return f"{answer.name}={answer.error.code if answer.error else answer.value}"
 
 
-@pawl.workflow(keep=60)
+flows = pawl.Limit("flows", at_once=1000, share="tenant", each=500)
+
+
+@pawl.workflow(keep=60, limit_runs=flows)
 def flow(how: str):
     match how:
         case "nap":
@@ -446,7 +453,7 @@ def flow(how: str):
     return pawl.tail(flow, "nap")
 
 
-@pawl.workflow(name="flow", keep=60)
+@pawl.workflow(name="flow", keep=60, limit_runs=flows)
 async def async_flow(how: str):
     match how:
         case "nap":

@@ -222,6 +222,10 @@ class Suite extends pawl.Actor {
     pawl.schedule('bill', { months: 3, zone: 'Europe/Vienna', from: pawl.current().due }, this.monthly)
     return pawl.current().due / 1000
   }
+  hourly() {
+    pawl.schedule('alone', { cron: '@hourly', overlap: 'skip' }, flow.ref('a'), 'nap')
+    pawl.schedule('together', { cron: '@hourly', overlap: 'allow' }, flow.ref('a'), 'nap')
+  }
   nightly() {
     pawl.schedule('nightly', { cron: '@daily', zone: 'Europe/Vienna', misfire: 'none' }, this.limited)
   }
@@ -291,6 +295,6 @@ const flow = pawl.workflow('flow', async (how, id) => {
       return await pawl.patched('audit')
   }
   return pawl.tail(flow.ref(id), 'nap')
-}, { keep: '1m' })
+}, { keep: '1m', limitRuns: pawl.limit('flows', { atOnce: 1000, share: 'tenant', each: 500 }) })
 
 await pawl.serve(Suite, flow)

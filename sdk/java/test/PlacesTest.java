@@ -1,0 +1,75 @@
+import static org.junit.jupiter.api.Assertions.*;
+import static pawl.Pawl.*;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.io.TempDir;
+import pawl.*;
+
+/** Limits on open runs, and schedules that do not overlap, on the real engine. */
+@Timeout(120)
+class PlacesTest {
+  static final BlockingQueue<String> EFFECTS = new LinkedBlockingQueue<>();
+
+  @LimitRuns("CLAIMS")
+  static class Claim extends Workflow {
+    static final Limit CLAIMS = Limit.named("claims").share("tenant").each(1);
+
+    public void run(String name) {
+      act("open", Boolean.class, key -> EFFECTS.add("open " + name));
+      receive("verdict", String.class);
+      act("close", Boolean.class, key -> EFFECTS.add("close " + name));
+    }
+  }
+
+  @LimitRuns("MISSING")
+  static class Mistaken extends Workflow {
+    public void run() {}
+  }
+
+  @BeforeEach
+  void open(@TempDir Path dir) {
+    EFFECTS.clear();
+    connect(new Options().engine("local:" + dir));
+    serve(Claim.class);
+  }
+
+  @AfterEach
+  void end() {
+    close();
+  }
+
+  static Invocation<?, RuntimeException> start(String tenant, String id) {
+    return withLabel("tenant", tenant, () -> ref(Claim.class, id).start(Claim::run, id));
+  }
+
+  @Test
+  void aRunWaitsForThePlaceOfItsTenant() throws InterruptedException {
+    start("acme", "a1");
+    assertEquals("open a1", EFFECTS.take());
+    var second = start("acme", "a2");
+    ref(Claim.class, "a2").offer("verdict", "yes", "event-2");
+    start("zeta", "z1");
+    assertEquals("open z1", EFFECTS.take());
+    ref(Claim.class, "a1").offer("verdict", "yes", "event-1");
+    second.result();
+    assertEquals(List.of("close a1", "open a2", "close a2"), List.copyOf(EFFECTS));
+  }
+
+  @Test
+  void firingsAreSkippedWhileARunIsOpen() throws InterruptedException {
+    ref(Claim.class, "s").target(Claim::run, "s").schedule("often", When.every(Duration.ofMillis(20)).overlap(When.Overlap.SKIP));
+    assertEquals("open s", EFFECTS.take());
+    while (runs(Claim.class).status("canceled").list().stream().noneMatch(run -> run.why().contains("skipped:"))) Thread.sleep(10);
+    assertEquals(List.of(), List.copyOf(EFFECTS));
+  }
+
+  @Test
+  void theAnnotationNeedsItsField() {
+    assertTrue(assertThrows(PawlError.class, () -> serve(Mistaken.class)).getMessage().contains("needs the field static final Limit MISSING"));
+  }
+}

@@ -1,0 +1,55 @@
+// Limits on open runs, and schedules that do not overlap, on the real engine.
+
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
+import * as pawl from 'pawl'
+
+pawl.edition(2)
+
+async function serving(t, options) {
+  const dir = mkdtempSync(join(tmpdir(), 'pawl'))
+  pawl.connect({ engine: `local:${dir}?durability=process` })
+  t.after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
+  const effects = []
+  const claim = pawl.workflow('claim', async (_, id) => {
+    await pawl.act('open', () => effects.push(`open ${id}`))
+    await pawl.receive('verdict')
+    await pawl.act('close', () => effects.push(`close ${id}`))
+  }, options)
+  await pawl.serve(claim)
+  return { claim, effects }
+}
+
+async function until(holds) {
+  for (const deadline = Date.now() + 60_000; !(await holds()); await setTimeout(5)) assert.ok(Date.now() < deadline, String(holds))
+}
+
+test('a run waits for the place of its tenant', async t => {
+  const { claim, effects } = await serving(t, { limitRuns: pawl.limit('claims', { share: 'tenant', each: 1 }) })
+  const start = (tenant, id) => pawl.withLabel('tenant', tenant, () => pawl.start(claim.ref(id)))
+  await start('acme', 'a1')
+  await until(() => effects.includes('open a1'))
+  const second = await start('acme', 'a2')
+  await pawl.offer(claim.ref('a2'), 'verdict', true)
+  await start('zeta', 'z1')
+  await until(() => effects.includes('open z1'))
+  await pawl.offer(claim.ref('a1'), 'verdict', true)
+  await second.result()
+  assert.deepEqual(effects, ['open a1', 'open z1', 'close a1', 'open a2', 'close a2'])
+})
+
+test('firings are skipped while a run is open', async t => {
+  const { claim, effects } = await serving(t)
+  await pawl.schedule('often', { every: '20ms', overlap: 'skip' }, claim.ref('s'))
+  await until(async () => effects.length > 0 && (await claim.runs({ status: 'canceled' })).some(run => run.why.includes('skipped:')))
+  assert.equal(effects.length, 1)
+  await assert.rejects(pawl.schedule('once', { after: '1h', overlap: 'skip' }, claim.ref('s')), /a repeating schedule of a workflow/)
+})
+
+test('a number is no limit', () => {
+  assert.throws(() => pawl.workflow('claim', () => {}, { limitRuns: 3 }), /needs a limit as its option limitRuns/)
+})
