@@ -225,7 +225,7 @@ func (c *Client) greet(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 		return nil, nil, nil, unavailable("%w: %w", errUnreached, err)
 	}
 	r := bufio.NewReaderSize(socket.Quick(conn), 64<<10)
-	w, err := c.hello(ctx, conn, r, token, body, h.Member.NeedsEditions())
+	w, err := c.hello(ctx, conn, r, token, body, &h.Member)
 	if err = c.checkOrigin(&h, w, err); err != nil {
 		_ = conn.Close()
 		return nil, nil, nil, err
@@ -264,12 +264,12 @@ func (c *Client) dialAddress(ctx context.Context) (net.Conn, error) {
 	return d.DialContext(ctx, c.network, c.addr)
 }
 
-func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, token string, body []byte, needsEditions bool) (*wire.Welcome, error) {
+func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, token string, body []byte, m *engine.Component) (*wire.Welcome, error) {
 	defer handshake.Expire(ctx, conn)()
 	if err := conn.SetDeadline(time.Now().Add(2 * helloTimeout)); err != nil {
 		return nil, unavailable("%w", err)
 	}
-	if err := c.shake(conn, token, body, needsEditions); err != nil {
+	if err := c.shake(conn, token, body, m); err != nil {
 		return nil, err
 	}
 	f, err := wire.Read(r, wire.BodyLimit)
@@ -301,11 +301,15 @@ func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, toke
 }
 
 // shake shakes hands with the server, and says hello.
-func (c *Client) shake(conn net.Conn, token string, hello []byte, needsEditions bool) error {
+func (c *Client) shake(conn net.Conn, token string, hello []byte, m *engine.Component) error {
 	h, err := handshake.Greet(conn, wire.Protocol, []byte(token), true)
-	if err == nil && needsEditions && h.Version() < wire.EditionsVersion {
+	if err == nil && m.NeedsEditions() && h.Version() < wire.EditionsVersion {
 		return unavailable("this program is of edition 2, and hosts nothing while the keeper runs a release of Pawl without editions: " +
 			"upgrade Pawl with one release of your application, and the edition with the next")
+	}
+	if err == nil && m.LimitsRuns() && h.Version() < wire.PlacesVersion {
+		return unavailable("this program has a limit on open runs, and hosts nothing while the keeper runs a release of Pawl without such limits: " +
+			"upgrade Pawl with one release of your application, and add the limit with the next")
 	}
 	if err == nil {
 		err = h.Say(hello)

@@ -74,7 +74,7 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 	if ch.Remove {
 		return nil
 	}
-	if err := ch.CheckOverlap(); err != nil {
+	if err := c.checkOverlap(&ch.Reminder); err != nil {
 		return err
 	}
 	if ch.Repeats() && ch.Due.Year() < earliestYear {
@@ -86,6 +86,19 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 		}
 	}
 	return c.check(&Call{To: ch.Actor, Method: ch.Method, Payload: ch.Payload, labels: ch.Labels})
+}
+
+// checkOverlap rejects an Overlap that the reminder cannot follow, or that a server would ignore. A method's change of a reminder
+// passes the shard of that method too, so all shards count.
+func (c *Component) checkOverlap(r *engine.Reminder) error {
+	lacks := func(s engine.Session) bool {
+		remote, ok := s.(interface{ LacksOverlap() bool })
+		return ok && remote.LacksOverlap()
+	}
+	if r.Overlap != engine.OverlapAllow && (lacks(c.session) || slices.ContainsFunc(c.shards, lacks)) {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the option overlap of the reminder %q needs a newer release of Pawl at the server: upgrade it first", r.Name)}
+	}
+	return r.CheckOverlap()
 }
 
 // tryRemind changes a reminder in this incarnation. Sent says that the change may be

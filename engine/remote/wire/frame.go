@@ -27,11 +27,14 @@ import (
 )
 
 // Protocol names this protocol and its versions in the handshake.
-var Protocol = handshake.Protocol{Name: "engine", Version: EditionsVersion, Oldest: 3}
+var Protocol = handshake.Protocol{Name: "engine", Version: PlacesVersion, Oldest: 3}
 
 // EditionsVersion is the first version whose server knows editions. The messages are those of version 3. Unlike the Revision,
 // the version is known before the hello, with which a server begins to deliver.
 const EditionsVersion = 4
+
+// PlacesVersion is the first version whose server knows limits on open runs. Its messages are those of version 3 too.
+const PlacesVersion = 5
 
 // The limits of a body, in bytes: before and after the handshake.
 const (
