@@ -17,6 +17,8 @@ import (
 var Abilities = []string{
 	"need",
 	abilityRetries,
+	abilityLimitRuns,
+	abilityOverlap,
 	"live",
 	abilityCancel,
 	"console",

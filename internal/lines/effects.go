@@ -46,6 +46,9 @@ func (r *run) hold(m *Message) error {
 	return err
 }
 
+// abilityOverlap has the member overlap of a schedule.
+const abilityOverlap = "overlap"
+
 // reminder returns the change that a schedule or an unschedule asks for.
 func (m *Message) reminder() (engine.ReminderChange, error) {
 	change := engine.ReminderChange{Remove: m.Op == "unschedule", Reminder: engine.Reminder{Actor: m.actor(), Name: m.Name}}
@@ -55,6 +58,9 @@ func (m *Message) reminder() (engine.ReminderChange, error) {
 	change.Method, change.Payload, change.Due, change.Every = m.Method, m.Input, m.due(), m.Every.Duration()
 	var err error
 	if change.Misfire, err = engine.ParseMisfire(m.Misfire); err != nil {
+		return change, errorf(engine.ErrBadMethod, "the schedule %q: %w", m.Name, err)
+	}
+	if change.Overlap, err = engine.ParseOverlap(m.Overlap); err != nil {
 		return change, errorf(engine.ErrBadMethod, "the schedule %q: %w", m.Name, err)
 	}
 	switch {

@@ -14,6 +14,9 @@ import (
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
+// abilityLimitRuns has the member limit_runs of a type.
+const abilityLimitRuns = "limit_runs"
+
 // Type describes an actor type in a hello.
 type Type struct {
 	Methods  []string           `json:"methods"`
@@ -31,6 +34,8 @@ type Type struct {
 	Was  map[string]string `json:"was,omitempty"`
 	Idle Seconds           `json:"idle,omitempty"`
 	Keep Seconds           `json:"keep,omitempty"` // of a workflow
+
+	LimitRuns *Limit `json:"limit_runs,omitempty"` // of a workflow
 
 	// FormerSteps is that of dispatch.Type.
 	FormerSteps map[string]string `json:"former_steps,omitempty"`
@@ -171,13 +176,24 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 			t.Methods[called] = m
 		}
 	}
-	for method, limit := range d.Limits {
-		if t.Methods[method] == nil {
-			return nil, errorf(engine.ErrBadMethod, "the limit %q is for %s.%s, which is no method", limit.Name, name, method)
+	return t, cmp.Or(d.setLimits(t), d.setBackoffs(t))
+}
+
+// setLimits gives a hosted type the limits of its methods and of its open runs.
+func (t *Type) setLimits(hosted *dispatch.Type) error {
+	for method, limit := range t.Limits {
+		if hosted.Methods[method] == nil {
+			return errorf(engine.ErrBadMethod, "the limit %q is for %s.%s, which is no method", limit.Name, hosted.Name, method)
 		}
-		if err := t.Methods[method].SetLimit(*limit.limit()); err != nil {
-			return nil, err
+		if err := hosted.Methods[method].SetLimit(*limit.limit()); err != nil {
+			return err
 		}
 	}
-	return t, d.setBackoffs(t)
+	switch {
+	case t.LimitRuns == nil:
+		return nil
+	case t.LimitRuns.Cost != 0:
+		return errorf(engine.ErrBadMethod, "the limit %q on the open runs of %s has a cost, which only an action can have", t.LimitRuns.Name, hosted.Name)
+	}
+	return hosted.LimitRuns(*t.LimitRuns.limit())
 }

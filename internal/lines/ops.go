@@ -174,6 +174,7 @@ type ScheduleOp struct {
 	Cron    string  `json:"cron,omitempty"`
 	Zone    string  `json:"zone,omitempty"`
 	Misfire string  `json:"misfire,omitempty"`
+	Overlap string  `json:"overlap,omitempty"`
 }
 
 // IdleOp has the members of idle, from either side.

@@ -109,6 +109,7 @@ class Layout {
         .with("checked", type.isChecked ? Boolean.TRUE : null)
         .with("former_steps", formerSteps())
         .with("suspend_after", type.isWorkflow ? Durations.parse("PAWL_SUSPEND_AFTER", System.getenv("PAWL_SUSPEND_AFTER")) : null)
+        .with("limit_runs", limitOnRuns())
         .with("keep", keep());
     if (type.isWorkflow) described.members().keySet().removeAll(List.of("readonly", "fields", "was")); // it has none of these
     return described;
@@ -130,23 +131,29 @@ class Layout {
     throw new PawlError("bad_method", "@Keep of " + type.name + " is for a workflow, and needs a positive time, such as @Keep(days = 30)");
   }
 
+  /** Returns the members of the limit that the class's LimitRuns names, or null. */
+  private Message limitOnRuns() {
+    var named = type.of.getAnnotation(LimitRuns.class);
+    return named == null ? null : constant(type.of, "@LimitRuns of " + type.name, named.value(), Limit.class).members;
+  }
+
   /** Reports whether the type needs the ability retries of the engine. */
   boolean needsRetries() {
     Message limits = description.get("limits");
     return description.has("backoff") || limits != null && limits.members().values().stream().anyMatch(l -> ((Message) l).has("rate_each"));
   }
 
-  /** Returns the value of the static field that an annotation of a method names. */
-  private static <T> T constant(Method m, String annotation, String name, Class<T> type) {
-    for (var f : m.getDeclaringClass().getDeclaredFields()) {
+  /** Returns the value of the static field that an annotation names. */
+  private static <T> T constant(Class<?> owner, String annotation, String name, Class<T> type) {
+    for (var f : owner.getDeclaredFields()) {
       boolean named = f.getName().equals(name) && Modifier.isStatic(f.getModifiers()) && f.trySetAccessible();
       if (named && type.isInstance(Unchecked.call(() -> f.get(null)))) return type.cast(Unchecked.call(() -> f.get(null)));
     }
-    throw new PawlError("bad_method", annotation + " of " + m.getName() + " needs the field static final " + type.getSimpleName() + " " + name + " in " + m.getDeclaringClass().getName());
+    throw new PawlError("bad_method", annotation + " needs the field static final " + type.getSimpleName() + " " + name + " in " + owner.getName());
   }
 
   private static Limit limit(Method m) {
-    var limit = constant(m, "@Limited", m.getAnnotation(Limited.class).value(), Limit.class);
+    var limit = constant(m.getDeclaringClass(), "@Limited of " + m.getName(), m.getAnnotation(Limited.class).value(), Limit.class);
     if (limit.members.has("cost")) throw new PawlError("bad_method", "the limit of " + m.getName() + " has a cost, which only an action can have");
     return limit;
   }
@@ -154,7 +161,7 @@ class Layout {
   /** Returns the policy of a method, or null. */
   static Backoff policy(Method m) {
     if (!m.isAnnotationPresent(Retried.class)) return null;
-    Backoff policy = constant(m, "@Retried", m.getAnnotation(Retried.class).value(), Backoff.class);
+    Backoff policy = constant(m.getDeclaringClass(), "@Retried of " + m.getName(), m.getAnnotation(Retried.class).value(), Backoff.class);
     if (policy.progressTimeout != null) throw new PawlError("bad_method", "only an action saves progress, so the policy of " + m.getName() + " cannot have a progressTimeout");
     return policy;
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Bounds the methods and actions that use a resource, over all processes: {@code Limit.named("bank").atOnce(10)}. It is
- * immutable. See {@link Limited}, and the last parameters of {@link Pawl#act}.
+ * immutable. See {@link Limited}, {@link LimitRuns}, and the last parameters of {@link Pawl#act}.
  */
 public final class Limit implements ActOption {
   final Message members;

@@ -66,6 +66,7 @@ class Link {
 
   synchronized void host(List<Hosted> more) {
     Editions.requireOne(Stream.concat(types.values().stream(), more.stream()).map(hosted -> hosted.type).toList());
+    needLimitsOnRuns(more.stream());
     for (var hosted : more) {
       if (types.computeIfAbsent(hosted.type.name, name -> hosted).type != hosted.type) {
         throw new PawlError("bad_method", "two classes have the name " + hosted.type.name + ": give one a @Name");
@@ -77,6 +78,11 @@ class Link {
     if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
     if (more.stream().anyMatch(hosted -> hosted.type.isWorkflow)) need("workflows");
     if (more.stream().anyMatch(hosted -> hosted.type.isChecked)) need("replay");
+  }
+
+  /** An older engine would ignore such a limit, so each connection checks for the ability. */
+  private void needLimitsOnRuns(Stream<Hosted> hosted) {
+    if (hosted.anyMatch(layout -> layout.description.has("limit_runs"))) need("limit_runs");
   }
 
   /** Returns the layout of a class. That of a hosted one leaves out the services that its factory knows. */
@@ -245,6 +251,7 @@ class Link {
     abilities = null;
     hello();
     needed.forEach(ability -> send(Message.of("need").with("name", ability)));
+    needLimitsOnRuns(types.values().stream());
     replies.values().forEach(reply -> writer.add(reply.line()));
     writer.flush(false);
   }

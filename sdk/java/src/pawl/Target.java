@@ -198,6 +198,7 @@ public final class Target<O, X extends Exception> {
   /** Runs the method at set times. It replaces the actor's schedule with that name, unless that is the same. */
   public void schedule(String name, When when) {
     if (when.members.has("months")) Context.need("retries");
+    if (when.members.has("overlap")) Context.need("overlap");
     Context.change(message("schedule").with("name", name).with(when.members));
   }
 

@@ -9,6 +9,12 @@ public final class When {
   /** Says which firings are made up for, if they were missed while nothing ran. */
   public enum Misfire { ONCE, ALL, NONE }
 
+  /**
+   * Says what a firing of a workflow does while an earlier run of the schedule, or its undo, is open. A skipped firing is a run that
+   * ends as canceled. While one firing waits, further firings are skipped, except with {@link Misfire#ALL}.
+   */
+  public enum Overlap { ALLOW, SKIP, WAIT }
+
   final Message members;
 
   private When(Message members) {
@@ -50,5 +56,12 @@ public final class When {
   /** The default is ONCE. */
   public When misfire(Misfire misfire) {
     return new When(new Message().with(members).with("misfire", misfire.name().toLowerCase(Locale.ROOT)));
+  }
+
+  /** The default is ALLOW. */
+  public When overlap(Overlap overlap) {
+    var changed = new Message().with(members).with("overlap", overlap.name().toLowerCase(Locale.ROOT));
+    if (overlap == Overlap.ALLOW) changed.members().remove("overlap"); // so an older engine takes the schedule
+    return new When(changed);
   }
 }

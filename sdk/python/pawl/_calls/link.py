@@ -8,7 +8,7 @@ import itertools
 import os
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from .._running.context import context
@@ -73,6 +73,7 @@ class Link:
 
     def host(self, types: list[Type]) -> None:
         with self._lock:
+            self._need_limits_on_runs(types)
             for t in types:
                 if self.types.setdefault(t.name, t).cls is not t.cls:
                     if WORKFLOW in t.methods:
@@ -95,6 +96,11 @@ class Link:
                 self.need("replay")
             if self._writer:
                 self._writer.flush()
+
+    def _need_limits_on_runs(self, types: Iterable[Type]) -> None:
+        """An older engine would ignore such a limit, so each connection checks for the ability."""
+        if any("limit_runs" in t.description for t in types):
+            self.need("limit_runs")
 
     def greeted(self) -> None:
         """Waits until the engine knows all hosted types."""
@@ -290,6 +296,7 @@ class Link:
             self._hello()
             for ability in self._needed:
                 self._writer.add(line_of({"op": "need", "name": ability}))
+            self._need_limits_on_runs(self.types.values())
             for reply in self._waits.values():
                 self._writer.add(reply.line or b"")
             self._writer.flush()

@@ -26,6 +26,11 @@ def _change(m: Message) -> Done:
     return Done(m["op"], request(m))
 
 
+def _need(ability: str) -> None:
+    run = maybe_running("schedule")
+    (run.link if run else link()).need(ability)
+
+
 def _actor_or_self(what: str, actor: Actor | WorkflowRef[..., Any] | None) -> list[str]:
     of: Actor | WorkflowRef[..., Any] = running(f"{what} without an actor").actor if actor is None else actor
     return [of.__pawl_type__, of.id]
@@ -51,26 +56,38 @@ months = Months
 
 When = str | Duration | datetime | Months
 Misfire = Literal["once", "all", "none"]
+Overlap = Literal["allow", "skip", "wait"]
 
 
 @overload
-def schedule(name: str, when: When, method: Callable[[], object], /, *, zone: str = "", misfire: Misfire = "once") -> Done: ...
+def schedule(
+    name: str, when: When, method: Callable[[], object], /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow"
+) -> Done: ...
 @overload
-def schedule(name: str, when: When, method: Callable[[I], object], input: I, /, *, zone: str = "", misfire: Misfire = "once") -> Done: ...
-def schedule(name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once") -> Done:
+def schedule(
+    name: str, when: When, method: Callable[[I], object], input: I, /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow"
+) -> Done: ...
+def schedule(
+    name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow"
+) -> Done:
     """Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing.
 
     When is a cron expression, in UTC unless a zone is named; a period, also of `months`; or one time. Misfire says how many of the
     firings run that were due while the engine was down.
+
+    Overlap says what a firing of a workflow does while an earlier run of the schedule, or its undo, is open. A skipped firing is a run
+    that ends as canceled. While one firing waits, further firings are skipped, except with misfire="all".
     """
     m = {"op": "schedule", "name": text("the name of a schedule", name), **target_of(method).members(input)}
     if zone:
         m["zone"] = str(zone)
     if misfire != "once":
         m["misfire"] = str(misfire)
+    if overlap != "allow":
+        _need("overlap")
+        m["overlap"] = str(overlap)
     if isinstance(when, Months):
-        run = maybe_running("schedule")
-        (run.link if run else link()).need("retries")
+        _need("retries")
         return _change(m | {"months": when.n} | moment(when.start))
     if isinstance(when, str) and not is_duration(when):
         return _change(m | {"cron": when})

@@ -7,6 +7,7 @@ from typing import Any, Generic, ParamSpec, TypeVar, overload
 
 from .._running.context import context
 from .._running.edition import Edition
+from .._running.limit import Limit, limit_members
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
 from .._running.waiting import Work, block, tracked
@@ -160,6 +161,7 @@ def workflow(
     name: str | None = None,
     checked: bool = False,
     keep: Duration | None = None,
+    limit_runs: Limit | None = None,
     park_on_panic: bool = False,
     was: dict[str, str] | None = None,
 ) -> _Decorator: ...
@@ -170,6 +172,7 @@ def workflow(
     name: str | None = None,
     checked: bool = False,
     keep: Duration | None = None,
+    limit_runs: Limit | None = None,
     park_on_panic: bool = False,
     was: dict[str, str] | None = None,
 ) -> Any:
@@ -185,6 +188,8 @@ def workflow(
 
     name: that of the workflow in the engine. Default: that of the function.
     keep: the time for which an ended run keeps its id and its result. Default: 7 days.
+    limit_runs: bounds the open runs, by `at_once` and `each`: `Limit("refunds", share="tenant", each=3)`. A run has its
+        place until the run and its undos have ended, also while it sleeps or is parked. Further runs wait on disk.
     was: the former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and
         the result that it has recorded. If the names have ids, end both with *: `{"collect/*": "charge/*"}`.
     checked, park_on_panic: deprecated, since `edition(2)` includes both.
@@ -202,6 +207,8 @@ def workflow(
         if not 0 < seconds(keep) < float("inf"):
             raise ValueError(f"keep of a workflow must be positive; it is {keep!r}")
         options["keep"] = seconds(keep)
+    if limit_runs is not None:
+        options["limit_runs"] = limit_members(limit_runs)
     declare = _Decorator(name, options)
     return declare if function is None else declare(function)
 

@@ -40,7 +40,7 @@ function undoType({ name, code, options, input: schema }: UndoFunction): Hosted 
 }
 
 function workflowType(workflow: Workflow): Hosted {
-  const { name, code, options: { keep, input, retried, limit, parkOnPanic, checked, errors, was } } = workflow
+  const { name, code, options: { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was } } = workflow
   if (!code) throw new TypeError(`the workflow ${name} is declared without its function, so this process cannot host it: write workflow(name, async input => { ... })`)
   const byMethod = <V>(value?: V) => value && { [workflowMethod]: value }
   const of = { input: byMethod(input), limits: byMethod(limit), retried: byMethod(retried) }
@@ -58,6 +58,7 @@ function workflowType(workflow: Workflow): Hosted {
     description: {
       methods: [workflowMethod],
       keep: keep && seconds(keep),
+      limit_runs: limitRuns?.members,
       limits: of.limits && limitsOf(of.limits),
       backoff: of.retried && backoffsOf(of.retried),
       park_on_panic: parkOnPanic,

@@ -73,6 +73,7 @@ export class Link implements Receiver, Host {
 
   /** Hosts more types, and waits until the engine knows them. */
   host(types: Hosted[]): Promise<unknown> {
+    this.#needLimitsOnRuns(types)
     for (const type of types) {
       if ((this.types.get(type.name) ?? type).of !== type.of) throw new TypeError(`two classes or workflows have the name ${type.name}: rename one, or give a class a static type = '...'`)
       if (type.methods.has(workflowMethod)) this.#suspendAfter = suspendAfter()
@@ -84,6 +85,11 @@ export class Link implements Receiver, Host {
     if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')
     if (types.some(type => type.checked || type.errors)) this.need('replay')
     return new Promise((resolve, reject) => this.#greetings.push({ resolve, reject }))
+  }
+
+  /** An older engine would ignore such a limit, so each connection checks for the ability. */
+  #needLimitsOnRuns(types: Hosted[]): void {
+    if (types.some(type => type.description['limit_runs'])) this.need('limit_runs')
   }
 
   #hello(): void {
@@ -119,6 +125,7 @@ export class Link implements Receiver, Host {
     this.#abilities = undefined
     this.#hello()
     for (const name of this.#needed) this.send({ op: 'need', name })
+    this.#needLimitsOnRuns([...this.types.values()])
     for (const wait of this.waits.values()) this.#write(wait.line) // their keys make them count once
   }
 

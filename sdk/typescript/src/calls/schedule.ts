@@ -13,25 +13,35 @@ function change(m: Fields): Promise<void> {
   return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
 }
 
+const need = (ability: string): void => (maybeRunning('schedule')?.link ?? link()).need(ability)
+
 const actorOrSelf = (what: string, actor?: object) => (actor ? actorOf(actor) : running(`${what} without an actor`).message.to)
 
 /** How many of the firings run that were due while the engine was down. Default: `once`. */
 type Missed = { misfire?: 'once' | 'all' | 'none' }
 
+/**
+ * What a firing of a workflow does while an earlier run of the schedule, or its undo, is open. A skipped firing is a run that ends as
+ * canceled. While one firing waits, further firings are skipped, except with `misfire: 'all'`. Default: `allow`.
+ */
+type Overlapping = { overlap?: 'allow' | 'skip' | 'wait' }
+
 /** A cron expression in UTC, one in a time zone, a period, or one time. Calendar months keep the day and the time of `from`, which is the first firing, or else of now. */
-export type When = string | (Missed & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Date } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
+export type When = string | (Missed & Overlapping & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Date } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
 
 /** Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing. */
 export function schedule<I extends unknown[]>(name: string, when: When, method: Method<I>, ...input: Args<I>): Promise<void>
 export function schedule(name: string, when: When, method: Fn, input?: unknown): Promise<void> {
-  const w: Missed & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date; months?: number; from?: Date } = typeof when === 'string' ? { cron: when } : when
+  const w: Missed & Overlapping & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date; months?: number; from?: Date } = typeof when === 'string' ? { cron: when } : when
   if (w.months !== undefined) {
     if (!Number.isInteger(w.months) || w.months < 1 || w.months > 1200) throw new TypeError(`the number of months must be an integer from 1 to 1200, not ${w.months}`)
     if (w.from !== undefined && !(w.from instanceof Date)) throw new TypeError(`from of the schedule "${name}" must be a Date`)
-    ;(maybeRunning('schedule')?.link ?? link()).need('retries')
+    need('retries')
   }
+  const overlap = w.overlap === 'allow' ? undefined : w.overlap?.toString()
+  if (overlap) need('overlap')
   const times = { months: w.months, cron: w.cron?.toString(), zone: w.zone?.toString(), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.months ? w.from : w.after) }
-  return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString() })
+  return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString(), overlap })
 }
 
 /** Removes a schedule of an actor, by default of the running one. */

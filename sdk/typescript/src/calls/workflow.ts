@@ -41,6 +41,11 @@ export interface WorkflowOptions {
   /** Limits the runs whose code runs. */
   limit?: Limit
   /**
+   * Bounds the open runs, by `atOnce` and `each`: `limit('refunds', { share: 'tenant', each: 3 })`. A run has its place until the run and
+   * its undos have ended, also while it sleeps or is parked. Further runs wait on disk.
+   */
+  limitRuns?: Limit
+  /**
    * Parks a run that has undos after an unexpected exception, and holds them.
    *
    * Deprecated: declare `edition(2)`, which does that for every workflow.
@@ -144,14 +149,15 @@ export function workflow<I = void, O = void>(name: string, code: (input: I, id: 
 export function workflow<I = any, O = unknown>(name: string): Workflow<I, O>
 export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOptions]): Workflow {
   text('the name of a workflow', name)
-  const [code, { keep, input, retried, limit, parkOnPanic, checked, errors, was, ...unknown } = {}] = rest
+  const [code, { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was, ...unknown } = {}] = rest
   const mistake = (what: string) => new TypeError(`the workflow ${name} ${what}`)
   if (rest.length > 0 && typeof code !== 'function') throw mistake('needs a function: write workflow(name, async input => { ... }, options)')
-  for (const other in unknown) throw mistake(`has the option ${other}: use keep, input, retried, limit, parkOnPanic, checked, errors and was`)
+  for (const other in unknown) throw mistake(`has the option ${other}: use keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors and was`)
   if (keep !== undefined && seconds(keep) <= 0) throw mistake(`must keep its runs for a positive time, not ${keep}`)
   if (input !== undefined && !input?.['~standard']?.validate) throw mistake('needs a Standard Schema as its option input, such as one of Zod')
   if (retried !== undefined && !(retried instanceof Backoff)) throw mistake('needs a policy as its option retried: write backoff({ attempts: 5 })')
   if (limit !== undefined && !(limit instanceof Limit)) throw mistake('needs a limit as its option limit: write limit(name, { atOnce: 10 })')
+  if (limitRuns !== undefined && !(limitRuns instanceof Limit)) throw mistake('needs a limit as its option limitRuns: write limit(name, { atOnce: 10 })')
   if (errors !== undefined && !(Array.isArray(errors) && errors.every(c => typeof c === 'function' && c.prototype))) throw mistake('needs classes as its option errors: write errors: [CardError]')
   if (was !== undefined && !(was && typeof was === 'object' && Object.values(was).every(old => typeof old === 'string'))) throw mistake(`needs names as its option was: write was: { collect: 'charge' }`)
   const twin = errors?.find(c => errors.some(other => other !== c && other.name === c.name))
@@ -162,7 +168,7 @@ export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOp
     noteDefined(`the workflow ${name}`)
     watchRaces()
   }
-  return new Workflow(name, code, { keep, input, retried, limit, parkOnPanic, checked, errors, was })
+  return new Workflow(name, code, { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was })
 }
 
 /** @internal Returns the `this` of a workflow's function, which refuses every use. */
