@@ -26,6 +26,8 @@ type Limit struct {
 	OpenRuns bool `json:"open_runs,omitempty"`
 	// Places has up to 100 of those: first the places for which the Waiters wait, and then the oldest.
 	Places []Place `json:"places,omitempty"`
+	// Shards is the number of shards whose use is added up, each of which has the places of the limit. It is 0 for one.
+	Shards int `json:"shards,omitempty"`
 }
 
 // Place is a run that counts towards a limit on open runs.

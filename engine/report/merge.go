@@ -40,6 +40,7 @@ var mergers = map[engine.Subject]merger{
 	engine.SubjectRetention: decoding(mergeRetention),
 	engine.SubjectIndexes:   decoding(mergeIndexes),
 	engine.SubjectSchedules: decoding(mergeSchedules),
+	engine.SubjectLimits:    decoding(mergeLimits),
 	engine.SubjectReleases:  decoding(mergeReleases),
 	engine.SubjectWorkflows: decoding(mergeWorkflows),
 	engine.SubjectUses:      decoding(mergeUses),

@@ -86,8 +86,9 @@ func addShifted[N int | uint32](sum, series []N, offset int) {
 }
 
 func mergeTotals(_ *engine.Inquiry, parts []Totals) *Totals {
-	sum := &parts[0] // has the limits
+	sum := &parts[0]
 	for _, p := range parts[1:] {
+		sum.Limits = joinLimits(sum.Limits, p.Limits)
 		sum.Replicated, sum.Dying = sum.Replicated && p.Replicated, sum.Dying || p.Dying
 		sum.Methods = joinMethods(sum.Methods, p.Methods)
 		sum.Waiting, sum.Retrying, sum.Unhosted = sum.Waiting+p.Waiting, sum.Retrying+p.Retrying, sum.Unhosted+p.Unhosted

@@ -15,7 +15,7 @@ type operator struct {
 	outages
 }
 
-// limitsShard has the limits of the application.
+// limitsShard has the limits of methods and actions. Each shard has its own places for open runs.
 const limitsShard = 0
 
 func (o operator) at(shard int) engine.Operator { return o.sessions[shard].Operator() }
@@ -44,10 +44,6 @@ func (o operator) Write(ctx context.Context, a engine.Actor, writes []engine.Wri
 
 func (o operator) Maps(ctx context.Context, a engine.Actor) ([]string, error) {
 	return o.of(a).Maps(ctx, a)
-}
-
-func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) error {
-	return o.at(limitsShard).SetLimit(ctx, name, x)
 }
 
 func (o operator) Invocation(ctx context.Context, id engine.ID) (engine.Info, error) {

@@ -19,6 +19,9 @@ const mostNamed = 200
 
 func (o operator) limits(ctx context.Context, q engine.Inquiry) ([]byte, error) {
 	b, err := o.ofShard(ctx, limitsShard, q)
+	if err == nil && o.limitsRuns(func(string) bool { return true }) {
+		b, err = o.view(ctx, q)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -42,6 +45,33 @@ func (o operator) limits(ctx context.Context, q engine.Inquiry) ([]byte, error) 
 	return json.Marshal(all)
 }
 
+// limitsRuns reports whether a living component has a limit on open runs with a name that matches.
+func (o operator) limitsRuns(matches func(name string) bool) bool {
+	return slices.ContainsFunc(o.sessions[limitsShard].Members().All(), func(m engine.Member) bool {
+		return slices.ContainsFunc(m.Types, func(t engine.Type) bool { return t.OpenRuns != nil && matches(t.OpenRuns.Name) })
+	})
+}
+
+// SetLimit goes to all shards that answer, since the name may be that of a limit on open runs, now or in the next release. A shard
+// that is away is an error only for such a limit: operators need the other limits in an outage.
+func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) error {
+	if err := o.at(limitsShard).SetLimit(ctx, name, x); err != nil {
+		return err
+	}
+	ctx = engine.WithGaps(ctx, nil)
+	err := o.AskShards(ctx, o.all(), func(ctx context.Context, shard int) error {
+		if shard == limitsShard {
+			return nil
+		}
+		return o.at(shard).SetLimit(ctx, name, x)
+	})
+	missing := slices.IndexFunc(o.all(), engine.GapsOf(ctx).Has)
+	if err != nil || missing < 0 || !o.limitsRuns(func(declared string) bool { return declared == name }) {
+		return err
+	}
+	return &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the limit %s is changed only in the shards that answer: repeat the change when shard %d is back", name, missing)}
+}
+
 // limitTexts reads the limits when the first invocation needs them.
 type limitTexts struct {
 	all  []report.Limit
@@ -51,7 +81,7 @@ type limitTexts struct {
 
 const limitsAway = "shard 0, which grants the permits of all limits, is away"
 
-// find returns the limit with a name, or nil.
+// find returns the limit of methods and actions with a name, or nil.
 func (t *limitTexts) find(ctx context.Context, o operator, name string) *report.Limit {
 	if !t.read {
 		var all report.Limits
@@ -59,7 +89,7 @@ func (t *limitTexts) find(ctx context.Context, o operator, name string) *report.
 		_ = json.Unmarshal(b, &all) // after an error the names have to do
 		t.all, t.read, t.away = all.Items, true, engine.CodeOf(err) == engine.ErrUnavailable
 	}
-	if i := slices.IndexFunc(t.all, func(l report.Limit) bool { return l.Name == name }); i >= 0 {
+	if i := slices.IndexFunc(t.all, func(l report.Limit) bool { return l.Name == name && !l.OpenRuns }); i >= 0 {
 		return &t.all[i]
 	}
 	return nil
