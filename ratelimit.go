@@ -91,6 +91,7 @@ type LimitUse struct {
 	Running, Waiting int
 	Longest          time.Duration  // of the present waits
 	By               map[string]int // the waiting, for the 100 values of Share that have most
+	OpenRuns         bool           // the limit is that of [LimitRuns], and Running counts the places that are taken
 }
 
 // Limits returns the limits that an operator has changed, or that were used since the engine was
@@ -102,7 +103,7 @@ func (a *Admin) Limits(ctx context.Context) (list []LimitUse, err error) {
 	}
 	all, err := engine.Inquire[report.Limits](ctx, op, engine.Inquiry{Subject: engine.SubjectLimits})
 	for _, l := range all.Items {
-		u := LimitUse{Limit(l.Limit), Override(l.Override), l.Running, l.Waiting, l.Longest, map[string]int{}}
+		u := LimitUse{Limit(l.Limit), Override(l.Override), l.Running, l.Waiting, l.Longest, map[string]int{}, l.OpenRuns}
 		for _, s := range l.Shares {
 			u.By[s.Value] = s.Waiting
 		}

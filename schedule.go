@@ -116,6 +116,7 @@ type Reminder struct {
 	Cron, Zone   string        // the expression; with neither, it fires once
 	Paused       bool
 	Edited       bool // an operator has set it
+	Overlap      Overlap
 }
 
 // Schedule sets a reminder of an actor, which sends a tell to method m at the times given by w.
@@ -195,7 +196,7 @@ func Schedules[A any](ctx context.Context, of Ref[A]) ([]Reminder, error) {
 	}
 	out := make([]Reminder, len(rs))
 	for i, r := range rs {
-		out[i] = Reminder{r.Actor.Type, r.Actor.ID, r.Name, r.Method, r.Next(), r.Last, r.Every, r.Cron, r.Zone, r.Paused, r.Edited}
+		out[i] = Reminder{r.Actor.Type, r.Actor.ID, r.Name, r.Method, r.Next(), r.Last, r.Every, r.Cron, r.Zone, r.Paused, r.Edited, Overlap(r.Overlap)}
 	}
 	return out, nil
 }
@@ -209,8 +210,9 @@ func (a *Admin) Schedules(ctx context.Context, typ string, limit int) (list []Re
 	}
 	all, err := engine.Inquire[report.Schedules](ctx, op, engine.Inquiry{Subject: engine.SubjectSchedules, Query: engine.Query{Type: typ, Limit: limit}, Reminders: true})
 	for _, s := range all.Items {
-		every, _ := time.ParseDuration(s.Every) // 0 for none
-		list = append(list, Reminder{s.Type, s.Actor, s.Reminder, s.Method, s.Due, s.Last, every, s.Cron, s.Zone, s.Paused, s.Edited})
+		every, _ := time.ParseDuration(s.Every)      // 0 for none
+		overlap, _ := engine.ParseOverlap(s.Overlap) // the engine has written the name
+		list = append(list, Reminder{s.Type, s.Actor, s.Reminder, s.Method, s.Due, s.Last, every, s.Cron, s.Zone, s.Paused, s.Edited, Overlap(overlap)})
 	}
 	return list, err
 }

@@ -28,7 +28,7 @@ func (c *commands) limitsCommand() *cobra.Command {
 }
 
 func (c *commands) limitsLs() *cobra.Command {
-	cmd := &cobra.Command{Use: "ls [NAME]", Short: "List the limits, and the calls that have waited longest", Args: cli.Args(0, 1)}
+	cmd := &cobra.Command{Use: "ls [NAME]", Short: "List the limits, the runs that have their places, and the calls that have waited longest", Args: cli.Args(0, 1)}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return showReport(c, cmd, "/v1/limits", nil, func(l *cli.List, all *report.Limits) {
 			rows := 5 // of each limit
@@ -51,8 +51,16 @@ func drawLimits(l *cli.List, limits []report.Limit, rows int) {
 	l.Head = []string{"LIMIT", "RUNNING", "WAITING", "LONGEST", "ALLOWS"}
 	shares := &cli.List{Head: []string{"LIMIT", "SHARE", "RUNNING", "WAITING"}}
 	waiters := &cli.List{Head: []string{"LIMIT", "INVOCATION", "METHOD", "PRIORITY", "WAITED", "WHY"}}
+	places := &cli.List{Head: []string{"LIMIT", "PLACE TAKEN BY", "SHARE", "FOR", ""}}
 	for _, x := range limits {
 		allows, longest := allowance(x.Limit), ""
+		if x.OpenRuns {
+			allows = "open runs: " + allows
+			addPlaces(places, &x, rows)
+		}
+		if x.Shards > 1 {
+			allows += ", in each shard"
+		}
 		if x.Override.Paused {
 			allows = "nothing"
 		}
@@ -70,7 +78,25 @@ func drawLimits(l *cli.List, limits []report.Limit, rows int) {
 			waiters.Add(w, "", "", x.Name, w.ID, wording.Call(w.Type, w.Actor, w.Method), w.Priority, cli.Short(time.Since(w.Since)), w.Why)
 		}
 	}
-	l.Below = slices.DeleteFunc([]*cli.List{shares, waiters}, func(x *cli.List) bool { return len(x.Rows) == 0 })
+	l.Below = slices.DeleteFunc([]*cli.List{shares, places, waiters}, func(x *cli.List) bool { return len(x.Rows) == 0 })
+}
+
+// addPlaces adds up to so many rows for the runs that have the places of a limit.
+func addPlaces(l *cli.List, x *report.Limit, rows int) {
+	shown := x.Places[:min(rows, len(x.Places))]
+	for _, p := range shown {
+		share, remark := "", ""
+		if x.Share != "" {
+			share = x.Share + "=" + p.Share
+		}
+		if p.Ended {
+			remark = "has ended; its undos or children are open"
+		}
+		l.Add(p, "", "", x.Name, p.Type+"/"+p.Actor, share, cli.Short(time.Since(p.Since)), remark)
+	}
+	if len(shown) < len(x.Places) {
+		l.Say("%d of %d places; %s shows more", len(shown), x.Running, shell.Command("pawl limits ls", "", x.Name))
+	}
 }
 
 // allowance returns a text such as "10 at once, 3 for each tenant".
@@ -136,6 +162,9 @@ func (c *commands) limitsVerb(verb, done, short string, change func(*engine.Over
 				return &cli.Failure{Exit: v1.ExitNotFound, Text: unusedLimit(args[0]), Next: "pawl limits ls lists the others; --anyway changes it before its first use"}
 			}
 			change(&o)
+			if isOnlyOnRuns(all.Items, args[0]) && cmd.Flags().Changed("rate") {
+				return cli.Usagef("%s is a limit on open runs, which has no rate: give --at-once or --each", args[0])
+			}
 			if err := cl.SetLimit(cmd.Context(), args[0], o); err != nil {
 				return err
 			}
@@ -143,4 +172,12 @@ func (c *commands) limitsVerb(verb, done, short string, change func(*engine.Over
 		})
 	}
 	return cmd
+}
+
+// isOnlyOnRuns reports whether a limit on open runs has the name, and no limit of methods or actions.
+func isOnlyOnRuns(limits []report.Limit, name string) bool {
+	has := func(openRuns bool) bool {
+		return slices.ContainsFunc(limits, func(l report.Limit) bool { return l.Name == name && l.OpenRuns == openRuns })
+	}
+	return has(true) && !has(false)
 }

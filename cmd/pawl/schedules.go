@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -38,7 +39,15 @@ func (c *commands) schedulesLs() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return showReport(c, cmd, "/v1/schedules", parameters{"type": of.Type, "id": of.ID, "limit": strconv.Itoa(*most)}, drawSchedules)
+		p := parameters{"type": of.Type, "id": of.ID, "limit": strconv.Itoa(*most)}
+		return showReportWith(c, cmd, "/v1/schedules", p, func(cl *client.Client, l *cli.List, all *report.Schedules) {
+			drawSchedules(l, all)
+			for _, s := range all.Items {
+				if s.Overlap != "" && c.Format == "" {
+					noteSkipped(cmd.Context(), cl, l, &s)
+				}
+			}
+		})
 	}
 	return cmd
 }
@@ -55,6 +64,9 @@ func drawSchedules(l *cli.List, all *report.Schedules) {
 		} else if s.Every != "" {
 			when = "every " + s.Every
 		}
+		if s.Overlap != "" {
+			when += ", overlap: " + s.Overlap
+		}
 		if !s.Last.IsZero() {
 			last = cli.Ago(s.Last)
 		}
@@ -67,6 +79,19 @@ func drawSchedules(l *cli.List, all *report.Schedules) {
 	}
 	if n := all.Reminders + all.Tells; n > len(all.Items) {
 		l.Say("the next %d of %d", len(all.Items), n)
+	}
+}
+
+// noteSkipped names the last firing that a schedule has skipped, and the command that lists all of them.
+func noteSkipped(ctx context.Context, cl *client.Client, l *cli.List, s *report.Schedule) {
+	f := client.Filter{Only: string(engine.KeptRuns), Type: s.Type, Prefix: s.Actor + "@" + s.Reminder + "@", Status: string(engine.StatusCanceled), Error: "skipped:"}
+	for in, err := range cl.Invocations(ctx, f, 1) {
+		if err != nil {
+			l.Say("the skipped firings of %s are not known: %v", s.Reminder, err)
+			return
+		}
+		l.Say("%s of %s/%s last skipped a firing %s ago: pawl runs ls --workflow %s --prefix %s --with-error %s",
+			s.Reminder, s.Type, s.Actor, cli.Ago(in.Ended), shell.Word(f.Type), shell.Word(f.Prefix), f.Error)
 	}
 }
 
@@ -85,6 +110,7 @@ func (c *commands) schedulesSet() *cobra.Command {
 	cmd.Flags().StringVar(&in.At, "at", "", "when it first fires, such as 2026-01-02T15:04:05Z")
 	cmd.Flags().StringVar(&in.Every, "every", "", "the period, if it repeats")
 	cmd.Flags().StringVar(&in.Misfire, "misfire", "", "how many missed firings run after an outage: once (the default), all or none")
+	cmd.Flags().StringVar(&in.Overlap, "overlap", "", "what a firing of a workflow does while an earlier run is open: allow, skip or wait")
 	cli.AnywayFlag(cmd, &anyway)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 2 {

@@ -234,6 +234,7 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 		Tracked:   call.Tracked,
 		Keyed:     call.Key != "",
 		NotBefore: call.NotBefore,
+		Overlap:   call.Overlap,
 		Relative:  call.NotBefore != call.NotBefore.Round(0), // it comes from time.Now, not from a calendar
 		Created:   time.Now(),
 		Labels:    call.labels,

@@ -97,8 +97,8 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		fmt.Fprintf(&x, "%s %v\n", g.name, g.value)
 	}
 	x.shards(shards, hosts)
-	x.limits("running", "Methods and actions that run under a limit.", t.Limits, func(l *report.Limit) any { return l.Running })
-	x.limits("waiting", "Methods and actions that wait for one.", t.Limits, func(l *report.Limit) any { return l.Waiting })
+	x.limits("running", "Methods and actions that run under a limit, or with of=runs the places that are taken.", t.Limits, func(l *report.Limit) any { return l.Running })
+	x.limits("waiting", "Methods, actions or runs that wait for a limit.", t.Limits, func(l *report.Limit) any { return l.Waiting })
 	x.limits("paused", "1 while an operator has paused the limit.", t.Limits, func(l *report.Limit) any { return map[bool]int{true: 1}[l.Override.Paused] })
 	x.limits("longest_wait_seconds", "Age of the oldest of those waits.", t.Limits, func(l *report.Limit) any { return l.Longest.Seconds() })
 	x.family("pawl_step_errors_total", "counter", "Steps that have ended with an error.")
@@ -154,11 +154,15 @@ func methodLabels(m *report.MethodStats) string {
 	return `type="` + escapeLabel(m.Type) + `",method="` + escapeLabel(m.Method) + `"`
 }
 
-// limits writes a gauge for each limit.
+// limits writes a gauge for each limit. A limit on open runs has a further label, since a limit on actions may have its name.
 func (x *exposition) limits(part, help string, limits []report.Limit, value func(*report.Limit) any) {
 	x.family("pawl_limit_"+part, "gauge", help)
 	for i := range limits {
-		fmt.Fprintf(x, "pawl_limit_%s{limit=\"%s\"} %v\n", part, escapeLabel(limits[i].Name), value(&limits[i]))
+		labels := `limit="` + escapeLabel(limits[i].Name) + `"`
+		if limits[i].OpenRuns {
+			labels += `,of="runs"`
+		}
+		fmt.Fprintf(x, "pawl_limit_%s{%s} %v\n", part, labels, value(&limits[i]))
 	}
 }
 

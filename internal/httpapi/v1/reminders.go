@@ -24,6 +24,7 @@ type Reminder struct {
 	Cron    string          `json:"cron,omitempty"`
 	Zone    string          `json:"zone,omitempty"` // of cron; empty: UTC
 	Misfire string          `json:"misfire,omitempty"`
+	Overlap string          `json:"overlap,omitempty"`
 	Paused  bool            `json:"paused,omitempty"`
 	Edited  bool            `json:"edited,omitempty"` // it was set over this API
 }
@@ -39,12 +40,13 @@ type SetReminder struct {
 	Cron    string          `json:"cron,omitempty"`    // five fields, in place of every
 	Zone    string          `json:"zone,omitempty"`    // of cron; empty: UTC
 	Misfire string          `json:"misfire,omitempty"` // once (the default), all, none
+	Overlap string          `json:"overlap,omitempty"` // allow, skip or wait; empty: as before, also with a method
 }
 
 func reminderOf(r *engine.Reminder) Reminder {
 	out := Reminder{
 		Name: r.Name, Method: r.Method, Input: view.JSON(r.Payload), Next: r.Next(), Last: r.Last,
-		Cron: r.Cron, Zone: r.Zone, Misfire: r.Misfire.Name(), Paused: r.Paused, Edited: r.Edited,
+		Cron: r.Cron, Zone: r.Zone, Misfire: r.Misfire.Name(), Overlap: r.Overlap.Name(), Paused: r.Paused, Edited: r.Edited,
 	}
 	if r.Every > 0 {
 		out.Every = r.Every.String()
@@ -94,7 +96,7 @@ func (h *Handler) runReminder(w http.ResponseWriter, r *http.Request) error {
 	ctx := dispatch.WithLabels(r.Context(), x.Labels)
 	call := dispatch.Call{To: x.Actor, Method: x.Method, Payload: x.Payload, NotBefore: time.Now(), Person: engine.PersonOf(ctx)}
 	if x.Method == engine.WorkflowMethod && x.Repeats() {
-		call.To = dispatch.RunOfFiring(x.Actor, x.Name, call.NotBefore)
+		call.To, call.Overlap = dispatch.RunOfFiring(x.Actor, x.Name, call.NotBefore), x.OverlapOfFirings()
 	}
 	id, err := h.rt.Tell(ctx, call)
 	if err != nil {
@@ -125,6 +127,7 @@ func (h *Handler) remind(w http.ResponseWriter, r *http.Request) error {
 	switch old, err := h.namedReminder(r); {
 	case err == nil:
 		in.complete(old)
+		in.keepOverlap(old)
 		ctx = dispatch.WithLabels(ctx, cmp.Or(dispatch.LabelsOf(ctx), old.Labels))
 	case !errors.Is(err, engine.ErrNotFound):
 		return err
@@ -137,6 +140,9 @@ func (h *Handler) remind(w http.ResponseWriter, r *http.Request) error {
 	ch := engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: r.PathValue("name"), Method: in.Method, Payload: in.Input, Edited: true}}
 	if err := in.setTimes(&ch.Reminder); err != nil {
 		return err
+	}
+	if err := ch.CheckOverlap(); err != nil {
+		return problem(CodeBadRequest, "%v", errors.Unwrap(err))
 	}
 	if err := h.rt.Remind(ctx, ch); err != nil {
 		return err
@@ -165,8 +171,18 @@ func (in *SetReminder) complete(old *engine.Reminder) {
 	}
 }
 
+// keepOverlap takes the option from the reminder that a complete body changes, unless the new reminder fires only once.
+func (in *SetReminder) keepOverlap(old *engine.Reminder) {
+	if in.Every+in.Cron != "" {
+		in.Overlap = cmp.Or(in.Overlap, old.Overlap.Name())
+	}
+}
+
 func (in *SetReminder) setTimes(ch *engine.Reminder) (err error) {
 	if ch.Misfire, err = engine.ParseMisfire(in.Misfire); err != nil {
+		return problem(CodeBadRequest, "%v", err)
+	}
+	if ch.Overlap, err = engine.ParseOverlap(in.Overlap); err != nil {
 		return problem(CodeBadRequest, "%v", err)
 	}
 	if in.Every != "" {

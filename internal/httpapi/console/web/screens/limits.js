@@ -1,4 +1,4 @@
-// Limits: one band for each, with the calls that wait for it.
+// Limits: one band for each, with the calls that wait for it and the runs that have its places.
 import { invocationLink, link, segment } from '../address.js'
 import { now, request, useLive } from '../api.js'
 import { attempt, Dialog, open } from '../dialog.js'
@@ -8,6 +8,10 @@ import { methodName } from '../names.js'
 import { Act, ActorLink, Empty, html, Screen, Short, Status, Table } from '../parts.js'
 
 const second = 1e9
+
+// A limit on open runs and a limit on actions may have one name.
+const keyOf = l => JSON.stringify([l.name, l.open_runs])
+const nounOf = l => (l.open_runs ? 'run' : 'call')
 
 const allowance = l => [
   l.at_once && `${number(l.at_once)} at once`,
@@ -28,23 +32,23 @@ const PauseLimit = ({ of: l, look }) => html`
 export function PausedLimits() {
   const [all] = useLive('limits', { stale: 0 })
   return all?.items.filter(l => l.override?.paused && l.waiting).map(l => html`
-    <div class="banner" key=${l.name}>
+    <div class="banner" key=${keyOf(l)}>
       <p><${Status} of="paused">The limit <a class="strong name" href=${link('limits')}>${l.name}</a> is paused.<//>
-        ${' '}It holds up ${many(l.waiting, 'call')}, for up to ${nanoseconds(l.longest_ns)}.</p>
+        ${' '}It holds up ${many(l.waiting, nounOf(l))}, for up to ${nanoseconds(l.longest_ns)}.</p>
       <${PauseLimit} of=${l} look="main" />
     </div>`)
 }
 
 function change(limit) {
-  const { code, override: old = {}, per_ns = second } = limit
-  const submit = ({ at_once, each = 0, rate }) =>
+  const { code, override: old = {}, per_ns = old.per_ns ?? second } = limit
+  const submit = ({ at_once, each = 0, rate = old.rate ?? 0 }) =>
     override(limit, { at_once: Number(at_once), each: Number(each), rate: Number(rate), per_ns: rate ? per_ns : 0, paused: old.paused })
   const field = (name, label) => html`<${Field} label=${label} name=${name} type="number" min="1" defaultValue=${old[name]} placeholder=${code[name]} />`
   open(html`<${Dialog} title="Limit ${limit.name}" verb="Set" submit=${submit}>
-    <p>An empty field follows the code. Calls that run go on.</p>
+    <p>An empty field follows the code. ${limit.open_runs ? 'Open runs keep their places.' : 'Calls that run go on.'}</p>
     ${field('at_once', 'At once')}
     ${limit.share && field('each', `At once for each ${limit.share}`)}
-    ${field('rate', `Starts per ${nanoseconds(per_ns)}`)}
+    ${!limit.open_runs && field('rate', `Starts per ${nanoseconds(per_ns)}`)}
   <//>`)
 }
 
@@ -59,16 +63,28 @@ const Waiters = ({ of }) => html`
     </tr>`)}
   <//>`
 
+const Places = ({ of: l }) => html`
+  <${Table} class="stack" columns=${['Has a place', l.share ?? '', ['for', 'right'], '']}>
+    ${l.places.slice(0, 10).map(p => html`<tr key=${p.id}>
+      <td><a class="row name" href=${invocationLink(p.id)}>${p.type}/${p.actor}</a></td>
+      <td class="second">${p.share}</td>
+      <td class="right">${duration(now() - time(p.since))}</td>
+      <td class="grow second">${p.ended && 'has ended; its undos or children are open'}</td>
+    </tr>`)}
+  <//>`
+
 function Limit({ of: l }) {
   const paused = l.override?.paused
-  const shares = l.shares?.map(s => [s.share || 'no ' + l.share, `${number(s.running)} running, ${number(s.waiting)} waiting`])
+  const counted = l.open_runs ? 'open' : 'running'
+  const shares = l.shares?.map(s => [s.share || 'no ' + l.share, `${number(s.running)} ${counted}, ${number(s.waiting)} waiting`])
   return html`
     <article class="cause">
       <p class="large">${number(l.waiting)}<small>waiting</small></p>
       <div>
-        <p><b class="name">${l.name}</b> <${Status} of=${paused ? 'paused' : 'running'}>${paused ? 'paused, ' : ''}${number(l.running)} running<//></p>
-        <p class="second">${allowance(l)}${allowance(l) !== allowance(l.code) && html` <span class="plum">by an operator</span>; in the code: ${allowance(l.code)}`}</p>
+        <p><b class="name">${l.name}</b> <${Status} of=${paused ? 'paused' : 'running'}>${paused ? 'paused, ' : ''}${number(l.running)} ${counted}<//></p>
+        <p class="second">${l.open_runs && 'open runs: '}${allowance(l)}${l.shards && ', in each shard'}${allowance(l) !== allowance(l.code) && html` <span class="plum">by an operator</span>; in the code: ${allowance(l.code)}`}</p>
         ${shares && html`<p><${Short} of=${Object.fromEntries(shares.slice(0, 6))} /></p>`}
+        ${l.places && html`<${Places} of=${l} />`}
         ${l.waiters && html`<${Waiters} of=${l.waiters} />`}
       </div>
       <div class="buttons">
@@ -83,13 +99,13 @@ export function Limits() {
   const [all, error] = useLive('limits', { stale: 0 })
   const worst = most(all?.items ?? [], l => l.waiting)
   const say = all && (worst?.waiting
-    ? html`${many(worst.waiting, 'call waits', 'calls wait')} for the limit <span class="name">${worst.name}</span>.${' '}
-      <em>The oldest has waited ${nanoseconds(worst.longest_ns)}: ${worst.waiters[0].why}.</em>`
+    ? html`${many(worst.waiting, nounOf(worst) + ' waits', nounOf(worst) + 's wait')} for the limit <span class="name">${worst.name}</span>.${' '}
+      <em>The oldest has waited ${nanoseconds(worst.longest_ns)}${worst.waiters && ': ' + worst.waiters[0].why}.</em>`
     : 'No call waits for a limit.')
   return html`
     <${Screen} title="Limits" say=${say} error=${error}>
-      ${all?.items.map(l => html`<${Limit} key=${l.name} of=${l} />`)}
+      ${all?.items.map(l => html`<${Limit} key=${keyOf(l)} of=${l} />`)}
       ${all && !worst && html`<${Empty} title="Limits appear here when they are first used" command="pawl limits ls">
-        A limit lets so many methods or actions run at once, or in a time. You can lower or pause it here in an outage.<//>`}
+        A limit lets so many methods or actions run at once, or in a time, or so many runs be open. You can lower or pause it here in an outage.<//>`}
     <//>`
 }

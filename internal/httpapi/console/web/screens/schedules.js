@@ -1,6 +1,6 @@
 // Schedules: the reminders and delayed tells that are due next.
 import { Acts, PauseButton, remind, reminderPath, runReminder, unremind } from '../acts.js'
-import { invocationLink, parameters, pick, query } from '../address.js'
+import { invocationLink, link, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { clock, duration, many, time } from '../format.js'
 import { methodName } from '../names.js'
@@ -10,6 +10,14 @@ const names = ['type', 'id', 'prefix']
 const keyOf = s => s.id ?? JSON.stringify([s.type, s.actor, s.reminder])
 const due = s => (time(s.due) > now() ? 'in ' + duration(time(s.due) - now()) : 'now')
 const period = s => (s.every ? 'every ' + s.every.replace(/(?<=[hm])(0m)?0s$/, '') : s.cron ? `at ${s.cron} (${s.zone ?? 'UTC'})` : 'once')
+
+/** Names the last firing that a schedule has skipped, and leads to all of them. */
+function Skipped({ of: s }) {
+  const filter = { type: s.type, prefix: `${s.actor}@${s.reminder}@`, status: 'canceled', error: 'skipped:' }
+  const [found] = useLive('invocations' + query({ ...filter, only: 'runs', limit: 1 }), { every: 15 })
+  const last = found?.items[0]
+  return last && html`<p><a class="strong" href=${link('runs', filter)}>last skipped at ${clock(last.ended)}</a></p>`
+}
 
 export function Schedules() {
   const [all, error] = useLive('schedules' + query(pick(parameters(), names)))
@@ -29,8 +37,9 @@ export function Schedules() {
             <td class="wide second">${clock(s.due)}</td>
             <td><${ActorLink} of=${s} row /></td>
             <td class="medium">${methodName(s.method)}</td>
-            <td class="second">${s.id ? html`<a href=${invocationLink(s.id)}>a delayed tell</a>` : html`<span class="name">reminder ${s.reminder}</span>, ${period(s)}
-              <p class="third">${[s.last && 'last at ' + clock(s.last), s.edited && 'set by an operator'].filter(Boolean).join(', ')}</p>`}</td>
+            <td class="second">${s.id ? html`<a href=${invocationLink(s.id)}>a delayed tell</a>` : html`<span class="name">reminder ${s.reminder}</span>, ${period(s)}${s.overlap && ', overlap: ' + s.overlap}
+              <p class="third">${[s.last && 'last at ' + clock(s.last), s.edited && 'set by an operator'].filter(Boolean).join(', ')}</p>
+              ${s.overlap && html`<${Skipped} of=${s} />`}`}</td>
             <td class="grow wide second"><${Short} of=${s.input} /></td>
             <td>${s.id ? html`<${Acts} on=${{ ids: [s.id] }} offer=${['cancel']} />` : html`<div class="buttons">
               <${Act} onClick=${() => runReminder(s)}>Run…<//><${PauseButton} path=${reminderPath(s, s.reminder)} paused=${s.paused} />
