@@ -40,6 +40,18 @@ func summarize(ctx context.Context, text string) (string, error) {
 	return pawl.ActOn(ctx, "reply", complete, text, model, tokens.Cost(len(text)/4), pawl.Backoff{Timeout: 2 * time.Minute})
 }
 
+// snippet: places
+
+const Claim pawl.Workflow[int, string] = "claim"
+
+func claim(ctx context.Context, _ int) (string, error) {
+	return pawl.Receive[string](ctx, "verdict") // the run keeps its place while it waits
+}
+
+func registerClaim(app *pawl.App) {
+	pawl.RegisterWorkflow(app, Claim, claim, pawl.LimitRuns(pawl.Limit{Name: "claims", Share: "tenant", Each: 3}))
+}
+
 // snippet: report
 
 const Report pawl.Workflow[string, string] = "report"
@@ -100,11 +112,20 @@ func (s stage) controls() {
 	}, func(ctx context.Context, _ *pawltest.World) {
 		say(must(Render.Start(ctx, "1", "film").Wait(ctx)))
 	})
+	s.play("places", registerClaim, func(ctx context.Context, w *pawltest.World) {
+		for _, id := range []string{"1", "2", "3", "4"} {
+			Claim.Start(pawl.WithLabel(ctx, "tenant", "acme"), id, 2500)
+			w.Settle()
+		}
+		for run, err := range w.Admin().Invocations(ctx, pawl.Query{Type: "claim", Status: pawl.StatusQueued}) {
+			say(must(run, err).Actor)
+		}
+	})
 	s.play("schedule", hosting(Report, report), func(ctx context.Context, w *pawltest.World) {
 		// snippet: report
 		// At each start of the program:
 		err := pawl.Schedule(ctx, Report.Ref("sales"), "nightly", Report.Run, "EUR",
-			pawl.Cron("0 2 * * *", "Europe/Vienna"))
+			pawl.Cron("0 2 * * *", "Europe/Vienna").Overlap(pawl.OverlapSkip))
 		// end of snippet
 		check(err)
 		w.Advance(day)

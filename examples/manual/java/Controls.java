@@ -52,6 +52,16 @@ class Render extends Workflow {
   }
 }
 
+// snippet: places
+@LimitRuns("CLAIMS")
+class Claim extends Workflow {
+  static final Limit CLAIMS = Limit.named("claims").share("tenant").each(3);
+
+  public String run(int cents) {
+    return receive("verdict", String.class); // the run keeps its place while it waits
+  }
+}
+
 // snippet: report
 class Report extends Workflow {
   public void run(String currency) {
@@ -111,10 +121,18 @@ class Controls {
       System.out.println(run.result());
     }, Summarize.class);
     play("limited", () -> System.out.println(ref(Render.class, "1").start(Render::run, "film").result()), Render.class);
+    play("places", () -> {
+      for (String id : List.of("1", "2", "3", "4")) {
+        withLabel("tenant", "acme", () -> ref(Claim.class, id).start(Claim::run, 2500));
+        advance(Duration.ZERO);
+      }
+      runs(Claim.class).status("queued").list().forEach(run -> System.out.println(run.id()));
+    }, Claim.class);
     play("schedule", () -> {
       // snippet: report
       // At each start of the program:
-      ref(Report.class, "sales").target(Report::run, "EUR").schedule("nightly", When.cron("0 2 * * *", "Europe/Vienna"));
+      ref(Report.class, "sales").target(Report::run, "EUR")
+          .schedule("nightly", When.cron("0 2 * * *", "Europe/Vienna").overlap(When.Overlap.SKIP));
       // end of snippet
       advance(Duration.ofDays(1));
       ref(Report.class, "sales").unschedule("nightly");

@@ -43,6 +43,12 @@ async def render(film: str) -> str:
     return await pawl.act_on("encode", complete, film, pawl.backoff(timeout="1h"))
 
 
+# snippet: places
+@pawl.workflow(limit_runs=pawl.Limit("claims", share="tenant", each=3))
+async def claim(cents: int) -> str:
+    return await pawl.receive("verdict", str)  # the run keeps its place while it waits
+
+
 # snippet: report
 @pawl.workflow
 async def report(currency: str) -> str:
@@ -113,11 +119,20 @@ def main() -> None:
     def renders() -> None:
         print(pawl.start(render.ref("1"), "film").result())
 
+    @play("places", claim)
+    def claims() -> None:
+        for number in "1234":
+            with pawl.with_label("tenant", "acme"):
+                pawl.start(claim.ref(number), 2500)
+            advance(0)
+        for run in claim.runs(status="queued"):
+            print(run.id)
+
     @play("schedule", report)
     def reports() -> None:
         # snippet: report
         # At each start of the program:
-        pawl.schedule("nightly", "0 2 * * *", report.ref("sales"), "EUR", zone="Europe/Vienna")
+        pawl.schedule("nightly", "0 2 * * *", report.ref("sales"), "EUR", zone="Europe/Vienna", overlap="skip")
         # end of snippet
         advance("1d")
         pawl.unschedule("nightly", report.ref("sales"))

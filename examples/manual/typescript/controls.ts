@@ -33,6 +33,11 @@ const render = workflow('render', async (film: string) => {
   return await actOn('encode', complete, film, backoff({ timeout: '1h' }))
 }, { limit: limit('render', { atOnce: 4 }) })
 
+// snippet: places
+const claim = workflow('claim', async (_cents: number) => {
+  return await receive<string>('verdict') // the run keeps its place while it waits
+}, { limitRuns: limit('claims', { share: 'tenant', each: 3 }) })
+
 // snippet: report
 const report = workflow('report', async (currency: string) => {
   return await actOn('send', sendReport, currency)
@@ -84,10 +89,17 @@ export async function main(): Promise<void> {
     console.log(await run.result())
   })
   await play('limited', [render], async () => console.log(await render.ref('1')('film')))
+  await play('places', [claim], async () => {
+    for (const id of '1234') {
+      await withLabel('tenant', 'acme', () => start(claim.ref(id), 2500))
+      await advance()
+    }
+    for (const run of await claim.runs({ status: 'queued' })) console.log(run.id)
+  })
   await play('schedule', [report], async () => {
     // snippet: report
     // At each start of the program:
-    await schedule('nightly', { cron: '0 2 * * *', zone: 'Europe/Vienna' }, report.ref('sales'), 'EUR')
+    await schedule('nightly', { cron: '0 2 * * *', zone: 'Europe/Vienna', overlap: 'skip' }, report.ref('sales'), 'EUR')
     // end of snippet
     await advance('1d')
     await unschedule('nightly', report.ref('sales'))
