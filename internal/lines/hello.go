@@ -3,6 +3,7 @@ package lines
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -123,6 +124,9 @@ func (l *link) join(h Hosting, m *Message) error {
 	}
 	l.components = append(l.components, c)
 	if err := c.Join(l.ctx, l.cfg.Engine); err != nil {
+		if errors.Is(err, engine.ErrUnavailable) && l.ctx.Err() == nil { // the application gets no bye, and so no reason
+			l.cfg.Logger.Warn("an application cannot join the engine, and may try again", "error", err)
+		}
 		return err
 	}
 	l.wg.Go(func() {
