@@ -1,6 +1,7 @@
 package shards
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -17,17 +18,14 @@ import (
 // mostNamed bounds the waiters whose names one report of the limits looks up. The others keep only their ids.
 const mostNamed = 200
 
+// limits needs the other shards only for limits on open runs, whose names each shard knows.
 func (o operator) limits(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	b, err := o.ofShard(ctx, limitsShard, q)
-	if err == nil && o.limitsRuns(func(string) bool { return true }) {
-		b, err = o.view(ctx, q)
+	all, err := decodeLimits(o.ofShard(ctx, limitsShard, q))
+	if slices.ContainsFunc(all.Items, func(l report.Limit) bool { return l.OpenRuns }) {
+		all, err = decodeLimits(o.view(ctx, q))
 	}
 	if err != nil {
 		return nil, err
-	}
-	var all report.Limits
-	if err := json.Unmarshal(b, &all); err != nil {
-		return nil, fmt.Errorf("read the limits: %w", err)
 	}
 	left := mostNamed
 	for _, l := range all.Items {
@@ -45,11 +43,15 @@ func (o operator) limits(ctx context.Context, q engine.Inquiry) ([]byte, error) 
 	return json.Marshal(all)
 }
 
-// limitsRuns reports whether a living component has a limit on open runs with a name that matches.
-func (o operator) limitsRuns(matches func(name string) bool) bool {
-	return slices.ContainsFunc(o.sessions[limitsShard].Members().All(), func(m engine.Member) bool {
-		return slices.ContainsFunc(m.Types, func(t engine.Type) bool { return t.OpenRuns != nil && matches(t.OpenRuns.Name) })
-	})
+// decodeLimits reads the answer to an inquiry for the limits.
+func decodeLimits(b []byte, err error) (all report.Limits, _ error) {
+	if err != nil {
+		return all, err
+	}
+	if err := json.Unmarshal(b, &all); err != nil {
+		return all, fmt.Errorf("read the limits: %w", err)
+	}
+	return all, nil
 }
 
 // SetLimit goes to all shards that answer, since the name may be that of a limit on open runs, now or in the next release. A shard
@@ -66,7 +68,11 @@ func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) 
 		return o.at(shard).SetLimit(ctx, name, x)
 	})
 	missing := slices.IndexFunc(o.all(), engine.GapsOf(ctx).Has)
-	if err != nil || missing < 0 || !o.limitsRuns(func(declared string) bool { return declared == name }) {
+	if err != nil || missing < 0 {
+		return err
+	}
+	all, err := decodeLimits(o.ofShard(ctx, limitsShard, engine.Inquiry{Subject: engine.SubjectLimits}))
+	if !slices.ContainsFunc(all.Items, func(l report.Limit) bool { return l.OpenRuns && l.Name == name }) {
 		return err
 	}
 	return &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the limit %s is changed only in the shards that answer: repeat the change when shard %d is back", name, missing)}
@@ -84,9 +90,8 @@ const limitsAway = "shard 0, which grants the permits of all limits, is away"
 // find returns the limit of methods and actions with a name, or nil.
 func (t *limitTexts) find(ctx context.Context, o operator, name string) *report.Limit {
 	if !t.read {
-		var all report.Limits
-		b, err := o.ofShard(engine.WithGaps(ctx, nil), limitsShard, engine.Inquiry{Subject: engine.SubjectLimits})
-		_ = json.Unmarshal(b, &all) // after an error the names have to do
+		// After an error the names have to do.
+		all, err := decodeLimits(o.ofShard(engine.WithGaps(ctx, nil), limitsShard, engine.Inquiry{Subject: engine.SubjectLimits}))
 		t.all, t.read, t.away = all.Items, true, engine.CodeOf(err) == engine.ErrUnavailable
 	}
 	if i := slices.IndexFunc(t.all, func(l report.Limit) bool { return l.Name == name && !l.OpenRuns }); i >= 0 {
@@ -97,7 +102,8 @@ func (t *limitTexts) find(ctx context.Context, o operator, name string) *report.
 
 // complete adds the use of the limit to an invocation that only has the limit's name.
 func (t *limitTexts) complete(ctx context.Context, o operator, in *engine.Info) {
-	if in.Limit == "" || o.shardOf(in.Request.Actor.ID) == limitsShard {
+	hasReason := strings.Contains(in.Limit, ": ") // as for a place, which the own shard gives
+	if in.Limit == "" || hasReason || o.shardOf(in.Request.Actor.ID) == limitsShard {
 		return
 	}
 	l := t.find(ctx, o, in.Limit)
@@ -142,7 +148,7 @@ func (o operator) explainLimits(ctx context.Context, picture []byte) ([]byte, er
 		if l := limits.find(ctx, o, h.Limit); l != nil && len(l.Waiters) > 0 {
 			h.Why, h.Paused = l.Waiters[0].Why, l.Override.Paused
 		} else if limits.away {
-			h.Why = limitsAway
+			h.Why = cmp.Or(h.Why, limitsAway) // the wait for a place has its reason
 		}
 	}
 	return json.Marshal(&w)
