@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -30,14 +31,14 @@ func (c *commands) limitsCommand() *cobra.Command {
 func (c *commands) limitsLs() *cobra.Command {
 	cmd := &cobra.Command{Use: "ls [NAME]", Short: "List the limits, the runs that have their places, and the calls that have waited longest", Args: cli.Args(0, 1)}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return showReport(c, cmd, "/v1/limits", nil, func(l *cli.List, all *report.Limits) {
+		return showReportWith(c, cmd, "/v1/limits", nil, func(cl *client.Client, l *cli.List, all *report.Limits) {
 			rows := 5 // of each limit
 			l.Empty = "no limit was used since the engine started"
 			if len(args) > 0 {
 				all.Items = slices.DeleteFunc(all.Items, func(x report.Limit) bool { return x.Name != args[0] })
 				rows, l.Empty = 100, unusedLimit(args[0])
 			}
-			drawLimits(l, all.Items, rows)
+			drawLimits(l, all.Items, rows, func(p report.Place) string { return statusOfPlace(cmd.Context(), cl, p) })
 		})
 	}
 	return cmd
@@ -47,16 +48,16 @@ func unusedLimit(name string) string {
 	return "no limit " + name + " was used since the engine started"
 }
 
-func drawLimits(l *cli.List, limits []report.Limit, rows int) {
+func drawLimits(l *cli.List, limits []report.Limit, rows int, status func(report.Place) string) {
 	l.Head = []string{"LIMIT", "RUNNING", "WAITING", "LONGEST", "ALLOWS"}
 	shares := &cli.List{Head: []string{"LIMIT", "SHARE", "RUNNING", "WAITING"}}
 	waiters := &cli.List{Head: []string{"LIMIT", "INVOCATION", "METHOD", "PRIORITY", "WAITED", "WHY"}}
-	places := &cli.List{Head: []string{"LIMIT", "PLACE TAKEN BY", "SHARE", "FOR", ""}}
+	places := &cli.List{Head: []string{"LIMIT", "PLACE TAKEN BY", "SHARE", "FOR", "STATUS"}}
 	for _, x := range limits {
 		allows, longest := allowance(x.Limit), ""
 		if x.OpenRuns {
 			allows = "open runs: " + allows
-			addPlaces(places, &x, rows)
+			addPlaces(places, &x, rows, status)
 		}
 		if x.Shards > 1 {
 			allows += ", in each shard"
@@ -82,21 +83,30 @@ func drawLimits(l *cli.List, limits []report.Limit, rows int) {
 }
 
 // addPlaces adds up to so many rows for the runs that have the places of a limit.
-func addPlaces(l *cli.List, x *report.Limit, rows int) {
+func addPlaces(l *cli.List, x *report.Limit, rows int, status func(report.Place) string) {
 	shown := x.Places[:min(rows, len(x.Places))]
 	for _, p := range shown {
-		share, remark := "", ""
+		share := ""
 		if x.Share != "" {
 			share = x.Share + "=" + p.Share
 		}
-		if p.Ended {
-			remark = "has ended; its undos or children are open"
-		}
-		l.Add(p, "", "", x.Name, p.Type+"/"+p.Actor, share, cli.Short(time.Since(p.Since)), remark)
+		l.Add(p, "", "", x.Name, p.Type+"/"+p.Actor, share, cli.Short(time.Since(p.Since)), status(p))
 	}
 	if len(shown) < len(x.Places) {
 		l.Say("%d of %d places; %s shows more", len(shown), x.Running, shell.Command("pawl limits ls", "", x.Name))
 	}
+}
+
+// statusOfPlace returns the status of the run that has a place.
+func statusOfPlace(ctx context.Context, cl *client.Client, p report.Place) string {
+	if p.Ended {
+		return "has ended; its undos or children are open"
+	}
+	in, err := cl.Invocation(ctx, p.ID)
+	if err != nil { // it was purged meanwhile, or its shard is away
+		return "unknown"
+	}
+	return string(in.Status)
 }
 
 // allowance returns a text such as "10 at once, 3 for each tenant".

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"slices"
+	"fmt"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -150,8 +150,12 @@ func (c *commands) schedulesVerb(verb, done, short string) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			named := map[string]*v1.Reminder{}
+			for i := range there {
+				named[there[i].Name] = &there[i]
+			}
 			for _, name := range args[1:] {
-				if !slices.ContainsFunc(there, func(r v1.Reminder) bool { return r.Name == name }) {
+				if named[name] == nil {
 					return &cli.Failure{Exit: v1.ExitNotFound, Text: a.String() + " has no reminder " + name, Next: shell.Command("pawl schedules ls", "", a.String())}
 				}
 			}
@@ -164,7 +168,7 @@ func (c *commands) schedulesVerb(verb, done, short string) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if err := c.Did(done, name+" of "+a.String()); err != nil {
+				if err := c.didToReminder(verb, done, a, named[name]); err != nil {
 					return err
 				}
 			}
@@ -172,6 +176,16 @@ func (c *commands) schedulesVerb(verb, done, short string) *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// didToReminder reports a command's success. A firing that obeys the option overlap need not start anything.
+func (c *commands) didToReminder(verb, done string, a engine.Actor, r *v1.Reminder) error {
+	if verb == "run" && r.Overlap != "" {
+		done = "fired"
+		fmt.Fprintf(c.Errs, "the firing obeys overlap: %s, and may be skipped: pawl runs ls --workflow %s --prefix %s\n",
+			r.Overlap, shell.Word(a.Type), shell.Word(a.ID+"@"+r.Name+"@"))
+	}
+	return c.Did(done, r.Name+" of "+a.String())
 }
 
 // onActor does something to an actor of a type that is known.

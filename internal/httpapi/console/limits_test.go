@@ -77,9 +77,11 @@ func TestPlacesAndSkippedFiringsAreShown(t *testing.T) {
 		claims.Start(pawl.WithLabel(s.ctx, "tenant", "acme"), id, 5)
 		s.until("invocations?only=runs&at=verdict", "first")
 	}
+	s.until("invocations?only=runs&status=waiting", "first")
 	p := s.open("limits")
 	p.Shows(".say", "2 runs wait for the limit claims.")
-	p.Shows("main", "claim/first")
+	p.Shows("td a", "claim/first")
+	p.Shows("td", "waiting")
 	picture(p, "limits-places")
 	_, text := s.send("GET", "/metrics", "")
 	for _, want := range []string{`pawl_limit_waiting{limit="claims"} 0`, `pawl_limit_waiting{limit="claims",of="runs"} 2`} {

@@ -63,13 +63,18 @@ const Waiters = ({ of }) => html`
     </tr>`)}
   <//>`
 
+function StatusOfRun({ id }) {
+  const [run] = useLive('invocations/' + id, { every: 10 })
+  return run && html`<${Status} of=${run.status} />`
+}
+
 const Places = ({ of: l }) => html`
-  <${Table} class="stack" columns=${['Has a place', l.share ?? '', ['for', 'right'], '']}>
+  <${Table} class="stack" columns=${['Has a place', l.share ?? '', ['for', 'right'], 'Status']}>
     ${l.places.slice(0, 10).map(p => html`<tr key=${p.id}>
       <td><a class="row name" href=${invocationLink(p.id)}>${p.type}/${p.actor}</a></td>
       <td class="second">${p.share}</td>
       <td class="right">${duration(now() - time(p.since))}</td>
-      <td class="grow second">${p.ended && 'has ended; its undos or children are open'}</td>
+      <td class="grow second">${p.ended ? 'has ended; its undos or children are open' : html`<${StatusOfRun} id=${p.id} />`}</td>
     </tr>`)}
   <//>`
 
