@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/places"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // This file has the decisions about the places of runs. The rules are in internal/flow/tickets.go. Only the sweep adds tickets and
@@ -82,6 +83,9 @@ func (u usher) load() error {
 		return nil
 	})
 	for _, t := range page {
+		if t.State == ledger.TicketTaken && mutant.Is(mutant.TakenUnloaded) {
+			continue
+		}
 		u.table.Load(t, u.f.IsOutdated(&t))
 		u.e.shareMutex()
 	}
@@ -139,7 +143,7 @@ func (u usher) freeIfOver(x *places.Entry) error {
 	lookedAtAll, seen := x.Passed == 0, map[engine.ID]bool{x.Run: true}
 	for ; x.Passed < len(x.Aftermath); x.Passed++ {
 		over, err := u.e.visitOpen(x.Aftermath[x.Passed], x.Run, seen, func(p *flow.Pending) bool {
-			if !p.Request.IsReport() {
+			if !p.Request.IsReport() && !mutant.Is(mutant.NeverFreed) {
 				u.table.Watch(p.Request.ID, x)
 			}
 			return p.Request.IsReport()

@@ -115,6 +115,12 @@ const (
 	LossUnnoticed         // a new keeper does not compare its numbers
 	CopiedUnpaused        // the parts of a backup have different moments
 
+	// Faults of the places of runs. The programs whose runs take turns refute them.
+	FreedBeforeUndos   // a run gives its places up while its undos or children are open
+	RedoneWithoutPlace // a run that has ended goes on after a redo without a place
+	TakenUnloaded      // after an opening, the places that were taken are free
+	NeverFreed         // a run whose undos have been open keeps its places for good
+
 	end
 )
 
@@ -137,6 +143,8 @@ var names = [end]string{
 
 	"shown-unconfirmed", "shown-uncleared", "opens-visible", "parcel-before-commit", "confirmed-before-commit", "parcel-tells-again",
 	"loss-unnoticed", "copied-unpaused",
+
+	"freed-before-undos", "redone-without-place", "taken-unloaded", "never-freed",
 }
 
 // String gives the mutant's name: the words of the semantics, shortened.
@@ -155,7 +163,10 @@ func OfWorkflows() []Fault { return between(AnswerCrossesSuspension, PlaceAtOnce
 func OfSessions() []Fault { return between(PlaceAtOnce, ShownUnconfirmed) }
 
 // OfShards lists the mutants of shards.
-func OfShards() []Fault { return between(ShownUnconfirmed, end) }
+func OfShards() []Fault { return between(ShownUnconfirmed, FreedBeforeUndos) }
+
+// OfPlaces lists the mutants of the places of runs.
+func OfPlaces() []Fault { return between(FreedBeforeUndos, end) }
 
 func between(first, limit Fault) (list []Fault) {
 	for f := first; f < limit; f++ {

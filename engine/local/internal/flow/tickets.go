@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // A run that needs a place is not delivered: it *applies* for a ticket, and the sweep records that ticket. If no place is free, the
@@ -178,7 +179,7 @@ func (f *Flow) endTickets(p *Pending, o *engine.Outcome) {
 		}
 	}
 	for _, t := range p.tickets() {
-		if t.State == ledger.TicketTaken && len(aftermath) > 0 {
+		if t.State == ledger.TicketTaken && len(aftermath) > 0 && !mutant.Is(mutant.FreedBeforeUndos) {
 			t.State, t.Aftermath = ledger.TicketEnded, aftermath
 		} else {
 			t.State = ledger.TicketGone
@@ -189,7 +190,7 @@ func (f *Flow) endTickets(p *Pending, o *engine.Outcome) {
 
 // renewTickets lets a run whose last row is reopened wait for its places again.
 func (f *Flow) renewTickets(p *Pending) {
-	if p.tickets() != nil {
+	if p.tickets() != nil && !mutant.Is(mutant.RedoneWithoutPlace) {
 		p.owing().tickets = nil
 	}
 	if _, misses := f.MissingPlace(p); misses {

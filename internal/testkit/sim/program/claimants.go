@@ -94,6 +94,7 @@ func (a *asking) startClaim(run engine.Actor, in claimInput, within time.Duratio
 	call := in.start(run)
 	call.Tracked, call.Within = true, within
 	a.w.turns.ofClaim(run, in)
+	a.w.turns.each(run, func(t *turn) { t.isPaused = a.w.turns.isPaused })
 	a.insist(func(ctx context.Context, c *dispatch.Component) error {
 		_, err := c.Tell(dispatch.WithLabels(ctx, in.labels()), call)
 		return err

@@ -26,11 +26,11 @@ func (o *claimOperator) override(to engine.Override) {
 	if l.Each == 0 {
 		to.AtOnce, to.Each = to.Each, 0
 	}
+	o.w.turns.notePause(false)
+	defer o.w.turns.notePause(to.Paused)
 	o.insist(func(ctx context.Context, c *dispatch.Component) error {
 		err := c.Session().Operator().SetLimit(ctx, l.Name, to)
-		if o.w.note("an operator sets the limit to %+v: %v", to, err); engine.CodeOf(err) == engine.ErrNotFound { // no host is up
-			return nil
-		}
+		o.w.note("an operator sets the limit to %+v: %v", to, err)
 		return err
 	})
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // A claim is a workflow whose runs take turns, under a limit on open runs or as the firings of a schedule. This file has its code,
-// claimants.go its client, claimoperator.go its operator, and turns.go the outside with the checks.
+// claimants.go its client, claimoperator.go its operator, and turns.go the outside.
 
 const (
 	claimType     = "Claim"

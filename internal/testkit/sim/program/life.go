@@ -108,7 +108,7 @@ func (c *component) host(t Type) *dispatch.Type {
 		FormerSteps:       map[string]string{renamedPrefix + "*": "*"},
 		OtherPlaceholders: true,
 		ParkOnPanic:       t.Parks,
-		OpenRuns:          c.life.w.p.OpenRuns[t.Name],
+		OpenRuns:          c.limitOf(t.Name),
 	}
 	if t.Name == digestUndoType || t.Name == claimUndoType {
 		hosted.Methods = map[string]*dispatch.Method{engine.UndoMethod: {Name: engine.UndoMethod}}

@@ -35,6 +35,11 @@ func TestMutantsOfWorkflows(t *testing.T) {
 	catch(t, slices.DeleteFunc(mutant.OfWorkflows(), program.HasRareCase), program.RandomWorkflows, program.Run)
 }
 
+// TestMutantsOfPlaces: the programs whose runs take turns catch each fault of places.
+func TestMutantsOfPlaces(t *testing.T) {
+	catch(t, mutant.OfPlaces(), program.RandomTurns, program.Run)
+}
+
 // TestMutantsOfSessions: the programs with keepers catch the faults that need no rare moment.
 // The scenes of package remote refute all.
 func TestMutantsOfSessions(t *testing.T) {

@@ -53,9 +53,10 @@ func RandomTurns(seed uint64) *Program {
 	slices.SortStableFunc(p.Failures, func(x, y Failure) int { return x.Step - y.Step })
 	if r.IntN(3) == 0 {
 		p.Walk, p.Versions, p.SideBySide = []int{0, 1, 0, 2}, ByBuild, r.IntN(2) == 0
+		p.LateLimits = r.IntN(3) > 0
 	}
 	for i := 1; i < len(p.Walk); i++ {
-		p.Moments = append(p.Moments, Moment{At: someSeconds(r, 60), Trouble: Deploy})
+		p.Moments = append(p.Moments, Moment{At: someSeconds(r, 15*i), Trouble: Deploy})
 	}
 	return WithTurns(p)
 }
@@ -88,5 +89,5 @@ func (p *Program) turnsText() string {
 	for _, s := range p.Schedules {
 		fmt.Fprintf(&b, "%v has the schedule %s: every %v, overlap %q, misfire %q\n", s.Actor, s.Name, s.Every, s.Overlap.Name(), s.Misfire.Name())
 	}
-	return b.String()
+	return b.String() + when(p.LateLimits, "the first build has no limits on open runs\n")
 }

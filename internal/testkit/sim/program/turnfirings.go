@@ -66,7 +66,8 @@ func (c *checker) checkFiring(t *turn) {
 	}
 }
 
-// firingsBefore counts the runs of its schedule that a firing may have found open: no client had seen their ends when it was due.
+// firingsBefore counts the runs of its schedule that a firing may have found open: no client had seen their ends when it was due. No client
+// can see the undos of a purged run.
 func (c *checker) firingsBefore(t *turn) (open int, isFirst bool) {
 	schedule, due := c.p.firing(t)
 	var times []time.Time
@@ -75,7 +76,7 @@ func (c *checker) firingsBefore(t *turn) (open int, isFirst bool) {
 		if other != schedule || o == t {
 			continue
 		}
-		if times = append(times, otherDue); !o.skipped && (otherDue.Before(due) || o.redone) && (o.closedAt.IsZero() || !o.closedAt.Before(due)) {
+		if times = append(times, otherDue); !o.skipped && (otherDue.Before(due) || o.redone) && (o.purged || o.closedAt.IsZero() || !o.closedAt.Before(due)) {
 			open++
 		}
 	}

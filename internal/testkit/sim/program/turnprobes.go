@@ -14,7 +14,7 @@ import (
 // This file checks that no place stays taken: when all runs have ended, new runs can fill all places at once, and each schedule fires.
 
 // mostProbeTime bounds the virtual time within which the probes of a wave begin.
-const mostProbeTime = 5 * time.Minute
+const mostProbeTime = 2 * time.Minute
 
 // wave is a set of probes that must be open at the same time.
 type wave struct {

@@ -1,8 +1,6 @@
 package program
 
 import (
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -10,12 +8,7 @@ import (
 )
 
 // This file has what the world sees of runs that take turns. It never asks the engine who has a place: a run is open at least from its
-// first action to the last sign of its code, its children and their undos. Each violation begins with "turns:".
-//
-//   - When a run begins, fewer runs than its limit allows are open in its shard, in all and for its tenant.
-//   - Each acknowledged start begins, unless it is canceled or has a deadline, and receives the event that has come during its wait.
-//   - A child fails with a deadlock only below a run of its own limit.
-//   - The rules of schedules are in turnfirings.go, and turnprobes.go checks that no place stays taken.
+// first action to the last sign of its code, its children and their undos. turnlimits.go has the checks.
 
 // sign is something that the world sees of a run.
 type sign string
@@ -30,10 +23,11 @@ const (
 // turnWorld is the outside of the runs that take turns. Its zero value is ready. Its holder does not wait for world.mu.
 type turnWorld struct {
 	sync.Mutex
-	runs  map[string]*turn // by key
-	stays []*stay          // in the order of their beginnings
-	signs int              // counts the signs, and is the clock of the stays
-	waves map[string]*wave // by name
+	runs     map[string]*turn // by key
+	stays    []*stay          // in the order of their beginnings
+	signs    int              // counts the signs, and is the clock of the stays
+	waves    map[string]*wave // by name
+	isPaused bool             // an operator has paused the limit of the claims
 }
 
 // turn is a run, over all its redos.
@@ -48,6 +42,7 @@ type turn struct {
 	ran, acted, returned bool
 
 	mustBegin   bool // its start is acknowledged, and has no deadline
+	isPaused    bool // it was started during the present pause of its limit
 	hasEvidence bool // an event was acknowledged before its code began
 
 	stopped bool // somebody has tried to cancel or purge it
@@ -66,6 +61,9 @@ type stay struct {
 	first, last int
 	shards      int  // of the engine at its beginning
 	isAgain     bool // the run has had a stay before
+	inPause     bool // it has begun while turn.isPaused was true
+	// isBound is false if the run may have begun before its limit. Such a run counts against the others until its code ends.
+	isBound bool
 }
 
 func (t *turn) root() *turn {
@@ -108,7 +106,7 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
 	x := &w.turns
 	x.Lock()
 	defer x.Unlock()
-	if t.purged || t.forced && s != signUndo {
+	if (t.purged || t.forced) && s != signUndo {
 		return
 	}
 	x.signs++
@@ -120,16 +118,42 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
 		t.ran, t.returned = true, s == signReturn
 	}
 	if s == signAction && t.stay == nil {
-		t.stay = &stay{turn: t, first: x.signs, shards: host.shards(), isAgain: t.acted}
+		t.stay = &stay{turn: t, first: x.signs, shards: host.shards(), isAgain: t.acted, inPause: t.isPaused, isBound: host.binds(r)}
 		t.acted, x.stays = true, append(x.stays, t.stay)
 	}
-	for above := t; above != nil && !above.purged; above = above.parent {
-		if above.stay != nil {
-			above.stay.last = x.signs
+	for above := t; above != nil; above = above.parent {
+		if open := above.stay; open != nil && (open.isBound || above == t && s != signUndo) {
+			open.last = x.signs
+		}
+		if above.purged { // its parent no longer knows of its undos
+			break
 		}
 	}
 	if t.returned && t.redoing {
 		t.stay = nil
+	}
+}
+
+// limitOf returns the limit on open runs that the component declares for a type, or nil.
+func (c *component) limitOf(actorType string) *engine.Limit {
+	if p := c.life.w.p; !p.LateLimits || c.build > 0 {
+		return p.OpenRuns[actorType]
+	}
+	return nil
+}
+
+// binds reports whether the limits have been in force since the start of a run that the component hosts.
+func (c *component) binds(r *engine.Request) bool {
+	return !c.life.w.p.LateLimits || c.build > 0 && r.Created.After(c.joinedAt)
+}
+
+// notePause is called with true after a pause of the limit, and with false before any change.
+func (x *turnWorld) notePause(on bool) {
+	x.Lock()
+	defer x.Unlock()
+	x.isPaused = on
+	for _, t := range x.runs {
+		t.isPaused = false
 	}
 }
 
@@ -157,80 +181,4 @@ func (x *turnWorld) goesBack(a engine.Actor) (done func()) {
 	}
 	mark(true)
 	return func() { mark(false) }
-}
-
-// meets notes that the program has had a case, so that a test can require it. The lock of the turns is held.
-func (w *world) meets(thing string, holds bool) {
-	if holds && !slices.Contains(w.res.TurnCases, thing) {
-		w.res.TurnCases = append(w.res.TurnCases, thing)
-	}
-}
-
-// checkEvidence is called with the error of a run's wait for its event, or with nil.
-func (w *world) checkEvidence(t *turn, f *engine.Failure) {
-	w.turns.Lock()
-	isOwed := t.hasEvidence && !t.redone && !t.stopped
-	w.meets("an event for a waiting run", isOwed)
-	w.turns.Unlock()
-	if isOwed && f != nil && f.Is(engine.ErrExpired) {
-		w.fail("turns: %s misses the event that has come while it waited", t.key)
-	}
-}
-
-// checkDeadlock is called for a child that has failed with a deadlock.
-func (w *world) checkDeadlock(child *turn) {
-	l := w.p.OpenRuns[child.actor.Type]
-	for t := child.parent; t != nil; t = t.parent {
-		if w.p.OpenRuns[t.actor.Type] == l && (l.AtOnce > 0 || t.tenant == child.tenant) {
-			w.turns.Lock()
-			defer w.turns.Unlock()
-			w.meets("a deadlock", true)
-			return
-		}
-	}
-	w.fail("turns: %s fails with a deadlock, and no ancestor has a place that it needs", child.key)
-}
-
-// checkTurns is called when all runs have ended.
-func (c *checker) checkTurns() {
-	x := &c.turns
-	x.Lock()
-	defer x.Unlock()
-	for i, s := range x.stays {
-		open := slices.DeleteFunc(slices.Clone(x.stays[:i]), func(o *stay) bool { return o.last < s.first })
-		c.checkLimit(s, open)
-		c.checkFiringBegins(s, x.stays[:i])
-		c.meets("a run that takes a place again", s.isAgain)
-	}
-	for _, t := range x.runs {
-		if t.mustBegin && !t.acted && !t.stopped {
-			c.wrong("turns: %s was started, and has never begun", t.key)
-		}
-		c.meets("a cancel of a waiting run", t.stopped && !t.ran)
-		c.meets("a purge of an open run", t.purged && t.acted && !t.returned)
-		c.checkFiring(t)
-	}
-}
-
-// checkLimit checks the beginning of a stay against the stays that were open then.
-func (c *checker) checkLimit(s *stay, open []*stay) {
-	l := c.p.OpenRuns[s.actor.Type]
-	if l == nil {
-		return
-	}
-	var all, ofTenant []string
-	for _, o := range open {
-		if c.p.OpenRuns[o.actor.Type] != l || o.actor.Shard(s.shards) != s.actor.Shard(s.shards) {
-			continue
-		}
-		if all = append(all, o.key); o.tenant == s.tenant {
-			ofTenant = append(ofTenant, o.key)
-		}
-	}
-	switch {
-	case l.AtOnce > 0 && len(all) >= l.AtOnce:
-		c.wrong("turns: more runs are open than the limit of %d allows: %s begins at sign %d beside %s", l.AtOnce, s.key, s.first, strings.Join(all, " "))
-	case l.Each > 0 && len(ofTenant) >= l.Each:
-		c.wrong("turns: a tenant has more than its %d open runs: %s begins at sign %d beside %s", l.Each, s.key, s.first, strings.Join(ofTenant, " "))
-	}
 }

@@ -51,9 +51,16 @@ func (w *world) turnOf(v *invocation) *turn {
 
 // show gives the world a sign of a script's attempt, unless the attempt is a zombie. mu is held.
 func (r *run) show(s sign) {
-	if t := r.w.turnOf(r.invocation); t != nil && r.counts() && !r.invocation.forced {
-		r.w.sees(t, s, r.try.Request(), r.inst.c)
+	t := r.w.turnOf(r.invocation)
+	if t == nil || !r.counts() || r.invocation.forced {
+		return
 	}
+	for v := r.invocation; v != nil; v = v.origin {
+		if v.shielded { // a child that cleans up works in the place of its ancestor
+			s = signUndo
+		}
+	}
+	r.w.sees(t, s, r.try.Request(), r.inst.c)
 }
 
 // showUndo gives the world a sign of the run whose charge with a key is being taken back.

@@ -1,0 +1,94 @@
+package program
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// This file checks the limits on open runs. Each violation begins with "turns:".
+//
+//   - When a run begins, fewer runs than its limit allows are open in its shard, in all and for its tenant. A pause allows none.
+//   - Each acknowledged start begins, unless it is canceled or has a deadline, and receives the event that has come during its wait.
+//   - A child fails with a deadlock only below a run of its own limit.
+//   - The rules of schedules are in turnfirings.go, and turnprobes.go checks that no place stays taken.
+
+// meets notes that the program has had a case, so that a test can require it. The lock of the turns is held.
+func (w *world) meets(thing string, holds bool) {
+	if holds && !slices.Contains(w.res.TurnCases, thing) {
+		w.res.TurnCases = append(w.res.TurnCases, thing)
+	}
+}
+
+// checkEvidence is called with the error of a run's wait for its event, or with nil.
+func (w *world) checkEvidence(t *turn, f *engine.Failure) {
+	w.turns.Lock()
+	isOwed := t.hasEvidence && !t.redone && !t.stopped
+	w.meets("an event for a waiting run", isOwed)
+	w.turns.Unlock()
+	if isOwed && f != nil && f.Is(engine.ErrExpired) {
+		w.fail("turns: %s misses the event that has come while it waited", t.key)
+	}
+}
+
+// checkDeadlock is called for a child that has failed with a deadlock.
+func (w *world) checkDeadlock(child *turn) {
+	l := w.p.OpenRuns[child.actor.Type]
+	for t := child.parent; t != nil; t = t.parent {
+		if w.p.OpenRuns[t.actor.Type] == l && (l.AtOnce > 0 || t.tenant == child.tenant) {
+			w.turns.Lock()
+			defer w.turns.Unlock()
+			w.meets("a deadlock", true)
+			return
+		}
+	}
+	w.fail("turns: %s fails with a deadlock, and no ancestor has a place that it needs", child.key)
+}
+
+// checkTurns is called when all runs have ended.
+func (c *checker) checkTurns() {
+	x := &c.turns
+	x.Lock()
+	defer x.Unlock()
+	for i, s := range x.stays {
+		open := slices.DeleteFunc(slices.Clone(x.stays[:i]), func(o *stay) bool { return o.last < s.first })
+		c.checkLimit(s, open)
+		c.checkFiringBegins(s, x.stays[:i])
+		c.meets("a run that takes a place again", s.isAgain)
+	}
+	for _, t := range x.runs {
+		if t.mustBegin && !t.acted && !t.stopped {
+			c.wrong("turns: %s was started, and has never begun", t.key)
+		}
+		c.meets("a cancel of a waiting run", t.stopped && !t.ran)
+		c.meets("a purge of an open run", t.purged && t.acted && !t.returned)
+		c.checkFiring(t)
+	}
+}
+
+// checkLimit checks the beginning of a stay against the stays that were open then.
+func (c *checker) checkLimit(s *stay, open []*stay) {
+	l := c.p.OpenRuns[s.actor.Type]
+	if l == nil || !s.isBound {
+		return
+	}
+	var all, ofTenant []string
+	for _, o := range open {
+		if c.p.OpenRuns[o.actor.Type] != l || o.actor.Shard(s.shards) != s.actor.Shard(s.shards) {
+			continue
+		}
+		c.meets("an open run from before its limit", !o.isBound)
+		if all = append(all, o.key); o.tenant == s.tenant {
+			ofTenant = append(ofTenant, o.key)
+		}
+	}
+	switch {
+	case s.inPause:
+		c.wrong("turns: a run begins although its limit is paused: %s at sign %d", s.key, s.first)
+	case l.AtOnce > 0 && len(all) >= l.AtOnce:
+		c.wrong("turns: more runs are open than the limit of %d allows: %s begins at sign %d beside %s", l.AtOnce, s.key, s.first, strings.Join(all, " "))
+	case l.Each > 0 && len(ofTenant) >= l.Each:
+		c.wrong("turns: a tenant has more than its %d open runs: %s begins at sign %d beside %s", l.Each, s.key, s.first, strings.Join(ofTenant, " "))
+	}
+}
