@@ -30,6 +30,9 @@ func (o *claimOperator) override(to engine.Override) {
 	defer o.w.turns.notePause(to.Paused)
 	o.insist(func(ctx context.Context, c *dispatch.Component) error {
 		err := c.Session().Operator().SetLimit(ctx, l.Name, to)
+		for tries := 0; tries < 30 && o.w.p.Shards > 0 && engine.CodeOf(err) == engine.ErrUnavailable && o.w.delay(time.Second); tries++ { // a shard is away
+			err = c.Session().Operator().SetLimit(ctx, l.Name, to)
+		}
 		o.w.note("an operator sets the limit to %+v: %v", to, err)
 		return err
 	})

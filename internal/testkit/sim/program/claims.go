@@ -230,11 +230,11 @@ func (c *claim) delegate() error {
 	}
 	answers, _, err := c.try.Run().Await(c.try, join)
 	for _, a := range answers {
-		switch {
-		case a.Failure == nil:
-		case a.Failure.Is(engine.ErrDeadlock):
+		isDeadlock := a.Failure != nil && a.Failure.Is(engine.ErrDeadlock)
+		if isDeadlock {
 			c.w.checkDeadlock(children[a.Name])
-		default:
+		}
+		if a.Failure != nil && (!isDeadlock || c.seed%3 > 0) {
 			err = errRefused
 		}
 	}
