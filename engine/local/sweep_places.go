@@ -179,6 +179,10 @@ func (u usher) answer(x flow.Applicant) error {
 	case p.WaitingTicket() != nil: // something else than a place has woken the run
 		return u.record(p, *p.WaitingTicket())
 	}
+	if t, keeps := u.table.EndedTicket(p.Request.ID, pool); keeps && p.IsReopened() { // its undos have kept the place
+		t.State = ledger.TicketTaken
+		return u.record(p, t)
+	}
 	return u.issue(p, u.f.NewTicket(p, pool), ancestors)
 }
 

@@ -179,8 +179,9 @@ func (f *Flow) endTickets(p *Pending, o *engine.Outcome) {
 		}
 	}
 	for _, t := range p.tickets() {
-		if t.State == ledger.TicketTaken && len(aftermath) > 0 && !mutant.Is(mutant.FreedBeforeUndos) {
-			t.State, t.Aftermath = ledger.TicketEnded, aftermath
+		t.Aftermath = slices.Concat(aftermath, t.Aftermath) // a redone run may have ended before with this ticket
+		if t.State == ledger.TicketTaken && len(t.Aftermath) > 0 && !mutant.Is(mutant.FreedBeforeUndos) {
+			t.State = ledger.TicketEnded
 		} else {
 			t.State = ledger.TicketGone
 		}

@@ -167,7 +167,7 @@ func (t *Table) Change(x ledger.Ticket) {
 	case ledger.TicketGone:
 		t.remove(e)
 	case ledger.TicketEnded:
-		t.due = append(t.due, e)
+		e.Passed, e.Quiet, t.due = 0, false, append(t.due, e)
 	}
 }
 
@@ -234,6 +234,16 @@ func (t *Table) NoteEnd(id engine.ID) bool {
 func (t *Table) HasPlace(number uint64) bool {
 	e := t.entries[number]
 	return e != nil && e.inAll != nil
+}
+
+// EndedTicket returns the ticket with which an ended run still has a place in a pool.
+func (t *Table) EndedTicket(run engine.ID, p ledger.Pool) (_ ledger.Ticket, found bool) {
+	for _, e := range t.holders[run] {
+		if e.Pool == p && e.State == ledger.TicketEnded {
+			return e.Ticket, true
+		}
+	}
+	return ledger.Ticket{}, false
 }
 
 // Competes reports whether a run has one of the places for which a ticket of a pool may have to wait.
