@@ -202,7 +202,12 @@ func (u usher) issue(p *flow.Pending, t ledger.Ticket, ancestors []engine.ID) (e
 			return nil
 		}
 	}
-	if u.table.Change(ledger.Ticket{Number: t.Number}); refusal != nil {
+	switch u.table.Change(ledger.Ticket{Number: t.Number}); {
+	case refusal == nil:
+	case t.Limit != "" && p.Attempts > 0 && !p.IsReopened(): // an attempt from before the limit may have begun an action
+		t.State = ledger.TicketTaken
+		return u.issue(p, t, nil)
+	default:
 		_, err = u.e.conclude(p, &engine.Outcome{Failure: refusal}, flags)
 	}
 	return err
