@@ -97,7 +97,11 @@ func (o *claimOperator) noteFiring(ctx context.Context, op engine.Operator, in *
 func (o *claimOperator) treat(ctx context.Context, c *dispatch.Component, in *engine.Info) bool {
 	op, r := c.Session().Operator(), in.Request
 	isClaim := r.IsRun() && r.Undo == nil && !strings.Contains(r.Actor.ID, ":undo")
-	switch isParked := in.Status == engine.StatusParked; {
+	isParked := in.Status == engine.StatusParked
+	if isParked && r.Delegation == nil {
+		o.w.turns.each(r.Actor, func(t *turn) { t.isAlone = true })
+	}
+	switch {
 	case isParked && o.IntN(5) == 0:
 		o.w.note("an operator skips %v: %v", r.Actor, op.Skip(ctx, r.ID))
 	case isParked && o.IntN(4) > 0:

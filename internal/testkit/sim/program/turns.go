@@ -40,6 +40,7 @@ type turn struct {
 	join   engine.ID // of a child; a renewal changes it
 
 	ran, acted, returned bool
+	isAlone              bool // it answers no parent, as a child that has answered that it is parked
 
 	mustBegin   bool // its start is acknowledged, and has no deadline
 	isPaused    bool // it was started during the present pause of its limit
@@ -115,7 +116,7 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
 		if g := r.Delegation; g != nil && g.Join != t.join {
 			t.join, t.stay = g.Join, nil
 		}
-		t.ran, t.returned = true, s == signReturn
+		t.ran, t.returned, t.isAlone = true, s == signReturn, r.Delegation == nil
 	}
 	if s == signAction && t.stay == nil {
 		t.stay = &stay{turn: t, first: x.signs, shards: host.shards(), isAgain: t.acted, inPause: t.isPaused, isBound: host.binds(r)}
@@ -125,7 +126,7 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
 		if open := above.stay; open != nil && (open.isBound || above == t && s != signUndo) {
 			open.last = x.signs
 		}
-		if above.purged { // its parent no longer knows of its undos
+		if above.purged || w.exempt(resumedAlone, above.key, above.isAlone && above.parent != nil) { // its parent no longer knows of it
 			break
 		}
 	}
