@@ -59,7 +59,7 @@ func (e *Engine) givePlaces() error {
 	err := u.changeTickets()
 	for n := 0; n < decidedApplicants && err == nil && u.isCurrent(); n++ {
 		x, found := f.NextApplicant()
-		if !found {
+		if !found || u.awaitsSecondLook(x.Pending) {
 			break
 		}
 		err = u.answer(x)
@@ -159,6 +159,16 @@ func (u usher) freeIfOver(x *places.Entry) error {
 		return nil
 	}
 	return u.record(nil, ledger.Ticket{Number: x.Number})
+}
+
+// awaitsSecondLook reports whether p is a firing whose place the next turn will probably free: see freeIfOver. This turn must not skip the firing.
+func (u usher) awaitsSecondLook(p *flow.Pending) bool {
+	pool, misses := u.f.MissingPlace(p)
+	if !misses || pool.Limit != "" {
+		return false
+	}
+	last := u.table.Blockers(pool, 1)
+	return last != nil && last[0].State == ledger.TicketEnded && last[0].Quiet
 }
 
 // answer gives an applicant a ticket, or ends the run if it must not wait.
