@@ -102,6 +102,7 @@ type Checker struct {
 	decided    map[spec.ID]bool         // invocations whose outcome an operator has set
 	outcomes   map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
 	cleansUp   map[spec.ID]bool         // an operator has canceled it: a run then begins again after a failure, to clean up
+	reopened   map[spec.ID]bool         // those that were reopened
 	reopenable map[spec.ID]failedTell   // the tells that have ended with an error, and may be reopened
 	resumed    map[spec.ID][]outcome    // the answers that parked invocations have had before, which may still be on their way
 
@@ -137,6 +138,7 @@ func New(o Options) *Checker {
 		debts:      map[spec.ID][]debt{},
 		decided:    map[spec.ID]bool{},
 		cleansUp:   map[spec.ID]bool{},
+		reopened:   map[spec.ID]bool{},
 		reopenable: map[spec.ID]failedTell{},
 		resumed:    map[spec.ID][]outcome{},
 		outcomes:   map[spec.ID]outcome{},

@@ -137,6 +137,8 @@ func (c *Checker) endIdle(e *trace.Event, v spec.Value) error {
 	case scheduled:
 		take(c, c.scheduled, id)
 		return nil
+	case e.Code == "deadlock" && c.reopened[id]: // a renewed child would wait for the place of its ancestor
+		return c.s.Answer(id, v)
 	case e.End == trace.EndError && slices.Contains(refusals, e.Code):
 		return c.s.Refuse(id, v)
 	case e.Operator || e.Op == trace.OpStopped && e.Code == "canceled" || q != nil && q.Decided:

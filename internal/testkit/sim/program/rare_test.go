@@ -24,7 +24,7 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 		{"TestLives", randomLives, program.Record, []uint64{117, 2289, 2562, 2621, 2876, 4016, 4930}},
 		{"TestLapses", randomLapses, program.Record, []uint64{52, 598}},
 		{"TestRequests", randomOrders, program.Record, []uint64{404}},
-		{"TestTurns", randomTurns, program.Record, []uint64{23, 277, 435, 553, 555}},
+		{"TestTurns", randomTurns, program.Record, []uint64{23, 277, 435, 553, 555, 637}},
 		{"TestTwins", randomTwins, program.RunTwins, []uint64{896, 3760}},
 	} {
 		for _, seed := range c.seeds {
