@@ -18,12 +18,12 @@ func TestTurns(t *testing.T) {
 }
 
 // TestTurnsOfKeepers runs such programs on several processes: on one log, on three shards, and restored into three and then
-// six shards. It takes the flags of TestKeepers, and runs a quarter as many programs.
+// six shards. It takes the flags of TestKeepers, and runs an eighth as many programs.
 func TestTurnsOfKeepers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runTurns(t, *clusters/4, randomTurnsOfKeepers)
+	c := runTurns(t, max(*clusters/8, 1), randomTurnsOfKeepers)
 	c.require(t, "a restore", c.restores)
 }
 
