@@ -67,6 +67,8 @@ func optionOfCalls(c *dispatch.Call) string {
 	switch {
 	case c.Once != "":
 		return "Once"
+	case c.NewRun:
+		return "NewRun"
 	case c.Within != 0:
 		return "Within"
 	case c.Undo != nil:

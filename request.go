@@ -65,6 +65,8 @@ func (r *request) encode(in any) error {
 // checkOptions returns an error for options that cannot be combined.
 func (r *request) checkOptions() error {
 	switch c := &r.call; {
+	case c.NewRun && !c.Tracked:
+		return r.about(misuse(ErrBadMethod, errors.New("NewRun is an option of Workflow.Start only")))
 	case c.Once != "" && r.try == nil:
 		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make: use Key outside of methods")))
 	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):

@@ -25,7 +25,7 @@ import (
 //	plan, err := Trial.Start(ctx, "ann", "ann@example.org").Wait(ctx)
 //
 // Each run has an id, which is its idempotency key: while the run is open, and for 7 days after its end ([Keep]), a start
-// with that id finds the run, whatever its argument.
+// with that id finds the run, whatever its argument. With [NewRun] an ended run gives way.
 //
 // A run goes to disk for a wait of more than two minutes (the variable PAWL_SUSPEND_AFTER): its function ends in the wait, and
 // runs its deferred functions. When the wait is over, the function runs again from its top, and gets the recorded results in
@@ -61,23 +61,25 @@ var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
 
 // Start starts the run with an id, unless there is one. Outside of methods it returns when that is committed, or with an
 // error in [Future.Err]. In a method the start is a tell, which is sent with the method's outcome. The options are
-// [Within], [After] and [At].
+// [NewRun], [Within], [After] and [At]. [Future.Began] says whether the start has begun a run.
 //
 // If the function returns an error, Pawl sends the run's undos, and the run has failed. Register each error with which you end a run on
 // purpose ([RegisterError]): after any other error a run that has no undos is parked, so that an operator sees the error.
 func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...TellOption) *Future[Out] {
 	r, err := prepare(ctx, w.Ref(id), w.Run)
-	if err == nil {
+	if r.call.Tracked = true; err == nil {
 		err = cmp.Or(r.encode(in), r.applyTell(opts))
 	}
-	if r.call.Tracked = true; err == nil {
-		err = r.tell(ctx)
+	var answer engine.StartAnswer
+	if err == nil {
+		answer, err = r.start(ctx)
 	}
 	if err != nil {
 		return &Future[Out]{err: err}
 	}
 	f := w.Attach(ctx, id)
 	if f.later != nil {
+		f.later.answer, f.later.undecided = answer, r.call.NewRun && r.try != nil
 		f.later.start = r.run().LastStart(f.later.id)
 	}
 	return f
@@ -107,10 +109,16 @@ type attachment struct {
 	origin
 	id    engine.ID
 	start *dispatch.Start // nil unless a run has started the invocation
+
+	answer    engine.StartAnswer
+	undecided bool // a method has asked for a new run, and the id may still have the last run
 }
 
 // wait returns the outcome. A run records it.
 func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
+	if a.undecided {
+		return nil, misuse(ErrBadMethod, errors.New("a method or a workflow cannot wait for a start with NewRun: delegate to a run with an id of its own"))
+	}
 	outcome := func(ctx context.Context) (*engine.Outcome, error) { return a.comp.Await(ctx, a.id) }
 	if a.run() == nil {
 		return outcome(ctx)

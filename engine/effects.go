@@ -62,6 +62,8 @@ type Effects struct {
 	Awaited bool
 	// Person is the name of the operator that sends from outside, for the events; or empty.
 	Person string
+	// Started is the only field that the session sets. Send does so for a client, if the effects AsksStartAnswer.
+	Started StartAnswer `cbor:"-"`
 }
 
 // Empty reports whether there is nothing to record.

@@ -29,13 +29,19 @@ const (
 	OfferWithdrawal
 	// OfferRejection is an OfferReply that gives the response ErrBadPayload. Its value is the reason.
 	OfferRejection
+	// OfferStart starts its NextRun unless the actor has an open run that is not canceled. Its value is the input, and its name is StartName. It
+	// waits for the end of a canceled run, and for the undos of the last run. Its sender waits as for an OfferRequest. The response is one byte,
+	// a StartAnswer, or ErrCanceled if a later cancel has withdrawn the offer.
+	OfferStart
 )
 
 // IsReply reports whether an offer of the kind gives a request its response.
 func (k OfferKind) IsReply() bool { return k == OfferReply || k == OfferRejection }
 
 // AwaitsReply reports whether the sender of such an offer waits under Origin.ReplyID.
-func (k OfferKind) AwaitsReply() bool { return k == OfferRequest || k == OfferWithdrawal }
+func (k OfferKind) AwaitsReply() bool {
+	return k == OfferRequest || k == OfferWithdrawal || k == OfferStart
+}
 
 // CancelName is the name of an offer of the kind OfferCancel.
 const CancelName = "@cancel"
@@ -44,6 +50,11 @@ const CancelName = "@cancel"
 type NextRun struct {
 	Input  []byte
 	Labels Labels
+
+	// Only an OfferStart has these fields of a Request. Within counts from the creation of the run, or from a later NotBefore.
+	NotBefore time.Time     `cbor:",omitzero"`
+	Within    time.Duration `cbor:",omitempty"`
+	Release   string        `cbor:",omitempty"`
 }
 
 // replyMark is in the upper half of ID.Lo of each ReplyID.

@@ -148,6 +148,8 @@ type Request struct {
 
 	// Release is the version of the component that has started a run, or has made its tail call.
 	Release string `cbor:",omitempty"`
+	// StartToken is equal in all repetitions of a client's start, and stays with the run that the start has begun. It is 0 for none.
+	StartToken uint64 `cbor:",omitempty"`
 
 	Labels Labels
 	Undo   *Undo  // nil unless the invocation is an undo
@@ -202,6 +204,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		NotBefore:  r.NotBefore,
 		Generation: r.Generation,
 		KeyScope:   r.KeyScope,
+		StartToken: r.StartToken,
 		CleansUp:   r.CleansUp,
 		Shielded:   r.Shielded,
 		Delegation: r.Delegation,

@@ -257,6 +257,8 @@ func offers(who string, all []engine.Offer) (lines []line) {
 			what = fmt.Sprintf("withdraws the request %q from %v", o.Name, o.Actor)
 		case engine.OfferRejection:
 			what = fmt.Sprintf("rejects %q", o.Name)
+		case engine.OfferStart:
+			what = fmt.Sprintf("asks for a new run of %v", o.Actor)
 		case engine.OfferEvent:
 		}
 		lines = append(lines, line{who: who, what: what + argument(o.Value)})

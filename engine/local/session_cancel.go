@@ -91,8 +91,12 @@ func (e *Engine) cancelNextRuns(ef *engine.Effects, asked []engine.Stop) (missed
 			return nil, err
 		}
 		if awaits {
-			reason, _ := json.Marshal(x.Reason) // a string always encodes
-			ef.Offers = append(slices.Clip(ef.Offers), engine.Offer{Actor: a, Name: engine.CancelName, Value: reason, Kind: engine.OfferCancel})
+			reason, _ := json.Marshal(x.Reason)                                                                 // a string always encodes
+			at := slices.IndexFunc(ef.Offers, func(o engine.Offer) bool { return o.Kind == engine.OfferStart }) // the stops of a record come before its starts
+			if at < 0 {
+				at = len(ef.Offers)
+			}
+			ef.Offers = slices.Insert(slices.Clip(ef.Offers), at, engine.Offer{Actor: a, Name: engine.CancelName, Value: reason, Kind: engine.OfferCancel})
 		}
 	}
 	return missed, nil
@@ -284,6 +288,9 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 	}
 	if err := a.Check(); err != nil {
 		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: err}
+	}
+	if err := o.e.awaitFirstRun(ctx, a); err != nil {
+		return nil, err
 	}
 	if stored, err = o.e.firstStored(a); err == nil {
 		_, err = o.locked(look)

@@ -17,6 +17,7 @@ type found struct {
 	stored *flow.Pending // is set instead if the invocation is in the ledger
 	moves  uint32        // is ledger.Stored.Moves at the time of the read
 
+	startToken uint64        // of an ended run
 	generation uint64        // is that of a new run, if nothing is kept
 	cancel     *engine.Offer // waits for such a run; nil for none
 }
@@ -28,7 +29,8 @@ type known struct {
 	answers []engine.Response
 	missing []*engine.Request // to be looked up
 
-	ofParcel bool // a method of another shard has sent the requests
+	startToken uint64 // of the last run that a request has found
+	ofParcel   bool   // a method of another shard has sent the requests
 }
 
 // record is Send and Finish (with o) for requests whose id may be known already, such as
@@ -75,7 +77,7 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 // tryRecord records nothing if it returns ids that have to be looked up first. It takes one hold
 // if d is nil.
 func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcome, w *record.Encoder, looked map[engine.ID]*found, d *flow.Draft) (at engine.Position, missing []*engine.Request, err error) {
-	e := s.e
+	e, sent := s.e, ef.Effects
 	s.lockFor(by, &ef, o)
 	defer e.mu.Unlock()
 	p, err := s.author(by, ef.Effects, o)
@@ -109,6 +111,7 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 		if k, err = s.check(p, &ef, looked, func() { e.mu.flow.Seen++ }); err != nil || len(k.missing) > 0 {
 			return 0, k.missing, err
 		}
+		k.answerStart(sent)
 		ef.KeepNew(k.skip)
 		if ef.Progress != nil && o == nil {
 			e.mu.flow.SendFinallys(p, &ef)
@@ -253,7 +256,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		}
 		return nil
 	}
-	k.skip[i] = true
+	k.skip[i], k.startToken = true, l.startToken
 	if !flow.SameRequest(r, finger, l.Finger) {
 		return keyReused(r)
 	}
@@ -282,6 +285,7 @@ func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger ui
 	if err := p.RefusesCorrection(finger); err != nil && sender == nil && !k.ofParcel {
 		return err
 	}
+	k.startToken = p.Request.StartToken
 	switch {
 	case r.Kind == engine.KindTell:
 	case p.Status == flow.Parked:
@@ -298,6 +302,17 @@ func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger ui
 func (k *known) answer(r *engine.Request, o *engine.Outcome, at engine.Position) {
 	if r.Kind != engine.KindTell && o != nil {
 		k.answers = append(k.answers, engine.Response{ID: r.ID, Outcome: o, At: at})
+	}
+}
+
+// answerStart sets engine.Effects.Started.
+func (k *known) answerStart(sent *engine.Effects) {
+	switch {
+	case !sent.AsksStartAnswer():
+	case k.skip[0] && k.startToken != sent.Requests[0].StartToken:
+		sent.Started = engine.StartFound
+	default:
+		sent.Started = engine.StartBegan
 	}
 }
 

@@ -15,8 +15,12 @@ import (
 // anyNumber is above the numbers of all offers.
 const anyNumber = math.MaxUint64
 
-// offerForNextRun returns an offer to an actor that may start a run, and has a number below end; or nil. mu is not held.
+// offerForNextRun returns an offer to an actor that may start a run, and has a number below end; or nil. An engine.OfferStart goes first.
+// mu is not held.
 func (e *Engine) offerForNextRun(a engine.Actor, end uint64) (*ledger.Offer, error) {
+	if start, err := e.waitingStart(a, end); start != nil || err != nil {
+		return start, err
+	}
 	for o, err := range e.ledger.Offers(ledger.Slot{Actor: a}) {
 		if err != nil || o.NextRun != nil && o.Number < end {
 			return o, err
@@ -122,29 +126,34 @@ func (e *Engine) awaitsNextRun(id engine.ID) (a engine.Actor, awaits bool, err e
 	if a, awaits, err = e.stoppedRun(id); !awaits {
 		return a, false, err
 	}
-	if next, err := e.offerForNextRun(a, anyNumber); next == nil || err != nil {
-		return a, false, err
+	if next, err := e.offerForNextRun(a, anyNumber); next == nil || err != nil || next.Kind == engine.OfferStart {
+		return a, next != nil, err
 	}
 	awaits, err = e.hasEdition2(a)
 	return a, awaits, err
 }
 
 // withdrawOffers reports the offers with numbers below end that would start the next run of an actor, whose run has stopped. It returns
-// true if there were any. In edition 1 they stay.
+// true if there were any. In edition 1 the events among them stay.
 func (s sweeper) withdrawOffers(a engine.Actor, end uint64) (withdrawn bool, _ error) {
 	if end == 0 {
 		return false, nil
 	}
-	if next, err := s.e.offerForNextRun(a, end); next == nil || err != nil {
+	next, err := s.e.offerForNextRun(a, end)
+	if next == nil || err != nil {
 		return false, err
 	}
-	if strict, err := s.e.hasEdition2(a); !strict {
-		s.e.again.Warn("offers from before a cancel start the next run: in edition 2 they would be reported", "actor", a.String())
+	strict, err := s.e.hasEdition2(a)
+	if err != nil {
 		return false, err
+	}
+	if !strict && next.Kind != engine.OfferStart {
+		s.e.again.Warn("offers from before a cancel start the next run: in edition 2 they would be reported", "actor", a.String())
+		return false, nil
 	}
 	id := s.e.origin.RunID(a)
-	err := forEach(s.e.ledger.Offers(ledger.Slot{Actor: a}), func(o *ledger.Offer) error {
-		for done := o.NextRun == nil || o.Number >= end; !done; {
+	err = forEach(s.e.ledger.Offers(ledger.Slot{Actor: a}), func(o *ledger.Offer) error {
+		for done := o.NextRun == nil || o.Number >= end || !strict && o.Kind != engine.OfferStart; !done; {
 			moves := s.movesOf(a)
 			_, stopped, err := s.e.stoppedRun(id)
 			if stopped {

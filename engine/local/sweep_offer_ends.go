@@ -124,6 +124,9 @@ func (e *Engine) roomForOffers(offers []engine.Offer) error {
 		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
 			"%d offers are unused, the limit is %d: see `pawl offers`", n, e.set.Pending)}
 	}
+	if n := e.mu.flow.StoredRuns.AllHeld(); offers[0].Kind == engine.OfferStart && n >= e.set.Pending {
+		return overloaded(&engine.Request{Frame: engine.Frame{Actor: offers[0].Actor}}, n, e.set.Pending, "in the application")
+	}
 	if n := e.offerBytes.sum.Load(); n >= e.set.offersBytes {
 		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
 			"the unused offers have %d bytes, the limit is %d (offers_bytes): see `pawl offers`", n, e.set.offersBytes)}

@@ -30,6 +30,8 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint
 		return n, s.keepReply(b)
 	case b.Kind == engine.OfferWithdrawal:
 		return n, s.admitWithdrawal(b, last)
+	case b.Kind == engine.OfferStart:
+		return n, s.admitStart(b, last)
 	case b.Kind == engine.OfferRequest:
 		if duplicate, err = s.claimRequest(b, last); !duplicate && err == nil {
 			refused, err = s.refuses(at)

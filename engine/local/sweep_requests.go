@@ -168,6 +168,9 @@ func requestFails(o *ledger.Offer, code engine.Code, message string) *engine.Out
 }
 
 func notReceived(o *ledger.Offer, why string) *engine.Outcome {
+	if o.Kind == engine.OfferStart {
+		return requestFails(o, engine.ErrCanceled, "a later cancel has withdrawn the start before its run began")
+	}
 	return requestFails(o, engine.ErrNotFound, fmt.Sprintf("the request %q was not received: %s", o.Name, why))
 }
 
@@ -185,8 +188,9 @@ func (s sweeper) failRequests(a engine.Actor) error {
 // tellParked ends the waits for the replies of a run that waits for an operator. Its requests stay open.
 func (s sweeper) tellParked(a engine.Actor) error {
 	var parked *engine.Outcome
+	canceled := false
 	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) {
-		if p.WaitsForOperator() {
+		if canceled = s.e.mu.flow.CancelOf(p) != nil; p.WaitsForOperator() {
 			parked = &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}
 		}
 	})
@@ -194,7 +198,9 @@ func (s sweeper) tellParked(a engine.Actor) error {
 		return err
 	}
 	return forEach(s.e.ledger.OpenRequests(a), func(q *ledger.Request) error {
-		s.sendOutcome(q.ID, parked)
+		if canceled || q.Name != engine.StartName { // a start waits only for a canceled run
+			s.sendOutcome(q.ID, parked)
+		}
 		return nil
 	})
 }

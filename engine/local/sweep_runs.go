@@ -43,8 +43,11 @@ func (s sweeper) followRun(c *ledger.Chore, n uint64, last *ledger.Changes) erro
 		over = true
 		return 0, nil
 	})
-	if !over || err != nil {
+	if err != nil {
 		return err
+	}
+	if !over {
+		return s.answerStartsIfOpen(c.Slot.Actor, n)
 	}
 	if err := s.failRequests(c.Slot.Actor); err != nil {
 		return err
@@ -69,15 +72,34 @@ func (s sweeper) passIDOn(c *ledger.Chore, n uint64, last *ledger.Changes) error
 		last.LetLapse(ended)
 		return nil
 	}
-	return s.startNextRun(c, next, ended, last)
+	if next.Kind == engine.OfferStart {
+		return s.startNewRun(c, n, next, ended, last)
+	}
+	return s.startNextRun(c, next, ended, last, func(x *ledger.Changes, _ *flow.Effects) { x.SpendNextRun(next) })
 }
 
-// startNextRun starts the run of an offer in place of the ended run, which is nil if it has lapsed.
-func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, ended *ledger.EndedRun, last *ledger.Changes) error {
-	start := &engine.Request{
-		Frame: engine.Frame{ID: s.e.origin.RunID(o.Actor), Actor: o.Actor}, Step: 1, Kind: engine.KindTell, Keyed: true, Tracked: true,
-		Method: engine.WorkflowMethod, Payload: o.NextRun.Input, Labels: o.NextRun.Labels, Created: s.e.set.Now(),
+// requestOfNextRun returns the start that an offer makes now.
+func (e *Engine) requestOfNextRun(o *ledger.Offer) *engine.Request {
+	next := o.NextRun
+	r := &engine.Request{
+		Frame: engine.Frame{ID: e.origin.RunID(o.Actor), Actor: o.Actor}, Step: 1, Kind: engine.KindTell, Keyed: true, Tracked: true,
+		Method: engine.WorkflowMethod, Payload: next.Input, Labels: next.Labels, Created: e.set.Now(), Release: next.Release, Within: next.Within,
 	}
+	if o.Kind == engine.OfferStart {
+		r.Payload, r.StartToken = o.Value, engine.StartToken(o.Key)
+	}
+	if next.NotBefore.After(r.Created) {
+		if r.NotBefore = next.NotBefore; r.Within > 0 {
+			r.Within = r.NotBefore.Add(r.Within).Sub(r.Created)
+		}
+	}
+	return r
+}
+
+// startNextRun starts the run of an offer in place of the ended run, which is nil if it has lapsed. Spend is called under the mutex if the
+// run starts, and adds the changes by which the offer starts no further run.
+func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, ended *ledger.EndedRun, last *ledger.Changes, spend func(*ledger.Changes, *flow.Effects)) error {
+	start := s.e.requestOfNextRun(o)
 	counted, err := s.e.ledger.Generation(start.ID)
 	if err != nil {
 		return err
@@ -86,24 +108,25 @@ func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, ended *ledger.En
 	if err != nil {
 		return err
 	}
-	x, w, finger := &ledger.Changes{}, record.NewEncoder(), flow.Fingerprint(start)
+	x, w, ef := &ledger.Changes{}, record.NewEncoder(), s.e.effectsOf(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{start}})
 	defer w.Free()
-	x.SpendNextRun(o, start.ID)
 	s.e.awaitRoom(len(o.Value) + len(start.Payload))
 	return s.ifRunIsOver(c, last, func(f *flow.Flow) (engine.Position, error) {
 		start.Generation = f.GenerationOf(start, counted)
+		spend(x, &ef)
+		x.RemoveEndedRun(start.ID)
 		w.Booked(&x.BookedOp)
 		if report != nil {
 			w.Request(report, engine.ID{}, false)
 			s.e.again.Warn("the next run replaces a run that has failed", "actor", o.Actor.String(), "report", report.ID.String())
 		}
-		w.Request(start, engine.ID{}, false)
+		flow.WriteEffects(w, engine.ID{}, &ef)
 		return s.e.recordOp(w, func(at engine.Position) {
 			if f.ApplyBooked(&x.BookedOp); report != nil {
 				f.ApplyRequest(report, 0, engine.ID{}, false, at)
 			}
 			f.Ledger.Stored.Touch(start.ID)
-			f.ApplyRequest(start, finger, engine.ID{}, false, at)
+			f.ApplyEffects(nil, nil, engine.Attempt{}, &ef, at)
 		})
 	})
 }
@@ -146,6 +169,10 @@ func (s sweeper) admitCancel(o *ledger.Offer, last *ledger.Changes) error {
 	if open || err != nil {
 		return err
 	}
+	start, err := s.e.waitingStart(o.Actor, o.Number)
+	if err != nil {
+		return err
+	}
 	withdrawn, err := s.withdrawOffers(o.Actor, o.Number)
 	switch {
 	case err != nil:
@@ -154,7 +181,9 @@ func (s sweeper) admitCancel(o *ledger.Offer, last *ledger.Changes) error {
 			_, err = s.reportIf(o, "the run has failed", func(*flow.Flow) bool { return true })
 		}
 	case withdrawn:
-		s.remove(o, last)
+		if s.remove(o, last); start != nil { // events may have waited for its run
+			err = s.reportLeftOffers(ledger.Slot{Actor: o.Actor}, o.Number, last)
+		}
 	default:
 		_, err = s.reportIfEnded(o, last)
 	}

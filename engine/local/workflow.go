@@ -87,9 +87,9 @@ func (e *Engine) lookRun(id engine.ID, l *found) (err error) {
 	if l.generation, err = e.ledger.Generation(id); l.generation == 0 {
 		return err
 	}
-	ended, err := e.endedRun(id)
+	ended, err := e.ledger.EndedRun(id)
 	if ended != nil {
-		l.EndedRecord = *ended
+		l.EndedRecord, l.startToken = *e.recordOfRun(ended), ended.Request.StartToken
 	}
 	return err
 }

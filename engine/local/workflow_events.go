@@ -122,6 +122,9 @@ func (s sweeper) reportIfEnded(o *ledger.Offer, earlier *ledger.Changes) (report
 		if run, err = s.runOf(o.Actor); !run.ended {
 			break
 		}
+		if waits, err := s.e.waitsForNewRun(o); waits || err != nil {
+			return false, err
+		}
 		if earlier.Entries != nil {
 			err = s.book(earlier.TakeEntries())
 			continue
@@ -184,6 +187,9 @@ const shortestRenewal = time.Minute
 func (s sweeper) outlastLapse(o *ledger.Offer) (bool, error) {
 	if !s.e.mayWrite(record.OpRuns) {
 		return false, nil
+	}
+	if waits, err := s.e.waitsForNewRun(o); waits || err != nil {
+		return true, cmp.Or(err, s.renewOffer(o, false))
 	}
 	open, untaken := false, false
 	err := s.look(s.e.origin.RunID(o.Actor), func(p *flow.Pending) {

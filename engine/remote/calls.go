@@ -204,7 +204,7 @@ func (a *agent) send(c *wire.Call) {
 		a.reply(c, &wire.Reply{}, err)
 		return
 	}
-	a.stream.add(message{kind: wire.KindReply, value: &wire.Recorded{N: c.N, At: at}, after: a.session.Last(), lazy: a.outcomeFollows(c)})
+	a.stream.add(message{kind: wire.KindReply, value: &wire.Recorded{N: c.N, At: at, Started: c.Effects.Started}, after: a.session.Last(), lazy: a.outcomeFollows(c)})
 }
 
 // reply queues the answer to c. It leaves when all that it may tell of counts.

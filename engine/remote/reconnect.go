@@ -143,6 +143,7 @@ func (s *session) SendWithin(ctx context.Context, e *engine.Effects) (engine.Pos
 	if err != nil {
 		return 0, err
 	}
+	e.Started = r.Started
 	return r.At, nil
 }
 

@@ -232,6 +232,9 @@ func (s *session) LacksWorkflows() bool { return s.revision.Load() < 3 }
 // LacksReplay implements engine.ReplayLacker.
 func (s *session) LacksReplay() bool { return s.revision.Load() < 4 }
 
+// LacksPlaces implements engine.PlacesLacker.
+func (s *session) LacksPlaces() bool { return s.revision.Load() < 8 }
+
 // LacksLives implements engine.LivesLacker.
 func (s *session) LacksLives() bool { return s.revision.Load() < 5 }
 
@@ -247,6 +250,8 @@ func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision))
 // Send implements engine.Session.
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {
 	switch g := e.Progress; {
+	case by.ID.IsZero() && e.AsksStartAnswer():
+		return s.SendWithin(context.Background(), e)
 	case g == nil || !g.Lazy || !s.Posts():
 		return s.record(&wire.Call{Op: wire.OpSend, By: by, Effects: e})
 	case len(g.Results) > 0:

@@ -249,6 +249,8 @@ type Call struct {
 	// Immediately is AtOnce, and takes the tells along that are held so far, except those
 	// with WithOutcome.
 	Immediately, WithOutcome bool
+	// NewRun lets the start of a workflow, which Key names, begin a new run if the last run has ended: see engine.OfferStart.
+	NewRun bool
 	// Tracked is engine.Request.Tracked.
 	Tracked bool
 	// Detached: made in a method, but not nested in it.
@@ -257,6 +259,7 @@ type Call struct {
 	Awaited bool
 	Person  string // see engine.Effects
 
-	labels engine.Labels // of the context
-	keyID  engine.ID     // of the Key
+	labels     engine.Labels // of the context
+	keyID      engine.ID     // of the Key
+	startToken uint64        // see engine.Request
 }

@@ -141,6 +141,9 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	if err := attempt.writable("tell"); err != nil {
 		return engine.ID{}, err
 	}
+	if call.NewRun {
+		return attempt.startNewRun(ctx, &call)
+	}
 	if err := attempt.c.admitCall(ctx, &call); err != nil {
 		return engine.ID{}, err
 	}
@@ -148,7 +151,7 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	attempt.c.request(p, &call, engine.KindTell)
 	p.req.Fresh = attempt.req.Fresh
 	if attempt.run != nil {
-		return attempt.run.tell(ctx, &call, &p.req)
+		return attempt.run.tell(ctx, &call, &p.req, engine.Effects{Requests: []*engine.Request{&p.req}})
 	}
 	_ = attempt.once(p, &call) // only a nested call can be refused
 	if call.AtOnce || call.Immediately {

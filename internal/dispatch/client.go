@@ -49,6 +49,11 @@ func (c *Component) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	if err != nil {
 		return engine.ID{}, err
 	}
+	return p.told(ctx, at)
+}
+
+// told is acknowledged for a tell, whose Wait must not be used afterwards.
+func (p *Wait) told(ctx context.Context, at engine.Position) (engine.ID, error) {
 	id, err := p.id, p.acknowledged(ctx, at)
 	if err == nil && p.spare {
 		*p = Wait{}
@@ -67,15 +72,6 @@ var tellWaits = sync.Pool{New: func() any { return new(Wait) }}
 func (c *Component) SendCall(ctx context.Context, call Call) (*Wait, error) {
 	p, _, err := c.send(ctx, call, engine.KindCall, true)
 	return p, err
-}
-
-// SendTell is Tell in two parts: it records the request, and committed waits for the commit.
-func (c *Component) SendTell(ctx context.Context, call Call) (id engine.ID, committed func(context.Context) error, err error) {
-	p, at, err := c.send(ctx, call, engine.KindTell, false)
-	if err != nil {
-		return id, nil, err
-	}
-	return p.id, func(ctx context.Context) error { return p.acknowledged(ctx, at) }, nil
 }
 
 // acknowledged returns when p's request, recorded at a position, counts.
@@ -165,6 +161,10 @@ func (c *Component) send(ctx context.Context, call Call, kind engine.Kind, inlin
 			return nil, 0, p.unknown(context.Cause(ctx))
 		}
 		n = next
+		if p != nil && p.req.IsRun() { // its id may belong to another run
+			call.startToken = p.req.StartToken
+			return n.repeatStart(ctx, p, call, inline)
+		}
 		if p != nil {
 			q := n.tryAttach(ctx, p.id)
 			switch q.req = p.req; {
@@ -192,6 +192,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 		return nil, 0, err
 	}
 	call.labels = LabelsOf(ctx)
+	c.nameStart(&call)
 	if err := c.admitCall(ctx, &call); err != nil {
 		return nil, 0, err
 	}
@@ -213,6 +214,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 	}
 	e := effectsOfCall(r, &call)
 	at, err := c.sendInTurn(ctx, r, &e.Effects)
+	p.started = e.Started
 	e.free()
 	if err != nil && kind != engine.KindTell {
 		c.dropWait(p)
@@ -241,7 +243,7 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 	}
 	p.req.Within = call.within(p.req.Created)
 	if call.Method == engine.WorkflowMethod {
-		p.req.Release = c.cfg.Version
+		p.req.Release, p.req.StartToken = c.cfg.Version, call.startToken
 	}
 	if call.Key != "" {
 		p.req.ID = call.keyID
@@ -271,6 +273,8 @@ func (c *Component) admitCall(ctx context.Context, call *Call) error {
 	err := c.check(call)
 	switch {
 	case err != nil:
+	case call.NewRun:
+		err = errNoStart
 	case call.Method == engine.WorkflowMethod:
 		err = c.asStart(call)
 	case call.Key != "":

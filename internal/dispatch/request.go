@@ -48,6 +48,8 @@ func (c *Component) checkEvent(o *Offer) error {
 	switch err := checkOptions(o); {
 	case err != nil:
 		return err
+	case o.Kind == engine.OfferStart:
+		return c.needsNewRuns(o.Actor)
 	case o.StartsNext:
 		return c.needsLives("an offer that starts the next run")
 	case o.Kind == engine.OfferEvent:
@@ -73,7 +75,9 @@ func (c *Component) Request(ctx context.Context, o Offer) (*engine.Outcome, erro
 // SendRequest is Request up to the record. The function that it returns waits for the reply, whose commit includes that of the offer.
 // An offer without a key gets one, so that it can be made again in the next incarnation.
 func (c *Component) SendRequest(ctx context.Context, o Offer) (reply func(context.Context) (*engine.Outcome, error), err error) {
-	o.Kind = engine.OfferRequest
+	if o.Kind != engine.OfferStart {
+		o.Kind = engine.OfferRequest
+	}
 	n, err := c.present(ctx)
 	for err == nil {
 		var p *Wait
@@ -142,6 +146,10 @@ func (p *Wait) awaitReply(ctx context.Context, o Offer) (*engine.Outcome, error)
 }
 
 func unknownReply(o *Offer, cause error) error {
+	if o.Kind == engine.OfferStart {
+		return &engine.Error{Code: engine.ErrOutcomeUnknown, Actor: o.Actor.String(), Err: fmt.Errorf(
+			"the start has no answer yet, and may still begin a run when the last run and its undos have ended: repeat it with the key %q: %w", o.Key, cause)}
+	}
 	return &engine.Error{Code: engine.ErrOutcomeUnknown, Actor: o.Actor.String(), Err: fmt.Errorf(
 		"the request %q has no reply yet, and the run may still receive it: repeat it with the key %q for its reply: %w", o.Name, o.Key, cause)}
 }

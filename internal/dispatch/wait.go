@@ -23,10 +23,11 @@ type Wait struct {
 	nested  bool     // counted in Attempt.out
 	// unattached is true if there was no server to say whether the id is known.
 	unattached bool
-	spare      bool   // it comes from tellWaits, and the engine has a copy of its request
-	retry      *entry // not a wait of code: a retry held back until the outcome
-	also       *Wait  // the next one that waits for the same id
-	err        error  // the request did not leave
+	started    engine.StartAnswer // of a client's start
+	spare      bool               // it comes from tellWaits, and the engine has a copy of its request
+	retry      *entry             // not a wait of code: a retry held back until the outcome
+	also       *Wait              // the next one that waits for the same id
+	err        error              // the request did not leave
 
 	step  *replay.Step // of a run's call
 	ofRun *wait        // for the answer to a run's question

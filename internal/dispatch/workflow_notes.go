@@ -101,8 +101,8 @@ func (r *Run) sendNoted(effects engine.Effects, g engine.Progress) error {
 	return err
 }
 
-// tell is Attempt.Tell in a run.
-func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request) (engine.ID, error) {
+// tell is Attempt.Tell in a run. The effects send the request.
+func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request, effects engine.Effects) (engine.ID, error) {
 	r.noteGoroutine()
 	n, err := r.beginNote(replay.Tell, call.stepName(), inputOf(call))
 	var id []byte
@@ -111,7 +111,7 @@ func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request) (engine
 			return req.ID, nil
 		}
 		r.noteStart(n, req)
-		id, err = r.sendWith(n, []byte(req.ID.String()), engine.Effects{Requests: []*engine.Request{req}})
+		id, err = r.sendWith(n, []byte(req.ID.String()), effects)
 	}
 	if err != nil {
 		return engine.ID{}, about(err, req)

@@ -41,6 +41,7 @@ var Abilities = []string{
 	abilityUndoneProgress,
 	abilityReplies,
 	abilityRequests,
+	abilityNewRun,
 	abilityEdition,
 	abilityEndings,
 	abilityPatience,

@@ -109,6 +109,8 @@ type DoneOp struct {
 	Guess   bool `json:"guess,omitempty"`   // the step has a placeholder: see rehearsal.Placeholder
 	Other   bool `json:"other,omitempty"`   // with Guess: it is rehearsal.OtherPlaceholder
 
+	Began *bool `json:"began,omitempty"` // see abilityNewRun
+
 	// ClosesUnless is set if a refusal closes the key of this try (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
 	ClosesUnless string `json:"closes_unless,omitempty"`
 }
@@ -122,6 +124,7 @@ type CancelOp struct {
 // StepOp has the members that act, call, tell, delegate and the other steps have in common.
 type StepOp struct {
 	Undo     *Undo           `json:"undo,omitempty"`
+	NewRun   bool            `json:"new_run,omitempty"` // see abilityNewRun
 	Declared declaration     `json:"declared,omitempty"`
 	CleanUp  bool            `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
 	Defaults json.RawMessage `json:"defaults,omitempty"` // see replay.Input

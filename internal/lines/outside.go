@@ -20,7 +20,8 @@ type waiter func(context.Context) (*engine.Outcome, error)
 // outsideRequest is a request without a run, and the action whose code has made it, or nil.
 type outsideRequest struct {
 	*Message
-	by *dispatch.Action
+	by      *dispatch.Action
+	started dispatch.Started // is set by the waiter of a start
 }
 
 // outside takes a request from outside of methods. The requests for one actor or topic form a
@@ -37,7 +38,7 @@ func (l *link) outside(m *Message) error {
 		l.send(done(m.N, nil, errorf(engine.ErrOverloaded, "%d requests of this process are unanswered: wait for some of them first", maxRequests)))
 		return nil
 	}
-	request := outsideRequest{m, l.actionOf(m)}
+	request := outsideRequest{Message: m, by: l.actionOf(m)}
 	lane := m.actor()
 	if m.Topic != "" || m.Inv != "" {
 		lane = engine.Actor{ID: m.Topic + m.Inv}
@@ -55,7 +56,7 @@ func (l *link) outside(m *Message) error {
 
 // answer records the first request of a lane, lets the next one follow, and answers.
 func (l *link) answer(lane engine.Actor, m outsideRequest, alone bool) {
-	wait, err := l.record(m, alone)
+	wait, err := l.record(&m, alone)
 	l.mu.Lock()
 	if queued := l.mu.lanes[lane]; len(queued) > 0 && l.ctx.Err() == nil {
 		l.mu.lanes[lane] = queued[1:]
@@ -72,11 +73,15 @@ func (l *link) answer(lane engine.Actor, m outsideRequest, alone bool) {
 	if errors.Is(err, engine.ErrFenced) {
 		l.end() // the application asks again on its next connection
 	}
-	l.send(done(m.N, o, err))
+	answer := done(m.N, o, err)
+	if err == nil {
+		answer.Began = m.started.Began()
+	}
+	l.send(answer)
 }
 
 // record records a request. It returns no waiter if the request is done.
-func (l *link) record(request outsideRequest, alone bool) (waiter, error) {
+func (l *link) record(request *outsideRequest, alone bool) (waiter, error) {
 	c, m := l.client, request.Message
 	switch m.Op {
 	case "check":
@@ -100,7 +105,7 @@ func (l *link) record(request outsideRequest, alone bool) (waiter, error) {
 	case "answer":
 		return nil, answerQuestion(l.ctx, c, m)
 	case "offer":
-		return recordOffer(m.labelled(l.ctx), c, request)
+		return recordOffer(m.labelled(l.ctx), c, *request)
 	case "schedule", "unschedule":
 		change, err := m.reminder()
 		if err != nil {
@@ -123,8 +128,7 @@ func (l *link) record(request outsideRequest, alone bool) (waiter, error) {
 	case err != nil:
 		return nil, err
 	case m.Op != "call":
-		id, committed, err := c.SendTell(m.labelled(l.ctx), call)
-		return func(ctx context.Context) (*engine.Outcome, error) { return valued(id.String()), committed(ctx) }, err
+		return request.recordStart(m.labelled(l.ctx), c, call)
 	case readOnly(c, &call):
 		call.Key = ""
 		return func(ctx context.Context) (*engine.Outcome, error) { return c.Read(m.labelled(ctx), call) }, nil
@@ -134,6 +138,18 @@ func (l *link) record(request outsideRequest, alone bool) (waiter, error) {
 	return p.Outcome, err
 }
 
+// abilityNewRun has the member new_run in a start, and began in the answer to a client's start of a workflow.
+const abilityNewRun = "new_run"
+
+// recordStart records the op start or publish.
+func (r *outsideRequest) recordStart(ctx context.Context, c *dispatch.Component, call dispatch.Call) (waiter, error) {
+	answer, err := c.SendStart(ctx, call)
+	return func(ctx context.Context) (_ *engine.Outcome, err error) {
+		r.started, err = answer(ctx)
+		return valued(r.started.ID.String()), err
+	}, err
+}
+
 // request returns the call or tell of a message.
 func (m *Message) request() (call dispatch.Call, err error) {
 	if m.Op == "publish" {
@@ -141,7 +157,7 @@ func (m *Message) request() (call dispatch.Call, err error) {
 	} else {
 		call, err = m.call()
 	}
-	call.Key, call.Tracked, call.Within = m.Key, m.Op == "start", m.Within.deadline()
+	call.Key, call.NewRun, call.Tracked, call.Within = m.Key, m.NewRun, m.Op == "start", m.Within.deadline()
 	if call.Declared = dispatch.Declaration(m.Declared); m.Op != "call" {
 		call.NotBefore = m.due()
 	}

@@ -70,6 +70,7 @@ func (m *Reply) fields(c *coder) {
 	rare(c, 24, &m.Hits)
 	optional(c, 25, &m.Present, present)
 	repeated(c, 26, &m.IDs, id)
+	number(c, 56, &m.Started)
 }
 
 func (m *Event) fields(c *coder) {
@@ -164,6 +165,7 @@ func request(c *coder, m *engine.Request) {
 	c.flag(41, &m.Shielded)
 	c.text(50, &m.Release)
 	number(c, 55, &m.Overlap)
+	number(c, 56, &m.StartToken)
 }
 
 func delegation(c *coder, m *engine.Delegation) {
@@ -178,7 +180,7 @@ func delegation(c *coder, m *engine.Delegation) {
 	c.flag(9, &m.OfRun)
 }
 
-// effects leaves out Began, which is a time of the sender's clock: see Call.Ran.
+// effects leaves out Began, which is a time of the sender's clock: see Call.Ran. Started comes back in the Reply.
 func effects(c *coder, m *engine.Effects) {
 	repeated(c, 1, &m.Writes, write)
 	rareList(c, 2, &m.Reminders)
@@ -210,6 +212,9 @@ func offer(c *coder, m *engine.Offer) {
 func nextRun(c *coder, m *engine.NextRun) {
 	c.bytes(1, &m.Input)
 	c.text(2, (*string)(&m.Labels))
+	c.time(3, &m.NotBefore)
+	number(c, 4, &m.Within)
+	c.text(5, &m.Release)
 }
 
 func stop(c *coder, m *engine.Stop) {

@@ -264,6 +264,8 @@ type Reply struct {
 	Hits      *engine.Hits
 	Present   *engine.Present // nil if the server has waited long enough
 	IDs       []engine.ID
+
+	Started engine.StartAnswer // of OpSend, from Revision 8
 }
 
 // EventOp is the operation of an Event: a method of engine.Handler.

@@ -235,7 +235,7 @@ func (f *Flow) ApplyEffects(m *Member, p *Pending, by engine.Attempt, ef *Effect
 	}
 	for i := range ef.Offers {
 		o := &ef.Offers[i]
-		if f.offer(o); o.Kind.AwaitsReply() && p == nil {
+		if f.offer(o); o.Kind.AwaitsReply() && p == nil && ef.Crossing == nil { // the sender of a parcel does not wait
 			f.AwaitReply(f.Origin.ReplyID(o), m)
 		}
 	}

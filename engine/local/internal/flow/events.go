@@ -126,9 +126,12 @@ func (f *Flow) IsWorkflow(typ string) bool {
 // in its message, which the log and the role monitor show.
 func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 	run, event := f.Origin.RunID(o.Actor), fmt.Sprintf("the event %q of %s", o.Name, o.Made.UTC().Format(time.RFC3339))
-	if o.Kind == engine.OfferCancel {
+	switch {
+	case o.Kind == engine.OfferCancel:
 		event = "the cancel of " + o.Made.UTC().Format(time.RFC3339)
-	} else if o.Key != "" {
+	case o.Kind == engine.OfferStart:
+		event = fmt.Sprintf("the start of a new run of %s (key %q)", o.Made.UTC().Format(time.RFC3339), o.Key)
+	case o.Key != "":
 		event += fmt.Sprintf(" (key %q)", o.Key)
 	}
 	id := engine.Derive("event", run.String(), strconv.FormatUint(o.Number, 10))
@@ -157,7 +160,7 @@ func KeepKeyInReport(report *engine.Request, key string) {
 func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (apply func()) {
 	var reports []*Pending
 	for p := range f.about(run.Actor) {
-		if r := p.Request; r.IsReport() && r.After != nil && r.After.Name != "" && r.After.Name != engine.CancelName && !r.Created.Before(run.Created) { // else it is of an earlier run
+		if r := p.Request; r.IsReport() && r.After != nil && !slices.Contains([]string{"", engine.CancelName, engine.StartName}, r.After.Name) && !r.Created.Before(run.Created) { // else it is of an earlier run
 			reports = append(reports, p)
 		}
 	}

@@ -55,7 +55,7 @@ func (ef *Effects) spendNextRuns() {
 	spent := *ef.Effects
 	spent.Offers = slices.Clone(ef.Offers)
 	for _, r := range ef.Requests {
-		if i := slices.IndexFunc(ef.Offers, func(o engine.Offer) bool { return o.Actor == r.Actor }); i >= 0 && r.IsRun() {
+		if i := slices.IndexFunc(ef.Offers, func(o engine.Offer) bool { return o.Actor == r.Actor && o.Kind != engine.OfferStart }); i >= 0 && r.IsRun() {
 			spent.Offers[i].NextRun = nil
 		}
 	}

@@ -88,12 +88,11 @@ func (r Reader) WaitingCancel(a engine.Actor) (*Offer, error) {
 	return nil, nil
 }
 
-// SpendNextRun notes that an offer has started its run, and frees the id of the ended run.
-func (x *Changes) SpendNextRun(o *Offer, run engine.ID) {
+// SpendNextRun notes that an offer has started its run.
+func (x *Changes) SpendNextRun(o *Offer) {
 	spent := *o
 	spent.NextRun = nil
 	x.Set(mapOffers, o.entry(), spent.encode())
-	x.RemoveEndedRun(run)
 }
 
 // LookAfterRun adds the chore RunIsOver, which starts the next run or frees the id. Moves is the present Stored.Moves of the run:

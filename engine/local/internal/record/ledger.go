@@ -3,6 +3,7 @@ package record
 import (
 	"cmp"
 	"encoding/binary"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -17,6 +18,9 @@ func (w *Encoder) Offer(o *engine.Offer) {
 	}
 	if o.Kind == engine.OfferWithdrawal || o.Kind == engine.OfferRejection || !o.Sender.IsZero() {
 		w.GuardEditions()
+	}
+	if o.Kind == engine.OfferStart {
+		w.GuardPlaces()
 	}
 	at := w.Open(OpOffer)
 	w.OfferBody(o)
@@ -36,6 +40,9 @@ func (w *Encoder) OfferBody(o *engine.Offer) {
 		w.Flag(10, true)
 		w.Bytes(11, next.Input)
 		w.Str(12, string(next.Labels))
+		w.Time(15, next.NotBefore)
+		w.Uint(16, uint64(next.Within))
+		w.Str(17, next.Release)
 	}
 	w.Uint(13, o.Sender.Hi)
 	w.Uint(14, o.Sender.Lo)
@@ -71,6 +78,12 @@ func DecodeOffer(b []byte) (o engine.Offer, err error) {
 			next.Labels = engine.Labels(d.Body)
 		case 13, 14:
 			d.ID(&o.Sender, d.Field-13)
+		case 15:
+			next.NotBefore = d.Time()
+		case 16:
+			next.Within = time.Duration(d.Num)
+		case 17:
+			next.Release = string(d.Body)
 		}
 	}
 	return o, d.Err

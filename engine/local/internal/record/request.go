@@ -149,6 +149,7 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Uint(33, uint64(r.Within))
 	w.Uint(34, r.KeyScope)
 	w.Uint(55, uint64(r.Overlap))
+	w.Uint(56, r.StartToken)
 	if r.Undo != nil {
 		w.undo(r.Undo)
 	}
@@ -228,6 +229,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.Release = names.Of(d.Body)
 		case 55:
 			r.Overlap = engine.Overlap(d.Num)
+		case 56:
+			r.StartToken = d.Num
 		case 34:
 			r.KeyScope = d.Num
 		case 22, 23, 24, 25, 26:

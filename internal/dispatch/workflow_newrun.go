@@ -1,0 +1,80 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// A start with Call.NewRun leaves as an offer of the kind engine.OfferStart.
+
+var errNoStart = &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only the start of a workflow can ask for a new run")}
+
+// offerOfNewRun returns the offer for a start.
+func (c *Component) offerOfNewRun(call *Call) (Offer, error) {
+	o := Offer{Offer: engine.Offer{
+		Actor: call.To, Name: engine.StartName, Key: call.Key, Value: call.Payload, Kind: engine.OfferStart,
+		NextRun: &engine.NextRun{Labels: call.labels, NotBefore: call.NotBefore, Within: min(max(call.Within, 0), longestWait), Release: c.cfg.Version},
+	}}
+	switch {
+	case call.Method != engine.WorkflowMethod:
+		return o, errNoStart
+	case call.Key == "":
+		return o, o.misused("the start of a new run needs a key, by which Pawl knows its repetitions: use the id of the order or of the webhook's event")
+	}
+	return o, cmp.Or(c.check(call), c.needsNewRuns(call.To))
+}
+
+func (c *Component) needsNewRuns(at engine.Actor) error {
+	if s, ok := c.sessionOf(at).(engine.PlacesLacker); ok && s.LacksPlaces() {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("the start of a new run needs a newer release of Pawl at the server: upgrade it first")}
+	}
+	return nil
+}
+
+// sendNewRun is SendStart with Call.NewRun.
+func (c *Component) sendNewRun(ctx context.Context, call Call) (func(context.Context) (Started, error), error) {
+	n, err := c.present(ctx)
+	if err != nil {
+		return nil, err
+	}
+	call.labels = LabelsOf(ctx)
+	o, err := n.offerOfNewRun(&call)
+	if err != nil {
+		return nil, err
+	}
+	reply, err := n.SendRequest(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context) (Started, error) {
+		started := Started{ID: n.session.Origin().RunID(o.Actor)}
+		out, err := reply(ctx)
+		switch {
+		case err != nil:
+		case isOfParkedRun(out):
+			err = unknownReply(&o, errors.New("the last run waits for an operator"))
+		case out.Failure != nil:
+			err = &engine.Error{Code: engine.Code(out.Failure.Code), Actor: o.Actor.String(), Err: errors.New(out.Failure.Message)}
+		case len(out.Value) == 1:
+			started.Answer = engine.StartAnswer(out.Value[0])
+		}
+		return started, err
+	}, nil
+}
+
+// startNewRun is Attempt.Tell with Call.NewRun. The start of a method leaves with the outcome, and so behind the method's cancels.
+func (attempt *Attempt) startNewRun(ctx context.Context, call *Call) (engine.ID, error) {
+	o, err := attempt.c.offerOfNewRun(call)
+	if err = cmp.Or(err, o.Check(), attempt.c.needsNewRuns(attempt.req.Actor)); err != nil { // the attempt's shard records the offer first
+		return engine.ID{}, err
+	}
+	id := attempt.c.session.Origin().RunID(call.To)
+	if attempt.run == nil {
+		return id, attempt.Offer(ctx, o)
+	}
+	call.Once = "" // the step has the name of a plain start
+	return attempt.run.tell(ctx, call, &engine.Request{Frame: engine.Frame{ID: id, Actor: call.To}}, engine.Effects{Offers: []engine.Offer{o.Offer}})
+}
