@@ -52,6 +52,8 @@ func (a *asking) ask() bool {
 		return a.visit()
 	case SendNotes:
 		return a.sendNotes()
+	case Subscribe:
+		return a.subscribe()
 	case Attend:
 		return a.attend()
 	}
@@ -140,7 +142,7 @@ func (a *asking) ended(c *component, o *engine.Outcome, err error) bool {
 		return true
 	}
 	if e, ok := errors.AsType[*engine.Error](err); ok && e.Code == engine.ErrOutcomeUnknown && a.id == "" && a.Verb != Tell {
-		if w.exempt(reusedID, e.Invocation, w.p.Lapses && w.p.inWorkflow(a.Script)) {
+		if w.p.inWorkflow(a.Script) { // all runs of an id share the invocation, so only the start can say whether it has counted
 			return false
 		}
 		a.id = e.Invocation

@@ -112,6 +112,10 @@ func (o *digestOperator) lookAround(ctx context.Context, s engine.Session) (busy
 	if err != nil {
 		return true, err
 	}
+	starts, _, err := engine.Offers(ctx, s.Operator(), engine.AskQuery{Type: digestType, Name: engine.StartName})
+	if err != nil {
+		return true, err
+	}
 	var all []engine.Info
 	for _, typ := range []string{digestType, digestChildType, digestUndoType} {
 		for in, err := range s.Operator().Invocations(ctx, engine.Query{Type: typ}) {
@@ -127,12 +131,12 @@ func (o *digestOperator) lookAround(ctx context.Context, s engine.Session) (busy
 		acted := o.repair(engine.WithCondition(ctx, &engine.Condition{Shown: all[i].Identity()}), s.Operator(), &all[i])
 		busy = busy || acted || !all[i].Status.Over()
 	}
-	return busy || len(waiting) > 0, nil
+	return busy || len(waiting)+len(starts) > 0, nil
 }
 
 func (p *Program) noteSenders() (n int) {
 	for _, requests := range p.Clients {
-		if requests[0].Verb == SendNotes {
+		if requests[0].Verb == SendNotes || requests[0].Verb == Subscribe {
 			n++
 		}
 	}
@@ -153,6 +157,7 @@ func (o *digestOperator) repair(ctx context.Context, op engine.Operator, in *eng
 	case lost && o.IntN(3) == 0:
 		o.redo(ctx, op, r, "")
 	case in.Status == engine.StatusParked:
+		o.w.meddles(r.Actor)
 		o.w.note("an operator resumes %v, and clears %v: %v", r.Actor, lost, op.Resume(ctx, r.ID))
 	case lost:
 		o.w.note("an operator retries %v, and clears its progress: %v", r.Actor, op.TryNow(ctx, r.ID))
@@ -160,6 +165,7 @@ func (o *digestOperator) repair(ctx context.Context, op engine.Operator, in *eng
 		return false
 	case !in.Status.Over() && o.IntN(3) == 0:
 		o.whims++
+		o.w.meddles(r.Actor)
 		o.w.withdraws(r.Actor, func() bool { return op.Cancel(ctx, r.ID, "", false) == nil })
 	default:
 		o.whims++
@@ -182,6 +188,7 @@ func (o *digestOperator) pollsLostJob(ctx context.Context, op engine.Operator, i
 
 func (o *digestOperator) redo(ctx context.Context, op engine.Operator, r *engine.Request, from string) {
 	ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{digestNote + "*", stepChild}}})
+	o.w.meddles(r.Actor)
 	plan, err := op.PlanRedo(ctx, r.ID, from)
 	if err == nil {
 		err = op.Redo(ctx, r.ID, from, plan.Digest)

@@ -23,6 +23,7 @@ const (
 	digestType      = "Digest"
 	digestChildType = "DigestChild"
 	digestUndoType  = "DigestUndo"
+	digestAgentType = "DigestAgent" // starts subscriptions
 	digestNote      = "note"
 	// briefKeep is shorter than most undos of a digest.
 	briefKeep = time.Second
@@ -45,7 +46,7 @@ type digest struct {
 	name   string      // is the id of the digest, and the name of its lock
 }
 
-// runDigest is the code of all three types. The input of a run is the name of its lock, and a seed.
+// runDigest is the code of all four types. The input of a run is the name of its lock, and a seed.
 func (w *world) runDigest(try *dispatch.Attempt, counts func() bool) dispatch.Result {
 	name, input, _ := strings.Cut(string(try.Request().Payload), " ")
 	seed, _ := strconv.ParseUint(input, 10, 64)
@@ -56,8 +57,10 @@ func (w *world) runDigest(try *dispatch.Attempt, counts func() bool) dispatch.Re
 		err = d.undo(input)
 	case digestChildType:
 		err = d.underLock()
+	case digestAgentType:
+		err = d.startForClient()
 	default:
-		err = d.mailNotes()
+		err = d.serve()
 	}
 	switch {
 	case errors.Is(err, errRefused):

@@ -27,6 +27,7 @@ type DigestCounts struct {
 	Clears         int // counts the jobs that were submitted in place of a lost one
 	WithdrawnNotes int // that are reported as not received
 	ReplacedNotes  int // that are in the report of a failed run
+	StartCounts
 }
 
 // digestWorld is the outside of the digests.
@@ -40,6 +41,9 @@ type digestWorld struct {
 	cancels []withdrawal
 	acked   int // counts the acknowledged notes
 	writers int // counts the clients that have sent all their notes
+
+	signups map[uint64]*signup // by the seed in their input
+	meddled map[string]bool    // the ids on whose runs the operator has acted
 }
 
 // job is work at a provider, which finds a running job by its idempotency key, but stops it only by its id.
@@ -80,7 +84,10 @@ var (
 )
 
 func newDigestWorld() *digestWorld {
-	return &digestWorld{holders: map[string]string{}, closed: map[string]bool{}, jobs: map[string]*job{}, notes: map[string]*note{}}
+	return &digestWorld{
+		holders: map[string]string{}, closed: map[string]bool{}, jobs: map[string]*job{}, notes: map[string]*note{},
+		signups: map[uint64]*signup{}, meddled: map[string]bool{},
+	}
 }
 
 func (w *world) takesLock(d *digest, key string) {
@@ -206,7 +213,7 @@ func (w *world) receivesNotes(r *engine.Request, notes []string) {
 // checkDigests is called when all digests have ended.
 func (c *checker) checkDigests() error {
 	x := c.digests
-	if len(x.notes) == 0 {
+	if len(x.notes)+len(x.signups) == 0 {
 		return nil
 	}
 	unused, replaced, err := c.reportsOfDigests()
@@ -215,6 +222,7 @@ func (c *checker) checkDigests() error {
 	for _, name := range slices.Sorted(maps.Keys(x.holders)) {
 		c.wrong("digests: the lock %s is held at the end", name)
 	}
+	c.checkSignups(unused)
 	for id, j := range x.jobs {
 		if j.committed && j.runs() {
 			c.wrong("digests: the job %s is still running at the end", id)

@@ -24,7 +24,6 @@ const (
 	redoneInEdition1  Exemption = "redone in edition 1"
 	redoneLockInDoubt Exemption = "redone lock in doubt"
 	guessedInEdition1 Exemption = "guessed in edition 1"
-	reusedID          Exemption = "reused id"
 	lostEarlyBegin    Exemption = "lost early begin"
 	untracedRestore   Exemption = "untraced restore"
 )
@@ -32,7 +31,7 @@ const (
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
 	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt,
-	guessedInEdition1, reusedID, lostEarlyBegin, untracedRestore,
+	guessedInEdition1, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

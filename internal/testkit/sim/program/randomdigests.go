@@ -27,6 +27,20 @@ func WithDigests(p *Program) *Program {
 	return p
 }
 
+// WithSubscriptions lets the clients of the digests start and cancel subscriptions in place of their notes. It returns the program.
+func WithSubscriptions(p *Program) *Program {
+	for i := range p.Components {
+		p.Components[i] = append(p.Components[i], len(p.Types))
+	}
+	p.Types = append(p.Types, Type{Name: digestAgentType, Workflow: true, Checked: true})
+	for _, requests := range p.Clients {
+		if requests[0].Verb == SendNotes {
+			requests[0].Verb = Subscribe
+		}
+	}
+	return p
+}
+
 // RandomDigests makes a program that has nothing but digests, on two components. It has failures, restarts and restores.
 func RandomDigests(seed uint64) *Program {
 	r := rand.New(rand.NewPCG(seed, 0xd19e))
