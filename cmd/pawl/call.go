@@ -80,10 +80,12 @@ func (c *commands) startCommand() *cobra.Command {
 		Use:   "start WORKFLOW/ID [JSON|@file|-]",
 		Short: "Start the run of a workflow, unless there is one",
 		Example: `  pawl start trial/ann '"ann@example.org"'
+  pawl start subscription/ann '"pro"' --new-run checkout-17
   pawl invocations show trial/ann`,
 		Args: cli.Args(1, 2),
 	}
-	c.sends(cmd, new(""), func(args []string) []string { return slices.Insert(args, 1, engine.WorkflowMethod) })
+	key := cmd.Flags().String("new-run", "", "begin a new run if the last run has ended; starts with the same `key` begin one run")
+	c.sends(cmd, key, func(args []string) []string { return slices.Insert(args, 1, engine.WorkflowMethod) })
 	return cmd
 }
 
@@ -102,6 +104,13 @@ func (c *commands) tellCommand() *cobra.Command {
 	return cmd
 }
 
+// told is the JSON for a tell or a start.
+type told struct {
+	ID     string        `json:"id"`
+	Status engine.Status `json:"status"`
+	Began  *bool         `json:"began,omitempty"`
+}
+
 // sends makes cmd send a tell. Target turns its arguments into TYPE/ID METHOD [INPUT].
 func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []string) []string) {
 	var delay, wait, within time.Duration
@@ -116,7 +125,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 		if err != nil {
 			return err
 		}
-		t.Within = within
+		t.Within, t.NewRun = within, cmd.Flags().Changed("new-run")
 		if delay < 0 {
 			return cli.Usagef("--delay %s is negative", delay)
 		}
@@ -136,6 +145,9 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 		if err != nil {
 			return cli.Interrupted(r.ID, err)
 		}
+		if r.Began != nil && !*r.Began {
+			fmt.Fprintf(c.Errs, "no run has begun: %s has a run already. Only --new-run KEY replaces a run, and only after its end\n", cli.Visible(t.Type+"/"+t.ID))
+		}
 		if wait > 0 {
 			if r, err = cl.Wait(cmd.Context(), r.ID, wait); err != nil {
 				return cli.Interrupted(r.ID, err)
@@ -147,7 +159,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 			return nil
 		}
 		if c.Format != "" {
-			return c.JSON(map[string]string{"id": r.ID, "status": string(r.Status)}, "")
+			return c.JSON(told{r.ID, r.Status, r.Began}, "")
 		}
 		if t.Method == engine.WorkflowMethod {
 			fmt.Fprintf(c.Out, "the run of %s is %s, and is %s\n", cli.Visible(t.Type+"/"+t.ID), r.ID, r.Status)

@@ -206,6 +206,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{204, "POST", actor + "/call/{method}", box + "/call/Keep", `"x"`},
 		{202, "POST", actor + "/tell/{method}", box + "/tell/Add?delay=1h", "1"},
 		{202, "POST", "/v1/workflows/{type}/{id}", "/v1/workflows/echo/a", "1"},
+		{400, "POST", "/v1/workflows/{type}/{id}/runs", "/v1/workflows/echo/a/runs", "1"}, // it has no key
 		{204, "POST", "/v1/workflows/{type}/{id}/offers/{name}", "/v1/workflows/echo/b/offers/paid", `{"input":1,"value":2}`},
 		{200, "POST", "/v1/workflows/{type}/{id}/requests/{name}", "/v1/workflows/sum/b/requests/more", `{"input":1,"value":2}`},
 		{404, "POST", actor + "/requests/{name}", "/v1/actors/sum/b/requests/more", "2"},

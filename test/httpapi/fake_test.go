@@ -54,6 +54,11 @@ func (f *fake) Tell(_ context.Context, c dispatch.Call) (engine.ID, error) {
 	return f.send(c, engine.KindTell)
 }
 
+func (f *fake) SendStart(_ context.Context, c dispatch.Call) (func(context.Context) (dispatch.Started, error), error) {
+	id, err := f.send(c, engine.KindTell)
+	return func(context.Context) (dispatch.Started, error) { return dispatch.Started{ID: id}, nil }, err
+}
+
 func (f *fake) send(c dispatch.Call, kind engine.Kind) (engine.ID, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -26,21 +26,19 @@ func (h *Handler) call(w http.ResponseWriter, r *http.Request) error {
 
 // tell serves POST /v1/actors/{type}/{id}/tell/{method}.
 func (h *Handler) tell(w http.ResponseWriter, r *http.Request) error {
-	c, err := h.callOf(r)
+	c, err := h.tellOf(r)
 	if err != nil {
-		return err
-	}
-	q := r.URL.Query()
-	if c.NotBefore, err = due(q.Get("delay"), q.Get("at")); err != nil {
 		return err
 	}
 	return h.doTell(w, r, c)
 }
 
-// start serves POST /v1/workflows/{type}/{id}.
-func (h *Handler) start(w http.ResponseWriter, r *http.Request) error {
-	r.SetPathValue("method", engine.WorkflowMethod)
-	return h.tell(w, r)
+func (h *Handler) tellOf(r *http.Request) (dispatch.Call, error) {
+	c, err := h.callOf(r)
+	if q := r.URL.Query(); err == nil {
+		c.NotBefore, err = due(q.Get("delay"), q.Get("at"))
+	}
+	return c, err
 }
 
 // invoke serves POST /v1/invocations: a call or a tell with its target in the
@@ -157,8 +155,13 @@ func (h *Handler) answered(w http.ResponseWriter, o *engine.Outcome) error {
 
 // accepted answers that an invocation continues after the HTTP request.
 func (h *Handler) accepted(w http.ResponseWriter, r *http.Request, id engine.ID) error {
-	out := Accepted{ID: id.String()}
-	if in, err := h.rt.Session().Operator().Invocation(r.Context(), id); err == nil {
+	return h.started(w, r, dispatch.Started{ID: id})
+}
+
+// started is accepted with the answer to a start.
+func (h *Handler) started(w http.ResponseWriter, r *http.Request, s dispatch.Started) error {
+	out := Accepted{ID: s.ID.String(), Began: s.Began()}
+	if in, err := h.rt.Session().Operator().Invocation(r.Context(), s.ID); err == nil {
 		out.Status = in.Status
 	}
 	w.Header().Set(HeaderInvocation, out.ID)
@@ -170,7 +173,9 @@ func (h *Handler) doTell(w http.ResponseWriter, r *http.Request, c dispatch.Call
 	if _, err := h.methodOf(c.To.Type, c.Method); err != nil {
 		return err
 	}
-	c.Tracked = c.Method == engine.WorkflowMethod // its sender can ask for the outcome by the id of the run
+	if c.Method == engine.WorkflowMethod {
+		return h.doStart(w, r, c)
+	}
 	id, err := h.rt.Tell(r.Context(), c)
 	if err != nil {
 		return err

@@ -27,3 +27,8 @@ func (c component) Tell(ctx context.Context, call dispatch.Call) (engine.ID, err
 	call.Person = engine.PersonOf(ctx)
 	return c.Component.Tell(ctx, call)
 }
+
+func (c component) SendStart(ctx context.Context, call dispatch.Call) (func(context.Context) (dispatch.Started, error), error) {
+	call.Person = engine.PersonOf(ctx)
+	return c.Component.SendStart(ctx, call)
+}

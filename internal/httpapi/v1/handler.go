@@ -32,6 +32,8 @@ type Runtime interface {
 	Go(ctx context.Context, c dispatch.Call) (Wait, error)
 	// Tell returns when the request is committed.
 	Tell(ctx context.Context, c dispatch.Call) (engine.ID, error)
+	// SendStart records the start of a workflow, and returns the wait for its answer.
+	SendStart(ctx context.Context, c dispatch.Call) (func(context.Context) (dispatch.Started, error), error)
 	Offer(ctx context.Context, o dispatch.Offer) error
 	// SendRequest records an offer, and returns the wait for its reply.
 	SendRequest(ctx context.Context, o dispatch.Offer) (func(context.Context) (*engine.Outcome, error), error)

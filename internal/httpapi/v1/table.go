@@ -41,6 +41,7 @@ func (h *Handler) table() []described {
 		{"POST", actor + "/tell/{method}", h.tell, "Run a method; durable when answered", "delay at within Idempotency-Key:", anyJSON{}, Accepted{}, 202},
 		{"GET", "/v1/workflows", h.report(engine.SubjectWorkflows), "The runs of each workflow by status, release and cause; with a type, also by step", "type window", nil, report.Workflows{}, 0},
 		{"POST", "/v1/workflows/{type}/{id}", h.start, "Start the run of a workflow, unless there is one; durable when answered", "delay at within", anyJSON{}, Accepted{}, 202},
+		{"POST", "/v1/workflows/{type}/{id}/runs", h.startNewRun, "Start a new run of a workflow, unless the last run is open; the key names the start", "delay at within Idempotency-Key: Prefer:", anyJSON{}, Accepted{}, 202},
 		{"POST", "/v1/invocations", h.invoke, "Call or tell, with the target in the body", "Idempotency-Key: Prefer:", Request{}, result{}, 0},
 		{"GET", "/v1/invocations", h.listInvocations, "List invocations, newest first", filter + " order limit cursor", nil, Page[Invocation]{}, 0},
 		{"GET", "/v1/invocations:count", h.report(engine.SubjectCounts), "Count invocations by status and type", filter, nil, report.Counts{}, 0},

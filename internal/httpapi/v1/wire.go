@@ -164,6 +164,8 @@ type Request struct {
 type Accepted struct {
 	ID     string        `json:"id"`
 	Status engine.Status `json:"status,omitempty"`
+	// Began says whether the start of a workflow has begun a run. It is absent if that is unknown.
+	Began *bool `json:"began,omitempty"`
 }
 
 // Cancel is the body of POST /v1/invocations/{inv}/cancel.

@@ -18,6 +18,7 @@ type Result struct {
 	Value []byte // of an ended one; nil for none
 	// Status is where one stands that has not ended.
 	Status engine.Status
+	Began  *bool // see v1.Accepted
 }
 
 // Call calls a method and waits for its outcome, at most for wait; negative:
@@ -54,7 +55,11 @@ func (c *Client) Tell(ctx context.Context, t Target, input []byte, key string, a
 	if !at.IsZero() {
 		query.Set("at", at.UTC().Format(time.RFC3339Nano))
 	}
-	return c.result(c.do(ctx, http.MethodPost, t.path("tell"), query, header, input))
+	path := t.path("tell")
+	if t.NewRun {
+		path = "/v1/workflows/" + v1.Segment(t.Type) + "/" + v1.Segment(t.ID) + "/runs"
+	}
+	return c.result(c.do(ctx, http.MethodPost, path, query, header, input))
 }
 
 // Wait waits for the outcome of an invocation, at most for wait; negative: as
@@ -95,7 +100,7 @@ func (c *Client) result(resp *http.Response, b []byte, err error) (Result, error
 		if a.ID == "" {
 			return r, errors.New("decode answer: an accepted request without an id")
 		}
-		r.ID, r.Status = a.ID, a.Status
+		r.ID, r.Status, r.Began = a.ID, a.Status, a.Began
 		return r, nil
 	}
 	r.Ended = true

@@ -205,6 +205,7 @@ func (c *Client) Close() {
 type Target struct {
 	Type, ID, Method string
 	Within           time.Duration // until the deadline of the invocation; zero for none
+	NewRun           bool          // a Tell to a workflow begins a new run if the last run has ended
 }
 
 func (t *Target) query() url.Values {
