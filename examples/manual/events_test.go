@@ -57,6 +57,12 @@ const (
 	PutBack pawl.UndoFunc[string, string] = "put-back"
 )
 
+const Subscription pawl.Workflow[string, string] = "subscription"
+
+func subscription(ctx context.Context, plan string) (string, error) {
+	return plan, pawl.Sleep(ctx, "term", 2*time.Hour)
+}
+
 var pick = saying[string]("pick")
 
 func hostPickup(app *pawl.App) {
@@ -99,6 +105,18 @@ func (s stage) events() {
 			}
 			w.Advance(10 * time.Minute)
 		}
+	})
+	s.play("new run", hosting(Subscription, subscription), func(ctx context.Context, w *pawltest.World) {
+		say(map[bool]string{true: "began", false: "found"}[must(Subscription.Start(ctx, "ann", "basic").Began())])
+		w.Advance(time.Hour)
+		must(Subscription.Cancel(ctx, "ann", "too small"))
+		for _, checkoutID := range []string{"c1", "c1", "c2"} {
+			// snippet: new-run
+			began, err := Subscription.Start(ctx, "ann", "pro", pawl.NewRun(checkoutID)).Began()
+			// end of snippet
+			say(map[bool]string{true: "began", false: "found"}[must(began, err)])
+		}
+		say(must(Subscription.Attach(ctx, "ann").Wait(ctx)))
 	})
 	s.play("early cancel", hosting(Basket, basket), func(ctx context.Context, _ *pawltest.World) {
 		// snippet: early-cancel

@@ -47,6 +47,13 @@ class Stock extends Workflow {
   }
 }
 
+class Subscription extends Workflow {
+  public String run(String plan) {
+    sleep("term", Duration.ofHours(2));
+    return plan;
+  }
+}
+
 class PutBack extends UndoFunction<String, String> {
   public void run(String item, String key, String shelf) { Partners.say("put back", item); }
 }
@@ -77,6 +84,18 @@ class Events {
         advance(Duration.ofMinutes(10));
       }
     }, Digest.class);
+    play("new run", () -> {
+      System.out.println(ref(Subscription.class, "ann").start(Subscription::run, "basic").began() ? "began" : "found");
+      advance(Duration.ofHours(1));
+      ref(Subscription.class, "ann").cancelRun("too small");
+      for (String checkoutId : List.of("c1", "c1", "c2")) {
+        // snippet: new-run
+        boolean began = ref(Subscription.class, "ann").target(Subscription::run, "pro").startNewRun(checkoutId).began();
+        // end of snippet
+        System.out.println(began ? "began" : "found");
+      }
+      System.out.println(ref(Subscription.class, "ann").start(Subscription::run, "late").result());
+    }, Subscription.class);
     play("early cancel", () -> {
       // snippet: early-cancel
       boolean found = ref(Basket.class, "b7").cancelRunOrWait("withdrawn");

@@ -21,6 +21,12 @@ async def stock(shelf: str) -> None:
     await reserve.reply(shelf)
 
 
+@pawl.workflow
+async def subscription(plan: str) -> str:
+    await pawl.sleep("term", "2h")
+    return plan
+
+
 # snippet: reply
 @pawl.workflow
 async def basket(price: int) -> int:
@@ -71,6 +77,18 @@ def main() -> None:
                 pawl.offer(digest.ref("ann"), "note", note, or_start=("ann@example.org",), next_run=True)
                 # end of snippet
             advance("10m")
+
+    @play("new run", subscription)
+    def returns() -> None:
+        print("began" if pawl.start(subscription.ref("ann"), "basic").began else "found")
+        advance("1h")
+        pawl.cancel_run(subscription.ref("ann"), "too small")
+        for checkout_id in "c1", "c1", "c2":
+            # snippet: new-run
+            began = pawl.start(subscription.ref("ann"), "pro", new_run=checkout_id).began
+            # end of snippet
+            print("began" if began else "found")
+        print(pawl.attach(subscription.ref("ann")).result())
 
     @play("early cancel", basket)
     def withdraws() -> None:

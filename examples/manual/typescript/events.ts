@@ -1,6 +1,6 @@
 // The snippets of docs/guides/events.md.
 
-import { actOn, cancelRun, offer, receive, receiveBatch, request, start, undo, undoFunction, workflow } from 'pawl'
+import { actOn, cancelRun, offer, receive, receiveBatch, request, sleep, start, undo, undoFunction, workflow } from 'pawl'
 import { advance } from 'pawl/testing'
 import { mail, play, sayIfCanceled, saying } from './partners.js'
 
@@ -10,6 +10,10 @@ const stock = workflow('stock', async (shelf: string) => {
   const reserve = receive<string>('reserve')
   await reserve
   await reserve.reply(shelf)
+})
+const subscription = workflow('subscription', async (plan: string) => {
+  await sleep('term', '2h')
+  return plan
 })
 
 // snippet: reply
@@ -57,6 +61,18 @@ export async function main(): Promise<void> {
       }
       await advance('10m')
     }
+  })
+  await play('new run', [subscription], async () => {
+    console.log((await start(subscription.ref('ann'), 'basic')).began ? 'began' : 'found')
+    await advance('1h')
+    await cancelRun(subscription.ref('ann'), 'too small')
+    for (const checkoutId of ['c1', 'c1', 'c2']) {
+      // snippet: new-run
+      const { began } = await start(subscription.ref('ann'), 'pro', { newRun: checkoutId })
+      // end of snippet
+      console.log(began ? 'began' : 'found')
+    }
+    console.log(await (await subscription.attach('ann')).result())
   })
   await play('early cancel', [basket], async () => {
     // snippet: early-cancel

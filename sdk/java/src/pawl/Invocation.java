@@ -21,24 +21,38 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   private final Codec result;
   private final ActorMethod method; // or null
   private final Long start; // the number of the request with which a workflow has started the invocation, or null
+  private final Boolean began; // or null
+  private final boolean undecided; // a method has asked for a new run, and the id may still have the last run
 
   Invocation(String id, Codec result, ActorMethod method) {
-    this(id, result, method, null);
+    this(id, result, method, null, null, false);
   }
 
-  Invocation(String id, Codec result, ActorMethod method, Long start) {
+  Invocation(String id, Codec result, ActorMethod method, Long start, Boolean began, boolean undecided) {
     this.id = id;
     this.result = result;
     this.method = method;
     this.start = start;
+    this.began = began;
+    this.undecided = undecided;
   }
 
   public String id() {
     return id;
   }
 
+  /**
+   * Returns whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
+   * It throws the error {@code bad_method} if that is unknown, as in a method or a workflow.
+   */
+  public boolean began() {
+    if (began != null) return began;
+    throw new PawlError("bad_method", "it is unknown whether a run has begun: only the start of a workflow outside of methods and workflows learns that, from an engine newer than 0.7");
+  }
+
   @Override
   public O result() throws X {
+    if (undecided) throw new PawlError("bad_method", "a method or a workflow cannot wait for startNewRun: delegate to a run with an id of its own");
     return Context.request(Message.of("attach").with("inv", id).with("start", start)).value(result, method);
   }
 

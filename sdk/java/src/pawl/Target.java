@@ -168,6 +168,19 @@ public final class Target<O, X extends Exception> {
     return started(message("start").with("key", key).with("at", at));
   }
 
+  /**
+   * Starts a new run of a workflow if the last run with this id has ended. The key names the start, so that a repetition begins no further
+   * run. Outside of methods it waits for a canceled run, and for the last run's undos. See {@link Invocation#began}.
+   */
+  public Invocation<O, X> startNewRun(String key) {
+    return started(newRun(key));
+  }
+
+  /** Is {@link #startNewRun(String)} for a run whose code begins at a time. */
+  public Invocation<O, X> startNewRun(String key, Instant at) {
+    return started(newRun(key).with("at", at));
+  }
+
   /** Starts the run of a workflow, unless there is one, and makes an {@link Ref#offer} to it, in one commit. */
   public void startAndOffer(String name, Object value, String key) {
     Context.need("events");
@@ -248,9 +261,17 @@ public final class Target<O, X extends Exception> {
     return (O) Shape.zero(MethodType.methodType(method.result().type).unwrap().returnType());
   }
 
+  private Message newRun(String key) {
+    Context.need("new_run");
+    return message("start").with("key", Objects.requireNonNull(key, "the key of a new run")).with("new_run", true);
+  }
+
   private Invocation<O, X> started(Message m) {
     Run run = Context.maybeRunning("start");
-    String id = Context.request(m, run).id();
-    return new Invocation<>(id, method.result(), method, run != null && run.isWorkflow() ? m.number("n") : null);
+    Reply reply = Context.request(m, run);
+    String id = reply.id();
+    Message answer = reply.done().join();
+    Boolean began = answer.has("began") ? Codec.of(Boolean.class).<Boolean>read("began", answer.get("began")) : null;
+    return new Invocation<>(id, method.result(), method, run != null && run.isWorkflow() ? m.number("n") : null, began, run != null && m.has("new_run"));
   }
 }

@@ -8,6 +8,7 @@ from .._running.recorded import decode_result
 from .._running.waiting import Done, Work, block, tracked
 from .._values.data import Codec, at, codec
 from .._values.models import Adapter
+from .._wire.errors import PawlError
 from .._wire.messages import Duration, Message, moment, seconds, text
 from .declaration import Declaration, declared_members
 from .process import link
@@ -18,10 +19,12 @@ R = TypeVar("R")
 P = ParamSpec("P")
 
 
-async def request(m: Message, result: Codec | None = None) -> Any:
-    """Makes a request, from a method or from outside, and returns its value."""
+async def request(m: Message, result: Codec | None = None, answer: Message | None = None) -> Any:
+    """Makes a request, from a method or from outside, and returns its value. `answer` gets all members of the answer."""
     run = maybe_running(m["op"])
     reply = await (run.link if run else link()).request(m, run)
+    if answer is not None:
+        answer.update(reply)
     if run and reply.get("guess"):
         return placeholder(run, reply, result)
     return decode_result(run, result, reply.get("value")) if result else reply.get("value")
@@ -192,16 +195,31 @@ class Invocation(Done, Generic[R]):
         super().__init__(what, None if isinstance(id, str) else id)
         self._value, self._result = self._value or id, result
         self._start: Message | None = None  # the request with which a workflow has started the invocation
+        self._answer: Message = {}  # to the start
+        self._undecided = False  # a method has asked for a new run, and the id may still have the last run
 
     @property
     def id(self) -> str:
         return self._id()
+
+    @property
+    def began(self) -> bool:
+        """Whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
+
+        It raises the error `bad_method` if that is unknown, as in a method or a workflow.
+        """
+        self._id()
+        if "began" not in self._answer:
+            raise PawlError("bad_method", "it is unknown whether a run has begun: only the start of a workflow outside of methods and workflows learns that, from an engine newer than 0.7")
+        return bool(self._answer["began"])
 
     def result(self) -> R:
         """Waits for the outcome."""
         return block(self.aresult(), "await invocation.aresult()")
 
     def aresult(self) -> Work[R]:
+        if self._undecided:
+            raise PawlError("bad_method", "a method or a workflow cannot wait for a start with new_run: delegate to a run with an id of its own")
         m: Message = {"op": "attach", "inv": self.id}
         if self._start:
             m["start"] = self._start["n"]
@@ -228,19 +246,22 @@ After = Duration | datetime | None
 
 
 @overload
-def start(method: Callable[[], Work[R]], /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
+def start(method: Callable[[], Work[R]], /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[], R], /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
+def start(method: Callable[[], R], /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
+def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[R]: ...
-def start(method: Any, /, *input: Any, key: str | None = None, after: After = None, within: Duration | None = None) -> Invocation[Any]:
+def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
+def start(method: Any, /, *input: Any, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[Any]:
     """Starts an invocation of its own, and returns when no failure can lose it.
 
     Starts with the same key, for the same actor, are one invocation. After is a delay or a time. Within is a
     deadline, counted from the end of that delay, at which the invocation is cancelled. The key of a workflow's run is
     its id: `start(trial.ref("ann"), email)`.
+
+    `new_run` begins a new run if the last run with this id has ended. Its value is a key that names the start, so that a
+    repetition begins no further run. Outside of methods the start waits for a canceled run, and for the last run's undos.
     """
     target = target_of(method)
     if key is not None and target.method.is_workflow:
@@ -248,7 +269,14 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     m = {"op": "start", **target.members(input), **moment(after), **deadline_members(within)}
     if key is not None:
         m["key"] = text("a key", key)
-    started: Invocation[Any] = Invocation(request(m), target.method.result)
+    if new_run is not None:
+        if not target.method.is_workflow:
+            raise TypeError("only the start of a workflow can have new_run")
+        link().need("new_run")
+        m |= {"key": text("the key in new_run", new_run), "new_run": True}
+    answer: Message = {}
+    started: Invocation[Any] = Invocation(request(m, answer=answer), target.method.result)
+    started._answer, started._undecided = answer, new_run is not None and maybe_running("start") is not None  # pyright: ignore[reportPrivateUsage]
     started._start = m if replay_here() else None  # pyright: ignore[reportPrivateUsage]
     return started
 

@@ -8,6 +8,7 @@ import { Declaration, declaredOf } from './declaration.js'
 import { link } from './process.js'
 import { call, request } from './request.js'
 import { UndoFunction } from './undofunction.js'
+import { PawlError } from '../wire/errors.js'
 import { moment, seconds, text, undoMethod, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
 
 /** A method of a reference or of `this`, which is named and not called. */
@@ -111,11 +112,21 @@ export interface StartOptions {
   after?: Duration | Date
   /** A deadline, counted from the end of the delay, at which the invocation is cancelled. */
   within?: Duration
+  /**
+   * Begins a new run of a workflow if the last run with its id has ended. The value is a key that names the start, so that a repetition
+   * begins no further run. Outside of methods the start waits for a canceled run, and for the last run's undos.
+   */
+  newRun?: string
 }
 
 /** An invocation that is recorded. Any process can wait for it by its id. */
 export interface Invocation<O> {
   readonly id: string
+  /**
+   * Whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
+   * Reading it throws the error `bad_method` if that is unknown, as in a method or a workflow.
+   */
+  readonly began: boolean
   result(): Promise<O>
   /** Describes the invocation, without waiting for its end. */
   status(): Promise<Status>
@@ -128,21 +139,40 @@ export interface Invocation<O> {
 
 /** Starts an invocation of its own, or the run of a workflow unless its id has one. The promise resolves when no failure can lose it. */
 export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [options?: StartOptions]>): Promise<Invocation<Awaited<O>>>
-export function start(method: Fn, input?: unknown, { key, after, within }: StartOptions = {}): Promise<Invocation<unknown>> {
+export function start(method: Fn, input?: unknown, { key, after, within, newRun }: StartOptions = {}): Promise<Invocation<unknown>> {
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
   if (deadline) link().need('cancel')
   const m: Fields = { op: 'start', ...targetOf(method, input), key: key === undefined ? key : text('a key', key), ...moment(after), within: deadline }
+  if (newRun !== undefined) {
+    if (key !== undefined) throw new TypeError('newRun is the key of its start: leave key out')
+    link().need('new_run')
+    Object.assign(m, { key: text('the key in newRun', newRun), new_run: true })
+  }
   const inWorkflow = !!callingWorkflow()
-  return request(m, id => invocation(id as string, inWorkflow ? m['n'] : undefined))
+  let began: boolean | undefined
+  return request(m, id => {
+    const started = invocation(id as string, inWorkflow ? m['n'] : undefined, began)
+    if (m['new_run'] && m['run'] !== undefined) started.result = refuseResult // the id may still have the last run
+    return started
+  }, answer => { began = answer.began })
+}
+
+function refuseResult(): never {
+  throw new PawlError('bad_method', 'a method or a workflow cannot wait for a start with newRun: delegate to a run with an id of its own')
+}
+
+function refuseBegan(): never {
+  throw new PawlError('bad_method', 'it is unknown whether a run has begun: only the start of a workflow outside of methods and workflows learns that, from an engine newer than 0.7')
 }
 
 /** Refers to an invocation by its id. */
 export const attach = <O = unknown>(id: string): Invocation<O> => invocation(id)
 
 /** `startedBy` is the number of the request with which a workflow has started the invocation. */
-const invocation = <O>(id: string, startedBy?: unknown): Invocation<O> => ({
+const invocation = <O>(id: string, startedBy?: unknown, began?: boolean): Invocation<O> => Object.defineProperty<Invocation<O>>({
   id,
+  get began() { return began ?? refuseBegan() },
   result: () => request({ op: 'attach', inv: text('an id', id), start: startedBy }),
   status: () => statusOf(id),
   cancel: reason => stop(id, reason),
-})
+}, 'began', { enumerable: false }) // a copy or JSON must not throw

@@ -197,9 +197,10 @@ export class Link implements Receiver, Host {
     if (this.failure || run?.over) throw this.failure ?? new PawlError('ended', `this attempt of ${run!.name} has ended`)
   }
 
-  /** Sends a request, and returns its value. An error has the stack of the code that awaits it. */
-  async value(m: Fields, run?: Run): Promise<unknown> {
+  /** Sends a request, and returns its value. An error has the stack of the code that awaits it. `see` gets the whole answer. */
+  async value(m: Fields, run?: Run, see?: (answer: Message) => void): Promise<unknown> {
     const reply = await this.request(m, run)
+    see?.(reply)
     return run && reply.guess ? placeholder(run, reply) : valueOf(reply)
   }
 

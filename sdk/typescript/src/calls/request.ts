@@ -1,5 +1,5 @@
 import { hooked, maybeRunning } from '../running/context.js'
-import type { Fields, Target } from '../wire/messages.js'
+import type { Fields, Message, Target } from '../wire/messages.js'
 import { link } from './process.js'
 
 /** Makes a call, which is nested in the running method if there is one. */
@@ -9,10 +9,10 @@ export function call(m: Fields & Target): Promise<unknown> {
   return run ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
 }
 
-/** Makes a request, from a method or from outside. */
-export function request<T>(m: Fields, convert = (value: unknown) => value as T): Promise<T> {
+/** Makes a request, from a method or from outside. `see` gets the whole answer. */
+export function request<T>(m: Fields, convert = (value: unknown) => value as T, see?: (answer: Message) => void): Promise<T> {
   const what = String(m['op'])
   const run = maybeRunning(what)
-  const result = (run?.link ?? link()).value(m, run).then(convert)
+  const result = (run?.link ?? link()).value(m, run, see).then(convert)
   return run ? run.track(what, result) : result
 }

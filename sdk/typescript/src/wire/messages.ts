@@ -82,6 +82,7 @@ export interface Message extends Target {
   unknown?: boolean
   key?: string
   turn?: number
+  began?: boolean // the start has begun a run
   guess?: boolean // a dry pass has no result for this new step
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker
