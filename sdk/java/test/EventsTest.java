@@ -108,6 +108,35 @@ class EventsTest {
     });
   }
 
+  static class Plan extends Workflow {
+    public String run(String name) {
+      return name;
+    }
+  }
+
+  static class Upgrader extends Actor {
+    public String upgrade() {
+      var started = ref(Plan.class, "a").target(Plan::run, "max").startNewRun("c2");
+      return codeOf(started::began) + " " + codeOf(started::result);
+    }
+  }
+
+  @Test
+  void aStartOfANewRunCountsOnceAndAMethodGetsNoAnswer() {
+    Exploration.of(Plan.class, Upgrader.class).failures(1).explore(() -> {
+      var plan = ref(Plan.class, "a");
+      assertEquals("basic", plan.call(Plan::run, "basic"));
+      assertFalse(plan.start(Plan::run, "pro").began());
+      for (String name : List.of("pro", "again")) {
+        var started = plan.target(Plan::run, name).startNewRun("c1");
+        assertEquals("true pro", started.began() + " " + started.result());
+      }
+      assertEquals("bad_method bad_method", ref(Upgrader.class, "u").call(Upgrader::upgrade));
+      advance(ofMinutes(1));
+      assertEquals("max", plan.call(Plan::run, "late"));
+    });
+  }
+
   @Test
   void aRejectedEventLeavesTheOthersOfItsBatch() {
     Exploration.of(Tally.class).failures(0).explore(() -> {

@@ -109,6 +109,26 @@ class Events(unittest.TestCase):
 
         explore([digest], scenario, failures=1)
 
+    def test_a_start_of_a_new_run_counts_once_and_a_workflow_gets_no_answer(self) -> None:
+        @workflow
+        async def plan(name: str) -> str:
+            return name
+
+        @workflow
+        async def upgrade() -> None:
+            started = await start(plan.ref("a"), "max", new_run="c2")
+            self.assertEqual([self.code_of(lambda: started.began), self.code_of(started.aresult)], ["bad_method"] * 2)
+
+        def scenario() -> None:
+            for name, key, want in ("basic", None, (True, "basic")), ("pro", None, (False, "basic")), ("pro", "c1", (True, "pro")), ("again", "c1", (True, "pro")):
+                started = start(plan.ref("a"), name, new_run=key)
+                self.assertEqual((started.began, started.result()), want)
+            start(upgrade.ref("u")).result()
+            advance("1m")
+            self.assertEqual(start(plan.ref("a"), "late").result(), "max")
+
+        explore([plan, upgrade], scenario, failures=1)
+
     def test_a_cancel_says_whether_it_has_found_a_run_and_can_wait(self) -> None:
         def scenario() -> None:
             self.assertFalse(cancel_run(claim.ref("a")))

@@ -45,6 +45,25 @@ test('a digest gets its notes in batches, and a late note starts the next run', 
   }, { failures: 1 })
 })
 
+test('a start of a new run counts once, and a workflow gets no answer', () => {
+  const plan = workflow('plan', async name => name)
+  const upgrade = workflow('upgrade', async () => {
+    const started = await start(plan.ref('a'), 'max', { newRun: 'c2' })
+    assert.throws(() => started.began, { code: 'bad_method' })
+    assert.throws(() => started.result(), { code: 'bad_method' })
+    return JSON.stringify(started)
+  })
+  return explore([plan, upgrade], async () => {
+    for (const [name, newRun, began, result] of [['basic', undefined, true, 'basic'], ['pro', undefined, false, 'basic'], ['pro', 'c1', true, 'pro'], ['again', 'c1', true, 'pro']]) {
+      const started = await start(plan.ref('a'), name, { newRun })
+      assert.deepEqual([started.began, await started.result()], [began, result])
+    }
+    await upgrade.ref('u')()
+    await advance('1m')
+    assert.equal(await plan.ref('a')('late'), 'max')
+  }, { failures: 1 })
+})
+
 test('an event that the schema rejects leaves the others of its batch', () => {
   const tally = workflow('tally', async () => {
     const counts = receiveBatch('count', { most: 3, quiet: '1m', schema: z.number().refine(n => n !== 2) })

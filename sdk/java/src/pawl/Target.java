@@ -270,8 +270,7 @@ public final class Target<O, X extends Exception> {
     Run run = Context.maybeRunning("start");
     Reply reply = Context.request(m, run);
     String id = reply.id();
-    Message answer = reply.done().join();
-    Boolean began = answer.has("began") ? Codec.of(Boolean.class).<Boolean>read("began", answer.get("began")) : null;
+    Boolean began = reply.done().join().get("began");
     return new Invocation<>(id, method.result(), method, run != null && run.isWorkflow() ? m.number("n") : null, began, run != null && m.has("new_run"));
   }
 }
