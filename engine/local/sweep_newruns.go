@@ -6,6 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // This file answers the starts that ask for a new run (engine.OfferStart). Such a start waits as an offer for the next run does, and the
@@ -30,10 +31,11 @@ func (e *Engine) waitingStart(a engine.Actor, end uint64) (*ledger.Offer, error)
 	return nil, nil
 }
 
-// waitsForNewRun reports whether an offer is a waiting start, or an event that has followed such a start. mu is not held.
+// waitsForNewRun reports whether an offer is a waiting start, or an event that has followed such a start. An event that a redo has brought
+// back belongs to the redone run. mu is not held.
 func (e *Engine) waitsForNewRun(o *ledger.Offer) (bool, error) {
 	start, err := e.waitingStart(o.Actor, o.Number+1)
-	return start != nil && o.Kind != engine.OfferCancel, err
+	return start != nil && o.Kind != engine.OfferCancel && o.Kind != record.OfferAgain, err
 }
 
 // admitStart does the work for a new start. It leaves the decision to the chore RunIsOver, unless the start is a repetition.

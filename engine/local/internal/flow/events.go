@@ -169,7 +169,8 @@ func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (appl
 	for i, p := range reports {
 		r := p.Request
 		offers[i] = engine.Offer{Actor: r.Actor, Name: r.After.Name, Value: r.Payload, Made: r.Created, Expires: f.Now().Add(engine.DefaultKeep)}
-		if detail := (reportedKey{}); json.Unmarshal(r.After.Failure.Detail, &detail) == nil {
+		// From format 46 on, the kind also keeps an event without a key from the run of a waiting start.
+		if detail := (reportedKey{}); json.Unmarshal(r.After.Failure.Detail, &detail) == nil || f.Format >= int(record.OpPlaces) {
 			offers[i].Key, offers[i].Kind = detail.Key, record.OfferAgain
 		}
 		w.IDOp(record.OpSettled, r.ID)

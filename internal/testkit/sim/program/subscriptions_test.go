@@ -28,6 +28,13 @@ func TestNextRunsOfStarts(t *testing.T) {
 	c.require(t, "a repeated start", sum.AnsweredAgain)
 }
 
+// TestRareNextRunsOfStarts runs a program in which a redo brings reported events back while a start waits.
+func TestRareNextRunsOfStarts(t *testing.T) {
+	if r := program.Record(t, program.WithEdition(randomSubscriptions(59))); r.Err != nil {
+		t.Error(r.Err)
+	}
+}
+
 func randomSubscriptions(seed uint64) *program.Program {
 	p := program.RandomKeepers(seed)
 	switch seed % 11 {
