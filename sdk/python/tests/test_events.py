@@ -120,7 +120,12 @@ class Events(unittest.TestCase):
             self.assertEqual([self.code_of(lambda: started.began), self.code_of(started.aresult)], ["bad_method"] * 2)
 
         def scenario() -> None:
-            for name, key, want in ("basic", None, (True, "basic")), ("pro", None, (False, "basic")), ("pro", "c1", (True, "pro")), ("again", "c1", (True, "pro")):
+            for name, key, want in (
+                ("basic", None, (True, "basic")),
+                ("pro", None, (False, "basic")),
+                ("pro", "c1", (True, "pro")),
+                ("again", "c1", (True, "pro")),
+            ):
                 started = start(plan.ref("a"), name, new_run=key)
                 self.assertEqual((started.began, started.result()), want)
             start(upgrade.ref("u")).result()

@@ -92,9 +92,6 @@ func (a *asking) attend() bool {
 			if quiet++; busy || err != nil {
 				quiet = 0
 			}
-			if engine.CodeOf(err) == engine.ErrFenced { // a session does not outlast a long outage, and the next look uses the next session
-				return nil
-			}
 			return err
 		}) {
 			return false
