@@ -241,9 +241,6 @@ func (s *session) LacksLives() bool { return s.revision.Load() < 5 }
 // LacksRequests implements engine.RequestsLacker.
 func (s *session) LacksRequests() bool { return s.revision.Load() < 6 }
 
-// LacksOverlap reports whether the server would ignore Reminder.Overlap.
-func (s *session) LacksOverlap() bool { return s.revision.Load() < 8 }
-
 // noteRevision keeps the revision of the server that has welcomed the session.
 func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision)) }
 

@@ -92,8 +92,8 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 // passes the shard of that method too, so all shards count.
 func (c *Component) checkOverlap(r *engine.Reminder) error {
 	lacks := func(s engine.Session) bool {
-		remote, ok := s.(interface{ LacksOverlap() bool })
-		return ok && remote.LacksOverlap()
+		remote, ok := s.(engine.PlacesLacker)
+		return ok && remote.LacksPlaces()
 	}
 	if r.Overlap != engine.OverlapAllow && (lacks(c.session) || slices.ContainsFunc(c.shards, lacks)) {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the option overlap of the reminder %q needs a newer release of Pawl at the server: upgrade it first", r.Name)}
