@@ -36,6 +36,8 @@ type stage struct {
 	processes sync.Map                            // *process, by the name of the component
 	wrap      func(engine.Session) engine.Session // nil: sessions are not wrapped
 	wrapHost  func(remote.Host) remote.Host       // nil: the engine of a server is not wrapped
+	wrapConn  func(net.Conn) net.Conn             // nil: the connections of components are not wrapped
+	detour    atomic.Int64                        // nanoseconds that are added to the latency
 }
 
 // A server is killed; or it is closed, and the next one opens a checkpoint; or the next
@@ -48,7 +50,8 @@ const latency = time.Millisecond
 // perform plays a scene, and checks its trace.
 func perform(t *testing.T, ending string, play func(*stage)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &stage{ending: ending, disk: memdisk.New(1), net: memnet.New(func() time.Duration { return latency })}
+		s := &stage{ending: ending, disk: memdisk.New(1)}
+		s.net = memnet.New(func() time.Duration { return latency + time.Duration(s.detour.Load()) })
 		t.Cleanup(func() { s.stop(); s.pass(time.Minute) })
 		s.World = enginetest.NewWorld(t, cast{s})
 		s.scripts()
@@ -251,5 +254,8 @@ func (p *process) String() string { return "the stage" }
 
 func (p *process) Dial(ctx context.Context) (net.Conn, string, error) {
 	c, err := p.host.Dial(ctx, p.s.addr.Load().(string))
+	if err == nil && p.s.wrapConn != nil {
+		c = p.s.wrapConn(c)
+	}
 	return c, "", err
 }
