@@ -20,7 +20,7 @@
 // Each component holds one session: numbered frames in both directions (package wire), over
 // one connection at a time (stream.go). A frame that depends on a record is sent when the
 // record is committed. So a component sees nothing that a crash can undo, and its Wait
-// returns at once. Replies share the flushes that they wait for.
+// returns at once. Replies share the flushes that they wait for. A burst of starts leaves in batches (pacer.go).
 //
 //	dispatcher --> session.go, operator.go --> stream ==socket== stream --> calls.go --> engine
 //	dispatcher <-- session.event           <-- stream ==socket== stream <-- agent.go <-- engine

@@ -35,6 +35,9 @@ type kept struct {
 	op   wire.Op // 0 for a trace
 	body []byte
 
+	isPaced bool // it is a start whose reply the pacer waits for
+	probes  bool // see message
+
 	reply    chan wire.Reply     // of a call: gets one reply, or is closed
 	answered func(engine.Answer) // of a posted outcome
 	recalls  *wire.Suspect       // of OpRecalled
@@ -75,7 +78,7 @@ func (o *outbox) keep(k kept) uint64 {
 	}
 	o.last++
 	k.n = o.last
-	o.stream.post(k.kind, nil, k.body, 0)
+	o.stream.add(message{kind: k.kind, body: k.body, probes: k.probes})
 	if k.reply == nil || k.op.Records() && !k.op.OfOperator() {
 		o.ordered = append(o.ordered, k)
 		return k.n

@@ -70,7 +70,7 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 }
 
 func (s *session) newStream(w *wire.Welcome) *stream {
-	return &stream{silence: time.Duration(w.Heartbeat), wake: make(chan struct{}, 1), take: s.take, collect: func() { s.sendNotes(nil) }}
+	return &stream{silence: time.Duration(w.Heartbeat), wake: make(chan struct{}, 1), take: s.take, receipt: s.pacer.receipt, collect: func() { s.sendNotes(nil) }}
 }
 
 // mayRejoin reports whether the component may join again after the error that has ended its
@@ -131,13 +131,8 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 
 // SendWithin implements dispatch.Resuming.
 func (s *session) SendWithin(ctx context.Context, e *engine.Effects) (engine.Position, error) {
-	if l := s.link.Load(); !l.up {
-		select {
-		case <-l.over:
-		case <-s.fenced:
-		case <-ctx.Done():
-			return 0, unavailable("the component looks for its server: %w", context.Cause(ctx))
-		}
+	if err := s.awaitLink(ctx); err != nil {
+		return 0, err
 	}
 	r, err := s.askWithin(ctx, replyWait, &wire.Call{Op: wire.OpSend, Effects: e})
 	if err != nil {
@@ -145,6 +140,19 @@ func (s *session) SendWithin(ctx context.Context, e *engine.Effects) (engine.Pos
 	}
 	e.Started = r.Started
 	return r.At, nil
+}
+
+// awaitLink waits until the session has a connection, or has ended.
+func (s *session) awaitLink(ctx context.Context) error {
+	if l := s.link.Load(); !l.up {
+		select {
+		case <-l.over:
+		case <-s.fenced:
+		case <-ctx.Done():
+			return unavailable("the component looks for its server: %w", context.Cause(ctx))
+		}
+	}
+	return nil
 }
 
 // AttachWithin implements dispatch.Resuming.
@@ -160,7 +168,7 @@ const replyWait = time.Second
 // askWithin is ask, but after the end of ctx it waits for up to d while there is a connection. If
 // it gives up, the call may be performed all the same.
 func (s *session) askWithin(ctx context.Context, d time.Duration, c *wire.Call) (wire.Reply, error) {
-	_, reply, err := s.call(c)
+	reply, err := s.callInTurn(ctx, c)
 	if err != nil {
 		return wire.Reply{}, err
 	}

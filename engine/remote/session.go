@@ -29,6 +29,7 @@ type session struct {
 	permits  permits
 	starts   starts
 	notes    notes
+	pacer    pacer
 	replies  sync.Pool     // of the channels that have brought their reply
 	groups   bool          // see engine.Grouped
 	posts    bool          // the server takes posted outcomes
@@ -67,6 +68,7 @@ func newSession(c *Client, m engine.Component, h engine.Handler, lister engine.L
 	s.groups = max(w.Shards, c.shard.Count) > 0
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.out.stream, s.out.aside = s.newStream(w), map[uint64]kept{}
+	s.pacer.out, s.pacer.lanes = &s.out, map[laneKey]*lane{}
 	s.admit(w)
 	s.setLink(true)
 	return s
@@ -115,8 +117,12 @@ func (s *session) take(f wire.Frame) error {
 			r.Infos = append(parts, r.Infos...)
 			delete(s.parts, r.N)
 		}
-		if reply := s.out.settle(r.N).reply; reply != nil {
-			reply <- *r
+		call := s.out.settle(r.N)
+		if call.isPaced {
+			s.pacer.answered(r.N)
+		}
+		if call.reply != nil {
+			call.reply <- *r
 		}
 		return nil
 	case wire.KindEvent:

@@ -31,6 +31,8 @@ type stream struct {
 	take func(wire.Frame) error
 	// collect queues the messages that are held back until the writer runs. It may be nil.
 	collect func()
+	// receipt handles the answer to a probe. It is nil in a server.
+	receipt func(lag time.Duration)
 	ahead   lookout
 	wake    chan struct{} // one slot: there is something to write
 	busy    atomic.Bool   // the last read from the connection brought a burst of frames
@@ -56,13 +58,14 @@ type stream struct {
 
 // message is a frame on its way. It has a body, or a value that is encoded whenever it is sent.
 type message struct {
-	seq   uint64
-	kind  wire.Kind
-	value any
-	body  []byte
-	size  int             // of the body, once this connection has sent it
-	after engine.Position // the record it rests on
-	lazy  bool            // it waits for another message, at most for linger
+	seq    uint64
+	kind   wire.Kind
+	value  any
+	body   []byte
+	size   int             // of the body, once this connection has sent it
+	after  engine.Position // the record it rests on
+	lazy   bool            // it waits for another message, at most for linger
+	probes bool            // a probe precedes it
 }
 
 // linger bounds the wait of a lazy message. A message that is sent alone wakes two processes, which costs more than
@@ -236,8 +239,10 @@ func isTimeout(err error) bool {
 const yieldEvery = 96
 
 func (s *stream) read(c net.Conn, r *bufio.Reader) error {
+	meter := lagMeter{since: time.Now()}
 	for frames := 0; ; frames++ {
 		if !wire.Buffered(r) {
+			meter.turn(true)
 			s.busy.Store(frames >= burst)
 			frames = 0
 			if err := c.SetReadDeadline(time.Now().Add(s.silence)); err != nil {
@@ -251,18 +256,23 @@ func (s *stream) read(c net.Conn, r *bufio.Reader) error {
 		if err != nil {
 			return err
 		}
+		if meter.waits {
+			meter.turn(false)
+		}
 		if err := s.acknowledge(f.Ack); err != nil {
 			return err
 		}
 		switch {
 		case f.Kind == wire.KindBeat:
-			continue
+			err = s.takeBeat(c, f.Body, &meter)
 		case f.Kind == wire.KindFenced:
 			return fencedBy(f.Body)
 		case f.Seq == 0:
 			return fmt.Errorf("%w: kind %d after the handshake", wire.ErrMalformed, f.Kind)
+		default:
+			err = s.inAndAhead(f, c, r)
 		}
-		if err := s.inAndAhead(f, c, r); err != nil {
+		if err != nil {
 			return err
 		}
 	}

@@ -145,6 +145,9 @@ func (s *stream) pick() (message, bool) {
 // frame appends the frame of m, which is sent next, to b.
 func (s *stream) frame(b []byte, m *message) (_ []byte, err error) {
 	f, size := wire.Frame{Kind: m.kind, Seq: m.seq, Ack: s.ack(), Body: m.body}, len(m.body)
+	if m.probes {
+		b = appendProbe(b)
+	}
 	if m.value == nil {
 		b = wire.Append(b, f)
 	} else if b, size, err = wire.AppendMessage(b, f, m.value); err != nil {

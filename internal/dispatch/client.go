@@ -213,7 +213,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 		c.mu.Unlock()
 	}
 	e := effectsOfCall(r, &call)
-	at, err := c.sendInTurn(ctx, r, &e.Effects)
+	at, err := c.sendOutside(ctx, &e.Effects)
 	p.started = e.Started
 	e.free()
 	if err != nil && kind != engine.KindTell {

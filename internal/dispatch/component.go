@@ -53,7 +53,6 @@ type Component struct {
 	crowded   atomic.Bool // the sweeper has fallen behind; see makeRoom
 	inline    inlineCallers
 	previews  previews
-	starts    startsUnderWay
 
 	mu struct {
 		sync.Mutex

@@ -49,7 +49,7 @@ type Kind uint8
 const (
 	KindWelcome Kind = 1 // server: Welcome
 	KindRefusal Kind = 2 // server: Refusal; the connection ends
-	KindBeat    Kind = 3 // both: empty; carries an ack, and says that its sender lives
+	KindBeat    Kind = 3 // both: carries an ack, and says that its sender lives; with a body, see probe.go of package remote
 	KindFenced  Kind = 4 // server: Fenced; the session has ended
 	KindCall    Kind = 5 // component: Call
 	KindReply   Kind = 6 // server: Reply
