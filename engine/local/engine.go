@@ -110,8 +110,8 @@ type Engine struct {
 
 	// alarm wakes the clock. One slot is enough, since the clock then looks at everything.
 	alarm chan struct{}
-	// startTurn has an element while the start of a client has its turn: see session_starts.go.
-	startTurn chan struct{}
+	// startTurns orders the starts of clients while the engine lags.
+	startTurns startTurns
 	// quit is closed when the engine is being closed.
 	quit chan struct{}
 	// over is closed when the engine has failed.

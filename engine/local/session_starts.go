@@ -2,6 +2,7 @@ package local
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -18,11 +19,55 @@ const (
 	sweepPause  = time.Millisecond
 )
 
+// startTurns lets the starts of each workflow go on one at a time, so that a burst delays no start of another workflow.
+type startTurns struct {
+	mu         sync.Mutex
+	byWorkflow map[string]*startTurn
+}
+
+type startTurn struct {
+	taken  chan struct{} // has an element during a turn
+	starts int           // that have the turn, or wait for it
+}
+
+// await waits for a turn, and returns the function that ends the turn.
+func (s *startTurns) await(workflow string) (end func()) {
+	s.mu.Lock()
+	t := s.byWorkflow[workflow]
+	if t == nil {
+		if t = (&startTurn{taken: make(chan struct{}, 1)}); s.byWorkflow == nil {
+			s.byWorkflow = map[string]*startTurn{}
+		}
+		s.byWorkflow[workflow] = t
+	}
+	t.starts++
+	s.mu.Unlock()
+	t.taken <- struct{}{}
+	return func() {
+		<-t.taken
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if t.starts--; t.starts == 0 {
+			delete(s.byWorkflow, workflow)
+		}
+	}
+}
+
+// sharesConnection reports whether the session stands for another shard or a component behind a server. Its starts take no turns,
+// since messages for open runs queue behind them.
+func (s *session) sharesConnection() bool {
+	if s.arrival != nil {
+		return true
+	}
+	_, isDistant := s.m.Handler.(engine.Distant)
+	return isDistant
+}
+
 // lockFor is guarded.lockFor for the record of a session. While many goroutines wait for the mutex, the clients that start runs join
 // them one at a time. Otherwise each record of an open run, and each step of the sweep, would wait behind all those clients.
 func (s *session) lockFor(by engine.Attempt, ef *flow.Effects, o *engine.Outcome) {
 	e, start := s.e, slices.IndexFunc(ef.Requests, (*engine.Request).IsRun)
-	if !by.ID.IsZero() || start < 0 {
+	if !by.ID.IsZero() || start < 0 || s.sharesConnection() {
 		e.mu.lockFor(ef, o)
 		return
 	}
@@ -30,8 +75,7 @@ func (s *session) lockFor(by engine.Attempt, ef *flow.Effects, o *engine.Outcome
 	if e.mu.Waiting.Load() <= longQueue && s.lockBehindSweep(typ, ef, o) {
 		return
 	}
-	e.startTurn <- struct{}{}
-	defer func() { <-e.startTurn }()
+	defer e.startTurns.await(typ)()
 	for range sweepPauses {
 		if s.lockBehindSweep(typ, ef, o) {
 			return
@@ -42,11 +86,10 @@ func (s *session) lockFor(by engine.Attempt, ef *flow.Effects, o *engine.Outcome
 }
 
 // lockBehindSweep begins the hold for the start of a workflow, and reports whether it has. It does not if the start outruns the sweep:
-// holding such starts would take the processor from the sweep, so that ever more starts would be held. A start from another shard
-// never waits, since messages for open runs queue behind it.
+// holding such starts would take the processor from the sweep, so that ever more starts would be held.
 func (s *session) lockBehindSweep(typ string, ef *flow.Effects, o *engine.Outcome) bool {
 	s.e.mu.lockFor(ef, o)
-	if s.arrival != nil || s.alive() != nil || !s.e.mu.flow.OutrunsSweep(s.m, typ) {
+	if s.alive() != nil || !s.e.mu.flow.OutrunsSweep(s.m, typ) {
 		return true
 	}
 	s.e.mu.Unlock()
