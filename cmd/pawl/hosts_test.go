@@ -321,3 +321,14 @@ func TestServeRejectsFlags(t *testing.T) {
 	}
 	prints(t, v1.ExitFailed, "give a token", "serve", "--hosts", "a:1,b:1,c:1", "--host", "a")
 }
+
+func TestHostsTakeParametersOfTheirEngine(t *testing.T) {
+	t.Parallel()
+	h := newTrio(t, "")
+	for i := range h.hosts {
+		h.args = []string{"--engine", "local:" + h.data(i) + "?forget_ids=90d&shards=1&offers_bytes=1"}
+		h.start(i)
+	}
+	h.keeper(2)
+	comesToPrint(t, "offers_bytes", "offer", "Stock/top", "news", `"more than a byte"`, "--engine", h.url())
+}

@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -49,6 +48,7 @@ type serveCLI struct {
 	history, historyBytes string
 	inMemory              int
 	pendingBytes          int
+	parameters            url.Values // of --engine local:DIR
 
 	alsoTokens string
 	tokens     func() []string // the present ones; nil: there is no token
@@ -81,12 +81,16 @@ at both places, too.
 With --hosts it is one of three or more hosts, each with a copy of the data. One is the
 keeper; if it fails, another takes over. Components name all: pawl://H1:PORT,H2:PORT,H3:PORT.
 
+With --engine local:DIR?PARAMETERS in place of --data, it takes each parameter of that engine,
+also with --hosts. A parameter in the URL of an engine replaces the flag for it.
+
 With --engine kafka://... the data are in those systems. The process becomes the keeper before
 the components do, which open the same URL. Its port serves only /v1.
 
 With --engine pawl://... it is a relay: it serves /v1 of that engine, and follows its keeper.`,
 		Example: `  pawl serve --app shop
   pawl run --app shop --actors Cart --engine pawl:./data -- node cart.js
+  pawl serve --app shop --engine 'local:./data?forget_ids=90d'
   pawl serve --app shop --hosts h1:7070,h2:7070,h3:7070 --host h1 --token-file token
   pawl serve --app shop --engine 'kafka://b1:9092,b2:9092?redis=redis://r1:6379'`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -151,6 +155,11 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 	if s.keys < 0 {
 		return cli.Usagef("--keys %v is negative", s.keys)
 	}
+	if strings.HasPrefix(s.Engine, "local:") {
+		if err := s.takeLocalURL(given); err != nil {
+			return err
+		}
+	}
 	for _, flag := range []string{"hosts", "data", "durability", "heartbeat-timeout", "grace"} {
 		if s.Engine != "" && given(flag) {
 			return cli.Usagef("--%s has no effect with --engine: leave one of them out", flag)
@@ -161,7 +170,7 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 	}
 	switch several := given("hosts"); {
 	case s.Engine != "" && !cli.Shared(s.Engine) && !s.isRelay():
-		return cli.Usagef("--engine %s: pawl serve takes a URL such as kafka://...; name a directory with --data", engine.Redact(s.Engine))
+		return cli.Usagef("--engine %s: pawl serve takes a URL such as local:./data or kafka://...", engine.Redact(s.Engine))
 	case !several && (s.durability == "replicated" || s.host != "" || s.peerCA != ""):
 		return cli.Usagef("--durability replicated, --host and --host-ca need --hosts H1:PORT,H2:PORT,H3:PORT")
 	case several && given("durability") && s.durability != "replicated":
@@ -260,19 +269,6 @@ const standardHistory, standardHistoryBytes = "7d", "1GiB"
 
 // standardInMemory is the default of the engine's parameter in_memory.
 const standardInMemory = 10_000
-
-// localURL returns the URL of the engine in the data directory.
-func (s *serveCLI) localURL(durability string) *url.URL {
-	q := url.Values{"durability": {durability}, "keys": {s.keys.String()}, "history": {s.history}, "history_bytes": {s.historyBytes}}
-	q.Set("in_memory", strconv.Itoa(s.inMemory))
-	if s.offers != "" {
-		q.Set("offers", s.offers)
-	}
-	if s.trace != "" {
-		q.Set("trace", s.trace)
-	}
-	return &url.URL{Scheme: "local", Opaque: url.PathEscape(s.data), RawQuery: q.Encode()}
-}
 
 // open opens the embedded engine.
 func (s *serveCLI) open(ctx context.Context) (remote.Host, error) {
