@@ -12,7 +12,7 @@ func (c *commands) raiseFormatCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "raise-format", Short: "Finish an upgrade of Pawl: give the data the keeper's format", Args: cli.Args(0, 0),
 		Long: "Finish an upgrade of Pawl: give the data the keeper's format.\n\nData keep the format of the older release, which can take them back, until this command or " +
-			"the first use of a feature raises it. Afterwards only a backup leads back. pawl doctor reports data of an older format.",
+			"the first use of a feature raises it. Afterwards only a backup leads back. pawl doctor reports data whose format withholds a feature.",
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

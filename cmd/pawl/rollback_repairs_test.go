@@ -196,6 +196,8 @@ func TestRollBackOfRepairs(t *testing.T) {
 				worker.Line("barges are hosted")
 				return server, worker
 			}
+			founder, _ := serveWith(t, older, "--data", dir) // so that the data have the format of 0.7
+			terminate(founder)
 			server, canary := start("pawl", worker)
 			for id, r := range repairs {
 				for word := range strings.FieldsSeq(r.before) {

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine/local"
@@ -63,20 +64,25 @@ func newRafts(t *testing.T, commit string) *rafts {
 	return &rafts{t: t, older: rig.Released(t, commit), runs: map[string][]string{}}
 }
 
-// work checks the lists of runs, ends the waiting runs, and starts more runs than goldenFlags keep in memory.
-func (r *rafts) work(url string) {
-	t := r.t
-	r.checkLists(url)
+func hostRafts(t *testing.T, url string, opts ...pawl.TypeOption) *pawl.App {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
-	defer app.Close()
 	pawl.RegisterWorkflow(app, raft, func(ctx context.Context, n int) (string, error) {
 		if n%4 == 0 {
 			return "", fmt.Errorf("raft %d has sunk", n)
 		}
 		return pawl.Receive[string](ctx, "news")
-	})
+	}, opts...)
 	succeeds(t, app.Start(t.Context()))
+	return app
+}
+
+// work checks the lists of runs, ends the waiting runs, and starts more runs than goldenFlags keep in memory.
+func (r *rafts) work(url string) {
+	t := r.t
+	r.checkLists(url)
+	app := hostRafts(t, url)
+	defer app.Close()
 	ctx := app.Context(t.Context())
 	for _, run := range r.runs["waiting"] {
 		succeeds(t, pawl.Offer(ctx, raft.Ref(strings.TrimPrefix(run, "raft/")), "news", "landed"))
@@ -177,51 +183,80 @@ func canaryOnShared(r *rafts, url string) {
 	}
 }
 
-// TestRaiseOfFormat raises the format of the data of 0.6, after which that release leaves them alone.
+// formatRaise is a way in which the data of a release get a higher format.
+type formatRaise struct {
+	commit string
+	to     int
+	raise  func(t *testing.T, url string)
+}
+
+// TestRaiseOfFormat raises the format of the data of 0.6 and 0.7, after which that release leaves them alone.
 func TestRaiseOfFormat(t *testing.T) {
 	t.Parallel()
-	program, pg := rig.Released(t, "e06e65ad"), rig.Postgres(t, "")
-	for name, raise := range map[string]func(t *testing.T, url string){
-		"feature": func(t *testing.T, url string) { hostFerries(t, url, true).Close() },
-		"command": func(t *testing.T, url string) {
-			prints(t, v1.ExitDone, "raised", "raise-format", "--yes", "--app", "orders", "--engine", url)
-		},
-	} {
-		warnsAndRaises := func(t *testing.T, url string) {
-			doctor := []string{"doctor", "--app", "orders", "--engine", url}
-			comesToPrint(t, "the data have format 44", doctor...)
-			raise(t, url)
-			if out := comesToPrint(t, "durability", doctor...); strings.Contains(out, "the data have format") {
-				t.Errorf("the format is not raised:\n%s", out)
-			}
-		}
-		t.Run(name+"/directory", func(t *testing.T) {
-			dir := t.TempDir() + "/data"
-			older, _ := serveWith(t, program, "--data", dir)
-			terminate(older)
-			newer, url := serveWith(t, "pawl", "--data", dir)
-			warnsAndRaises(t, url)
-			terminate(newer)
-			rig.Start(t, "older", nil, program, "serve", "--app", "orders", "--data", dir).Line("reads up to format 44")
-		})
-		t.Run(name+"/postgres", func(t *testing.T) {
-			url := pg.URL() + "?schema=" + name + "&"
-			older, _ := serveWith(t, program, "--engine", url)
-			newer := goldenKeeper(t, url)
-			terminate(older)
-			newer.Line("the data have format 44")
-			older, _ = serveWith(t, program, "--engine", url+"keeper=prefer")
-			load := startTakers(t, url+"keeper=no")
-			defer load.end()
-			warnsAndRaises(t, url+"keeper=no")
-			newer.Line(fmt.Sprint("format=", local.Format))
-			load.after("the format is raised")
-			newer.Kill()
-			older.Line("start a newer Pawl")
-			goldenKeeper(t, url)
-			load.after("a newer keeper is back")
-		})
+	pg := rig.Postgres(t, "")
+	byCommand := func(t *testing.T, url string) {
+		prints(t, v1.ExitDone, "raised", "raise-format", "--yes", "--app", "orders", "--engine", url)
 	}
+	for name, r := range map[string]formatRaise{
+		"edition":   {"e06e65ad", 45, func(t *testing.T, url string) { hostFerries(t, url, true).Close() }},
+		"command44": {"e06e65ad", local.Format, byCommand},
+		"command45": {"ab6a1a8b", local.Format, byCommand},
+		"limit": {"ab6a1a8b", 46, func(t *testing.T, url string) {
+			hostRafts(t, url, pawl.LimitRuns(pawl.Limit{Name: "rafts", AtOnce: 1})).Close()
+		}},
+		"overlap": {"ab6a1a8b", 46, func(t *testing.T, url string) {
+			app := hostRafts(t, url)
+			defer app.Close()
+			succeeds(t, pawl.Schedule(app.Context(t.Context()), raft.Ref("ferry"), "hourly", raft.Run, 1, pawl.Every(time.Hour).Overlap(pawl.OverlapSkip)))
+		}},
+	} {
+		t.Run(name+"/directory", r.inDirectory)
+		t.Run(name+"/postgres", func(t *testing.T) { r.onShared(t, pg.URL()+"?schema=by_"+name+"&") })
+	}
+}
+
+// perform expects a warning only for format 44, since the later formats withhold nothing.
+func (r formatRaise) perform(t *testing.T, url string) {
+	warns := func() bool {
+		return strings.Contains(comesToPrint(t, "durability", "doctor", "--app", "orders", "--engine", url), "the data have format")
+	}
+	if format, warned := releases[r.commit], warns(); warned != (format == 44) {
+		t.Errorf("pawl doctor warns of format %d: %t", format, warned)
+	}
+	if r.raise(t, url); warns() {
+		t.Error("pawl doctor warns of the raised format")
+	}
+}
+
+func (r formatRaise) inDirectory(t *testing.T) {
+	program, dir := rig.Released(t, r.commit), t.TempDir()+"/data"
+	older, _ := serveWith(t, program, "--data", dir)
+	terminate(older)
+	newer, url := serveWith(t, "pawl", "--data", dir)
+	r.perform(t, url)
+	terminate(newer)
+	rig.Start(t, "older", nil, program, "serve", "--app", "orders", "--data", dir, "--listen", "").Line(fmt.Sprint("wrote format ", r.to))
+}
+
+func (r formatRaise) onShared(t *testing.T, url string) {
+	program := rig.Released(t, r.commit)
+	older, _ := serveWith(t, program, "--engine", url)
+	newer := goldenKeeper(t, url)
+	terminate(older)
+	if releases[r.commit] == 44 {
+		newer.Line("the data have format 44")
+	}
+	newer.Line(fmt.Sprint("format=", releases[r.commit]))
+	older, _ = serveWith(t, program, "--engine", url+"keeper=prefer")
+	load := startTakers(t, url+"keeper=no")
+	defer load.end()
+	r.perform(t, url+"keeper=no")
+	newer.Line(fmt.Sprint("format=", r.to))
+	load.after("the format is raised")
+	newer.Kill()
+	older.Line("start a newer Pawl")
+	goldenKeeper(t, url)
+	load.after("a newer keeper is back")
 }
 
 // TestFormatThatIsNotKept expects the warnings while a release with such a format is still the keeper.

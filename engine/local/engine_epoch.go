@@ -49,7 +49,7 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	}
 	f.ApplyOpened(&x)
 	e.origin = x.Origin
-	if e.format.Store(int64(f.Format)); f.Format < Format {
+	if e.format.Store(int64(f.Format)); f.Format < completeFormat {
 		e.set.Logger.Warn(FormatAdvice(f.Format))
 	}
 	e.openBorder(shard)

@@ -17,6 +17,8 @@ const (
 	Format = int(record.Newest)
 	// OldestFormat is the oldest format that this build keeps. Opening older data raises them to OldestFormat.
 	OldestFormat = record.OldestKept
+	// completeFormat is the oldest format in which this build does without nothing. Only options need the later formats.
+	completeFormat = int(record.OpEditions)
 )
 
 // formatOfEpoch returns the format that the record of the next epoch states. mu is held.
@@ -66,23 +68,24 @@ func (o operator) RaiseFormat(ctx context.Context) error {
 	})
 }
 
-// FormatAdvice says what this build does with data of a format. It returns "" unless that format is older than Format.
+// FormatAdvice says what this build does with data of a format. It returns "" if such data keep their format and lack nothing.
 func FormatAdvice(format int) string {
 	switch {
-	case format >= Format:
+	case format >= completeFormat:
 		return ""
 	case format < OldestFormat:
 		return fmt.Sprintf("the data have format %d, and this Pawl keeps only the formats %d to %d: once it has opened them as a keeper or a host, "+
 			"only a backup from before that time leads back to the older release", format, OldestFormat, Format)
 	}
 	return fmt.Sprintf("the data have format %d, so the older release can still take over. The first use of edition 2, of a request as a step, of a refusal of requests or "+
-		"of forget_ids raises them to format %d, from which only a backup leads back. Until then no start waits on disk, and no request is withdrawn: "+
-		"run pawl raise-format when all processes are upgraded for good", format, Format)
+		"of forget_ids raises them to format %d, and a limit on open runs, an overlap option or a start of a new run to format %d. "+
+		"Only a backup leads back. Until then no start waits on disk, and no request is withdrawn: "+
+		"run pawl raise-format when all processes are upgraded for good", format, completeFormat, Format)
 }
 
-// examineDataFormat reports data of an older format. mu is not held.
+// examineDataFormat reports data whose format withholds something. mu is not held.
 func (e *Engine) examineDataFormat() []engine.Finding {
-	if format, _ := e.DataFormat(); format < Format {
+	if format, _ := e.DataFormat(); format < completeFormat {
 		return []engine.Finding{engine.Found("format", engine.Warning, "%s", FormatAdvice(format))}
 	}
 	return nil

@@ -115,6 +115,14 @@ func goldenRecords() map[string][]byte {
 		w.Reminder(&engine.ReminderChange{Reminder: engine.Reminder{Actor: caller.Actor, Name: "r", Due: when, Declared: 7, Edited: true, Paused: true, Last: when}})
 		w.Advanced(caller.Actor, "r", when, when)
 	})
+	add("reminder overlap", func(w *record.Encoder) {
+		w.Reminder(&engine.ReminderChange{Reminder: engine.Reminder{Actor: caller.Actor, Name: "r", Due: when, Every: time.Hour, Overlap: engine.OverlapWait}})
+	})
+	add("request overlap", func(w *record.Encoder) {
+		r := *caller
+		r.Overlap = engine.OverlapSkip
+		w.Request(&r, engine.ID{}, false)
+	})
 	add("paused", func(w *record.Encoder) { w.Paused(caller.Actor, true) })
 	add("offer", func(w *record.Encoder) {
 		w.Offer(&engine.Offer{Actor: caller.Actor, Name: "q", Key: "k", Value: []byte("v"), Made: when, Expires: when})
