@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/topics"
 )
@@ -45,7 +46,7 @@ type Query struct {
 // iteration.
 func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
 	return func(yield func(Invocation, error) bool) {
-		op, err := a.operator()
+		comp, err := a.component()
 		q := q.withFormerNames()
 		eq := engine.Query{
 			Type: q.Type, ID: q.ID, Method: q.Method, Status: q.Status,
@@ -61,7 +62,7 @@ func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, 
 			yield(Invocation{}, err)
 			return
 		}
-		for info, err := range op.Invocations(ctx, eq) {
+		for info, err := range comp.Invocations(ctx, eq) {
 			if err != nil {
 				yield(Invocation{}, fmt.Errorf("list invocations: %w", err))
 				return
@@ -187,10 +188,18 @@ func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, e
 	return filesBy, err
 }
 
-func (a *Admin) operator() (engine.Operator, error) {
+func (a *Admin) component() (*dispatch.Component, error) {
 	comp := a.app.comp.Load()
 	if comp == nil {
 		return nil, &Error{Code: ErrNoApp, Err: fmt.Errorf("app %s is not started", a.app.cfg.App)}
+	}
+	return comp, nil
+}
+
+func (a *Admin) operator() (engine.Operator, error) {
+	comp, err := a.component()
+	if err != nil {
+		return nil, err
 	}
 	return engine.Answering(comp.Session()), nil
 }

@@ -26,7 +26,8 @@ func SetLabel(ctx context.Context, key, value string) error {
 }
 
 // Runs iterates over the runs of the workflow that a query selects, the last changed first. It sets the query's Type and Method.
-// An error ends the iteration. The result is not recorded, so a workflow calls Runs in an action.
+// An error ends the iteration. The result is not recorded, so a workflow calls Runs in an action. A query with an ID reads only
+// the run with that id, so a status page can get the status and the labels of that run at any number of runs.
 //
 //	for run, err := range Order.Runs(ctx, pawl.Query{Label: "customer=ann", At: "ship"}) {
 func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
@@ -78,10 +79,19 @@ func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error)
 	return steps, err
 }
 
-// originOfView is originOf for a read that a replay could not repeat.
+// originOfView is originOfUnrecorded for a read that neither waits nor has an effect, which an action may make too.
 func originOfView(ctx context.Context) (origin, error) {
+	app, _ := ctx.Value(appKey{}).(*App)
+	if a := actionOf(ctx); a != nil && (app == nil || app == a.app) {
+		return origin{app: a.app, comp: dispatch.From(ctx).Component()}, nil
+	}
+	return originOfUnrecorded(ctx, "runs and their steps differ in each replay: read them in an action")
+}
+
+// originOfUnrecorded is originOf for a request that a replay could not repeat. The code of a workflow gets the advice as an error.
+func originOfUnrecorded(ctx context.Context, advice string) (origin, error) {
 	if runOf(ctx) != nil {
-		return origin{}, misuse(ErrBadMethod, errors.New("runs and their steps differ in each replay: read them in an action"))
+		return origin{}, misuse(ErrBadMethod, errors.New(advice))
 	}
 	return originOf(ctx)
 }

@@ -118,7 +118,7 @@ func undoFits[In, Out any](opts []CallOption) error {
 // WaitUndos returns when the run with an id has ended, and so have its undos and those of its children. It returns [ErrParked] if the run
 // or one of the undos waits for an operator, and [ErrNotFound] if there is no such run.
 func (w Workflow[In, Out]) WaitUndos(ctx context.Context, id string) error {
-	o, err := originOfView(ctx)
+	o, err := originOfUnrecorded(ctx, "the wait for the undos of a run is not recorded: call WaitUndos outside of workflows")
 	if err != nil {
 		return err
 	}

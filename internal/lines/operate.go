@@ -59,6 +59,7 @@ func withInput[In any](do func(context.Context, *dispatch.Component, *In) (any, 
 // runFilter selects runs of a workflow.
 type runFilter struct {
 	Workflow string            `json:"workflow"`
+	ID       *string           `json:"id"`
 	Status   engine.Status     `json:"status"`
 	Labels   map[string]string `json:"labels"`
 	At       string            `json:"at"`
@@ -73,6 +74,11 @@ func (f *runFilter) query() (q engine.Query, err error) {
 	q = engine.Query{Type: f.Workflow, Method: engine.WorkflowMethod, OnlyRuns: true, Status: f.Status, At: f.At, Release: f.Release, Limit: *cmp.Or(f.Limit, new(usualRuns))}
 	if q.Limit < 1 || q.Limit > mostRuns {
 		return q, errorf(engine.ErrBadPayload, "the limit of a list of runs is from 1 to %d, and not %d", mostRuns, q.Limit)
+	}
+	if f.ID != nil {
+		if q.ID = *f.ID; q.ID == "" { // it would select all runs
+			return q, errorf(engine.ErrBadPayload, "the id of a run is empty")
+		}
 	}
 	for status := range strings.SplitSeq(string(f.Status), ",") {
 		if f.Status != "" && !slices.Contains(engine.Statuses, engine.Status(status)) {
@@ -101,7 +107,7 @@ func listRuns(ctx context.Context, c *dispatch.Component, f *runFilter) (any, er
 		return nil, err
 	}
 	list := []listedRun{}
-	for in, err := range c.Session().Operator().Invocations(ctx, q) {
+	for in, err := range c.Invocations(ctx, q) {
 		if err != nil {
 			return nil, err
 		}

@@ -268,3 +268,53 @@ func TestStoppedRunIsAtItsLastStep(t *testing.T) {
 		})
 	}
 }
+
+func TestLabelsOfOneRun(t *testing.T) {
+	inMemoryAndOnDisk(t, func(w *pawltest.World) {
+		run := startFlow(w, func(ctx context.Context, n int) (string, error) {
+			return "done", errors.Join(pawl.SetLabel(ctx, "number", strconv.Itoa(n)), pawl.Sleep(ctx, "nap", day))
+		})
+		aFlow.Start(w.Context(), "ab", 7)
+		wantLabels := func(status pawl.Status) {
+			w.Helper()
+			var got []string
+			for run, err := range aFlow.Runs(w.Context(), pawl.Query{ID: "ab", Status: status}) {
+				got = append(got, fmt.Sprint(run.Labels, err))
+			}
+			if !slices.Equal(got, []string{"map[number:7] <nil>"}) {
+				w.Errorf("the labels are %q", got)
+			}
+		}
+		w.Advance(time.Hour)
+		wantLabels("")
+		wantRuns(w, pawl.Query{ID: "ab", At: "nap", Label: "number=7"}, "ab")
+		wantRuns(w, pawl.Query{ID: "ab", Status: pawl.StatusDone})
+		wantRuns(w, pawl.Query{ID: "never"})
+		wantResult(w, run, 1, "done")
+		w.Advance(time.Hour)
+		w.Crash()
+		wantLabels(pawl.StatusDone)
+	})
+}
+
+func TestActionReadsRunsAndSteps(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
+			if _, err := aFlow.Steps(ctx, "a"); !errors.Is(err, pawl.ErrBadMethod) {
+				w.Errorf("the code of the workflow gets %v", err)
+			}
+			_ = pawl.Sleep(ctx, "nap", time.Hour)
+			return pawl.Act(ctx, "look", func(ctx context.Context) (seen string, _ error) {
+				for run, err := range aFlow.Runs(ctx, pawl.Query{}) {
+					seen += fmt.Sprint(run.Actor, " ", err)
+				}
+				steps, err := aFlow.Steps(ctx, "a")
+				if err != nil {
+					return "", err
+				}
+				return seen + " " + steps[0].Name, nil
+			})
+		})
+		wantResult(w, run, 1, "a <nil> nap")
+	})
+}

@@ -20,17 +20,28 @@ class RunsTest {
     }
   }
 
+  static class Audit extends Workflow {
+    public String run(String id) {
+      Runs orders = runs(Order.class);
+      return act("look", String.class, key -> orders.id(id).list().get(0).labels() + " " + orders.steps(id).get(0).name());
+    }
+  }
+
   @Test
   void aProgressPage(@TempDir Path dir) throws InterruptedException {
     connect(new Options().engine("local:" + dir));
     try {
-      serve(Order.class);
+      serve(Order.class, Audit.class);
       Runs orders = runs(Order.class);
       var first = ref(Order.class, "1").start(Order::run, "ann");
       var second = ref(Order.class, "2").start(Order::run, "bo");
       while (orders.at("packed").limit(5).list().size() < 2) Thread.sleep(10);
       var found = orders.label("customer", "ann").list().stream().map(r -> List.of(r.id(), r.labels(), r.at()));
       assertEquals(List.of(List.of("1", Map.of("customer", "ann"), List.of("packed"))), found.toList());
+      assertEquals(List.of(Map.of("customer", "bo")), orders.id("2").list().stream().map(Runs.Info::labels).toList());
+      assertEquals(List.of(), orders.id("never").list());
+      assertThrows(PawlError.class, () -> orders.id("").list());
+      assertEquals("{customer=ann} charge", ref(Audit.class, "a").start(Audit::run, "1").result());
       Runs.Step charge = orders.steps("1").get(0), packed = orders.steps("1").get(1);
       assertEquals(List.of("charge", "visa", 1), List.of(charge.name(), charge.input(), charge.tries()));
       assertEquals(List.of("question", "waiting", charge.ended()), List.of(packed.kind(), packed.status(), packed.began()));

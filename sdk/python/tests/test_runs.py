@@ -21,13 +21,26 @@ async def audit() -> list[str]:
     return [run.id for run in await order.aruns(status="done")]
 
 
+@pawl.workflow
+def look(id: str) -> str:
+    return pawl.act("look", lambda key: f"{order.runs(id=id)[0].labels} {order.steps(id)[0].name}")
+
+
+@pawl.workflow
+async def look_on_loop(id: str) -> str:
+    async def read(key: str) -> str:
+        return f"{(await order.aruns(id=id))[0].labels} {(await order.asteps(id))[0].name}"
+
+    return await pawl.act("look", read)
+
+
 class Runs(unittest.TestCase):
     def setUp(self) -> None:
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
         pawl.connect(f"local:{directory.name}")
         self.addCleanup(pawl.close)
-        pawl.serve(order, audit)
+        pawl.serve(order, audit, look, look_on_loop)
 
     def test_a_progress_page(self) -> None:
         first = pawl.start(order.ref("1"), "ann")
@@ -36,6 +49,10 @@ class Runs(unittest.TestCase):
             time.sleep(0.01)
         [run] = order.runs(labels={"customer": "ann"})
         self.assertEqual((run.id, run.labels, run.at, run.ended), ("1", {"customer": "ann"}, ["packed"], None))
+        self.assertEqual([run.labels for run in order.runs(id="2")], [{"customer": "bo"}])
+        self.assertEqual(order.runs(id="never"), [])
+        self.assertEqual(pawl.start(look.ref("a"), "1").result(), "{'customer': 'ann'} charge")
+        self.assertEqual(pawl.start(look_on_loop.ref("a"), "1").result(), "{'customer': 'ann'} charge")
         charge, packed = order.steps("1")
         self.assertEqual((charge.name, charge.input, charge.value, charge.tries), ("charge", 5, 6, 1))
         self.assertEqual((packed.kind, packed.status, packed.began), ("question", "waiting", charge.ended))

@@ -15,16 +15,22 @@ const order = pawl.workflow('order', async customer => {
   return pawl.act('ship', () => 'parcel')
 }, { checked: true })
 
+const audit = pawl.workflow('audit', id => pawl.act('look', async () => [(await order.runs({ id }))[0].labels, (await order.steps(id))[0].name]))
+
 test('a progress page', async t => {
   const dir = mkdtempSync(join(tmpdir(), 'pawl'))
   pawl.connect({ engine: `local:${dir}` })
   t.after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
-  await pawl.serve(order)
+  await pawl.serve(order, audit)
   const first = await pawl.start(order.ref('1'), 'ann')
   await pawl.start(order.ref('2'), 'bo')
   while ((await order.runs({ at: 'packed' })).length < 2) await setTimeout(10)
   const found = await order.runs({ labels: { customer: 'ann' }, status: ['running', 'waiting'] })
   assert.deepEqual(found.map(r => [r.id, r.labels, r.at, r.created instanceof Date]), [['1', { customer: 'ann' }, ['packed'], true]])
+  assert.deepEqual((await order.runs({ id: '2' })).map(r => r.labels), [{ customer: 'bo' }])
+  assert.deepEqual(await order.runs({ id: 'never' }), [])
+  assert.throws(() => order.runs({ id: undefined }), /the id of a run/)
+  assert.deepEqual(await (await pawl.start(audit.ref('a'), '1')).result(), [{ customer: 'ann' }, 'charge'])
   const [charge, packed] = await order.steps('1')
   assert.deepEqual([charge.name, charge.input, charge.value, charge.tries], ['charge', 5, 6, 1])
   assert.deepEqual([packed.kind, packed.status, packed.began], ['question', 'waiting', charge.ended])

@@ -61,6 +61,11 @@ public final class Runs {
     this.labels = labels;
   }
 
+  /** Selects the run with an id. Only that run is read, however many runs there are. */
+  public Runs id(String id) {
+    return with("id", id);
+  }
+
   /** Selects the runs with one of some statuses. */
   public Runs status(String... statuses) {
     return with("status", String.join(",", statuses));
@@ -90,12 +95,12 @@ public final class Runs {
 
   /** Returns the selected runs, the last changed first. */
   public List<Info> list() {
-    return List.of(operate("runs", new Message().with(filter).with("labels", labels), Info[].class));
+    return List.of(read("runs", new Message().with(filter).with("labels", labels), Info[].class));
   }
 
   /** Returns the steps of a run in the order of their beginnings. It throws {@code not_found} if there is no such run. */
   public List<Step> steps(String id) {
-    return List.of(operate("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Step[].class));
+    return List.of(read("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Step[].class));
   }
 
   /**
@@ -104,7 +109,7 @@ public final class Runs {
    */
   public Map<String, Object> progress(String id) {
     Map<String, Object> saved = new LinkedHashMap<>();
-    for (Progress step : operate("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Progress[].class)) {
+    for (Progress step : read("steps", new Message().with("id", Objects.requireNonNull(id, "the id of a run")), Progress[].class)) {
       if (step.progress() != null) saved.put(step.name(), step.progress());
     }
     return saved;
@@ -147,6 +152,12 @@ public final class Runs {
 
   private Runs with(String name, Object value) {
     return new Runs(workflow, new Message().with(filter).with(name, Objects.requireNonNull(value, name)), labels, choices);
+  }
+
+  /** Is operate for a list, which an action reads as a client does. */
+  private <T> T read(String name, Message input, Class<T> result) {
+    if (Context.get().action() == null) return operate(name, input, result);
+    return new Context(null, null, null).within(() -> operate(name, input, result));
   }
 
   /** Calls a function of operators in the engine. */

@@ -1,11 +1,12 @@
 """The runs of a workflow, their labels and their steps."""
 
 from collections.abc import Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass, fields
 from datetime import datetime
 from typing import Any, TypeVar
 
-from .._running.context import maybe_running
+from .._running.context import context, leave_action, maybe_running, outside
 from .._running.misuse import misuse
 from .._running.waiting import Work, tracked
 from .._values.data import codec
@@ -72,7 +73,9 @@ async def operate(name: str, arguments: Message) -> Any:
 
 async def _list(cls: type[T], name: str, arguments: Message) -> list[T]:
     known, time = {f.name for f in fields(cls)}, codec(datetime).decode
-    items = await operate(name, arguments)
+    in_action = context.get().action and not leave_action()
+    with outside() if in_action else nullcontext():  # an action reads as a client does
+        items = await operate(name, arguments)
     return [cls(**{k: time(v) if k in _TIMES else v for k, v in item.items() if k in known}) for item in items]
 
 

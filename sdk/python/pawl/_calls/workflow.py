@@ -46,6 +46,7 @@ class Workflow(Generic[P, R]):
     def runs(
         self,
         *,
+        id: str | None = None,
         status: str | None = None,
         labels: Mapping[str, str] | None = None,
         at: str | None = None,
@@ -54,14 +55,15 @@ class Workflow(Generic[P, R]):
     ) -> list[RunInfo]:
         """Lists up to 10,000 runs, the last changed first: `order.runs(labels={"customer": "ann"}, at="ship")`.
 
-        Status may have several words with commas between them.
+        Status may have several words with commas between them. With an id, only that run is read.
         """
-        work = self.aruns(status=status, labels=labels, at=at, release=release, limit=limit)
+        work = self.aruns(id=id, status=status, labels=labels, at=at, release=release, limit=limit)
         return block(work, f"await {self.name}.aruns(...)")
 
     def aruns(
         self,
         *,
+        id: str | None = None,
         status: str | None = None,
         labels: Mapping[str, str] | None = None,
         at: str | None = None,
@@ -69,7 +71,7 @@ class Workflow(Generic[P, R]):
         limit: int = 100,
     ) -> Work[list[RunInfo]]:
         """Is `runs` for an event loop."""
-        return runs_of(self.name, labels, limit, status=status, at=at, release=release)
+        return runs_of(self.name, labels, limit, id=id, status=status, at=at, release=release)
 
     def steps(self, id: str) -> list[StepInfo]:
         """Returns the steps of a run in the order of their beginnings. Raises `not_found` if there is no such run."""

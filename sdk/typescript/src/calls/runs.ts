@@ -1,6 +1,6 @@
 // The runs of a workflow, their labels and their steps.
 
-import { maybeRunning } from '../running/context.js'
+import { context, maybeRunning, outside } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import { text, type Fields } from '../wire/messages.js'
 import type { Status } from './cancel.js'
@@ -9,6 +9,8 @@ import { request } from './request.js'
 
 /** Selects runs for `Workflow.runs`. */
 export interface RunFilter {
+  /** Reads only the run with this id, however many runs there are. */
+  id?: string
   status?: Status['status'] | Status['status'][]
   labels?: Record<string, string>
   /** The name of a step at which they work, wait or have stopped. */
@@ -67,14 +69,22 @@ const times = new Set(['created', 'began', 'ended', 'until'])
 const withDates = <T>(items: unknown): T[] =>
   (items as Fields[]).map(item => Object.fromEntries(Object.entries(item).map(([k, v]) => [k, times.has(k) ? new Date(v as string) : v])) as T)
 
-/** @internal */
-export function runsOf(workflow: string, { status = [], ...filter }: RunFilter): Promise<RunInfo[]> {
-  for (const [key, value] of Object.entries(filter.labels ?? {})) text(`the label ${key}`, value) // undefined would select all runs
-  return operate('runs', { ...filter, workflow, status: [status].flat().join() }, withDates<RunInfo>)
+/** Reads a list. An action reads as a client does, unless its code can go on as code of the method. */
+function list<T>(name: string, input: Fields): Promise<T[]> {
+  const c = context.getStore()
+  const read = (): Promise<T[]> => operate(name, input, withDates<T>)
+  return c?.action && !c.try?.leave ? outside(read) : read()
 }
 
 /** @internal */
-export const stepsOf = (workflow: string, id: string): Promise<StepInfo[]> => operate('steps', { workflow, id: text('the id of a run', id) }, withDates<StepInfo>)
+export function runsOf(workflow: string, { status = [], ...filter }: RunFilter): Promise<RunInfo[]> {
+  for (const [key, value] of Object.entries(filter.labels ?? {})) text(`the label ${key}`, value) // undefined would select all runs
+  if ('id' in filter) text('the id of a run', filter.id!)
+  return list('runs', { ...filter, workflow, status: [status].flat().join() })
+}
+
+/** @internal */
+export const stepsOf = (workflow: string, id: string): Promise<StepInfo[]> => list('steps', { workflow, id: text('the id of a run', id) })
 
 /**
  * Sets a label of the present run of a workflow, by which lists find the run. An empty value removes the label. A label is no step, so a
