@@ -6,6 +6,7 @@ import time
 import unittest
 
 import pawl
+from pawl.testing import advance, explore
 
 
 @pawl.workflow(checked=True)
@@ -80,3 +81,13 @@ class Runs(unittest.TestCase):
         self.assertRaisesRegex(pawl.PawlError, "no run order/never", order.steps, "never")
         self.assertRaisesRegex(pawl.PawlError, "is none of", order.runs, status="open")
         self.assertRaisesRegex(pawl.PawlError, "only in a workflow", pawl.set_label, "a", "b")
+
+
+class Explored(unittest.TestCase):
+    def test_an_action_reads_a_run(self) -> None:
+        def scenario() -> None:
+            pawl.start(order.ref("1"), "ann")
+            advance("1m")
+            self.assertEqual(pawl.start(look.ref("a"), "1").result(), "{'customer': 'ann'} charge")
+
+        self.assertTrue(explore([order, look], scenario, failures=1).complete)
