@@ -2,7 +2,6 @@ package remote
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
@@ -18,15 +17,19 @@ import (
 const (
 	// unpacedStarts may be unanswered before a start needs room in a batch.
 	unpacedStarts = 64
-	// A batch has a start for each perCommitWait that the oldest start has waited for its commit, and for each perTravel of the
-	// round trip. The latter is about the time in which an engine takes a start, so that the engine has work for a round trip.
-	perCommitWait = 250 * time.Microsecond
-	perTravel     = 50 * time.Microsecond
-	largestBatch  = 1024
-	// A busy processor also delays commits and messages, but not all of them. So the smallest of the last few sizes counts.
-	sizesKept    = 8
-	sizesKeptFor = 250 * time.Millisecond
+	// A batch has a start for each perCommit of a commit, and for each perTravel of the network's round trip. The latter is about
+	// the time in which an engine takes a start, so that the engine has work for a round trip.
+	perCommit    = 125 * time.Microsecond
+	perTravel    = 50 * time.Microsecond
+	largestBatch = 1024
 )
+
+// mostUnanswered bounds the unanswered starts at a latency. A busy processor adds some milliseconds to any latency, and further starts
+// would then take the processor from the open runs. So the bound is small up to 8 ms, and then grows faster than the latency.
+func mostUnanswered(latency time.Duration) int {
+	ms := int(min(latency, time.Second).Milliseconds())
+	return ms * ms
+}
 
 // pacer lets the starts of clients leave a session as fast as the engine takes them.
 type pacer struct {
@@ -39,7 +42,9 @@ type pacer struct {
 	room       int               // in the present batch
 	probed     uint64            // the number of the start whose probe is under way; 0 for none
 	probedAt   time.Time
-	sizes      []batchSize // oldest first
+	most       int // see mostUnanswered
+
+	travel, roundTrip shortest // of probes: without the lag of the server, and until the reply
 }
 
 // lane has the starts of one workflow and priority. Lanes take turns, so that no start waits for the burst of another lane.
@@ -61,14 +66,8 @@ type waitingStart struct {
 }
 
 type sentStart struct {
-	n     uint64
-	lane  *lane
-	taken time.Time // when a receipt has shown that the server has taken the start; zero before
-}
-
-type batchSize struct {
-	starts int
-	at     time.Time
+	n    uint64
+	lane *lane
 }
 
 // callInTurn sends a call, and returns the channel of its reply. The start of a run waits for its turn. When ctx ends, the start leaves
@@ -132,12 +131,14 @@ func (p *pacer) takeBack(w *waitingStart) bool {
 }
 
 // mayLeave reports whether the next start may leave. mu is held.
-func (p *pacer) mayLeave() bool { return p.probed == 0 || len(p.unanswered) < unpacedStarts }
+func (p *pacer) mayLeave() bool {
+	return len(p.unanswered) < unpacedStarts || p.probed == 0 && len(p.unanswered) < p.most
+}
 
 // send queues a start, with a probe if the start ends its batch. mu is held.
 func (p *pacer) send(l *lane, call kept) {
 	p.room = max(0, p.room-1)
-	call.isPaced, call.probes = true, p.probed == 0 && p.room == 0 && len(p.unanswered) >= unpacedStarts
+	call.isPaced, call.probes = true, p.probed == 0 && p.room == 0 && len(p.unanswered)+1 >= unpacedStarts
 	n := p.out.keep(call)
 	if n == 0 { // the session has ended
 		return
@@ -173,20 +174,17 @@ func (p *pacer) dropIfIdle(l *lane) {
 }
 
 // receipt begins the next batch. Lag is the part of the probe's round trip that the server has caused.
-func (p *pacer) receipt(lag time.Duration) {
+func (p *pacer) receipt(lag, commit time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.probed == 0 { // the probe was sent again, over a new connection
 		return
 	}
-	now := time.Now()
-	for i := len(p.unanswered) - 1; i >= 0 && p.unanswered[i].taken.IsZero(); i-- {
-		if p.unanswered[i].n <= p.probed {
-			p.unanswered[i].taken = now
-		}
+	travel := p.travel.note(max(0, time.Since(p.probedAt)-lag))
+	p.probed, p.room, p.most = 0, int(min(commit/perCommit+travel/perTravel, largestBatch)), mostUnanswered(commit+travel)
+	if p.most <= unpacedStarts { // the next start probes again, since the latency may rise
+		p.room = 0
 	}
-	commitWait, travel := now.Sub(p.unanswered[0].taken), max(0, now.Sub(p.probedAt)-lag)
-	p.probed, p.room = 0, p.smallestSize(int(commitWait/perCommitWait+travel/perTravel), now)
 	p.sendWaiting()
 }
 
@@ -199,24 +197,11 @@ func (p *pacer) answered(n uint64) {
 		l.unanswered--
 		p.dropIfIdle(l)
 	}
-	if p.probed != 0 && p.probed <= n { // the receipt is lost, or the server sends none: the whole round trip counts as a commit
-		now := time.Now()
-		p.probed, p.room = 0, p.smallestSize(int(now.Sub(p.probedAt)/perCommitWait), now)-len(p.unanswered)
+	if p.probed != 0 && p.probed <= n { // the receipt is lost, or the server sends none: most of the round trip may be lag
+		p.most = min(mostUnanswered(p.roundTrip.note(time.Since(p.probedAt))/4), largestBatch)
+		p.probed, p.room = 0, max(0, p.most-len(p.unanswered))
 	}
 	if p.sendWaiting(); len(p.unanswered) == 0 {
 		p.room = 0
 	}
-}
-
-// smallestSize notes a size for the next batch, and returns the smallest of the recent sizes. mu is held.
-func (p *pacer) smallestSize(starts int, now time.Time) int {
-	p.sizes = slices.DeleteFunc(p.sizes, func(s batchSize) bool { return now.Sub(s.at) > sizesKeptFor })
-	if len(p.sizes) == sizesKept {
-		p.sizes = slices.Delete(p.sizes, 0, 1)
-	}
-	p.sizes = append(p.sizes, batchSize{starts, now})
-	for _, s := range p.sizes {
-		starts = min(starts, s.starts)
-	}
-	return min(starts, largestBatch)
 }

@@ -27,6 +27,7 @@ type countingHost struct {
 	taken     atomic.Int64
 	placeOf   sync.Map // the count at which the request for an actor's id was taken
 	committed atomic.Uint64
+	stall     atomic.Int64 // nanoseconds that are added to the next commit
 }
 
 func (e *countingHost) Trace() trace.Recorder { return trace.Of(e.Host) }
@@ -57,7 +58,7 @@ func (s countingSession) Committed(p engine.Position) bool { return uint64(p) <=
 
 func (s countingSession) Wait(context.Context, engine.Position) error {
 	defer s.e.committed.Store(uint64(s.Last()))
-	time.Sleep(s.e.perCommit) //nolint:forbidigo // virtual time
+	time.Sleep(s.e.perCommit + time.Duration(s.e.stall.Swap(0))) //nolint:forbidigo // virtual time
 	return nil
 }
 
@@ -111,7 +112,7 @@ func TestLatencyDoesNotSlowStarts(t *testing.T) {
 		isOld           bool
 		roundTrips      time.Duration
 	}{
-		"commit":                {commit: slow, roundTrips: 3},
+		"commit":                {commit: slow, roundTrips: 4},
 		"network":               {network: slow, roundTrips: 5},
 		"commit, older server":  {commit: slow, isOld: true, roundTrips: 9},
 		"network, older server": {network: slow, isOld: true, roundTrips: 6},
@@ -168,6 +169,34 @@ func TestOtherWorkPassesABurstWhileTheEngineLags(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Under overload the processor delays single commits. Further starts would take that processor from the open runs.
+func TestOneSlowCommitLetsNoBurstIn(t *testing.T) {
+	perform(t, "closed", func(s *stage) {
+		e := &countingHost{perCommit: 2 * time.Millisecond}
+		s.moveTo(e, false)
+		acknowledged, _ := s.burst(s.Context())
+		s.pass(20 * time.Millisecond)
+		e.stall.Store(int64(200 * time.Millisecond))
+		for range 300 {
+			if s.pass(time.Millisecond); e.taken.Load()-acknowledged.Load() > 100 {
+				s.Fatalf("%d starts were taken, and %d are acknowledged", e.taken.Load(), acknowledged.Load())
+			}
+		}
+	})
+}
+
+func TestStartsFollowARiseOfTheLatency(t *testing.T) {
+	perform(t, "closed", func(s *stage) {
+		s.moveTo(&countingHost{}, false)
+		acknowledged, _ := s.burst(s.Context())
+		s.pass(10 * time.Millisecond)
+		s.detour.Store(int64(125 * time.Millisecond))
+		if s.pass(3 * time.Second); acknowledged.Load() != burstOfStarts {
+			s.Errorf("%d starts are acknowledged", acknowledged.Load())
+		}
+	})
 }
 
 func TestWaitingStartsOutlastTheirServer(t *testing.T) {

@@ -32,7 +32,7 @@ type stream struct {
 	// collect queues the messages that are held back until the writer runs. It may be nil.
 	collect func()
 	// receipt handles the answer to a probe. It is nil in a server.
-	receipt func(lag time.Duration)
+	receipt func(lag, commit time.Duration)
 	ahead   lookout
 	wake    chan struct{} // one slot: there is something to write
 	busy    atomic.Bool   // the last read from the connection brought a burst of frames
@@ -54,6 +54,7 @@ type stream struct {
 	due uint64
 	// lingering is true while a timer runs that makes the lazy messages due.
 	lingering bool
+	commits   commitMeter
 }
 
 // message is a frame on its way. It has a body, or a value that is encoded whenever it is sent.
@@ -118,6 +119,7 @@ func (s *stream) add(m message) {
 	}
 	s.last++
 	m.seq = s.last
+	s.commits.noteQueued(&m)
 	if len(s.queue) == 0 {
 		s.moved = time.Now()
 	}

@@ -155,6 +155,7 @@ func (s *stream) frame(b []byte, m *message) (_ []byte, err error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.commits.noteSent(m)
 	if len(s.queue) > 0 && s.queue[0].seq <= m.seq { // not acknowledged meanwhile
 		s.queue[m.seq-s.queue[0].seq].size = size
 		s.flying += size
