@@ -257,6 +257,9 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	e.mu.flow = flow.New(e.done)
 	e.board = &e.mu.flow.Board
 	e.mu.flow.Now, e.mu.flow.MayWrite, e.mu.flow.Parts.From = e.set.Now, e.mayWrite, e.set.disk.SplitRowsFrom
+	if j, ok := e.set.shared.(interface{ CommitTime() time.Duration }); ok {
+		e.mu.flow.CommitTime = j.CommitTime
+	}
 	e.earlier = newEarlier(e.set)
 	e.past = chronicle.Open(e.set.disk.Files, filepath.Join(e.set.dir, historyName), e.set.vault, e.log.Last().Cycle())
 	e.openViews()

@@ -97,6 +97,7 @@ type Log struct {
 	damage     damage
 	rhythm     rhythm
 	warnedSlow time.Time
+	commits    commitTimes
 	lastCommit struct { // see warnIfSlow
 		ended time.Time
 		took  time.Duration

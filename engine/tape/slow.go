@@ -3,6 +3,7 @@ package tape
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine/tape/core"
@@ -25,6 +26,7 @@ func (l *Log) warnIfSlow(made time.Time) {
 	}
 	before := l.lastCommit.took
 	l.lastCommit.ended, l.lastCommit.took = time.Now(), time.Since(made)
+	l.commits.note(l.lastCommit.took)
 	took := min(before, l.lastCommit.took)
 	if took < l.cfg.Lease || time.Since(l.warnedSlow) < time.Minute {
 		return
@@ -33,6 +35,22 @@ func (l *Log) warnIfSlow(made time.Time) {
 	l.cfg.Logger.Warn("a commit took longer than the keeper's lease, and callers get no answers while commits are so slow",
 		"commit", took.Round(time.Millisecond), "lease", l.cfg.Lease, "remedy", SlowAdvice(took))
 }
+
+// commitTimes has the durations of the newest commits.
+type commitTimes struct {
+	took     [8]time.Duration
+	n        int
+	shortest atomic.Int64
+}
+
+func (c *commitTimes) note(took time.Duration) {
+	c.took[c.n%len(c.took)] = took
+	c.n++
+	c.shortest.Store(int64(slices.Min(c.took[:min(c.n, len(c.took))])))
+}
+
+// CommitTime returns the shortest duration of the newest commits of this process, which a busy processor has delayed least. It takes no lock.
+func (l *Log) CommitTime() time.Duration { return time.Duration(l.commits.shortest.Load()) }
 
 // rhythm has the times between the newest frames, by the clock of their keeper. An idle keeper sends a frame every
 // Config.Sign, or when the last one is committed, so a longer time is that of a commit.

@@ -168,6 +168,8 @@ type volatile struct {
 	RestoredFormat int
 	// MayWrite reports whether all hosts read a kind of op, and the data have its format. Only the ops that the flow prepares depend on it.
 	MayWrite func(protowire.Number) bool
+	// CommitTime returns the time that a commit takes at present. It is nil if the journal does not know that time.
+	CommitTime func() time.Duration
 	// done is told of every invocation that ends.
 	done *completed.Index
 	// Names keeps one copy of each name of a type or method.

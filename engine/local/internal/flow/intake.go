@@ -32,6 +32,8 @@ type Intake struct {
 
 // intake is the intake of one workflow.
 type intake struct {
+	begun fading // see roomForCommits
+
 	room[newRun]
 	mayPass int        // the number of new starts that may pass the held ones
 	held    *HeldOrder // nil until a start is held
@@ -65,10 +67,6 @@ func (f *Flow) intakeOf(typ string) *intake {
 		f.Intake.byType[typ] = x
 	}
 	return x
-}
-
-func (f *Flow) intakeSize(typ string) int {
-	return min(f.Pages.Limit, intakePerHost*max(1, len(f.Placement.Hosts[typ])))
 }
 
 // isNewStart reports whether p, which is in the flow, is a run that has not begun and is no part of other work. Children and undos are such parts.
@@ -150,6 +148,7 @@ func (f *Flow) leaveIntake(p *Pending) {
 	}
 	typ := p.Request.Actor.Type
 	x := f.Intake.byType[typ]
+	f.roomForCommits(typ, 1)
 	if x.leave(f, f.intakeSize(typ)/4); x.count == 0 { // frees the inputs of the runs
 		x.order = slices.Delete(x.order, 0, len(x.order))
 	}
