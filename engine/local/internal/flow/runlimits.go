@@ -68,14 +68,16 @@ func decodeRunLimit(b []byte) (l runLimit, _ error) {
 // applyRunLimit applies the op workflow of the kind LimitsRuns.
 func (f *Flow) applyRunLimit(x *record.ProgressOp) error {
 	l, err := decodeRunLimit(x.Body)
+	old := f.runLimits[x.Name]
 	if l.Name == "" || !l.counted {
 		f.Limits.OpenRuns = nil // its next load finds the outdated tickets
 	}
 	if f.runLimits[x.Name] = l; l.Name == "" {
 		delete(f.runLimits, x.Name)
 	}
-	f.Recount = nil
-	if f.EndOfRecount() != nil {
+	if f.EndOfRecount() == nil {
+		f.Recount = nil
+	} else if old.Name != l.Name || old.Share != l.Share {
 		f.Recount = &Recount{}
 	}
 	f.LastSession = max(f.LastSession, l.session) // a backup has only the living sessions

@@ -77,6 +77,18 @@ func (a *asking) fileClaim(r *rand.Rand, used []engine.Actor) engine.Actor {
 		a.w.turns.ofClaim(run, in)
 		evidence.Actor, evidence.Starts, evidence.StartsNext, evidence.Input = run, true, true, in.encode()
 		a.insist(send)
+	case way == 7 && used != nil && (a.w.p.Seed%2 == 0 || a.w.p.Keepers):
+		run = used[r.IntN(len(used))]
+		a.w.turns.ofClaim(run, in)
+		call := in.start(run)
+		call.Tracked, call.NewRun, call.Key = true, true, in.Name
+		a.insist(func(ctx context.Context, c *dispatch.Component) error {
+			ctx, cancel := context.WithTimeout(dispatch.WithLabels(ctx, in.labels()), 2*time.Second)
+			defer cancel()
+			_, err := c.Start(ctx, call)
+			a.w.note("%s starts %v anew: %v", a.name, run, err)
+			return nil
+		})
 	case way < 4:
 		a.startClaim(run, in, 0)
 		a.insist(send)
