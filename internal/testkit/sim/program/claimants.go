@@ -77,7 +77,7 @@ func (a *asking) fileClaim(r *rand.Rand, used []engine.Actor) engine.Actor {
 		a.w.turns.ofClaim(run, in)
 		evidence.Actor, evidence.Starts, evidence.StartsNext, evidence.Input = run, true, true, in.encode()
 		a.insist(send)
-	case way == 7 && used != nil && (a.w.p.Seed%2 == 0 || a.w.p.Keepers):
+	case way == 7 && used != nil && (a.w.p.Seed%10 == 1 || a.w.p.Seed%10 == 9 || a.w.p.Keepers):
 		run = used[r.IntN(len(used))]
 		a.w.turns.ofClaim(run, in)
 		call := in.start(run)
