@@ -95,7 +95,7 @@ func (s *stage) burst(ctx context.Context) (acknowledged, failed *atomic.Int64) 
 	acknowledged, failed = new(atomic.Int64), new(atomic.Int64)
 	for i := range burstOfStarts {
 		go func() {
-			if _, _, err := s.client.SendTell(ctx, dispatch.Call{To: engine.Actor{Type: "import", ID: strconv.Itoa(i)}, Method: engine.WorkflowMethod}); err != nil {
+			if _, err := s.client.SendStart(ctx, dispatch.Call{To: engine.Actor{Type: "import", ID: strconv.Itoa(i)}, Method: engine.WorkflowMethod}); err != nil {
 				failed.Add(1)
 			} else {
 				acknowledged.Add(1)
@@ -148,7 +148,7 @@ func TestOtherWorkPassesABurstWhileTheEngineLags(t *testing.T) {
 				var others sync.WaitGroup
 				send := func(ctx context.Context, typ, id, method string) {
 					before := e.taken.Load()
-					_, _, err := s.client.SendTell(ctx, dispatch.Call{To: engine.Actor{Type: typ, ID: id}, Method: method})
+					_, err := s.client.SendStart(ctx, dispatch.Call{To: engine.Actor{Type: typ, ID: id}, Method: method})
 					if place, _ := e.placeOf.Load(id); err != nil || place.(int64)-before > c.mostAhead {
 						s.Errorf("%s was sent after %d requests, and taken as number %v: %v", id, before, place, err)
 					}
