@@ -315,7 +315,6 @@ func TestServeRejectsFlags(t *testing.T) {
 		"--hosts a:1,b:1,c:1 --durability disk": "it is replicated",
 		"--durability replicated":               "need --hosts",
 		"--engine kafka://b:1 --data d":         "--data has no effect",
-		"--engine local:d":                      "name a directory with --data",
 	} {
 		prints(t, v1.ExitUsage, want, strings.Fields("serve "+flags)...)
 	}

@@ -72,7 +72,7 @@ func (d *digest) startForClient() error {
 // subscribe returns false when the world has ended. All clients share one id in the programs with odd seeds.
 func (a *asking) subscribe() bool {
 	r, alive, alone := rand.New(rand.NewPCG(a.w.p.Seed, uint64(a.slot))), true, a.w.p.Seed%2 == 0
-	run := engine.Actor{Type: digestType, ID: subscriptionPrefix + when(alone, a.name)}
+	run := engine.Actor{Type: digestType, ID: subscriptionPrefix + when(alone, "%s", a.name)}
 	var made []*signup
 	for n := 4 + r.IntN(5); n > 0 && alive; n-- {
 		s := &signup{id: run.ID, seed: uint64(r.Uint32()), newRun: r.IntN(4) > 0 || a.w.p.BriefKeep, mustBegin: alone && made == nil}
