@@ -129,3 +129,16 @@ func TestHeldStartsFollowPrioritiesAndShares(t *testing.T) {
 		}
 	}
 }
+
+func TestCanceledStartsLeaveTheOrderOfHeldStarts(t *testing.T) {
+	w := newTimed(t)
+	runs := w.startRuns("", mostUnbegun+10)
+	for _, r := range runs[w.awake():] {
+		w.succeeds(operator{e: w.e}.Cancel(t.Context(), r.ID, "", false))
+	}
+	w.e.mu.Lock()
+	defer w.e.mu.Unlock()
+	if next := w.e.mu.flow.HeldOrderOf("B").Next("B"); next != nil {
+		t.Errorf("the next held start would wait behind %v", next.ID)
+	}
+}

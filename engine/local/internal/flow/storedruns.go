@@ -94,7 +94,10 @@ func (f *Flow) countStored(p *Pending, by int) {
 	if !p.Suspended() {
 		return
 	}
-	if f.StoredRuns.Count(p, by); p.Setback == nil {
+	if f.StoredRuns.Count(p, by); p.IsHeld() && f.StoredRuns.Held[p.Request.Actor.Type] == 0 {
+		f.intakeOf(p.Request.Actor.Type).held = nil // the order may still have canceled starts
+	}
+	if p.Setback == nil {
 		return
 	}
 	if f.Ledger.Workflows.SetRetrying(p.Request.ID, by > 0); by > 0 {
