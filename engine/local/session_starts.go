@@ -89,7 +89,7 @@ func (s *session) lockFor(by engine.Attempt, ef *flow.Effects, o *engine.Outcome
 // holding such starts would take the processor from the sweep, so that ever more starts would be held.
 func (s *session) lockBehindSweep(typ string, ef *flow.Effects, o *engine.Outcome) bool {
 	s.e.mu.lockFor(ef, o)
-	if s.alive() != nil || !s.e.mu.flow.OutrunsSweep(s.m, typ) {
+	if s.alive() != nil || !s.e.mu.flow.OutrunsSweep(typ) {
 		return true
 	}
 	s.e.mu.Unlock()

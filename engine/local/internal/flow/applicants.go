@@ -24,7 +24,7 @@ func (f *Flow) mustAwaitTicket(p *Pending) bool {
 	if _, misses := f.MissingPlace(p); !misses || p.hasBegunWithoutPlace() || p.Paging == leaving || !f.Live || f.CancelOf(p) != nil {
 		return false
 	}
-	f.alarmForTickets()
+	f.callSweep()
 	if x.blocked == nil {
 		x.blocked = map[*ActorEntry]*Pending{}
 	}
@@ -66,10 +66,4 @@ func (f *Flow) HasTicketWork() bool {
 		return applies || table.HasNext()
 	}
 	return applies || len(f.runLimits) > 0 || f.Ledger.Tickets.Any()
-}
-
-func (f *Flow) alarmForTickets() {
-	if !f.Sweeping {
-		f.Alarm()
-	}
 }

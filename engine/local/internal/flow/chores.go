@@ -20,6 +20,11 @@ func (f *Flow) addChore(c ledger.Chore) {
 		f.UntoldJoins[c.Join] = struct{}{}
 	}
 	f.Ledger.Chores.Add(&c)
+	f.callSweep()
+}
+
+// callSweep makes the clock begin a sweep. The end of a running sweep wakes the clock anyway.
+func (f *Flow) callSweep() {
 	if !f.Sweeping {
 		f.Alarm()
 	}

@@ -110,12 +110,12 @@ func (f *Flow) holdsStart(p *Pending) bool {
 }
 
 // OutrunsSweep reports whether a start of a client would be held although the components have room, since the sweep has not yet woken the
-// starts that it would pass; or whether the start would join many applicants for tickets. It is false behind a server, where the component bounds its starts itself.
-func (f *Flow) OutrunsSweep(from *Member, typ string) bool {
-	if _, limited := f.runLimits[typ]; limited && !from.distant && len(f.Applicants.queue) > intakePerHost {
+// starts that it would pass; or whether the start would join many applicants for tickets.
+func (f *Flow) OutrunsSweep(typ string) bool {
+	if _, limited := f.runLimits[typ]; limited && len(f.Applicants.queue) > intakePerHost {
 		return true
 	}
-	if from.distant || f.StoredRuns.Held[typ] == 0 {
+	if f.StoredRuns.Held[typ] == 0 {
 		return false
 	}
 	x := f.intakeOf(typ)

@@ -160,13 +160,13 @@ func (f *Flow) setTicket(t ledger.Ticket) {
 		f.Pages.Unsaved++
 	}
 	f.Limits.OpenRuns.Change(t)
-	f.alarmForTickets()
+	f.callSweep()
 }
 
 // endTickets is called when p has ended for good. A run keeps its places while its aftermath may be open. The outcome may be nil.
 func (f *Flow) endTickets(p *Pending, o *engine.Outcome) {
 	if f.Limits.OpenRuns.NoteEnd(p.Request.ID) {
-		f.alarmForTickets()
+		f.callSweep()
 	}
 	var aftermath []engine.ID
 	if len(p.tickets()) > 0 && o != nil {

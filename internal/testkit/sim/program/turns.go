@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// This file has what the world sees of runs that take turns. It never asks the engine who has a place: a run is open at least from its
+// This file records the outside effects of runs that take turns, and does not read the places of the engine. A run is open at least from its
 // first action to the last sign of its code, its children and their undos. turnlimits.go has the checks.
 
 // sign is something that the world sees of a run.
