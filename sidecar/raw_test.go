@@ -31,7 +31,11 @@ func raw() {
 	}
 }
 
-const rawOK = "HTTP/1.1 200 OK\r\nContent-Length: "
+// Each whole answer announces that its connection closes. Otherwise the next request could be sent on that connection, and break off.
+const (
+	rawClose = "Connection: close\r\n"
+	rawOK    = "HTTP/1.1 200 OK\r\n" + rawClose + "Content-Length: "
+)
 
 // rawAnswers are what an application may answer that is not right, by method.
 var rawAnswers = map[string]string{
@@ -46,11 +50,11 @@ var rawAnswers = map[string]string{
 	"aword":     rawOK + "6\r\n\r\n\"word\"",
 	"alist":     rawOK + "2\r\n\r\n[]",
 	"badstack":  rawOK + "35\r\n\r\n{\"error\":true,\"message\":{},\"stack\":1",
-	"redirect":  "HTTP/1.1 302 Found\r\nLocation: /x\r\nContent-Length: 0\r\n\r\n",
-	"badstatus": "HTTP/1.1 999 What\r\nContent-Length: 4\r\n\r\nwhat",
+	"redirect":  "HTTP/1.1 302 Found\r\n" + rawClose + "Location: /x\r\nContent-Length: 0\r\n\r\n",
+	"badstatus": "HTTP/1.1 999 What\r\n" + rawClose + "Content-Length: 4\r\n\r\nwhat",
 	"interim":   "HTTP/1.1 103 Early Hints\r\n\r\n" + rawOK + "11\r\n\r\n{\"value\":1}",
 	"more":      rawOK + "11\r\n\r\n{\"value\":1} and what nobody asked for",
-	"none":      "HTTP/1.1 204 No Content\r\n\r\n",
+	"none":      "HTTP/1.1 204 No Content\r\n" + rawClose + "\r\n",
 }
 
 // answerRaw answers one request of a connection, and closes it.
@@ -68,7 +72,7 @@ func answerRaw(c net.Conn) {
 	}
 	bytes, ok := rawAnswers[method]
 	if r.Method != http.MethodPost || !ok {
-		bytes = rawOK + "0\r\nConnection: close\r\n\r\n"
+		bytes = rawOK + "0\r\n\r\n"
 	}
 	_, _ = io.WriteString(c, bytes)
 }
