@@ -1,0 +1,41 @@
+// Command partners stands in for the services that the shop of the tutorials calls over HTTP. It prints each effect, and keeps
+// its books in memory.
+//
+//	POST /bank/charges            {"cents": 2500}; 402 above 100,000 cents
+//	POST /bank/refunds            {"charge": the key of a charge}
+//	POST /carrier/parcels         {"label": "LEE"}
+//	POST /fraud/screenings        {"name": "Ann Lee"}; 402 for "Eve Il"
+//	POST /mail/messages           {"text": "Dear Ann"}
+//	POST /model/chat/completions  a scripted model with OpenAI's protocol
+//	PUT /bank/state               "down": answers 503; "silent": does the work and never answers; "up". Likewise for the others
+//
+// The first five answer with {"id": "..."}. The first four need the header Idempotency-Key, and repeat their answer for a key.
+package main
+
+import (
+	"flag"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"time"
+)
+
+func main() {
+	addr := flag.String("addr", "localhost:9000", "the address to listen at")
+	flag.Parse()
+	server := http.Server{Addr: *addr, Handler: newPartners(os.Stdout), ReadHeaderTimeout: time.Minute}
+	log.Fatal(server.ListenAndServe())
+}
+
+func newPartners(out io.Writer) http.Handler {
+	b := &books{log: log.New(out, "", 0), answers: map[string]answer{}, charges: map[string]int{}, canceled: map[string]bool{}}
+	mux := http.NewServeMux()
+	mux.Handle("POST /bank/charges", b.handler(b.oncePerKey(b.charge)))
+	mux.Handle("POST /bank/refunds", b.handler(b.oncePerKey(b.refund)))
+	mux.Handle("POST /carrier/parcels", b.handler(b.oncePerKey(b.ship)))
+	mux.Handle("POST /fraud/screenings", b.handler(b.oncePerKey(b.screen)))
+	mux.Handle("POST /mail/messages", b.handler(b.mail))
+	mux.HandleFunc("POST /model/chat/completions", completeChat)
+	return withOutages(mux)
+}
