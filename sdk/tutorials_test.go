@@ -37,7 +37,8 @@ func testTutorials(t *testing.T, packages string) {
 	t.Run("python", func(t *testing.T) {
 		p := newProject(t, "venv/bin")
 		p.installWheel(packages)
-		p.env = append(p.env, rig.PIP(t, filepath.Join(root, "sdk", "python")))
+		agents := strings.TrimPrefix(rig.PIP(t, filepath.Join(root, "sdk", "testdata", "agents")), "PYTHONPATH=")
+		p.env = append(p.env, rig.PIP(t, filepath.Join(root, "sdk", "python"))+string(filepath.ListSeparator)+agents)
 		newReader(p, " uvicorn app", " python -m uvicorn app").follow("python")
 	})
 }
@@ -62,7 +63,7 @@ type reader struct {
 	only         string                  // if set, the one command to run
 	files        []string                // those that are saved
 	jobs         map[string]*rig.Process // by the variables that have their ids
-	ports        []string                // of the services
+	ports        []string                // of the two services, and of the stand-in
 	stopTraffic  func()                  // is set when the roll-back begins
 }
 
@@ -73,11 +74,12 @@ func newReader(p *project, replacements ...string) *reader {
 var (
 	job      = regexp.MustCompile(`^(.*\D(\d{4,5})\b.*) & (\w+)=\$!$`) // its command, its port and its variable
 	kill     = regexp.MustCompile(`^kill (-9 )?\$(\w+); wait \$\w+$`)
-	onlyRead = regexp.MustCompile(`^(grep|pawl releases$|pawl runs (ls|show))\b`)
+	onlyRead = regexp.MustCompile(`^(cat|grep|curl \S+$|pawl releases$|pawl runs (ls|show))\b`)
 )
 
 func (r *reader) follow(language string) {
-	for _, port := range []string{"8000", "8001"} {
+	r.sh("ln -s " + rig.Build(r, "./examples/partners") + " stand-in")
+	for _, port := range []string{"8000", "8001", "9000"} {
 		free, err := ports.Free(1)
 		if err != nil {
 			r.Fatal(err)
@@ -108,8 +110,8 @@ func (r *reader) follow(language string) {
 	if r.only == "" && r.stopTraffic == nil {
 		r.Error("the page has no roll-back")
 	}
-	if r.only == "" && len(r.jobs) != 4 {
-		r.Errorf("the page starts %d kinds of processes: has its form changed?", len(r.jobs))
+	if r.only == "" && len(r.jobs) > 0 {
+		r.Errorf("the page leaves %d processes running", len(r.jobs))
 	}
 }
 
@@ -139,6 +141,7 @@ func (r *reader) enter(command, want string) {
 		}
 		r.jobs[m[2]].Apply(map[string]func(int) error{"": system.Terminate, "-9 ": system.Kill}[m[1]])
 		r.jobs[m[2]].Wait()
+		delete(r.jobs, m[2])
 	} else if strings.HasPrefix(command, "pawl releases use ") {
 		r.expect(command, want)
 		r.stopTraffic = r.startTraffic()
@@ -148,7 +151,7 @@ func (r *reader) enter(command, want string) {
 	} else if variables, ok := strings.CutPrefix(command, "export "); ok {
 		r.env = append(r.env, strings.Fields(strings.NewReplacer(r.replacements...).Replace(variables))...)
 	} else {
-		r.expect(strings.Replace(command, "curl ", "curl --silent --show-error --fail ", 1), want)
+		r.expect(command, want)
 	}
 }
 
@@ -156,7 +159,7 @@ func (r *reader) enter(command, want string) {
 func (r *reader) expect(command, want string) {
 	pattern := outputPattern(want)
 	for patience := time.After(rig.Patience); ; {
-		cmd := exec.CommandContext(r.Context(), "sh", "-c", command)
+		cmd := exec.CommandContext(r.Context(), "sh", "-c", strings.Replace(command, "curl ", "curl --silent --show-error --fail ", 1))
 		cmd.Dir, cmd.Env = r.dir, append(cmd.Environ(), r.env...)
 		got, err := cmd.CombinedOutput()
 		got = regexp.MustCompile(`NOTE: Picked up .*\n|\x1b\[0m`).ReplaceAll(got, nil)        // of the quick JVMs, and of Maven
@@ -165,7 +168,7 @@ func (r *reader) expect(command, want string) {
 		}
 		if onlyRead.MatchString(command) {
 			select {
-			case <-time.After(50 * time.Millisecond): // the page's commands cannot wait for a change
+			case <-time.After(200 * time.Millisecond): // the page's commands cannot wait for a change
 				continue
 			case <-patience:
 			}

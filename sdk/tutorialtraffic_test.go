@@ -38,7 +38,7 @@ func (r *reader) startTraffic() (stop func()) {
 }
 
 func (r *reader) placeOrder(n int) error {
-	url := fmt.Sprintf("http://localhost:%s/orders/%d", r.ports[n%len(r.ports)], 1000+n)
+	url := fmt.Sprintf("http://localhost:%s/orders/%d", r.ports[n%2], 1000+n)
 	req, err := http.NewRequestWithContext(r.Context(), http.MethodPost, url, strings.NewReader(`{"name": "Flo Gray", "cents": 100}`))
 	if err != nil {
 		return err
