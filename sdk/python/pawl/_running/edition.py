@@ -13,7 +13,7 @@ class Edition:
 
     @classmethod
     def is_strict(cls) -> bool:
-        """Reports whether the program has edition 2, in which Pawl stops wherever it cannot know what is right."""
+        """Reports whether the program has edition 2 or later."""
         return cls.number >= 2
 
     @classmethod
@@ -32,7 +32,7 @@ def edition(number: int, policy: Backoff | None = None) -> None:
     The `backoff` of an action overrides the members that it sets. Under a patient default policy, a run that an unexpected
     exception has parked is tried once on each release that joins, unless it has cleaned up.
 
-    In edition 2, Pawl stops wherever it cannot know what is right:
+    Edition 2 has these rules:
 
     - A run is parked, with its results and undos, if a replay is not shown to fit its record. So is any invocation that
       has an unexpected exception after a step with an undo.
