@@ -164,7 +164,7 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 }
 
 func newApp(eng engine.Engine, cfg Config) *App {
-	return &App{cfg: cfg, eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1)}
+	return &App{cfg: cfg, eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()}}
 }
 
 // Start joins the application: pending requests for the registered types begin to run. If the
@@ -200,7 +200,7 @@ func (a *App) start(ctx context.Context) error {
 			OutcomeLimit: a.cfg.Limits.Outcome,
 			Owner:        a,
 		},
-		API:   v1.Config{App: a.cfg.App, Schema: a.schema},
+		API:   v1.Config{App: a.cfg.App, Schema: a.schema, Readers: a.live.Memory},
 		Drain: a.askDrain,
 	}
 	if a.probe != nil {

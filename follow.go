@@ -49,20 +49,37 @@ type Update[T any] struct {
 }
 
 // MarshalJSON implements [json.Marshaler].
-func (u Update[T]) MarshalJSON() (_ []byte, err error) {
-	out := live.Update{
-		Kind: string(u.Form), Cursor: u.Cursor, Position: u.Position,
-		Action: u.Action, Try: u.Try, Text: u.Text, Cut: u.Cut, Reason: engine.Reset(u.Reason),
-	}
-	if u.Form == UpdateEntry {
-		if out.Value, err = exactjson.Show(u.Value); err != nil {
-			return nil, err
-		}
+func (u Update[T]) MarshalJSON() ([]byte, error) {
+	out, err := u.untyped()
+	if err != nil {
+		return nil, err
 	}
 	return json.Marshal(out)
 }
 
-func (u Update[T]) event() (id string, form UpdateForm) { return u.Cursor, u.Form }
+func (u Update[T]) untyped() (out live.Update, err error) {
+	out = live.Update{
+		Kind: string(u.Form), Cursor: u.Cursor, Position: u.Position,
+		Action: u.Action, Try: u.Try, Text: u.Text, Cut: u.Cut, Reason: engine.Reset(u.Reason),
+	}
+	if u.Form == UpdateEntry {
+		out.Value, err = exactjson.ShowUnescaped(u.Value)
+	}
+	return out, err
+}
+
+// event returns the message for v, which is u, points to u or embeds u.
+func (u Update[T]) event(v any) (live.Events, error) {
+	if u.Form == updatePlace {
+		return live.Place(u.Cursor), nil
+	}
+	if _, same := v.(Update[T]); same { // MarshalJSON would make escaped copies
+		out, err := u.untyped()
+		return live.EventsOf(out), err
+	}
+	data, err := exactjson.ShowUnescaped(v)
+	return live.Event(u.Cursor, data), err
+}
 
 // Follow yields the entries of a [Log], given by its state key, and then each change until ctx ends:
 //
@@ -111,7 +128,9 @@ func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place b
 				updates = []live.Update{{Kind: string(updatePlace), Cursor: f.Cursor()}}
 			}
 			for i := range updates {
-				if u, err := typedUpdate[T](codec, &updates[i]); err != nil || !yield(u) {
+				u, err := typedUpdate[T](codec, &updates[i])
+				updates[i].Value = nil // yield may block
+				if err != nil || !yield(u) {
 					return err
 				}
 			}
@@ -221,30 +240,32 @@ func SSE[T any](w http.ResponseWriter, values iter.Seq2[T, error]) error {
 	s := live.NewStream(w)
 	defer s.Close()
 	for v, err := range values {
-		var id string
-		var data []byte
-		var form UpdateForm
-		if u, ok := any(v).(interface{ event() (string, UpdateForm) }); ok {
-			id, form = u.event()
-		}
+		var event live.Events
 		if err == nil {
-			data, err = exactjson.Show(v)
+			event, err = messageOf(v)
 		}
 		switch {
 		case errors.Is(err, context.Canceled):
 			return nil
 		case err != nil:
-			data, _ = json.Marshal(map[string]string{"code": failureOf(err).Code}) // texts always encode
+			data, _ := json.Marshal(map[string]string{"code": failureOf(err).Code}) // texts always encode
 			s.End(data)
 			return err
 		}
-		text := live.Event(id, data)
-		if form == updatePlace {
-			text = live.Place(id)
-		}
-		if err := s.Write(text); err != nil {
+		if err := s.Write(event); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// messageOf returns the server-sent event for a value.
+func messageOf(v any) (live.Events, error) {
+	if u, ok := v.(interface {
+		event(any) (live.Events, error)
+	}); ok {
+		return u.event(v)
+	}
+	data, err := exactjson.ShowUnescaped(v)
+	return live.Event("", data), err
 }

@@ -62,6 +62,18 @@ func Show(v any) ([]byte, error) {
 	return json.Marshal(addressable(x).Addr().Interface())
 }
 
+// ShowUnescaped is like [Show], but may leave out the escapes for HTML, which have six bytes for a "<".
+func ShowUnescaped(v any) ([]byte, error) {
+	if t := reflect.TypeOf(v); t != nil && codingOf(t).byAddress {
+		return Show(v)
+	}
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	err := e.Encode(v)
+	return bytes.TrimSpace(b.Bytes()), err
+}
+
 // marshalWhole encodes v, which is x or points to it, and returns an error for a loss.
 func marshalWhole(v any, x reflect.Value, r Reader) ([]byte, error) {
 	b, err := marshalText(v)

@@ -49,6 +49,7 @@ type stream struct {
 		queued int  // the messages in out
 		single bool // the writer is idle, and its last write had at most one message
 		closed bool
+		sent   chan struct{} // closed after the next write; nil unless flush waits
 	}
 }
 
@@ -99,22 +100,44 @@ func (s *stream) Send(m *Message) {
 	}
 }
 
+// flush waits until the queued messages are written, or the connection has ended.
+func (s *stream) flush() {
+	s.mu.Lock()
+	if s.mu.queued == 0 && s.mu.single {
+		s.mu.Unlock()
+		return
+	}
+	if s.mu.sent == nil {
+		s.mu.sent = make(chan struct{})
+	}
+	sent := s.mu.sent
+	s.mu.Unlock()
+	signal(s.wake)
+	select {
+	case <-sent:
+	case <-s.written:
+	}
+}
+
 func (s *stream) write() {
 	defer close(s.written)
 	var batch []byte
 	for closed := false; !closed; {
 		<-s.wake
 		runtime.Gosched() // goroutines that are ready add their messages first
-		if cap(batch) > keptBuffer {
-			batch = nil
-		}
 		s.mu.Lock()
 		batch, s.mu.out, closed = s.mu.out, batch[:0], s.mu.closed
-		single := s.mu.queued <= 1
-		s.mu.queued, s.mu.single = 0, false
+		single, sent := s.mu.queued <= 1, s.mu.sent
+		s.mu.queued, s.mu.single, s.mu.sent = 0, false, nil
 		s.mu.Unlock()
 		if len(batch) > 0 {
 			_, _ = s.rw.Write(batch) // the reader notices the end
+		}
+		if cap(batch) > keptBuffer {
+			batch = nil
+		}
+		if sent != nil {
+			close(sent)
 		}
 		s.mu.Lock()
 		s.mu.single = single

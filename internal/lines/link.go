@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/fate"
+	"github.com/pawl-go/pawl/internal/live"
 )
 
 // Config says how the application of a connection becomes a component.
@@ -24,6 +25,8 @@ type Config struct {
 	Hosted func(ctx context.Context, s engine.Session, types map[string]*Type)
 	// Console answers a request for the web console, given as JSON. It may be nil.
 	Console func(ctx context.Context, request []byte) (any, error)
+	// Readers is the memory of follows and watches; nil: the connection shares none.
+	Readers *live.Memory
 	// Silence is the time after which a silent application has failed; 0: never.
 	Silence time.Duration
 	// Stepwise sends no answers ahead of a replay, since an exploration has to see each request when it is made.
@@ -89,6 +92,7 @@ type link struct {
 // closes conn. It returns an error if it has refused the application, which is told why.
 func Serve(ctx context.Context, conn Conn, cfg Config) error {
 	l := &link{cfg: cfg, conn: conn, hosted: map[string]bool{}}
+	l.readers.hub.Memory = cfg.Readers
 	l.mu.runs, l.mu.lanes = map[int64]*run{}, map[engine.Actor][]outsideRequest{}
 	l.ctx, l.end = context.WithCancel(ctx)
 	l.wg.Go(l.watch)

@@ -1,8 +1,11 @@
 package lines
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -28,6 +31,9 @@ type reader struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	idle   *time.Timer // nil while a request waits
+	// busy is full from a request until its answer is written. Meanwhile neither the next request nor the end of the
+	// reader may return the room that the answer takes.
+	busy chan struct{}
 }
 
 // takeReader takes a follow or a watch. A reader has one request at a time.
@@ -38,9 +44,10 @@ func (l *link) takeReader(m *Message) {
 		return
 	}
 	l.workers.run(&l.wg, func() {
+		r.busy <- struct{}{}
+		defer func() { <-r.busy }()
 		o, err := r.within(m.Within.Duration())
 		if r.ctx.Err() != nil {
-			r.close() // again, for the room that the request has taken since
 			o, err = nil, errorf(engine.ErrCanceled, "the reader was forgotten")
 		}
 		l.readers.rest(m.Reader, r, err != nil || o.Failure != nil)
@@ -48,6 +55,9 @@ func (l *link) takeReader(m *Message) {
 			l.end() // the application asks again on its next connection
 		}
 		l.send(done(m.N, o, err))
+		if s, ok := l.conn.(*stream); ok {
+			s.flush()
+		}
 	})
 }
 
@@ -90,7 +100,12 @@ func (l *link) readerOf(m *Message) (*reader, error) {
 		rs.open = map[int64]*reader{}
 	}
 	r.ctx, r.cancel = context.WithCancel(l.ctx)
-	context.AfterFunc(r.ctx, r.close)
+	r.busy = make(chan struct{}, 1)
+	context.AfterFunc(r.ctx, func() {
+		r.busy <- struct{}{}
+		r.close()
+		<-r.busy
+	})
 	rs.open[m.Reader] = r
 	return r, nil
 }
@@ -135,6 +150,17 @@ type update struct {
 	Marks string `json:"marks,omitempty"`
 }
 
+// outcomeOfUpdates is valued without the escapes for HTML, which no other value in a line needs either.
+func outcomeOfUpdates(list []update) (*engine.Outcome, error) {
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(list); err != nil {
+		return nil, fmt.Errorf("encode updates: %w", err)
+	}
+	return &engine.Outcome{Value: bytes.TrimSpace(b.Bytes())}, nil
+}
+
 func (l *link) follow(m *Message) (*reader, error) {
 	f, err := l.readers.hub.Follow(l.client, m.actor(), m.Map, m.Cursor)
 	if err != nil {
@@ -159,7 +185,7 @@ func (l *link) follow(m *Message) (*reader, error) {
 		if err != nil {
 			return nil, err
 		}
-		return valued(list), nil
+		return outcomeOfUpdates(list)
 	}}, nil
 }
 
@@ -186,6 +212,6 @@ func (l *link) watchMethod(m *Message) (*reader, error) {
 		if u.Value, err = inline("the result", r.Value); err != nil {
 			return nil, err
 		}
-		return valued([]update{u}), nil
+		return outcomeOfUpdates([]update{u})
 	}}, nil
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// The memory of a hub, in bytes.
+// The sizes of a Memory, in bytes.
 const (
 	// ReaderBytes bounds the updates that readers have received and not finished with, including their copies (held.go). A reader has
 	// finished with its updates when it asks for more, or is closed.
@@ -24,6 +24,12 @@ const (
 
 // roomPatience is how long a reader waits for room while no other reader returns any.
 const roomPatience = 5 * time.Second
+
+// Memory is the room for updates that the hubs of an App or a server share. It is safe for concurrent use.
+type Memory struct{ updates, tails *budget }
+
+// NewMemory returns a Memory of which nothing is used.
+func NewMemory() *Memory { return &Memory{newBudget(ReaderBytes), newBudget(tailBytes)} }
 
 // budget is a number of bytes that claims share. Those that wait get room in their order.
 type budget struct {
@@ -137,6 +143,12 @@ func (c *claim) take(ctx context.Context, n int) error {
 		}
 	}
 	return nil
+}
+
+// resize is try, but always succeeds if the claim does not grow.
+func (c *claim) resize(n int) bool {
+	c.shrink(n)
+	return c.cost(n) <= c.held.Load() || c.try(n)
 }
 
 // shrink returns what the claim holds beyond n bytes.

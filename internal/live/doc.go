@@ -5,8 +5,8 @@
 //	feed.go      one goroutine for each subject, which waits for the engine and publishes views
 //	follow.go    the feed of a log, and its readers; update.go, their updates and cursors
 //	watch.go     the feed of a method, and its readers
-//	budget.go    the bytes that readers and feeds may hold
-//	sse.go       server-sent events
+//	budget.go    the bytes that readers and feeds may hold; held.go, the bytes that an update counts
+//	sse.go       server-sent events; json.go, their data
 //
 // Readers pull. Each compares its cursor with the newest view, so nothing is queued for it, and all
 // readers of a subject in a process cost the engine as much as one. Only a reader that is far behind

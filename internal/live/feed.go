@@ -23,18 +23,22 @@ type Source interface {
 
 // Hub holds the feeds of a source. It is safe for concurrent use. The zero value is empty.
 type Hub struct {
+	Memory *Memory // set before the first reader; nil: the hub shares none
+
 	mu      sync.Mutex
 	feeds   map[subject]*feed
 	readers int
 
-	once           sync.Once
-	scans          chan struct{} // bounds the reads of readers that are behind, so that they do not crowd out the engine's other work
-	updates, tails *budget
+	once  sync.Once
+	scans chan struct{} // bounds the reads of readers that are behind, so that they do not crowd out the engine's other work
 }
 
 func (h *Hub) init() {
 	h.once.Do(func() {
-		h.scans, h.updates, h.tails = make(chan struct{}, 8), newBudget(ReaderBytes), newBudget(tailBytes)
+		h.scans = make(chan struct{}, 8)
+		if h.Memory == nil {
+			h.Memory = NewMemory()
+		}
 	})
 }
 
@@ -103,7 +107,7 @@ func (h *Hub) join(src Source, s subject, next round, pause func(int) time.Durat
 	defer f.mu.Unlock()
 	f.wanted = f.begun + 1
 	f.nudge()
-	return &reader{feed: f, from: f.wanted, room: claim{of: h.updates}}, nil
+	return &reader{feed: f, from: f.wanted, room: claim{of: h.Memory.updates}}, nil
 }
 
 // Close ends the reader.
@@ -151,7 +155,7 @@ func (r *reader) await(ctx context.Context, take func(view any) (bool, error)) e
 }
 
 func (f *feed) run(ctx context.Context, src Source, next round) {
-	kept := &claim{of: f.hub.tails}
+	kept := &claim{of: f.hub.Memory.tails}
 	defer kept.shrink(0)
 	for {
 		e := &edition{outdated: make(chan struct{})}

@@ -87,49 +87,66 @@ func (f *Follower) Present(ctx context.Context) ([]Update, error) { return f.nex
 
 func (f *Follower) next(ctx context.Context, wait bool) (updates []Update, _ error) {
 	err := f.await(ctx, func(view any) (_ bool, err error) {
-		at, v := f.at, view.(*logView)
-		if updates, err = f.log.updates(ctx, &at, v, &f.room); err == nil {
-			f.at = at
-		} else {
-			updates = nil
-		}
-		f.room.shrink(heldForUpdates(updates))
-		return len(updates) > 0 || !wait && at.next >= v.head.Next, err
+		v := view.(*logView)
+		updates, err = f.advance(ctx, v)
+		return len(updates) > 0 || !wait && f.at.next >= v.head.Next, err
 	})
 	return updates, err
 }
 
+// advance returns the next updates towards a view, and keeps the room for them. An entry that an operator has replaced may
+// be larger than the head says. Without room for that entry, advance drops the updates, waits, and reads again.
+func (f *Follower) advance(ctx context.Context, v *logView) ([]Update, error) {
+	for needed := 0; ; {
+		at := f.at
+		updates, err := f.log.updates(ctx, &at, v, &f.room, needed)
+		if err != nil {
+			f.room.shrink(0)
+			return nil, err
+		}
+		if needed = heldForUpdates(updates); f.room.resize(needed) {
+			f.at = at
+			return updates, nil
+		}
+	}
+}
+
 // reserve claims the room for the next updates of a reader, and returns the number of entries that they may have.
-// While room is scarce, that is as many as fit into the bytes that do not count, or one.
-func reserve(ctx context.Context, room *claim, at *cursor, v *logView) (entries int, _ error) {
+// While room is scarce, that is as many as fit into the bytes that do not count, or one. The claim is not below least.
+func reserve(ctx context.Context, room *claim, at *cursor, v *logView, least int) (entries int, _ error) {
 	missing := at.missing(v)
 	size := func(entries int) (size int) {
 		if missing > len(v.tail) {
 			size = entries * v.head.largestFrom(at.next)
 		} else {
-			for _, e := range v.tail[len(v.tail)-missing:][:entries] {
-				size += len(e.Value)
-			}
+			size = sizeOf(v.tail[len(v.tail)-missing:][:entries])
 		}
 		if entries == missing {
 			size += at.unseen(v)
 		}
-		return mostHeld(size)
+		return max(mostHeld(size+overhead(entries)), least)
 	}
 	if entries = min(missing, v.head.Page(at.next)); room.try(size(entries)) {
 		return entries, nil
 	}
-	entries = min(entries, max(freeBytes/v.head.largestFrom(at.next), 1))
+	entries = min(entries, max(freeBytes/(v.head.largestFrom(at.next)+updateBytes), 1))
 	return entries, room.take(ctx, size(entries))
 }
 
+func sizeOf(entries []engine.Cell) (size int) {
+	for _, e := range entries {
+		size += len(e.Value)
+	}
+	return size
+}
+
 // updates moves a cursor towards a view. Previews follow once the reader has all entries.
-func (l *log) updates(ctx context.Context, at *cursor, v *logView, room *claim) (updates []Update, err error) {
+func (l *log) updates(ctx context.Context, at *cursor, v *logView, room *claim, least int) (updates []Update, err error) {
 	if at.place(&v.head) {
 		updates = append(updates, at.update(Update{Kind: Gap, Position: at.next}))
 	}
 	missing := at.missing(v)
-	most, err := reserve(ctx, room, at, v)
+	most, err := reserve(ctx, room, at, v, least)
 	var entries []engine.Cell
 	switch {
 	case err != nil:
@@ -217,7 +234,7 @@ func (l *log) read(ctx context.Context, s engine.Session, v *logView, room *clai
 		if err != nil {
 			return err
 		}
-		if v.tail = slices.Concat(v.tail, added); len(added) != int(h.Next-from) {
+		if v.tail = slices.Concat(v.tail, added); len(added) != int(h.Next-from) || !room.resize(sizeOf(v.tail)) {
 			v.tail = nil
 		}
 	}

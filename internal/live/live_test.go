@@ -1,6 +1,8 @@
 package live
 
 import (
+	"bufio"
+	"encoding/json"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -18,7 +20,11 @@ func FuzzCursorAndPreview(f *testing.F) {
 			return
 		}
 		c.place(&Head{ID: "k1", First: 2, Next: 3})
-		for _, u := range c.previews(nil, &logView{preview: 35, shown: []byte(shown)}) {
+		var updates []Update
+		for range len(shown)/pagePreviews + 1 {
+			updates = c.previews(updates, &logView{preview: 35, shown: []byte(shown)})
+		}
+		for _, u := range updates {
 			if _, err := parseCursor(u.Cursor); err != nil || strings.ContainsAny(u.Cursor, "\r\n") {
 				t.Errorf("%q leads to the cursor %q: %v", text, u.Cursor, err)
 			}
@@ -27,6 +33,44 @@ func FuzzCursorAndPreview(f *testing.F) {
 			t.Errorf("the reader is at %d of %d", c.offset, len(shown))
 		}
 	})
+}
+
+func FuzzUpdatesHaveTheBytesOfMarshal(f *testing.F) {
+	f.Add("{ \"a b\\\\\" :\r\n[1, \"\\\" <>&\u2028\u2029€\xff\xe2\"] } \t")
+	f.Add(strings.Repeat("€😀\x00<\x80\"", textPart))
+	f.Fuzz(func(t *testing.T, text string) {
+		updates := []Update{{Kind: Preview, Cursor: "k.1", Action: text, Try: 1, Text: text}}
+		if json.Valid([]byte(text)) {
+			updates = append(updates, Update{Kind: Entry, Position: 1, Value: []byte(text)})
+		}
+		for _, u := range updates {
+			var got strings.Builder
+			w := bufio.NewWriter(&got)
+			writeUpdate(w, u)
+			w.Flush()
+			if want, _ := json.Marshal(u); got.String() != string(want) {
+				t.Errorf("got %q, want %q", &got, want)
+			}
+		}
+	})
+}
+
+func TestPreviewsOfActionsThatTakeTurnsComeInPages(t *testing.T) {
+	t.Parallel()
+	v := &logView{shown: []byte(strings.Repeat("a\xfe1\xfex\xffb\xfe1\xfey\xff", 1000))}
+	var text strings.Builder
+	for c := (cursor{next: 1}); c.unseen(v) > 0; {
+		page := c.previews(nil, v)
+		if len(page) == 0 || len(page)*updateBytes > freeBytes {
+			t.Fatalf("a page has %d updates", len(page))
+		}
+		for _, u := range page {
+			text.WriteString(u.Text)
+		}
+	}
+	if text.String() != strings.Repeat("xy", 1000) {
+		t.Error(&text)
+	}
 }
 
 func FuzzParseHead(f *testing.F) {

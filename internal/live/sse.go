@@ -1,6 +1,7 @@
 package live
 
 import (
+	"bufio"
 	"io"
 	"net/http"
 	"sync"
@@ -34,28 +35,55 @@ func NewStream(w http.ResponseWriter) *Stream {
 	_ = s.rc.SetReadDeadline(time.Time{}) // it would end the request's context; not every writer has one
 	SetHeaders(w.Header())
 	s.mu.Lock()
-	s.beat = time.AfterFunc(heartbeat, func() { _ = s.Write(":\n\n") })
+	s.beat = time.AfterFunc(heartbeat, func() { _ = s.Write(verbatim(":\n\n")) })
 	s.mu.Unlock()
-	_ = s.Write("retry: 1000\n\n") // the next write has the error too
+	_ = s.Write(verbatim("retry: 1000\n\n")) // the next write has the error too
 	return s
 }
 
-// Event returns the text of a message. The id may be empty, and data is JSON on one line.
-func Event(id string, data []byte) string {
-	if id != "" {
-		id = "id: " + id + "\n"
-	}
-	return id + "data: " + string(data) + "\n\n"
+// Events writes some messages of a stream. It leaves errors to the Flush of its writer.
+type Events func(*bufio.Writer)
+
+func verbatim(text string) Events {
+	return func(w *bufio.Writer) { _, _ = w.WriteString(text) }
 }
 
-// Place returns the text that gives a client a cursor without a message. A browser keeps the id, and dispatches nothing.
-func Place(cursor string) string { return "id: " + cursor + "\n\n" }
+// Event returns a message. The id may be empty, and data is JSON.
+func Event(id string, data []byte) Events {
+	return func(w *bufio.Writer) { writeMessage(w, id, func() { writeValue(w, data) }) }
+}
 
-// End writes the event "end", which says why no more will come.
-func (s *Stream) End(problem []byte) { _ = s.Write("event: end\n" + Event("", problem)) }
+// EventsOf returns a message for each update, whose value is JSON or empty.
+func EventsOf(updates ...Update) Events {
+	return func(w *bufio.Writer) {
+		for _, u := range updates {
+			writeMessage(w, u.Cursor, func() { writeUpdate(w, u) })
+		}
+	}
+}
 
-// Write sends the texts of messages.
-func (s *Stream) Write(text string) error {
+func writeMessage(w *bufio.Writer, id string, writeData func()) {
+	if id != "" {
+		_, _ = w.WriteString("id: " + id + "\n")
+	}
+	_, _ = w.WriteString("data: ")
+	writeData()
+	_, _ = w.WriteString("\n\n")
+}
+
+// Place gives a client a cursor without a message. A browser keeps the id, and dispatches nothing.
+func Place(cursor string) Events { return verbatim("id: " + cursor + "\n\n") }
+
+// End writes the event "end", which says why no more will come. The problem is JSON on one line.
+func (s *Stream) End(problem []byte) {
+	_ = s.Write(verbatim("event: end\ndata: " + string(problem) + "\n\n"))
+}
+
+// buffers are shared, so that a quiet stream has none.
+var buffers = sync.Pool{New: func() any { return bufio.NewWriter(nil) }}
+
+// Write sends messages.
+func (s *Stream) Write(events Events) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.ended != nil {
@@ -63,7 +91,12 @@ func (s *Stream) Write(text string) error {
 	}
 	s.beat.Reset(heartbeat)
 	_ = s.rc.SetWriteDeadline(time.Now().Add(patience)) // not every writer has one
-	if _, s.ended = io.WriteString(s.w, text); s.ended == nil {
+	w := buffers.Get().(*bufio.Writer)
+	defer buffers.Put(w)
+	defer w.Reset(nil)
+	w.Reset(s.w)
+	events(w)
+	if s.ended = w.Flush(); s.ended == nil {
 		s.ended = s.rc.Flush()
 	}
 	return s.ended

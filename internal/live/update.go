@@ -106,13 +106,17 @@ func (c *cursor) unseen(v *logView) int {
 	return len(v.shown) - c.offset
 }
 
-// previews appends the updates that bring a reader to the end of a view's preview.
+// pagePreviews bounds the previews that a reader gets at once. Actions that take turns make an update of each piece.
+const pagePreviews = freeBytes / updateBytes
+
+// previews appends the updates that bring a reader towards the end of a view's preview.
 func (c *cursor) previews(updates []Update, v *logView) []Update {
 	if c.offset > 0 && (c.preview != v.preview || c.offset > len(v.shown) || v.shown[c.offset-1] != dispatch.AfterPiece[0]) {
 		c.offset = 0
 		updates = append(updates, c.update(Update{Kind: Reset, Reason: v.reset}))
 	}
-	for c.preview = v.preview; c.offset < len(v.shown); {
+	c.preview = v.preview
+	for n := 0; n < pagePreviews && c.offset < len(v.shown); n++ {
 		u, size := firstPreview(v.shown[c.offset:])
 		c.offset += size
 		updates = append(updates, c.update(u))

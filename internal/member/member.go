@@ -22,6 +22,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
+	"github.com/pawl-go/pawl/internal/live"
 	"github.com/pawl-go/pawl/internal/release"
 	"github.com/pawl-go/pawl/internal/topics"
 	"github.com/pawl-go/pawl/internal/webhook"
@@ -122,6 +123,8 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	api.Archive, _ = eng.(engine.Exporter)
 	m.links = newLinks(eng, &cfg, c.Logger)
 	api.Lines, m.links.cfg.Console = m.links.accept, m.relay
+	api.Readers = cmp.Or(api.Readers, live.NewMemory())
+	m.links.cfg.Readers = api.Readers
 	m.API = v1.New(api)
 	return m, nil
 }

@@ -69,6 +69,8 @@ type Config struct {
 	// Lines speaks with an application in another language until its connection ends, and
 	// closes that. Distant is true for a connection over TCP. Nil: none is accepted.
 	Lines func(ctx context.Context, conn io.ReadWriteCloser, distant bool)
+	// Readers is the memory of follows and watches; nil: the handler shares none.
+	Readers *live.Memory
 	// PayloadLimit bounds an input in bytes; default 4 MiB.
 	PayloadLimit int64
 	// Wait is how long a call without a Prefer header is waited for; default 1 minute. MaxWait
@@ -114,7 +116,7 @@ type Handler struct {
 // New makes a Handler.
 func New(cfg Config) *Handler {
 	cfg.setDefaults()
-	h := &Handler{cfg: cfg, rt: cfg.Runtime}
+	h := &Handler{cfg: cfg, rt: cfg.Runtime, readers: live.Hub{Memory: cfg.Readers}}
 	for _, r := range h.table() {
 		r.serve = h.admit(&r)
 		if r.answersAtOnce() {

@@ -60,10 +60,10 @@ func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 		next = f.Next
 	}
 	events := eventsOf(first)
-	if events == "" && !placed { // a client that connects again must not be placed anew
+	if len(first) == 0 && !placed { // a client that connects again must not be placed anew
 		events = live.Place(f.Cursor())
 	}
-	serveLive(w, r, events, func(ctx context.Context) (string, error) {
+	serveLive(w, r, events, func(ctx context.Context) (live.Events, error) {
 		updates, err := next(ctx)
 		if err == nil && len(updates) == 0 {
 			err = io.EOF
@@ -73,16 +73,14 @@ func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func eventsOf(updates []live.Update) string {
-	var events strings.Builder
-	for _, u := range updates {
-		if u.Kind == live.Entry {
+// eventsOf changes the values of updates that are not JSON.
+func eventsOf(updates []live.Update) live.Events {
+	for i := range updates {
+		if u := &updates[i]; u.Kind == live.Entry {
 			u.Value = jsonOrNull(view.JSON(u.Value))
 		}
-		data, _ := json.Marshal(u) // its value is JSON
-		events.WriteString(live.Event(u.Cursor, data))
 	}
-	return events.String()
+	return live.EventsOf(updates...)
 }
 
 // watch serves GET /v1/actors/{type}/{id}/watch/{method}.
@@ -109,16 +107,15 @@ func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer watcher.Close()
 	patient(w)
-	next := func(ctx context.Context) (string, error) {
+	next := func(ctx context.Context) (live.Events, error) {
 		result, err := watcher.Next(ctx)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		if result.Failure != nil {
-			return "", problemOfFailure(result.Failure)
+			return nil, problemOfFailure(result.Failure)
 		}
-		data, _ := json.Marshal(jsonOrNull(view.JSON(result.Value))) // it is JSON, and gets one line
-		return live.Event("", data), nil
+		return live.Event("", jsonOrNull(view.JSON(result.Value))), nil
 	}
 	first, err := next(r.Context())
 	if err == nil {
@@ -128,7 +125,7 @@ func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
 }
 
 // serveLive sends events until the client goes, or next fails or returns io.EOF.
-func serveLive(w http.ResponseWriter, r *http.Request, events string, next func(context.Context) (string, error)) {
+func serveLive(w http.ResponseWriter, r *http.Request, events live.Events, next func(context.Context) (live.Events, error)) {
 	s := live.NewStream(w)
 	defer s.Close()
 	var err error

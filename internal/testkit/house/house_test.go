@@ -40,7 +40,7 @@ var arrows = map[string][]string{
 	"internal/shell":           {},
 	"internal/wording":         {},
 	"internal/sys/inlet":       {},
-	"internal/member":          {"engine", "internal/dispatch", "internal/lines", "internal/release", "internal/topics", "internal/httpapi/v1", "internal/webhook"},
+	"internal/member":          {"engine", "internal/dispatch", "internal/lines", "internal/live", "internal/release", "internal/topics", "internal/httpapi/v1", "internal/webhook"},
 	"internal/testkit/mutant":  {},
 	"internal/ordered":         {},
 	"internal/overlay":         {"engine", "internal/ordered"},
