@@ -125,21 +125,3 @@ func (r *release) git(args ...string) (string, error) {
 	}
 	return strings.TrimSpace(string(out)), nil
 }
-
-// changes writes the section of the changelog for this version, or that of unreleased
-// changes if there is none.
-func (r *release) changes() error {
-	log, err := r.git("show", "HEAD:CHANGELOG.md")
-	if err != nil {
-		return err
-	}
-	_, section, found := strings.Cut(log, "\n## ["+strings.TrimPrefix(r.version, "v")+"]")
-	if !found {
-		if _, section, found = strings.Cut(log, "\n## [Unreleased]"); !found {
-			return fmt.Errorf("CHANGELOG.md has neither a section for %s nor an Unreleased one", r.version)
-		}
-	}
-	_, section, _ = strings.Cut(section, "\n")
-	section, _, _ = strings.Cut(section, "\n## [")
-	return os.WriteFile(filepath.Join(r.out, "CHANGES.md"), []byte("# Pawl "+r.version+"\n"+section+"\n"), 0o644)
-}
