@@ -13,19 +13,26 @@
 package main
 
 import (
+	"context"
 	"flag"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"os"
-	"time"
+
+	"github.com/pawl-go/pawl/internal/httpapi/web"
 )
 
 func main() {
 	addr := flag.String("addr", "localhost:9000", "the address to listen at")
 	flag.Parse()
-	server := http.Server{Addr: *addr, Handler: newPartners(os.Stdout), ReadHeaderTimeout: time.Minute}
-	log.Fatal(server.ListenAndServe())
+	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", *addr)
+	if err != nil {
+		log.Fatal(err)
+	}
+	web.Serve(l, newPartners(os.Stdout), web.Config{})
+	select {} // until a signal ends the process
 }
 
 func newPartners(out io.Writer) http.Handler {
