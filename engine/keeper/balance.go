@@ -50,6 +50,9 @@ func (e *Engine) balance(standby duty.Applicant, since time.Time) {
 	if !standby.Relieves(own) || time.Since(since) < settleTime {
 		return
 	}
+	if log := e.watched.Load(); log == nil || !log.Leased() {
+		return // no process can claim a log that is away, and sessions outlast a long outage only with a keeper
+	}
 	b := &e.cfg.siblings.balance
 	b.mu.Lock()
 	defer b.mu.Unlock()
