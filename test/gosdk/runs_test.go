@@ -97,6 +97,14 @@ func TestStepsOfARun(t *testing.T) {
 	})
 }
 
+func TestStepsOfAnEndedRunThatHasStartedAnother(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		run := startFlow(w, func(ctx context.Context, _ int) (string, error) { return "done", aChild.Start(ctx, "1", 1).Err() })
+		wantResult(w, run, 3, "done")
+		wantSteps(w, "tell "+string(aChild)+"/1.@workflow done 0 1> 0h")
+	})
+}
+
 func TestLabelsOfRuns(t *testing.T) {
 	inMemoryAndOnDisk(t, func(w *pawltest.World) {
 		added := false
