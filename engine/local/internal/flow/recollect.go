@@ -13,7 +13,7 @@ import (
 type Recollection struct {
 	// Run has the steps so far.
 	Run     *Pending
-	scratch Flow
+	scratch Flow // has no ledger, so it can only keep results
 }
 
 // Recollect begins with the request of a run.
@@ -46,7 +46,7 @@ func (r *Recollection) Take(op protowire.Number, body []byte) error {
 	case op == record.OpReply:
 		r.scratch.keep(r.Run, Kept{ID: x.ID, Outcome: &x.Out, kind: keptAnswer, when: record.Nanos(cmp.Or(x.Due, x.When))})
 	case op == record.OpWorkflow && isNote:
-		r.scratch.applyWorkflow(r.Run, x, 0)
+		r.scratch.keep(r.Run, keptOfNote(x, 0))
 	}
 	return err
 }

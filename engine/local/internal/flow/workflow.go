@@ -39,13 +39,19 @@ var keptKinds = map[record.WorkflowKind]keptKind{
 	record.Read: keptRead, record.Sent: keptSent, record.Delegated: keptDelegates, record.SleepBegins: keptSleep, record.SleepEnds: keptSleep,
 }
 
+// keptOfNote returns the entry for a note of one of these kinds.
+func keptOfNote(x *record.ProgressOp, at engine.Position) Kept {
+	if x.Workflow == record.SleepBegins {
+		return Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, failing: &setback{next: x.Due}}
+	}
+	return Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], recordedAt: record.Nanos(x.When)}
+}
+
 // applyWorkflow applies the op workflow. The row is touched already.
 func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Position) {
 	switch x.Workflow {
-	case record.SleepBegins:
-		f.keep(p, Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, failing: &setback{next: x.Due}})
-	case record.Read, record.Sent, record.Delegated, record.SleepEnds:
-		f.keep(p, Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], recordedAt: record.Nanos(x.When)})
+	case record.Read, record.Sent, record.Delegated, record.SleepBegins, record.SleepEnds:
+		f.keep(p, keptOfNote(x, at))
 		f.noteStarter(p, x)
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
