@@ -158,8 +158,12 @@ func (r *reader) enter(command, want string) {
 // expect compares what a command prints with the page. A command that only reads is repeated until the runs have got there.
 func (r *reader) expect(command, want string) {
 	pattern := outputPattern(want)
+	curl := "curl --silent --show-error "
+	if !strings.Contains(command, "%{http_code}") {
+		curl += "--fail "
+	}
 	for patience := time.After(rig.Patience); ; {
-		cmd := exec.CommandContext(r.Context(), "sh", "-c", strings.Replace(command, "curl ", "curl --silent --show-error --fail ", 1))
+		cmd := exec.CommandContext(r.Context(), "sh", "-c", strings.Replace(command, "curl ", curl, 1))
 		cmd.Dir, cmd.Env = r.dir, append(cmd.Environ(), r.env...)
 		got, err := cmd.CombinedOutput()
 		got = regexp.MustCompile(`NOTE: Picked up .*\n|\x1b\[0m`).ReplaceAll(got, nil)        // of the quick JVMs, and of Maven

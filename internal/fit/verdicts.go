@@ -101,7 +101,7 @@ func shortened(texts []string) []string {
 }
 
 // unnamed returns the steps that ignore must also name, or the verdict stops a deployment; "" stands for the whole workflow.
-// No deployment wakes a parked run.
+// A parked run stops no deployment, since that run has stopped already.
 func (v *Verdict) unnamed(ignore []string) []string {
 	if v.Parked || slices.Contains(ignore, v.Workflow) {
 		return nil
