@@ -9,10 +9,10 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 )
 
-// mostEndedViewed bounds the ended runs of a program whose pages are read, since each page scans the journal.
+// mostEndedViewed bounds the ended runs of a program whose steps are read, since each read scans the journal.
 const mostEndedViewed = 6
 
-// checkEndedRuns reads the pages of runs that have succeeded. The engine rebuilds those pages from the records.
+// checkEndedRuns reads the steps of runs that have succeeded. The engine rebuilds those steps from the records.
 func (w *world) checkEndedRuns() error {
 	ctx, op := context.Background(), w.life.checker.Operator()
 	var runs []engine.ID
@@ -24,9 +24,6 @@ func (w *world) checkEndedRuns() error {
 	}
 	for i := 0; i < len(runs); i += 1 + len(runs)/mostEndedViewed {
 		t, err := engine.Inquire[report.Timeline](ctx, op, engine.Inquiry{Subject: engine.SubjectSteps, Invocation: runs[i]})
-		if err == nil && !t.Partial { // a backup has no history
-			_, err = op.Report(ctx, engine.Inquiry{Subject: engine.SubjectStory, Invocation: runs[i]})
-		}
 		if err != nil {
 			return fmt.Errorf("a view: the ended run %v: %w", runs[i], err)
 		}
