@@ -33,7 +33,7 @@ def watch_races() -> None:
 def _add(losers: dict[Any, list[str]], task: Any) -> None:
     def result() -> Any:
         losers.pop(task, None)
-        return asyncio.Task.result(task)
+        return asyncio.Task[Any].result(task)
 
     losers.setdefault(task, [])
     task.result = result
