@@ -153,6 +153,7 @@ func (e *Engine) recordResumed(back []*flow.Returner) error {
 	for i, r := range back {
 		e.enrol(r.Member)
 		e.mu.flow.Placement.Add(r.Member, e.mu.flow.Sessions)
+		e.noteReleaseChange(r.Member)
 		ops = append(ops, record.SessionOp{Session: r.Number, Home: r.Home})
 		w.Session(&ops[i])
 	}

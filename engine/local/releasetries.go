@@ -11,6 +11,7 @@ import (
 
 // A release may correct the bug for which patient actions wait for up to 15 minutes. So those are tried soon after a release joins.
 // They are also tried after a release has left, since in a rolling deployment the first try may have gone to the old code.
+// Such a deployment also replaces the keeper, so a new keeper takes each release that it finds for a new one.
 
 const (
 	releaseTriesAfter = 5 * time.Second      // the other processes of a deployment follow meanwhile
@@ -23,7 +24,7 @@ type releaseTries struct {
 	running bool
 }
 
-// noteReleaseChange is called when a component has joined or ended. Each one without a version counts as a release. mu is held.
+// noteReleaseChange is called when a component has joined, resumed or ended. Each one without a version counts as a release. mu is held.
 func (e *Engine) noteReleaseChange(m *flow.Member) {
 	r := &e.mu.releaseTries
 	for _, t := range m.Types {
