@@ -1,9 +1,7 @@
 package lines
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -11,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/args"
+	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/live"
 )
 
@@ -152,13 +151,11 @@ type update struct {
 
 // outcomeOfUpdates is valued without the escapes for HTML, which no other value in a line needs either.
 func outcomeOfUpdates(list []update) (*engine.Outcome, error) {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(list); err != nil {
+	value, err := exactjson.ShowUnescaped(list)
+	if err != nil {
 		return nil, fmt.Errorf("encode updates: %w", err)
 	}
-	return &engine.Outcome{Value: bytes.TrimSpace(b.Bytes())}, nil
+	return &engine.Outcome{Value: value}, nil
 }
 
 func (l *link) follow(m *Message) (*reader, error) {
