@@ -35,6 +35,7 @@ type charge struct {
 	step     uint32        // of the invocation that has sent it last
 	final    bool          // a committed DropUndos has followed it
 	undoSent bool          // the bank has got its own undo
+	refused  bool          // the bank has refused its last request
 	paid     bool
 	refunded bool // the key is cancelled, also for later requests
 }
@@ -126,7 +127,7 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 	if c.refunded {
 		t = refuses
 	}
-	c.paid = c.paid || t != refuses && t != isDown
+	c.paid, c.refused = c.paid || t != refuses && t != isDown, t == refuses
 	w.note("the bank gets %s with the key %s: %s", name, key, [...]string{"pays", "refuses", "loses its answer", "is down", "answers late"}[t])
 	w.mu.Unlock()
 	switch t {

@@ -23,6 +23,7 @@ const (
 	redoneInOtherCode Exemption = "redone in other code"
 	redoneInEdition1  Exemption = "redone in edition 1"
 	redoneLockInDoubt Exemption = "redone lock in doubt"
+	refusedRepetition Exemption = "refused repetition"
 	guessedInEdition1 Exemption = "guessed in edition 1"
 	lostEarlyBegin    Exemption = "lost early begin"
 	untracedRestore   Exemption = "untraced restore"
@@ -31,7 +32,7 @@ const (
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
 	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt,
-	guessedInEdition1, lostEarlyBegin, untracedRestore,
+	refusedRepetition, guessedInEdition1, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

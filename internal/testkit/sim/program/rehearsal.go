@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
@@ -44,7 +45,8 @@ func (w *world) rehearse() error {
 	for _, v := range found.Verdicts {
 		failsAgain := v.Parked && v.Forecast == string(rehearsal.Fails) && v.Detail == scriptFails                          // at its frontier, for a final refusal
 		failsAgain = failsAgain || strings.Contains(v.Detail, "with --keep") || strings.Contains(v.Detail, "with --repeat") // it asks an operator, since the script lacks a declaration
-		if w.res.Rehearsed += v.Count; v.Forecast != string(rehearsal.GoesOn) && !failsAgain {
+		if w.res.Rehearsed += v.Count; v.Forecast != string(rehearsal.GoesOn) && !failsAgain &&
+			!w.exempt(refusedRepetition, v.Example, v.Forecast == string(rehearsal.NewStep) && w.followsRefusedRepetition(v.Added)) {
 			return fmt.Errorf("a rehearsal: the unchanged code gives %+v", v)
 		}
 	}
@@ -52,6 +54,20 @@ func (w *world) rehearse() error {
 		return fmt.Errorf("a rehearsal: the engine has written behind the record %d", last)
 	}
 	return nil
+}
+
+// followsRefusedRepetition reports whether the only added step is the second card of a charge that a repair has repeated in its place,
+// and that the bank has then refused.
+func (w *world) followsRefusedRepetition(added []string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, c := range w.bank.charges {
+		place, _, isRepeated := strings.Cut(c.name[strings.LastIndex(c.name, ":")+1:], "@")
+		if isRepeated && c.refused && slices.Equal(added, []string{place + "b"}) {
+			return true
+		}
+	}
+	return false
 }
 
 // rehearsed is a run in a rehearsal or a dry pass. Its script has a world of its own, so that the checks of the real one do not see the attempt.
