@@ -91,3 +91,44 @@ func TestARefusalOfAnAddedStepIsNotFinalBehindCodeThatLacksTheStep(t *testing.T)
 		o.want(w, "pay mail audit ship", 0)
 	})
 }
+
+// A release adds a fee, which is refused, and a roll-back takes the run a step further. Then a charge with another input comes.
+func TestARefusalOfAnAddedStepGoesToNoOtherInput(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ laterFee, want string }{
+		"a later step with its name": {"", "pay mail rest"},
+		"the corrected step":         {"small-fee", "pay mail small-fee rest"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				o, fee := &outsideLog{refusals: map[string]int{"fee": 1}}, ""
+				w.Host(func(app *pawl.App) {
+					pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) {
+						if fee != "" {
+							if _, err := pawl.ActOn(ctx, "charge", o.request, fee); err != nil {
+								_ = pawl.Sleep(ctx, "pause", day) // the roll-back meets the run here
+							}
+						}
+						_, err := o.play(ctx, "pay ?paid mail ?packed")
+						if err == nil {
+							_, err = pawl.ActOn(ctx, "charge", o.request, "rest")
+						}
+						return "done", err
+					}, pawl.Checked())
+				})
+				scripted.Start(w.Context(), "a", "")
+				w.Advance(time.Hour)
+				fee = "fee"
+				wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", ""))
+				w.Advance(time.Hour)
+				fee = ""
+				w.Advance(day)
+				o.want(w, "pay mail", 0)
+				fee = c.laterFee
+				wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
+				w.Advance(2 * day)
+				o.want(w, c.want, 0)
+			})
+		})
+	}
+}

@@ -149,7 +149,7 @@ func TestReleases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runAll(t, *programs/3, func(seed uint64) *program.Program { return program.WithRollBacks(randomReleases(seed)) }, program.Record)
+	c := runAll(t, *programs/3, randomRollBacks, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a run that goes to the older of two releases", c.returns)
 	c.require(t, "a run that is started after a roll-back", c.afterRollBack)
@@ -267,6 +267,10 @@ func TestRareRedos(t *testing.T) {
 
 func withEverything(p *program.Program) *program.Program {
 	return program.WithRedos(program.WithChildren(program.WithEvents(program.WithHabits(p))))
+}
+
+func randomRollBacks(seed uint64) *program.Program {
+	return program.WithRollBacks(randomReleases(seed))
 }
 
 func withLives(seed uint64) *program.Program {
