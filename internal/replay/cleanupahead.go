@@ -71,7 +71,7 @@ func (r *Run) cleanUpBehindStep(kind Kind, text string, in Input) *Step {
 	if slices.ContainsFunc(records, isOwn) || n != nil && slices.ContainsFunc(n.byInput[in.Digest], isOwn) {
 		return nil
 	}
-	free := slices.IndexFunc(records, func(s *Step) bool { return !s.begin.done && s.marks&reserved == 0 })
+	free := slices.IndexFunc(records, (*Step).isFree)
 	cleanUp, nextEnd := r.nextCleanUp()
 	switch {
 	case cleanUp == nil, free < 0 && r.needsProof(kind, text), free >= 0 && records[free].begin.place < nextEnd:

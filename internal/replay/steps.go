@@ -112,7 +112,11 @@ const (
 	spent                     // its refusal was renewed, so it has no effect, and fits every input
 	waived                    // an operator has accepted that the code does not reach it
 	unstable                  // one release has given the question two subjects, so its subject is not compared
+	unseen                    // it is spent, but the engine still has its refusal, which no step with another input may get
 )
+
+// isFree reports whether a step with another input may take the record.
+func (s *Step) isFree() bool { return !s.begin.done && s.marks&(reserved|unseen) == 0 }
 
 // records finds the records of steps.
 type records struct {
@@ -216,7 +220,7 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 	}
 	for ; len(n.records) > 0; n.records = n.records[1:] {
 		switch s := n.records[0]; {
-		case s.begin.done || s.marks&reserved != 0:
+		case !s.isFree():
 		case s.marks&spent != 0 || s.Input.Digest == 0 || in.Digest == 0 || kind != s.Kind:
 			return r.take(s, in), nil
 		case s.unbegun && len(s.ends) == 0:
@@ -441,7 +445,7 @@ func (r *Run) Spend(s *Step) { r.mark(s, spent) }
 func (r *Run) Unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.Excerpt}) }
 
 func (s *Step) rebind(in Input, release string) {
-	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^spent, false
+	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^(spent|unseen), false
 }
 
 // recordedEnd returns the end of the step's n-th wait, or nil.
