@@ -49,7 +49,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 			return nil, err
 		}
 		r.Delegation.Undo = undo
-		attempt.run.noteFinally(r.ID, q.step, call.Undo, func() bool { return q.taken != nil && q.taken.Failure == nil })
+		attempt.run.holdUndo(r.ID, q.step, call.Undo, func() bool { return q.taken != nil && q.taken.Failure == nil })
 	}
 	if err := attempt.checkDelegateGroup(q); err != nil {
 		return nil, err

@@ -29,9 +29,10 @@ type Run struct {
 	recording chan struct{}  // has an element for each record that is under way
 	draws     map[string]int // counts the random values by their names
 	undoable  []undoable     // see openUndos
-	finallys  []finally
-	passes    int  // counts the steps that are passed over
-	tooMany   bool // the code has been told of the limit of steps
+	finallys  []heldUndo     // that the run has not sent yet
+	undropped []heldUndo     // the other undos: see dropLateUndos
+	passes    int            // counts the steps that are passed over
+	tooMany   bool           // the code has been told of the limit of steps
 	labels    runLabels
 	lanes     map[string]*agentLanes // by the name of the adapter
 	starts    map[engine.ID]*Start   // see LastStart

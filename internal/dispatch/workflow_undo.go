@@ -13,11 +13,11 @@ type undoable struct {
 	step *replay.Step
 }
 
-// finally is a Finally that a run has not sent yet.
-type finally struct {
+// heldUndo is the undo of an action, a call or a delegate to which the code has come.
+type heldUndo struct {
 	step        *replay.Step
 	of          engine.ID
-	invocations []engine.ID // that do its work
+	invocations []engine.ID // that do the work of a Finally
 	succeeded   func() bool // reports whether the code has got the value of its step; Component.mu is held
 }
 
@@ -26,7 +26,7 @@ func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
 	if r == nil || undo == nil {
 		return
 	}
-	r.noteFinally(id, s, undo, s.Succeeded)
+	r.holdUndo(id, s, undo, s.Succeeded)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	r.undoable = append(r.undoable, undoable{id, s})
@@ -36,13 +36,20 @@ func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
 func (r *Run) forgetUndo(of engine.ID) {
 	if r != nil {
 		r.undoable = slices.DeleteFunc(r.undoable, func(u undoable) bool { return u.id == of })
-		r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.of == of })
+		r.finallys = slices.DeleteFunc(r.finallys, func(x heldUndo) bool { return x.of == of })
+		r.undropped = slices.DeleteFunc(r.undropped, func(x heldUndo) bool { return x.of == of })
 	}
 }
 
-// noteFinally remembers an undo of a run, which may be nil, if that is a Finally.
-func (r *Run) noteFinally(of engine.ID, s *replay.Step, undo *Call, succeeded func() bool) {
-	if r == nil || !undo.Finally {
+// holdUndo remembers an undo of a run, which may be nil, for its next DropUndos.
+func (r *Run) holdUndo(of engine.ID, s *replay.Step, undo *Call, succeeded func() bool) {
+	if r == nil {
+		return
+	}
+	if !undo.Finally {
+		r.c.mu.Lock()
+		defer r.c.mu.Unlock()
+		r.undropped = append(r.undropped, heldUndo{step: s, of: of, succeeded: succeeded})
 		return
 	}
 	ids := []engine.ID{UndoID(of)}
@@ -51,7 +58,7 @@ func (r *Run) noteFinally(of engine.ID, s *replay.Step, undo *Call, succeeded fu
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	r.finallys = append(r.finallys, finally{s, of, ids, succeeded})
+	r.finallys = append(r.finallys, heldUndo{s, of, ids, succeeded})
 }
 
 // takeFinallys returns the invocations of the Finallys that a DropUndos sends, in their order. Component.mu is held.
@@ -68,7 +75,7 @@ func (r *Run) takeFinallys() (ids []engine.ID) {
 
 // forgetFinallys removes the Finallys that a DropUndos has sent, in this attempt or an earlier one. Component.mu is held.
 func (r *Run) forgetFinallys() {
-	r.finallys = slices.DeleteFunc(r.finallys, func(x finally) bool { return x.succeeded() && x.step.Freed() })
+	r.finallys = slices.DeleteFunc(r.finallys, func(x heldUndo) bool { return x.succeeded() && x.step.Freed() })
 }
 
 // DropUndos drops the undos of the steps whose successes the code has got, and those from before a tail call. It sends the Finallys
@@ -85,6 +92,8 @@ func (r *Run) DropUndos() error {
 	n, err := r.beginNote(replay.DropUndos, "undos", nil)
 	if err == nil && n.Result == nil {
 		err = r.recordAdoptions() // the engine drops only the undos that it has
+	} else if err == nil {
+		err = r.dropLateUndos(n.step)
 	}
 	if err != nil {
 		return err

@@ -37,6 +37,18 @@ func (l *loader) readRepeat() {
 	s.marks |= spent
 }
 
+// RanLateBefore reports whether a step stands before a recorded step, and has begun after that step: it is added, repeated or renewed.
+func (s *Step) RanLateBefore(recorded *Step) bool {
+	switch at := recorded.begin; {
+	case at == nil:
+		return false
+	case s.begin == nil:
+		return s.added
+	default:
+		return s.begin.place < at.place && (s.renewed || s.begin.number > at.number || s.beganAgainAfter >= at.number)
+	}
+}
+
 // Retired returns the first ids of the results that going back has replaced. These effects are not unused.
 func (r *Run) Retired(run *engine.Request) (ids []engine.ID) {
 	for i := range r.retired {
