@@ -129,6 +129,31 @@ func TestTheUndosOfARedoRunInOrder(t *testing.T) {
 	})
 }
 
+// The server is in doubt at the redo, so it keeps its key and its undo, while the network gets a newer undo.
+func TestAStepThatARedoKeepsIsUndoneInItsPlace(t *testing.T) {
+	runSite(t, func(w *pawltest.World, s *site) {
+		server := func(ctx context.Context, what string) (string, error) {
+			if !s.open.Load() {
+				return "", pawl.RetryAfter(errors.New("no answer"), 3*day)
+			}
+			return s.pay(ctx, what)
+		}
+		s.parent = func(ctx context.Context, _ int) (string, error) {
+			err := s.do(ctx, "network", takeBack.Undo())
+			if err == nil {
+				_, err = pawl.ActOn(ctx, "server", server, "server", takeBack.Undo())
+			}
+			return "", cmp.Or(err, errNoRoom)
+		}
+		run := s.start(w)
+		w.Advance(day)
+		s.open.Store(true)
+		redo(w, run, "network", "network:undo server:same_key")
+		w.Advance(3 * day)
+		s.want(w, "network", "-network", "network", "server", "-server", "-network")
+	})
+}
+
 func TestTheUndosOfARenewedChildRunInOrder(t *testing.T) {
 	runSite(t, func(w *pawltest.World, s *site) {
 		s.child = s.build

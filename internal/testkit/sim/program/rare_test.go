@@ -23,10 +23,10 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 		{"TestReleases", randomReleases, program.Record, []uint64{194, 340, 343, 510, 561, 779, 1125, 1293, 1570, 2056, 2774}}, // without WithRollBacks
 		{"TestReleases", randomRollBacks, program.Record, []uint64{539, 844, 2142}},
 		{"TestLives", randomLives, program.Record, []uint64{117, 1255, 2289, 2562, 2621, 2876, 4016, 4930}},
-		{"TestLapses", randomLapses, program.Record, []uint64{52, 598}},
+		{"TestLapses", randomLapses, program.Record, []uint64{52, 489, 598}},
 		{"TestRequests", randomOrders, program.Record, []uint64{404}},
 		{"TestTurns", randomTurns, program.Record, []uint64{23, 277, 435, 553, 555, 637}},
-		{"TestTwins", randomTwins, program.RunTwins, []uint64{896, 3760}},
+		{"TestTwins", randomTwins, program.RunTwins, []uint64{896, 3760, 3886, 3970, 4226}},
 	} {
 		for _, seed := range c.seeds {
 			t.Run(fmt.Sprintf("%s-%d", c.test, seed), func(t *testing.T) {

@@ -1,0 +1,37 @@
+package gosdk
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// The long pause suspends the run within its clean-up. Neither pause takes anything back.
+func TestACorrectionResumesARunWhoseCleanUpHasOnlyWaited(t *testing.T) {
+	t.Parallel()
+	for _, pause := range []time.Duration{0, day} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			o := &outsideLog{bug: true}
+			w.Host(func(app *pawl.App) {
+				pawl.Edition(app, 2)
+				pawl.DefaultPolicy(app, pawl.Backoff{Patient: true})
+				pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
+					if err := pawl.CleanUp(ctx, func(ctx context.Context) error { return pawl.Sleep(ctx, "pause", pause) }); err != nil {
+						return "", err
+					}
+					return o.play(ctx, script)
+				})
+			})
+			run := scripted.Start(w.Context(), "a", "bug ship")
+			w.Advance(2 * day)
+			wantParkedFor(w, run, "a typo")
+			o.change(func() { o.bug = false })
+			w.Crash()
+			w.Advance(2 * day)
+			o.want(w, "ship", 0)
+		})
+	}
+}
