@@ -186,7 +186,7 @@ func (r *Run) markBug(f *engine.Failure) *engine.Failure {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.asksOperator || r.hasCleanedUp || len(r.attempt.progress.Load().cleanUps) > 0 || r.replaysBug() {
+	if r.asksOperator || r.replay.HasEffectInCleanUp() || len(r.attempt.progress.Load().cleanUps) > 0 || r.replaysBug() {
 		return f
 	}
 	return f.Shortened(briefFailure / 2).AwaitingRelease()

@@ -1,6 +1,10 @@
 package replay
 
-import "github.com/pawl-go/pawl/internal/rewind"
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/rewind"
+)
 
 // traits are the facts about a step that decide how its run goes back. They are stored above the 16 bits of an entry marks,
 // so a build of format 43 skips them.
@@ -33,6 +37,11 @@ func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
 	}
 	r.setTraits(s, t)
 	r.hasGoneOn = !inCleanUp && (r.hasGoneOn || s.endsCleanUp())
+}
+
+// HasEffectInCleanUp reports whether a clean-up has come to a step with an effect, in this attempt or an earlier one.
+func (r *Run) HasEffectInCleanUp() bool {
+	return slices.ContainsFunc(r.steps, func(s *Step) bool { return s.traits&cleansUp != 0 && kinds[s.Kind].effect })
 }
 
 // Free records that a DropUndos sends the Finally of a step.
