@@ -148,8 +148,10 @@ func (c *component) triesOnRelease(last time.Time) bool {
 	return c.isPatient() && last.Sub(c.life.w.hostsChangedAt) < 11*time.Second
 }
 
-// isPatient is true for a quarter of the programs of edition 2.
-func (c *component) isPatient() bool { return c.edition() == engine.Edition2 && c.life.w.p.Seed%4 == 2 }
+// isPatient is true for a quarter of the programs. It holds for their builds of edition 2.
+func (p *Program) isPatient() bool { return p.Seed%4 == 2 }
+
+func (c *component) isPatient() bool { return c.edition() == engine.Edition2 && c.life.w.p.isPatient() }
 
 // jitter draws the backoffs of a component.
 func jitter(seed uint64, name int) func(time.Duration) time.Duration {

@@ -33,6 +33,11 @@ var invisible = []Trouble{Restart, Crash, Restore}
 // RunTwins runs a program of [RandomTwin] without those events and with them, and returns the result of
 // the second run. Its error names the differences of the outcomes, the banks and the lists.
 func RunTwins(t *testing.T, troubled *Program) *Result {
+	// Without versions a restart counts as a release, which tries a patient run again and so ends its Stumble.
+	if troubled.isPatient() && slices.ContainsFunc(troubled.Scripts, func(s Script) bool { return s.End == Stumble }) {
+		troubled = troubled.clone()
+		troubled.Versions = ByBuild
+	}
 	plain := troubled.clone()
 	plain.Rests, plain.Pages, plain.Ahead, plain.Linger = false, false, false, never
 	plain.Moments = slices.DeleteFunc(plain.Moments, func(m Moment) bool { return slices.Contains(invisible, m.Trouble) })
