@@ -107,6 +107,9 @@ func (r *Run) OpenQuestion(text string) *Step {
 // Drop takes a step without an effect out of the trail, so that the step is new to code which comes to it. The replay must then begin again.
 func (r *Run) Drop(s *Step) { r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced)) }
 
+// WasRedone reports whether a redo has taken the step from its first place in the trail.
+func (s *Step) WasRedone() bool { return s.voidUpTo > 0 }
+
 // Release lets the successor of a loose step be a new step.
 func (r *Run) Release(s *Step) { r.mark(s, dropped) }
 

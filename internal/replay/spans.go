@@ -8,6 +8,9 @@ type Span struct{ begin, end int }
 // IsEmpty reports whether the span has no place.
 func (s Span) IsEmpty() bool { return s.begin >= s.end }
 
+// Compare orders spans by their beginnings.
+func (s Span) Compare(other Span) int { return s.begin - other.begin }
+
 // Overlap returns the common part of two spans. It is empty unless their steps ran side by side.
 func (s Span) Overlap(other Span) Span { return Span{max(s.begin, other.begin), min(s.end, other.end)} }
 

@@ -104,6 +104,7 @@ type Checker struct {
 	cleansUp   map[spec.ID]bool         // an operator has canceled it: a run then begins again after a failure, to clean up
 	reopened   map[spec.ID]bool         // those that were reopened
 	reopenable map[spec.ID]failedTell   // the tells that have ended with an error, and may be reopened
+	redone     map[spec.ID]bool         // the runs that an operator has redone
 	resumed    map[spec.ID][]outcome    // the answers that parked invocations have had before, which may still be on their way
 
 	atOnce         bool   // a record is committed when it is made
@@ -140,6 +141,7 @@ func New(o Options) *Checker {
 		cleansUp:   map[spec.ID]bool{},
 		reopened:   map[spec.ID]bool{},
 		reopenable: map[spec.ID]failedTell{},
+		redone:     map[spec.ID]bool{},
 		resumed:    map[spec.ID][]outcome{},
 		outcomes:   map[spec.ID]outcome{},
 	}

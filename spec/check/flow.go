@@ -2,6 +2,7 @@ package check
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/spec"
@@ -115,6 +116,10 @@ func (c *Checker) settle(e *trace.Event) error {
 		sent = append(sent, debt{of: u.Callee, to: u.Actor})
 	}
 	owed := c.owed(e)
+	if c.redone[id] || c.reopened[id] { // its undos follow the order of its steps, which a trace does not show
+		byID := func(a, b debt) int { return strings.Compare(a.of, b.of) }
+		sent, owed = slices.SortedFunc(slices.Values(sent), byID), slices.SortedFunc(slices.Values(owed), byID)
+	}
 	if e.End == trace.EndError {
 		c.forgive(c.caller[id], e.ID)
 	}

@@ -99,6 +99,7 @@ func (c *Checker) noted(e *trace.Event) error {
 	case trace.OpSuspends:
 		return c.s.Suspend(spec.ID(e.ID))
 	case trace.OpRedoes:
+		put(c, c.redone, spec.ID(e.ID), true)
 		put(c, c.resumed, spec.ID(e.ID), append([]outcome{}, c.resumed[spec.ID(e.ID)]...))
 	case trace.OpReopens:
 		return c.reopen(e)

@@ -46,8 +46,31 @@ func (f *Flow) order(p *Pending, undos []*engine.Request, ends bool) {
 		awaits = f.openBelow(p, steps, slices.ContainsFunc(undos, record.NeedsLives))
 		awaits = append(awaits, f.openAmong(trail.AwaitedUndos())...) // of a redo, which has taken back later steps
 	}
-	f.chain(undos, spansOf(steps, trail), awaits)
+	spans := spansOf(steps, trail)
+	if slices.ContainsFunc(steps, Step.WasRedone) {
+		sortByTrail(undos, spans)
+	}
+	f.chain(undos, spans, awaits)
 }
+
+// sortByTrail puts the undo of the last step first. The age of an undo does not show that order after a redo: a kept step has an older
+// undo than the repeated steps before it. Undos without a span keep their positions.
+func sortByTrail(undos []*engine.Request, spanOf map[engine.ID]replay.Span) {
+	var positions []int
+	var sorted []*engine.Request
+	for i, u := range undos {
+		if _, inTrail := spanOf[u.Undo.Of]; inTrail && takesTurn(u) {
+			positions, sorted = append(positions, i), append(sorted, u)
+		}
+	}
+	slices.SortStableFunc(sorted, func(a, b *engine.Request) int { return spanOf[b.Undo.Of].Compare(spanOf[a.Undo.Of]) })
+	for i, u := range sorted {
+		undos[positions[i]] = u
+	}
+}
+
+// takesTurn is false for a report, and for an undo that holds up another invocation until it has run.
+func takesTurn(u *engine.Request) bool { return !u.IsReport() && !u.Nested() && u.Replaces().IsZero() }
 
 // openAmong returns those of some invocations that are in memory.
 func (f *Flow) openAmong(ids []engine.ID) []engine.ID {
@@ -78,7 +101,7 @@ func spansOf(steps []Step, trail *replay.Run) map[engine.ID]replay.Span {
 func (f *Flow) chain(undos []*engine.Request, spanOf map[engine.ID]replay.Span, awaits []engine.ID) {
 	var present batch
 	for _, u := range undos {
-		if u.IsReport() || u.Nested() || !u.Replaces().IsZero() { // another invocation is held up until such an undo has run
+		if !takesTurn(u) {
 			continue
 		}
 		if !present.add(u, spanOf[u.Undo.Of]) {
