@@ -132,3 +132,39 @@ func TestARefusalOfAnAddedStepGoesToNoOtherInput(t *testing.T) {
 		})
 	}
 }
+
+// The refused window makes the run go back. The repeated door is then refused once, and its next try must not take the window's record.
+func TestTheNextTryOfARepeatedStepTakesNoLaterRecord(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outsideLog{declares: true, refusals: map[string]int{"window": 1}}
+		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, 2)
+			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) {
+				lock := func(what string) error {
+					_, err := pawl.ActOn(ctx, "lock", o.request, what, pawl.RepeatStep)
+					return err
+				}
+				err := lock("door")
+				if err != nil {
+					err = lock("door")
+				}
+				if err == nil {
+					_, err = o.play(ctx, "=mail")
+				}
+				if err == nil {
+					err = lock("window")
+				}
+				if err != nil {
+					_, _ = o.play(ctx, "-unlock")
+				}
+				return "done", pawl.RetryAfter(err, day)
+			})
+		})
+		scripted.Start(w.Context(), "a", "")
+		w.Advance(time.Hour)
+		o.change(func() { o.refusals["door"] = 1 })
+		w.Advance(2 * day)
+		o.want(w, "door mail unlock door window", 0)
+	})
+}

@@ -3,7 +3,6 @@ package program
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
@@ -56,14 +55,15 @@ func (w *world) rehearse() error {
 	return nil
 }
 
-// followsRefusedRepetition reports whether the only added step is the second card of a charge that a repair has repeated in its place,
+// followsRefusedRepetition reports whether the only added step is the next card of a charge that a repair has repeated in its place,
 // and that the bank has then refused.
 func (w *world) followsRefusedRepetition(added []string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, c := range w.bank.charges {
 		place, _, isRepeated := strings.Cut(c.name[strings.LastIndex(c.name, ":")+1:], "@")
-		if isRepeated && c.refused && slices.Equal(added, []string{place + "b"}) {
+		name, _, _ := strings.Cut(place, "#")
+		if isRepeated && c.refused && len(added) == 1 && (added[0] == place+"b" || added[0] == name) {
 			return true
 		}
 	}
@@ -106,7 +106,7 @@ func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) d
 	switch {
 	case len(w.bank.requests) > 0:
 		i.real.fail("a rehearsal: %s has begun an action", r.text())
-	case res != nil && res.Failure != nil:
+	case res != nil && (res.Failure != nil || r.retryFor != nil && try.Canceled() != nil): // a canceled run gets no retry
 		return failed(scriptFails)
 	case res != nil:
 		return *res
