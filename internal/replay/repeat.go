@@ -49,6 +49,17 @@ func (s *Step) RanLateBefore(recorded *Step) bool {
 	}
 }
 
+// triesAgainBefore reports whether an input is a further try of a repeated or added step that has just been refused, while a record with
+// the same name belongs to later work: other recorded steps come before that record.
+func (r *Run) triesAgainBefore(record *Step, in Input) bool {
+	last := r.last
+	if last == nil || last.name != record.name || last.got || in.Digest == 0 || last.Input.Digest != in.Digest || !last.added && !last.refusedInPlace {
+		return false
+	}
+	next := r.Unreached()
+	return next != nil && next.begin.place < record.begin.place
+}
+
 // Retired returns the first ids of the results that going back has replaced. These effects are not unused.
 func (r *Run) Retired(run *engine.Request) (ids []engine.ID) {
 	for i := range r.retired {

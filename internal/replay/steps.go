@@ -220,7 +220,7 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 	}
 	for ; len(n.records) > 0; n.records = n.records[1:] {
 		switch s := n.records[0]; {
-		case !s.isFree():
+		case !s.isFree(), s.marks&spent != 0 && r.triesAgainBefore(s, in):
 		case s.marks&spent != 0 || s.Input.Digest == 0 || in.Digest == 0 || kind != s.Kind:
 			return r.take(s, in), nil
 		case s.unbegun && len(s.ends) == 0:
