@@ -42,7 +42,7 @@ func TestARecordedDropUndosHoldsForAnAddedStep(t *testing.T) {
 				wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "withdrawn"))
 				w.Advance(time.Hour)
 				o.want(w, "pay reserve fee unreserve", 0)
-			}, pawltest.Failures(1))
+			}, pawltest.Failures(1), singleDeaths())
 		})
 	}
 }
