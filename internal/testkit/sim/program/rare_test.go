@@ -19,7 +19,7 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 		run    runner
 		seeds  []uint64
 	}{
-		{"TestBooks", randomBooks, program.Record, []uint64{366, 1328, 2032, 6160, 6658, 7694}},
+		{"TestBooks", randomBooks, program.Record, []uint64{366, 1328, 2032, 6160, 6658, 7694, 8702}},
 		{"TestReleases", randomReleases, program.Record, []uint64{194, 340, 343, 510, 561, 779, 1125, 1293, 1570, 2056, 2774}}, // without WithRollBacks
 		{"TestReleases", randomRollBacks, program.Record, []uint64{539, 844, 2142}},
 		{"TestLives", randomLives, program.Record, []uint64{117, 1255, 2289, 2562, 2621, 2876, 2882, 4016, 4020, 4930}},

@@ -120,6 +120,11 @@ func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 	if v.renews(true); plan.From != "" {
 		clear(v.way)
 	}
+	for _, callee := range w.invocations { // a callee that is parked with the run goes on with it
+		if callee.nested && callee.origin == v {
+			callee.renews(true)
+		}
+	}
 	v.redone, v.wentBack, v.unfit, v.repeats = true, true, [builds]bool{}, append(v.repeats, repeats...)
 	v.returnedAt, v.retries, v.failures, v.rejected = time.Time{}, false, map[int]int{}, ""
 	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err == nil {
