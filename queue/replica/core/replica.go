@@ -146,6 +146,9 @@ func New(cfg Config, start Start) (*Replica, error) {
 	if e := h.mark().Epoch; r.hard.Promised.Less(e) {
 		r.hard.Promised = e // of a host that has lost its promises
 	}
+	if e := r.hard.Promised; e.Host != cfg.Self && h.mark().Epoch.Less(e) {
+		r.retryAt = r.now.Add(cfg.HeartbeatTimeout) // the candidate that has this promise keeps its time over a restart; see onAsk
+	}
 	if r.hard.Acked && !start.Survived && r.hard.Trust == Whole {
 		r.hard.Trust = Unclean
 	}
