@@ -79,6 +79,9 @@ func hasCharters(t *testing.T) bool {
 // hasFerries is hasVoyages for ferries.
 func hasFerries(t *testing.T) bool { return hasCharters(t) && !strings.Contains(t.Name(), "e06e65ad") }
 
+// hasTankers is hasVoyages for tankers.
+func hasTankers(t *testing.T) bool { return hasFerries(t) && !strings.Contains(t.Name(), "ab6a1a8b") }
+
 // bequeath leaves unfinished work of every kind that the test's release has.
 func bequeath(t *testing.T, engineURL, id string) {
 	bequeathEstate(t, engineURL, id)
@@ -90,6 +93,9 @@ func bequeath(t *testing.T, engineURL, id string) {
 	}
 	if hasFerries(t) {
 		bequeathFerries(t, engineURL, id)
+	}
+	if hasTankers(t) {
+		bequeathTankers(t, engineURL, id)
 	}
 }
 
@@ -121,6 +127,9 @@ func inherit(t *testing.T, engineURL string, ids ...string) {
 	}
 	if hasFerries(t) {
 		inheritFerries(t, engineURL, ids...)
+	}
+	if hasTankers(t) {
+		inheritTankers(t, engineURL, ids...)
 	}
 }
 

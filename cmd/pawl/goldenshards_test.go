@@ -55,6 +55,7 @@ func bequeathShards(t *testing.T, url, backup string, logged func(text []byte) b
 		bequeathEstate(t, url+"keeper=no", tenant)
 		bequeathCharters(t, url+"keeper=no", tenant)
 		bequeathFerries(t, url+"keeper=no", tenant)
+		bequeathTankers(t, url+"keeper=no", tenant)
 	}
 	server := goldenKeeper(t, url)
 	leave(goldenTenants[0])
@@ -87,6 +88,9 @@ func inheritShards(t *testing.T, url, signals string) {
 	inheritCharters(t, url+"keeper=no", goldenTenants...)
 	if hasFerries(t) {
 		inheritFerries(t, url+"keeper=no", goldenTenants...)
+	}
+	if hasTankers(t) {
+		inheritTankers(t, url+"keeper=no", goldenTenants...)
 	}
 	f := hostVoyages(t, url+"keeper=no", true)
 	defer f.Close()

@@ -69,5 +69,8 @@ func TestRestoreIntoShards(t *testing.T) {
 		if hasFerries(t) {
 			inheritFerries(t, shards("8"), "saved", "logged")
 		}
+		if hasTankers(t) {
+			inheritTankers(t, shards("8"), "saved", "logged")
+		}
 	})
 }

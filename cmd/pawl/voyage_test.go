@@ -209,7 +209,7 @@ func (v *Voyage) Signal(ctx context.Context, to string) (pawl.None, error) {
 	return pawl.None{}, pawl.Tell(ctx, pawl.Actor[*Voyage](to), (*Voyage).Write, "signal-of-"+v.id)
 }
 
-// fleet is a component that hosts voyages, charters or ferries.
+// fleet is a component that hosts voyages, charters, ferries or tankers.
 type fleet struct {
 	*pawl.App
 	t      *testing.T
