@@ -76,6 +76,10 @@ func (o *outside) serveRequest(w http.ResponseWriter, r *http.Request) {
 	}
 	o.with(order.What, func(world *lives.World) {
 		o.requests++
+		if world.InOutage(order, key) {
+			accepted, fails = true, true
+			return
+		}
 		isNew := world.Keys[key].Deed != order.Deed
 		accepted, cut = world.Request(order, key), o.requests == o.cutAt
 		world.NoteWaivers(life, releaseOf(r), order)

@@ -20,8 +20,13 @@ const fixedFrom = 2
 // and each of them may meet several refusals.
 const mostRepairs = 12
 
-// repair retries, resumes or redoes a run if its life allows that, and reports whether it has.
+// repair wakes, retries, settles, resumes or redoes a run if its life allows that, and reports whether it has.
 func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) {
+	if o.skipsSleep(inv) {
+		o.note(inv.Actor, "OPERATOR skips the sleep of %s", inv.Actor)
+		_, err := o.api.TryNow(ctx, inv.ID)
+		return true, unlessOver(err)
+	}
 	i := slices.IndexFunc(o.lives, func(l *lives.Life) bool { return o.ids[l.Name] == inv.ID })
 	if i < 0 {
 		return false, nil
@@ -35,6 +40,8 @@ func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) 
 	}
 	var err error
 	switch mended := o.release >= fixedFrom; {
+	case inv.Status == engine.StatusRetrying && lives.NeedsSettlement(inv.Action):
+		err = o.settleAction(ctx, l, inv)
 	case inv.Status == engine.StatusRetrying && !moves(inv):
 		o.note(l.Name, "OPERATOR retries: %s", inv.LastError)
 		_, err = o.api.TryNow(ctx, inv.ID)

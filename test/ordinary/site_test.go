@@ -4,6 +4,7 @@ package ordinary_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
@@ -103,6 +104,7 @@ func (s *site) start(release int) {
 	player, err := spawn.Start("the player", []string{
 		fmt.Sprint("LIVES=", s.url, "/", release), "PAWL_ENGINE=" + s.engine, "PAWL_APP=lives", "PAWL_APP_VERSION=" + s.versions[release],
 		fmt.Sprint("LIVES_EDITION=", s.rollout.editions[release]), "PAWL_SUSPEND_AFTER=" + *suspendAfter, "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
+		fmt.Sprint("LIVES_BOOTH=", slices.ContainsFunc(s.lives, (*lives.Life).Queues)),
 	}, command[0], command[1:]...)
 	succeeds(s.t, err)
 	s.players[release] = player

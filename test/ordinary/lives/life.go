@@ -65,6 +65,13 @@ const (
 	Sell    Verb = "sell"    // is a payment whose undo function refunds the sum in its input; an added member is a discount
 )
 
+// The verbs that only golden lives have.
+const (
+	Insist Verb = "insist" // is Act with a patient policy, whose next try comes after decades
+	Sleep  Verb = "sleep"  // sleeps for decades
+	Queue  Verb = "queue"  // is Child for the workflow booth, which has one place
+)
+
 // Form says how a release has changed a type, or is empty.
 type Form string
 
@@ -185,7 +192,7 @@ func Programs(lives []*Life, release int) map[string]Code {
 	for _, l := range lives {
 		programs[l.Name] = l.CodeOf(release)
 		for s := range walk(l.CodeOf(release), func(Step) bool { return true }) {
-			if s.Verb == Child {
+			if s.Verb == Child || s.Verb == Queue {
 				programs[s.Order.What] = s.Blocks
 			}
 		}

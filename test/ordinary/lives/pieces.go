@@ -78,7 +78,7 @@ func (m *maker) about(p piece, deed Deed, thing string) piece {
 // declarations says how a run goes back over the deeds that have no undo.
 var declarations = map[Deed]string{
 	Mail: "keep", PayOut: "keep", Ship: "keep", Close: "keep", Transfer: "keep", Screen: "read",
-	Lock: "repeat", Work: "repeat", SetUp: "repeat", Boot: "repeat",
+	Lock: "repeat", Enter: "repeat", Work: "repeat", SetUp: "repeat", Boot: "repeat",
 }
 
 // Repeats reports whether the right choice in a redo is to run the step with that name again.

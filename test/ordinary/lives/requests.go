@@ -32,7 +32,7 @@ func (w *World) NoteWaivers(l *Life, release int, o Order) {
 // FailsAfter reports whether the world answers the first request for an order with a plain error, although it has carried the order
 // out. That happens to a quarter of the effects that come from an action or an undo function.
 func (l *Life) FailsAfter(o Order) bool {
-	if crc32.ChecksumIEEE([]byte(o.What+string(o.Deed)))%4 != 0 {
+	if crc32.ChecksumIEEE([]byte(o.What+string(o.Deed)))%4 != 0 || NeedsSettlement(o.What) {
 		return false
 	}
 	if o.Deed != TakeBack {

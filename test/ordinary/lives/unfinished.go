@@ -12,12 +12,15 @@ type Unfinished struct {
 	Status string // of the run at that time
 }
 
-// leavings are the states in which runs are left, with their statuses. In the style Plain their programs have right results in every
-// release of Pawl that has checked workflows: they only pay, and have a lock only if they meet no bug and no refusal.
-var leavings = map[string]struct {
+// leaving is a state in which a run is left.
+type leaving struct {
 	status string
 	apply  func(*maker)
-}{
+}
+
+// leavings are the states in which runs are left, with their statuses. In the style Plain their programs have right results in every
+// release of Pawl that has checked workflows: they only pay, and have a lock only if they meet no bug and no refusal.
+var leavings = map[string]leaving{
 	"parked":   {"parked", func(m *maker) { m.bugAhead(); m.AttendedFrom = Releases - 1 }},
 	"retrying": {"retrying", func(m *maker) { m.retryAction(); m.AttendedFrom = Releases - 1 }},
 	"failed":   {"failed", func(m *maker) { m.shape, m.AttendedFrom = line, Releases-1; m.redo() }},
@@ -40,28 +43,33 @@ var leavings = map[string]struct {
 }
 
 // Leave returns a life for each state in which a run can be left, and for each shape of a program. Further lives in the style Taught are
-// left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step.
+// left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step. Edition 2 also gets a life for each of the delays.
 func Leave(setting Setting) (left []Unfinished) {
 	for _, state := range slices.Sorted(maps.Keys(leavings)) {
 		for form := range tailing + 1 {
-			left = append(left, leave(fmt.Sprint(state, "-", form), state, form, Plain, setting))
+			left = append(left, leavings[state].leave(fmt.Sprint(state, "-", form), state, form, Plain, setting))
 		}
 	}
 	for _, state := range []string{"parked", "retrying", "redone", "approved"} {
 		for _, form := range []shape{line, tailing} {
-			left = append(left, leave(fmt.Sprint(state, "_taught-", form), state, form, Taught, setting))
+			left = append(left, leavings[state].leave(fmt.Sprint(state, "_taught-", form), state, form, Taught, setting))
+		}
+	}
+	if setting.Strict {
+		for _, state := range slices.Sorted(maps.Keys(delays)) {
+			left = append(left, delays[state].leave(fmt.Sprint(state, "-", line), state, line, Declared, setting))
 		}
 	}
 	return left
 }
 
-func leave(name, state string, form shape, style Style, setting Setting) Unfinished {
+func (l leaving) leave(name, state string, form shape, style Style, setting Setting) Unfinished {
 	m := newMaker(name, setting)
 	m.Style, m.Kinds, m.shape = style, []string{state}, form
 	if style == Taught {
 		m.span = overAll
 	}
 	m.before, m.behind, m.further = &part{block: block{m.pay()}}, &part{block: block{m.pay()}}, &part{block: block{m.pay()}}
-	leavings[state].apply(m)
-	return Unfinished{m.finish(), leavings[state].status}
+	l.apply(m)
+	return Unfinished{m.finish(), l.status}
 }

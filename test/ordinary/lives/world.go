@@ -21,6 +21,7 @@ const (
 	Create   Deed = "create"    // creates a server, or its network
 	SetUp    Deed = "set_up"    // sets up the living server of that name
 	Lock     Deed = "lock"      // takes a lock
+	Enter    Deed = "enter"     // takes a lock that must be free
 	Work     Deed = "work"      // needs that lock
 	Unlock   Deed = "unlock"    // frees it
 	Screen   Deed = "screen"    // changes nothing
@@ -58,6 +59,8 @@ type World struct {
 	Chosen   []string       // the debts and servers of the steps in a plan that the operator has accepted
 	Harm     []string
 	Log      []string // each request and each act of the operator, for the reader of a failure
+
+	FirstKeys map[string]string `json:",omitempty"` // by debt: see InOutage
 }
 
 // Thing is a paid debt or a living server.
@@ -142,7 +145,9 @@ func (w *World) carryOut(o Order, key string) {
 		w.harm("the server %s is missing for its set-up", o.What)
 	case o.Deed == SetUp:
 		thing.SetUp = true
-	case o.Deed == Lock:
+	case o.Deed == Enter && w.Locks[o.What]:
+		w.harm("two runs are in %s at once", o.What)
+	case o.Deed == Lock, o.Deed == Enter:
 		w.Locks[o.What] = true
 	case o.Deed == Unlock:
 		delete(w.Locks, o.What)

@@ -14,7 +14,12 @@ class Play {
       String declared, List<List<Step>> blocks, String form) {
     String what() { return order.what(); }
     Declaration declaration() { return Declaration.valueOf(declared.toUpperCase(Locale.ROOT) + "_STEP"); }
-    ActOption[] options() { return declared.isEmpty() ? new ActOption[0] : new ActOption[] {declaration()}; }
+    ActOption[] options() {
+      var options = new ArrayList<ActOption>();
+      if (!declared.isEmpty()) options.add(declaration());
+      if (verb.equals("insist")) options.add(new Backoff().patient().first(DECADES).max(DECADES).keyLife(DECADES.multipliedBy(2)));
+      return options.toArray(ActOption[]::new);
+    }
     <O> Target<O, RuntimeException> declare(Target<O, RuntimeException> target) { return declared.isEmpty() ? target : target.declared(declaration()); }
   }
 
@@ -30,6 +35,7 @@ class Play {
   record NarrowerPrice(String note) {}
 
   private static final int PRICE = 5;
+  private static final Duration DECADES = Duration.ofDays(20000);
 
   final List<String> books;
   private final Map<String, Integer> sums = new HashMap<>();
@@ -48,7 +54,7 @@ class Play {
 
   private void step(Step step) {
     switch (step.verb) {
-      case "act" -> {
+      case "act", "insist" -> {
         if (step.order.deed().equals("transfer")) act(step, new Player.Order("transfer", step.what(), sums.get(step.what())));
         else if (step.currency) act(step, new PricedOrder(step.order.deed(), step.what(), step.order.sum(), ""));
         else act(step, step.order);
@@ -71,6 +77,8 @@ class Play {
       }
       case "approve" -> Pawl.ask(step.name, Boolean.class, step.order, null).await();
       case "child" -> child(step);
+      case "queue" -> queue(step);
+      case "sleep" -> Workflow.sleep(step.name, DECADES);
       case "checkout" -> step.declare(ref(Player.Desk.class, step.what()).target(Player.Desk::checkout, step.what())).call();
       case "all" -> Workflow.parallel(() -> block(step.blocks.get(0)), () -> block(step.blocks.get(1)));
       case "guard" -> guard(step);
@@ -141,6 +149,11 @@ class Play {
   private void child(Step step) {
     var leg = new Player.Leg(step.what(), 0, List.of());
     books.addAll(step.declare(ref(Player.Life.class, step.what()).target(Player.Life::run, leg)).delegate(step.name).await());
+  }
+
+  private void queue(Step step) {
+    var leg = new Player.Leg(step.what(), 0, List.of());
+    books.addAll(step.declare(ref(Player.Booth.class, step.what()).target(Player.Booth::run, leg)).delegate(step.name).await());
   }
 
   private void guard(Step step) {

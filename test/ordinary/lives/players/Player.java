@@ -110,9 +110,26 @@ public class Player {
     }
   }
 
+  @Name("booth")
+  @Checked
+  @LimitRuns("BOOTHS")
+  static class Booth extends Workflow {
+    static final Limit BOOTHS = Limit.named("booths").atOnce(1);
+
+    public List<String> run(Leg leg) {
+      var play = new Play(leg.books);
+      play.block(programs.get(leg.id).get(0));
+      return play.books;
+    }
+  }
+
   public static void main(String[] args) throws IOException {
     programs = new ObjectMapper().readValue(fetch(null), new TypeReference<>() {});
-    Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class);
+    if ("true".equals(System.getenv("LIVES_BOOTH"))) {
+      Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class, Booth.class);
+    } else {
+      Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class);
+    }
     System.out.println("the player is ready");
     Pawl.await();
   }

@@ -12,6 +12,7 @@ import (
 
 const (
 	life   pawl.Workflow[Leg, []string]          = "life"
+	booth  pawl.Workflow[Leg, []string]          = "booth"
 	revoke pawl.UndoFunc[lives.Order, pawl.None] = "revoke"
 )
 
@@ -57,7 +58,7 @@ func (p *play) block(ctx context.Context, steps []lives.Step) error {
 
 func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 	switch s.Verb {
-	case lives.Act:
+	case lives.Act, lives.Insist:
 		if s.Order.Deed == lives.Transfer {
 			s.Order.Sum = p.sums[s.Order.What]
 		}
@@ -79,7 +80,9 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 		return p.event(ctx, s)
 	case lives.Approve:
 		_, err = pawl.Ask[bool](ctx, s.Name, s.Order).Wait(ctx)
-	case lives.Child:
+	case lives.Sleep:
+		return pawl.Sleep(ctx, s.Name, decades)
+	case lives.Child, lives.Queue:
 		return p.child(ctx, s)
 	case lives.Checkout:
 		_, err = pawl.Call(ctx, pawl.Actor[*Desk](s.Order.What), (*Desk).Checkout, s.Order.What, declared[pawl.CallOption](s)...)
@@ -130,6 +133,9 @@ func declared[O any](s lives.Step) []O {
 
 func act[In any](ctx context.Context, s lives.Step, in In) error {
 	opts := declared[pawl.ActOption](s)
+	if s.Verb == lives.Insist {
+		opts = append(opts, pawl.Backoff{Patient: true, First: decades, Max: decades, KeyLife: 2 * decades})
+	}
 	switch s.Undo {
 	case lives.UndoMethod:
 		opts = append(opts, pawl.Undo(pawl.Actor[*Desk](s.Order.What), (*Desk).TakeBack, s.Order.What))
@@ -154,7 +160,11 @@ func act[In any](ctx context.Context, s lives.Step, in In) error {
 }
 
 func (p *play) child(ctx context.Context, s lives.Step) error {
-	books, err := pawl.Delegate(ctx, s.Name, life.Ref(s.Order.What), life.Run, Leg{ID: s.Order.What}, declared[pawl.TellOption](s)...).Wait(ctx)
+	w := life
+	if s.Verb == lives.Queue {
+		w = booth
+	}
+	books, err := pawl.Delegate(ctx, s.Name, w.Ref(s.Order.What), w.Run, Leg{ID: s.Order.What}, declared[pawl.TellOption](s)...).Wait(ctx)
 	p.books = append(p.books, books...)
 	return err
 }

@@ -8,6 +8,8 @@ if (!checked) pawl.edition(2)
 const programs = await (await fetch(process.env.LIVES)).json()
 const declarations = { read: pawl.readStep, repeat: pawl.repeatStep, keep: pawl.keepStep }
 
+const decades = '480000h'
+
 class Refused extends pawl.Failure {}
 
 async function request({ deed, what, sum = 0 }, key) {
@@ -81,11 +83,19 @@ class Play {
     }
   }
 
-  async act({ name, order, reads, paged, currency, undo, declared }) {
-    const options = undo ? [undos[undo](order)] : []
+  async act({ name, order, reads, paged, currency, undo, declared }, ...options) {
+    if (undo) options.push(undos[undo](order))
     if (declared) options.push(declarations[declared])
     const receipt = await pawl.actOn(name, paged ? requestPaged : request, currency ? { ...order, currency: '' } : order, ...options)
     if (reads && receipt !== order.what) throw new pawl.Failure(`${order.what} has the receipt ${receipt}`)
+  }
+
+  async insist(step) {
+    await this.act(step, pawl.backoff({ patient: true, first: decades, max: decades, keyLife: '960000h' }))
+  }
+
+  async sleep(step) {
+    await pawl.sleep(step.name, decades)
   }
 
   async reject() {
@@ -127,9 +137,13 @@ class Play {
     await (await pawl.ask(step.name, step.order)).wait()
   }
 
-  async child({ name, order }) {
-    const books = await pawl.delegate(name, life.ref(order.what), { id: order.what, number: 0, books: [] }).wait()
+  async child({ name, order }, workflow = life) {
+    const books = await pawl.delegate(name, workflow.ref(order.what), { id: order.what, number: 0, books: [] }).wait()
     this.books.push(...books)
+  }
+
+  async queue(step) {
+    await this.child(step, booth)
   }
 
   async checkout({ order, declared }) {
@@ -192,5 +206,11 @@ const life = pawl.workflow('life', async ({ id, number, books }) => {
   return pawl.tail(life.ref(id), { id, number: number + 1, books: play.books })
 }, { checked, keep: '480000h', was: { 'now *': '*' } })
 
-await pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel)
+const booth = pawl.workflow('booth', async ({ id, books }) => {
+  const play = new Play(books)
+  await play.block(programs[id][0])
+  return play.books
+}, { checked, limitRuns: pawl.limit('booths', { atOnce: 1 }) })
+
+await pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, ...(process.env.LIVES_BOOTH === 'true' ? [booth] : []))
 console.log('the player is ready')

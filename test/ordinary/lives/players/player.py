@@ -20,6 +20,8 @@ CHECKED = os.environ.get("LIVES_EDITION") != "2"
 if not CHECKED:
     pawl.edition(2)
 
+DECADES = timedelta(days=20000)
+
 
 @dataclass
 class Order:
@@ -248,6 +250,8 @@ class Play:
         options: list[Any] = [undo_of(step)] if step.undo else []
         if step.declared:
             options.append(DECLARATIONS[step.declared])
+        if step.verb == "insist":
+            options.append(pawl.backoff(patient=True, first=DECADES, max=DECADES, key_life=2 * DECADES))
         if step.order.deed == "transfer":
             receipt = await pawl.act_on(step.name, send, Order("transfer", what, self.sums[what]), *options)
         elif step.currency:
@@ -256,6 +260,11 @@ class Play:
             receipt = await pawl.act_on(step.name, send_paged if step.paged else send, step.order, *options)
         if step.reads and receipt != what:
             raise pawl.Failure(f"{what} has the receipt {receipt}")
+
+    on_insist = on_act
+
+    async def on_sleep(self, step: Step) -> None:
+        await pawl.sleep(step.name, DECADES)
 
     async def on_deposit(self, step: Step) -> None:
         price = {"": Price, "renamed": RenamedPrice, "added": WiderPrice, "dropped": NarrowerPrice}[step.form]
@@ -305,6 +314,10 @@ class Play:
 
     async def on_child(self, step: Step) -> None:
         books = await pawl.delegate(step.name, life.ref(step.order.what), Leg(step.order.what, 0, [])).aresult()
+        self.books += books
+
+    async def on_queue(self, step: Step) -> None:
+        books = await pawl.delegate(step.name, booth.ref(step.order.what), Leg(step.order.what, 0, [])).aresult()
         self.books += books
 
     async def on_checkout(self, step: Step) -> None:
@@ -360,7 +373,15 @@ async def life(leg: Leg) -> list[str]:
     return pawl.tail(life.ref(leg.id), Leg(leg.id, leg.number + 1, play.books))
 
 
+@pawl.workflow(checked=CHECKED, limit_runs=pawl.Limit("booths", at_once=1))
+async def booth(leg: Leg) -> list[str]:
+    play = Play(leg.books)
+    await play.block(PROGRAMS[leg.id][0])
+    return play.books
+
+
 if __name__ == "__main__":
-    pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, *REFUNDS.values())
+    limited = [booth] if os.environ.get("LIVES_BOOTH") == "true" else []
+    pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, *limited, *REFUNDS.values())
     print("the player is ready", flush=True)
     pawl.wait()

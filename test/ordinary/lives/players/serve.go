@@ -4,7 +4,8 @@
 // The variable LIVES has the URL of the world. A GET returns the code of the player's release. A POST with the text
 // "DEED WHAT SUM KEY" makes a request, and the status 402 refuses it. With LIVES_EDITION=2 a player is written for that
 // edition, and also gets the status 503 for requests that were carried out. The golden data hold runs of these players, so the
-// names and the inputs of their steps must stay.
+// names and the inputs of their steps must stay. A player hosts the workflow booth only with LIVES_BOOTH=true, since its limit
+// raises the format of older data.
 package players
 
 import (
@@ -27,6 +28,9 @@ import (
 
 // keep is the time for which an ended run is kept, so that a failed run in golden data can still be redone.
 const keep = 20000 * 24 * time.Hour
+
+// decades is the length of a wait that only the operator ends.
+const decades = 20000 * 24 * time.Hour
 
 var errRefused = errors.New("refused")
 
@@ -60,6 +64,11 @@ func Serve() error {
 	pawl.RegisterWorkflow(app, life, func(ctx context.Context, leg Leg) ([]string, error) {
 		return playLeg(ctx, programs[leg.ID], leg)
 	}, append(checked, pawl.Keep(keep), pawl.FormerStep("*", lives.Renamed+"*"))...)
+	if os.Getenv("LIVES_BOOTH") == "true" {
+		pawl.RegisterWorkflow(app, booth, func(ctx context.Context, leg Leg) ([]string, error) {
+			return playLeg(ctx, programs[leg.ID], leg)
+		}, pawl.LimitRuns(pawl.Limit{Name: "booths", AtOnce: 1}))
+	}
 	registerStarted(app, checked)
 	registerRefunds(app, programs)
 	if err := app.Start(ctx); err != nil {
