@@ -93,4 +93,5 @@ var releases = []release{
 		"java":       {checkWithoutFactory},
 		"go":         {"TestARenewedChildGetsTheResultOfItsResumedCall"}, // it wants a run of edition 2 to fail when it passes on the error parked
 	}},
+	{commit: "cda0bb5d", goTests: "test/gosdk"},
 }

@@ -104,6 +104,8 @@ var repairs = map[string]repair{
 type barges struct {
 	office       *tollOffice
 	program, url string
+
+	resumesCallees bool // the program resumes a run and its callee together, which 0.7 does not
 }
 
 // await repeats a command until its output has a pattern, and returns the last group of that pattern.
@@ -158,7 +160,8 @@ func (b *barges) do(t *testing.T, id, word string) {
 		t.Log(b.run(t, "offer", run, "news", `"landed"`))
 	case word == "resume":
 		t.Log(b.run(t, "runs", "resume", run))
-	case word == "callee": // 0.7 does not resume a run and its callee together
+	case word == "callee" && b.resumesCallees:
+	case word == "callee":
 		payer = "Sluice"
 		t.Log(b.run(t, "invocations", "resume", invocation()))
 		b.await(t, "Pass", "invocations", "ls", "--type", payer, "--id", id, "--status", "done")
@@ -180,10 +183,14 @@ func (b *barges) do(t *testing.T, id, word string) {
 	}
 }
 
-// TestRollBackOfRepairs lets the server and the worker of 0.7 finish runs that this build has repaired in ways which 0.7 lacks.
+// TestRollBackOfRepairs lets the server and the worker of each release since 0.7 finish runs that this build has repaired, also in ways which 0.7 lacks.
 func TestRollBackOfRepairs(t *testing.T) {
 	t.Parallel()
-	const commit, source = "ab6a1a8b", "./cmd/pawl/testdata/barges"
+	eachRelease(t, 45, rollBackRepairs)
+}
+
+func rollBackRepairs(t *testing.T, commit string, format int) {
+	const source = "./cmd/pawl/testdata/barges"
 	older, olderWorker, worker := rig.Released(t, commit), rig.BuildReleased(t, commit, source), rig.Build(t, source)
 	for name, end := range endings {
 		t.Run(name, func(t *testing.T) {
@@ -196,7 +203,7 @@ func TestRollBackOfRepairs(t *testing.T) {
 				worker.Line("barges are hosted")
 				return server, worker
 			}
-			founder, _ := serveWith(t, older, "--data", dir) // so that the data have the format of 0.7
+			founder, _ := serveWith(t, older, "--data", dir) // so that the data have the format of the release
 			terminate(founder)
 			server, canary := start("pawl", worker)
 			for id, r := range repairs {
@@ -209,7 +216,7 @@ func TestRollBackOfRepairs(t *testing.T) {
 			b.office.mu.Lock()
 			clear(b.office.moods)
 			b.office.mu.Unlock()
-			b.program = older
+			b.program, b.resumesCallees = older, format >= 46
 			server, successor := start(older, olderWorker)
 			var all []string
 			for id, r := range repairs {

@@ -183,6 +183,25 @@ func canaryOnShared(r *rafts, url string) {
 	}
 }
 
+// TestRollBackOfGoldenWork lets the server of each release since 0.8 finish the work of the golden data, as this build leaves it.
+func TestRollBackOfGoldenWork(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, 46, func(t *testing.T, commit string, format int) {
+		older, flags := rig.Released(t, commit), append([]string{"--data", t.TempDir() + "/data"}, goldenFlags...)
+		if format < local.Format { // otherwise the release also takes data that this build has begun
+			founder, _ := serveWith(t, older, flags...)
+			terminate(founder)
+		}
+		for _, ending := range []string{"checkpoint", "journal"} {
+			canary, url := serveWith(t, "pawl", flags...)
+			bequeath(t, url, ending)
+			endings[ending](canary)
+		}
+		_, url := serveWith(t, older, flags...)
+		inherit(t, url, "checkpoint", "journal")
+	})
+}
+
 // formatRaise is a way in which the data of a release get a higher format.
 type formatRaise struct {
 	commit string

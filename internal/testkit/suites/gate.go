@@ -1,7 +1,7 @@
 package main
 
 // newestRelease is the last row of the table in docs/compatibility.md.
-const newestRelease = "ab6a1a8b"
+const newestRelease = "cda0bb5d"
 
 // gate has the tests that .ci/run runs for every commit. The part core is make test.
 var gate = []part{

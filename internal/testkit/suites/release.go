@@ -12,7 +12,7 @@ var release = []part{
 	{name: "mutants", make: "mutants"},
 	{name: "command", tests: in("cmd")},
 	{name: "upgrades", tests: named("cmd/pawl", "TestUpgradeOfHosts TestUpgradeOnPostgres TestEmptyDirectoryAmongOlderHosts TestRestoreIntoShards "+
-		"TestRollBackOfCanary TestRollBackOfRepairs TestRaiseOfFormat TestFormatThatIsNotKept")},
+		"TestRollBackOfCanary TestRollBackOfRepairs TestRollBackOfGoldenWork TestRaiseOfFormat TestFormatThatIsNotKept")},
 	{name: "kills", tests: in("test")},
 	{name: "examples", tests: append(in("examples"), modules("examples/uploads")...), make: "evaluation"},
 	{name: "console", tests: in("internal/httpapi/console internal/testkit/browser")},
@@ -28,6 +28,7 @@ var release = []part{
 	{name: "agents", tests: named("sdk", "TestAgentFrameworks")},
 	{name: "programs-early", tests: named("sdk", "TestReleases")},
 	{name: "programs-middle", tests: named("sdk", "TestReleases/ae02bb2f TestReleases/e06e65ad")},
+	{name: "programs-late", tests: named("sdk", "TestReleases/ab6a1a8b")},
 	{name: "programs-newest", tests: named("sdk", "TestReleases/"+newestRelease)},
 
 	{name: "sim", tests: in("internal/testkit/sim")},

@@ -1,4 +1,4 @@
-// Barges is the worker of the tests of a roll-back. It compiles with this build and with release 0.7.
+// Barges is the worker of the tests of a roll-back. It compiles with this build and with each release since 0.7.
 // Its arguments are the URLs of the engine and of the provider, which decides the answer of each action.
 package main
 
