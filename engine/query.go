@@ -22,6 +22,7 @@ type Query struct {
 	Cause            string    // see CauseOf and ProblemOf
 	Since            time.Time // created or ended then or later
 	Until            time.Time // created before then
+	By               TimeOf    `cbor:",omitempty"` // the one time that Since and Until bound instead
 
 	// OnlyRuns leaves out the reports and firings for a workflow's method. The next three fields imply it.
 	OnlyRuns bool   `cbor:",omitempty"`
@@ -31,10 +32,22 @@ type Query struct {
 
 	Only Only `cbor:",omitempty"`
 
+	// WithoutValues lets an engine in another process leave the inputs and results out of a list.
+	WithoutValues bool `cbor:",omitempty"`
+
 	Order  Order
 	Limit  int    // 0: no limit
 	Behind Cursor // those after it in the list; zero: from the newest on
 }
+
+// TimeOf names a time of an invocation. Adjacent ranges of one such time have no invocation in common.
+type TimeOf string
+
+// The times.
+const (
+	TimeOfCreation TimeOf = "created"
+	TimeOfEnd      TimeOf = "ended" // an invocation that is open or parked is in no range
+)
 
 // Only restricts a query to one sort of invocations.
 type Only string
@@ -100,11 +113,23 @@ func (q *Query) Selects(in *Info, of Origin) bool {
 		q.Key != "" && !of.HasKey(r.ID, q.Key),
 		q.Error != "" && (fail == nil || !strings.Contains(fail.Text(), q.Error)),
 		q.Cause != "" && !in.hasCause(q.Cause),
-		!q.Until.IsZero() && !r.Created.Before(q.Until),
-		!q.Since.IsZero() && r.Created.Before(q.Since) && in.Ended.Before(q.Since):
+		!q.hasTimesOf(in):
 		return false
 	}
 	return !q.FiltersRuns() || q.selectsRun(in)
+}
+
+func (q *Query) hasTimesOf(in *Info) bool {
+	first, last := in.Request.Created, in.Ended
+	switch {
+	case q.By == TimeOfEnd && !in.Status.Over():
+		return false
+	case q.By == TimeOfEnd:
+		first = last
+	case q.By == TimeOfCreation || last.Before(first):
+		last = first
+	}
+	return (q.Until.IsZero() || first.Before(q.Until)) && (q.Since.IsZero() || !last.Before(q.Since))
 }
 
 // NoRelease is the Query.Release of the runs whose release is not known.
