@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/fairmutex"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/internal/testkit/tripwire"
 )
 
 // guarded holds the fields that Engine.mu guards. All calls of the application wait for the
@@ -112,6 +113,7 @@ func (g *guarded) awaitLate() {
 // shareMutex counts an entry that was looked at. If the hold is full, or another goroutine waits, it lets
 // others have the mutex: then values read before may have changed. mu is held.
 func (e *Engine) shareMutex() {
+	tripwire.Pass(tripwire.Read, "")
 	e.mu.flow.Seen++
 	if e.mu.due() {
 		e.mu.yield()

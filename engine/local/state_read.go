@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/overlay"
+	"github.com/pawl-go/pawl/internal/testkit/tripwire"
 )
 
 // enterRead keeps the engine's files open, until reads.Done.
@@ -178,6 +179,7 @@ func compareCells(x, y engine.Cell) int {
 
 // read reads up to limit cells, from a name on.
 func (g *glance) read(from string, limit int) ([]engine.Cell, error) {
+	tripwire.Pass(tripwire.Read, "")
 	changed := g.changed(from, limit)
 	if g.snap == nil {
 		return changed, nil

@@ -5,6 +5,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/internal/testkit/tripwire"
 )
 
 // ApplyRequest applies the op request: r enters the flow at its end (the rules call
@@ -31,6 +32,7 @@ func (f *Flow) admit(r *engine.Request, finger uint64, later bool, place uint64,
 	f.Rows.add(p)
 	f.list.insert(p)
 	f.Requests[r.ID] = p
+	tripwire.Pass(tripwire.Request, r.Actor.ID)
 	f.outdateKey(r.ID)
 	f.bookDeadline(r)
 	p.Fingerprint, p.plain = finger, standsAlone(r)
@@ -79,6 +81,7 @@ func (f *Flow) Begin(id engine.ID, n uint32) {
 func (f *Flow) ApplyOutcome(p *Pending, x *record.Ending, at engine.Position) {
 	f.measure(p, x)
 	f.overtake(p, x)
+	tripwire.Pass(tripwire.Outcome, p.Request.Actor.ID)
 	f.leaveEvents(p, x)
 	f.SendUndos(x, at)
 	if x.Outcome.Tail != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/tripwire"
 )
 
 // An invocation whose next step waits for an answer is asleep, and so is a suspended run (workflow.go): it is on no actor. A nested one
@@ -53,6 +54,7 @@ func (f *Flow) store(p *Pending) (row []byte) {
 
 // DecodeStored returns the invocation of a row of the ledger; nil for no row.
 func DecodeStored(row []byte) (*Pending, error) {
+	tripwire.Pass(tripwire.Read, "")
 	if row == nil {
 		return nil, nil
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/tripwire"
 )
 
 // MostRelated bounds the callees of an invocation that are named, those that it waits for,
@@ -58,6 +59,7 @@ func (p *Pending) Tried() uint32 {
 
 // Brief describes p, except for the fields that relate adds. The engine's mu is held.
 func (p *Pending) Brief(now time.Time) engine.Info {
+	tripwire.Pass(tripwire.Read, "")
 	in := engine.Info{Request: p.Request, Attempts: p.Tried(), Lost: p.Lost, Cursor: p.Cursor()}
 	in.Labels, in.Release = p.labelsAndRelease()
 	if p.Component != nil {

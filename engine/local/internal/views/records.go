@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/internal/testkit/tripwire"
 )
 
 // pastBlocks yields blocks of the history until ctx ends. It logs and skips those that cannot be
@@ -43,6 +44,7 @@ func (v *Views) pastBlocks(ctx context.Context, scan chronicle.Scan) iter.Seq[[]
 // ReadRecord reads a record from the journal, or its excerpt from the history. The error matches
 // queue.ErrReleased if neither has it.
 func (v *Views) ReadRecord(at engine.Position) ([]byte, error) {
+	tripwire.Pass(tripwire.Read, "")
 	i := queue.Index(at)
 	b, err := v.src.Read(i)
 	if at == 0 || !errors.Is(err, queue.ErrReleased) {
