@@ -77,9 +77,8 @@ func (e *Engine) inMemory() (limit int, again time.Duration) {
 
 // unlocked calls read without mu, which is held.
 func (e *Engine) unlocked(read func() error) error {
-	e.mu.Unlock()
-	err := read()
-	e.mu.Lock()
+	var err error
+	e.mu.without(func() { err = read() })
 	return cmp.Or(err, e.usable())
 }
 
@@ -154,9 +153,7 @@ func (e *Engine) keepPace(client bool) {
 		_, _ = e.storeTimers(e.set.Now())
 	}
 	if over := pg.Unsaved / flow.MostUnsaved; client && over > 1 && (len(pg.Leaving) > 0 || len(e.mu.flow.Due.Items) > pg.Limit) {
-		e.mu.Unlock()
-		time.Sleep(firePause << min(2*(over-2), 4))
-		e.mu.Lock()
+		e.mu.without(func() { time.Sleep(firePause << min(2*(over-2), 4)) })
 	}
 }
 

@@ -39,7 +39,7 @@ func (e *Engine) startPager() {
 	f.Pages.Wake = func() {
 		signal(p.wake)
 	}
-	e.owned.Go(e.keepPaging)
+	e.spawn(e.keepPaging)
 }
 
 // pin keeps the reminders of an actor from leaving memory (by = 1), or ends that (by = -1). It

@@ -23,7 +23,12 @@ func (e *Engine) Export(ctx context.Context, give func(record []byte) error) err
 }
 
 // export is Export. The meeting is nil unless the copy is a part of that of all shards.
-func (e *Engine) export(ctx context.Context, meet Meeting, give func(record []byte) error) (err error) {
+func (e *Engine) export(ctx context.Context, meet Meeting, give func(record []byte) error) error {
+	_, err := query(e, "Export", func() (any, error) { return nil, e.writeCopy(ctx, meet, give) })
+	return err
+}
+
+func (e *Engine) writeCopy(ctx context.Context, meet Meeting, give func(record []byte) error) (err error) {
 	if err := e.enterRead(); err != nil {
 		return err
 	}

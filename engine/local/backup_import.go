@@ -45,9 +45,8 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 			return fmt.Errorf("import: %w", err)
 		}
 	}
-	e.mu.Lock()
-	half := e.mu.flow.Importing != nil || at == 0
-	e.mu.Unlock()
+	var half bool
+	e.mu.read(func() { half = e.mu.flow.Importing != nil || at == 0 })
 	if half {
 		return errors.New("import: the copy has no end")
 	}

@@ -113,13 +113,14 @@ func (e *Engine) Checkpoint() error {
 }
 
 // checkpoint makes one. One runs at a time.
-func (e *Engine) checkpoint() error {
+func (e *Engine) checkpoint() (err error) {
+	defer e.endOnPanic("a checkpoint", &err)
 	defer e.saver.exclude()()
 	if err := e.st.RoomFor(e.set.checkpointBytes); err != nil {
 		return err
 	}
 	began, c := e.set.Now(), e.beginCheckpoint()
-	err := e.saveActors(c)
+	err = e.saveActors(c)
 	if err == nil {
 		_, err = e.buildIndexes(0) // no replay makes the notes before the marker again
 	}
@@ -150,9 +151,12 @@ func (e *Engine) checkpoint() error {
 }
 
 // commitToDisk returns when the journal is flushed up to a record, whatever
-// the durability.
+// the durability. A checkpoint calls it between taking something from the flow and writing that, so a broken engine saves nothing.
 func (e *Engine) commitToDisk(at engine.Position) error {
-	var err error
+	err := e.mu.errBroken()
+	if err != nil {
+		return err
+	}
 	if e.copied != nil {
 		err = e.copied.waitSafe(e.lease.patience, queue.Index(at))
 	} else {

@@ -72,9 +72,7 @@ func (e *Engine) countUnsaved(size int) {
 // releaseBrake tells the brake that a checkpoint is on the shelf.
 func (e *Engine) releaseBrake() {
 	b := e.set.brake
-	e.mu.Lock()
-	b.unsaved.Store(e.saver.bytes)
-	e.mu.Unlock()
+	e.mu.read(func() { b.unsaved.Store(e.saver.bytes) })
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.released != nil {

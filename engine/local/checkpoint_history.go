@@ -46,7 +46,7 @@ func (e *Engine) keepPast(cycles []queue.CycleInfo) uint32 {
 		began := e.set.Now()
 		switch err := e.addPast(c); {
 		case err == nil:
-		case e.hurried() || e.log.Err() != nil:
+		case e.hurried() || e.log.Err() != nil || e.mu.isBroken():
 			return c.Number
 		case mayWait && errors.Is(err, chronicle.ErrVault):
 			e.pastAway.Store(&pastOutage{err, waiting, began.Add(5 * e.set.Now().Sub(began))})
@@ -116,7 +116,9 @@ const longestPastRests = 5 * time.Second
 // addPast takes a processor for seconds, and calls would slow down meanwhile. So it rests, but for at most an eighth of the time in which the
 // cycle was written, so that the history keeps up with the journal.
 func (e *Engine) addPast(c queue.CycleInfo) error {
-	excerpt, err := e.views.ExcerptOf(c, pace.Spread(min(c.Ended.Sub(c.Created)/8, longestPastRests), e.quit))
+	excerpt, err := query(e, "for the history", func() (*chronicle.Writer, error) {
+		return e.views.ExcerptOf(c, pace.Spread(min(c.Ended.Sub(c.Created)/8, longestPastRests), e.quit))
+	})
 	if err != nil {
 		return err
 	}

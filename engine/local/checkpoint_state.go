@@ -45,15 +45,15 @@ func (e *Engine) saveActors(c *checkpointing) error {
 // and returns the newest record in them.
 func (e *Engine) takeChanges(actors []*flow.ActorEntry) (todo []unsaved, at engine.Position) {
 	todo = make([]unsaved, 0, len(actors))
-	e.mu.Lock()
-	for _, a := range actors {
-		e.catchUp(a)
-		a.Changes.BeginSaving()
-		todo = append(todo, unsaved{a.Changes, a})
-		e.shareMutex()
-	}
-	at = e.mu.flow.Last
-	e.mu.Unlock()
+	e.mu.hold(func() {
+		for _, a := range actors {
+			e.catchUp(a)
+			a.Changes.BeginSaving()
+			todo = append(todo, unsaved{a.Changes, a})
+			e.shareMutex()
+		}
+		at = e.mu.flow.Last
+	})
 	for i := range todo {
 		if todo[i].Under != nil {
 			e.fold(&todo[i])

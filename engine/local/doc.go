@@ -31,6 +31,8 @@
 //	history, history_bytes   how long ended invocations can be looked up after they have left
 //	              the journal: up to a time (7d) or a size (1GiB), whichever is less; 0: not at all
 //	shards        1: a tree of invocations must stay in its group of actors, as with several shards
+//	skip_records  records that the engine gives up at its opening, since a bug keeps it from applying them;
+//	              with commas between, as its error names them
 //	trace         a file into which all that happens is recorded, to be checked or
 //	              looked at (package trace); off by default. Hosts with copies share one, in
 //	              which the keeper writes; it must have ended before the next one takes over
@@ -122,7 +124,8 @@
 // essential write of the store, ends the engine: it logs the cause and fences every
 // session, and the next opening recovers from the files. The same happens within a second
 // when the directory is deleted or moved. Closing takes a minute at most, whatever the disk
-// does.
+// does. A panic in a query fails that query (inspect_bug.go). Any other panic ends the engine without a
+// checkpoint (engine_bug.go).
 //
 // Memory use depends on the pending requests that are not in the backlog, and on the actors that are live or have
 // changed since the last checkpoint, not on the number of calls.

@@ -153,6 +153,10 @@ type Engine struct {
 
 	// views answers the inquiries of operators.
 	views *views.Views
+	// failedQuery is nil unless a query has panicked.
+	failedQuery atomic.Pointer[failedQuery]
+	// hasSkipped is true from the skipping of a record until the checkpoint behind it. Only the opening uses it.
+	hasSkipped bool
 	// erasing wakes the goroutine that erases data from the files. It has one slot.
 	erasing chan struct{}
 	// walking is taken before mu by a walk over all actors, since two such walks would keep giving way to each other.
@@ -179,13 +183,16 @@ func (e *Engine) usable() error {
 	case e.mu.imported:
 		return unavailable(errImported)
 	}
-	return nil
+	return e.mu.errBroken()
 }
 
 // append puts the record in w into the journal. mu is held. On an error
 // nothing was recorded: a full disk is over once there is space again, a
 // failed flush never.
 func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
+	if err := e.mu.errBroken(); err != nil {
+		return 0, err
+	}
 	e.stamp(w)
 	if w.Books && e.mayWrite(record.OpBooks) {
 		w.GuardBooks()
@@ -196,6 +203,7 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 	size := w.Size()
 	i, err := e.log.Append(w.Parts()...)
 	if err == nil {
+		e.mu.applying = engine.Position(i)
 		if w.Call != nil {
 			e.mu.flow.ApplySession(w.Call)
 		}
@@ -311,6 +319,9 @@ func (e *Engine) processOnly() bool { return e.set.durability == queue.Process }
 
 // committed reports whether the record at p counts.
 func (e *Engine) committed(p engine.Position) bool {
+	if e.mu.hasBrokenAt(p) {
+		return false
+	}
 	if e.processOnly() {
 		return uint64(p) <= e.last.Load()
 	}
@@ -326,6 +337,9 @@ func (e *Engine) committed(p engine.Position) bool {
 // wait returns once the record at p is committed. Callers get no answer before that: the
 // guarantee NothingLost.
 func (e *Engine) wait(ctx context.Context, p engine.Position) error {
+	if e.mu.hasBrokenAt(p) {
+		return e.mu.errBroken()
+	}
 	if e.processOnly() {
 		if uint64(p) <= e.last.Load() {
 			return nil
@@ -334,6 +348,8 @@ func (e *Engine) wait(ctx context.Context, p engine.Position) error {
 	}
 	err := e.log.WaitDurable(ctx, queue.Index(p))
 	switch {
+	case e.mu.hasBrokenAt(p):
+		return e.mu.errBroken()
 	case err == nil:
 		if e.trace != nil {
 			e.traceCommit()

@@ -111,13 +111,13 @@ func (e *Engine) awaitListings(g *gathering, d time.Duration) {
 func (e *Engine) gather(g *gathering, d time.Duration) {
 	defer close(g.done)
 	e.awaitListings(g, d)
-	e.mu.Lock()
-	for n := range g.awaited {
-		if g.back[n] == nil {
-			g.heardFrom(n)
+	e.mu.hold(func() {
+		for n := range g.awaited {
+			if g.back[n] == nil {
+				g.heardFrom(n)
+			}
 		}
-	}
-	e.mu.Unlock()
+	})
 	e.awaitListings(g, listingFactor*d)
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -2,9 +2,11 @@ package local
 
 import (
 	"runtime"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/internal/bug"
 	"github.com/pawl-go/pawl/engine/local/internal/fairmutex"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/testkit/tripwire"
@@ -16,6 +18,9 @@ import (
 // operations take several holds, and between two of them others may change the flow: see
 // shareMutex, internal/flow/late.go and session_dedup.go. Exempt are the opening of the engine, the copy of one record, and the
 // cases in docs/internals/mutex.md.
+//
+// Each hold ends with a deferred Unlock, or with a deferred endRead if it changes nothing. A panic then neither leaves the mutex locked,
+// nor lets another goroutine record on a flow that is half changed: see engine_bug.go.
 type guarded struct {
 	fairmutex.Mutex
 	// flow is the result of applying the journal.
@@ -45,6 +50,15 @@ type guarded struct {
 	// sofar counts the holds of the mutex, for tests and for giveWay.
 	sofar holds
 
+	// applying is the newest record of the present hold, or 0.
+	applying engine.Position
+	// confirm lets a shared journal send that record. It is nil with other journals.
+	confirm func()
+	// breakage is nil unless a panic may have left the flow half changed. It is also read without the mutex.
+	breakage atomic.Pointer[breakage]
+	// onBreak is called when that is set.
+	onBreak func(*bug.Panic)
+
 	// busy is true if many other goroutines took the mutex during the yield that began this hold.
 	busy bool
 	// insist is the number of the next calls of giveWay that do not yield.
@@ -69,10 +83,54 @@ func (g *guarded) lockAhead() {
 	g.count()
 }
 
-// Unlock does the work that this hold has put off, and ends it.
+// Unlock does the work that this hold has put off, and ends it. If it is deferred, a panic of the hold breaks the engine, and goes on.
 func (g *guarded) Unlock() {
+	defer g.endRead()
+	if v := recover(); v != nil {
+		panic(g.breakBy(bug.Of(v)))
+	}
+}
+
+// endRead is Unlock for a hold that has changed nothing, so that its panic does no harm.
+func (g *guarded) endRead() {
 	g.finishOwn()
+	g.release()
+}
+
+func (g *guarded) release() {
+	if g.applying != 0 && g.confirm != nil && !g.isBroken() {
+		g.confirm()
+	}
+	g.applying = 0
 	g.Mutex.Unlock()
+}
+
+// hold calls a function with the mutex.
+func (g *guarded) hold(change func()) {
+	g.Lock()
+	defer g.Unlock()
+	change()
+}
+
+// read is hold for a function that changes nothing.
+func (g *guarded) read(look func()) {
+	g.Lock()
+	defer g.endRead()
+	look()
+}
+
+// readAhead is read in a hold in which there may be late work.
+func (g *guarded) readAhead(look func()) {
+	g.lockAhead()
+	defer g.endRead()
+	look()
+}
+
+// without interrupts a hold for a function.
+func (g *guarded) without(do func()) {
+	g.Unlock()
+	defer g.Lock()
+	do()
 }
 
 // finishOwn does the late work if this hold has put off some of it.
@@ -101,7 +159,15 @@ func (g *guarded) lockFor(ef *flow.Effects, o *engine.Outcome) {
 
 // awaitLate does the late work, in as many holds as that takes.
 func (g *guarded) awaitLate() {
-	for g.flow != nil && g.flow.IsLate() {
+	if g.flow == nil || !g.flow.IsLate() {
+		return
+	}
+	defer func() { // the panic cannot go on, since the caller of Lock has not deferred the end of its hold yet
+		if v := recover(); v != nil {
+			_ = g.breakBy(bug.Of(v))
+		}
+	}()
+	for g.flow.IsLate() && !g.isBroken() {
 		if g.due() {
 			g.yield()
 		} else {
@@ -146,7 +212,7 @@ func (g *guarded) giveWay() {
 // always one that waits, so this hold then lasts until it is full: long acts would hardly advance otherwise.
 func (g *guarded) yield() {
 	before := g.sofar.n
-	g.Mutex.Unlock()
+	g.release()
 	runtime.Gosched()
 	g.Relock()
 	g.count()

@@ -182,7 +182,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 		return nil, fmt.Errorf("make directory: %w", err)
 	}
 	e := &Engine{set: s, again: sparing.New(s.Logger), opened: s.Now(), alarm: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
-	e.ledger = ledger.NewReader(ledgerState{e})
+	e.ledger, e.mu.onBreak = ledger.NewReader(ledgerState{e}), e.endSoon
 	e.lease.patience, e.lease.hurry = context.WithCancel(context.Background())
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
@@ -206,6 +206,9 @@ func (e *Engine) openJournal(ctx context.Context) error {
 	s := e.set
 	if s.shared != nil {
 		e.log, e.lease.Tenure = s.shared, s.shared
+		if j, ok := s.shared.(interface{ Confirm() }); ok {
+			e.mu.confirm = j.Confirm
+		}
 		return nil
 	}
 	dir, cfg := filepath.Join(s.dir, "journal"), queue.Config{
@@ -250,6 +253,7 @@ const indexName = "journal-index"
 
 // recover opens the files beside the journal, and replays.
 func (e *Engine) recover(ctx context.Context) (err error) {
+	defer e.endOnPanic("its opening", &err)
 	if err := e.refill(ctx); err != nil {
 		return err
 	}
@@ -292,7 +296,8 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 
 // run begins a new epoch: from here on components can join. A source that nobody hears
 // waits for the epoch to count, for as long as ctx.
-func (e *Engine) run(ctx context.Context) error {
+func (e *Engine) run(ctx context.Context) (err error) {
+	defer e.endOnPanic("its opening", &err)
 	e.gathering = e.newGathering(e.mu.flow)
 	e.openLimiter()
 	if e.trace != nil {
@@ -308,9 +313,12 @@ func (e *Engine) run(ctx context.Context) error {
 	if err := e.loadErased(); err != nil {
 		return err
 	}
+	if err := e.saveSkipped(); err != nil {
+		return err
+	}
 	if e.lease.Tenure != nil {
 		e.holdDeliveries()
-		e.owned.Go(e.resumeDeliveries)
+		e.spawn(e.resumeDeliveries)
 	}
 	e.mu.flow.Wake = e.wakeClock
 	for _, v := range e.mu.flow.Placement.Expiring {
@@ -321,19 +329,19 @@ func (e *Engine) run(ctx context.Context) error {
 		e.indexer.due()
 	}
 	e.startPager()
-	e.owned.Go(e.keepIndexing)
+	e.spawn(e.keepIndexing)
 	log := e.log // tests replace the field
-	e.owned.Go(func() { e.watchJournal(log) })
+	e.spawn(func() { e.watchJournal(log) })
 	if _, ok := e.set.disk.Files.(storefs.OwnersFS); ok { // nobody's hand reaches one in memory
-		e.owned.Go(e.watchState)
+		e.spawn(e.watchState)
 	}
-	e.owned.Go(e.keepTime)
-	e.owned.Go(e.keepErasing)
-	e.owned.Go(e.keepSaving)
-	e.owned.Go(e.keepProving)
+	e.spawn(e.keepTime)
+	e.spawn(e.keepErasing)
+	e.spawn(e.keepSaving)
+	e.spawn(e.keepProving)
 	if !e.set.disk.Steady { // a simulation skips months
-		e.owned.Go(e.keepWatching)
-		e.owned.Go(e.keepTrimming)
+		e.spawn(e.keepWatching)
+		e.spawn(e.keepTrimming)
 	}
 	return nil
 }
@@ -366,53 +374,6 @@ func (e *Engine) watchState() {
 	}
 }
 
-// replay applies the records behind a position.
-func (e *Engine) replay(from engine.Position) error {
-	if e.trace != nil {
-		if err := e.trace.traceable(from); err != nil {
-			return err
-		}
-	}
-	if from != 0 {
-		from++
-	}
-	t := e.log.NewTailer(queue.Index(from))
-	defer t.Close()
-	f := e.mu.flow
-	for {
-		i, b, ok, err := t.TryNext()
-		if err != nil {
-			return fmt.Errorf("read journal: %w", err)
-		}
-		if !ok {
-			break
-		}
-		if err := e.replayOne(b, engine.Position(i)); err != nil {
-			return err
-		}
-	}
-	if f.Importing != nil {
-		return errHalfImport
-	}
-	if f.App != "" && f.App != e.set.App {
-		return fmt.Errorf("the data belong to the application %q, not %q; name another directory, topic or schema", f.App, e.set.App)
-	}
-	e.last.Store(uint64(f.Last))
-	return e.checkShard()
-}
-
-// replayOne applies a record.
-func (e *Engine) replayOne(b []byte, at engine.Position) error {
-	if e.trace != nil {
-		if err := e.traceReplayed(b, at); err != nil {
-			return err
-		}
-	}
-	e.saver.bytes += e.mu.flow.Parts.TakeCost()
-	e.countUnsaved(len(b))
-	return e.mu.flow.ReplayRecord(b, at)
-}
-
 // close ends the engine. Work that fails here is left to the next opening.
 func (e *Engine) close() error {
 	done := make(chan error, 1) // nobody may wait any more
@@ -435,11 +396,12 @@ func (e *Engine) close() error {
 // stop fences the sessions that are still joined and ends the helpers. It
 // reports whether the engine was sound.
 func (e *Engine) stop() bool {
-	e.mu.Lock()
-	e.mu.closing = true
-	e.fenceAll()
-	sound := e.mu.failed == nil
-	e.mu.Unlock()
+	var sound bool
+	e.mu.hold(func() {
+		e.mu.closing = true
+		e.fenceAll()
+		sound = e.mu.failed == nil && !e.mu.isBroken()
+	})
 	close(e.quit)
 	e.lease.hurry()
 	e.owned.Wait()

@@ -58,6 +58,8 @@ type settings struct {
 	disk      Disk
 	closeWait time.Duration // bounds the closing: a file system may never answer
 
+	skipRecords []string // see nameOfRecord
+
 	traceFile string // absolute; "": none
 
 	inject func(errorfs.Op) error // for tests: injects disk errors into the store
@@ -157,6 +159,7 @@ var parameters = map[string]func(s *settings, v string) error{
 		s.copies.standby = v
 		return nil
 	},
+	"skip_records": readSkipRecords,
 	"shards": func(s *settings, v string) error {
 		if s.Shard.Count = 1; v != "1" {
 			return fmt.Errorf("%q is not 1: only PostgreSQL and Kafka have several shards", v)

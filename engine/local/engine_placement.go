@@ -37,14 +37,15 @@ type turn struct {
 // inTurn calls do for actors, and shares the mutex meanwhile: first for the one that has waited
 // longest. mu is held.
 func (e *Engine) inTurn(waiting flow.Batches[turn], do func(*flow.ActorEntry)) {
-	many := len(waiting) > flow.PerHold/flow.PerBatch
-	if many {
-		e.mu.Unlock()
+	var actors []turn
+	sort := func() {
+		actors = slices.Concat(waiting...)
+		slices.SortFunc(actors, func(x, y turn) int { return cmp.Compare(x.place, y.place) })
 	}
-	actors := slices.Concat(waiting...)
-	slices.SortFunc(actors, func(x, y turn) int { return cmp.Compare(x.place, y.place) })
-	if many {
-		e.mu.Lock()
+	if len(waiting) > flow.PerHold/flow.PerBatch {
+		e.mu.without(sort)
+	} else {
+		sort()
 	}
 	for _, x := range actors {
 		do(x.ActorEntry)

@@ -65,9 +65,8 @@ func (e *Engine) erasedRun(a engine.Actor) (*record.ProgressOp, error) {
 		x.Due = x.When.Add(cmp.Or(e.mu.flow.KeepOf(p), engine.DefaultKeep))
 		return x, nil
 	}
-	e.mu.Unlock()
-	defer e.mu.Lock()
-	ended, err := e.ledger.EndedRun(x.ID)
+	var ended *ledger.EndedRun
+	e.mu.without(func() { ended, err = e.ledger.EndedRun(x.ID) })
 	if ended == nil {
 		return nil, err
 	}

@@ -107,8 +107,12 @@ func (e *Engine) takeNotes() engine.Position {
 
 // moveNotes writes all notes, and removes the rows of indexes that are no longer declared.
 func (e *Engine) moveNotes() (at engine.Position, err error) {
+	defer e.endOnPanic("the update of the indexes", &err)
 	r := &e.indexer
 	at = e.takeNotes()
+	if err := e.mu.errBroken(); err != nil {
+		return 0, err
+	}
 	if r.head == nil {
 		if r.head, err = e.readIndexHead(at); err != nil {
 			return 0, err
@@ -136,7 +140,8 @@ func (e *Engine) moveNotes() (at engine.Position, err error) {
 
 // buildSome reads the next actors into an index. Their values may change meanwhile, but every
 // change leaves a note, which is written later.
-func (e *Engine) buildSome(x *flow.Index) error {
+func (e *Engine) buildSome(x *flow.Index) (err error) {
+	defer e.endOnPanic("the build of an index", &err)
 	if ok, err := e.st.HasRoom(); !ok {
 		return cmp.Or(err, errors.New("the disk is almost full: free some space"))
 	}

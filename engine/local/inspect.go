@@ -32,13 +32,13 @@ func (s source) Indexes(ctx context.Context) (*report.Indexes, error) { return s
 
 func (s source) Len() int {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	return len(s.e.mu.flow.Requests) + s.e.mu.flow.StoredRuns.Failing()
 }
 
 func (s source) OpenStep(id engine.ID) (*engine.Request, engine.Position, error) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	p, err := s.e.find(id)
 	if p == nil {
 		return nil, 0, err
@@ -48,7 +48,7 @@ func (s source) OpenStep(id engine.ID) (*engine.Request, engine.Position, error)
 
 func (s source) PresentStep(id engine.ID) (*engine.Request, engine.Position) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	p := s.e.mu.flow.Requests[id]
 	if p == nil {
 		return nil, 0
@@ -58,7 +58,7 @@ func (s source) PresentStep(id engine.ID) (*engine.Request, engine.Position) {
 
 func (s source) Line(id engine.Actor) (ids []engine.ID) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	for a, i := s.e.mu.flow.Actors.Get(id), 0; a != nil && i < a.Line.Len(); i++ {
 		ids = append(ids, a.Line.At(i).Request.ID)
 		s.e.shareMutex()
@@ -68,7 +68,7 @@ func (s source) Line(id engine.Actor) (ids []engine.ID) {
 
 func (s source) DescribeLine(id engine.Actor, h *report.ActorHistory) (beside bool) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	f := s.e.mu.flow
 	h.Paused = f.Paused[id]
 	if a := f.Actors.Get(id); a != nil {
@@ -83,7 +83,7 @@ func (s source) DescribeLine(id engine.Actor, h *report.ActorHistory) (beside bo
 
 func (s source) HolderAndParked(id engine.Actor, newest int) (ids []engine.ID) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	if a := s.e.mu.flow.Actors.Get(id); a != nil && a.Line.Len() > 0 {
 		ids = append(ids, a.Line.At(0).Request.ID)
 	}
@@ -101,10 +101,11 @@ const mostDelegators = 1000
 func (s source) TakeCensus(c *report.Census) {
 	e := s.e
 	err := e.sumUpStoredRuns()
-	e.mu.Lock()
-	e.mu.flow.TakeCensus(c, e.shareMutex)
-	firstDue := e.mu.flow.Ledger.Due.Next()
-	e.mu.Unlock()
+	var firstDue int64
+	e.mu.read(func() {
+		e.mu.flow.TakeCensus(c, e.shareMutex)
+		firstDue = e.mu.flow.Ledger.Due.Next()
+	})
 	if err = cmp.Or(err, e.countUnwoken(c, firstDue)); err != nil && !e.hurried() {
 		e.again.Warn("local engine: the runs on disk cannot be counted", "error", err)
 	}
@@ -114,10 +115,10 @@ func (s source) TakeCensus(c *report.Census) {
 		held := c.HeldDelegates(from)
 		from = len(c.Calls) // those that are added now may be delegates themselves
 		for _, i := range held[:min(len(held), left)] {
-			e.mu.Lock()
-			p, _ := e.find(c.Calls[i].Request.Delegation.For) // after an error the picture does without it
-			flow.AddDelegator(c, p, i)
-			e.mu.Unlock()
+			e.mu.read(func() {
+				p, _ := e.find(c.Calls[i].Request.Delegation.For) // after an error the picture does without it
+				flow.AddDelegator(c, p, i)
+			})
 			left--
 		}
 	}
@@ -125,7 +126,7 @@ func (s source) TakeCensus(c *report.Census) {
 
 func (s source) ExplainHolders(w *report.Waits) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	for _, h := range w.Holders {
 		s.e.mu.flow.Meter.Estimate(h)
 		if h.State == report.Limited && h.Why == "" {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
@@ -43,7 +44,7 @@ func (e *Engine) typesInMemory() map[string]bool {
 	e.walking.Lock()
 	defer e.walking.Unlock()
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	for t := range e.mu.flow.Placement.Hosts {
 		set[t] = true
 	}
@@ -126,19 +127,19 @@ func (e *Engine) actorsInMemory(typ, from string, limit int) (ids []string) {
 	e.walking.Lock()
 	defer e.walking.Unlock()
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	end := "" // if set, so many are before it
 	for a := range e.mu.flow.Actors.All {
 		if *a.Type == typ && a.ID >= from && (end == "" || a.ID < end) && a.Known() {
 			ids = append(ids, a.ID)
 		}
 		if len(ids)/2 >= limit {
-			e.mu.Unlock()
-			ids = least(ids, limit)
-			if len(ids) == limit {
-				end = ids[limit-1]
-			}
-			e.mu.Lock()
+			e.mu.without(func() {
+				ids = least(ids, limit)
+				if len(ids) == limit {
+					end = ids[limit-1]
+				}
+			})
 		}
 		e.shareMutex()
 	}
@@ -164,7 +165,7 @@ func (e *Engine) exists(id engine.Actor) (bool, error) {
 // busy reports whether an actor has requests.
 func (e *Engine) busy(id engine.Actor) bool {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	a := e.mu.flow.Actors.Get(id)
 	return a != nil && a.Line.Len() > 0
 }
@@ -217,11 +218,12 @@ func (e *Engine) mapNames(a engine.Actor) (names []string, err error) {
 // read. It keeps the store open, until reads.Done.
 func (e *Engine) changedMaps(a engine.Actor) (layers []ordered.Map[*overlay.Map], err error) {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
+	x := e.settled(a)
 	if err := e.reading(); err != nil {
 		return nil, err
 	}
-	if x := e.settled(a); x != nil {
+	if x != nil {
 		for c := x.Changes; c != nil; c = c.Under {
 			layers = append(layers, c.Maps.Snapshot())
 		}
@@ -231,9 +233,8 @@ func (e *Engine) changedMaps(a engine.Actor) (layers []ordered.Map[*overlay.Map]
 
 // indexedCells returns the indexed cells of some actors of a type.
 func (e *Engine) indexedCells(typ string, ids [][]byte) ([][]report.Indexed, error) {
-	e.mu.Lock()
-	indexes := slices.Clone(e.mu.flow.Indexes.ByType[typ])
-	e.mu.Unlock()
+	var indexes []*flow.Index
+	e.mu.read(func() { indexes = slices.Clone(e.mu.flow.Indexes.ByType[typ]) })
 	all := make([][]report.Indexed, len(ids))
 	for i, id := range ids {
 		for _, x := range indexes {
@@ -273,12 +274,10 @@ func (s source) EachStored(ctx context.Context, visit func(row []byte) error) er
 
 func (s source) EachInMemory(visit func(*engine.Request, []*engine.Request)) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	for p := range s.e.requests {
 		r, undos := p.Request, p.Undos()
-		s.e.mu.Unlock()
-		visit(r, undos)
-		s.e.mu.Lock()
+		s.e.mu.without(func() { visit(r, undos) })
 	}
 }
 
@@ -290,7 +289,7 @@ func (s source) EachReminder(typ string, visit func(*engine.Reminder)) error {
 		visit(&it.Reminder.Reminder)
 	}
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	for a, byName := range s.e.mu.flow.Reminders.ByActor {
 		s.e.shareMutex()
 		if a.Type != typ {
@@ -298,9 +297,7 @@ func (s source) EachReminder(typ string, visit func(*engine.Reminder)) error {
 		}
 		for _, r := range byName {
 			now := r.Reminder
-			s.e.mu.Unlock()
-			visit(&now)
-			s.e.mu.Lock()
+			s.e.mu.without(func() { visit(&now) })
 		}
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 // backlogNow returns the counts of the backlog.
 func (e *Engine) backlogNow() (queued, delayed, reminders int) {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	b := &e.mu.flow.Ledger.Backlog
 	return b.Queued.Count, b.Delayed.Count, b.Reminders
 }

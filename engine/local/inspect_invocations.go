@@ -40,7 +40,7 @@ func (s source) FollowedSnapshot(q *engine.Query, details bool) (_ views.Snapsho
 
 func (s source) StopFollowing() {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	s.e.mu.flow.Ledger.Moved.Stop()
 }
 
@@ -50,7 +50,7 @@ func (s source) snapshot(q *engine.Query, details bool, follow func(*ledger.Ledg
 	x.early.At, x.page = "", make([]engine.Info, min(cmp.Or(max(q.Limit, 0), flow.PerHold), flow.PerHold/2))
 	clear(x.page) // new memory is mapped by its first write, which should not be under the mutex
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	if x.frozen, err = e.freezeLedger(func() bool { return e.mayBeStored(q) || follow != nil }); err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func (s *snapshot) Close() {
 		s.frozen.close()
 	}
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	s.walk.End()
 }
 
@@ -100,7 +100,7 @@ func (s *snapshot) InMemory() (page []engine.Info, last bool, err error) {
 func (s *snapshot) fillPage() (last bool, err error) {
 	e := s.e
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	e.mu.giveWay()
 	for seen := 0; seen < flow.PerHold/2 && len(s.page) < cap(s.page); seen++ {
 		if e.mu.closing {
@@ -197,9 +197,7 @@ func (s *snapshot) describeStored(p *flow.Pending) *engine.Info {
 		return &in
 	}
 	if s.details && p.WaitingTicket() != nil {
-		s.e.mu.Lock()
-		s.e.mu.flow.ExplainPlace(p, &in)
-		s.e.mu.Unlock()
+		s.e.mu.read(func() { s.e.mu.flow.ExplainPlace(p, &in) })
 	}
 	if s.details {
 		in.Why = in.Explain(now)
@@ -221,7 +219,7 @@ func (s source) Describe(id engine.ID) (in engine.Info, ok bool, err error) {
 func (s source) DescribeRun(id engine.ID) (in engine.Info, run *flow.Pending, err error) {
 	e := s.e
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	p, err := e.find(id)
 	if p == nil {
 		return in, nil, err

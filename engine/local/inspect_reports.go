@@ -76,7 +76,7 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return views.Uses(ctx, source{operator{e: e}}, q.Query.Type)
 	case engine.SubjectMembers:
 		e.mu.Lock()
-		defer e.mu.Unlock()
+		defer e.mu.endRead()
 		return e.mu.flow.Comings, nil
 	case engine.SubjectWaits:
 		return e.views.WaitsAt(q.At)
@@ -127,17 +127,15 @@ func (e *Engine) schedules(q *engine.Query, onlyReminders bool) (*report.Schedul
 		return nil, err
 	}
 	out.Tells, out.Reminders = out.Tells+tells, out.Reminders+reminders
-	e.mu.Lock()
-	for i := 0; i < len(e.mu.flow.Due.Items); i++ {
-		add(e.mu.flow.Due.Items[i])
-		if len(out.Items) == 2*limit {
-			e.mu.Unlock()
-			trim()
-			e.mu.Lock()
+	e.mu.read(func() {
+		for i := 0; i < len(e.mu.flow.Due.Items); i++ {
+			add(e.mu.flow.Due.Items[i])
+			if len(out.Items) == 2*limit {
+				e.mu.without(trim)
+			}
+			e.shareMutex()
 		}
-		e.shareMutex()
-	}
-	e.mu.Unlock()
+	})
 	trim()
 	for i := range out.Items {
 		s := &out.Items[i]
@@ -165,7 +163,7 @@ func (o operator) Invocation(_ context.Context, id engine.ID) (engine.Info, erro
 
 // keepWatching draws the waits at intervals, so that an operator can look back after an incident.
 func (e *Engine) keepWatching() {
-	for pause := report.Interval; ; pause = e.views.DrawWaits() {
+	for pause := report.Interval; ; pause = e.drawWaits() {
 		select {
 		case <-e.quit:
 			return
@@ -175,11 +173,16 @@ func (e *Engine) keepWatching() {
 	}
 }
 
+func (e *Engine) drawWaits() time.Duration {
+	pause, _ := query(e, string(engine.SubjectWaits), func() (time.Duration, error) { return e.views.DrawWaits(), nil }) // the panic is logged
+	return max(pause, report.Interval)
+}
+
 // readMeter copies the meter, and shares the mutex meanwhile.
 func (e *Engine) readMeter() *report.Reading {
 	r := &report.Reading{Opened: e.opened}
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	m := &e.mu.flow.Meter
 	r.Methods, r.Paces = make([]report.Method, len(m.Methods)), slices.Grow(r.Paces, len(m.Before)+len(m.Paces))
 	for i := range r.Methods {

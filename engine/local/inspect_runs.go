@@ -16,11 +16,17 @@ import (
 // sumUpStoredRuns completes flow.Flow.StoredRuns for the first census. Only one census is taken at a time.
 func (e *Engine) sumUpStoredRuns() (err error) {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	f, sum := e.mu.flow, &e.mu.flow.StoredRuns
 	if sum.Follows() {
 		return nil
 	}
+	isWhole := false
+	defer func() { // also after a panic
+		if !isWhole {
+			sum.Follow(false)
+		}
+	}()
 	var retrying []engine.ID
 	if sum.Follow(true); sum.Unknown {
 		retrying, err = e.recountStoredRuns(sum)
@@ -37,9 +43,7 @@ func (e *Engine) sumUpStoredRuns() (err error) {
 		}
 		e.shareMutex()
 	}
-	if err != nil {
-		sum.Follow(false)
-	}
+	isWhole = err == nil
 	return err
 }
 
@@ -70,7 +74,7 @@ func (e *Engine) recountStoredRuns(sum *flow.StoredRuns) (retrying []engine.ID, 
 					retrying = append(retrying, p.Request.ID)
 				}
 				e.mu.Lock()
-				defer e.mu.Unlock()
+				defer e.mu.endRead()
 				sum.Count(p, 1)
 				return nil
 			})
@@ -99,11 +103,12 @@ func (e *Engine) countUnwoken(c *report.Census, firstDue int64) error {
 }
 
 func (s source) KeepsRuns(typ string) (bool, error) {
-	s.e.mu.Lock()
-	f := s.e.mu.flow
-	isActorType := len(f.Placement.Hosts[typ]) > 0 && !f.IsWorkflow(typ)
-	stored, mayHaveEnded := f.StoredRuns.Counts != report.RunCounts{} || f.StoredRuns.PutBack > 0, f.Ledger.Due.Next() != 0 // each ended run has the time of its lapse there
-	s.e.mu.Unlock()
+	var isActorType, stored, mayHaveEnded bool
+	s.e.mu.read(func() {
+		f := s.e.mu.flow
+		isActorType = len(f.Placement.Hosts[typ]) > 0 && !f.IsWorkflow(typ)
+		stored, mayHaveEnded = f.StoredRuns.Counts != report.RunCounts{} || f.StoredRuns.PutBack > 0, f.Ledger.Due.Next() != 0 // each ended run has the time of its lapse there
+	})
 	if isActorType || stored || !mayHaveEnded {
 		return stored && !isActorType, nil
 	}
@@ -135,7 +140,7 @@ func (s source) IndexEndedRuns() error {
 
 func (s source) Workflows() (names []string) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	for typ := range s.e.mu.flow.Placement.Hosts {
 		if s.e.mu.flow.IsWorkflow(typ) {
 			names = append(names, typ)
@@ -163,7 +168,7 @@ func (e *Engine) savedRun(id engine.ID) (*engine.SavedRun, error) {
 
 func (e *Engine) beginSaving(id engine.ID) (func(engine.Origin) *engine.SavedRun, error) {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	switch p, err := e.find(id); {
 	case err != nil:
 		return nil, err

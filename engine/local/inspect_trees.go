@@ -53,7 +53,7 @@ func (e *Engine) reachOf(ids []engine.ID) (reach report.Reach, _ error) {
 // for the invocation. Path is that of report.Reach.
 func (e *Engine) walkBelow(id engine.ID, visit func(p *flow.Pending, path string)) error {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	p, err := e.find(id)
 	if err != nil {
 		return err
@@ -131,7 +131,7 @@ func (e *Engine) countDelegates(join engine.ID, shown *engine.Tally, links bool)
 	}
 	var open []engine.Link
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	for ; len(ids) > 0 && len(open) < min(t.Delegates-t.Ended, engine.TallyLinks); ids = ids[:len(ids)-1] {
 		id := ids[len(ids)-1] // the last ones tend to end last
 		p, err := e.find(id)

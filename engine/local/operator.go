@@ -56,6 +56,18 @@ func (o operator) locked(f func(*flow.Flow) (engine.Position, error)) (engine.Po
 	return f(o.e.mu.flow)
 }
 
+// looked is locked for a function that changes nothing.
+func (o operator) looked(f func(*flow.Flow) error) error {
+	o.e.acting.Step()
+	o.e.mu.Lock()
+	defer o.e.mu.endRead()
+	o.e.mu.giveWay()
+	if err := o.e.usable(); err != nil {
+		return err
+	}
+	return f(o.e.mu.flow)
+}
+
 // Cancel implements engine.Operator.
 func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force bool) error {
 	if reason == "" {
@@ -377,7 +389,7 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 	}
 	paused, found := e.pausedActors(), e.findings()
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	f := e.mu.flow
 	s := engine.Stats{
 		InFlow: f.Count[flow.InFlow] + f.Ledger.Backlog.Queued.Count, Scheduled: f.Count[flow.Scheduled] + f.Ledger.Backlog.Delayed.Count,
@@ -403,7 +415,7 @@ func (e *Engine) pausedActors() []engine.Actor {
 
 func (e *Engine) collectPaused() (list flow.Batches[engine.Actor]) {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	for a := range e.mu.flow.Paused {
 		list.Add(a)
 		e.shareMutex()
@@ -423,14 +435,14 @@ func (e *Engine) commitIndex() engine.Position {
 // hearAll returns when it is known here which attempts have begun at components in other
 // processes, or ctx has ended.
 func (e *Engine) hearAll(ctx context.Context) {
-	e.mu.Lock()
 	var heard []<-chan struct{}
-	for _, m := range e.mu.members {
-		if h, ok := m.Handler.(engine.Distant); ok {
-			heard = append(heard, h.Sync())
+	e.mu.hold(func() {
+		for _, m := range e.mu.members {
+			if h, ok := m.Handler.(engine.Distant); ok {
+				heard = append(heard, h.Sync())
+			}
 		}
-	}
-	e.mu.Unlock()
+	})
 	for _, c := range heard {
 		select {
 		case <-c:

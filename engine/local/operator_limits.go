@@ -42,7 +42,7 @@ func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) 
 func (e *Engine) limits() *report.Limits {
 	all := e.limiter.Uses()
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	for _, l := range all {
 		for i, w := range l.Waiters {
 			if id, _ := engine.ParseID(w.ID); e.mu.flow.Requests[id] != nil {

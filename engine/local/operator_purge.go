@@ -182,9 +182,10 @@ func forEach[T any](values iter.Seq2[T, error], do func(T) error) error {
 // held, and released meanwhile.
 func (e *Engine) purgeAsleep(ctx context.Context, id engine.Actor) error {
 	for q := (engine.AskQuery{Type: id.Type, ID: id.ID, Joins: true}); e.mu.flow.Ledger.Questions.All() > 0 && id.Check() == nil; {
-		e.mu.Unlock()
-		page, next, err := operator{e: e}.Questions(ctx, q)
-		e.mu.Lock()
+		var page []engine.Ask
+		var next string
+		var err error
+		e.mu.without(func() { page, next, err = operator{e: e}.Questions(ctx, q) })
 		for i := 0; i < len(page) && err == nil; i++ {
 			err = e.purgeAsker(&page[i])
 			e.shareMutex()
@@ -220,9 +221,9 @@ func (e *Engine) purgeOne(p *flow.Pending) error {
 // purgeFailed ends the stored failed tells of an actor. mu is held, and released while the store is read.
 func (e *Engine) purgeFailed(ctx context.Context, a engine.Actor) error {
 	for e.mu.flow.Ledger.Failed.Len() > 0 && ctx.Err() == nil {
-		e.mu.Unlock()
-		id, err := e.ledger.FirstFailed(a)
-		e.mu.Lock()
+		var id engine.ID
+		var err error
+		e.mu.without(func() { id, err = e.ledger.FirstFailed(a) })
 		var p *flow.Pending
 		if !id.IsZero() {
 			p, err = e.fetchParked(id)

@@ -73,9 +73,10 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 
 // copyOf returns a copy of an invocation that is open, or whose last row the ledger keeps; else nil. mu is not held.
 func (e *Engine) copyOf(id engine.ID) (*flow.Copy, error) {
-	e.mu.Lock()
-	open, row, err := e.findRow(id)
-	e.mu.Unlock()
+	var open *flow.Pending
+	var row []byte
+	var err error
+	e.mu.read(func() { open, row, err = e.findRow(id) })
 	if row == nil {
 		return nil, err
 	}
@@ -119,9 +120,7 @@ func (e *Engine) findRow(id engine.ID) (open *flow.Pending, row []byte, err erro
 			return open, taken.Encode(), nil
 		}
 		moves := f.Ledger.Stored.Moves(id)
-		e.mu.Unlock()
-		row, err = e.ledger.EndedRow(id)
-		e.mu.Lock()
+		e.mu.without(func() { row, err = e.ledger.EndedRow(id) })
 		if err != nil || f.Requests[id] == nil && moves == f.Ledger.Stored.Moves(id) {
 			return nil, row, err
 		}
@@ -187,9 +186,9 @@ func (known reviews) of(ctx context.Context, e *Engine, run *flow.Copy) (review 
 	if review, has := known[string(run.Row)]; has {
 		return review, nil
 	}
-	e.mu.Lock()
-	host, complete := e.mu.flow.Reviewer(run.Pending), e.mu.flow.Save(run.Pending, false)
-	e.mu.Unlock()
+	var host *flow.Member
+	var complete func(engine.Origin) *engine.SavedRun
+	e.mu.read(func() { host, complete = e.mu.flow.Reviewer(run.Pending), e.mu.flow.Save(run.Pending, false) })
 	if host != nil {
 		silent := fmt.Errorf("the component %q has not answered within %v which undos and declarations its code has: try again", host.Name, reviewPatience)
 		ctx, cancel := context.WithTimeoutCause(ctx, reviewPatience, silent)
@@ -242,9 +241,7 @@ func (e *Engine) takeFromComponents(ctx context.Context, runs []*flow.Redo) (rel
 			if waited == pauses || ctx.Err() != nil {
 				return release, errRunBusy
 			}
-			e.mu.Unlock()
-			time.Sleep(pause)
-			e.mu.Lock()
+			e.mu.without(func() { time.Sleep(pause) })
 		}
 	}
 	return release, nil

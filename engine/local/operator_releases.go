@@ -143,7 +143,7 @@ func (e *Engine) releases(ctx context.Context, part bool) (*report.Releases, err
 
 func (e *Engine) countReleasesInMemory(c *releaseCensus) {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	c.known = slices.Clone(e.mu.flow.Releases)
 	for _, r := range c.known {
 		item := c.item(r.Version)

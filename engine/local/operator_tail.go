@@ -30,6 +30,7 @@ type tail struct {
 const (
 	tailEvents  = 256
 	tailRecords = 1024
+	tailBytes   = 1 << 20 // of the records, whose values the events may have
 )
 
 // Tail implements engine.Operator.
@@ -39,7 +40,7 @@ func (o operator) Tail(_ context.Context, from engine.Position, f engine.EventFi
 		from = e.views.Back(f.Back)
 	}
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	if err := e.usable(); err != nil {
 		return nil, err
 	}
@@ -56,7 +57,7 @@ func (o operator) Tail(_ context.Context, from engine.Position, f engine.EventFi
 	t.read = t.at
 	t.told = e.views.NewTeller(&t.filter, e.mu.flow.Sessions)
 	t.life, t.end = context.WithCancelCause(context.Background())
-	e.owned.Go(func() {
+	e.spawn(func() {
 		select {
 		case <-e.quit:
 			t.end(unavailable(errClosed))
@@ -77,6 +78,10 @@ func (t *tail) Close() {
 
 // Next implements engine.Tail.
 func (t *tail) Next(ctx context.Context) ([]engine.Event, error) {
+	return query(t.e, "Tail", func() ([]engine.Event, error) { return t.next(ctx) })
+}
+
+func (t *tail) next(ctx context.Context) ([]engine.Event, error) {
 	if err := t.e.enterRead(); err != nil {
 		return nil, err
 	}
@@ -123,14 +128,16 @@ func (t *tail) more(ctx context.Context) error {
 	if err = t.take(ctx, i, b, err); err != nil {
 		return err
 	}
+	size := len(b)
 	for range tailRecords {
-		if len(t.events) >= tailEvents || t.filter.Until != 0 && t.read >= t.filter.Until {
+		if len(t.events) >= tailEvents || size >= tailBytes || t.filter.Until != 0 && t.read >= t.filter.Until {
 			break
 		}
 		i, b, ok, err := t.log.TryNext()
 		if !ok && err == nil {
 			break
 		}
+		size += len(b)
 		if err := t.take(ctx, i, b, err); err != nil {
 			return err
 		}

@@ -37,7 +37,10 @@ func readEach[T any](e *Engine, items []T, read func(T)) {
 			e.ahead.readers.Add(1)
 			defer e.ahead.readers.Add(-1)
 			for i := next.Add(1); i <= int64(len(items)) && e.enterRead() == nil; i = next.Add(1) {
-				read(items[i-1])
+				_, _ = query(e, "that reads ahead", func() (any, error) { // the request itself reads again
+					read(items[i-1])
+					return nil, nil
+				})
 				e.reads.Done()
 			}
 		})
@@ -135,9 +138,8 @@ func (e *Engine) readForChore(n uint64, c *ledger.Chore) {
 
 // readSlot reads the first offer of a slot, and the first questions that could take it.
 func (e *Engine) readSlot(at ledger.Slot) {
-	e.mu.Lock()
-	_, inMemory := e.mu.flow.QuestionsOfRun(at)
-	e.mu.Unlock()
+	var inMemory bool
+	e.mu.read(func() { _, inMemory = e.mu.flow.QuestionsOfRun(at) })
 	if inMemory { // the sweep does not list the questions of such a run
 		return
 	}

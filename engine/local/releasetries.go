@@ -36,7 +36,7 @@ func (e *Engine) noteReleaseChange(m *flow.Member) {
 	}
 	if r.types != nil && !r.running && e.usable() == nil {
 		r.running = true
-		e.owned.Go(e.tryOnReleases)
+		e.spawn(e.tryOnReleases)
 	}
 }
 

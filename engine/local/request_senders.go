@@ -29,10 +29,12 @@ func (s *session) rejoinRequest(ef *engine.Effects) (repeats bool, _ error) {
 	if o.Sender.IsZero() {
 		return false, nil
 	}
-	e.mu.Lock()
-	unswept, _ := e.mu.flow.Ledger.Chores.Range()
-	err := s.alive()
-	e.mu.Unlock()
+	var unswept uint64
+	var err error
+	e.mu.read(func() {
+		unswept, _ = e.mu.flow.Ledger.Chores.Range()
+		err = s.alive()
+	})
 	if err != nil {
 		return false, err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/internal/times"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
@@ -43,7 +44,7 @@ func (s *session) Last() engine.Position { return engine.Position(s.e.last.Load(
 
 func (s *session) Fenced() <-chan struct{} { return s.m.Fenced }
 
-func (s *session) Operator() engine.Operator { return operator{s.e, s.call} }
+func (s *session) Operator() engine.Operator { return contained{operator{s.e, s.call}} }
 
 func (s *session) Leave(ctx context.Context) error { return s.e.end(ctx, s.m, true) }
 
@@ -77,7 +78,9 @@ func late(code engine.Code, by engine.Attempt) error {
 }
 
 // Send implements engine.Session.
-func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
+func (s *session) Send(by engine.Attempt, sent *engine.Effects) (_ engine.Position, err error) {
+	defer s.endOnPanic(by, sent, &err)
+	times.Bound(sent, s.e.again)
 	e := s.e
 	if len(sent.Stops) > 0 {
 		return s.recordCancels(by, sent, nil)
@@ -99,7 +102,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (engine.Position
 	if repeats, err := s.rejoinRequest(sent); repeats || err != nil {
 		return s.Last(), err
 	}
-	sent, err := e.addressReply(by, sent)
+	sent, err = e.addressReply(by, sent)
 	if err != nil {
 		return 0, err
 	}
@@ -259,7 +262,8 @@ func endingOf(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time
 }
 
 // Begin implements engine.Session.
-func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine.Position, error) {
+func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (_ engine.Position, err error) {
+	defer s.endOnPanic(by, nil, &err)
 	e := s.e
 	w := s.encoder(by)
 	defer w.Free()
@@ -316,7 +320,9 @@ func (s *session) returned(by engine.Attempt) {
 
 // Finish implements engine.Session. One record has the outcome and all effects of the step:
 // the guarantee AllOrNone.
-func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (engine.Position, error) {
+func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outcome) (_ engine.Position, err error) {
+	defer s.endOnPanic(by, made, &err)
+	times.Bound(made, s.e.again)
 	e := s.e
 	if made.Progress != nil {
 		return s.finishWithResults(by, *made, o)
@@ -536,7 +542,8 @@ func (s *session) Postpone(by engine.Attempt) (engine.Position, error) {
 
 // change records and applies one op, which name names, on the request of an
 // attempt.
-func (s *session) change(name string, by engine.Attempt, encode func(*record.Encoder, *flow.Pending) error, apply func(*flow.Pending, engine.Position)) (engine.Position, error) {
+func (s *session) change(name string, by engine.Attempt, encode func(*record.Encoder, *flow.Pending) error, apply func(*flow.Pending, engine.Position)) (_ engine.Position, err error) {
+	defer s.endOnPanic(by, nil, &err)
 	w := s.encoder(by)
 	defer w.Free()
 	s.e.mu.Lock()
@@ -564,6 +571,7 @@ func (s *session) change(name string, by engine.Attempt, encode func(*record.Enc
 // Release implements engine.Session. It is ignored while requests are there, and from a
 // component that has failed: until that is committed its actors stay where they are.
 func (s *session) Release(ids ...engine.Actor) {
+	defer s.e.endOnPanic("the release of idle actors", nil)
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
 	if s.m.Gone {
@@ -580,6 +588,7 @@ func (s *session) Release(ids ...engine.Actor) {
 
 // GiveBack implements engine.Session.
 func (s *session) GiveBack(id engine.Actor, token uint64) {
+	defer s.e.endOnPanic("the return of "+id.String(), nil)
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
 	f := s.e.mu.flow

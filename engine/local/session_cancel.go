@@ -205,9 +205,9 @@ func (e *Engine) wakeForCancel(p *flow.Pending) error {
 // them. So none of them begins an action after the cancel has returned, however far the sweep lags. mu is held, and
 // released meanwhile.
 func (e *Engine) interruptDelegates(join engine.ID) error {
-	e.mu.Unlock()
-	delegates, err := e.ledger.Delegates(join)
-	e.mu.Lock()
+	var delegates []engine.ID
+	var err error
+	e.mu.without(func() { delegates, err = e.ledger.Delegates(join) })
 	// The last ones first: a delegate that ends would else let the next one begin.
 	for _, id := range slices.Backward(delegates) {
 		var p *flow.Pending
@@ -226,9 +226,9 @@ func (e *Engine) interruptDelegates(join engine.ID) error {
 // their delegates from above, since the invocation that has waited for them may have ended. mu is held, and released meanwhile.
 func (e *Engine) interruptLosers() {
 	joins := slices.Collect(maps.Keys(e.mu.flow.UntoldJoins))
-	e.mu.Unlock()
-	slices.SortFunc(joins, engine.ID.Compare) // so that a simulation repeats
-	e.mu.Lock()
+	e.mu.without(func() {
+		slices.SortFunc(joins, engine.ID.Compare) // so that a simulation repeats
+	})
 	for _, join := range joins {
 		if _, untold := e.mu.flow.UntoldJoins[join]; !untold {
 			continue
@@ -280,11 +280,11 @@ func (e *Engine) cancelDue(x engine.Stop, due time.Time) (engine.Position, error
 // sleep or wake while the questions are read.
 func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID, err error) {
 	var stored *flow.Pending
-	look := func(f *flow.Flow) (engine.Position, error) {
+	look := func(f *flow.Flow) error {
 		if id, held := f.Holder(a, stored); held {
 			ids = append(ids, id)
 		}
-		return 0, nil
+		return nil
 	}
 	if err := a.Check(); err != nil {
 		return nil, &engine.Error{Code: engine.ErrBadMethod, Err: err}
@@ -293,7 +293,7 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 		return nil, err
 	}
 	if stored, err = o.e.firstStored(a); err == nil {
-		_, err = o.locked(look)
+		err = o.looked(look)
 	}
 	for q, more := (engine.AskQuery{Type: a.Type, ID: a.ID, Joins: true}), true; more && err == nil; more = q.From != "" {
 		var page []engine.Ask
@@ -308,7 +308,7 @@ func (o operator) Holders(ctx context.Context, a engine.Actor) (ids []engine.ID,
 		ids, err = o.addRun(ids, a)
 	}
 	if err == nil {
-		_, err = o.locked(look)
+		err = o.looked(look)
 	}
 	slices.SortFunc(ids, engine.ID.Compare)
 	return slices.Compact(ids), err

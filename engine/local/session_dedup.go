@@ -364,14 +364,14 @@ func (s *session) prepare(d *flow.Draft, p *flow.Pending, by engine.ID, ef *flow
 	if err != nil || len(k.missing) > 0 {
 		return k.missing, err
 	}
-	e.mu.Unlock()
-	ef.KeepNew(k.skip)
-	if len(ef.Reminders) > flow.FewTells {
-		ef.LateReminders = &flow.LateReminders{Changes: ef.Reminders, Keys: d.Reminders}
-	}
-	flow.WriteEffects(w, by, ef)
-	e.awaitRoom(w.Size())
-	e.mu.Lock()
+	e.mu.without(func() {
+		ef.KeepNew(k.skip)
+		if len(ef.Reminders) > flow.FewTells {
+			ef.LateReminders = &flow.LateReminders{Changes: ef.Reminders, Keys: d.Reminders}
+		}
+		flow.WriteEffects(w, by, ef)
+		e.awaitRoom(w.Size())
+	})
 	if d.Outdated {
 		return nil, errOutdated
 	}

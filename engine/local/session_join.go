@@ -17,7 +17,8 @@ func (e *Engine) Join(ctx context.Context, c engine.Component, h engine.Handler)
 	return e.join(ctx, c, h, nil)
 }
 
-func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (engine.Lasting, error) {
+func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (_ engine.Lasting, err error) {
+	defer e.endOnPanic("the join of component "+c.Name, &err)
 	if err := cmp.Or(e.border.fault(), e.gathered(ctx)); err != nil {
 		return nil, err
 	}

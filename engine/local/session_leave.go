@@ -35,11 +35,10 @@ func (s *session) Die(ctx context.Context) error { return s.e.end(ctx, s.m, fals
 // its actors are placed anew. When ctx ends before that, as it may at a source that is cut
 // off, the component is out all the same, and the rest is done in the background. So it
 // does when the disk is full: the end is recorded later.
-func (e *Engine) end(ctx context.Context, m *flow.Member, left bool) error {
+func (e *Engine) end(ctx context.Context, m *flow.Member, left bool) (err error) {
+	defer e.endOnPanic("the end of component "+m.Name, &err)
 	if g := e.gathering; g != nil { // it may have failed before its listing
-		e.mu.Lock()
-		g.heardFrom(m.Number)
-		e.mu.Unlock()
+		e.mu.hold(func() { g.heardFrom(m.Number) })
 	}
 	if err := e.gathered(ctx); err != nil {
 		return err
@@ -86,7 +85,7 @@ func (e *Engine) beside(f func()) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.usable() == nil {
-		e.owned.Go(f)
+		e.spawn(f)
 	}
 }
 
@@ -133,7 +132,9 @@ func (e *Engine) fenceAll() {
 		close(m.Fenced)
 		ended, holders = append(ended, m.Number), append(holders, &m.Permits)
 	}
-	e.limiter.Dismiss(holders...)
+	if e.limiter != nil { // else the engine is being opened
+		e.limiter.Dismiss(holders...)
+	}
 	e.mu.members = nil
 	e.roster.Change(nil, ended...)
 }

@@ -39,13 +39,13 @@ func (s *session) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.Handler.Ask(ctx, q)
+	return query(s.e, "Ask", func() ([]byte, error) { return m.Handler.Ask(ctx, q) })
 }
 
 // named finds a living component.
 func (s *session) named(component string) (*flow.Member, error) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	if err := s.alive(); err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*flow.Mem
 // component has joined.
 func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan struct{}, err error) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	if err := s.alive(); err != nil {
 		return nil, nil, err
 	}
@@ -116,21 +116,29 @@ func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan st
 
 // Load implements engine.Session.
 func (s *session) Load(_ context.Context, a engine.Actor) ([]engine.Cell, error) {
-	return s.e.load(a)
+	return query(s.e, "Load", func() ([]engine.Cell, error) { return s.e.load(a) })
 }
 
 // Lookup implements engine.Session.
-func (s *session) Lookup(_ context.Context, a engine.Actor, k engine.Key) ([]byte, bool, error) {
-	return s.e.lookup(a, k)
+func (s *session) Lookup(_ context.Context, a engine.Actor, k engine.Key) (value []byte, exists bool, err error) {
+	value, err = query(s.e, "Lookup", func() (value []byte, err error) {
+		value, exists, err = s.e.lookup(a, k)
+		return value, err
+	})
+	return value, exists, err
 }
 
 // Scan implements engine.Session.
 func (s *session) Scan(_ context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	return s.e.scan(a, cell, from, limit)
+	return query(s.e, "Scan", func() ([]engine.Cell, error) { return s.e.scan(a, cell, from, limit) })
 }
 
 // Reminders implements engine.Session.
 func (s *session) Reminders(_ context.Context, a engine.Actor) ([]engine.Reminder, error) {
+	return query(s.e, "Reminders", func() ([]engine.Reminder, error) { return s.reminders(a) })
+}
+
+func (s *session) reminders(a engine.Actor) ([]engine.Reminder, error) {
 	paged := s.e.pager.pin(a, 1)
 	defer s.e.pager.pin(a, -1)
 	var stored []engine.Reminder // are read first, since they may be loaded meanwhile
@@ -149,7 +157,7 @@ func (s *session) Reminders(_ context.Context, a engine.Actor) ([]engine.Reminde
 
 func (e *Engine) remindersOf(a engine.Actor) []engine.Reminder {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	list := []engine.Reminder{}
 	for _, r := range e.mu.flow.Reminders.ByActor[a] {
 		list = append(list, r.Reminder)
@@ -163,11 +171,16 @@ func (s *session) Preview(p *engine.Preview) { s.e.board.Show(s.m.Fenced, p) }
 
 // Changes implements engine.Session.
 func (s *session) Changes(ctx context.Context, seen *engine.Seen) (*engine.Present, error) {
-	return s.e.board.Wait(ctx, s.m.Fenced, seen)
+	return query(s.e, "Changes", func() (*engine.Present, error) { return s.e.board.Wait(ctx, s.m.Fenced, seen) })
 }
 
 // Attach implements engine.Session.
 func (s *session) Attach(id engine.ID) error {
+	_, err := query(s.e, "Attach", func() (any, error) { return nil, s.attach(id) })
+	return err
+}
+
+func (s *session) attach(id engine.ID) error {
 	if done, err := s.attachPending(id); done || err != nil {
 		return err
 	}
@@ -187,11 +200,12 @@ func (s *session) Attach(id engine.ID) error {
 // attachPending attaches to an invocation that is in the flow.
 func (s *session) attachPending(id engine.ID) (done bool, err error) {
 	s.e.mu.Lock()
-	defer s.e.mu.Unlock()
+	defer s.e.mu.endRead()
 	if err := s.alive(); err != nil {
 		return false, err
 	}
 	p, err := s.e.find(id)
+	defer s.e.mu.breakOnPanic()
 	switch {
 	case p == nil:
 		return false, err
@@ -208,6 +222,7 @@ func (s *session) attachPending(id engine.ID) (done bool, err error) {
 // Detach implements engine.Session. That an invocation waits for one that is not nested in
 // it ends only where that invocation runs: others have but watched.
 func (s *session) Detach(id engine.ID) {
+	defer s.e.endOnPanic("the end of a wait", nil)
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
 	p := s.e.mu.flow.Requests[id]

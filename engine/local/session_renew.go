@@ -26,9 +26,8 @@ func (s *session) renew(by engine.Attempt, sent *engine.Effects) (engine.Positio
 // tryRenew returns errOutdated if the ledger has changed, or a parked call of the delegate has ended, since the row of the delegate was read.
 func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Position, error) {
 	e, r, join := s.e, sent.Requests[0], sent.Progress.Join
-	e.mu.Lock()
-	moves := e.mu.flow.Ledger.Stored.Moves(r.ID)
-	e.mu.Unlock()
+	var moves uint32
+	e.mu.read(func() { moves = e.mu.flow.Ledger.Stored.Moves(r.ID) })
 	var openCalls []engine.ID
 	ended, err := e.lastRow(r.ID)
 	if err == nil {
@@ -102,9 +101,8 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 // learnResumedCalls calls LearnResumedCalls of a last row, and returns its parked calls that have not ended. mu is not held.
 func (e *Engine) learnResumedCalls(ended *flow.Pending) (open []engine.ID, err error) {
 	err = ended.LearnResumedCalls(func(call engine.ID) (*engine.Outcome, error) {
-		e.mu.Lock()
-		hasEnded := e.hasLeftFlow(call)
-		e.mu.Unlock()
+		var hasEnded bool
+		e.mu.read(func() { hasEnded = e.hasLeftFlow(call) })
 		if !hasEnded {
 			open = append(open, call)
 			return nil, nil

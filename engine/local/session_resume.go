@@ -81,13 +81,13 @@ func notResumed(m *flow.Member, why string) error {
 // List implements engine.Lasting.
 func (s *session) List(ctx context.Context, actors []engine.ListedActor) error {
 	e := s.e
-	e.mu.Lock()
-	if g := e.gathering; g != nil && !g.closed {
-		r := g.back[s.m.Number]
-		r.Actors, r.Listed = actors, true
-		g.heardFrom(r.Number)
-	}
-	e.mu.Unlock()
+	e.mu.hold(func() {
+		if g := e.gathering; g != nil && !g.closed {
+			r := g.back[s.m.Number]
+			r.Actors, r.Listed = actors, true
+			g.heardFrom(r.Number)
+		}
+	})
 	if err := e.gathered(ctx); err != nil {
 		return err
 	}

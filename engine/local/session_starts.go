@@ -87,11 +87,12 @@ func (s *session) lockFor(by engine.Attempt, ef *flow.Effects, o *engine.Outcome
 
 // lockBehindSweep begins the hold for the start of a workflow, and reports whether it has. It does not if the start outruns the sweep:
 // holding such starts would take the processor from the sweep, so that ever more starts would be held.
-func (s *session) lockBehindSweep(typ string, ef *flow.Effects, o *engine.Outcome) bool {
+func (s *session) lockBehindSweep(typ string, ef *flow.Effects, o *engine.Outcome) (isLocked bool) {
 	s.e.mu.lockFor(ef, o)
-	if s.alive() != nil || !s.e.mu.flow.OutrunsSweep(typ) {
-		return true
-	}
-	s.e.mu.Unlock()
-	return false
+	defer func() {
+		if !isLocked {
+			s.e.mu.endRead()
+		}
+	}()
+	return s.alive() != nil || !s.e.mu.flow.OutrunsSweep(typ)
 }

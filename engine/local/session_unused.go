@@ -59,17 +59,17 @@ func (e *Engine) placeDelegates(by engine.Attempt, ef *engine.Effects) error {
 			undos = append(undos, g.Undo)
 		}
 	}
-	e.mu.Lock()
 	var above []engine.ID
 	var deadline time.Time
 	var ofRun bool
 	var err error
-	if p := e.mu.flow.Requests[by.ID]; p != nil {
-		above, deadline = p.Above()
-		ofRun = p.Request.IsRun() && e.mayWrite(record.OpRuns)
-		err = p.RoomForUndos(undos...)
-	}
-	e.mu.Unlock()
+	e.mu.read(func() {
+		if p := e.mu.flow.Requests[by.ID]; p != nil {
+			above, deadline = p.Above()
+			ofRun = p.Request.IsRun() && e.mayWrite(record.OpRuns)
+			err = p.RoomForUndos(undos...)
+		}
+	})
 	for _, r := range ef.Requests {
 		if g := r.Delegation; g != nil {
 			if g.OfRun = ofRun; !r.Shielded {

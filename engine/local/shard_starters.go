@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
@@ -18,10 +19,13 @@ func (e *Engine) AskWith(ask Asker) { e.border.asker <- ask }
 
 // IsOpen reports whether a run of this shard is at a step, once no crash can change the answer no.
 func (e *Engine) IsOpen(ctx context.Context, run engine.ID, step uint32) (bool, error) {
-	e.mu.Lock()
-	p, err := e.find(run)
-	open := p != nil && p.Request.Step == step
-	e.mu.Unlock()
+	var p *flow.Pending
+	var open bool
+	var err error
+	e.mu.read(func() {
+		p, err = e.find(run)
+		open = p != nil && p.Request.Step == step
+	})
 	if err != nil || open {
 		return open, err
 	}

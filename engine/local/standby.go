@@ -124,9 +124,9 @@ func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
 		if err := e.replayOne(b, engine.Position(i)); err != nil {
 			return err
 		}
-		if e.saver.bytes >= due || e.mu.flow.Pages.Unsaved >= flow.MostUnsaved {
+		if e.hasSkipped || e.saver.bytes >= due || e.mu.flow.Pages.Unsaved >= flow.MostUnsaved {
 			e.last.Store(uint64(i))
-			due = e.set.checkpointBytes + e.saveStandby()
+			e.hasSkipped, due = false, e.set.checkpointBytes+e.saveStandby()
 		}
 	}
 }

@@ -67,9 +67,7 @@ func (e *Engine) resumeDeliveries() {
 		if err := e.lease.WaitLease(e.lease.patience); err != nil {
 			return // the tenure is over, or the engine closes
 		}
-		e.mu.Lock()
-		e.deliverHeld()
-		e.mu.Unlock()
+		e.mu.hold(func() { e.deliverHeld() })
 	}
 }
 

@@ -121,13 +121,14 @@ func (e *Engine) checkClaim(ctx context.Context, c *engine.Claim) error {
 	if e.set.interrupt == nil {
 		return nil
 	}
-	e.mu.Lock()
+	var later bool
 	var until engine.Position
-	if s := e.mu.flow.Sessions[c.Session]; s.Resumable() && provenBy(s.Lasting, c.Secret) {
-		until = s.Lasting.Until
-	}
-	later := c.Epoch > e.mu.flow.Epoch
-	e.mu.Unlock()
+	e.mu.read(func() {
+		if s := e.mu.flow.Sessions[c.Session]; s.Resumable() && provenBy(s.Lasting, c.Secret) {
+			until = s.Lasting.Until
+		}
+		later = c.Epoch > e.mu.flow.Epoch
+	})
 	if until == 0 || c.Heard <= until || e.copied.q.ForcedAbove(queue.Index(until)) {
 		return nil
 	}

@@ -21,7 +21,7 @@ import (
 // enterRead keeps the engine's files open, until reads.Done.
 func (e *Engine) enterRead() error {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	return e.reading()
 }
 
@@ -61,11 +61,12 @@ func (e *Engine) lookup(a engine.Actor, k engine.Key) ([]byte, bool, error) {
 // the store counts, which stays open until reads.Done is called.
 func (e *Engine) lookupChange(a engine.Actor, k *engine.Key) (value []byte, exists, hidden bool, err error) {
 	e.mu.lockAhead()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
+	x := e.settled(a)
 	if err := e.reading(); err != nil {
 		return nil, false, false, err
 	}
-	if x := e.settled(a); x != nil {
+	if x != nil {
 		for c := x.Changes; c != nil; c = c.Under {
 			value, exists, hidden = c.Part(k).Get(overlay.Name(k))
 			if hidden || c.Wiped {
@@ -121,17 +122,17 @@ func (g *glance) scan(from string, limit int) (_ []engine.Cell, err error) {
 // take takes the layers and the snapshot. It costs the same whatever is in them.
 func (g *glance) take() error {
 	g.e.mu.lockAhead()
-	defer g.e.mu.Unlock()
+	defer g.e.mu.endRead()
 	return g.takeLocked()
 }
 
 // takeLocked is take with mu held.
 func (g *glance) takeLocked() error {
 	e := g.e
+	x := e.settled(g.actor)
 	if err := e.reading(); err != nil {
 		return err
 	}
-	x := e.settled(g.actor)
 	hidden := e.st.Empty
 	if x != nil {
 		if c := x.Changes; c != nil && c.Under == nil {
@@ -248,6 +249,7 @@ func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engin
 // function that records writes calls it before returning, since its caller owns them. A
 // function that reads the changes of an actor calls it first. mu is held.
 func (e *Engine) catchUp(a *flow.ActorEntry) {
+	defer e.mu.breakOnPanic()
 	for a != nil && a.Changes != nil && len(a.Changes.Late) > 0 {
 		e.mu.flow.Seen += a.Changes.WriteLate(flow.LeastPerHold)
 		e.shareMutex()

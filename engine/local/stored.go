@@ -32,9 +32,9 @@ func (e *Engine) find(id engine.ID) (*flow.Pending, error) {
 			return p, nil
 		}
 		moves := f.Ledger.Stored.Moves(id)
-		e.mu.Unlock()
-		p, err := e.readStored(id)
-		e.mu.Lock()
+		var p *flow.Pending
+		var err error
+		e.mu.without(func() { p, err = e.readStored(id) })
 		if err != nil || f.Requests[id] == nil && moves == f.Ledger.Stored.Moves(id) {
 			return p, err
 		}
@@ -92,12 +92,15 @@ func (e *Engine) restate(p *flow.Pending) {
 // lookKeyed looks for the invocation of a key in the ledger and in the journal.
 func (e *Engine) lookKeyed(r *engine.Request) (l *found, err error) {
 	id := r.ID
-	e.mu.lockAhead() // classify sees a late tell with this id
-	p, err := e.find(id)
-	stored, moves := p != nil && e.mu.flow.Requests[id] == nil, e.mu.flow.Ledger.Stored.Moves(id)
-	counted, cancelsWait := e.mu.flow.Ledger.Runs.Any(), e.mu.flow.Ledger.Offers.AnyCancels()
-	departed := e.mu.flow.Ledger.Departures.Any()
-	e.mu.Unlock()
+	var p *flow.Pending
+	var moves uint32
+	var stored, counted, cancelsWait, departed bool
+	e.mu.readAhead(func() { // classify sees a late tell with this id
+		p, err = e.find(id)
+		stored, moves = p != nil && e.mu.flow.Requests[id] == nil, e.mu.flow.Ledger.Stored.Moves(id)
+		counted, cancelsWait = e.mu.flow.Ledger.Runs.Any(), e.mu.flow.Ledger.Offers.AnyCancels()
+		departed = e.mu.flow.Ledger.Departures.Any()
+	})
 	if stored || err != nil {
 		return &found{stored: p, moves: moves}, err
 	}

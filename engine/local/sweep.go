@@ -19,12 +19,15 @@ const bookedAtOnce = flow.PerHold / 4
 
 // doChores does the chores that are in the queue now, and then looks for offers to the nudged slots.
 func (e *Engine) doChores() (err error) {
-	e.mu.Lock()
+	var next, end uint64
+	var nudged []ledger.Slot
+	var polls int
 	f := e.mu.flow
-	next, end := f.Ledger.Chores.Range()
-	nudged, polls := f.Nudged, len(f.Polls)
-	f.Nudged = nil
-	e.mu.Unlock()
+	e.mu.hold(func() {
+		next, end = f.Ledger.Chores.Range()
+		nudged, polls = f.Nudged, len(f.Polls)
+		f.Nudged = nil
+	})
 	s := sweeper{operator{e: e}}
 	if e.ownChores == nil {
 		e.ownChores = new(end)

@@ -142,9 +142,8 @@ func (s sweeper) lookAtBatch(due *ledger.DueEntry) error {
 	}
 	a, err := s.e.ledger.Question(due.ID)
 	if a != nil {
-		s.e.mu.Lock()
-		end, _ := s.e.mu.flow.Ledger.Chores.Range()
-		s.e.mu.Unlock()
+		var end uint64
+		s.e.mu.read(func() { end, _ = s.e.mu.flow.Ledger.Chores.Range() })
 		err = s.match(ledger.SlotOf(a), end, &ledger.Changes{})
 	} else {
 		delete(s.e.batchCounts, due.ID)

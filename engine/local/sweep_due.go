@@ -19,9 +19,8 @@ func (s sweeper) expire(question engine.ID) error {
 	if a == nil {
 		return err
 	}
-	s.e.mu.Lock()
-	end, _ := s.e.mu.flow.Ledger.Chores.Range()
-	s.e.mu.Unlock()
+	var end uint64
+	s.e.mu.read(func() { end, _ = s.e.mu.flow.Ledger.Chores.Range() })
 	b, err := s.firstOffer(ledger.SlotOf(a), end, a)
 	switch {
 	case err != nil:
@@ -60,7 +59,7 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	first, end := f.Ledger.Chores.Range()
 	share := max(min(agenda.TurnShare, f.Pages.Limit), int(end-first)) // so that many chores do not starve the lanes
 	f.Sweeping = true
-	e.owned.Go(func() { e.sweep(delay, share) })
+	e.spawn(func() { e.sweep(delay, share) })
 	return never, nil
 }
 
@@ -106,10 +105,8 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 // dueSweep implements agenda.Sweep.
 type dueSweep struct{ e *Engine }
 
-func (d dueSweep) Lock()                 { d.e.mu.Lock() }
-func (d dueSweep) Unlock()               { d.e.mu.Unlock() }
-func (d dueSweep) Flow() *flow.Flow      { return d.e.mu.flow }
-func (d dueSweep) Ledger() ledger.Reader { return d.e.ledger }
+func (d dueSweep) Hold(do func(*flow.Flow)) { d.e.mu.hold(func() { do(d.e.mu.flow) }) }
+func (d dueSweep) Ledger() ledger.Reader    { return d.e.ledger }
 
 // Read implements agenda.Sweep.
 func (d dueSweep) Read(due *ledger.DueEntry) (*flow.Pending, error) {

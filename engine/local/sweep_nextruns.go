@@ -32,7 +32,7 @@ func (e *Engine) offerForNextRun(a engine.Actor, end uint64) (*ledger.Offer, err
 // openAftermath returns the undos and the delegates that an ended run has left open. mu is not held.
 func (e *Engine) openAftermath(run engine.ID) (open []engine.ID, err error) {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	_, err = e.visitAftermath(run, map[engine.ID]bool{}, func(p *flow.Pending) bool {
 		open = append(open, p.Request.ID)
 		return true
@@ -78,16 +78,16 @@ func (e *Engine) outlastsKeep(run *ledger.EndedRun) (bool, error) {
 
 func (e *Engine) mayHaveOffers(a engine.Actor) bool {
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	return e.mu.flow.MayHaveOffers(ledger.Slot{Actor: a})
 }
 
 // hasEdition2 reports whether the rules of edition 2 hold for the run of an actor. They do unless its record or its hosts say otherwise.
 // mu is not held.
 func (e *Engine) hasEdition2(a engine.Actor) (bool, error) {
-	e.mu.Lock()
-	edition, hosted := e.mu.flow.EditionOfHosts(a.Type)
-	e.mu.Unlock()
+	var edition engine.Edition
+	var hosted bool
+	e.mu.read(func() { edition, hosted = e.mu.flow.EditionOfHosts(a.Type) })
 	if edition >= engine.Edition2 {
 		return true, nil
 	}
@@ -117,9 +117,8 @@ func (e *Engine) stoppedRun(id engine.ID) (_ engine.Actor, stopped bool, _ error
 
 // awaitsNextRun returns the actor of a stopped run if a cancel would withdraw offers that wait for its next run. mu is not held.
 func (e *Engine) awaitsNextRun(id engine.ID) (a engine.Actor, awaits bool, err error) {
-	e.mu.Lock()
-	anyOffers := e.mu.flow.Ledger.Offers.Unused() > 0
-	e.mu.Unlock()
+	var anyOffers bool
+	e.mu.read(func() { anyOffers = e.mu.flow.Ledger.Offers.Unused() > 0 })
 	if !anyOffers || !id.Derived() {
 		return a, false, nil
 	}

@@ -68,15 +68,15 @@ func (e *Engine) addPassedOver(in *engine.Info) error {
 		return nil
 	}
 	var asks []engine.Ask
-	e.mu.Lock()
 	var err error
-	if e.mu.flow.Ledger.Offers.Unused() > 0 {
-		var p *flow.Pending
-		if p, err = e.find(in.Request.ID); p != nil {
-			asks = append(asks, p.Asks()...)
+	e.mu.read(func() {
+		if e.mu.flow.Ledger.Offers.Unused() > 0 {
+			var p *flow.Pending
+			if p, err = e.find(in.Request.ID); p != nil {
+				asks = append(asks, p.Asks()...)
+			}
 		}
-	}
-	e.mu.Unlock()
+	})
 	for i := 0; i < len(asks) && err == nil; i++ {
 		var a *engine.Ask
 		var b *ledger.Offer

@@ -85,23 +85,25 @@ func (e *Engine) awaitChores(ctx context.Context) error {
 	late := time.NewTimer(choresPatience)
 	defer late.Stop()
 	e.mu.Lock()
+	defer e.mu.endRead()
 	chores := &e.mu.flow.Ledger.Chores
 	for first, end := chores.Range(); first < end; first, _ = chores.Range() {
 		if e.mu.swept == nil {
 			e.mu.swept = make(chan struct{})
 		}
-		swept := e.mu.swept
-		e.mu.Unlock()
-		select {
-		case <-swept:
-		case <-late.C:
-			return nil
-		case <-ctx.Done():
+		swept, isSwept := e.mu.swept, false
+		e.mu.without(func() {
+			select {
+			case <-swept:
+				isSwept = true
+			case <-late.C:
+			case <-ctx.Done():
+			}
+		})
+		if !isSwept {
 			return context.Cause(ctx)
 		}
-		e.mu.Lock()
 	}
-	e.mu.Unlock()
 	return nil
 }
 

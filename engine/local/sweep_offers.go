@@ -75,9 +75,9 @@ func (s sweeper) match(at ledger.Slot, end uint64, last *ledger.Changes) error {
 }
 
 func (s sweeper) giveOffers(at ledger.Slot, end uint64, last *ledger.Changes) error {
-	s.e.mu.lockAhead()
-	ofRun, inMemory := s.e.mu.flow.QuestionsOfRun(at)
-	s.e.mu.Unlock()
+	var ofRun []engine.ID
+	var inMemory bool
+	s.e.mu.readAhead(func() { ofRun, inMemory = s.e.mu.flow.QuestionsOfRun(at) })
 	if inMemory {
 		_, err := s.serve(at, ofRun, end, last)
 		delete(s.e.askers, at) // the line lacks the questions for which the run does not wait yet
@@ -174,14 +174,14 @@ func (s sweeper) askers(at ledger.Slot) (line []engine.ID, err error) {
 
 // look calls see under the mutex, unless the invocation has ended. It does not load a stored one.
 func (s sweeper) look(id engine.ID, see func(*flow.Pending)) error {
-	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
+	return s.looked(func(*flow.Flow) error {
 		p, err := s.e.find(id)
 		if p != nil {
+			defer s.e.mu.breakOnPanic() // some of these functions change the flow
 			see(p)
 		}
-		return 0, err
+		return err
 	})
-	return err
 }
 
 // firstOffer returns the oldest offer of a slot below end that fits a question, or any if that is nil; or nil.

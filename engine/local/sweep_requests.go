@@ -33,9 +33,7 @@ func (s *session) awaitReply(id engine.ID) error {
 	if !id.MayBeReply() {
 		return nil
 	}
-	s.e.mu.Lock()
-	s.e.mu.flow.AwaitReply(id, s.m)
-	s.e.mu.Unlock()
+	s.e.mu.hold(func() { s.e.mu.flow.AwaitReply(id, s.m) })
 	q, err := s.e.ledger.Request(id)
 	if q == nil || err != nil {
 		return err

@@ -63,11 +63,13 @@ func (s sweeper) requeueChores() error {
 // takeDueWatches empties flow.Watches.Due. The first call after an opening also returns all chores that are set aside.
 func (s sweeper) takeDueWatches() ([]flow.Watch, error) {
 	e := s.e
-	e.mu.Lock()
-	w := &e.mu.flow.Watches
-	due, lists := w.Due, !w.Listed && e.mu.flow.Ledger.SetAside.Any()
-	w.Due = nil
-	e.mu.Unlock()
+	var due []flow.Watch
+	var lists bool
+	e.mu.hold(func() {
+		w := &e.mu.flow.Watches
+		due, lists = w.Due, !w.Listed && e.mu.flow.Ledger.SetAside.Any()
+		w.Due = nil
+	})
 	if !lists {
 		return due, nil
 	}
@@ -79,7 +81,7 @@ func (s sweeper) takeDueWatches() ([]flow.Watch, error) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	w.Listed = true
+	e.mu.flow.Watches.Listed = true
 	return due, nil
 }
 

@@ -3,6 +3,7 @@ package local
 import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -74,9 +75,9 @@ func (e *Engine) visitOpen(id, parent engine.ID, seen map[engine.ID]bool, visit 
 
 // visitAftermath is visitOpen for all that an ended run or delegate has left open.
 func (e *Engine) visitAftermath(id engine.ID, seen map[engine.ID]bool, visit func(*flow.Pending) bool) (bool, error) {
-	e.mu.Unlock()
-	ended, err := e.ledger.EndedRun(id)
-	e.mu.Lock()
+	var ended *ledger.EndedRun
+	var err error
+	e.mu.without(func() { ended, err = e.ledger.EndedRun(id) })
 	if ended == nil {
 		return err == nil, err
 	}
@@ -94,7 +95,7 @@ func (e *Engine) addOpenUndos(in *engine.Info) error {
 		return nil
 	}
 	e.mu.Lock()
-	defer e.mu.Unlock()
+	defer e.mu.endRead()
 	_, err := e.visitAftermath(in.Request.ID, map[engine.ID]bool{}, func(p *flow.Pending) bool {
 		in.OpenUndos = append(in.OpenUndos, p.Request.ID)
 		return len(in.OpenUndos) < engine.OpenUndosLimit

@@ -133,9 +133,7 @@ func (e *Engine) awaitSuspension(ctx context.Context, a engine.Actor) {
 		if i == 0 {
 			e.mu.flow.TellPause(p.Actor)
 		}
-		e.mu.Unlock()
-		time.Sleep(pause)
-		e.mu.Lock()
+		e.mu.without(func() { time.Sleep(pause) })
 	}
 }
 

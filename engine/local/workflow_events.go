@@ -78,11 +78,12 @@ type runState struct {
 
 func (s sweeper) runOf(a engine.Actor) (runState, error) {
 	run := runState{id: s.e.origin.RunID(a)}
-	s.e.mu.Lock()
-	f := s.e.mu.flow
-	mayHaveEnded := f.Ledger.Runs.Any() && f.Requests[run.id] == nil
-	run.moves = f.Ledger.Stored.Moves(run.id)
-	s.e.mu.Unlock()
+	var mayHaveEnded bool
+	s.e.mu.read(func() {
+		f := s.e.mu.flow
+		mayHaveEnded = f.Ledger.Runs.Any() && f.Requests[run.id] == nil
+		run.moves = f.Ledger.Stored.Moves(run.id)
+	})
 	if !mayHaveEnded || !s.e.mayWrite(record.OpRuns) {
 		return run, nil
 	}

@@ -12,7 +12,21 @@ import (
 // Append adds one entry that consists of parts, and does not wait for it to count: see WaitDurable. Entries that
 // come while frames are on their way go into the next frame together. The error matches queue.ErrFull while
 // too much waits to be safe, or is that of Err.
-func (l *Log) Append(parts ...[]byte) (queue.Index, error) {
+func (l *Log) Append(parts ...[]byte) (queue.Index, error) { return l.append(parts, false) }
+
+// AppendTentative is Append for an entry whose frame leaves only after Confirm, or after the next tentative entry.
+func (l *Log) AppendTentative(parts ...[]byte) (queue.Index, error) { return l.append(parts, true) }
+
+// Confirm lets the tentative entry leave.
+func (l *Log) Confirm() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.tentative = nil; l.awaitsConfirm {
+		l.work.Signal()
+	}
+}
+
+func (l *Log) append(parts [][]byte, isTentative bool) (queue.Index, error) {
 	n := queue.Size(parts)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -30,6 +44,9 @@ func (l *Log) Append(parts ...[]byte) (queue.Index, error) {
 	before := len(b.buf)
 	b.buf = appendEntry(b.buf, parts...)
 	b.n++
+	if isTentative {
+		l.tentative = b
+	}
 	size := len(b.buf) - before
 	l.waiting += size
 	l.grow(b, 1, size)
@@ -122,7 +139,9 @@ func (l *Log) send() {
 		case len(l.unsent) > 0:
 			b := l.unsent[0]
 			l.unsent = l.unsent[1:]
-			l.sendBlock(b)
+			if l.awaitConfirm(b) {
+				l.sendBlock(b)
+			}
 		case l.resigns:
 			l.hand(&sent{Head: l.w.Frame(core.Resign)}, frame{})
 			return
@@ -130,6 +149,15 @@ func (l *Log) send() {
 			l.hand(&sent{Head: l.w.Frame(core.Sign)}, frame{})
 		}
 	}
+}
+
+// awaitConfirm waits while a block, which takes no further entries, ends with the tentative entry. It returns false if the log is over. mu is held.
+func (l *Log) awaitConfirm(b *block) bool {
+	for l.awaitsConfirm = true; l.tentative == b && l.err == nil; {
+		l.work.Wait()
+	}
+	l.awaitsConfirm = false
+	return l.err == nil
 }
 
 // due reports whether it is time to sign. mu is held.

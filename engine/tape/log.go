@@ -65,26 +65,30 @@ type Log struct {
 	wg     sync.WaitGroup
 	closed sync.Once
 
-	mu       sync.Mutex
-	work     sync.Cond // of the goroutine that sends
-	w        core.Writer
-	err      error     // why nothing is appended any more
-	home     []byte    // how to reach the keeper
-	heard    time.Time // when a frame of another process was read that counted
-	seen     Seen      // the newest frame that counts
-	warned   bool      // of a stranger's frame
-	parts    parts     // of a long entry that is being read
-	cycles   []Cycle   // oldest first
-	recent   blocks
-	fetched  stretches     // of old entries; it has its own mutex
-	next     queue.Index   // of the next entry; cycle 0 before the first
-	counted  queue.Index   // newest entry that counts
-	unsent   []*block      // the last one is still being filled
-	sending  int           // frames that the tape has, and that are not safe
-	waiting  int           // bytes that are not safe
-	flight   []*sent       // frames whose worth is not known, in their order
-	reading  bool          // catchUp runs
-	lingers  bool          // see Linger
+	mu      sync.Mutex
+	work    sync.Cond // of the goroutine that sends
+	w       core.Writer
+	err     error     // why nothing is appended any more
+	home    []byte    // how to reach the keeper
+	heard   time.Time // when a frame of another process was read that counted
+	seen    Seen      // the newest frame that counts
+	warned  bool      // of a stranger's frame
+	parts   parts     // of a long entry that is being read
+	cycles  []Cycle   // oldest first
+	recent  blocks
+	fetched stretches   // of old entries; it has its own mutex
+	next    queue.Index // of the next entry; cycle 0 before the first
+	counted queue.Index // newest entry that counts
+	unsent  []*block    // the last one is still being filled
+	sending int         // frames that the tape has, and that are not safe
+	waiting int         // bytes that are not safe
+	flight  []*sent     // frames whose worth is not known, in their order
+	reading bool        // catchUp runs
+	lingers bool        // see Linger
+
+	tentative     *block // ends with the entry that awaits Confirm; nil for none
+	awaitsConfirm bool   // the sender waits for that
+
 	resigns  bool          // this process resigns once all is sent
 	fresh    time.Time     // when the newest of my frames that counts was sent
 	later    time.Time     // the lease begins then: until then the last keeper may have one

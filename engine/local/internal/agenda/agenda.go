@@ -8,7 +8,6 @@ package agenda
 import (
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
@@ -80,8 +79,7 @@ type lag struct {
 
 // Sweep is the engine as the agenda sees it.
 type Sweep interface {
-	sync.Locker       // the engine's mutex
-	Flow() *flow.Flow // needs the mutex
+	Hold(func(*flow.Flow)) // calls the function with the engine's mutex
 	Ledger() ledger.Reader
 	Do(*ledger.DueEntry) error
 	// Read returns a copy of the stored run of an entry, or nil.
@@ -175,9 +173,9 @@ func (a *Agenda) mayDo(l Lane, key ledger.DueKey) bool {
 	if x := a.lagOf(Lane{timeLimits, l.typ}); x != nil && x.first <= min(key, x.last) {
 		return false
 	}
-	a.sweep.Lock()
-	defer a.sweep.Unlock()
-	return l.hasRoom(a.sweep.Flow())
+	var hasRoom bool
+	a.sweep.Hold(func(f *flow.Flow) { hasRoom = l.hasRoom(f) })
+	return hasRoom
 }
 
 // catchUp does a share of the skipped entries of a lane.
@@ -235,10 +233,10 @@ func (a *Agenda) continuePass(share int) error {
 			done[l]++
 		}
 	}
-	a.sweep.Lock()
-	defer a.sweep.Unlock()
-	a.passAt = ""
-	a.NoteSkipped(a.sweep.Flow())
-	a.sweep.Flow().Ledger.Due.EndPass(next)
+	a.sweep.Hold(func(f *flow.Flow) {
+		a.passAt = ""
+		a.NoteSkipped(f)
+		f.Ledger.Due.EndPass(next)
+	})
 	return nil
 }

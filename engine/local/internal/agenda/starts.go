@@ -24,14 +24,15 @@ func (a *Agenda) beginStarts(x *lag, share int) error {
 	oldest, err := a.findOldest(x)
 	woke := false
 	for left := share; oldest != nil && left > 0 && err == nil && a.mayDo(x.Lane, oldest.Key); left-- {
-		a.sweep.Lock()
-		f := a.sweep.Flow()
-		order := f.HeldOrderOf(x.typ)
-		next, isListed := order.Next(x.typ), order.IsListed
-		if f.HasChores() {
-			left -= TurnShare/leastStarts - 1
-		}
-		a.sweep.Unlock()
+		var next *ledger.DueEntry
+		var isListed bool
+		a.sweep.Hold(func(f *flow.Flow) {
+			order := f.HeldOrderOf(x.typ)
+			next, isListed = order.Next(x.typ), order.IsListed
+			if f.HasChores() {
+				left -= TurnShare/leastStarts - 1
+			}
+		})
 		if next == nil && (!isListed || woke) {
 			break
 		}
@@ -63,9 +64,8 @@ func (a *Agenda) findOldest(x *lag) (*ledger.DueEntry, error) {
 
 // listStarts adds the next held starts of a lane to their order, unless the order has all.
 func (a *Agenda) listStarts(x *lag) error {
-	a.sweep.Lock()
-	order := a.sweep.Flow().HeldOrderOf(x.typ)
-	a.sweep.Unlock()
+	var order *flow.HeldOrder
+	a.sweep.Hold(func(f *flow.Flow) { order = f.HeldOrderOf(x.typ) })
 	if order.IsListed {
 		return nil
 	}
@@ -94,9 +94,7 @@ func (a *Agenda) listStarts(x *lag) error {
 func (a *Agenda) listStart(order *flow.HeldOrder, due *ledger.DueEntry) error {
 	p, err := a.sweep.Read(due)
 	if p != nil && p.IsHeld() {
-		a.sweep.Lock()
-		defer a.sweep.Unlock()
-		order.Add(p)
+		a.sweep.Hold(func(*flow.Flow) { order.Add(p) })
 	}
 	return err
 }

@@ -91,8 +91,8 @@ func (v *Views) ActorHistory(ctx context.Context, a engine.Actor, all bool) (jso
 	}
 	if v.src.DescribeLine(a, h) {
 		v.watch.Lock()
+		defer v.watch.Unlock()
 		h.Parked = report.Count(&engine.Query{Type: a.Type, ID: a.ID, Status: engine.StatusParked}, v.src.Origin(), v.census().Calls).Total
-		v.watch.Unlock()
 	}
 	return json.Marshal(h)
 }

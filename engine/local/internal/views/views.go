@@ -43,6 +43,15 @@ func New(s Source, c Config) *Views {
 	}
 }
 
+// DropCaches is called after a panic, which may have left a cache half changed.
+func (v *Views) DropCaches() {
+	v.ForgetAll()
+	c := &v.readings.catalog
+	c.Lock()
+	defer c.Unlock()
+	c.cycles = nil
+}
+
 // mostListed bounds the steps of one invocation, and the changes of one write, that a view shows.
 const mostListed = 100
 
