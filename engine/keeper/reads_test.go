@@ -56,6 +56,9 @@ func TestAListYieldsAsItReadsOverATakeOver(t *testing.T) {
 	inShop(t, func(t *testing.T, s *shop) {
 		const runs = 900
 		s.startSlow(runs, "")
+		for _, err := range slowOrder.Runs(s.workers[1].ctx, pawl.Query{Limit: 1}) { // builds the index
+			s.must(err)
+		}
 		var reads atomic.Int64
 		defer tripwire.Arm(func(tripwire.Place, string) { reads.Add(1) })()
 		seen := map[string]bool{}

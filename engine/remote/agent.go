@@ -29,6 +29,7 @@ type agent struct {
 	cancel  context.CancelFunc
 	answers waits[*wire.Call]
 
+	lists     openLists
 	suspects  suspects
 	preloads  preloads
 	delivered atomic.Pointer[engine.Request]  // the newest delivery
@@ -70,9 +71,9 @@ func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
 	a.preloads.waiting = make(chan preload, mostPreloads)
 	a.permits = map[uint64]*engine.Permit{}
 	a.ctx, a.cancel = context.WithCancel(s.ctx)
-	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), take: a.take}
+	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), take: a.take, splits: h.Revision >= 9, replace: a.replace}
 	a.stream.ahead.eng, _ = s.eng.(aheadReader)
-	a.stream.ready = func(ctx context.Context, p engine.Position) error { return a.session.Wait(ctx, p) }
+	a.stream.ready = a.awaitCommit
 	a.stream.committed = func(p engine.Position) bool { return a.session.Committed(p) }
 	return a
 }
@@ -154,6 +155,9 @@ func (a *agent) watch() {
 			a.s.cfg.Logger.Error("engine server: cannot record a failure", "component", a.name, "error", err)
 		}
 	}
+	if f := a.s.fatal(); f != nil && f.Session == a.session.Number() {
+		why = wire.Fenced{Call: f.Call, Bug: f.Error()}
+	}
 	a.s.mu.Lock()
 	delete(a.s.mu.agents, a.session.Number())
 	a.s.mu.Unlock()
@@ -167,7 +171,9 @@ func (a *agent) watch() {
 		return
 	}
 	_ = c.SetWriteDeadline(time.Now().Add(time.Second))
-	_ = send(c, wire.KindFenced, why)
+	if send(c, wire.KindFenced, why) == nil && why.Call != 0 {
+		a.awaitHangUp()
+	}
 	_ = c.Close()
 }
 

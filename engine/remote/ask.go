@@ -6,11 +6,19 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/internal/bug"
+	"github.com/pawl-go/pawl/engine/internal/times"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 )
 
 // encode returns the body of a call.
 func (s *session) encode(c *wire.Call) ([]byte, error) {
+	if c.Effects != nil {
+		if err := s.c.fatal.refuse(c); err != nil {
+			return nil, err
+		}
+		times.Bound(c.Effects, s.c.log)
+	}
 	copied := calls.Get().(*wire.Call)
 	if *copied = *c; c.Op.Records() {
 		copied.Settled = s.out.settled.Load()
@@ -50,13 +58,23 @@ func (s *session) queue(c *wire.Call) {
 func (s *session) answer(n uint64, with func() (*engine.Outcome, error)) {
 	asker := s.out.stream
 	go func() {
-		o, err := with()
+		o, err := s.contain(with)
 		body, err := wire.Encode(&wire.Call{N: n, Op: wire.OpAnswered, Outcome: o, Error: wire.ErrorOf(err)})
 		if err != nil {
 			body, _ = wire.Encode(&wire.Call{N: n, Op: wire.OpAnswered, Error: wire.ErrorOf(err)}) // it is small
 		}
 		s.out.sendTo(asker, message{kind: wire.KindCall, body: body})
 	}()
+}
+
+// contain returns the panic of a function that only reads as an error.
+func (s *session) contain(read func() (*engine.Outcome, error)) (_ *engine.Outcome, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = failQuery(s.c.log, s.member.Name, bug.Of(v))
+		}
+	}()
+	return read()
 }
 
 // call sends a call. It returns the call's number, and the channel of its reply.

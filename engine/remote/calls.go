@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
@@ -37,11 +38,14 @@ func (a *agent) take(f wire.Frame) error {
 		return nil
 	case wire.KindCall, wire.KindPost, wire.KindPostUpon:
 		c, err := a.taken.decode(f.Body)
-		if err != nil {
+		if c == nil {
 			return err
 		}
 		if c.Op != wire.OpAnswered && c.Op != wire.OpSynced {
 			c.N = n
+		}
+		if err != nil {
+			return a.refuseUnreadable(f.Kind, c, err)
 		}
 		if again {
 			stale(c)
@@ -78,11 +82,14 @@ type received struct {
 	effects engine.Effects
 }
 
-// decode returns a call. A frequent call, which the agent performs at once, is valid until the next decode.
+// decode returns a call. A frequent call, which the agent performs at once, is valid until the next decode. With
+// wire.ErrUnreadable it returns the other fields of the call.
 func (in *received) decode(body []byte) (*wire.Call, error) {
 	*in = received{call: wire.Call{Effects: &in.effects}}
 	c := &in.call
-	if err := wire.Decode(body, c); err != nil {
+	if err := wire.Decode(body, c); errors.Is(err, wire.ErrUnreadable) {
+		return c, err
+	} else if err != nil {
 		return nil, err
 	}
 	if c.Op != wire.OpSend && c.Op != wire.OpNote && c.Op != wire.OpFinish && c.Op != wire.OpStarting && c.Op != wire.OpAttach {
@@ -158,7 +165,7 @@ func (a *agent) call(c *wire.Call) error {
 		if c.Request == nil {
 			return wire.ErrMalformed
 		}
-		a.s.owned.Go(func() { a.read(c) })
+		a.beside(c, func() { a.read(c) })
 		return nil
 	case wire.OpAsk:
 		if c.Question == nil {
@@ -175,12 +182,18 @@ func (a *agent) call(c *wire.Call) error {
 			a.reply(c, r, a.act(c, r))
 		})
 		return nil
+	case wire.OpInvocations:
+		a.list(c)
+		return nil
+	case wire.OpEndList:
+		a.lists.end(c.Token)
+		return nil
 	case wire.OpLeave:
 		a.s.owned.Go(func() { a.leave(c) })
 		return nil
 	}
 	if c.Op.OfOperator() {
-		a.s.owned.Go(func() { a.operate(c) })
+		a.beside(c, func() { a.operate(c) })
 		return nil
 	}
 	r := &wire.Reply{}
@@ -282,9 +295,6 @@ func (a *agent) leave(c *wire.Call) {
 	a.reply(c, &wire.Reply{}, err)
 }
 
-// infosPerReply bounds a reply that lists invocations.
-const infosPerReply = 256
-
 // operate does an operator's act.
 func (a *agent) operate(c *wire.Call) {
 	r := &wire.Reply{}
@@ -294,8 +304,6 @@ func (a *agent) operate(c *wire.Call) {
 	}
 	var err error
 	switch c.Op {
-	case wire.OpInvocations:
-		err = a.list(c, r)
 	case wire.OpInvocation:
 		var info engine.Info
 		if info, err = o.Invocation(ctx, c.ID); err == nil {
@@ -352,7 +360,7 @@ func (a *agent) operate(c *wire.Call) {
 		r.Types, err = o.Types(ctx)
 	case wire.OpReport:
 		if err = wire.ErrMalformed; c.Inquiry != nil {
-			r.Value, err = o.Report(ctx, *c.Inquiry)
+			r.Value, err = serveReport(ctx, o, c.Inquiry)
 		}
 	case wire.OpReady:
 		err = o.Ready(ctx)
@@ -368,23 +376,14 @@ func (a *agent) operate(c *wire.Call) {
 	a.reply(c, r, err)
 }
 
-// list sends invocations in parts; r is the last one.
-func (a *agent) list(c *wire.Call, r *wire.Reply) error {
-	var q engine.Query
-	if c.Query != nil {
-		q = *c.Query
+// serveReport bounds the size of a report, since the other messages of the session wait while it is sent. The limits of a run bound a saved run.
+func serveReport(ctx context.Context, o engine.Operator, q *engine.Inquiry) ([]byte, error) {
+	b, err := o.Report(ctx, *q)
+	if len(b) > wire.BodyLimit && q.Subject != engine.SubjectSaved {
+		return nil, &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf(
+			"the report %s has %d bytes, and the limit is %d: ask with a filter or a lower limit", q.Subject, len(b), wire.BodyLimit)}
 	}
-	for info, err := range a.session.Operator().Invocations(a.ctx, q) {
-		if err != nil {
-			return err
-		}
-		r.Infos = append(r.Infos, info)
-		if len(r.Infos) == infosPerReply {
-			a.reply(c, &wire.Reply{Infos: r.Infos, More: true}, nil)
-			r.Infos = nil
-		}
-	}
-	return nil
+	return b, err
 }
 
 // tail reads the next part of a tail. If there is none, it waits as long as the component

@@ -55,6 +55,7 @@ type Client struct {
 	tls           *tls.Config
 	app           string
 	log           *slog.Logger
+	fatal         fatalRequests
 	traced        bool
 	rejoin        time.Duration
 	random        func() uint64

@@ -41,6 +41,9 @@
 // component join again under another one (session.Rejoin). With rejoin=0 it does neither. The session with a
 // shard waits for as long as that shard is away (later.go).
 //
+// No single message ends or blocks a session. A list comes in pages (list.go), and another large message in parts (parts.go). A message that
+// cannot be sent or read fails its own call (unsendable.go). The next server does not get a call that has ended the engine (fatal.go).
+//
 // A component joins only the data that it has joined first (identity.go). While the server has others,
 // it waits without a time limit.
 package remote

@@ -5,10 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"iter"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/internal/times"
 	"github.com/pawl-go/pawl/engine/remote/wire"
 )
 
@@ -45,26 +45,14 @@ func (o operator) askWith(ctx context.Context, q *engine.Query, c *wire.Call) (w
 	if (q.Only != "" || strings.Contains(q.At, "*")) && o.s.LacksLives() {
 		return wire.Reply{}, unavailable("a filter for runs or reports, or a step with a *, needs a newer release of Pawl at the server: upgrade it first")
 	}
+	q.Since, q.Until = times.Nearest(q.Since).UTC(), times.Nearest(q.Until).UTC()
+	if (q.By == engine.TimeOfEnd || q.By != "" && !q.Since.IsZero()) && o.s.revision.Load() < 9 {
+		return wire.Reply{}, unavailable("a range of the times of creation or of the end needs a newer release of Pawl at the server: upgrade it first")
+	}
 	if q.FiltersRuns() && o.s.LacksReplay() {
 		return wire.Reply{}, unavailable("a filter by label, step or release needs a newer release of Pawl at the server: upgrade it first")
 	}
 	return o.s.ask(ctx, c)
-}
-
-// Invocations implements engine.Operator.
-func (o operator) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engine.Info, error] {
-	return func(yield func(engine.Info, error) bool) {
-		r, err := o.askWith(ctx, &q, &wire.Call{Op: wire.OpInvocations, Query: &q})
-		if err != nil {
-			yield(engine.Info{}, err)
-			return
-		}
-		for _, info := range r.Infos {
-			if !yield(info, nil) {
-				return
-			}
-		}
-	}
 }
 
 // Invocation implements engine.Operator.
@@ -235,6 +223,7 @@ func (o operator) Types(ctx context.Context) ([]string, error) {
 
 // Report implements engine.Operator.
 func (o operator) Report(ctx context.Context, q engine.Inquiry) ([]byte, error) {
+	q.At = times.Nearest(q.At)
 	r, err := o.askWith(ctx, &q.Query, &wire.Call{Op: wire.OpReport, Inquiry: &q})
 	if err != nil {
 		return nil, err

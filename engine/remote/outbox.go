@@ -25,6 +25,7 @@ type outbox struct {
 	aside    map[uint64]kept // calls that it may answer in any order
 	acts     []uint64        // the operator's acts among those, ascending
 	recorded uint64          // the newest posted outcome that is recorded
+	final    *kept           // replaces the frames from its number on, for the next server; nil for none
 	ended    bool
 }
 
@@ -152,6 +153,37 @@ func (o *outbox) remove(n uint64) kept {
 	return k
 }
 
+// find returns the frame with number n, or the zero frame.
+func (o *outbox) find(n uint64) kept {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if i := slices.IndexFunc(o.ordered, func(k kept) bool { return k.n == n }); i >= 0 {
+		return o.ordered[i]
+	}
+	return o.aside[n]
+}
+
+// fail answers the call with number n, which no server gets any more.
+func (o *outbox) fail(n uint64, err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	k := o.remove(n)
+	if i := slices.IndexFunc(o.ordered, func(k kept) bool { return k.n == n }); i >= 0 {
+		k = o.ordered[i]
+		o.ordered = slices.Delete(o.ordered, i, i+1)
+	}
+	if k.reply != nil {
+		k.reply <- wire.Reply{Error: wire.ErrorOf(err)}
+	}
+}
+
+// endWith sets the last frame that the next server gets.
+func (o *outbox) endWith(k *kept) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.final = k
+}
+
 // recalling reports whether a recall of the actor is kept, and marks it as that of a refusal.
 func (o *outbox) recalling(a engine.Actor) bool {
 	o.mu.Lock()
@@ -185,6 +217,10 @@ func (o *outbox) restart(s *stream, actors []engine.ListedActor, waits []engine.
 		slices.Reverse(again)
 	} else if mutant.Is(mutant.KeptUntilTaken) {
 		again = nil
+	}
+	if o.final != nil {
+		again = append(slices.DeleteFunc(again, func(k kept) bool { return k.n >= o.final.n }), *o.final)
+		defer s.close()
 	}
 	l := &wire.Listing{Actors: actors, Waits: waits, Permits: held, Last: o.last}
 	for _, k := range again {

@@ -122,6 +122,11 @@ func (a *agent) posted(c *wire.Call, upon bool) error {
 		}
 		answer = engine.Refused
 	}
+	a.answerPost(c, answer)
+	return nil
+}
+
+func (a *agent) answerPost(c *wire.Call, answer engine.Answer) {
 	if answer != engine.Recorded {
 		a.suspects.add(c.Actor, true)
 	}
@@ -133,5 +138,4 @@ func (a *agent) posted(c *wire.Call, upon bool) error {
 	if answer != engine.Recorded || r == nil || r.ID != c.By.ID || r.Step != c.By.Step || own != nil && own.ID == c.By.ID {
 		a.stream.hurry()
 	}
-	return nil
 }

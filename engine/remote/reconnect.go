@@ -40,6 +40,9 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 		err := s.out.stream.serve(conn, r, peer)
 		stop()
 		s.setLink(false)
+		if fatal, is := errors.AsType[*fatalCall](err); is {
+			s.takeBack(fatal)
+		}
 		broken := time.Now()
 		var w *wire.Welcome
 		if s.ctx.Err() == nil && (!over(err) || errors.Is(err, errAway) && s.lister != nil) {
@@ -60,6 +63,7 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 			s.server, s.epoch, s.admitted = w.Server, w.Opening, false
 			clear(s.parts)
 			s.lister.List(func(actors []engine.ListedActor, waits []engine.ListedWait) {
+				s.pauseFatalActor(actors)
 				s.movePermits(func(held []wire.HeldPermit) {
 					s.movePreviews(func() { s.out.restart(s.newStream(w), actors, waits, held) })
 				})
@@ -70,7 +74,7 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 }
 
 func (s *session) newStream(w *wire.Welcome) *stream {
-	return &stream{silence: time.Duration(w.Heartbeat), wake: make(chan struct{}, 1), take: s.take, receipt: s.pacer.receipt, collect: func() { s.sendNotes(nil) }}
+	return &stream{silence: time.Duration(w.Heartbeat), wake: make(chan struct{}, 1), take: s.take, joins: true, receipt: s.pacer.receipt, collect: func() { s.sendNotes(nil) }}
 }
 
 // mayRejoin reports whether the component may join again after the error that has ended its
@@ -80,7 +84,7 @@ func (s *session) mayRejoin(err error) bool {
 	switch r, isRefusal := errors.AsType[*refused](err); {
 	case errors.Is(err, wire.ErrMalformed):
 		return false
-	case s.c.dialer != nil:
+	case s.c.dialer != nil, s.fatalAttempt != nil:
 		return true
 	case isRefusal:
 		return r.server != s.server || !s.admitted || !errors.Is(err, engine.ErrFenced)

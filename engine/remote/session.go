@@ -2,6 +2,7 @@ package remote
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -34,6 +35,7 @@ type session struct {
 	groups   bool          // see engine.Grouped
 	posts    bool          // the server takes posted outcomes
 	traced   atomic.Uint64 // the number of the newest event of the trace
+	lists    atomic.Uint64 // the number of the newest list
 	ids      *engine.Series
 	roster   engine.Roster
 	origin   engine.Origin
@@ -51,6 +53,7 @@ type session struct {
 	refusing      bool                     // the handler is being told that a posted outcome is not recorded
 	parts         map[uint64][]engine.Info // of replies that come in parts
 	incoming      incoming
+	fatalAttempt  *wire.Call // nil unless a call of an attempt has ended the last server: see fatal.go
 }
 
 var _ interface {
@@ -101,11 +104,16 @@ func (s *session) end() {
 
 // take handles a frame of the server.
 func (s *session) take(f wire.Frame) error {
+	if s.fatalAttempt != nil {
+		return s.awaitPause(f)
+	}
 	switch f.Kind {
 	case wire.KindReply:
 		r := &s.incoming.reply
 		*r = wire.Reply{}
-		if err := wire.Decode(f.Body, r); err != nil {
+		if err := wire.Decode(f.Body, r); errors.Is(err, wire.ErrUnreadable) {
+			*r = unreadableReply(r, err)
+		} else if err != nil {
 			return err
 		}
 		s.heard(r.At)
@@ -127,6 +135,10 @@ func (s *session) take(f wire.Frame) error {
 		return nil
 	case wire.KindEvent:
 		e, err := s.incoming.decode(f.Body)
+		if errors.Is(err, wire.ErrUnreadable) && e.Op == wire.EventDeliver && e.Delivery.Request != nil {
+			go parkUndelivered(s, new(*e.Delivery), err) // ends with the session
+			return nil
+		}
 		if err != nil {
 			return err
 		}

@@ -29,6 +29,11 @@ type stream struct {
 	committed func(engine.Position) bool
 	// take handles a numbered frame, once and in order. It must not keep the body. Its error ends the session.
 	take func(wire.Frame) error
+	// splits is true if a large message leaves in parts, and joins if parts may arrive: see parts.go.
+	splits, joins bool
+	// replace returns the message that leaves in place of a message that cannot be encoded, or nil. It is nil in a component, which encodes
+	// its calls before it queues them.
+	replace func(value any, cause error) any
 	// collect queues the messages that are held back until the writer runs. It may be nil.
 	collect func()
 	// receipt handles the answer to a probe. It is nil in a server.
@@ -81,7 +86,7 @@ var (
 
 // over reports whether an error of serve says that the session is over.
 func over(err error) bool {
-	return errors.Is(err, errFencedByPeer) || errors.Is(err, errAway) || errors.Is(err, wire.ErrMalformed)
+	return errors.Is(err, errFencedByPeer) || errors.Is(err, errAway) || errors.Is(err, errFatalAttempt) || errors.Is(err, wire.ErrMalformed)
 }
 
 // fencedBy says why a session has ended.
@@ -91,6 +96,9 @@ func fencedBy(body []byte) error {
 		if err := wire.Decode(body, &f); err != nil {
 			return err
 		}
+	}
+	if f.Call != 0 {
+		return &fatalCall{f.Call, f.Bug}
 	}
 	if f.Away {
 		return errAway
@@ -242,6 +250,7 @@ const yieldEvery = 96
 
 func (s *stream) read(c net.Conn, r *bufio.Reader) error {
 	meter := lagMeter{since: time.Now()}
+	var parts parts
 	for frames := 0; ; frames++ {
 		if !wire.Buffered(r) {
 			meter.turn(true)
@@ -269,10 +278,12 @@ func (s *stream) read(c net.Conn, r *bufio.Reader) error {
 			err = s.takeBeat(c, f.Body, &meter)
 		case f.Kind == wire.KindFenced:
 			return fencedBy(f.Body)
+		case f.Kind == wire.KindPart && s.joins:
+			err = parts.add(f.Body)
 		case f.Seq == 0:
 			return fmt.Errorf("%w: kind %d after the handshake", wire.ErrMalformed, f.Kind)
 		default:
-			err = s.inAndAhead(f, c, r)
+			err = s.inAndAhead(parts.join(f), c, r)
 		}
 		if err != nil {
 			return err

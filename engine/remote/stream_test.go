@@ -40,7 +40,7 @@ func TestWindow(t *testing.T) {
 			if !ok {
 				return n
 			}
-			if _, err := s.frame(nil, &m); err != nil {
+			if _, err := s.frame(nil, nil, &m); err != nil {
 				t.Fatal(err)
 			}
 			n++

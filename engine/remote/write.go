@@ -2,6 +2,7 @@ package remote
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"runtime"
 	"time"
@@ -84,7 +85,7 @@ func (s *stream) gather(c net.Conn, commits *commitWait, b []byte) ([]byte, erro
 			}
 		}
 		var err error
-		if b, err = s.frame(b, &m); err != nil {
+		if b, err = s.frame(c, b, &m); err != nil {
 			return nil, err
 		}
 		urgent = urgent || !m.lazy
@@ -142,16 +143,22 @@ func (s *stream) pick() (message, bool) {
 	return s.queue[s.next-1], true
 }
 
-// frame appends the frame of m, which is sent next, to b.
-func (s *stream) frame(b []byte, m *message) (_ []byte, err error) {
+// frame appends the frame of m, which is sent next, to b. Of a large message it sends all parts but the last.
+func (s *stream) frame(c net.Conn, b []byte, m *message) (_ []byte, err error) {
 	f, size := wire.Frame{Kind: m.kind, Seq: m.seq, Ack: s.ack(), Body: m.body}, len(m.body)
 	if m.probes {
 		b = appendProbe(b)
 	}
+	start := len(b)
 	if m.value == nil {
 		b = wire.Append(b, f)
-	} else if b, size, err = wire.AppendMessage(b, f, m.value); err != nil {
+	} else if b, size, err = s.encode(b, f, m.value); err != nil {
 		return nil, err
+	}
+	if s.splits && size > partBytes {
+		if b, err = s.putParts(c, b[:start], f, b[len(b)-size:]); err != nil {
+			return nil, err
+		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -161,6 +168,25 @@ func (s *stream) frame(b []byte, m *message) (_ []byte, err error) {
 		s.flying += size
 	}
 	return b, nil
+}
+
+// encode appends the frame of a value, or of its replacement. Without a replacement the session ends: each further connection would fail
+// at the same message, and no later message would ever arrive.
+func (s *stream) encode(b []byte, f wire.Frame, value any) (_ []byte, size int, _ error) {
+	limit := wire.BodyLimit
+	if s.splits {
+		limit = joinedLimit
+	}
+	whole, size, err := wire.AppendMessage(b, f, value, limit)
+	if err != nil && s.replace != nil {
+		if other := s.replace(value, err); other != nil {
+			whole, size, err = wire.AppendMessage(b, f, other, limit)
+		}
+	}
+	if err != nil {
+		return nil, 0, fmt.Errorf("%w: encode a %T: %w", wire.ErrMalformed, value, err)
+	}
+	return whole, size, nil
 }
 
 func (s *stream) ack() uint64 {

@@ -220,7 +220,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 		c.dropWait(p)
 	}
 	if err != nil && errors.Is(err, engine.ErrOutcomeUnknown) {
-		return p, 0, p.unknown(context.Cause(ctx))
+		return p, 0, p.unknown(cmp.Or(context.Cause(ctx), errors.Unwrap(err)))
 	}
 	return p, at, about(err, &p.req)
 }

@@ -131,7 +131,7 @@ const notEnded = engine.StatusScheduled + "," + engine.StatusQueued + "," + engi
 	engine.StatusRetrying + "," + engine.StatusParked
 
 func runsOf(ctx context.Context, op engine.Operator, workflow string) (open, parked []engine.ID, _ error) {
-	for in, err := range op.Invocations(ctx, engine.Query{Type: workflow, Method: engine.WorkflowMethod, Status: notEnded}) {
+	for in, err := range op.Invocations(ctx, engine.Query{Type: workflow, Method: engine.WorkflowMethod, Status: notEnded, WithoutValues: true}) {
 		switch {
 		case err != nil:
 			return nil, nil, err

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/internal/bug"
 )
 
 // all returns the numbers of all shards.
@@ -41,7 +43,11 @@ func askUntil[T any](ctx context.Context, shards []int, ask func(context.Context
 	var first sync.Once
 	for i, shard := range shards {
 		calls.Go(func() {
-			if answers[i], errs[i] = ask(ctx, shard); decides(errs[i]) {
+			func() {
+				defer failOnPanic(&errs[i])
+				answers[i], errs[i] = ask(ctx, shard)
+			}()
+			if decides(errs[i]) {
 				first.Do(func() { decisive = i })
 				cancel()
 			}
@@ -49,6 +55,18 @@ func askUntil[T any](ctx context.Context, shards []int, ask func(context.Context
 	}
 	calls.Wait()
 	return answers, errs, decisive
+}
+
+// failOnPanic is deferred by code that only asks shards and merges their answers, and so leaves nothing half changed.
+func failOnPanic(err *error) {
+	if v := recover(); v != nil {
+		*err = failMerge(bug.Of(v))
+	}
+}
+
+func failMerge(p *bug.Panic) error {
+	slog.Error("shards: a bug in Pawl has failed a query: report it with this stack", "panic", p.Value, "stack", p.Stack)
+	return p.InQuery("of all shards")
 }
 
 // askEach returns the answer of each of the shards, or the first error.

@@ -11,15 +11,16 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/internal/bug"
 )
 
 // Invocations merges the lists of the shards. Each keeps its order, and times decide between them.
 func (o operator) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engine.Info, error] {
-	return func(yield func(engine.Info, error) bool) {
+	return bug.Contain(func(yield func(engine.Info, error) bool) {
 		if err := o.list(ctx, q, func(in engine.Info) bool { return yield(in, nil) }); err != nil {
 			yield(engine.Info{}, err)
 		}
-	}
+	}, failMerge)
 }
 
 func (o operator) list(ctx context.Context, q engine.Query, give func(engine.Info) bool) error {
@@ -63,6 +64,7 @@ func (o operator) list(ctx context.Context, q engine.Query, give func(engine.Inf
 		l := lists[shard]
 		in := l.read[0].Info
 		l.read, places[shard] = l.read[1:], in.Cursor
+		l.bytes -= valueBytes(&in)
 		in.Cursor = engine.Cursor{Shards: formatPlaces(places)}
 		if limits.complete(ctx, o, &in); !give(in) || left == 1 {
 			return nil
@@ -79,6 +81,7 @@ type shardList struct {
 	order engine.Order
 	now   time.Time
 	read  []ranked // and not given yet
+	bytes int      // of their values
 	ended bool
 }
 
@@ -88,21 +91,28 @@ type ranked struct {
 	key int64
 }
 
-// readAhead is the number of invocations that are read from a list at a time.
-const readAhead = 256
+// These bound the invocations that are read from a list at a time.
+const (
+	readAhead      = 256
+	readAheadBytes = 8 << 20
+)
+
+func valueBytes(in *engine.Info) int {
+	return len(in.Request.Payload) + len(cmp.Or(in.Outcome, &engine.Outcome{}).Value)
+}
 
 // fill reads on when half of the invocations are given.
 func (l *shardList) fill() error {
 	if l.ended || len(l.read) > readAhead/2 {
 		return nil
 	}
-	for !l.ended && len(l.read) < readAhead {
+	for !l.ended && len(l.read) < readAhead && l.bytes < readAheadBytes {
 		in, err, ok := l.next()
 		if err != nil {
 			return err
 		}
 		if l.ended = !ok; ok {
-			l.read = append(l.read, ranked{in, l.keyOf(&in)})
+			l.read, l.bytes = append(l.read, ranked{in, l.keyOf(&in)}), l.bytes+valueBytes(&in)
 		}
 	}
 	// An invocation has changed no earlier than those behind it. Without this, an old run that has just woken would hold up the list.

@@ -44,7 +44,8 @@ var rules = map[engine.Subject]rule{
 	engine.SubjectErasure:   operator.erase,
 }
 
-func (o operator) Report(ctx context.Context, q engine.Inquiry) ([]byte, error) {
+func (o operator) Report(ctx context.Context, q engine.Inquiry) (_ []byte, err error) {
+	defer failOnPanic(&err)
 	answer := rules[q.Subject]
 	if answer == nil {
 		return nil, &engine.Error{Code: engine.ErrNoMethod, Err: fmt.Errorf("the engine has no report %q: upgrade its process", q.Subject)}

@@ -74,13 +74,13 @@ func Encode(message any) (b []byte, err error) {
 		b, err = encoding.Marshal(m)
 	}
 	if err == nil && len(b) > BodyLimit {
-		return nil, tooLarge(len(b))
+		return nil, tooLarge(len(b), BodyLimit)
 	}
 	return b, err
 }
 
-// AppendMessage appends a frame whose body is a message to b. It also returns the size of the body.
-func AppendMessage(b []byte, f Frame, message any) (_ []byte, size int, err error) {
+// AppendMessage appends a frame whose body is a message to b. It also returns the size of the body, which a limit bounds.
+func AppendMessage(b []byte, f Frame, message any, limit int) (_ []byte, size int, err error) {
 	m, ok := message.(frequent)
 	if !ok {
 		f.Body, err = Encode(message)
@@ -90,15 +90,15 @@ func AppendMessage(b []byte, f Frame, message any) (_ []byte, size int, err erro
 	defer s.free()
 	s.b, s.next = Append(b, f), none
 	m.fields(&s.coder)
-	if size = len(s.b) - len(b) - headerBytes; s.err == nil && size > BodyLimit {
-		return nil, 0, tooLarge(size)
+	if size = len(s.b) - len(b) - headerBytes; s.err == nil && size > limit {
+		return nil, 0, tooLarge(size, limit)
 	}
 	binary.BigEndian.PutUint32(s.b[len(b):], uint32(size))
 	return s.b, size, s.err
 }
 
-func tooLarge(size int) error {
-	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("a message of %d bytes, the limit is %d", size, BodyLimit)}
+func tooLarge(size, limit int) error {
+	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("a message of %d bytes, the limit is %d", size, limit)}
 }
 
 // Decode reads a body into the zero value that message points to. It keeps no part of b. A field that
@@ -111,7 +111,9 @@ func Decode(b []byte, message any) (err error) {
 		s.advance(0)
 		m.fields(&s.coder)
 		s.end(none)
-		err = s.err
+		if err = s.err; err == nil && s.unreadable != nil {
+			return fmt.Errorf("%w: %w", ErrUnreadable, s.unreadable)
+		}
 	} else {
 		err = decoding.Unmarshal(b, message)
 	}

@@ -17,7 +17,7 @@ func TestBriefMessagesAreWrittenAsTheFullOnes(t *testing.T) {
 		&wire.Recorded{N: 2, At: 9}:               &wire.Reply{N: 2, At: 9},
 	} {
 		f := wire.Frame{Kind: wire.KindEvent, Seq: 1}
-		got, size, err := wire.AppendMessage([]byte("before"), f, brief)
+		got, size, err := wire.AppendMessage([]byte("before"), f, brief, wire.BodyLimit)
 		f.Body, _ = wire.Encode(full)
 		if want := wire.Append([]byte("before"), f); err != nil || size != len(f.Body) || !bytes.Equal(got, want) {
 			t.Errorf("%T: %x (%d, %v), want %x", brief, got, size, err, want)

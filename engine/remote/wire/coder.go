@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -17,6 +18,8 @@ type coder struct {
 	b       []byte // written so far, or not read yet
 	reading bool
 	err     error // the first one
+	// unreadable is the error of the first value in CBOR that could not be read. The other fields are read all the same.
+	unreadable error
 
 	// The tag of the next field, which is no longer in b. Next is none at the end of the input, after an error,
 	// and while writing.
@@ -194,7 +197,7 @@ func (c *coder) codeCBOR(n protowire.Number, p any) {
 	switch {
 	case !c.tag(n, protowire.BytesType):
 	case c.reading:
-		c.fail(decoding.Unmarshal(c.delimited(), p))
+		c.unreadable = cmp.Or(c.unreadable, decoding.Unmarshal(c.delimited(), p))
 	default:
 		b, err := encoding.Marshal(p)
 		c.b = protowire.AppendBytes(c.b, b)

@@ -71,6 +71,8 @@ func (m *Reply) fields(c *coder) {
 	optional(c, 25, &m.Present, present)
 	repeated(c, 26, &m.IDs, id)
 	number(c, 56, &m.Started)
+	c.flag(60, &m.Continues)
+	c.flag(61, &m.GoesOn)
 }
 
 func (m *Event) fields(c *coder) {

@@ -45,7 +45,7 @@ const (
 // Kind says which message a frame holds.
 type Kind uint8
 
-// The kinds of frames. Those from Call on are numbered.
+// The kinds of frames. Those from Call to Listing are numbered.
 const (
 	KindWelcome Kind = 1 // server: Welcome
 	KindRefusal Kind = 2 // server: Refusal; the connection ends
@@ -61,10 +61,18 @@ const (
 	KindAnswers  Kind = 11 // server: an engine.Answer in a byte for each of the oldest not answered
 
 	KindListing Kind = 12 // component: Listing; the first frames of a session at another server
+
+	// KindPart has a part of the body of the next numbered frame, which has the last part. It has no number. Only a server sends it, from
+	// Revision 9.
+	KindPart Kind = 13
 )
 
 // ErrMalformed matches the error of a frame that breaks the rules.
 var ErrMalformed = errors.New("malformed frame")
+
+// ErrUnreadable matches the error of a message with a value that cannot be read, such as a time with a year of five digits. Decode has read the
+// other fields, so the receiver can fail only the call that the message belongs to. It matches ErrMalformed too.
+var ErrUnreadable = fmt.Errorf("%w: a value cannot be read", ErrMalformed)
 
 // Frame is a frame as it was read.
 type Frame struct {
@@ -152,11 +160,11 @@ func header(h []byte, limit int) (Frame, int, error) {
 	f := Frame{Kind: Kind(h[4]), Seq: binary.BigEndian.Uint64(h[5:]), Ack: binary.BigEndian.Uint64(h[13:])}
 	n := binary.BigEndian.Uint32(h)
 	switch {
-	case f.Kind < KindWelcome || f.Kind > KindListing:
+	case f.Kind < KindWelcome || f.Kind > KindPart:
 		return Frame{}, 0, fmt.Errorf("%w: kind %d", ErrMalformed, f.Kind)
 	case int64(n) > int64(limit):
 		return Frame{}, 0, fmt.Errorf("%w: a body of %d bytes, the limit is %d", ErrMalformed, n, limit)
-	case (f.Seq != 0) != (f.Kind >= KindCall):
+	case (f.Seq != 0) != (f.Kind >= KindCall && f.Kind != KindPart):
 		return Frame{}, 0, fmt.Errorf("%w: number %d on a frame of kind %d", ErrMalformed, f.Seq, f.Kind)
 	}
 	return f, int(n), nil

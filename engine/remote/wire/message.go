@@ -11,8 +11,8 @@ import (
 // Revision rises with the ops, events and fields that the other side must not meet unprepared. An
 // unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, 2 to format 41,
 // 3 to format 42, 4 to format 43, 5 to format 44, and 6 to format 45. Revision 7 adds OpSettle, OpUseRelease and OpRaiseFormat.
-// Revision 8 belongs to format 46.
-const Revision = 8
+// Revision 8 belongs to format 46. Revision 9 adds KindPart, lists in pages, Query.By and Fenced.Call.
+const Revision = 9
 
 // Hello is a component's first message. With Resume it comes back as the
 // session Session, whose Secret it knows; with Probe it only asks whether it
@@ -86,6 +86,10 @@ type Refusal struct {
 type Fenced struct {
 	// Away: the server ends. Else it has declared the component failed.
 	Away bool `cbor:"1,keyasint,omitempty"`
+	// Call is the number of a call during which a panic has ended the engine, and Bug describes that end. Away is false then, so that
+	// a component before Revision 9 does not send the call again either.
+	Call uint64 `cbor:"2,keyasint,omitempty"`
+	Bug  string `cbor:"3,keyasint,omitempty"`
 }
 
 // Op is the operation of a Call.
@@ -168,6 +172,9 @@ const OpUseRelease Op = 85
 // OpRaiseFormat is engine.Operator.RaiseFormat, from Revision 7.
 const OpRaiseFormat Op = 86
 
+// OpEndList says that the reader of the list Token wants no further page, from Revision 9. It has no reply.
+const OpEndList Op = 87
+
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
 	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders ||
@@ -217,7 +224,7 @@ type Call struct {
 	Question *engine.Question
 
 	Settled uint64 // no call with a lower number is sent again to be recorded
-	Token   uint64 // of OpGiveBack; of OpAcquire and OpFree, the number of the permit
+	Token   uint64 // of OpGiveBack; of OpAcquire and OpFree, the number of the permit; of OpInvocations, that of the list
 	Asks    *engine.AskQuery
 
 	Actors []engine.Actor // of OpRelease in place of Actor, from Revision 5
@@ -266,6 +273,10 @@ type Reply struct {
 	IDs       []engine.ID
 
 	Started engine.StartAnswer // of OpSend, from Revision 8
+
+	// A call of OpInvocations with a Token asks for the next page of that list. Continues is false if the server has begun the list with this
+	// page, and GoesOn is false with the last page.
+	Continues, GoesOn bool
 }
 
 // EventOp is the operation of an Event: a method of engine.Handler.
