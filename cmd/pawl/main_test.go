@@ -27,7 +27,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"pawl": main, "narrator": narrator, "bank": bank, "node": node, "clerk": clerk, "shelf": shelf, "store": store, "till": till, "depot": depot, "biller": biller})
+	testscript.Main(m, map[string]func(){"pawl": main, "narrator": narrator, "bank": bank, "node": node, "clerk": clerk, "shelf": shelf, "store": store, "till": till, "depot": depot, "biller": biller, "buggypawl": buggyPawl})
 }
 
 // TestScripts runs testdata/script/*.txtar: the command line against the

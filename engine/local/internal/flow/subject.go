@@ -31,7 +31,9 @@ func (f *Flow) SubjectOf(op protowire.Number, b []byte) string {
 		if p := f.Requests[id]; p != nil {
 			return "a step of " + p.Request.Actor.String()
 		}
-		return "a step of invocation " + id.String()
+		if !id.IsZero() { // else the op only guards a format
+			return "a step of invocation " + id.String()
+		}
 	}
 	return ""
 }

@@ -1,0 +1,111 @@
+package remote_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/localtest"
+	"github.com/pawl-go/pawl/engine/local/memdisk"
+	"github.com/pawl-go/pawl/engine/remote"
+	"github.com/pawl-go/pawl/engine/remote/wire"
+)
+
+var unreadableTime = time.Date(59_000, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// garbling is an engine whose deliveries for two actors cannot cross the wire, and whose reminders cannot be read.
+type garbling struct{ remote.Host }
+
+func (g garbling) JoinLasting(ctx context.Context, c engine.Claim, h engine.Handler) (engine.Lasting, error) {
+	s, err := g.Host.JoinLasting(ctx, c, garblingHandler{h})
+	return garblingSession{s}, err
+}
+
+type garblingSession struct{ engine.Lasting }
+
+func (garblingSession) Reminders(context.Context, engine.Actor) ([]engine.Reminder, error) {
+	return []engine.Reminder{{Due: unreadableTime}}, nil
+}
+
+type garblingHandler struct{ engine.Handler }
+
+func (h garblingHandler) Deliver(d engine.Delivery) {
+	switch d.Request = new(*d.Request); d.Request.Actor.ID {
+	case "unreadable":
+		d.Made = []engine.Made{{When: unreadableTime}}
+	case "unsendable":
+		d.Request.Caller = &d.Request.Frame
+	}
+	h.Handler.Deliver(d)
+}
+
+func TestAMessageThatCannotCrossFailsAlone(t *testing.T) {
+	onVirtualSite(t, func(s *virtualSite) {
+		defer s.serve(garbling{s.open(memdisk.New(1))})()
+		ctx, inbox := s.Context(), newSink()
+		client, err := remote.Connect(ctx, s, s.options)
+		s.must(err)
+		defer client.Close()
+		session, err := client.Join(ctx, engine.Component{Name: "host", Types: []engine.Type{{Name: "A"}}}, inbox)
+		s.must(err)
+		if _, err := session.Reminders(ctx, actorA); !errors.Is(err, engine.ErrUnavailable) {
+			s.Errorf("an unreadable reply: %v", err)
+		}
+		_, err = session.Send(engine.Attempt{}, &engine.Effects{Reminders: []engine.ReminderChange{{Reminder: engine.Reminder{Last: unreadableTime}}}})
+		if !errors.Is(err, engine.ErrBadPayload) {
+			s.Errorf("an unreadable call: %v", err)
+		}
+		for _, id := range []string{"unreadable", "unsendable", "plain"} {
+			r := tell(session, 0)
+			r.Actor = engine.Actor{Type: "A", ID: id}
+			_, err := session.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{r}})
+			s.must(err)
+			time.Sleep(time.Second)
+			in, err := session.Operator().Invocation(ctx, r.ID)
+			if s.must(err); (in.Status == engine.StatusParked) == (id == "plain") {
+				s.Errorf("the %s request is %s", id, in.Status)
+			}
+		}
+		if d := <-inbox.delivered; d.Request.Actor.ID != "plain" {
+			s.Errorf("%v is delivered", d.Request.Actor)
+		}
+	})
+}
+
+// A component of revision 8 does not know the call for the next page.
+func TestAnOlderComponentGetsAListInBoundedReplies(t *testing.T) {
+	t.Parallel()
+	eng := localtest.New("process").Open(t, engine.Options{App: "world"})
+	_, url := serve(t, eng, "tcp", remote.ServerConfig{App: "world", Heartbeat: time.Minute, Logger: slog.New(slog.DiscardHandler)})
+	addr, _, _ := strings.Cut(strings.TrimPrefix(url, "pawl://"), "?")
+	client, err := eng.Join(t.Context(), engine.Component{Name: "client"}, newSink())
+	for i := 0; i < 5 && err == nil; i++ {
+		r := tell(client, i)
+		r.Payload = make([]byte, 600_000)
+		_, err = client.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{r}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	older, _ := greet(t, addr, wire.Hello{Revision: 8, Member: engine.Component{Name: "older"}})
+	body, _ := wire.Encode(&wire.Call{Op: wire.OpInvocations})
+	older.say(t, wire.Append(nil, wire.Frame{Kind: wire.KindCall, Seq: 1, Body: body}))
+	var pages []int
+	for more := true; more; {
+		f, err := wire.Read(older.r, wire.BodyLimit)
+		if err != nil || f.Kind == wire.KindPart {
+			t.Fatalf("a frame of kind %d: %v", f.Kind, err)
+		}
+		if r := new(wire.Reply); f.Kind == wire.KindReply && wire.Decode(f.Body, r) == nil {
+			pages, more = append(pages, len(r.Infos)), r.More
+		}
+	}
+	if fmt.Sprint(pages) != "[2 2 1]" {
+		t.Errorf("the replies have %v invocations", pages)
+	}
+}
