@@ -45,7 +45,7 @@ func About(s engine.Session, id engine.ID, a engine.Actor) []Query {
 		{"PlanRedo", func(ctx context.Context) error { return errorOf(op.PlanRedo(ctx, id, "")) }},
 		{"Holders", func(ctx context.Context) error { return errorOf(op.Holders(ctx, a)) }},
 		{"Stats", func(ctx context.Context) error { return errorOf(op.Stats(ctx)) }},
-		{"Tail", func(ctx context.Context) error { return readEvents(ctx, op) }},
+		{"Tail", func(ctx context.Context) error { return readEvents(ctx, s, a) }},
 		questions(op, "Questions", engine.AskQuery{}),
 		questions(op, "Questions for offers", engine.AskQuery{Offers: true}),
 	}...)
@@ -100,8 +100,12 @@ func questions(op engine.Operator, name string, q engine.AskQuery) Query {
 	}}
 }
 
-// readEvents reads the events that are committed.
-func readEvents(ctx context.Context, op engine.Operator) error {
+// readEvents reads the events that are committed in the log of an actor.
+func readEvents(ctx context.Context, s engine.Session, a engine.Actor) error {
+	if all, isSharded := s.(engine.Sharded); isSharded {
+		s = all.Shards()[a.Shard(len(all.Shards()))]
+	}
+	op := s.Operator()
 	stats, err := op.Stats(ctx)
 	if err != nil {
 		return err

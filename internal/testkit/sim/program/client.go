@@ -48,6 +48,8 @@ func (a *asking) ask() bool {
 		return a.fileClaims()
 	case FillPlaces:
 		return a.fillPlaces()
+	case Browse:
+		return a.browse()
 	case Visit:
 		return a.visit()
 	case SendNotes:

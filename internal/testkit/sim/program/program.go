@@ -60,6 +60,7 @@
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // [WithEdition] gives any program edition 2, in which the bank also answers with plain errors.
 // With [WithLapses] the program runs again after the end of Keep, with new keys, and once more on a backup, with the keys that were lost.
+// With [WithReader] a client asks every kind of query meanwhile, among values and times at their limits.
 //
 // # Several processes
 //

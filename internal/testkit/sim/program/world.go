@@ -52,7 +52,8 @@ type Result struct {
 
 	TurnCases []string // names the cases that runs which take turns have met
 
-	Rehearsed int // counts the replays of rehearsals
+	FailedQueries int // counts the panics that were planted in queries
+	Rehearsed     int // counts the replays of rehearsals
 
 	Met           map[Change]int // counts the runs that have come to a build with each edit from another build
 	Stops         int            // counts the runs that a deployment has found parked for a difference
