@@ -55,6 +55,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Operator", operators},
 		{"Indexes", indexes},
 		{"Views", views},
+		{"Windows", windows},
 		{"Reminders", reminders},
 		{"Schedules", schedules},
 		{"Limits", limits},
