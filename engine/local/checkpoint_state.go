@@ -11,7 +11,6 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
-	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -108,7 +107,7 @@ func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 
 // writeAhead completes a batch of a checkpoint, which has some changes of the ledger or nil.
 func (e *Engine) writeAhead(b *pebble.Batch, c *checkpointing, ofLedger *flow.Changes) error {
-	return errors.Join(store.WriteAhead(b, c.ahead), runindex.Save(e.st.DB, b, ofLedger, c.ahead, views.DescribeForIndex(c.origin)))
+	return errors.Join(store.WriteAhead(b, c.ahead), runindex.Save(e.st.DB, b, ofLedger, c.ahead, e.views.IndexRules(c.origin)))
 }
 
 // endChanges lets go of changes that were saved, or puts them back: those made since lie

@@ -110,6 +110,8 @@ type Engine struct {
 
 	// alarm wakes the clock. One slot is enough, since the clock then looks at everything.
 	alarm chan struct{}
+	// runsMoved wakes keepRunsIndexed.
+	runsMoved chan struct{}
 	// startTurns orders the starts of clients while the engine lags.
 	startTurns startTurns
 	// quit is closed when the engine is being closed.

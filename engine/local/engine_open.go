@@ -181,7 +181,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	if err := makeDirectory(s); err != nil {
 		return nil, fmt.Errorf("make directory: %w", err)
 	}
-	e := &Engine{set: s, again: sparing.New(s.Logger), opened: s.Now(), alarm: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
+	e := &Engine{set: s, again: sparing.New(s.Logger), opened: s.Now(), alarm: make(chan struct{}, 1), runsMoved: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
 	e.ledger, e.mu.onBreak = ledger.NewReader(ledgerState{e}), e.endSoon
 	e.lease.patience, e.lease.hurry = context.WithCancel(context.Background())
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
@@ -342,6 +342,7 @@ func (e *Engine) run(ctx context.Context) (err error) {
 	if !e.set.disk.Steady { // a simulation skips months
 		e.spawn(e.keepWatching)
 		e.spawn(e.keepTrimming)
+		e.spawn(e.keepRunsIndexed)
 	}
 	return nil
 }

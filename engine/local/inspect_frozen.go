@@ -6,8 +6,10 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/runindex"
+	"github.com/pawl-go/pawl/internal/overlay"
 )
 
 // frozenLedger implements ledger.State with the ledger.ListedMaps of one moment.
@@ -36,7 +38,7 @@ func (e *Engine) freezeLedger(needed func() bool) (*frozenLedger, error) {
 	if x := e.settled(ledger.Actor); x != nil {
 		changes = x.Changes
 	}
-	l.endedRuns = runindex.NewView(e.st.DB, changes)
+	l.endedRuns = runindex.NewView(e.st.DB, changes, engine.Position(e.last.Load()))
 	l.stop = context.AfterFunc(e.lease.patience, l.release) // the application's loop over a list must not hold up Close
 	return l, nil
 }
@@ -57,11 +59,21 @@ func (l *frozenLedger) release() {
 }
 
 func (l *frozenLedger) Lookup(cell, key string) ([]byte, error) {
-	found, err := l.Scan(cell, key, key+"\x00", 1)
-	if len(found) == 0 {
-		return nil, err
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.maps == nil {
+		return nil, unavailable(errClosed)
 	}
-	return found[0].Value, err
+	g := l.maps[cell]
+	for i := range g.layers {
+		if value, _, hides := g.layers[i].Get(key); hides {
+			return value, nil
+		}
+	}
+	if g.snap == nil {
+		return nil, nil
+	}
+	return g.e.st.GetAt(g.snap, keys.AppendCell(keys.Actor(g.actor), new(overlay.KeyIn(g.part, key))))
 }
 
 func (l *frozenLedger) Scan(cell, from, end string, limit int) ([]engine.Cell, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
@@ -33,19 +34,8 @@ func (s source) Snapshot(q *engine.Query, details bool) (views.Snapshot, error) 
 	return s.snapshot(q, details, nil)
 }
 
-func (s source) FollowedSnapshot(q *engine.Query, details bool) (_ views.Snapshot, moved map[engine.ID]struct{}, err error) {
-	x, err := s.snapshot(q, details, func(l *ledger.Ledger) { moved = l.Moved.Take() })
-	return x, moved, err
-}
-
-func (s source) StopFollowing() {
-	s.e.mu.Lock()
-	defer s.e.mu.endRead()
-	s.e.mu.flow.Ledger.Moved.Stop()
-}
-
 // snapshot calls follow, unless that is nil, in the hold that freezes the ledger.
-func (s source) snapshot(q *engine.Query, details bool, follow func(*ledger.Ledger)) (_ views.Snapshot, err error) {
+func (s source) snapshot(q *engine.Query, details bool, follow func()) (_ views.Snapshot, err error) {
 	e, x := s.e, &snapshot{e: s.e, q: q, early: *q, details: details, runs: map[int]*flow.Pending{}}
 	x.early.At, x.page = "", make([]engine.Info, min(cmp.Or(max(q.Limit, 0), flow.PerHold), flow.PerHold/2))
 	clear(x.page) // new memory is mapped by its first write, which should not be under the mutex
@@ -55,7 +45,7 @@ func (s source) snapshot(q *engine.Query, details bool, follow func(*ledger.Ledg
 		return nil, err
 	}
 	if x.rows = e.mu.flow.Ledger.Stored.Len(); follow != nil {
-		follow(e.mu.flow.Ledger)
+		follow()
 	}
 	x.at, x.stored, x.walk = s.Applied(), e.mayBeStored(q), e.mu.flow.BeginWalk(q.Behind)
 	return x, nil
@@ -63,6 +53,9 @@ func (s source) snapshot(q *engine.Query, details bool, follow func(*ledger.Ledg
 
 // mayBeStored reports whether a query may select invocations of the ledger. mu is held.
 func (e *Engine) mayBeStored(q *engine.Query) bool {
+	if q.By == engine.TimeOfEnd {
+		return false
+	}
 	l := e.mu.flow.Ledger
 	failed, queued, delayed := l.Failed.Len(), l.Backlog.Queued.Count, l.Backlog.Delayed.Count
 	return l.Stored.Len() > failed+queued+delayed && (q.HasStatus(engine.StatusWaiting) || q.HasStatus(engine.StatusRetrying)) ||
@@ -87,9 +80,29 @@ func (s *snapshot) Close() {
 }
 
 func (s *snapshot) InMemory() (page []engine.Info, last bool, err error) {
+	return s.readPage(s.walk.Next)
+}
+
+func (s *snapshot) DescribeInMemory(runs []*runindex.Entry[*flow.Pending]) ([]engine.Info, error) {
+	s.page = slices.Grow(s.page[:0], len(runs))
+	page, _, err := s.readPage(func() (*flow.Pending, engine.Cursor) {
+		if len(runs) == 0 {
+			return nil, engine.Cursor{}
+		}
+		r := runs[0]
+		runs = runs[1:]
+		return cmp.Or(s.e.mu.flow.Requests[r.ID], r.Value), r.Cursor()
+	})
+	return page, err
+}
+
+// nextRequest is like flow.Walk.Next. mu is held.
+type nextRequest func() (*flow.Pending, engine.Cursor)
+
+func (s *snapshot) readPage(next nextRequest) (page []engine.Info, last bool, err error) {
 	s.page = s.page[:0]
 	clear(s.runs)
-	last, err = s.fillPage()
+	last, err = s.fillPage(next)
 	for i, p := range s.runs {
 		p.DescribeSteps(&s.page[i], s.e.origin)
 	}
@@ -97,7 +110,7 @@ func (s *snapshot) InMemory() (page []engine.Info, last bool, err error) {
 }
 
 // fillPage reads as much as one hold may. It takes several holds for that if others wait for the mutex.
-func (s *snapshot) fillPage() (last bool, err error) {
+func (s *snapshot) fillPage(next nextRequest) (last bool, err error) {
 	e := s.e
 	e.mu.Lock()
 	defer e.mu.endRead()
@@ -106,7 +119,7 @@ func (s *snapshot) fillPage() (last bool, err error) {
 		if e.mu.closing {
 			return false, unavailable(errClosed)
 		}
-		p, place := s.walk.Next()
+		p, place := next()
 		if p == nil {
 			return true, nil
 		}

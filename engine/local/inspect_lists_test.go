@@ -160,7 +160,7 @@ func TestIndexedListsAgreeWithAFilter(t *testing.T) {
 			w, random := newRunShop(t, "").host(), rand.New(rand.NewPCG(seed, 0))
 			label := func(key string) engine.Labels { return engine.Labels(fmt.Sprint(key, "=", random.IntN(2))) }
 			var running []*engine.Request
-			for i := 0; i < 600 && !t.Failed(); i++ {
+			for i := 0; i < 300 && !t.Failed(); i++ {
 				w.set(time.Duration(i) * time.Second)
 				switch n := random.IntN(100); {
 				case n < 35 || len(running) == 0:

@@ -9,7 +9,6 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/runindex"
-	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -124,18 +123,24 @@ func (s source) IndexEndedRuns() error {
 		return err
 	}
 	defer e.reads.Done()
-	isBuilt, err := runindex.IsBuilt(e.st.DB)
+	rules := e.views.IndexRules(e.origin)
+	isBuilt, err := runindex.IsBuilt(e.st.DB, rules)
 	for !isBuilt && err == nil {
-		var end func()
-		if end, err = e.excludeCheckpoints(e.lease.patience); err != nil {
-			break
-		}
-		if err = cmp.Or(e.lease.patience.Err(), e.st.Healthy(), e.st.RoomFor(e.set.checkpointBytes)); err == nil {
-			isBuilt, err = runindex.Build(e.st.DB, endedRunsAtOnce, views.DescribeForIndex(e.origin))
-		}
-		end()
+		isBuilt, err = e.indexSomeEndedRuns(rules)
 	}
 	return err
+}
+
+func (e *Engine) indexSomeEndedRuns(rules runindex.Rules) (isBuilt bool, _ error) {
+	end, err := e.excludeCheckpoints(e.lease.patience)
+	if err != nil {
+		return false, err
+	}
+	defer end()
+	if err := cmp.Or(e.lease.patience.Err(), e.st.Healthy(), e.st.RoomFor(e.set.checkpointBytes)); err != nil {
+		return false, err
+	}
+	return runindex.Build(e.st.DB, endedRunsAtOnce, rules)
 }
 
 func (s source) Workflows() (names []string) {

@@ -125,10 +125,10 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	p.replaceKeeps(early)
 	p.Setback, p.Begun, p.cut, p.Attempts, p.Lost, p.Asked = nil, false, false, 0, 0, at
 	p.idle, p.rests, p.failures, p.namedWaits, p.Announced, p.Retrying = 0, 0, 0, 0, 0, false
-	f.list.stand(p, at)
 	f.Bytes[InFlow] += len(t.Payload) - len(p.Request.Payload)
+	p.Request = t // the list notes its labels
+	f.list.stand(p, at)
 	if t.InPlace {
-		p.Request = t
 		f.deliver(p)
 		return
 	}
@@ -136,7 +136,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	old.Line.Remove(p)
 	f.Tidy(old)
 	f.Places++
-	p.Request, p.Place, p.Component = t, f.Places, nil
+	p.Place, p.Component = f.Places, nil
 	if sleeps {
 		f.sleep(p)
 		return

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
@@ -21,6 +22,31 @@ func (p *Pending) labelsAndRelease() (engine.Labels, string) {
 		return "", ""
 	}
 	return p.owed.labels, p.owed.release
+}
+
+// LabeledRun has the place in lists and the labels of a run in memory. It is zero for a run that has no labels, or has left memory.
+type LabeledRun struct {
+	Run            *Pending
+	At             engine.Position
+	N              uint32
+	Own, OfRequest engine.Labels
+}
+
+// LabeledRuns returns the notes about the runs whose places or labels have changed.
+func (f *Flow) LabeledRuns() *ledger.Notes[LabeledRun] { return &f.list.labeled }
+
+// NoteLabels adds p to LabeledRuns, if it is a run.
+func (f *Flow) NoteLabels(p *Pending) { f.list.noteLabels(p) }
+
+func (l *recency) noteLabels(p *Pending) {
+	if !l.labeled.AreTaken() || !p.Request.IsRun() {
+		return
+	}
+	var note LabeledRun
+	if own, _ := p.labelsAndRelease(); l.has(p) && (own != "" || p.Request.Labels != "") {
+		note = LabeledRun{p, p.At, p.nth, own, p.Request.Labels}
+	}
+	l.labeled.Add(p.Request.ID, note)
 }
 
 // relabel applies the op workflow to the labels, the releases and the edition. The row is touched already.

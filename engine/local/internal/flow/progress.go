@@ -151,6 +151,7 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 		f.reply(p, x, at)
 	case record.OpWorkflow:
 		p.relabel(x)
+		f.NoteLabels(p)
 		f.applyWorkflow(p, x, at)
 	case record.OpAsk:
 		p.acceptAgain(x.Name)

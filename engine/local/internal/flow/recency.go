@@ -4,6 +4,7 @@ import (
 	"math/bits"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
 // recency keeps the requests of the flow in the order of a list of invocations, the last
@@ -14,11 +15,12 @@ import (
 //	lane 1   e ----------> c ------> a
 //	lane 0   f -> e -> d -> c -> b -> a
 type recency struct {
-	newest [lanes]*Pending // has the first request of each lane
-	last   engine.Cursor   // the newest place given
-	puts   uint64          // chooses the lanes
-	len    int
-	walks  []*Walk // that are under way
+	newest  [lanes]*Pending // has the first request of each lane
+	last    engine.Cursor   // the newest place given
+	puts    uint64          // chooses the lanes
+	len     int
+	walks   []*Walk // that are under way
+	labeled ledger.Notes[LabeledRun]
 }
 
 const (
@@ -73,6 +75,7 @@ func (l *recency) insert(p *Pending) {
 		}
 		*link = p
 	}
+	l.noteLabels(p)
 }
 
 // after returns the link from p to the next older request in a lane; for nil, to the newest.
@@ -97,7 +100,7 @@ func (l *recency) before(c engine.Cursor) (found [lanes]*Pending) {
 
 // remove takes p out, if it is there.
 func (l *recency) remove(p *Pending) {
-	if p.near.newer == nil && l.newest[0] != p {
+	if !l.has(p) {
 		return
 	}
 	for _, w := range l.walks {
@@ -112,7 +115,10 @@ func (l *recency) remove(p *Pending) {
 		}
 	}
 	p.near, p.far, p.lanes = neighbours{}, nil, 0
+	l.noteLabels(p)
 }
+
+func (l *recency) has(p *Pending) bool { return p.near.newer != nil || l.newest[0] == p }
 
 // lane gives the neighbours of p in a lane in which it stands.
 func (p *Pending) lane(i int) *neighbours {

@@ -38,6 +38,13 @@ func (p *Pacer) Each(i int) {
 	}
 }
 
+// Beyond is Step for the i-th turn of a loop for which a client waits. A short loop does not yield.
+func (p *Pacer) Beyond(i int) {
+	if i > 256 {
+		p.Step()
+	}
+}
+
 // Spread returns a function that a long piece of work calls often. After each 10 ms of work it rests twice as long, until the rests
 // add up to a total or quit is closed. Unlike a yield, a rest also leaves the processor to other processes.
 func Spread(total time.Duration, quit <-chan struct{}) (rest func()) {

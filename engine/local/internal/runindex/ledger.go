@@ -28,6 +28,12 @@ func openSaved(r pebble.Reader) (saved, error) {
 	return saved{it}, store.ReadFailed(err)
 }
 
+// close also returns the error that has ended a read.
+func (s saved) close() error { return store.ReadFailed(s.it.Close()) }
+
+// narrow restricts s to the keys with a prefix.
+func (s saved) narrow(prefix []byte) { s.it.SetBounds(prefix, keys.After(prefix)) }
+
 func (s saved) get(key []byte) ([]byte, error) {
 	if s.it.SeekPrefixGE(key) { // the prefix of a key is the whole key
 		return append([]byte{}, s.it.Value()...), nil
@@ -125,34 +131,36 @@ func (c changed) Lookup(cell, key string) ([]byte, error) {
 // change has a run as the store has it, and as it is now. Either may be nil.
 type change struct{ before, after *Run }
 
-func (c changed) changeOf(key string, describe Describe) (change, error) {
-	before, err := describe.in(c.saved, key)
+func (c changed) changeOf(key string, rules Rules, h *head) (change, error) {
+	before, err := rules.runIn(c.saved, key, h)
 	if err != nil {
 		return change{}, err
 	}
-	after, err := describe.in(c, key)
+	after, err := rules.runIn(c, key, h)
 	return change{before, after}, err
 }
 
-// in leaves out a run that does not decode, which must not stop all checkpoints.
-func (describe Describe) in(s ledger.State, key string) (*Run, error) {
-	r, err := describe(ledger.NewReader(s), idOf([]byte(key)))
+// runIn leaves out a run that does not decode, which must not stop all checkpoints.
+func (rules Rules) runIn(s ledger.State, key string, h *head) (*Run, error) {
+	r, err := rules.Describe(ledger.NewReader(s), idOf([]byte(key)))
 	if errors.Is(err, record.ErrBad) {
 		err = nil
+	}
+	if r != nil {
+		r.At = r.PlaceIn(h.began, math.MaxUint64).At
 	}
 	return r, err
 }
 
 // difference has the changes of the index.
-type difference map[place]*bucketChange
+type difference map[bucketID]*bucketChange
 
 type bucketChange struct {
 	Bucket  // of added
 	added   []*Run
-	removed []*Run // in the order of their ids
+	removed []*Run
 }
 
-// note adds a change. The changes come in the order of their ids.
 func (d difference) note(c change) {
 	if c.before != nil {
 		x := d.at(c.before)
@@ -166,13 +174,13 @@ func (d difference) note(c change) {
 }
 
 func (d difference) at(r *Run) *bucketChange {
-	p := placeOf(r)
+	p := bucketOf(r)
 	if d[p] == nil {
 		d[p] = &bucketChange{}
 	}
 	return d[p]
 }
 
-func (d difference) places() []place {
-	return slices.SortedFunc(maps.Keys(d), func(x, y place) int { return bytes.Compare(x[:], y[:]) })
+func (d difference) buckets() []bucketID {
+	return slices.SortedFunc(maps.Keys(d), func(x, y bucketID) int { return bytes.Compare(x[:], y[:]) })
 }

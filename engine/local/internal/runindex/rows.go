@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"hash/fnv"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -16,16 +15,21 @@ import (
 // Run has the fields by which filters select an ended run. Times are Unix nanoseconds.
 type Run struct {
 	ID             engine.ID
-	At             engine.Position // the record of its outcome
+	At             engine.Position // the record of its outcome; in the index, the position of its place
 	Created, Ended int64
-	// Group has what many runs share, and Text the rest. The index does not look into either.
-	Group, Text string
-	// Terms has the texts by which View.Each finds the run without reading others. View.Each does not return them.
-	Terms []string
+	Group          string // has what many runs share, and is not empty. The index does not look into it
+	Actor          string // the id of the actor
+	Terms          []Term // a view does not return them
 }
 
-// Describe returns the ended run with an id, or nil if the index should not have it. Equal entries of the ledger must give equal runs.
-type Describe func(ledger.Reader, engine.ID) (*Run, error)
+// Rules say how the entries of the ledger become runs of the index.
+type Rules struct {
+	// Describe returns the ended run with an id, or nil if the index should not have it. Equal entries of the ledger must give equal runs.
+	Describe func(ledger.Reader, engine.ID) (*Run, error)
+	// Began returns the time of the oldest record that is kept, for Run.PlaceIn. An index keeps the first result, so that no place
+	// changes when records are deleted.
+	Began func() int64
+}
 
 // Bucket sums up the runs of one group that have ended in one minute. Its spans do not shrink when runs are deleted.
 type Bucket struct {
@@ -59,18 +63,18 @@ func (b *Bucket) merge(x *Bucket) {
 const (
 	rowOfBucket = 'b'
 	rowOfRun    = 'e'
-	rowOfHead   = 'h'
+	rowOfHead   = 'H' // releases up to 0.8 have 'h', and other rows: see R2
 	rowOfTerm   = 't'
 )
 
-// place is the minute and the group in a key.
-type place [16]byte
+// bucketID is the minute and the group in a key.
+type bucketID [16]byte
 
 // Runs that have started in different minutes have different buckets, so that a count of the starts needs no single runs. Only runs that
 // have taken at least longRun minutes share a bucket.
 const longRun = 2
 
-func placeOf(r *Run) (p place) {
+func bucketOf(r *Run) (p bucketID) {
 	minute := func(t int64) int64 { return max(0, t) / int64(time.Minute) }
 	digest := fnv.New64a()
 	digest.Write(append([]byte(r.Group), byte(min(minute(r.Ended)-minute(r.Created), longRun))))
@@ -79,23 +83,29 @@ func placeOf(r *Run) (p place) {
 	return p
 }
 
-func (p place) key(row byte) []byte { return append([]byte{keys.Runs, row}, p[:]...) }
+func (p bucketID) key(row byte) []byte { return append([]byte{keys.Runs, row}, p[:]...) }
 
-// keyOfRun returns the key of a run behind the prefix runRows, or behind that of a term.
-func (p place) keyOfRun(prefix []byte, id engine.ID) []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(slices.Concat(prefix, p[:]), id.Hi), id.Lo)
+// rows returns the prefix of the rows of a term.
+func (t Term) rows() []byte {
+	return binary.BigEndian.AppendUint64([]byte{keys.Runs, rowOfTerm}, uint64(t))
 }
 
-var runRows = []byte{keys.Runs, rowOfRun}
+const placeSize = 12 + idSize
 
-func termRows(term string) []byte {
-	digest := fnv.New64a()
-	digest.Write([]byte(term))
-	return digest.Sum([]byte{keys.Runs, rowOfTerm})
+// key returns the key of a run behind the prefix of a bucket or of a term. The order of the keys is that of lists.
+func (p Place) key(prefix []byte) []byte {
+	key := append(make([]byte, 0, len(prefix)+placeSize), prefix...)
+	return appendID(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(key, ^uint64(p.At)), ^p.N), p.ID)
+}
+
+func placeIn(key []byte) Place {
+	key = key[len(key)-placeSize:]
+	return Place{engine.Position(^binary.BigEndian.Uint64(key)), ^binary.BigEndian.Uint32(key[8:]), idOf(key[12:])}
 }
 
 // encode returns some numbers of 8 bytes each, and a text.
-func encode(text string, numbers ...int64) (value []byte) {
+func encode(text string, numbers ...int64) []byte {
+	value := make([]byte, 0, 8*len(numbers)+len(text))
 	for _, n := range numbers {
 		value = binary.BigEndian.AppendUint64(value, uint64(n))
 	}
@@ -124,14 +134,12 @@ func (b *Bucket) decode(value []byte) error {
 	return err
 }
 
-func (r *Run) encode() []byte { return encode(r.Text, int64(r.At), r.Created, r.Ended) }
+// encode returns the value of a row of r. Its text is the actor, or in the row of a term the bucketID.
+func (r *Run) encode(text string) []byte { return encode(text, r.Created, r.Ended) }
 
-// decode fills all fields but Group and Terms.
-func (r *Run) decode(key, value []byte) error {
-	var at int64
-	err := decode(value, &r.Text, &at, &r.Created, &r.Ended)
-	r.ID, r.At = idOf(key[len(key)-idSize:]), engine.Position(at)
-	return err
+func (r *Run) decode(p Place, value []byte, text *string) error {
+	r.ID, r.At = p.ID, p.At
+	return decode(value, text, &r.Created, &r.Ended)
 }
 
 const idSize = 16
@@ -139,4 +147,8 @@ const idSize = 16
 // idOf reads an id in a key of the index or of the ledger.
 func idOf(key []byte) engine.ID {
 	return engine.ID{Hi: binary.BigEndian.Uint64(key), Lo: binary.BigEndian.Uint64(key[8:])}
+}
+
+func appendID(key []byte, id engine.ID) []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(key, id.Hi), id.Lo)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -74,8 +75,14 @@ func (s *site) end(id engine.ID, workflow string, at time.Duration) {
 }
 
 func (s *site) runOf(x *ledger.EndedRun, row string) Run {
-	return Run{ID: x.ID, At: x.At, Created: 1, Ended: x.Ended.UnixNano(), Group: s.release + x.Request.Actor.Type + row, Text: x.Request.Actor.ID, Terms: []string{fmt.Sprint(x.At % 3)}}
+	return Run{ID: x.ID, At: x.At, Created: 1, Ended: x.Ended.UnixNano(), Group: s.release + x.Request.Actor.Type + row, Actor: x.Request.Actor.ID, Terms: []Term{Term(10 + x.At%3), Term(20 + x.At%2)}}
 }
+
+var someTerms = [][]Term{nil, {10}, {21}, {20, 11}}
+
+func anyBucket(*Bucket) bool { return true }
+
+func (s *site) rules() Rules { return Rules{s.describe, func() int64 { return 0 }} }
 
 func (s *site) describe(r ledger.Reader, id engine.ID) (*Run, error) {
 	s.described++
@@ -90,59 +97,73 @@ func (s *site) describe(r ledger.Reader, id engine.ID) (*Run, error) {
 // checkpoint saves the changes, with the index or as an older release does.
 func (s *site) checkpoint(withIndex bool) {
 	s.record++
-	b := s.db.NewBatch()
-	s.must(store.SaveChanges(b, ledger.Actor, s.changes))
-	s.must(store.WriteAhead(b, s.record))
-	if withIndex {
-		s.must(Save(s.db, b, s.changes, s.record, s.describe))
-	}
-	s.must(b.Commit(pebble.NoSync))
-	s.must(b.Close())
+	s.save(s.changes, withIndex)
 	s.changes = &flow.Changes{}
 }
 
+// save writes one batch of a checkpoint.
+func (s *site) save(changes *flow.Changes, withIndex bool) {
+	b := s.db.NewBatch()
+	if changes != nil {
+		s.must(store.SaveChanges(b, ledger.Actor, changes))
+	}
+	s.must(store.WriteAhead(b, s.record))
+	if withIndex {
+		s.must(Save(s.db, b, changes, s.record, s.rules()))
+	}
+	s.must(b.Commit(pebble.NoSync))
+	s.must(b.Close())
+}
+
 func (s *site) view() *View {
-	isBuilt, err := IsBuilt(s.db)
+	isBuilt, err := IsBuilt(s.db, s.rules())
 	for !isBuilt && err == nil {
-		isBuilt, err = Build(s.db, 7, s.describe)
+		isBuilt, err = Build(s.db, 7, s.rules())
 	}
 	s.must(err)
-	v := NewView(s.db, s.changes)
-	s.must(v.Load(&s.cache, s.describe))
+	v := NewView(s.db, s.changes, s.record)
+	s.must(v.Load(&s.cache, s.ledger.Moved.Ended.Take(nil), s.rules()))
 	return v
 }
 
 func (s *site) check() {
 	v := s.view()
 	defer v.Close()
-	for _, term := range []string{"", "0", "1"} {
-		s.checkTerm(v, term)
+	for _, terms := range someTerms {
+		s.checkTerms(v, terms)
 	}
 }
 
-func (s *site) checkTerm(v *View, term string) {
-	show := func(r Run) string { return fmt.Sprint(r.ID, r.At, r.Created, r.Ended, r.Group, r.Text) }
+func (s *site) checkTerms(v *View, terms []Term) {
+	show := func(r Run) string { return fmt.Sprint(r.ID, r.At, r.Created, r.Ended, r.Group, r.Actor) }
 	want, got, counted := map[engine.ID]string{}, map[engine.ID]string{}, 0
+	var places []Place
 	for id, x := range s.runs {
-		if r := s.runOf(x, s.rows[id]); term == "" || term == r.Terms[0] {
-			want[id] = show(r)
+		if r := s.runOf(x, s.rows[id]); !slices.ContainsFunc(terms, func(t Term) bool { return !slices.Contains(r.Terms, t) }) {
+			want[id], places = show(r), append(places, r.place())
 		}
 	}
 	var bucket Bucket
-	s.must(v.Each(s.Context(), term, func(b *Bucket) bool {
+	s.must(v.Each(s.Context(), Filter{terms, true, func(b *Bucket) bool {
 		bucket, counted = *b, counted+b.Count
 		return true
-	}, func(r *Run) {
-		if term != "" && r.Terms != nil && r.Terms[0] != term { // it is not saved
-			return
-		}
+	}}, func(r *Run) {
 		_, isTwice := got[r.ID]
-		if got[r.ID] = show(*r); isTwice || r.Ended < bucket.Ended.First || r.Ended > bucket.Ended.Last || int64(r.At) < bucket.At.First || int64(r.At) > bucket.At.Last {
+		isOutside := r.Ended < bucket.Ended.First || r.Ended > bucket.Ended.Last || int64(r.At) < bucket.At.First || int64(r.At) > bucket.At.Last
+		if got[r.ID] = show(*r); isTwice || terms == nil && isOutside {
 			s.Fatalf("%+v comes twice, or lies outside %+v", r, bucket)
 		}
 	}))
-	if !maps.Equal(got, want) || term == "" && counted != len(want) {
+	if !maps.Equal(got, want) || terms == nil && counted != len(want) {
 		s.Fatalf("the index counts %d runs, and has\n%v, want\n%v", counted, got, want)
+	}
+	slices.SortFunc(places, Place.compare)
+	from := Top
+	for want := range slices.Chunk(places, 3) {
+		got, err := v.Page(s.Context(), Filter{Terms: terms, Opens: anyBucket}, func(*Run) bool { return true }, from, 3)
+		if from = want[len(want)-1].Next(); err != nil || !slices.Equal(got, want) {
+			s.Fatalf("a page of %v is %v (%v), want %v", terms, got, err, want)
+		}
 	}
 }
 
@@ -166,10 +187,11 @@ func TestIndexFollowsTheLedger(t *testing.T) {
 					clear(s.runs)
 					clear(s.rows)
 					s.changes = &flow.Changes{Wiped: true}
+					s.ledger.Moved.Ended.Stop()
 				case n < 85:
 					s.checkpoint(n < 82)
 				case n < 92: // a build that checkpoints interrupt
-					_, err := Build(s.db, 5, s.describe)
+					_, err := Build(s.db, 5, s.rules())
 					s.must(err)
 				default:
 					s.check()
@@ -189,10 +211,10 @@ func TestCountReadsNoSavedRun(t *testing.T) {
 	s.described = 0
 	v, buckets, runs := s.view(), 0, 0
 	defer v.Close()
-	s.must(v.Each(t.Context(), "", func(b *Bucket) bool {
+	s.must(v.Each(t.Context(), Filter{Opens: func(b *Bucket) bool {
 		buckets, runs = buckets+1, runs+b.Count
 		return false
-	}, nil))
+	}}, nil))
 	if runs != 3000 || buckets != 6 || s.described != 0 {
 		t.Errorf("%d runs are counted from %d buckets and %d entries of the ledger, want 3000 from the 6 minutes alone", runs, buckets, s.described)
 	}

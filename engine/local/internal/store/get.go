@@ -7,6 +7,11 @@ import (
 // Get returns a copy of the value of a key, or nil if there is none.
 func (s *Store) Get(key []byte) ([]byte, error) { return get(s.DB, key, s.Distant) }
 
+// GetAt is Get for a snapshot of the store.
+func (s *Store) GetAt(at *pebble.Snapshot, key []byte) ([]byte, error) {
+	return get(at, key, s.Distant)
+}
+
 // get is the only point look-up of the store. It skips the tables whose Bloom filters exclude the key. The filters of
 // the last level, which has most keys, count only if lastLevel is set; Pebble's own Get never uses them.
 func get(r pebble.Reader, key []byte, lastLevel bool) (value []byte, err error) {

@@ -102,13 +102,11 @@ func (v *Views) eachOnDisk(ctx context.Context, s Snapshot, q *engine.Query, bou
 
 // eachCallWithIndex is eachCall for a query that may select runs. It passes on every run that is kept.
 func (v *Views) eachCallWithIndex(ctx context.Context, q *engine.Query, bounds *report.Counts, take takeCall, many takeMany) error {
-	var unsure indexedSnapshot
-	var indexedRows int
 	onlyIndexed, give := needsIndex(q) || q.OnlyRuns || q.Method == engine.WorkflowMethod, take.entries()
 	var whole takeBucket
 	if many != nil {
 		counts := map[*runGroup]int{}
-		give = func(_ *runEntry, g *runGroup) { counts[g]++ }
+		give = func(e *runEntry) { counts[e.Value.group]++ }
 		whole = func(b *runindex.Bucket, g *runGroup, isSelected bool) bool {
 			if isSelected {
 				counts[g] += b.Count
@@ -121,31 +119,25 @@ func (v *Views) eachCallWithIndex(ctx context.Context, q *engine.Query, bounds *
 			}
 		}()
 	}
-	s, err := v.readIndex(ctx, q, false, func() {
-		indexedRows, onlyIndexed = len(v.runs.entries), onlyIndexed || v.runs.hasRunsOf(q.Type)
-		if needsRow(q) {
-			unsure.collect(v, q)
-		} else {
-			v.runs.eachCandidate(q, v.src.Origin(), give)
-		}
-	})
+	s, err := v.readIndex(ctx, q, indexUse{openRuns: true})
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	if unsure.Snapshot = s; needsRow(q) {
-		err = v.eachSelected(q, take, unsure.Stored(ctx, engine.Cursor{}), v.listEndedRuns(ctx, s, q, q.Behind))
+	if onlyIndexed = onlyIndexed || slices.Contains(s.stored.workflows, q.Type); needsRow(q) {
+		err = v.eachSelected(q, take, s.Stored(ctx, engine.Cursor{}), s.listEndedRuns(ctx, q.Behind))
 	} else {
-		err = v.eachEndedRun(ctx, s, q, whole, give)
+		s.stored.eachCandidate(s.filter, give)
+		err = s.eachEndedRun(ctx, s.filter, whole, give)
 	}
 	if err == nil && !onlyIndexed && q.Type != "" {
-		err = v.eachEndedRun(ctx, s, &engine.Query{Type: q.Type}, func(*runindex.Bucket, *runGroup, bool) bool { onlyIndexed = true; return true }, nil)
+		err = s.eachEndedRun(ctx, filterOf(&engine.Query{Type: q.Type}, v.src.Origin()), func(*runindex.Bucket, *runGroup, bool) bool { onlyIndexed = true; return true }, nil)
 	}
 	if err != nil {
 		return err
 	}
 	err = v.eachInMemory(s, q, take)
-	if _, rows := s.Ledger(); err == nil && !onlyIndexed && rows > indexedRows {
+	if _, rows := s.Ledger(); err == nil && !onlyIndexed && rows > s.stored.entries.Len() {
 		err = v.eachOnDisk(ctx, s, q, bounds, take, isIndexed)
 	}
 	if err != nil || needsIndex(q) {

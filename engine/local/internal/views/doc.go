@@ -28,6 +28,8 @@
 //	invocations, census          lists, counts, waits and problems
 //	count, stored, endedruns     the parts of these that read the ledger
 //	runtable, runselect          the open runs and reports of the ledger, in memory while operators ask for them
+//	runfollow, runsnapshot       keeping the index in memory up to date, and reading it at one moment
+//	cursors                      the cursors of a list
 //	runbuckets                   the ended runs, from their index in the store
 //	workflows, workflowsteps     the runs of each workflow by status, release, cause and step
 //	timeline                     the steps of a run

@@ -93,7 +93,7 @@ func (v *Views) yieldOlderRuns(ctx context.Context, q *engine.Query, reached eng
 			return err
 		}
 		find := v.done.Find
-		if in.Cursor.At < firstPosition && v.reachesPast(q) { // a restore puts the newest outcomes into the new journal
+		if in.Cursor.At < runindex.FirstPosition && v.reachesPast(q) { // a restore puts the newest outcomes into the new journal
 			find = v.FindEnded
 		}
 		if at, err := find(in.Request.ID); err != nil || at == 0 && !yield(in, nil) {
@@ -115,59 +115,25 @@ func (v *Views) endedRunsBefore(ctx context.Context, q *engine.Query, end engine
 			if x == nil || isErased(x.Outcome.Failure) {
 				return
 			}
-			in := infoOfEndedRun(x)
-			if in.Cursor = v.placer(v.src.Applied()).place(x.ID, x.At, x.Ended.UnixNano()); in.Cursor.Behind(behind) && q.Selects(in, v.src.Origin()) {
+			in, run := infoOfEndedRun(x), runindex.Run{ID: x.ID, At: x.At, Ended: x.Ended.UnixNano()}
+			if in.Cursor = run.PlaceIn(v.timeOfOldestRecord(), v.src.Applied()).Cursor(); in.Cursor.Behind(behind) && q.Selects(in, v.src.Origin()) {
 				yield(in, v.addFailedSteps(in))
 			}
 		}, func() {}, err
 	}
-	s, err := v.readIndex(ctx, q, false, func() {})
+	s, err := v.readIndex(ctx, q, indexUse{})
 	if err != nil {
 		return nil, nil, err
 	}
-	return v.listEndedRuns(ctx, s, q, behind), s.Close, nil
+	return s.listEndedRuns(ctx, behind), s.Close, nil
 }
 
-// firstPosition is that of the first record of any journal.
-const firstPosition engine.Position = 1 << 32
-
-// placer gives ended runs their places in lists. The position of an outcome that is older than all records may be that of another
-// journal, before a restore. The second of its end then serves as a position before firstPosition.
-type placer struct {
-	newest engine.Position
-	oldest int64 // the time of the oldest record
-}
-
-func (v *Views) placer(newest engine.Position) placer {
-	p := placer{newest: newest}
+func (v *Views) timeOfOldestRecord() int64 {
 	if segments := v.past.Segments(); len(segments) > 0 {
-		p.oldest = segments[0].Began * 1e9
-	} else if cycles := v.src.Cycles(); len(cycles) > 0 {
-		p.oldest = cycles[0].Created.UnixNano()
+		return segments[0].Began * 1e9
 	}
-	return p
-}
-
-func (p placer) place(id engine.ID, at engine.Position, ended int64) engine.Cursor {
-	if at == 0 || at > p.newest || ended < p.oldest {
-		at = positionOfTime(ended)
+	if cycles := v.src.Cycles(); len(cycles) > 0 {
+		return cycles[0].Created.UnixNano()
 	}
-	return engine.Cursor{At: at, N: uint32(id.Hi) >> 1}
-}
-
-func positionOfTime(t int64) engine.Position {
-	return min(engine.Position(max(1, t/1e9)), firstPosition-1)
-}
-
-// bounds returns positions between which all runs of a bucket have their places.
-func (p placer) bounds(b *runindex.Bucket) (first, last engine.Position) {
-	first, last = positionOfTime(b.Ended.First), positionOfTime(b.Ended.Last)
-	firstAt, lastAt := engine.Position(b.At.First), engine.Position(b.At.Last)
-	switch {
-	case b.Ended.Last < p.oldest || firstAt > p.newest:
-		return first, last
-	case firstAt > 0 && lastAt <= p.newest && b.Ended.First >= p.oldest:
-		return firstAt, lastAt
-	}
-	return min(first, firstAt), max(last, min(lastAt, p.newest))
+	return 0
 }

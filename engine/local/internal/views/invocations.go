@@ -19,8 +19,12 @@ import (
 // merged by the record that last changed them.
 func (v *Views) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engine.Info, error] {
 	return func(yield func(engine.Info, error) bool) {
-		left, more := q.Limit, true
+		q, left, more, places := q, q.Limit, true, cursors{behind: q.Behind}
+		q.Behind = places.start()
 		err := v.eachWithStored(ctx, &q, func(in *engine.Info) bool {
+			if q.Order == "" && !places.assign(in) {
+				return true
+			}
 			if err := v.src.AddWaits(in, false); err != nil {
 				yield(engine.Info{}, err)
 				more = false
@@ -39,8 +43,8 @@ func (v *Views) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engin
 // each calls give for every invocation that q selects, newest first, until it returns false. It leaves out the stored ones.
 func (v *Views) each(ctx context.Context, s Snapshot, q *engine.Query, give func(*engine.Info) bool) error {
 	open, ended := &openList{v: v, s: s, q: q}, v.endedInfos(ctx, s, q)
-	if _, isIndexed := s.(*indexedSnapshot); isIndexed {
-		ended = v.listEndedRuns(ctx, s, q, q.Behind)
+	if x, isIndexed := s.(*indexedSnapshot); isIndexed {
+		ended = x.listEndedRuns(ctx, q.Behind)
 	}
 	for in, err := range ended {
 		if err != nil {

@@ -1,9 +1,9 @@
 package views
 
 import (
+	"cmp"
 	"context"
 	"iter"
-	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
@@ -12,19 +12,18 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 )
 
-// DescribeForIndex returns the description of the ended runs that filters need. It leaves out erased runs, and delegates that are no runs.
-func DescribeForIndex(origin engine.Origin) runindex.Describe {
-	return func(r ledger.Reader, id engine.ID) (*runindex.Run, error) {
+// IndexRules returns the rules of the index of the ended runs. They leave out erased runs, and delegates that are no runs.
+func (v *Views) IndexRules(origin engine.Origin) runindex.Rules {
+	return runindex.Rules{Began: v.timeOfOldestRecord, Describe: func(r ledger.Reader, id engine.ID) (*runindex.Run, error) {
 		in, err := describeKept(r, id, origin)
 		if in == nil || !in.Request.IsRun() || err != nil {
 			return nil, err
 		}
-		run := &runindex.Run{
-			ID: id, At: in.Cursor.At, Created: record.Nanos(in.Request.Created), Ended: record.Nanos(in.Ended), Group: groupOf(in).encode(), Text: textOf(in),
-		}
-		run.Terms = slices.Collect(labelTexts(in))
-		return run, nil
-	}
+		return &runindex.Run{
+			ID: id, At: in.Cursor.At, Created: record.Nanos(in.Request.Created), Ended: record.Nanos(in.Ended),
+			Group: groupOf(in).encode(), Actor: strings.Clone(in.Request.Actor.ID), Terms: termsOf(in.Labels, in.Request.Labels),
+		}, nil
+	}}
 }
 
 // encode returns runindex.Run.Group.
@@ -58,89 +57,100 @@ func decodeGroup(encoded string) *runGroup {
 // takeBucket reports whether it has dealt with a bucket, so that its runs need not be read. If isSelected, all of them are candidates.
 type takeBucket func(b *runindex.Bucket, g *runGroup, isSelected bool) bool
 
-// eachEndedRun is runTable.eachCandidate for the ended runs of a snapshot from readIndex. It first offers each bucket to whole, which may be nil.
-func (v *Views) eachEndedRun(ctx context.Context, s Snapshot, q *engine.Query, whole takeBucket, give takeEntry) error {
-	if !q.HasEnded() {
-		return nil
-	}
-	own, selected := ownConditionsOf(q, v.src.Origin()), map[string]*runGroup{} // has nil for the other groups
-	onlyTimes := len(own.prefixes)+len(own.labels) == 0 && own.key == ""
-	var g *runGroup
-	var e runEntry
-	var term string
-	if len(own.labels) > 0 {
-		term = strings.TrimPrefix(own.labels[0], labelMark)
-	}
-	return s.EndedRuns().Each(ctx, term, func(b *runindex.Bucket) bool {
-		var isKnown bool
-		if g, isKnown = selected[b.Group]; !isKnown {
-			if g = decodeGroup(b.Group); !g.isSelected(q, own.origin) {
-				g = nil
-			}
-			selected[b.Group] = g
+// endedGroup decodes a group. It returns nil unless the filter selects it.
+func (f *runFilter) endedGroup(encoded string) *runGroup {
+	g, isKnown := f.ended[encoded]
+	if !isKnown {
+		if g = decodeGroup(encoded); !f.selectsGroup(g) {
+			g = nil
 		}
-		if g == nil || b.Created.First >= own.until || max(b.Created.Last, b.Ended.Last) < own.since {
+		f.ended[encoded] = g
+	}
+	return g
+}
+
+// forEndedRuns returns the filter for the index of the ended runs. It first offers each bucket to whole, which may be nil.
+func (f *runFilter) forEndedRuns(whole takeBucket) runindex.Filter {
+	needsActor := f.q.ID != "" || f.q.Prefix != ""
+	return runindex.Filter{Terms: f.terms, NeedsActor: needsActor, Opens: func(b *runindex.Bucket) bool {
+		g := f.endedGroup(b.Group)
+		if g == nil || !f.isEarlyEnough(b.Created.First, b.Ended.First) || !f.isLateEnough(b.Created.Last, b.Ended.Last) {
 			return false
 		}
-		return whole == nil || !whole(b, g, onlyTimes && b.Created.Last < own.until && b.Ended.First >= own.since)
-	}, func(r *runindex.Run) {
-		if e = (runEntry{id: r.ID, at: r.At, created: r.Created, changed: r.Ended, text: r.Text}); own.holdFor(&e, g) {
-			give(&e, g)
+		allInTime := f.isEarlyEnough(b.Created.Last, b.Ended.Last) && f.isLateEnough(b.Created.First, b.Ended.First)
+		return whole == nil || !whole(b, g, allInTime && !needsActor && f.q.Key == "")
+	}}
+}
+
+// selectsEnded fills e from a run, and reports whether the filter selects that run.
+func (f *runFilter) selectsEnded(r *runindex.Run, e *runEntry) bool {
+	e.ID, e.Value = r.ID, runFields{f.endedGroup(r.Group), r.Created, r.Ended, r.Actor}
+	return e.Value.group != nil && f.selectsOwn(e)
+}
+
+// eachEndedRun is runTable.eachCandidate for the ended runs of a snapshot.
+func (x *indexedSnapshot) eachEndedRun(ctx context.Context, f *runFilter, whole takeBucket, give takeEntry) error {
+	if !f.q.HasEnded() {
+		return nil
+	}
+	var e runEntry
+	return x.EndedRuns().Each(ctx, f.forEndedRuns(whole), func(r *runindex.Run) {
+		if f.selectsEnded(r, &e) {
+			give(&e)
 		}
 	})
 }
 
-// The pages of listEndedRuns grow from the limit of the query to mostEndedRuns, since each page reads whole buckets.
+// The pages of endedPlaces grow to mostEndedRuns, since a page without a label looks at all buckets.
 const (
 	fewEndedRuns  = 64
 	mostEndedRuns = 1 << 16
 )
 
-// listEndedRuns yields the ended runs of a snapshot from readIndex that q selects, from a place on, the last ended first.
-func (v *Views) listEndedRuns(ctx context.Context, s Snapshot, q *engine.Query, behind engine.Cursor) iter.Seq2[*engine.Info, error] {
-	return func(yield func(*engine.Info, error) bool) {
-		r, _ := s.Ledger()
-		places := v.placer(s.At())
-		for size := min(max(q.Limit, fewEndedRuns), mostEndedRuns); ; size = min(16*size, mostEndedRuns) {
-			page, err := v.pageOfEndedRuns(ctx, s, q, places, behind, size)
-			for i := 0; i < len(page) && err == nil; i++ {
-				var in *engine.Info
-				behind = page[i].Cursor
-				if in, err = describeKept(r, page[i].ID, v.src.Origin()); err != nil || in == nil || !q.Selects(in, v.src.Origin()) {
-					continue
-				}
-				if in.Cursor = behind; !yield(in, nil) {
+// endedPlaces yields the places of the candidates among the ended runs, behind a place.
+func (x *indexedSnapshot) endedPlaces(ctx context.Context, behind engine.Cursor) iter.Seq2[runindex.Place, error] {
+	return func(yield func(runindex.Place, error) bool) {
+		f, from := x.filter, runindex.Behind(behind)
+		selects := func(r *runindex.Run) bool { return f.selectsEnded(r, &runEntry{}) }
+		size := min(cmp.Or(max(f.q.Limit, 0), fewEndedRuns), mostEndedRuns) + 1 // a list also reads the run at its cursor
+		for ; f.q.HasEnded(); size = min(16*size, mostEndedRuns) {
+			page, err := x.EndedRuns().Page(ctx, f.forEndedRuns(nil), selects, from, size)
+			if err != nil {
+				yield(from, err)
+				return
+			}
+			for _, p := range page {
+				if from = p.Next(); !yield(p, ctx.Err()) {
 					return
 				}
 			}
-			if err != nil {
-				yield(nil, err)
-			}
-			if err != nil || len(page) < size {
+			if len(page) < size {
 				return
 			}
 		}
 	}
 }
 
-// pageOfEndedRuns returns the first candidates behind a place.
-func (v *Views) pageOfEndedRuns(ctx context.Context, s Snapshot, q *engine.Query, places placer, behind engine.Cursor, size int) (page []ledger.Listed, _ error) {
-	var last engine.Cursor // the page is full before this place
-	cut := func() {
-		if slices.SortFunc(page, byNewest); len(page) >= size {
-			page, last = page[:size], page[size-1].Cursor
-		}
-	}
-	err := v.eachEndedRun(ctx, s, q, func(b *runindex.Bucket, _ *runGroup, _ bool) bool {
-		lowest, highest := places.bounds(b)
-		return highest < last.At || !behind.IsZero() && lowest > behind.At
-	}, func(e *runEntry, _ *runGroup) {
-		if c := places.place(e.id, e.at, e.changed); !c.Behind(last) && (behind.IsZero() || c.Behind(behind)) {
-			if page = append(page, ledger.Listed{ID: e.id, Cursor: c}); len(page) == 2*size {
-				cut()
+// listEndedRuns yields the ended runs of a snapshot that its query selects, behind a place, the last ended first.
+func (x *indexedSnapshot) listEndedRuns(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error] {
+	return func(yield func(*engine.Info, error) bool) {
+		r, _ := x.Ledger()
+		q, origin := x.filter.q, x.filter.origin
+		for p, err := range x.endedPlaces(ctx, behind) {
+			var in *engine.Info
+			if err == nil {
+				in, err = describeKept(r, p.ID, origin)
+			}
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if in == nil || !q.Selects(in, origin) {
+				continue
+			}
+			if in.Cursor = p.Cursor(); !yield(in, nil) {
+				return
 			}
 		}
-	})
-	cut()
-	return page, err
+	}
 }

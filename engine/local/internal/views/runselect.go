@@ -2,15 +2,12 @@ package views
 
 import (
 	"cmp"
-	"context"
 	"iter"
 	"math"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/runindex"
 	"github.com/pawl-go/pawl/engine/report"
 )
 
@@ -28,160 +25,93 @@ func (v *Views) mayKeepRunsOf(q *engine.Query) (bool, error) {
 	return v.src.KeepsRuns(q.Type)
 }
 
-// eachCandidate calls give for the entries that q selects, and for further ones if needsRow.
-func (t *runTable) eachCandidate(q *engine.Query, origin engine.Origin, give takeEntry) {
-	selected := make([]bool, len(t.groups))
-	for i := range t.groups {
-		selected[i] = t.groups[i].isSelected(q, origin)
+// runFilter has the conditions of a query that the index decides. It selects further entries if needsRow.
+type runFilter struct {
+	q            *engine.Query
+	origin       engine.Origin
+	terms        []runindex.Term
+	since, until int64
+	open         map[*runGroup]bool   // has the results of selectsGroup
+	ended        map[string]*runGroup // has the results of endedGroup
+}
+
+func filterOf(q *engine.Query, origin engine.Origin) *runFilter {
+	f := &runFilter{q, origin, termsOf(q.Labels, ""), math.MinInt64, math.MaxInt64, map[*runGroup]bool{}, map[string]*runGroup{}}
+	epoch := time.Unix(0, 0) // Sub, unlike UnixNano, stops at the ends of its range
+	if !q.Since.IsZero() {
+		f.since = int64(q.Since.Sub(epoch))
 	}
-	own := ownConditionsOf(q, origin)
-	for i := range t.entries {
-		if e := &t.entries[i]; selected[e.group] && own.holdFor(e, &t.groups[e.group]) {
-			give(e, &t.groups[e.group])
+	if !q.Until.IsZero() {
+		f.until = int64(q.Until.Sub(epoch))
+	}
+	return f
+}
+
+// candidates yields the entries that a filter selects, from a place on.
+func (t *runTable) candidates(f *runFilter, from runindex.Place) iter.Seq[*runEntry] {
+	return func(yield func(*runEntry) bool) {
+		for e := range t.entries.With(f.terms, from) {
+			isSelected, isKnown := f.open[e.Value.group]
+			if !isKnown {
+				isSelected = f.selectsGroup(e.Value.group)
+				f.open[e.Value.group] = isSelected
+			}
+			if isSelected && f.selectsOwn(e) && !yield(e) {
+				return
+			}
 		}
+	}
+}
+
+func (t *runTable) eachCandidate(f *runFilter, give takeEntry) {
+	for e := range t.candidates(f, runindex.Top) {
+		give(e)
 	}
 }
 
 // takeEntry takes an entry, which is valid during the call.
-type takeEntry func(*runEntry, *runGroup)
+type takeEntry func(*runEntry)
 
-// isSelected reports whether the conditions of q on the fields of a group hold.
-func (g *runGroup) isSelected(q *engine.Query, origin engine.Origin) bool {
-	shared := engine.Query{Type: q.Type, Method: q.Method, Status: q.Status, Kinds: q.Kinds, OnlyRuns: q.OnlyRuns || q.Labels != "", Only: q.Only, At: q.At, Release: q.Release}
-	return shared.Selects(&g.Info, origin) && (q.Error == "" || g.cause != "") && (q.Cause == "" || q.Cause == g.problem || q.Cause == cmp.Or(g.cause, engine.CauseOf(g.Request, nil)))
+// selectsGroup reports whether the conditions on the fields of a group hold.
+func (f *runFilter) selectsGroup(g *runGroup) bool {
+	q := f.q
+	shared := engine.Query{Type: q.Type, Method: q.Method, Status: q.Status, Kinds: q.Kinds, By: q.By, OnlyRuns: q.OnlyRuns || q.Labels != "", Only: q.Only, At: q.At, Release: q.Release}
+	return shared.Selects(&g.Info, f.origin) && (q.Error == "" || g.cause != "") && (q.Cause == "" || q.Cause == g.problem || q.Cause == cmp.Or(g.cause, engine.CauseOf(g.Request, nil)))
 }
 
-// ownConditions are the conditions of a query on the fields of a runEntry.
-type ownConditions struct {
-	prefixes, labels []string
-	since, until     int64
-	key              string
-	origin           engine.Origin
+// selectsOwn reports whether the conditions on the times and the ids of an entry hold.
+func (f *runFilter) selectsOwn(e *runEntry) bool {
+	q, created, ended := f.q, e.Value.created, e.Value.ended()
+	return f.isEarlyEnough(created, ended) && f.isLateEnough(created, ended) &&
+		q.HasActor(engine.Actor{Type: q.Type, ID: e.Value.actor}) && (q.Key == "" || f.origin.HasKey(e.ID, q.Key))
 }
 
-func ownConditionsOf(q *engine.Query, origin engine.Origin) *ownConditions {
-	c := &ownConditions{since: math.MinInt64, until: math.MaxInt64, key: q.Key, origin: origin}
-	if q.Prefix != "" {
-		c.prefixes = append(c.prefixes, q.Prefix)
+func (f *runFilter) isEarlyEnough(created, ended int64) bool {
+	if f.q.By == engine.TimeOfEnd {
+		return ended < f.until
 	}
-	if q.ID != "" {
-		c.prefixes = append(c.prefixes, q.ID+labelMark)
-	}
-	for key, value := range q.Labels.All {
-		c.labels = append(c.labels, labelMark+labelText(key, value))
-	}
-	epoch := time.Unix(0, 0) // Sub, unlike UnixNano, stops at the ends of its range
-	if !q.Since.IsZero() {
-		c.since = int64(q.Since.Sub(epoch))
-	}
-	if !q.Until.IsZero() {
-		c.until = int64(q.Until.Sub(epoch))
-	}
-	return c
+	return created < f.until
 }
 
-func (c *ownConditions) holdFor(e *runEntry, g *runGroup) bool {
-	if e.created >= c.until || e.created < c.since && e.ended(g) < c.since {
-		return false
-	}
-	for _, prefix := range c.prefixes {
-		if !strings.HasPrefix(e.text, prefix) {
-			return false
-		}
-	}
-	for _, label := range c.labels {
-		if !strings.Contains(e.text, label) {
-			return false
-		}
-	}
-	return c.key == "" || c.origin.HasKey(e.id, c.key)
+func (f *runFilter) isLateEnough(created, ended int64) bool {
+	return f.q.By != engine.TimeOfEnd && created >= f.since || f.q.By != engine.TimeOfCreation && ended >= f.since
 }
 
 // ended returns engine.Info.Ended, or 0.
-func (e *runEntry) ended(g *runGroup) int64 {
-	if g.Status.Over() || g.Status == engine.StatusParked {
-		return e.changed
+func (r *runFields) ended() int64 {
+	if s := r.group.Status; s.Over() || s == engine.StatusParked {
+		return r.changed
 	}
 	return 0
-}
-
-func (t *runTable) hasRunsOf(typ string) bool {
-	return slices.ContainsFunc(t.groups, func(g runGroup) bool { return g.Request.IsRun() && g.Request.Actor.Type == typ })
 }
 
 // entries passes entries on to take.
 func (take takeCall) entries() takeEntry {
 	x := report.Call{Request: &engine.Request{}}
-	return func(e *runEntry, g *runGroup) {
-		x.Request.ID, x.Request.Actor, x.Request.Created = e.id, engine.Actor{Type: g.Request.Actor.Type, ID: e.actor()}, time.Unix(0, e.created)
-		x.Status, x.Ended = g.Status, e.ended(g)
+	return func(e *runEntry) {
+		r := &e.Value
+		x.Request.ID, x.Request.Actor, x.Request.Created = e.ID, engine.Actor{Type: r.group.Request.Actor.Type, ID: r.actor}, time.Unix(0, r.created)
+		x.Status, x.Ended = r.group.Status, r.ended()
 		take(&x, 0)
-	}
-}
-
-// indexedSnapshot is a snapshot that reads only those rows of the ledger which the index has found.
-type indexedSnapshot struct {
-	Snapshot
-	stored []ledger.Listed
-}
-
-// snapshotForList returns an indexedSnapshot if that has all which q selects.
-func (v *Views) snapshotForList(ctx context.Context, q *engine.Query) (Snapshot, error) {
-	if !needsIndex(q) {
-		return v.src.Snapshot(q, true)
-	}
-	x := &indexedSnapshot{}
-	s, err := v.readIndex(ctx, q, true, func() { x.collect(v, q) })
-	x.Snapshot = s
-	return x, err
-}
-
-// collect takes the candidates of a query from the index, which has the ledger of the snapshot.
-func (x *indexedSnapshot) collect(v *Views, q *engine.Query) {
-	v.runs.eachCandidate(q, v.src.Origin(), func(e *runEntry, _ *runGroup) {
-		x.stored = append(x.stored, ledger.Listed{ID: e.id, Cursor: engine.Cursor{At: e.at, N: e.n}})
-	})
-}
-
-// Stored implements Snapshot.
-func (x *indexedSnapshot) Stored(ctx context.Context, behind engine.Cursor) iter.Seq2[*engine.Info, error] {
-	return x.Describe(func(yield func(ledger.Listed, error) bool) {
-		rest := slices.DeleteFunc(slices.Clone(x.stored), func(l ledger.Listed) bool { return !behind.IsZero() && !l.Cursor.Behind(behind) })
-		for l := range newestFirst(rest) {
-			if !yield(l, ctx.Err()) {
-				return
-			}
-		}
-	})
-}
-
-func byNewest(x, y ledger.Listed) int {
-	if x.Cursor.At != y.Cursor.At {
-		return cmp.Compare(y.Cursor.At, x.Cursor.At)
-	}
-	return cmp.Compare(y.Cursor.N, x.Cursor.N)
-}
-
-// newestFirst yields a list in order, and rearranges it. It keeps a heap, since most readers only need the first page.
-func newestFirst(list []ledger.Listed) iter.Seq[ledger.Listed] {
-	sink := func(heap []ledger.Listed, i int) {
-		for child := 2*i + 1; child < len(heap); i, child = child, 2*child+1 {
-			if child+1 < len(heap) && heap[child].Cursor.Behind(heap[child+1].Cursor) {
-				child++
-			}
-			if !heap[i].Cursor.Behind(heap[child].Cursor) {
-				return
-			}
-			heap[i], heap[child] = heap[child], heap[i]
-		}
-	}
-	return func(yield func(ledger.Listed) bool) {
-		for i := len(list)/2 - 1; i >= 0; i-- {
-			sink(list, i)
-		}
-		for n := len(list) - 1; n >= 0 && yield(list[0]); n-- {
-			list[0], list[n] = list[n], list[0]
-			sink(list[:n], 0)
-		}
 	}
 }

@@ -67,9 +67,9 @@ type Unended interface {
 	// Snapshot returns the invocations that exist now, for a query. Without details their descriptions have only what
 	// the query reads. The caller must close the snapshot.
 	Snapshot(q *engine.Query, details bool) (Snapshot, error)
-	// FollowedSnapshot is Snapshot, and also returns the invocations whose entries in the ledger have changed since its last
-	// call. These are nil if the engine has not followed the changes all the time, as after StopFollowing.
-	FollowedSnapshot(q *engine.Query, details bool) (s Snapshot, moved map[engine.ID]struct{}, err error)
+	// FollowedSnapshot is Snapshot, and also returns the changes since its last call. If closely, the engine also follows the runs
+	// in memory, and calls Views.RefreshIndex when it has many changes.
+	FollowedSnapshot(q *engine.Query, details, closely bool) (Snapshot, Moves, error)
 	StopFollowing()
 	// IndexEndedRuns builds the index of the ended runs if the store lacks it, as after an upgrade. It outlasts an impatient client.
 	IndexEndedRuns() error
@@ -90,6 +90,14 @@ type Unended interface {
 	HolderAndParked(a engine.Actor, newest int) []engine.ID
 }
 
+// Moves has the invocations that have changed between two snapshots. A map is nil if the engine has not followed those changes
+// all the time, as after StopFollowing.
+type Moves struct {
+	Stored, Ended map[engine.ID]struct{} // in the ledger
+	InMemory      map[engine.ID]flow.LabeledRun
+	AllInMemory   bool // InMemory has the unchanged runs too
+}
+
 // Snapshot has each invocation that was in memory or in the ledger at one moment, once. It may leave out those that its
 // query does not select. An invocation of the ledger is described as it was then, and one in memory as it is when it is read.
 type Snapshot interface {
@@ -98,6 +106,8 @@ type Snapshot interface {
 	// InMemory returns the next page, the newest invocation first. A page is valid until the next call. An invocation
 	// that has ended since has only its request and its place.
 	InMemory() (page []engine.Info, last bool, err error)
+	// DescribeInMemory is InMemory for up to flow.LeastPerHold runs that were in memory.
+	DescribeInMemory(runs []*runindex.Entry[*flow.Pending]) ([]engine.Info, error)
 	// HasStored reports whether the query may select invocations of the ledger.
 	HasStored() bool
 	// Stored yields the invocations of the ledger behind a place in a list, the newest first.

@@ -79,18 +79,18 @@ func (v *Views) mergeStored(ctx context.Context, s Snapshot, q *engine.Query, fr
 	defer stop()
 	next, failed, _ := pull()
 	more := true
-	upTo := func(c engine.Cursor) bool {
-		for ; more && next != nil && !next.Cursor.Behind(c); next, failed, _ = pull() {
+	upTo := func(in *engine.Info) bool {
+		for ; more && next != nil && (in == nil || comesBefore(next, in)); next, failed, _ = pull() {
 			more = !q.Selects(next, v.src.Origin()) || give(next)
 		}
 		return more && failed == nil
 	}
 	err := v.each(ctx, s, q, func(in *engine.Info) bool {
-		more = upTo(in.Cursor) && give(in)
+		more = upTo(in) && give(in)
 		return more
 	})
 	if err == nil {
-		upTo(engine.Cursor{})
+		upTo(nil)
 	}
 	return more, cmp.Or(err, failed)
 }

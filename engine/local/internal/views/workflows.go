@@ -20,8 +20,8 @@ type groupSum struct {
 	runGroup
 	workflow    *report.Workflow
 	count       int
-	first, last int64 // of runEntry.changed
-	started     int64 // the latest runEntry.created
+	first, last int64 // of runFields.changed
+	started     int64 // the latest runFields.created
 	newest      runEntry
 }
 
@@ -29,19 +29,9 @@ type groupSum struct {
 func (v *Views) Workflows(ctx context.Context, name string, window time.Duration) (*report.Workflows, error) {
 	q, interval := &engine.Query{Type: name, Only: engine.KeptRuns}, max(cmp.Or(window, time.Hour)/report.RatePoints, time.Second)
 	all := &workflowSums{byName: map[string]*report.Workflow{}, byGroup: map[*runGroup]*groupSum{}, interval: interval, from: v.now().Truncate(interval).Add(-(report.RatePoints - 1) * interval)}
-	s, err := v.readIndex(ctx, q, true, func() { v.runs.eachCandidate(q, v.src.Origin(), all.add) })
-	if err != nil {
+	if err := v.sumUpRuns(ctx, q, all); err != nil {
 		return nil, err
 	}
-	var inMemory runTable
-	_, err = (&openList{v: v, s: s, q: q}).give(engine.Cursor{}, func(in *engine.Info) bool { inMemory.add(in); return true })
-	if err == nil {
-		err = v.eachEndedRun(ctx, s, q, all.addBucket, all.add)
-	}
-	if s.Close(); err != nil {
-		return nil, err
-	}
-	inMemory.eachCandidate(q, v.src.Origin(), all.add)
 	for _, hosted := range v.src.Workflows() {
 		if name == "" || hosted == name {
 			all.workflow(hosted).Hosted = true
@@ -57,6 +47,22 @@ func (v *Views) Workflows(ctx context.Context, name string, window time.Duration
 		out.Items = append(out.Items, w)
 	}
 	return out, nil
+}
+
+func (v *Views) sumUpRuns(ctx context.Context, q *engine.Query, all *workflowSums) error {
+	s, err := v.readIndex(ctx, q, indexUse{details: true, openRuns: true})
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	s.stored.eachCandidate(s.filter, all.add)
+	inMemory := newRunTable()
+	_, err = (&openList{v: v, s: s, q: q}).give(engine.Cursor{}, func(in *engine.Info) bool { inMemory.add(in); return true })
+	if err == nil {
+		err = s.eachEndedRun(ctx, s.filter, all.addBucket, all.add)
+	}
+	inMemory.eachCandidate(s.filter, all.add)
+	return err
 }
 
 type workflowSums struct {
@@ -75,14 +81,15 @@ func (all *workflowSums) workflow(name string) *report.Workflow {
 }
 
 // add adds a run.
-func (all *workflowSums) add(e *runEntry, g *runGroup) {
+func (all *workflowSums) add(entry *runEntry) {
+	e, g := &entry.Value, entry.Value.group
 	sum := all.byGroup[g]
 	if sum == nil {
 		sum = &groupSum{runGroup: *g, workflow: all.workflow(g.Request.Actor.Type), first: e.changed}
 		all.byGroup[g], all.groups = sum, append(all.groups, sum)
 	}
 	if e.changed >= sum.last {
-		sum.last, sum.newest = e.changed, *e
+		sum.last, sum.newest = e.changed, *entry
 	}
 	all.count(sum, 1, e.created, e.changed)
 }
@@ -189,7 +196,7 @@ func causesOf(groups []*groupSum, patterns map[string]string) []*report.RunsOfCa
 			c.Since = first
 		}
 		if last.After(c.Last) {
-			c.Last, c.Example = last, report.Name{ID: g.newest.id.String(), Type: g.Request.Actor.Type, Actor: g.newest.actor()}
+			c.Last, c.Example = last, report.Name{ID: g.newest.ID.String(), Type: g.Request.Actor.Type, Actor: g.newest.Value.actor}
 		}
 		if g.Release != "" && !slices.Contains(c.Releases, g.Release) {
 			c.Releases = append(c.Releases, g.Release)

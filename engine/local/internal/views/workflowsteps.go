@@ -29,9 +29,9 @@ func (v *Views) sampleRuns(groups []*groupSum) (samples [][]report.RunStep, err 
 		if len(samples) == mostSamples || i >= mostDone && g.Status == engine.StatusDone {
 			continue
 		}
-		_, run, err := v.src.DescribeRun(g.newest.id)
+		_, run, err := v.src.DescribeRun(g.newest.ID)
 		if run == nil && err == nil {
-			run, err = v.src.EndedRow(g.newest.id)
+			run, err = v.src.EndedRow(g.newest.ID)
 		}
 		if err != nil {
 			return nil, err
