@@ -3,6 +3,7 @@ package local
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync"
@@ -191,4 +192,17 @@ func TestIndexedListsAgreeWithAFilter(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestIndexFollowsTheRunsBetweenPages(t *testing.T) {
+	w := newRunShop(t, "").host()
+	w.page(&engine.Query{Labels: "customer=ann"})
+	w.e.mu.hold(func() { w.e.mu.flow.Ledger.Moved.Stored.Stop() }) // only an update of the index begins these notes again
+	for range 200 {
+		w.end(w.begin("customer=ann"))
+	}
+	for isUpdated := false; !isUpdated; runtime.Gosched() {
+		w.e.mu.hold(func() { isUpdated = w.e.mu.flow.Ledger.Moved.Stored.AreTaken() })
+	}
+	w.agreesOn(engine.Query{Labels: "customer=ann"})
 }

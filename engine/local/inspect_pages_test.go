@@ -1,12 +1,16 @@
 package local
 
 import (
+	"context"
+	"iter"
 	"slices"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/views"
 )
 
 var listsOfRuns = []engine.Query{{Labels: "customer=ann", Limit: 1}, {Only: engine.KeptRuns, Limit: 1}, {Type: "A", Method: engine.WorkflowMethod, Limit: 1}}
@@ -57,18 +61,62 @@ func TestPagesDivideRestoredAndNewRuns(t *testing.T) {
 
 func TestPagesOutlastTheRecordsOfTheirRuns(t *testing.T) {
 	for _, q := range listsOfRuns {
-		w := newRunShop(t, "cycle=64KiB&history=0&retain=1ms&keys=1ms").host()
+		w := newRunShop(t, "cycle=64KiB&history=0&retain=0s&keys=1ms").host()
 		w.now.Store(time.Now().UnixNano())
 		for range 5 {
 			w.end(w.begin("customer=ann"))
 		}
 		first := w.page(&q)
-		w.calls(w.s, 2000)
 		w.set(time.Hour)
-		w.dropOld()
-		if at, err := w.e.views.FindEnded(w.runs[0].ID); at != 0 || err != nil {
-			t.Fatalf("the journal still has the runs: %v", err)
-		}
+		w.forget(w.s)
 		w.hasEachRunOnce(q, append(first, w.allPages(q)...))
 	}
+}
+
+// searchedHistory counts the searches through the history.
+type searchedHistory struct {
+	views.History
+	searches int
+}
+
+func (h *searchedHistory) Blocks(ctx context.Context, scan chronicle.Scan) iter.Seq2[[]chronicle.Record, error] {
+	if scan.From == 0 {
+		h.searches++
+	}
+	return h.History.Blocks(ctx, scan)
+}
+
+func TestListSearchesTheHistoryOnce(t *testing.T) {
+	w := newRunShop(t, "cycle=64KiB&retain=0s&keys=1ms").host()
+	for range 100 {
+		w.end(w.begin(""))
+	}
+	w.set(time.Hour)
+	w.forget(w.s)
+	past, rows := &searchedHistory{History: w.e.past}, 0
+	v := views.New(source{operator{e: w.e}}, views.Config{Ended: w.e.done, History: past, Erased: &w.e.erased, Now: w.e.set.Now, Logger: w.e.again, Life: bg})
+	for in, err := range v.Invocations(bg, engine.Query{Type: "A", Method: engine.WorkflowMethod, OnlyRuns: true}) {
+		w.succeeds(err)
+		_, err = v.Invocation(in.Request.ID)
+		w.succeeds(err)
+		rows++
+	}
+	if rows != len(w.runs) || past.searches != 1 {
+		t.Errorf("%d of %d runs are listed, with %d searches", rows, len(w.runs), past.searches)
+	}
+}
+
+// The time of a start comes from the clock of a client, which may be ahead.
+func TestWindowOfEndsIgnoresTheClocksOfClients(t *testing.T) {
+	w := newRunShop(t, "cycle=64KiB&retain=0s&keys=1ms").host()
+	for first := w.e.log.First(); w.e.log.First() == first; w.dropOld() {
+		for range 400 {
+			r := call(w.s, "A", strconv.Itoa(len(w.runs)))
+			r.Created, w.runs = w.start.Add(time.Minute), append(w.runs, r)
+			w.send(w.s, engine.Attempt{}, r)
+			w.end(r)
+		}
+	}
+	q := engine.Query{Until: w.start.Add(time.Second), By: engine.TimeOfEnd}
+	w.hasEachRunOnce(q, w.page(&q))
 }
