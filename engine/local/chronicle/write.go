@@ -110,7 +110,7 @@ func (b *Block) Count(from, to time.Time) {
 	if b.Counted++; b.Counted == 1 {
 		b.Earliest = from.Unix()
 	}
-	b.Earliest, b.Latest = min(b.Earliest, from.Unix()), max(b.Latest, from.Unix(), to.Unix())
+	b.Earliest, b.Latest = min(b.Earliest, from.Unix(), to.Unix()), max(b.Latest, from.Unix(), to.Unix())
 }
 
 // Append adds a copy of a record. Indexes must rise.
