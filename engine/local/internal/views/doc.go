@@ -26,6 +26,7 @@
 // # The files
 //
 //	invocations, census          lists, counts, waits and problems
+//	outcomes                     an ended invocation, from its records
 //	count, stored, endedruns     the parts of these that read the ledger
 //	runtable, runselect          the open runs and reports of the ledger, in memory while operators ask for them
 //	runfollow, runsnapshot       keeping the index in memory up to date, and reading it at one moment

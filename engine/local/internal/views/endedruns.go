@@ -20,14 +20,36 @@ func infoOfEndedRun(x *ledger.EndedRun) *engine.Info {
 	return in
 }
 
-// completeEndedRun adds what the ledger knows to the journal's description of an ended invocation.
-func (v *Views) completeEndedRun(in *engine.Info) error {
+// findKeptInHistory is FindEnded for a run that keeps its id, without a search. It reads the record, since the ledger may name
+// that of another journal.
+func (v *Views) findKeptInHistory(id engine.ID) (engine.Position, error) {
+	x, err := v.src.EndedRun(id)
+	if x == nil || !x.Request.IsRun() || x.At == 0 || x.At >= engine.Position(v.src.First()) {
+		return 0, err
+	}
+	f, err := v.ReadOutcome(id, x.At)
+	if err != nil {
+		return 0, err
+	}
+	return f.At, nil
+}
+
+// keptRunOf returns the ledger's entry for the journal's description of an ended invocation, or nil.
+func (v *Views) keptRunOf(in *engine.Info) (*ledger.EndedRun, error) {
 	if !in.Request.Keyed || in.Request.Method != "" && !in.Request.IsRun() {
-		return nil
+		return nil, nil
 	}
 	x, err := v.src.EndedRun(in.Request.ID)
 	if x == nil || !x.Ended.Equal(in.Ended) {
-		return err
+		return nil, err
+	}
+	return x, nil
+}
+
+// completeEndedRun adds the result of keptRunOf to that description.
+func (v *Views) completeEndedRun(in *engine.Info, x *ledger.EndedRun) error {
+	if x == nil {
+		return nil
 	}
 	if in.Labels, in.Release = x.Labels, x.Release; in.Request.Method == "" { // the history no longer has the request
 		in.Request = x.Request

@@ -16,8 +16,8 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/internal/testkit/tripwire"
+	"github.com/pawl-go/pawl/queue"
 )
 
 // pastBlocks yields blocks of the history until ctx ends. It logs and skips those that cannot be
@@ -82,6 +82,9 @@ func (v *Views) pastEnded(ctx context.Context, scan chronicle.Scan, behind engin
 // history; 0 if there is none.
 func (v *Views) FindEnded(id engine.ID) (engine.Position, error) {
 	if at, err := v.done.Find(id); at != 0 || err != nil || len(v.past.Segments()) == 0 {
+		return at, err
+	}
+	if at, err := v.findKeptInHistory(id); at != 0 || err != nil {
 		return at, err
 	}
 	scan := chronicle.Scan{Wants: func(b *chronicle.Block) bool { return b.MayHave(KeyOfID(id)) }}
