@@ -3,14 +3,15 @@ package main
 import (
 	"context"
 	"crypto/rand"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/url"
 	"os"
+	"runtime/debug"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -21,14 +22,14 @@ import (
 
 // cart is the input of an order, with about 500 bytes.
 type cart struct {
-	Items  []string
+	Items  string
 	Unpaid bool
 }
 
 const order pawl.Workflow[cart, string] = "order"
 
 func runOrder(ctx context.Context, c cart) (string, error) {
-	receipt, err := pawl.Act(ctx, "reserve", func(context.Context) (string, error) { return strings.Join(c.Items[:4], ""), nil })
+	receipt, err := pawl.Act(ctx, "reserve", func(context.Context) (string, error) { return c.Items[:100], nil })
 	if err == nil && c.Unpaid {
 		_, err = pawl.Receive[string](ctx, "payment", pawl.Within(24*time.Hour))
 	}
@@ -84,8 +85,9 @@ func serve(args []string) (err error) {
 }
 
 func (s *shop) answer(ctx context.Context) error {
+	usual := debug.SetGCPercent(400) // shortens the fill
 	fill, err := measure.Load{Clients: 64, Ops: s.ended + s.open, Warm: -1, Untimed: true}.Run(ctx, func(int, int) error { return s.place(ctx) })
-	if err != nil {
+	if debug.SetGCPercent(usual); err != nil {
 		return err
 	}
 	fmt.Fprintf(os.Stderr, "%d runs took %v, and %v of processor time\n", fill.Ops, fill.Took.Round(time.Second), fill.CPU.Round(time.Second))
@@ -109,10 +111,9 @@ func (s *shop) answer(ctx context.Context) error {
 func (s *shop) place(ctx context.Context) error {
 	n, all := s.placed.Add(1), int64(s.ended+s.open)
 	const scatter = 2654435761 // a prime, so that each remainder comes once
-	c, customer := cart{Items: make([]string, 16), Unpaid: n*scatter%all < int64(s.open)}, largeCustomer
-	for i := range c.Items {
-		c.Items[i] = rand.Text()
-	}
+	items := make([]byte, 240)
+	_, _ = rand.Read(items) // it never fails
+	c, customer := cart{Items: hex.EncodeToString(items), Unpaid: n*scatter%all < int64(s.open)}, largeCustomer
 	if n%10 != 0 {
 		customer = strconv.Itoa(int(n-n/10) % s.customers)
 	}
