@@ -23,10 +23,12 @@ type runShop struct {
 }
 
 func newRunShop(t *testing.T, params string) *runShop {
-	w := &runShop{timed: &timed{world: prepareWorld(t, "durability=process&"+params), start: time.Now().Add(time.Hour)}}
+	w := &runShop{timed: &timed{world: prepareWorld(t, "durability=process&"+params), start: time.Unix(10_000_000, 0)}}
 	w.set(0)
 	w.opts.Now = func() time.Time { w.clock.Add(1); return time.Unix(0, w.now.Load()) }
 	w.open()
+	w.start = w.e.log.Cycles()[0].Created.Add(time.Hour) // cycles have the time of the wall clock
+	w.set(0)
 	t.Cleanup(func() { w.h.Close() })
 	return w
 }

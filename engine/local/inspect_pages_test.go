@@ -62,7 +62,7 @@ func TestPagesDivideRestoredAndNewRuns(t *testing.T) {
 func TestPagesOutlastTheRecordsOfTheirRuns(t *testing.T) {
 	for _, q := range listsOfRuns {
 		w := newRunShop(t, "cycle=64KiB&history=0&retain=0s&keys=1ms").host()
-		w.now.Store(time.Now().UnixNano())
+		w.set(-time.Hour) // before the second cycle
 		for range 5 {
 			w.end(w.begin("customer=ann"))
 		}

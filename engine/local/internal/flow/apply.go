@@ -4,8 +4,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/internal/testkit/tripwire"
+	"github.com/pawl-go/pawl/queue"
 )
 
 // ApplyRequest applies the op request: r enters the flow at its end (the rules call
