@@ -59,12 +59,12 @@ func etcd() journals.System {
 		}
 		var last uint64
 		g := newGroup(func(ms [][]byte) error {
-			entries := make([]raftpb.Entry, len(ms))
+			entries := make([]*raftpb.Entry, len(ms))
 			for i, m := range ms {
 				last++
-				entries[i] = raftpb.Entry{Index: last, Term: 1, Data: m}
+				entries[i] = &raftpb.Entry{Index: new(last), Term: new(uint64(1)), Data: m}
 			}
-			return w.Save(raftpb.HardState{Term: 1}, entries)
+			return w.Save(&raftpb.HardState{Term: new(uint64(1))}, entries)
 		})
 		return &journals.Journal{Durable: g.durable, Close: w.Close}, nil
 	}}

@@ -9,6 +9,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/pawl-go/pawl/queue/replica/core"
 )
@@ -33,7 +34,7 @@ type Elector struct {
 	hosts   []core.HostID
 	storage *raft.MemoryStorage
 	node    *raft.RawNode
-	hard    raftpb.HardState
+	hard    *raftpb.HardState
 	applied uint64
 	leader  core.HostID
 }
@@ -76,7 +77,7 @@ func (e *Elector) restore(state []byte) error {
 	if err != nil {
 		return err
 	}
-	e.applied = snap.Metadata.Index
+	e.applied = snap.GetMetadata().GetIndex()
 	e.node, err = raft.NewRawNode(&raft.Config{
 		ID: uint64(e.self), ElectionTick: ElectionTicks, HeartbeatTick: heartbeatTicks,
 		Storage: e.storage, Applied: e.applied, MaxSizePerMsg: 1 << 16, MaxInflightMsgs: 16,
@@ -95,8 +96,8 @@ func (e *Elector) again() error {
 }
 
 // conf is the hosts, which the configuration says and no entry changes.
-func (e *Elector) conf() raftpb.ConfState {
-	var c raftpb.ConfState
+func (e *Elector) conf() *raftpb.ConfState {
+	c := new(raftpb.ConfState)
 	for _, id := range e.hosts {
 		c.Voters = append(c.Voters, uint64(id))
 	}
@@ -112,27 +113,27 @@ func (e *Elector) Tick() (Output, error) {
 // Step takes a message of another host. The error matches ErrMessage when it is
 // none; the connection is of no use then.
 func (e *Elector) Step(from core.HostID, body []byte) (out Output, err error) {
-	var m raftpb.Message
-	if err := m.Unmarshal(body); err != nil {
+	m := new(raftpb.Message)
+	if err := proto.Unmarshal(body, m); err != nil {
 		return Output{}, fmt.Errorf("%w: %w", ErrMessage, err)
 	}
-	if !allowed(m.Type) || m.From != uint64(from) || m.To != uint64(e.self) || !slices.Contains(e.hosts, from) {
-		return Output{}, fmt.Errorf("%w: %v from %d to %d", ErrMessage, m.Type, m.From, m.To)
+	if !allowed(m.GetType()) || m.GetFrom() != uint64(from) || m.GetTo() != uint64(e.self) || !slices.Contains(e.hosts, from) {
+		return Output{}, fmt.Errorf("%w: %v from %d to %d", ErrMessage, m.GetType(), m.GetFrom(), m.GetTo())
 	}
 	defer func() {
 		if p := recover(); p != nil { // raft's way to say that a message contradicts what it has
 			out, err = Output{}, errors.Join(fmt.Errorf("%w: %v", ErrMessage, p), e.again())
 		}
 	}()
-	if m.Type == raftpb.MsgHeartbeat {
+	if m.GetType() == raftpb.MsgHeartbeat {
 		// A host that has lost its state has less than the leader believes.
 		last, err := e.storage.LastIndex()
 		if err != nil {
 			return Output{}, err
 		}
-		m.Commit = min(m.Commit, last)
+		m.Commit = new(min(m.GetCommit(), last))
 	}
-	if e.fromResetHost(&m) {
+	if e.fromResetHost(m) {
 		return Output{}, nil
 	}
 	if err := e.node.Step(m); err != nil && !errors.Is(err, raft.ErrStepPeerNotFound) && !errors.Is(err, raft.ErrProposalDropped) {
@@ -144,7 +145,8 @@ func (e *Elector) Step(from core.HostID, body []byte) (out Output, err error) {
 // fromResetHost reports whether m comes from a host that has lost entries which it had
 // acknowledged. Raft would answer at once with the same entries, again and again.
 func (e *Elector) fromResetHost(m *raftpb.Message) bool {
-	return m.Type == raftpb.MsgAppResp && m.Reject && m.Term == e.hard.Term && m.Index <= e.node.Status().Progress[m.From].Match
+	return m.GetType() == raftpb.MsgAppResp && m.GetReject() && m.GetTerm() == e.hard.GetTerm() &&
+		m.GetIndex() <= e.node.Status().Progress[m.GetFrom()].Match
 }
 
 // allowed are the messages that one host sends another here.
@@ -183,7 +185,7 @@ func (e *Elector) output() (Output, error) {
 			if err := e.storage.ApplySnapshot(rd.Snapshot); err != nil {
 				return out, err
 			}
-			e.applied = rd.Snapshot.Metadata.Index
+			e.applied = rd.Snapshot.GetMetadata().GetIndex()
 		}
 		if len(rd.Entries) > 0 {
 			changed = true
@@ -192,14 +194,14 @@ func (e *Elector) output() (Output, error) {
 			}
 		}
 		for _, m := range rd.Messages {
-			body, err := m.Marshal()
+			body, err := proto.Marshal(m)
 			if err != nil {
 				return out, err
 			}
-			out.Messages = append(out.Messages, Message{core.HostID(m.To), body})
+			out.Messages = append(out.Messages, Message{core.HostID(m.GetTo()), body})
 		}
 		for _, entry := range rd.CommittedEntries {
-			e.applied = entry.Index
+			e.applied = entry.GetIndex()
 		}
 		e.node.Advance(rd)
 	}
@@ -220,8 +222,7 @@ func (e *Elector) compact() error {
 	if err != nil || e.applied < first+keepEntries {
 		return err
 	}
-	conf := e.conf()
-	if _, err := e.storage.CreateSnapshot(e.applied, &conf, nil); err != nil {
+	if _, err := e.storage.CreateSnapshot(e.applied, e.conf(), nil); err != nil {
 		return err
 	}
 	return e.storage.Compact(e.applied)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/pawl-go/pawl/queue/replica/core"
 )
@@ -202,18 +203,20 @@ func TestRefuses(t *testing.T) {
 func TestContradiction(t *testing.T) {
 	w := newWorld(t, 3)
 	e := w.up[1]
-	m := raftpb.Message{
-		Type: raftpb.MsgApp, From: 2, To: 1, Term: 9, LogTerm: 1, Index: 1, Commit: 2, Entries: []raftpb.Entry{{Term: 9, Index: 2}},
+	n := proto.Uint64
+	m := &raftpb.Message{
+		Type: raftpb.MsgApp.Enum(), From: n(2), To: n(1), Term: n(9), LogTerm: n(1), Index: n(1), Commit: n(2),
+		Entries: []*raftpb.Entry{{Term: n(9), Index: n(2)}},
 	}
-	body, err := m.Marshal()
+	body, err := proto.Marshal(m)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := e.Step(2, body); err != nil {
 		t.Fatal(err)
 	}
-	m.Index, m.LogTerm, m.Entries[0].Term = 2, 9, 8 // entry 2 is committed
-	if body, err = m.Marshal(); err != nil {
+	m.Index, m.LogTerm, m.Entries[0].Term = n(2), n(9), n(8) // entry 2 is committed
+	if body, err = proto.Marshal(m); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := e.Step(2, body); !errors.Is(err, ErrMessage) {
