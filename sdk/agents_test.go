@@ -5,6 +5,7 @@ package sdk
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
@@ -15,9 +16,31 @@ import (
 // loopback. They include the programs of docs/guides/agents.md and the table of patterns in docs/reference/agents.md.
 func TestAgentFrameworks(t *testing.T) {
 	t.Parallel()
-	sdk := filepath.Join(rig.Root(t), "sdk")
-	dir := filepath.Join(sdk, "testdata", "agents")
-	env := append(sources(t), rig.PIP(t, dir)+string(filepath.ListSeparator)+filepath.Join(sdk, "python"))
+	pinned, earlier := pinnedFrameworks(t)
+	pinned.test(t)
+	inParallel(t, "earlier/openai_records", func(t *testing.T) { earlier.python(t, "openai_records.py") })
+	for _, framework := range []string{"openai_agents", "pydantic_ai"} {
+		inParallel(t, "earlier/"+framework, func(t *testing.T) { earlier.python(t, "-m", "patterns.compare", framework) })
+	}
+	for _, old := range []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}} {
+		inParallel(t, "upgrade/"+old.commit, func(t *testing.T) {
+			pinned.python(t, "upgrade.py", old.checkOut(t), rig.Released(t, old.commit), earlier.packages)
+		})
+	}
+}
+
+// frameworks is an installation of the agent frameworks.
+type frameworks struct {
+	dir      string // has the scenarios and node_modules
+	packages string // the path of Python's packages
+}
+
+// pinnedFrameworks installs the versions that the adapters declare. The earlier ones differ only for Python.
+func pinnedFrameworks(t *testing.T) (pinned, earlier frameworks) {
+	t.Helper()
+	dir := filepath.Join(rig.Root(t), "sdk", "testdata", "agents")
+	pip := func(dir string) string { return strings.TrimPrefix(rig.PIP(t, dir), "PYTHONPATH=") }
+	pinned = frameworks{dir, pip(dir)}
 	rig.NPM(t, dir)
 	if _, err := spawn.TypeScript(t.Context(), dir); err != nil {
 		t.Fatal(err)
@@ -25,27 +48,35 @@ func TestAgentFrameworks(t *testing.T) {
 	for _, folder := range []string{dir, filepath.Join(dir, "patterns"), "python/pawl/agents", "../docs/guides", "../docs/reference", "../examples/guides/conversation"} {
 		os.ReadDir(folder) // go test then notices their changes
 	}
+	return pinned, frameworks{dir, pip(filepath.Join(dir, "earlier")) + string(filepath.ListSeparator) + pinned.packages}
+}
+
+func (f frameworks) env(t *testing.T) []string {
+	t.Helper()
+	return append(sources(t), "PYTHONPATH="+f.packages+string(filepath.ListSeparator)+filepath.Join(rig.Root(t), "sdk", "python"))
+}
+
+func (f frameworks) python(t *testing.T, args ...string) string {
+	t.Helper()
+	return run(t, f.dir, f.env(t), append([]string{rig.Python(t)}, args...)...)
+}
+
+// test starts the subtests that need no earlier release.
+func (f frameworks) test(t *testing.T) {
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
-		inParallel(t, framework, func(t *testing.T) {
-			run(t, dir, env, rig.Python(t), "scenarios.py", framework)
-		})
+		inParallel(t, framework, func(t *testing.T) { f.python(t, "scenarios.py", framework) })
 	}
 	for _, framework := range []string{"openai_agents", "pydantic_ai", "vercel_ai"} {
-		inParallel(t, "patterns/"+framework, func(t *testing.T) {
-			run(t, dir, env, rig.Python(t), "-m", "patterns.compare", framework)
-		})
+		inParallel(t, "patterns/"+framework, func(t *testing.T) { f.python(t, "-m", "patterns.compare", framework) })
 	}
-	for _, old := range []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}} {
-		inParallel(t, "upgrade/"+old.commit, func(t *testing.T) {
-			run(t, dir, env, rig.Python(t), "upgrade.py", old.checkOut(t), rig.Released(t, old.commit))
-		})
+	for _, name := range []string{"releases", "approvals", "openai_records"} {
+		inParallel(t, name, func(t *testing.T) { f.python(t, name+".py") })
 	}
-	inParallel(t, "releases", func(t *testing.T) { run(t, dir, env, rig.Python(t), "releases.py") })
-	inParallel(t, "approvals", func(t *testing.T) { run(t, dir, env, rig.Python(t), "approvals.py") })
-	inParallel(t, "vercel_releases", func(t *testing.T) { run(t, dir, env, "node", "vercel_releases.mjs") })
-	inParallel(t, "vercel_workflow", func(t *testing.T) { run(t, dir, env, "node", "vercel_workflow.mjs") })
+	for _, name := range []string{"vercel_releases", "vercel_workflow"} {
+		inParallel(t, name, func(t *testing.T) { run(t, f.dir, f.env(t), "node", name+".mjs") })
+	}
 	inParallel(t, "types", func(t *testing.T) {
-		tsc := filepath.Join(sdk, "typescript", "node_modules", ".bin", "tsc")
-		run(t, dir, nil, tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "vercel_types.ts")
+		tsc := filepath.Join(rig.Root(t), "sdk", "typescript", "node_modules", ".bin", "tsc")
+		run(t, f.dir, nil, tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "vercel_types.ts")
 	})
 }

@@ -1,4 +1,4 @@
-"""Continues the runs that the adapters of a release have begun: python upgrade.py RELEASED_SOURCE RELEASED_COMMAND.
+"""Continues the runs that the adapters of a release have begun: python upgrade.py RELEASED_SOURCE RELEASED_COMMAND ITS_PACKAGES.
 
 One run of each framework waits on disk after its agent has ended. The process dies while the other is in a sub-agent's tool.
 """
@@ -14,7 +14,7 @@ from patterns.model import Model
 from scripted_model import PATIENCE, environment
 
 HERE = Path(__file__).resolve().parent
-source, command = map(Path, sys.argv[1:])
+source, command = map(Path, sys.argv[1:3])
 
 
 def released_project(project):
@@ -37,7 +37,7 @@ def upgrade(project, worker, frameworks):
         | environment(server)
         | {"PAWL_ENGINE": str(project / f"data{frameworks}"), "SHOP": server.url + "/tool"}
     )
-    released = {"PAWL_BIN": str(command), "PYTHONPATH": f"{source}/sdk/python{os.pathsep}{env['PYTHONPATH']}"}
+    released = {"PAWL_BIN": str(command), "PYTHONPATH": f"{source}/sdk/python{os.pathsep}{sys.argv[3]}"}
     with subprocess.Popen([*worker, "begin"], cwd=project, env=env | released, stderr=subprocess.PIPE) as old:
         try:
             for _ in range(frameworks):

@@ -47,3 +47,8 @@ const planned = async () => {
   assert.deepEqual([fatesOf('model'), fatesOf('tool')], [new Set(['repeat']), new Set(['report'])])
 }
 await explore([weekly], planned, { failures: 0 })
+
+// A later version of the SDK may add members to an answer that are not data.
+const later = new MockLanguageModelV3({ doGenerate: async () => ({ ...reply({ type: 'text', text: 'done' }, 'stop'), cache: new WeakMap(), close() {} }) })
+const brief = workflow('brief', () => report({ model: later }))
+await explore([brief], async () => assert.equal(await brief.ref('a')(), 'done'), { failures: 0 })
