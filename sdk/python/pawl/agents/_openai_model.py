@@ -2,20 +2,27 @@
 
 import copy
 from collections.abc import AsyncIterator, Awaitable, Callable
-from typing import Any
+from typing import Any, Literal
 
 import agents
 import openai
 from agents import Model, ModelProvider, ModelResponse, ModelSettings, TResponseInputItem
 from agents.items import TResponseOutputItem, TResponseStreamEvent
-from agents.usage import Usage, _mark_request_completed_without_usage, deserialize_usage, serialize_usage
-from openai._models import construct_type
 from openai.types.responses import Response
 
 from .._wire.errors import Retry
 from ._actions import NO_FINISH_REASON, Show
 from ._errors import Stopped
 from ._openai_callbacks import running
+from ._openai_records import (
+    Record,
+    ends_answer,
+    recorded_answer,
+    recorded_event,
+    recorded_stream,
+    restored_answer,
+    restored_event,
+)
 
 # The codes and types of errors that another try cannot help, although they come with status 429 or inside a stream.
 _LASTING = {"insufficient_quota", "context_length_exceeded", "invalid_prompt", "invalid_request_error"}
@@ -44,6 +51,9 @@ class DurableModel(Model):
     def _get_request_settings(self, settings: ModelSettings, **request: Any) -> ModelSettings:
         return self._model._get_request_settings(settings, **request)
 
+    def get_live_input_mode(self) -> Literal["steer", "queue", "defer"]:
+        return self._model.get_live_input_mode()
+
     async def _cleanup_on_run_end(self, owner: object) -> None:
         await self._model._cleanup_on_run_end(owner)
 
@@ -52,11 +62,11 @@ class DurableModel(Model):
     ) -> ModelResponse:
         async def request(show: Show) -> Any:
             if not running.get().actions.streams:
-                return _recorded(await self._model.get_response(system_instructions, input, *args, **options))
+                return recorded_answer(await self._model.get_response(system_instructions, input, *args, **options))
             events = _requiring_finish_reason(self._model).stream_response(system_instructions, input, *args, **options)
-            return _recorded(await _collect(events, show))
+            return await _collect(events, show)
 
-        return _restored(await self._call(input, request))
+        return restored_answer(await self._call(input, request))
 
     async def stream_response(
         self, system_instructions: str | None, input: str | list[TResponseInputItem], *args: Any, **options: Any
@@ -66,14 +76,11 @@ class DurableModel(Model):
         async def request(show: Show) -> Any:
             kept: list[dict[str, Any]] = []
             events = _requiring_finish_reason(self._model).stream_response(system_instructions, input, *args, **options)
-            response = await _collect(_keeping(events, kept), show)
-            return {"events": kept, "usage": serialize_usage(response.usage)}
+            answer = await _collect(_keeping(events, kept), show)
+            return {"events": kept, "usage": answer["usage"]}
 
         for event in (await self._call(input, request))["events"]:
-            restored: Any = construct_type(type_=TResponseStreamEvent, value=event)
-            if restored.type == "response.completed" and not restored.response.usage:
-                _mark_request_completed_without_usage(restored.response)
-            yield restored
+            yield restored_event(event)
 
     async def _call(self, input: str | list[TResponseInputItem], request: Callable[[Show], Awaitable[Any]]) -> Any:
         run = running.get()
@@ -106,14 +113,10 @@ class DurableModel(Model):
         return Retry(error) if type(error) is openai.APIError else None  # the client's class for an error in a stream
 
 
-def _json_of(item: Any) -> Any:
-    return item.model_dump(mode="json", by_alias=True, exclude_unset=True, warnings=False)
-
-
 async def _keeping(events: AsyncIterator[Any], kept: list[dict[str, Any]]) -> AsyncIterator[Any]:
     """Adds the events to a list. The deltas of one text are joined, which keeps the record small."""
     async for event in events:
-        plain, place = _json_of(event), ("type", "item_id", "output_index", "content_index", "summary_index")
+        plain, place = recorded_event(event), ("type", "item_id", "output_index", "content_index", "summary_index")
         if kept and isinstance(plain.get("delta"), str) and all(kept[-1].get(n) == plain.get(n) for n in place):
             kept[-1]["delta"] += plain["delta"]
         else:
@@ -121,9 +124,9 @@ async def _keeping(events: AsyncIterator[Any], kept: list[dict[str, Any]]) -> As
         yield event
 
 
-async def _collect(events: AsyncIterator[Any], show: Show) -> ModelResponse:
+async def _collect(events: AsyncIterator[Any], show: Show) -> Record:
     """Reads a stream to its end, so that the model closes its connection and its span in this task."""
-    response: Response | None = None
+    end = None
     items: list[TResponseOutputItem] = []
     failure = None
     try:
@@ -132,18 +135,17 @@ async def _collect(events: AsyncIterator[Any], show: Show) -> ModelResponse:
                 show(event.delta)
             elif event.type == "response.output_item.done":
                 items.append(event.item)
-            elif event.type == "response.completed":
-                response = event.response
+            elif ends_answer(event):
+                end = event
             elif event.type in ("error", "response.error", "response.failed"):
                 failure = (event.response.error or event) if event.type == "response.failed" else event
     except agents.ModelBehaviorError as e:
         if failure and getattr(failure, "code", None) not in _LASTING:
             raise Retry(e) from e
         raise
-    if response is None:
+    if end is None:
         raise Retry(NO_FINISH_REASON)
-    usage = deserialize_usage({**(response.usage.model_dump() if response.usage else {}), "requests": 1})
-    return ModelResponse(response.output or items, usage, response.id, getattr(response, "_request_id", None))
+    return recorded_stream(end, items)
 
 
 def _requiring_finish_reason(model: Model) -> Model:
@@ -176,16 +178,3 @@ class _FinishedChunks:
             yield chunk
         if not finished:
             raise Retry(NO_FINISH_REASON)
-
-
-def _recorded(response: ModelResponse) -> dict[str, Any]:
-    output = [_json_of(item) for item in response.output]
-    return vars(response) | {"output": output, "usage": serialize_usage(response.usage)}
-
-
-def _restored(recorded: dict[str, Any]) -> ModelResponse:
-    """Builds the items as the client does, without validation: servers send members and values that it does not know."""
-    response = ModelResponse([], Usage(), None)
-    output = Response.model_construct(output=recorded["output"]).output
-    vars(response).update(recorded, output=output, usage=deserialize_usage(recorded["usage"]))
-    return response
