@@ -4,11 +4,14 @@ import { AgentActions, Stopped, type DurableOptions } from './agents/actions.js'
 import type { Identity } from './agents/identity.js'
 import { runningStep } from './agents/steps.js'
 import { durableModel, type Model } from './agents/vercel-model.js'
+import { warnIfUntested } from './agents/versions.js'
 import { Actor } from './calls/actor.js'
 import { inherits } from './wire/errors.js'
 
 export { Stopped, type DurableOptions } from './agents/actions.js'
 export { toolKey } from './agents/steps.js'
+
+warnIfUntested()
 
 /** The argument of a callback, or the second one of a tool. */
 interface Event {

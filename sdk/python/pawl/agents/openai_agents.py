@@ -29,8 +29,11 @@ from ._openai_callbacks import ORIGINAL, Running, guardrails, hooks, running, se
 from ._openai_copies import Copies, with_original_agent
 from ._openai_model import DurableProvider, durable_model
 from ._steps import Step, setting
+from ._versions import warn_if_untested
 
 __all__ = ["DurableRunner"]
+
+warn_if_untested("openai-agents")
 
 _NO_RETRIES = agents.ModelSettings(retry=agents.ModelRetrySettings(max_retries=0))  # also none in the client
 

@@ -36,8 +36,11 @@ from ._identity import Identity
 from ._pydantic_callbacks import Recording, record_functions, record_methods, shared_in
 from ._pydantic_model import DurableModel
 from ._steps import Step, setting
+from ._versions import warn_if_untested
 
 __all__ = ["Durable"]
+
+warn_if_untested("pydantic-ai-slim")
 
 _SIGNALS = exceptions.ModelRetry, exceptions.ToolFailed, exceptions.CallDeferred, exceptions.ApprovalRequired
 _OWN_ERRORS = exceptions.AgentRunError, exceptions.UserError

@@ -30,3 +30,14 @@ export function installed(...names: string[]): string | undefined {
   const places = [file, resolved('pawl', file) ?? file]
   return places.flatMap(from => names.flatMap(name => resolved(name, from) ?? []))[0]
 }
+
+/** Returns the version of a package of the application, unless a bundle has left its files behind. A linked pawl does not see these packages. */
+export function versionOf(name: string): string | undefined {
+  const places = [process.argv[1] ?? file, file, resolve('index.js')]
+  const [manifest] = places.flatMap(from => resolved(`${name}/package.json`, from) ?? [])
+  try {
+    return manifest && (createRequire(manifest)(manifest) as { version?: string }).version
+  } catch {
+    return undefined
+  }
+}
