@@ -46,6 +46,11 @@ var outcomes = []testCase{
 		s.skip(s.parked(endedByCode))
 		s.expect(takenBack, "1")
 	}},
+	{"a revert finishes the work that its code returns", func(s site) {
+		_, _ = s.outcome(s.begin("lazy", "write", Job{SQL: insert("x", "true"), Ending: "fail"}))
+		s.settle()
+		s.expect(takenBack, "1")
+	}},
 	{"a second revert parks", func(s site) {
 		s.begin("twice", "write", Job{SQL: insert("x", "true"), Ending: "fail"})
 		s.skip(s.parked("another revert"))

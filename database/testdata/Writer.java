@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.ZonedDateTime;
+import java.util.concurrent.Flow;
 import pawl.*;
 
 /** The actor Writer, as writer_test.go describes it. */
@@ -57,8 +58,20 @@ public class Writer extends Actor {
       query(tx, "SELECT take_back(" + written.n + ")");
       if (id().equals("commits")) tx.commit();
     };
-    DB.revert("take back", Written.class, code);
+    Database.Reversal<Written> lazy = (tx, written) -> whenSubscribed(() -> code.run(tx, written));
+    DB.revert("take back", Written.class, id().equals("lazy") ? lazy : code);
     if (id().equals("twice")) DB.revert("again", Written.class, code);
+  }
+
+  private static Flow.Publisher<Void> whenSubscribed(Block<Exception> work) {
+    return subscriber -> {
+      try {
+        work.run();
+        subscriber.onComplete();
+      } catch (Exception e) {
+        subscriber.onError(e);
+      }
+    };
   }
 
   public int plain(Job job) {

@@ -40,7 +40,10 @@ class Writer extends Actor {
       await query(tx, `SELECT take_back(${n})`)
       if (this.id === 'commits') await query(tx, 'COMMIT')
     }
-    await db.revert(this, 'take back', code)
+    async function* lazy(tx, written) {
+      yield code(tx, written)
+    }
+    await db.revert(this, 'take back', this.id === 'lazy' ? lazy : code)
     if (this.id === 'twice') await db.revert(this, 'again', code)
   }
 

@@ -150,7 +150,10 @@ class Plain(pawl.Actor, type="Writer"):
             if self.id == "commits":
                 tx.execute(text(COMMIT))
 
-        db.revert(self, "take back", code)
+        def lazy(tx, written: Written):
+            yield code(tx, written)
+
+        db.revert(self, "take back", lazy if self.id == "lazy" else code)
         if self.id == "twice":
             db.revert(self, "again", code)
 
@@ -203,7 +206,10 @@ class Async(pawl.Actor, type="Writer"):
             if self.id == "commits":
                 await tx.execute(text(COMMIT))
 
-        await db.revert(self, "take back", code)
+        async def lazy(tx, written: Written):
+            return code(tx, written)
+
+        await db.revert(self, "take back", lazy if self.id == "lazy" else code)
         if self.id == "twice":
             await db.revert(self, "again", code)
 

@@ -1,0 +1,217 @@
+import static org.junit.jupiter.api.Assertions.*;
+import static pawl.Pawl.*;
+
+import io.reactivex.rxjava3.core.Completable;
+import io.reactivex.rxjava3.core.Maybe;
+import io.reactivex.rxjava3.core.Observable;
+import io.reactivex.rxjava3.core.Single;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import kotlinx.coroutines.future.FutureKt;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import pawl.*;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Work that the code of an action returns or drops does not count as done, with the real libraries. */
+class ReactiveTest {
+  static final List<String> SEEN = new CopyOnWriteArrayList<>();
+  static volatile Runnable body;
+
+  @SuppressWarnings("serial")
+  static class Declined extends Failure {
+    Declined() {
+      super("402");
+    }
+  }
+
+  @Edition(2)
+  static class Order extends Workflow {
+    public void run() throws Declined {
+      body.run();
+    }
+  }
+
+  static class OldOrder extends Workflow {
+    public void run() {
+      act("charge", key -> note("old", 1));
+      act("mail", ReactiveTest::future);
+    }
+  }
+
+  @Edition(2)
+  static class Refund extends UndoFunction<Void, String> {
+    @Override
+    public void run(Void none, String key, String receipt) {
+      if (receipt == null) return;
+      if (receipt.equals("card")) note("refund", 1);
+      else note("transfer", 2);
+    }
+  }
+
+  /** A copy of its code would run without the lock. */
+  @Edition(2)
+  static class LockedRefund extends UndoFunction<Void, Void> {
+    @Override
+    public synchronized void run(Void none, String key, Void result) {
+      note("refund", 1);
+    }
+  }
+
+  /** A copy of its code could not call the protected method. */
+  @Edition(2)
+  static class CountedRefund extends UndoFunction<Void, Void> {
+    @Override
+    public void run(Void none, String key, Void result) {
+      SEEN.add("options " + options().size());
+      CompletableFuture.completedFuture(key);
+    }
+  }
+
+  static class Careless extends Actor {
+    public void close() {
+      cleanUp(() -> note("close", 1));
+    }
+
+    public void pay() {
+      act("charge", key -> note("charge", 1));
+      note("mail", 1);
+    }
+  }
+
+  static class Reactive extends Actor {
+    public Mono<Void> pay() {
+      return note("pay", 1);
+    }
+  }
+
+  static Mono<Void> note(String what, long cents) {
+    return Mono.delay(Duration.ofMillis(1)).then(Mono.fromRunnable(() -> SEEN.add(what + " " + cents)));
+  }
+
+  static Mono<String> decline(String key) {
+    return Mono.error(new Declined());
+  }
+
+  static Future<String> future(String key) {
+    var task = new FutureTask<>(() -> decline(key).block());
+    new Thread(task).start();
+    return task;
+  }
+
+  static void play(Runnable code) {
+    body = code;
+    Exploration.of(Order.class, Refund.class, LockedRefund.class, CountedRefund.class).failures(0).explore(() -> ref(Order.class, "a").call(Order::run));
+  }
+
+  static void fails(String advice, Runnable code) {
+    String text = assertThrows(Throwable.class, code::run).toString();
+    assertTrue(text.contains(advice), text);
+  }
+
+  @BeforeEach
+  void forget() {
+    SEEN.clear();
+  }
+
+  @Test
+  @SuppressWarnings("serial")
+  void theErrorOfEachKindArrives() {
+    List<VoidAction> forms = List.of(
+        ReactiveTest::decline,
+        key -> decline(key),
+        key -> Flux.range(0, 1000).concatWith(Mono.error(new Declined())),
+        ReactiveTest::future,
+        key -> future(key),
+        key -> Single.error(new Declined()),
+        key -> Maybe.error(new Declined()),
+        key -> Completable.error(new Declined()),
+        key -> Observable.error(new Declined()),
+        key -> Uni.createFrom().failure(new Declined()),
+        key -> Multi.createFrom().failure(new Declined()),
+        key -> FutureKt.asDeferred(CompletableFuture.failedFuture(new Declined())),
+        key -> {
+          switch (key) {
+            case "a", "b", "z" -> note(key, 1);
+            default -> decline(key);
+          }
+        },
+        new VoidAction() {
+          @Override
+          public void run(String key) {
+            decline(key);
+          }
+        });
+    play(() -> forms.forEach(form -> assertThrows(Declined.class, () -> act("charge", form), "form " + forms.indexOf(form))));
+  }
+
+  @Test
+  void theBankIsAskedOnceAndInOrder() {
+    play(() -> {
+      actOn("charge", (cents, key) -> note("charge", cents), 5L);
+      act("ship", key -> note("ship", 1).block());
+    });
+    assertEquals(List.of("charge 5", "ship 1"), SEEN);
+  }
+
+  @Test
+  void edition1SubscribesAndAwaitsNoFuture() {
+    Exploration.of(OldOrder.class).failures(0).explore(() -> ref(OldOrder.class, "a").call(OldOrder::run));
+    assertEquals(List.of("old 1"), SEEN);
+  }
+
+  @Test
+  void aTimerIsNotAwaited() {
+    var timers = Executors.newSingleThreadScheduledExecutor();
+    play(() -> act("poll", key -> timers.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.DAYS)));
+    assertEquals(1, timers.shutdownNow().size());
+  }
+
+  @Test
+  void aTimeOutCancelsTheSubscription() {
+    var once = new Backoff().attempts(1).timeout(Duration.ofMillis(1));
+    fails("timed out", () -> play(() -> act("charge", key -> Mono.never().doOnCancel(() -> SEEN.add("canceled")), null, once)));
+    assertEquals(List.of("canceled"), SEEN);
+  }
+
+  @Test
+  void anUndoFunctionRunsItsLastCall() {
+    play(() -> {
+      act("count", key -> {}, undoFinally(CountedRefund.class));
+      for (String way : List.of("bank", "card")) act(way, String.class, key -> way, undoFinally(Refund.class));
+      dropUndos();
+    });
+    assertEquals(List.of("refund 1", "transfer 2", "options 0"), SEEN);
+  }
+
+  @Test
+  void workThatCannotBeAwaitedIsRefused() {
+    fails("block()", () -> play(() -> act("charge", key -> {}, undoFinally(LockedRefund.class))));
+    fails("block()", () -> play(() -> act("charge", Object.class, key -> note("charge", 1))));
+    fails("block()", () -> Exploration.of(Reactive.class).explore(() -> {}));
+    assertEquals(List.of(), SEEN);
+  }
+
+  @Test
+  void aMethodAndACleanUpGetAWarning() {
+    var logger = Logger.getLogger("pawl");
+    logger.setFilter(line -> SEEN.add(line.getMessage()));
+    try {
+      Exploration.of(Careless.class).failures(0).explore(() -> {});
+    } finally {
+      logger.setFilter(null);
+    }
+    var places = SEEN.stream().filter(line -> line.contains("drops the Mono of note")).map(line -> line.replaceAll(".*Careless\\.(\\w+).*", "$1"));
+    assertEquals(List.of("close", "pay"), places.sorted().toList());
+  }
+}
