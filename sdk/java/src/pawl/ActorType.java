@@ -44,6 +44,7 @@ final class ActorType {
     isChecked = of.isAnnotationPresent(Checked.class) || isWorkflow && inEdition2();
     if (isChecked && !isWorkflow) throw new PawlError("bad_method", "@Checked of " + name + " is for a workflow: for an actor there is @ParkOnPanic");
     isUndoFunction = UndoFunction.class.isAssignableFrom(of);
+    for (Class<?> c = of; c != Actor.class && c != Workflow.class && c != UndoFunction.class; c = c.getSuperclass()) DroppedWork.warnOf(c);
     if (isUndoFunction) {
       methods.put(UndoFunction.METHOD, ActorMethod.of(this, UndoFunction.RUN));
       return;

@@ -38,7 +38,7 @@ final class Codec {
     Function<Shape, Codec> part = s -> made.containsKey(s) ? made.get(s) : new Codec(s, made);
     type = shape.raw();
     pair = Jackson.of(shape).or(() -> Scalars.of(type)).or(() -> Containers.of(shape, part)).or(() -> Structs.of(shape, part))
-        .orElseThrow(() -> new Mismatch(" has the type " + type.getName() + ", which is not data"));
+        .orElseThrow(() -> new Mismatch(" has the type " + type.getName() + ", which is not data" + Futures.advice(type)));
   }
 
   static Codec of(Class<?> c) {

@@ -114,6 +114,7 @@ final class Containers {
     if (value instanceof Long || value instanceof Double || value instanceof BigInteger) return Scalars.finite((Number) value);
     if (value instanceof List<?> list) return items(list, item -> plain(item, decoding));
     if (value instanceof Map<?, ?> map) return entries(map, key -> expect(String.class, key), item -> plain(item, decoding));
+    if (Futures.isUnfinished(value.getClass())) throw new Mismatch(" is a " + value.getClass().getName() + ", which is not data" + Futures.advice(value.getClass()));
     throw Mismatch.of("a " + value.getClass().getName(), "plain JSON: declare its type instead of Object");
   }
 

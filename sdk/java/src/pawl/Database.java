@@ -1,5 +1,6 @@
 package pawl;
 
+import java.io.Serializable;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public final class Database {
   }
 
   /** The code of a transaction without a result. */
-  public interface VoidStatements {
+  public interface VoidStatements extends Serializable {
     void run(Connection tx) throws Exception;
   }
 
@@ -27,12 +28,12 @@ public final class Database {
   }
 
   /** The code of a transaction with an input, and without a result. */
-  public interface VoidStatementsOn<I> {
+  public interface VoidStatementsOn<I> extends Serializable {
     void run(Connection tx, I input) throws Exception;
   }
 
   /** The code that takes back a transaction, whose result it gets. */
-  public interface Reversal<T> {
+  public interface Reversal<T> extends Serializable {
     void run(Connection tx, T result) throws Exception;
   }
 
@@ -112,7 +113,7 @@ public final class Database {
 
   public void transact(String name, VoidStatements code, Target<?, ?> undo, ActOption... options) {
     transact(name, Void.class, tx -> {
-      code.run(tx);
+      if (!DroppedWork.runAndAwait(code, tx)) code.run(tx);
       return null;
     }, undo, options);
   }
@@ -143,7 +144,7 @@ public final class Database {
 
   public <I> void transactOn(String name, VoidStatementsOn<I> code, I input, Target<?, ?> undo, ActOption... options) {
     this.<I, Void>transactOn(name, Void.class, (tx, given) -> {
-      code.run(tx, given);
+      if (!DroppedWork.runAndAwait(code, tx, given)) code.run(tx, given);
       return null;
     }, input, undo, options);
   }
@@ -168,7 +169,9 @@ public final class Database {
 
   /** Takes back a transaction whose result the code does not need. */
   public void revert(String name, VoidStatements code, ActOption... options) {
-    revertRow(name, (tx, row) -> code.run(tx), options);
+    revertRow(name, (tx, row) -> {
+      if (!DroppedWork.runAndAwait(code, tx)) code.run(tx);
+    }, options);
   }
 
   private <T> T transact(String name, Codec result, Statements<T> code, Target<?, ?> undo, ActOption[] options) {
@@ -197,7 +200,10 @@ public final class Database {
   }
 
   private <T> void revert(String name, Codec result, Reversal<T> code, ActOption[] options) {
-    revertRow(name, (tx, row) -> code.run(tx, result.read("the result that \"" + name + "\" takes back", row.found())), options);
+    revertRow(name, (tx, row) -> {
+      T undone = result.read("the result that \"" + name + "\" takes back", row.found());
+      if (!DroppedWork.runAndAwait(code, tx, undone)) code.run(tx, undone);
+    }, options);
   }
 
   private void revertRow(String name, Reversal<KeyRow> code, ActOption[] options) {

@@ -1,97 +1,59 @@
 package pawl;
 
-import java.io.IOException;
-import java.io.Serializable;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandleInfo;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.lang.invoke.SerializedLambda;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.concurrent.Future;
+import java.util.concurrent.RunnableScheduledFuture;
+import java.util.concurrent.ScheduledFuture;
 
-/**
- * Awaits the future that the code of an action returns.
- *
- * <p>For an action without a result, Java accepts {@code bank::chargeAsync} and {@code key -> bank.chargeAsync(key)}, and drops their
- * futures. An overload for futures would make the lambdas of all other actions ambiguous. So the interfaces of such code are Serializable,
- * which makes the compiler name the method behind each instance, and this class calls that method itself.
- */
+/** Awaits the values that stand for unfinished work: futures, whose work has begun, and {@link Publishers}, whose work has not. */
 final class Futures {
-  /** For each class of code, once it was examined: the method that returns its future. */
-  private static final ClassValue<AtomicReference<Optional<MethodHandle>>> SOURCES = new ClassValue<>() {
-    @Override
-    protected AtomicReference<Optional<MethodHandle>> computeValue(Class<?> type) {
-      return new AtomicReference<>();
-    }
-  };
+  private static final String DEFERRED = "kotlinx.coroutines.Deferred";
 
   private Futures() {}
 
-  /** Returns the value of a future, and any other value as it is. An interrupt cancels the future. */
+  /** A ScheduledFuture does not count, since its work is meant for later. */
+  static boolean isUnfinished(Class<?> type) {
+    if (CompletionStage.class.isAssignableFrom(type)) return true;
+    if (Future.class.isAssignableFrom(type)) return !ScheduledFuture.class.isAssignableFrom(type);
+    return Publishers.isLazy(type) || Publishers.supertype(type, DEFERRED).isPresent();
+  }
+
+  /** Returns the end of the error for a type that is not data. It is empty unless the type is unfinished work. */
+  static String advice(Class<?> type) {
+    return isUnfinished(type) ? ": wait for its value inside an action, as with block(), join() or get(), and return that" : "";
+  }
+
+  /** Returns the value of a CompletionStage, and any other value as it is. */
   static Object awaited(Object value) throws InterruptedException {
-    if (!(value instanceof CompletionStage<?> stage)) return value;
-    CompletableFuture<?> future = stage.toCompletableFuture();
+    return value instanceof CompletionStage<?> stage ? get(stage.toCompletableFuture()) : value;
+  }
+
+  /** Waits for the end of unfinished work, and throws its error. Edition 1 waits for no future. */
+  static void finish(Object work) {
+    if (work == null || work instanceof RunnableScheduledFuture<?> timer && timer.isPeriodic()) return;
+    if (Publishers.isLazy(work.getClass()) || Context.get().run().type().inEdition2()) Unchecked.call(() -> get(futureOf(work)));
+  }
+
+  private static Future<?> futureOf(Object work) throws ReflectiveOperationException {
+    if (work instanceof CompletionStage<?> stage) return stage.toCompletableFuture();
+    if (work instanceof Future<?> future) return future;
+    Class<?> deferred = Publishers.supertype(work.getClass(), DEFERRED).orElse(null);
+    if (deferred == null) return Publishers.subscribe(work);
+    deferred.getMethod("start").invoke(work);
+    Class<?> adapters = Class.forName("kotlinx.coroutines.future.FutureKt", true, deferred.getClassLoader());
+    return (Future<?>) adapters.getMethod("asCompletableFuture", deferred).invoke(null, work);
+  }
+
+  /** An interrupt cancels the future. */
+  private static Object get(Future<?> future) throws InterruptedException {
     try {
       return future.get();
     } catch (ExecutionException e) {
-      throw Unchecked.rethrow(e.getCause());
+      throw Unchecked.rethrow(e.getCause() == null ? e : e.getCause());
     } catch (InterruptedException e) {
       future.cancel(true);
       throw e;
     }
-  }
-
-  /** In edition 2, runs code that would drop a future, and awaits that future. It returns false, and runs nothing, for any other code. */
-  static boolean runIfAsync(Serializable code, Object... arguments) {
-    if (!Context.get().run().type().inEdition2()) return false;
-    var source = SOURCES.get(code.getClass()).updateAndGet(known -> known != null ? known : formOf(code).flatMap(form -> sourceOf(code, form)));
-    if (source.isEmpty()) return false;
-    SerializedLambda form = formOf(code).orElseThrow();
-    Stream<Object> captured = IntStream.range(0, form.getCapturedArgCount()).mapToObj(form::getCapturedArg);
-    try {
-      awaited(source.get().invokeWithArguments(Stream.concat(captured, Stream.of(arguments)).toArray()));
-    } catch (Throwable e) {
-      throw Unchecked.rethrow(e);
-    }
-    return true;
-  }
-
-  /** It is empty for a class that implements the interface itself, and in a module that is not open. */
-  private static Optional<SerializedLambda> formOf(Serializable code) {
-    try {
-      var replace = code.getClass().getDeclaredMethod("writeReplace");
-      return replace.trySetAccessible() && replace.invoke(code) instanceof SerializedLambda form ? Optional.of(form) : Optional.empty();
-    } catch (ReflectiveOperationException noLambda) {
-      return Optional.empty();
-    }
-  }
-
-  private static Optional<MethodHandle> sourceOf(Serializable code, SerializedLambda form) {
-    ClassLoader loader = code.getClass().getClassLoader();
-    String name = form.getImplMethodName();
-    try {
-      Class<?> owner = Class.forName(form.getImplClass().replace('/', '.'), false, loader);
-      var caller = MethodHandles.privateLookupIn(Class.forName(form.getCapturingClass().replace('/', '.'), false, loader), MethodHandles.lookup());
-      var type = MethodType.fromMethodDescriptorString(form.getImplMethodSignature(), loader);
-      boolean isStatic = form.getImplMethodKind() == MethodHandleInfo.REF_invokeStatic;
-      if (isFuture(type)) return Optional.of((isStatic ? caller.findStatic(owner, name, type) : caller.findVirtual(owner, name, type)).asFixedArity());
-      LambdaBody body = name.startsWith("lambda$") ? LambdaBody.read(owner, name) : null;
-      String dropped = body == null ? null : body.droppedCall();
-      if (dropped == null || !isFuture(MethodType.fromMethodDescriptorString(dropped, loader))) return Optional.empty();
-      return Optional.of(body.returningIt(caller, isStatic ? type : type.insertParameterTypes(0, owner)));
-    } catch (ReflectiveOperationException | IOException | LinkageError | TypeNotPresentException e) {
-      Log.warn("Pawl cannot await a future that an action of " + form.getCapturingClass() + " drops: call join() on that future (" + e + ")");
-      return Optional.empty();
-    }
-  }
-
-  private static boolean isFuture(MethodType type) {
-    return CompletionStage.class.isAssignableFrom(type.returnType());
   }
 }

@@ -19,7 +19,7 @@ public final class Pawl {
     T run(String key) throws Exception;
   }
 
-  /** The code of an action without a result. If it is a lambda or a method that returns a CompletableFuture, edition 2 awaits that. */
+  /** The code of an action without a result. If its last call returns a publisher such as a Mono, or in edition 2 a future, Pawl awaits that. */
   public interface VoidAction extends Serializable {
     void run(String key) throws Exception;
   }
@@ -239,7 +239,7 @@ public final class Pawl {
 
   public static void act(String name, VoidAction code, Target<?, ?> undo, ActOption option, ActOption... more) {
     act(name, Void.class, key -> {
-      if (!Futures.runIfAsync(code, key)) code.run(key);
+      if (!DroppedWork.runAndAwait(code, key)) code.run(key);
       return null;
     }, undo, option, more);
   }
@@ -275,7 +275,7 @@ public final class Pawl {
 
   public static <I, X extends Exception> void actOn(String name, VoidActionOn<I, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     Pawl.<I, Void, X>actOn(name, Void.class, (given, key) -> {
-      if (!Futures.runIfAsync(code, given, key)) code.run(given, key);
+      if (!DroppedWork.runAndAwait(code, given, key)) code.run(given, key);
       return null;
     }, input, undo, options);
   }

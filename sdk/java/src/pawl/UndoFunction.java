@@ -53,7 +53,7 @@ public abstract class UndoFunction<I, R> extends Actor {
       Readings.requireWhole(name, "the result", Readings.lost(run.get("value"), results, result, run.has("from_newer")));
     }
     Actions.perform(name, Codec.of(Void.class), ownKey -> {
-      run(input, run.text("key"), result);
+      if (!DroppedWork.runAndAwait(this, input, run.text("key"), result)) run(input, run.text("key"), result);
       return null;
     }, null, null, options().toArray(ActOption[]::new));
   }
