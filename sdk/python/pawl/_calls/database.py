@@ -145,7 +145,7 @@ class Database(Generic[Tx]):
                 if undone.state == "new":
                     await check_not_pruned(undone, undo)
                 if committed := undone.state == "committed":
-                    await receipt.run(code, _undone_result(what, kind, _result_of(undone), undo))
+                    await receipt.run(code, _undone_result(what, kind, _result_of(undone), undo), drops_result=True)
                 await receipt.store(action if committed else None)
                 await undone.store(None)
 

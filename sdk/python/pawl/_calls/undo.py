@@ -12,6 +12,7 @@ from .._running.limit import Limit
 from .._running.method import UNDO
 from .._running.misuse import misuse
 from .._running.readings import check_undo_argument, lost_by
+from .._running.unfinished import finish, finish_async
 from .._values.data import Mismatch, at, codec, hints_of
 from .._values.hints import classes_with_fields
 from .._wire.messages import text
@@ -69,10 +70,10 @@ class UndoFunction:
             ]
 
             def plain(_: str) -> None:
-                self._function(*arguments)
+                finish(self._function(*arguments))
 
             async def awaited(_: str) -> None:
-                await self._function(*arguments)  # type: ignore[misc]
+                await finish_async(self._function(*arguments))
 
             return act(self.name, awaited if is_async else plain, *self._options)
 

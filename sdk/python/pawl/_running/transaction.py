@@ -14,6 +14,7 @@ from .endings import kind_of
 from .loan import Loan
 from .misuse import misuse
 from .replica import confirmed_by_replica
+from .unfinished import finish, finish_async
 
 _CLAIM_KEY = """INSERT INTO pawl_transactions AS t (key, invocation, root, result)
 SELECT CAST(:key AS text), CAST(:invocation AS text), CAST(:root AS text), 'open' FROM set_config('pawl.owner', :owner, true),
@@ -48,7 +49,7 @@ class Transaction:
     search_path: str
     loan: Loan | None = None
 
-    async def run(self, code: Callable[..., Any], *arguments: object) -> Any:
+    async def run(self, code: Callable[..., Any], *arguments: object, drops_result: bool = False) -> Any:
         """Runs the application's code."""
         async with AsyncExitStack() as stack:
             loan = self.loan = Loan(await self.driver.lend(stack, self.connection))
@@ -56,12 +57,16 @@ class Transaction:
                 value = code(loan.handle, *arguments)
                 if self.driver.is_async:
                     value = await settled(value)
+                    if drops_result:
+                        await finish_async(value)
                     await loan.drain()
                 elif inspect.iscoroutine(value):
                     value.close()
                     raise misuse(
                         "bad_method", "the code of a transaction is async, and needs an async pool or sessionmaker"
                     )
+                elif drops_result:
+                    finish(value)
                 return value
             finally:
                 loan.ended = True

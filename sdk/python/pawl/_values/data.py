@@ -9,6 +9,7 @@ import threading
 import types
 import typing
 from collections import abc
+from concurrent.futures import Future
 from decimal import Decimal
 from typing import Any
 from uuid import UUID
@@ -71,6 +72,10 @@ def _untyped(value: Any, other: Convert, depth: int = 0) -> Any:
 
 def _refuse(value: object) -> None:
     advice = "add the missing await" if hasattr(value, "__await__") else "declare its type (for an action: returns=...)"
+    if isinstance(value, Future):
+        advice = "return its result()"
+    elif isinstance(value, (abc.Generator, abc.AsyncGenerator)):
+        advice = "return a list of its items"
     raise Mismatch(f" is a {type(value).__name__}, which would not come back as one: {advice}")
 
 
