@@ -10,6 +10,7 @@ import { limitsOf } from '../running/limit.js'
 import { LogField } from '../running/log.js'
 import { callWorkflow } from '../running/stack.js'
 import { State } from '../running/state.js'
+import { finish } from '../running/unfinished.js'
 import { received } from '../values/data.js'
 import { inEdition2, noteDefined } from '../wire/edition.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
@@ -33,7 +34,7 @@ function undoType({ name, code, options, input: schema }: UndoFunction): Hosted 
   if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
   const method = (input: unknown) => {
     const [key, result] = [undoneId(), received('the result', context.getStore()!.run!.message.value)]
-    return act(name, async () => void (await code(input, key, result)), ...options)
+    return act(name, async () => finish(code(input, key, result)), ...options)
   }
   const of = { input: schema && { [undoMethod]: schema } }
   return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod], ...rulesOfTypes() }, make: () => new State(name, {}) }

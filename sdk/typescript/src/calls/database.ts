@@ -9,6 +9,7 @@ import { context } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import { autocommits, queryableOf, sourceOf, type Drizzle, type Kysely, type OrmTransaction, type Prisma } from '../running/orms.js'
 import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable, type Source } from '../running/transaction.js'
+import { finish } from '../running/unfinished.js'
 import { data, present } from '../values/data.js'
 import { plainAnswer } from '../values/statements.js'
 import { inEdition2 } from '../wire/edition.js'
@@ -91,7 +92,7 @@ export class Database<C> {
         const undone = await receipt.claim(undoneId())
         if (undone.state === 'new') await undone.checkNotPruned()
         const committed = undone.state === 'committed'
-        if (committed) await loan.run(tx => code(tx, resultOf(undone)))
+        if (committed) await loan.run(tx => finish(code(tx, resultOf(undone))))
         await receipt.store(committed ? action : null)
         await undone.store(null)
       })

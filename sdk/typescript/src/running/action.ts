@@ -2,6 +2,7 @@
 // This file makes few promises, since AsyncLocalStorage calls hooks for each of them.
 
 import { data, valueOf } from '../values/data.js'
+import { isObservable } from '../values/lazy.js'
 import { problemOf } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import { exceptionOf, knownClass } from '../values/thrown.js'
@@ -166,7 +167,8 @@ export class Action {
     if (thrown) return this.#ending(meaningOf(thrown[0]), own)
     try {
       const what = `the result of the action "${name}"`
-      return { members: { value: data(what, this.schema ? await parsedResult(run, what, this.schema, value) : value) } }
+      // A schema whose members are all optional would make an empty object of an Observable.
+      return { members: { value: data(what, this.schema && !isObservable(value) ? await parsedResult(run, what, this.schema, value) : value) } }
     } catch (e) {
       return parking(e)
     }

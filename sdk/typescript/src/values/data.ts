@@ -4,6 +4,7 @@ import { types } from 'node:util'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { Marked, MarkWriter, nameMark } from '../wire/marks.js'
 import type { Fields, Message } from '../wire/messages.js'
+import { lazyFlaw } from './lazy.js'
 
 const maxDepth = 200
 
@@ -69,7 +70,7 @@ class Encoder extends MarkWriter {
       if (Number.isNaN(v.getTime())) throw new Flaw('is an invalid Date: use null')
       return this.mark('d', v.toISOString())
     }
-    throw new Flaw(types.isPromise(v) ? 'is a Promise: add the missing await' : `is a ${name}, which is not data: use plain objects and arrays`)
+    throw new Flaw(types.isPromise(v) ? 'is a Promise: add the missing await' : (lazyFlaw(v) ?? `is a ${name}, which is not data: use plain objects and arrays`))
   }
 
   #at(place: string | number, v: unknown, depth: number): unknown {
