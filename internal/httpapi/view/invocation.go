@@ -1,5 +1,5 @@
 // Package view shows an invocation to people and programs: one type, made in one place, for
-// Go (pawl.Invocation), for /v1 and for the command line.
+// Go (pawl.Invocation), for /v1 and for the command line. It also cuts their lists into pages.
 package view
 
 import (
@@ -97,8 +97,8 @@ func Of(in *engine.Info) Invocation {
 		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Component, Input: JSON(r.Payload),
 		Release: in.Release, At: in.At, Steps: in.Steps,
 	}
-	if in.Labels != "" {
-		out.Labels = maps.Collect(in.Labels.All)
+	if labels := LabelsOf(in); len(labels) > 0 {
+		out.Labels = labels
 	}
 	out.addProgress(in)
 	for _, w := range in.Waits {
@@ -126,6 +126,19 @@ func Of(in *engine.Info) Invocation {
 		out.Value = JSON(in.Outcome.Value)
 	}
 	return out
+}
+
+// LabelsOf returns the labels of a run: those that it has set, and for other keys those of its start. It leaves out the trace
+// context, which travels as labels, and is of no use in a list.
+func LabelsOf(in *engine.Info) map[string]string {
+	labels := map[string]string{}
+	if in.Request.IsRun() {
+		maps.Insert(labels, in.Request.Labels.All)
+		delete(labels, "traceparent")
+		delete(labels, "tracestate")
+	}
+	maps.Insert(labels, in.Labels.All)
+	return labels
 }
 
 // FormOf names a kind of request: tell, nested or call.
