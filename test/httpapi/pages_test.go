@@ -6,6 +6,9 @@ import (
 )
 
 func TestPagesOfInvocationsAreBoundedByBytes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it reads two pages of 64 MiB")
+	}
 	do := boxes(t)
 	const tells = 16
 	for range tells { // JSON has six bytes for each of these characters

@@ -27,13 +27,15 @@ func (h *Handler) choose(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 		return nil, problem(CodeBadRequest, "if and shown go with ids")
 	}
 	q, err := queryOfFields(in.Filter)
-	if err == nil && q == (engine.Query{}) {
+	if err == nil && q == (engine.Query{By: q.By}) {
 		err = problem(CodeBadRequest, "ids and an empty filter, which would select all: give either ids or a filter")
 	}
 	if err != nil {
 		return nil, err
 	}
-	for info, err := range h.rt.Session().Operator().Invocations(ctx, b.narrow(q)) {
+	listed := b.narrow(q)
+	listed.WithoutValues = true
+	for info, err := range h.rt.Session().Operator().Invocations(ctx, listed) {
 		if err != nil {
 			return nil, err
 		}

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"errors"
 	"maps"
 	"net/url"
 	"slices"
@@ -12,7 +13,7 @@ import (
 )
 
 // filter lists the parameters that select invocations.
-const filter = "type id prefix method status form root key error cause since until label at release only"
+const filter = "type id prefix method status form root key error cause since until by label at release only"
 
 // queryOf reads the filter, and the order.
 func queryOf(v url.Values) (q engine.Query, err error) {
@@ -48,6 +49,10 @@ func queryOf(v url.Values) (q engine.Query, err error) {
 		if q.Root, err = engine.ParseID(text); err != nil {
 			return q, problem(CodeBadRequest, "root=%s is not an invocation id", text)
 		}
+	}
+	q.By = engine.TimeOf(v.Get("by"))
+	if err := view.CheckBy(q.By); err != nil {
+		return q, problem(CodeBadRequest, "%s", errors.Unwrap(err))
 	}
 	if text := v.Get("since"); text != "" {
 		q.Since, err = moment("since", text)

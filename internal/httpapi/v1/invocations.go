@@ -2,87 +2,12 @@ package v1
 
 import (
 	"context"
-	"fmt"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
-
-// A page of invocations is one snapshot, and an invocation that goes on between two pages may be on neither. So a page may be long.
-const (
-	// MostInvocations is the largest limit of such a page.
-	MostInvocations = 10_000
-	mostPageBytes   = 64 << 20 // of inputs and results
-)
-
-// listInvocations serves GET /v1/invocations, newest first.
-func (h *Handler) listInvocations(w http.ResponseWriter, r *http.Request) error {
-	q, err := queryOf(r.URL.Query())
-	if err != nil {
-		return err
-	}
-	n, err := limitUpTo(r, MostInvocations)
-	if err != nil {
-		return err
-	}
-	if text := r.URL.Query().Get("cursor"); text != "" {
-		if q.Order != "" {
-			return problem(CodeBadRequest, "a list with order=%s has one page: leave the cursor out", q.Order)
-		}
-		if q.Behind, err = parseCursor(text, len(shardsOf(h.rt.Session()))); err != nil {
-			return err
-		}
-	}
-	if q.Limit = n; q.Order == "" {
-		q.Limit++ // to know whether there is another page
-	}
-	p := Page[Invocation]{Items: []Invocation{}}
-	var last engine.Cursor
-	size := 0
-	for in, err := range h.rt.Session().Operator().Invocations(r.Context(), q) {
-		if err != nil {
-			return err
-		}
-		if len(p.Items) == n || size > mostPageBytes && q.Order == "" {
-			p.Next = cursorText(last)
-			break
-		}
-		item := invocationOf(&in)
-		p.Items, last, size = append(p.Items, item), in.Cursor, size+len(item.Input)+len(item.Value)
-	}
-	if err := h.settle(w, r); err != nil {
-		return err
-	}
-	return respond(w, http.StatusOK, p)
-}
-
-// cursorText returns the place of the last invocation of a page.
-func cursorText(c engine.Cursor) string {
-	if c.Shards != "" {
-		return c.Shards
-	}
-	return fmt.Sprintf("%d.%d", c.At, c.N)
-}
-
-// parseCursor reads a cursorText, which has a place for each shard.
-func parseCursor(text string, shards int) (c engine.Cursor, err error) {
-	places := strings.Count(text, shardSeparator) + 1
-	for part := range strings.SplitSeq(text, shardSeparator) {
-		at, n, _ := strings.Cut(part, ".")
-		place, err := strconv.ParseUint(at, 10, 64)
-		number, err2 := strconv.ParseUint(n, 10, 32)
-		if c = (engine.Cursor{At: engine.Position(place), N: uint32(number)}); err != nil || err2 != nil || c.IsZero() || places != shards {
-			return c, problem(CodeBadRequest, "cursor=%s does not come from a list of invocations", text)
-		}
-	}
-	if shards > 1 {
-		c = engine.Cursor{Shards: text}
-	}
-	return c, nil
-}
 
 // getInvocation serves GET /v1/invocations/{inv}.
 func (h *Handler) getInvocation(w http.ResponseWriter, r *http.Request) error {

@@ -309,7 +309,7 @@ func (h *Handler) idleFor(ctx context.Context, typ string, age time.Duration) ([
 	if err != nil {
 		return nil, err
 	}
-	for in, err := range op.Invocations(ctx, engine.Query{Type: typ}) { // pending invocations of any age
+	for in, err := range op.Invocations(ctx, engine.Query{Type: typ, WithoutValues: true}) { // pending invocations of any age
 		if err != nil {
 			return nil, err
 		}

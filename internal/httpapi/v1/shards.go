@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// shardSeparator stands between the parts of a cursor or a position that belong to several shards.
+// shardSeparator stands between the parts of a position that belong to several shards.
 const shardSeparator = "_"
 
 // shardsOf returns the session with each log of the application.
@@ -69,7 +69,7 @@ func dominantGroup(ctx context.Context, s engine.Session, shards []Shard) (shard
 		return 0, ""
 	}
 	var tally engine.GroupTally
-	for in, err := range shardsOf(s)[shard].Operator().Invocations(ctx, engine.Query{Limit: groupSample}) {
+	for in, err := range shardsOf(s)[shard].Operator().Invocations(ctx, engine.Query{Limit: groupSample, WithoutValues: true}) {
 		if err != nil {
 			return 0, "" // the next request looks again
 		}

@@ -43,7 +43,7 @@ func (h *Handler) table() []described {
 		{"POST", "/v1/workflows/{type}/{id}", h.start, "Start the run of a workflow, unless there is one; durable when answered", "delay at within", anyJSON{}, Accepted{}, 202},
 		{"POST", "/v1/workflows/{type}/{id}/runs", h.startNewRun, "Start a new run of a workflow, unless the last run is open; the key names the start", "delay at within Idempotency-Key: Prefer:", anyJSON{}, Accepted{}, 202},
 		{"POST", "/v1/invocations", h.invoke, "Call or tell, with the target in the body", "Idempotency-Key: Prefer:", Request{}, result{}, 0},
-		{"GET", "/v1/invocations", h.listInvocations, "List invocations, newest first", filter + " order limit cursor", nil, Page[Invocation]{}, 0},
+		{"GET", "/v1/invocations", h.listInvocations, "List invocations, newest first", filter + " order limit cursor values", nil, Page[Invocation]{}, 0},
 		{"GET", "/v1/invocations:count", h.report(engine.SubjectCounts), "Count invocations by status and type", filter, nil, report.Counts{}, 0},
 		{"GET", inv + "/history", h.report(engine.SubjectHistory), "All steps from the outermost caller on, with attempts and times", "", nil, report.History{}, 0},
 		{"POST", "/v1/invocations:cancel", h.many("cancel"), "Cancel many, by ids or by a filter, or say which", "", Many{}, Acted{}, 0},

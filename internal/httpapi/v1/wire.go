@@ -35,6 +35,8 @@ type Invocation struct {
 	Passed  engine.Passed      `json:"passed,omitempty"`  // why the resume of a parked request may do harm
 	Doubts  []engine.Doubt     `json:"doubts,omitempty"`  // the actions that an operator can settle; lists leave them out
 
+	ValuesOmitted bool `json:"values_omitted,omitempty"` // a list with an order has had no room for input and value
+
 	FormerForm      string `json:"kind"`           // deprecated: form
 	FormerComponent string `json:"host,omitempty"` // deprecated: component
 }

@@ -8,7 +8,7 @@ import { methodName, openStatuses, plain, statuses } from '../names.js'
 import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
 import { command } from '../shell.js'
 
-const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until', 'label', 'at', 'release', 'only']
+const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until', 'by', 'label', 'at', 'release', 'only']
 
 /** The fact that helps most: the error, the end of the chain, the reason, or the input. */
 function Remark({ of }) {

@@ -9,7 +9,7 @@ import { Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useStea
 import { RedoButton } from '../redo.js'
 import { Repairs } from './causes.js'
 
-const names = ['prefix', 'type', 'status', 'at', 'label', 'release', 'error', 'cause', 'since', 'until']
+const names = ['prefix', 'type', 'status', 'at', 'label', 'release', 'error', 'cause', 'since', 'until', 'by']
 
 const Row = ({ of, chosen, choose }) => html`
   <tr class=${chosen ? 'chosen' : ''}>
