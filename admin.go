@@ -20,43 +20,14 @@ type Admin struct{ app *App }
 // Admin returns an Admin for the whole application, including its other components.
 func (a *App) Admin() *Admin { return &Admin{a} }
 
-// Query selects invocations. A zero field selects all. A query with ID, Since or Until also
-// searches the history, which keeps ended invocations for 7 days by default.
-type Query struct {
-	Type, ID, Method string // type and id of the actor, and its method
-	Status           Status
-	Root             string    // id of the outermost caller
-	Key              string    // idempotency key
-	Since            time.Time // created at this time or later
-	Until            time.Time // created before this time
-	Limit            int       // maximum number of results; 0 for no limit
-
-	// The next three fields select only runs of workflows.
-	Label   string // "customer=ann": see [SetLabel]. Several labels have commas between them; write a comma or a % in a value as in a URL
-	At      string // one of [Invocation.At]; "remind" also selects "remind#2"
-	Release string // [Invocation.Release], or "none"
-
-	// Deprecated: Use Type.
-	Kind string
-
-	onlyRuns bool
-}
-
 // Invocations iterates over the selected invocations, newest first. An error ends the
 // iteration.
 func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
 	return func(yield func(Invocation, error) bool) {
 		comp, err := a.component()
-		q := q.withFormerNames()
-		eq := engine.Query{
-			Type: q.Type, ID: q.ID, Method: q.Method, Status: q.Status,
-			Key: q.Key, Since: q.Since, Until: q.Until, Limit: q.Limit, At: q.At, Release: q.Release, OnlyRuns: q.onlyRuns,
-		}
+		var eq engine.Query
 		if err == nil {
-			eq.Labels, err = engine.ParseLabelFilter(q.Label)
-		}
-		if err == nil && q.Root != "" {
-			eq.Root, err = parseID(q.Root)
+			eq, err = q.forEngine(comp.Session())
 		}
 		if err != nil {
 			yield(Invocation{}, err)

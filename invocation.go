@@ -82,7 +82,7 @@ type Invocation struct {
 	DelegateName string
 
 	// The next four fields belong to the run of a [Workflow].
-	Labels  map[string]string // that it has set with [SetLabel]
+	Labels  map[string]string // those of [SetLabel], and those of its start ([WithLabel]) without the trace context
 	Release string            // [Config.Version] of the component that has begun it
 	At      []string          // names of up to 20 steps at which it works or waits; of a parked or failed run, where it has stopped
 	Steps   int               // number of the steps that it has begun, while it is open or after it has failed

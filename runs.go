@@ -28,6 +28,7 @@ func SetLabel(ctx context.Context, key, value string) error {
 // Runs iterates over the runs of the workflow that a query selects, the last changed first. It sets the query's Type and Method.
 // An error ends the iteration. The result is not recorded, so a workflow calls Runs in an action. A query with an ID reads only
 // the run with that id, so a status page can get the status and the labels of that run at any number of runs.
+// For a list on a web page, use [Workflow.Page].
 //
 //	for run, err := range Order.Runs(ctx, pawl.Query{Label: "customer=ann", At: "ship"}) {
 func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
@@ -35,8 +36,13 @@ func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocati
 	if err != nil {
 		return func(yield func(Invocation, error) bool) { yield(Invocation{}, err) }
 	}
+	return o.app.Admin().Invocations(ctx, w.narrow(q))
+}
+
+// narrow restricts a query to the runs of the workflow.
+func (w Workflow[In, Out]) narrow(q Query) Query {
 	q.Type, q.Method, q.onlyRuns = string(w), engine.WorkflowMethod, true
-	return o.app.Admin().Invocations(ctx, q)
+	return q
 }
 
 // Step is a step of a workflow's run, as [Workflow.Steps] returns it.
