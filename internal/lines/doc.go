@@ -16,6 +16,8 @@
 //	flow.go               actions and questions
 //	workflow.go           the order of the messages of a workflow; workflowsteps.go has its steps
 //	check.go, rehearse.go the check before a deployment, and its replays of open runs
+//	operate.go            the functions of operators; runlist.go has the lists of runs
+//	queries.go            the bounds within which a query fails alone
 //	unanswered.go         the records for which the application does not wait
 //	workers.go            the goroutines of requests
 //	problem.go            errors

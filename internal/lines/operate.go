@@ -5,10 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"maps"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
@@ -24,6 +20,7 @@ type operation func(ctx context.Context, c *dispatch.Component, input json.RawMe
 // operations has them by their names.
 var operations = map[string]operation{
 	"runs":  withInput(listRuns),
+	"page":  withInput(pageOfRuns),
 	"steps": withInput(stepsOfRun),
 	"redo":  withInput(redoRun),
 	"undos": withInput(waitForUndos),
@@ -39,7 +36,7 @@ func operate(c *dispatch.Component, m *Message) waiter {
 		if err != nil {
 			return nil, err
 		}
-		return valued(value), nil
+		return answerOfQuery(value)
 	}
 }
 
@@ -54,66 +51,6 @@ func withInput[In any](do func(context.Context, *dispatch.Component, *In) (any, 
 		}
 		return do(ctx, c, &in)
 	}
-}
-
-// runFilter selects runs of a workflow.
-type runFilter struct {
-	Workflow string            `json:"workflow"`
-	ID       *string           `json:"id"`
-	Status   engine.Status     `json:"status"`
-	Labels   map[string]string `json:"labels"`
-	At       string            `json:"at"`
-	Release  string            `json:"release"`
-	Limit    *int              `json:"limit"`
-}
-
-// The default and the bound of runFilter.Limit. A list is one line, so that it is one snapshot.
-const usualRuns, mostRuns = 100, 10_000
-
-func (f *runFilter) query() (q engine.Query, err error) {
-	q = engine.Query{Type: f.Workflow, Method: engine.WorkflowMethod, OnlyRuns: true, Status: f.Status, At: f.At, Release: f.Release, Limit: *cmp.Or(f.Limit, new(usualRuns))}
-	if q.Limit < 1 || q.Limit > mostRuns {
-		return q, errorf(engine.ErrBadPayload, "the limit of a list of runs is from 1 to %d, and not %d", mostRuns, q.Limit)
-	}
-	if f.ID != nil {
-		if q.ID = *f.ID; q.ID == "" { // it would select all runs
-			return q, errorf(engine.ErrBadPayload, "the id of a run is empty")
-		}
-	}
-	for status := range strings.SplitSeq(string(f.Status), ",") {
-		if f.Status != "" && !slices.Contains(engine.Statuses, engine.Status(status)) {
-			return q, errorf(engine.ErrBadPayload, "the status %q is none of %v", status, engine.Statuses)
-		}
-	}
-	q.Labels, err = engine.LabelFilter(f.Labels)
-	return q, err
-}
-
-// listedRun is an item of the operation runs.
-type listedRun struct {
-	ID      string            `json:"id"`
-	Status  engine.Status     `json:"status"`
-	Why     string            `json:"why"`
-	Labels  map[string]string `json:"labels"`
-	At      []string          `json:"at"`
-	Release string            `json:"release"`
-	Created time.Time         `json:"created"`
-	Ended   time.Time         `json:"ended,omitzero"`
-}
-
-func listRuns(ctx context.Context, c *dispatch.Component, f *runFilter) (any, error) {
-	q, err := f.query()
-	if err != nil {
-		return nil, err
-	}
-	list := []listedRun{}
-	for in, err := range c.Invocations(ctx, q) {
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, listedRun{in.Request.Actor.ID, in.Status, in.Why, maps.Collect(in.Labels.All), append([]string{}, in.At...), in.Release, in.Request.Created, in.Ended})
-	}
-	return list, nil
 }
 
 // runName names a run.

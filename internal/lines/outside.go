@@ -67,7 +67,7 @@ func (l *link) answer(lane engine.Actor, m outsideRequest, alone bool) {
 	l.mu.Unlock()
 	var o *engine.Outcome
 	if err == nil && wait != nil {
-		o, err = wait(l.ctx)
+		o, err = l.failingAlone(m.Message, wait)(l.ctx)
 	}
 	l.requests.Add(-1)
 	if errors.Is(err, engine.ErrFenced) {

@@ -61,7 +61,7 @@ func (spoiledOperator) Find(context.Context, engine.Search) (engine.Hits, error)
 
 // startLater starts a run of the workflow W that is not due during the test.
 func (w *world) startLater(id, input string) engine.ID {
-	call := dispatch.Call{To: engine.Actor{Type: "W", ID: id}, Method: engine.WorkflowMethod, Payload: []byte(input), NotBefore: time.Now().Add(time.Hour)}
+	call := dispatch.Call{To: engine.Actor{Type: "W", ID: id}, Method: engine.WorkflowMethod, Payload: []byte(input), NotBefore: time.Now().Add(time.Hour)} //nolint:forbidigo // the time is virtual
 	run, err := w.client.Tell(w.Context(), call)
 	if err != nil {
 		w.Fatal(err)
@@ -117,10 +117,10 @@ func TestQueryFailsAlone(t *testing.T) {
 func TestPagesAreBoundedByBytes(t *testing.T) {
 	inWorld(t, func(w *world) {
 		a := w.connectReader()
-		const runs = 12
+		const runs = 400
 		w.startLater("foreign", "\xff")
 		for i := range runs - 1 {
-			w.startLater(strconv.Itoa(i), `"`+strings.Repeat("<", 1<<20)+`"`)
+			w.startLater(strconv.Itoa(i), `"`+strings.Repeat("<", 20<<10)+`"`)
 		}
 		listed, unreadable := 0, ""
 		for cursor := ""; listed == 0 || cursor != ""; {
@@ -129,7 +129,7 @@ func TestPagesAreBoundedByBytes(t *testing.T) {
 				Next string
 			}
 			m := a.asks(`"op":"operate","name":"page","input":{"workflow":"W","values":true,"cursor":"` + cursor + `"}`)
-			if err := json.Unmarshal(m.Value, &page); err != nil || len(page.Runs) == 0 || len(m.Value) > 6<<20 {
+			if err := json.Unmarshal(m.Value, &page); err != nil || len(page.Runs) == 0 || len(m.Value) > 5<<20 {
 				w.Fatalf("a page has %d runs in %d bytes: %v, %+v", len(page.Runs), len(m.Value), err, m.Error)
 			}
 			for _, run := range page.Runs {
@@ -140,7 +140,7 @@ func TestPagesAreBoundedByBytes(t *testing.T) {
 			listed, cursor = listed+len(page.Runs), page.Next
 		}
 		var list []any
-		json.Unmarshal(a.asks(`"op":"operate","name":"runs","input":{"workflow":"W"}`).Value, &list)
+		json.Unmarshal(a.asks(`"op":"operate","name":"runs","input":{"workflow":"W","limit":1000}`).Value, &list)
 		if listed != runs || len(list) != runs || unreadable != "foreign" {
 			w.Errorf("the pages have %d runs and the list %d; unreadable: %q", listed, len(list), unreadable)
 		}

@@ -197,7 +197,7 @@ func (r *run) beside(f func(context.Context)) {
 // answer answers a request that does not need the turn.
 func (r *run) answer(m *Message, wait waiter) {
 	r.beside(func(ctx context.Context) {
-		o, err := wait(ctx)
+		o, err := r.l.failingAlone(m, wait)(ctx)
 		r.l.send(done(m.N, o, err))
 	})
 }

@@ -31,6 +31,9 @@ func search(c *dispatch.Component, m *Message) waiter {
 	}
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		page, err := c.Session().Operator().Find(ctx, s)
-		return valued(page), err
+		if err != nil {
+			return nil, err
+		}
+		return answerOfQuery(page)
 	}
 }

@@ -54,7 +54,7 @@ func status(c *dispatch.Component, m *Message) waiter {
 		}
 		inv := view.Of(&info)
 		inv.Input, inv.Value = nil, nil
-		return valued(inv), nil
+		return answerOfQuery(inv)
 	}
 }
 

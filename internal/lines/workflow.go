@@ -219,9 +219,9 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	case "progress":
 		err = w.saveProgress(ctx, m)
 	case "find":
-		o, err = findQuestion(w.try.Component(), m)(ctx)
+		o, err = w.l.failingAlone(m, findQuestion(w.try.Component(), m))(ctx)
 	case "holders", "stop":
-		o, err = cancelRequest(w.try, m)(ctx)
+		o, err = w.l.failingAlone(m, cancelRequest(w.try, m))(ctx)
 	default:
 		err = w.takeUnanswered(m)
 	}

@@ -65,7 +65,7 @@ func (w *workflowRun) beginRead(ctx context.Context, m *Message, read waiter) (l
 	if err != nil {
 		return nil, err
 	}
-	return w.awaitOutcome(ctx, m, reading.Await(read)), nil
+	return w.awaitOutcome(ctx, m, reading.Await(w.l.failingAlone(m, read))), nil
 }
 
 func (w *workflowRun) awaitOutcome(ctx context.Context, m *Message, p dispatch.Pending) later {
