@@ -97,7 +97,7 @@ func TestAdjacentWindowsHaveEachRunOnce(t *testing.T) {
 	s := openSubscriptions(t, freshEngine(t), "v1")
 	s.start("early", "ann")
 	s.reaches(`waiting +1\n`, "invocations count")
-	midnight := time.Now().Format(time.RFC3339Nano)
+	midnight := time.Now().Format(time.RFC3339Nano) //nolint:forbidigo // a time between two starts
 	s.start("late", "ann")
 	s.says("", "runs cancel subscription/early --yes")
 	s.reaches("early", "runs ls --status canceled")

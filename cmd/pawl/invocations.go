@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/httpapi/view"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -39,7 +40,7 @@ func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	if c.ofRuns {
 		cmd.Flags().StringVar(&f.Type, "workflow", "", "of this workflow")
 		cmd.Flags().StringVar(&f.Prefix, "prefix", "", "whose ids begin with this")
-		c.MomentFlag(cmd, &f.Until, "until", "created before then")
+		c.MomentFlag(cmd, &f.Until, "until", "created before then; see --by")
 		_ = cmd.RegisterFlagCompletionFunc("workflow", c.CompleteType)
 	} else {
 		c.actorFilterFlags(cmd, f)
@@ -47,7 +48,9 @@ func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	cli.WordsFlag(cmd, &f.Status, "status", "one or more, with commas, of "+strings.Join(statusWords(), ", "))
 	cmd.Flags().StringVar(&f.Error, "with-error", "", "whose last error contains this text")
 	cmd.Flags().StringVar(&f.Cause, "cause", "", "with this cause, as pawl problems names it")
-	c.MomentFlag(cmd, &f.Since, "since", "created since then: 10m, 7d, 2026-01-02, or 2026-01-02T15:04:05Z")
+	c.MomentFlag(cmd, &f.Since, "since", "created, ended or parked since then: 10m, 7d, 2026-01-02, or 2026-01-02T15:04:05Z; see --by")
+	cmd.Flags().StringVar(&f.By, "by", "", "created or ended: --since and --until bound only that time, so adjacent ranges do not overlap")
+	_ = cmd.RegisterFlagCompletionFunc("by", cobra.FixedCompletions([]string{"created", "ended"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.Flags().Func("label", "runs with this label, as `KEY=VALUE`; may be repeated", func(label string) error {
 		f.Label = strings.TrimPrefix(f.Label+","+cmp.Or(label, "="), ",")
 		_, err := engine.ParseLabelFilter(f.Label)
@@ -68,7 +71,7 @@ func (c *commands) actorFilterFlags(cmd *cobra.Command, f *client.Filter) {
 	cli.WordsFlag(cmd, &f.Form, "form", "one or more of call, tell, nested")
 	cmd.Flags().StringVar(&f.Root, "root", "", "nested in this invocation, at any depth")
 	cmd.Flags().StringVar(&f.Key, "key", "", "with this idempotency key")
-	c.MomentFlag(cmd, &f.Until, "until", "created before then; with --since, --until or --id, the history is searched too")
+	c.MomentFlag(cmd, &f.Until, "until", "created before then; see --by. With --since, --until or --id, the history is searched too")
 	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 }
 
@@ -99,6 +102,9 @@ func (c *commands) completeInvocation(cmd *cobra.Command, _ []string, _ string) 
 }
 
 func checkFilter(f client.Filter) error {
+	if view.CheckBy(engine.TimeOf(f.By)) != nil {
+		return cli.Usagef("--by %s: it is created or ended", f.By)
+	}
 	names := statusWords()
 	for status := range strings.SplitSeq(f.Status, ",") {
 		if f.Status == "" || slices.Contains(names, string(engine.Status(status).Current())) {

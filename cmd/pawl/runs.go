@@ -82,16 +82,28 @@ func (c *commands) completeRun(cmd *cobra.Command, _ []string, begun string) ([]
 }
 
 func (c *commands) runsLs() *cobra.Command {
-	f, most := client.Filter{Only: string(engine.KeptRuns)}, 0
+	f, most, withValues := client.Filter{Only: string(engine.KeptRuns)}, 0, false
 	cmd := &cobra.Command{
 		Use: "ls", Short: "List the runs that are open or keep their ids, the last changed first", Args: cli.Args(0, 0),
-		Example: "  pawl runs ls --status parked,failed\n  pawl runs ls --workflow order --at ship\n  pawl runs ls --label customer=ann -o id",
+		Example: "  pawl runs ls --status parked,failed\n  pawl runs ls --workflow order --at ship\n  pawl runs ls --label customer=ann -o id\n" +
+			"  pawl runs ls --by ended --since 2026-05-03 --until 2026-05-04 -o csv > runs.csv",
+		Annotations: map[string]string{cli.WritesCSV: "true"},
 	}
 	c.filterFlags(cmd, &f)
-	cmd.Flags().IntVar(&most, "limit", 50, "maximum number of rows; 0: all")
+	cmd.Flags().IntVar(&most, "limit", 50, "maximum number of rows; 0: all, which is the default with -o csv")
+	cmd.Flags().BoolVar(&withValues, "values", false, "with -o csv: add the inputs and results")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := checkFilter(f); err != nil {
 			return err
+		}
+		if c.Format == "csv" {
+			if !cmd.Flags().Changed("limit") {
+				most = 0
+			}
+			return c.With(cmd, func(cl *client.Client) error { return c.exportRuns(cmd.Context(), cl, f, most, withValues) })
+		}
+		if withValues {
+			return cli.Usagef("--values goes with -o csv")
 		}
 		return c.With(cmd, func(cl *client.Client) error {
 			return c.Watched(cmd.Context(), func() (*cli.List, error) { return listRuns(cmd.Context(), cl, f, most) })

@@ -103,6 +103,18 @@ func TestCommandsCoverAllShards(t *testing.T) {
 	}
 	do("runs cancel --workflow order --yes")
 	shows(tenants, `t\d+:1 +canceled`, "runs ls")
+	shows(tenants, `"t\d+:1","canceled"`, "runs ls -o csv")
+	inputs := 0
+	for q := (pawl.Query{Limit: 5, Values: true}); inputs == 0 || q.Cursor != ""; {
+		page, err := tenantOrder.Page(app.Context(t.Context()), q)
+		if err != nil || len(page.Runs) == 0 || page.Runs[0].Input != 1 {
+			t.Fatalf("%+v gives %+v, %v", q, page, err)
+		}
+		inputs, q.Cursor = inputs+len(page.Runs), page.Next
+	}
+	if inputs != tenants {
+		t.Errorf("the pages have %d runs", inputs)
+	}
 
 	for i := range 3 {
 		do(fmt.Sprintf("actors erase Till/t%d:main --yes", i))

@@ -60,7 +60,7 @@ func (c *CLI) Root(examples string, commands ...*cobra.Command) *cobra.Command {
 			}
 		}
 		c.warnDeclared(cmd)
-		return c.checkFormat()
+		return c.checkFormat(cmd)
 	}
 	root.SetIn(c.In)
 	root.SetOut(c.Out)

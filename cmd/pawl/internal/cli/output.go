@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/spf13/cobra"
 )
 
 // Colour is a colour of a terminal.
@@ -128,11 +130,18 @@ func BadFormat(format string) error {
 
 // checkFormat refuses a format before anything is done, not only when its result
 // is to be shown.
-func (c *CLI) checkFormat() error {
+func (c *CLI) checkFormat(cmd *cobra.Command) error {
 	switch c.Format {
 	case "table":
 		c.Format = ""
 	case "", "json", "jsonl", "id":
+	case "csv":
+		if cmd.Annotations[WritesCSV] == "" {
+			return BadFormat(c.Format)
+		}
+		if c.watch {
+			return unwatchable()
+		}
 	default:
 		return BadFormat(c.Format)
 	}

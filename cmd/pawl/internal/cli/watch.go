@@ -28,7 +28,7 @@ func (c *CLI) Watched(ctx context.Context, get func() (*List, error)) error {
 		return c.Show(l)
 	}
 	if c.Format == "json" {
-		return Usagef("-w goes with tables, -o jsonl and -o id")
+		return unwatchable()
 	}
 	seen := map[string]bool{}
 	tick := time.NewTicker(time.Second)
@@ -53,6 +53,8 @@ func (c *CLI) Watched(ctx context.Context, get func() (*List, error)) error {
 		}
 	}
 }
+
+func unwatchable() error { return Usagef("-w goes with tables, -o jsonl and -o id") }
 
 // Again shows a list in place of the one before.
 func (c *CLI) Again(l *List) {

@@ -23,16 +23,17 @@ type Filter struct {
 	Only                                string // runs or reports
 	Order                               string // of a list
 	Since, Until                        string // a time, or how long ago
+	By                                  string // the time that those bound: created or ended
 }
 
-// Empty reports whether the filter selects all.
-func (f Filter) Empty() bool { return f == Filter{} }
+// Empty reports whether the filter selects all. By does not count, since it only qualifies a range.
+func (f Filter) Empty() bool { return f == Filter{By: f.By} }
 
 // Fields are those that select something, by their names on /v1.
 func (f Filter) Fields() map[string]string {
 	fields := map[string]string{
 		"type": f.Type, "id": f.ID, "method": f.Method, "status": f.Status,
-		"root": f.Root, "key": f.Key, "since": f.Since, "until": f.Until,
+		"root": f.Root, "key": f.Key, "since": f.Since, "until": f.Until, "by": f.By,
 		"prefix": f.Prefix, "form": f.Form, "error": f.Error, "cause": f.Cause, "order": f.Order,
 		"label": f.Label, "at": f.At, "release": f.Release, "only": f.Only,
 	}

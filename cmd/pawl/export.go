@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/exactjson"
+	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+)
+
+var errEnoughRows = errors.New("the export has reached its limit")
+
+// exportRuns prints runs as CSV while it reads them: up to most, or all if that is 0.
+func (c *commands) exportRuns(ctx context.Context, cl *client.Client, f client.Filter, most int, withValues bool) error {
+	head := []string{"workflow", "id", "status", "created", "ended", "at", "release", "labels", "why"}
+	if withValues {
+		head = append(head, "input", "result")
+	}
+	if err := c.CSVHead(head); err != nil {
+		return err
+	}
+	rows := 0
+	err := cl.Export(ctx, f, withValues, func(in *v1.Invocation) error {
+		err := c.CSVRow(cellsOfRun(in)[:len(head)])
+		if rows++; rows == most && err == nil {
+			return errEnoughRows
+		}
+		return err
+	})
+	switch {
+	case err != nil && !errors.Is(err, errEnoughRows):
+		return err
+	case c.HadGaps():
+		return &cli.Failure{Exit: v1.ExitNobody, Text: "the export is incomplete", Next: "repeat it when all shards answer"}
+	case rows == 0 && f.Type != "":
+		return cli.KnownType(ctx, cl, f.Type)
+	}
+	return nil
+}
+
+func cellsOfRun(in *v1.Invocation) []string {
+	ended, labels := "", ""
+	if in.Status.Over() { // a parked run has the time at which it was parked
+		ended = timeCell(in.Ended)
+	}
+	if len(in.Labels) > 0 {
+		b, _ := exactjson.ShowUnescaped(in.Labels) // a map of strings always encodes
+		labels = string(b)
+	}
+	cells := []string{cli.CSVText(in.Type), cli.CSVText(in.Actor), string(in.Status), timeCell(in.Created), ended}
+	for _, text := range []string{strings.Join(in.At, ", "), in.Release, labels, in.Why, string(in.Input), string(in.Value)} {
+		cells = append(cells, cli.CSVText(text))
+	}
+	return cells
+}
+
+// timeCell has a fixed width, so that times sort as text.
+func timeCell(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
