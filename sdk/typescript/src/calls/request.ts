@@ -10,7 +10,7 @@ export function call(m: Fields & Target): Promise<unknown> {
 }
 
 /** Makes a request, from a method or from outside. `see` gets the whole answer. */
-export function request<T>(m: Fields, convert = (value: unknown) => value as T, see?: (answer: Message) => void): Promise<T> {
+export function request<T>(m: Fields, convert = (value: unknown): T | Promise<T> => value as T, see?: (answer: Message) => void): Promise<T> {
   const what = String(m['op'])
   const run = maybeRunning(what)
   const result = (run?.link ?? link()).value(m, run, see).then(convert)

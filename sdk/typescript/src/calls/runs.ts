@@ -17,6 +17,12 @@ export interface RunFilter {
   at?: string
   /** The version of the application that has begun them, or `none`. */
   release?: string
+  /** Created, ended or parked at this time or later. */
+  since?: Date
+  /** Created before this time. */
+  until?: Date
+  /** Lets `since` and `until` bound only this time, so that adjacent ranges have no run in common. */
+  by?: 'created' | 'ended'
   /** At most 10,000. Default: 100. */
   limit?: number
 }
@@ -24,6 +30,7 @@ export interface RunFilter {
 /** A run that `Workflow.runs` has found. */
 export interface RunInfo extends Pick<Status, 'status' | 'why'> {
   id: string
+  /** Those of `setLabel`, and those of its start (`withLabel`) without the trace context. */
   labels: Record<string, string>
   /** The steps at which it works or waits. Of a parked or failed run: where it has stopped. */
   at: string[]
@@ -59,32 +66,40 @@ export interface StepInfo {
 }
 
 /** @internal Calls a function of operators in the engine. */
-export function operate<T>(name: string, input: Fields, convert?: (value: unknown) => T): Promise<T> {
+export function operate<T>(name: string, input: Fields, convert?: (value: unknown) => T | Promise<T>): Promise<T> {
   link().need('operate')
   return request({ op: 'operate', name, input }, convert)
 }
 
 const times = new Set(['created', 'began', 'ended', 'until'])
 
-const withDates = <T>(items: unknown): T[] =>
+/** @internal */
+export const withDates = <T>(items: unknown): T[] =>
   (items as Fields[]).map(item => Object.fromEntries(Object.entries(item).map(([k, v]) => [k, times.has(k) ? new Date(v as string) : v])) as T)
 
-/** Reads a list. An action reads as a client does, unless its code can go on as code of the method. */
-function list<T>(name: string, input: Fields): Promise<T[]> {
+/** @internal Is `operate` for a list. An action reads as a client does, unless its code can go on as code of the method. */
+export function read<T>(name: string, input: Fields, convert: (value: unknown) => T | Promise<T>): Promise<T> {
   const c = context.getStore()
-  const read = (): Promise<T[]> => operate(name, input, withDates<T>)
-  return c?.action && !c.try?.leave ? outside(read) : read()
+  const ask = (): Promise<T> => operate(name, input, convert)
+  return c?.action && !c.try?.leave ? outside(ask) : ask()
 }
 
-/** @internal */
-export function runsOf(workflow: string, { status = [], ...filter }: RunFilter): Promise<RunInfo[]> {
+/** @internal Returns the input of a list. A workflow records its text, so the order of the members must stay. */
+export function filterOf(workflow: string, { status = [], ...filter }: RunFilter): Fields {
   for (const [key, value] of Object.entries(filter.labels ?? {})) text(`the label ${key}`, value) // undefined would select all runs
   if ('id' in filter) text('the id of a run', filter.id!)
-  return list('runs', { ...filter, workflow, status: [status].flat().join() })
+  for (const name of ['since', 'until'] as const) {
+    const time = filter[name]
+    if (time !== undefined && !Number.isFinite(time?.getTime?.())) throw new TypeError(`${name} must be a valid Date; it is ${time}`)
+  }
+  return { ...filter, workflow, status: [status].flat().join() }
 }
 
 /** @internal */
-export const stepsOf = (workflow: string, id: string): Promise<StepInfo[]> => list('steps', { workflow, id: text('the id of a run', id) })
+export const runsOf = (workflow: string, filter: RunFilter): Promise<RunInfo[]> => read('runs', filterOf(workflow, filter), withDates<RunInfo>)
+
+/** @internal */
+export const stepsOf = (workflow: string, id: string): Promise<StepInfo[]> => read('steps', { workflow, id: text('the id of a run', id) }, withDates<StepInfo>)
 
 /**
  * Sets a label of the present run of a workflow, by which lists find the run. An empty value removes the label. A label is no step, so a

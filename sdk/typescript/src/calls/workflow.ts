@@ -5,6 +5,7 @@ import { attach, type Invocation } from './calls.js'
 import { watchRaces } from './races.js'
 import { request } from './request.js'
 import { redoRun, type RedoChoices, type RedoPlan } from './redo.js'
+import { pageOf, type RunPage, type RunPageFilter } from './runpages.js'
 import { operate, runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
 import { Backoff } from '../running/backoff.js'
 import { context } from '../running/context.js'
@@ -102,6 +103,15 @@ export class Workflow<I = any, O = unknown> {
   /** Lists runs, the last changed first: `await order.runs({ labels: { customer: 'ann' }, at: 'ship' })`. */
   runs(filter: RunFilter = {}): Promise<RunInfo[]> {
     return runsOf(this.name, filter)
+  }
+
+  /**
+   * Returns one page of `runs`: `await order.page({ labels: { customer: 'ann' }, limit: 20, cursor })`. A page ends early after 4 MiB. A run
+   * that changes between two pages moves to the first page. It throws `bad_payload` for a malformed cursor.
+   */
+  page<Input = I>(filter: RunPageFilter = {}): Promise<RunPage<Input, O>> {
+    // With I in the result, a workflow would no longer be assignable to one with a narrower input.
+    return pageOf(this.name, filter, this.options.input) as Promise<RunPage<Input, O>>
   }
 
   /** Returns the steps of a run in the order of their beginnings. It throws `not_found` if there is no such run. */
