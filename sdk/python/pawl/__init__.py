@@ -21,6 +21,7 @@ from ._calls.redo import RedoPlan, RedoStep
 from ._calls.replay import patched, replaying, silent_in_replay
 from ._calls.replay import random as random  # not in __all__, like uuid: `import *` would hide the standard modules
 from ._calls.replay import uuid as uuid
+from ._calls.run_pages import ListedRun, RunPage
 from ._calls.runs import RunInfo, StepInfo, set_label
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
 from ._calls.target import Undo
@@ -59,6 +60,7 @@ __all__ = [
     "Found",
     "Invocation",
     "Limit",
+    "ListedRun",
     "Log",
     "Map",
     "Months",
@@ -72,6 +74,7 @@ __all__ = [
     "RejectedEvents",
     "Retry",
     "RunInfo",
+    "RunPage",
     "Search",
     "Status",
     "StepInfo",

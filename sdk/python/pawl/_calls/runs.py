@@ -10,7 +10,7 @@ from .._running.context import context, leave_action, maybe_running, outside
 from .._running.misuse import misuse
 from .._running.waiting import Work, tracked
 from .._values.data import codec
-from .._wire.messages import Message, text
+from .._wire.messages import Message, stamp, text
 from .calls import request
 from .process import link
 
@@ -23,6 +23,7 @@ class RunInfo:
     status: str
     why: str
     labels: dict[str, str]
+    """Those of `set_label`, and those of its start (`with_label`) without the trace context."""
     at: list[str]
     """The steps at which it works or waits. Of a parked or failed run: where it has stopped."""
     release: str
@@ -61,7 +62,7 @@ class StepInfo:
     """What an action without a value has saved last with `save_progress`, as plain JSON of up to 4 KiB."""
 
 
-T = TypeVar("T", RunInfo, StepInfo)
+T = TypeVar("T", bound=RunInfo | StepInfo)
 _TIMES = ("created", "began", "ended", "until")
 
 
@@ -71,18 +72,39 @@ async def operate(name: str, arguments: Message) -> Any:
     return await request({"op": "operate", "name": name, "input": arguments})
 
 
-async def _list(cls: type[T], name: str, arguments: Message) -> list[T]:
-    known, time = {f.name for f in fields(cls)}, codec(datetime).decode
+async def read(name: str, arguments: Message) -> Any:
+    """Is `operate` for a list, which an action reads as a client does."""
     in_action = context.get().action and not leave_action()
-    with outside() if in_action else nullcontext():  # an action reads as a client does
-        items = await operate(name, arguments)
-    return [cls(**{k: time(v) if k in _TIMES else v for k, v in item.items() if k in known}) for item in items]
+    with outside() if in_action else nullcontext():
+        return await operate(name, arguments)
 
 
-def runs_of(workflow: str, labels: Mapping[str, str] | None, limit: int, **texts: str | None) -> Work[list[RunInfo]]:
-    given = {name: text(f"the filter {name}", value) for name, value in texts.items() if value is not None}
+def info_of(cls: type[T], item: Message) -> T:
+    known, time = {f.name for f in fields(cls)}, codec(datetime).decode
+    return cls(**{k: time(v) if k in _TIMES else v for k, v in item.items() if k in known})
+
+
+async def _list(cls: type[T], name: str, arguments: Message) -> list[T]:
+    return [info_of(cls, item) for item in await read(name, arguments)]
+
+
+def _condition(name: str, value: object) -> str:
+    if name not in ("since", "until"):
+        return text(f"the filter {name}", value)
+    if not isinstance(value, datetime):
+        raise TypeError(f"the filter {name} must be a datetime with a time zone; it is {value!r}")
+    return stamp(value)
+
+
+def filter_of(workflow: str, labels: Mapping[str, str] | None, limit: int, **conditions: object) -> Message:
+    """Returns the input of a list. A workflow records its text, so the order of the members must stay."""
+    given = {name: _condition(name, value) for name, value in conditions.items() if value is not None}
     wanted = {key: text(f"the label {key}", value) for key, value in (labels or {}).items()}
-    return tracked("aruns", _list(RunInfo, "runs", {"workflow": workflow, "labels": wanted, "limit": limit, **given}))
+    return {"workflow": workflow, "labels": wanted, "limit": limit, **given}
+
+
+def runs_of(arguments: Message) -> Work[list[RunInfo]]:
+    return tracked("aruns", _list(RunInfo, "runs", arguments))
 
 
 def steps_of(workflow: str, id: str) -> Work[list[StepInfo]]:

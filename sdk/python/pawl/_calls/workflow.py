@@ -2,7 +2,7 @@
 
 import functools
 import inspect
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from typing import Any, Generic, ParamSpec, TypeVar, overload
 
 from .._running.context import context
@@ -14,13 +14,14 @@ from .._running.waiting import Work, block, tracked
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import WorkflowRef
 from .redo import RedoPlan, redo_run
-from .runs import RunInfo, StepInfo, operate, runs_of, steps_of
+from .run_queries import RunQueries
+from .runs import operate
 
 P = ParamSpec("P")
 R = TypeVar("R")
 
 
-class Workflow(Generic[P, R]):
+class Workflow(RunQueries, Generic[P, R]):
     """A function that `@workflow` has declared. Pass it to `serve`, and use `ref` to name a run."""
 
     def __init__(self, function: Callable[P, R], name: str | None, options: Message) -> None:
@@ -42,44 +43,6 @@ class Workflow(Generic[P, R]):
     def ref(self, id: str) -> WorkflowRef[P, R]:
         """Refers to the run with this id, which need not have started. The id is the run's idempotency key."""
         return WorkflowRef([self.name, text("the id of a run", id)], WORKFLOW, method_of(self._function, True))
-
-    def runs(
-        self,
-        *,
-        id: str | None = None,
-        status: str | None = None,
-        labels: Mapping[str, str] | None = None,
-        at: str | None = None,
-        release: str | None = None,
-        limit: int = 100,
-    ) -> list[RunInfo]:
-        """Lists up to 10,000 runs, the last changed first: `order.runs(labels={"customer": "ann"}, at="ship")`.
-
-        Status may have several words with commas between them. With an id, only that run is read.
-        """
-        work = self.aruns(id=id, status=status, labels=labels, at=at, release=release, limit=limit)
-        return block(work, f"await {self.name}.aruns(...)")
-
-    def aruns(
-        self,
-        *,
-        id: str | None = None,
-        status: str | None = None,
-        labels: Mapping[str, str] | None = None,
-        at: str | None = None,
-        release: str | None = None,
-        limit: int = 100,
-    ) -> Work[list[RunInfo]]:
-        """Is `runs` for an event loop."""
-        return runs_of(self.name, labels, limit, id=id, status=status, at=at, release=release)
-
-    def steps(self, id: str) -> list[StepInfo]:
-        """Returns the steps of a run in the order of their beginnings. Raises `not_found` if there is no such run."""
-        return block(self.asteps(id), f"await {self.name}.asteps(id)")
-
-    def asteps(self, id: str) -> Work[list[StepInfo]]:
-        """Is `steps` for an event loop."""
-        return steps_of(self.name, id)
 
     def wait_undos(self, id: str) -> None:
         """Returns when a run has ended, and so have its undos and those of its children.

@@ -30,8 +30,18 @@ def messages_of(lines: bytes) -> list[Message]:
     try:
         batch: list[Message] = json.loads((b"[%b]" % lines.replace(b"\n", b",")).decode())
     except (RecursionError, ValueError):
-        batch = [_parse(line.decode(), "line") for line in lines.split(b"\n")]
+        batch = [_message_of(line) for line in lines.split(b"\n")]
     return [restored(m) if "marks" in m else m for m in batch]
+
+
+def _message_of(line: bytes) -> Any:
+    try:
+        return _parse(line.decode(), "line")
+    except UnicodeDecodeError:
+        m = _parse(line.decode(errors="replace"), "line")
+        if m["op"] != "done" or "state" in m:  # an actor must not go on with a changed state
+            raise
+    return m | {"error": {"code": "bad_payload", "message": "the answer is not UTF-8", "pawl": True}}
 
 
 def _parse(text: str, name: str) -> Any:
