@@ -1,5 +1,6 @@
 package pawl;
 
+import java.io.Serializable;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,12 +9,27 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** Finds the runs of a workflow, and reads their steps: {@code runs(Order.class).label("customer", "ann").list()}. It is immutable. */
+@SuppressWarnings("overloads") // a reference to a method selects the right one
 public final class Runs {
   /**
    * A run. Status and why are those of an {@link Invocation.Status}. At names the steps at which it works or waits, or at which a parked
-   * or failed run has stopped. Release is the version of the application that has begun it. Ended may be null.
+   * or failed run has stopped. Release is the version of the application that has begun it. Ended may be null. The labels are
+   * those of {@link Pawl#setLabel}, and those of its start without the trace context.
    */
   public record Info(String id, String status, String why, Map<String, String> labels, List<String> at, String release, Instant created, Instant ended) {}
+
+  /**
+   * A run on a page. It begins as an {@link Info}, and its further components are null unless the page has values.
+   *
+   * @param input that of the start, or of the last tail call; an ended run has it until the history drops that run
+   * @param error with which it has ended or was parked
+   * @param unreadable says why the input or the result cannot be decoded, and is therefore null
+   */
+  public record Listed<I, O>(String id, String status, String why, Map<String, String> labels, List<String> at, String release, Instant created,
+      Instant ended, I input, O result, Exception error, String unreadable) {}
+
+  /** A part of a list of runs. Next is the cursor of the next page, which needs no escapes in a URL, or null if no run follows. */
+  public record Page<I, O>(List<Listed<I, O>> runs, String next) {}
 
   /**
    * A step of a run. What it lacks is null or 0.
@@ -45,16 +61,16 @@ public final class Runs {
   /** A step that a redo changes. Its fate is again, was_undone, undo, report, repeat, keeps_result, same_key, keeps_answer or goes_on. */
   public record RedoStep(String name, String kind, String fate) {}
 
-  private final String workflow;
+  private final Class<? extends Workflow> workflow;
   private final Message filter;
   private final Map<String, String> labels;
   private final Message choices; // of a redo
 
   Runs(Class<? extends Workflow> type) {
-    this(Shape.nameOf(type), new Message(), Map.of(), new Message());
+    this(type, new Message(), Map.of(), new Message());
   }
 
-  private Runs(String workflow, Message filter, Map<String, String> labels, Message choices) {
+  private Runs(Class<? extends Workflow> workflow, Message filter, Map<String, String> labels, Message choices) {
     this.choices = choices;
     this.workflow = workflow;
     this.filter = filter;
@@ -88,7 +104,22 @@ public final class Runs {
     return with("release", version);
   }
 
-  /** Sets the length of the list, which is 100 by default and at most 10,000. */
+  /** Selects the runs that were created, ended or parked at a time or later. */
+  public Runs since(Instant time) {
+    return with("since", time);
+  }
+
+  /** Selects the runs that were created before a time. */
+  public Runs until(Instant time) {
+    return with("until", time);
+  }
+
+  /** Lets since and until bound only the time "created" or "ended", so that adjacent ranges have no run in common. */
+  public Runs by(String time) {
+    return with("by", time);
+  }
+
+  /** Sets the length of the list or the page, which is 100 by default and at most 10,000. */
   public Runs limit(int limit) {
     return with("limit", limit);
   }
@@ -96,6 +127,26 @@ public final class Runs {
   /** Returns the selected runs, the last changed first. */
   public List<Info> list() {
     return List.of(read("runs", new Message().with(filter).with("labels", labels), Info[].class));
+  }
+
+  /**
+   * Returns one page of {@link #list}: the first if the cursor is null or empty. A page ends early after 4 MiB. A run that changes between two
+   * pages moves to the first page. It throws {@code bad_payload} for a malformed cursor.
+   */
+  public Page<Void, Void> page(String cursor) {
+    return readPage(cursor, null);
+  }
+
+  /** Returns a page with the inputs, results and errors, in the types of the workflow's function: {@code page(cursor, Order::run)}. */
+  public <A extends Workflow, I, O, X extends Exception> Page<I, O> page(String cursor, Ref.Method1<A, I, O, X> function) { return readPage(cursor, function); }
+  public <A extends Workflow, O, X extends Exception> Page<Void, O> page(String cursor, Ref.Method0<A, O, X> function) { return readPage(cursor, function); }
+  public <A extends Workflow, I, X extends Exception> Page<I, Void> page(String cursor, Ref.Void1<A, I, X> function) { return readPage(cursor, function); }
+  public <A extends Workflow, X extends Exception> Page<Void, Void> page(String cursor, Ref.Void0<A, X> function) { return readPage(cursor, function); }
+
+  private <I, O> Page<I, O> readPage(String cursor, Serializable reference) {
+    ActorMethod function = reference == null ? null : ActorType.of(workflow).referred(reference);
+    Message input = new Message().with(filter).with("labels", labels).with("cursor", cursor).with("values", function != null);
+    return RunPages.decode(read("page", input, RunPages.Page.class), function);
   }
 
   /** Returns the steps of a run in the order of their beginnings. It throws {@code not_found} if there is no such run. */
@@ -163,7 +214,7 @@ public final class Runs {
   /** Calls a function of operators in the engine. */
   private <T> T operate(String name, Message input, Class<T> result) {
     Context.need("operate");
-    return Context.request(Message.of("operate").with("name", name).with("input", input.with("workflow", workflow))).value(Codec.of(result), null);
+    return Context.request(Message.of("operate").with("name", name).with("input", input.with("workflow", Shape.nameOf(workflow)))).value(Codec.of(result), null);
   }
 
   static void setLabel(String key, String value) {
