@@ -3,6 +3,7 @@ package manual
 import (
 	"context"
 	"log/slog"
+	"net/url"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -155,10 +156,23 @@ func findTickets(ctx context.Context) error {
 	return err
 }
 
+// snippet: my-runs
+func showDeliveries(ctx context.Context, customer, cursor string) (next string, err error) {
+	q := pawl.Query{Label: "customer=" + url.PathEscape(customer), Limit: 20, Cursor: cursor, Values: true}
+	page, err := Delivery.Page(ctx, q)
+	for _, run := range page.Runs {
+		say(run.ID, run.Status, run.Input, run.Result)
+	}
+	return page.Next, err // "" on the last page
+}
+
+// end of snippet
+
 func findRuns(ctx context.Context) error {
 	must(Delivery.Start(ctx, "17", "ann").Wait(ctx))
+	must(showDeliveries(ctx, "ann", ""))
 	// snippet: runs
-	for run, err := range Delivery.Runs(ctx, pawl.Query{Label: "customer=ann"}) {
+	for run, err := range Delivery.Runs(ctx, pawl.Query{ID: "17"}) {
 		if err != nil {
 			return err
 		}

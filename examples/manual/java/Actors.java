@@ -143,10 +143,19 @@ class Actors {
     System.out.println(counts.get("waiting"));
   }
 
+  // snippet: my-runs
+  static String showDeliveries(String customer, String cursor) {
+    var page = runs(Delivery.class).label("customer", customer).limit(20).page(cursor, Delivery::run);
+    for (var run : page.runs()) System.out.println(String.join(" ", run.id(), run.status(), run.input(), run.result()));
+    return page.next(); // null on the last page
+  }
+  // end of snippet
+
   static void findRuns() {
     ref(Delivery.class, "17").start(Delivery::run, "ann").result();
+    showDeliveries("ann", null);
     // snippet: runs
-    for (var run : runs(Delivery.class).label("customer", "ann").list()) System.out.println(run.status());
+    for (var run : runs(Delivery.class).id("17").list()) System.out.println(run.status());
     var steps = runs(Delivery.class).steps("17");
     // end of snippet
     System.out.println(steps.get(0).name());

@@ -142,10 +142,20 @@ def find_tickets() -> None:
     print(counts["waiting"])
 
 
+# snippet: my-runs
+def show_deliveries(customer: str, cursor: str | None = None) -> str | None:
+    page = delivery.page(labels={"customer": customer}, limit=20, cursor=cursor, values=True)
+    for run in page.runs:
+        print(run.id, run.status, run.input, run.result)
+    return page.next  # None on the last page
+    # end of snippet
+
+
 def find_runs() -> None:
     pawl.start(delivery.ref("17"), "ann").result()
+    show_deliveries("ann")
     # snippet: runs
-    for run in delivery.runs(labels={"customer": "ann"}):
+    for run in delivery.runs(id="17"):
         print(run.status)
     steps = delivery.steps("17")
     # end of snippet

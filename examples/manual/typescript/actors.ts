@@ -128,10 +128,19 @@ async function findTickets(): Promise<void> {
   console.log(counts.get('waiting'))
 }
 
+// snippet: my-runs
+async function showDeliveries(customer: string, cursor?: string): Promise<string | undefined> {
+  const page = await delivery.page({ labels: { customer }, limit: 20, cursor, values: true })
+  for (const run of page.runs) console.log(run.id, run.status, run.input, run.result)
+  return page.next // undefined on the last page
+}
+// end of snippet
+
 async function findRuns(): Promise<void> {
   await delivery.ref('17')('ann')
+  await showDeliveries('ann')
   // snippet: runs
-  for (const run of await delivery.runs({ labels: { customer: 'ann' } })) console.log(run.status)
+  for (const run of await delivery.runs({ id: '17' })) console.log(run.status)
   const steps = await delivery.steps('17')
   // end of snippet
   console.log(steps[0]?.name)
