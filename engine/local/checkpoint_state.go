@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/internal/bug"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/runindex"
@@ -107,7 +108,13 @@ func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 
 // writeAhead completes a batch of a checkpoint, which has some changes of the ledger or nil.
 func (e *Engine) writeAhead(b *pebble.Batch, c *checkpointing, ofLedger *flow.Changes) error {
-	return errors.Join(store.WriteAhead(b, c.ahead), runindex.Save(e.st.DB, b, ofLedger, c.ahead, e.views.IndexRules(c.origin)))
+	_, err := query(e, "for the index of runs", func() (any, error) {
+		return nil, runindex.Save(e.st.DB, b, ofLedger, c.ahead, e.views.IndexRules(c.origin))
+	})
+	if _, isPanic := errors.AsType[*bug.Panic](err); isPanic && !e.mu.isBroken() { // the index is a cache, which the next list builds again
+		err = runindex.Drop(b)
+	}
+	return errors.Join(store.WriteAhead(b, c.ahead), err)
 }
 
 // endChanges lets go of changes that were saved, or puts them back: those made since lie

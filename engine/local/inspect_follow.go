@@ -54,7 +54,7 @@ func (e *Engine) keepRunsIndexed() {
 			return
 		case <-e.runsMoved:
 			// After an error the next query builds the index again, and reports that error.
-			_, _ = query(e, "the index of runs", func() (any, error) { return nil, e.views.RefreshIndex() })
+			_, _ = query(e, "for the index of runs", func() (any, error) { return nil, e.views.RefreshIndex() })
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // A call is fatal if a panic during it has ended the engine. The next server has the same bug, so it must not get that call (decision 215).
-// The server names the call in its last frame to the component. What follows depends on the sender:
+// The server names the call in its last frame to the component. The next step depends on the sender:
 //
 //   - A client or an operator gets an error, and the session goes on without the call.
 //   - Later frames may depend on the call of an attempt, and any component would make it again. So the next server gets the earlier

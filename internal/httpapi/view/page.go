@@ -41,7 +41,7 @@ func ReadPage(ctx context.Context, list List, q engine.Query, mostBytes int, add
 	return "", nil
 }
 
-// AddInput looks up the input of an ended run, which a list from the index of runs lacks. The input stays empty if the
+// AddInput looks up the input of an ended run whose steps are not kept, which a list lacks. The input stays empty if the
 // history has dropped it.
 func AddInput(ctx context.Context, op engine.Operator, in *engine.Info) error {
 	if !in.Status.Over() || !in.Request.IsRun() || len(in.Request.Payload) > 0 {

@@ -80,18 +80,21 @@ func write(db *pebble.DB, b *pebble.Batch, rules Rules, find func(saved, *head, 
 			return err
 		}
 		if !fits { // a release with another Describe has indexed the run
-			return b.DeleteRange([]byte{keys.Runs}, []byte{keys.Runs + 1}, nil)
+			return Drop(b)
 		}
 	}
 	return b.Set(headKey, encode(h.builtBelow, h.record, h.first, h.began, h.saves), nil)
 }
+
+// Drop deletes the index with a batch.
+func Drop(b *pebble.Batch) error { return b.DeleteRange([]byte{keys.Runs}, []byte{keys.Runs + 1}, nil) }
 
 // dropRows spares a new store the deletion of a range, which slows down reads until a compaction removes it.
 func dropRows(s saved, b *pebble.Batch) error {
 	if !s.it.SeekGE([]byte{keys.Runs}) || s.it.Key()[0] != keys.Runs {
 		return store.ReadFailed(s.it.Error())
 	}
-	return b.DeleteRange([]byte{keys.Runs}, []byte{keys.Runs + 1}, nil)
+	return Drop(b)
 }
 
 // deleteRemoved precedes the writes of all buckets, since a run that changes its bucket keeps the keys of its terms.

@@ -69,6 +69,19 @@ func (v *Views) addFailedSteps(in *engine.Info) error {
 	return err
 }
 
+// addInput takes the input of an ended run from the row with its steps, since ledger.EndedRun lacks it.
+func (v *Views) addInput(in *engine.Info) error {
+	if !in.Status.Over() || !in.Request.IsRun() || len(in.Request.Payload) > 0 {
+		return nil
+	}
+	p, err := v.src.EndedRow(in.Request.ID)
+	if p != nil && p.Request.Created.Equal(in.Request.Created) && p.Request.Step == in.Request.Step { // else the id has another run by now
+		in.Request = new(*in.Request)
+		in.Request.Payload = p.Request.Payload
+	}
+	return err
+}
+
 // describeKept is the description of an ended run of a snapshot's ledger. It returns nil for an erased run.
 func describeKept(r ledger.Reader, id engine.ID, origin engine.Origin) (*engine.Info, error) {
 	x, err := r.EndedRun(id)

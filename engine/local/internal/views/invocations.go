@@ -20,7 +20,11 @@ func (v *Views) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engin
 			if q.Order == "" && !places.assign(in) {
 				return true
 			}
-			if err := v.src.AddWaits(in, false); err != nil {
+			err := v.src.AddWaits(in, false)
+			if err == nil && !q.WithoutValues {
+				err = v.addInput(in)
+			}
+			if err != nil {
 				yield(engine.Info{}, err)
 				more = false
 				return false
@@ -109,7 +113,11 @@ func (v *Views) Invocation(id engine.ID) (engine.Info, error) {
 		}
 		return in, err
 	}
-	return v.endedInvocation(id)
+	in, err := v.endedInvocation(id)
+	if err == nil {
+		err = v.addInput(&in)
+	}
+	return in, err
 }
 
 // endedInvocation is Invocation for one that has ended.
