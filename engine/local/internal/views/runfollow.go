@@ -52,17 +52,19 @@ func (v *Views) readIndex(ctx context.Context, q *engine.Query, use indexUse) (r
 		v.src.StopFollowing()
 	}
 	x.byLabel = x.byLabel || q.Labels != ""
-	s, moves, err := v.src.FollowedSnapshot(q, use.details, x.byLabel)
-	if err != nil {
-		x.drop()
-		return nil, err
-	}
+	var s Snapshot
 	defer func() {
-		if result == nil { // also in a panic
-			x.drop()
+		if result != nil {
+			return
+		}
+		if x.drop(); s != nil { // after an error or a panic, the index may have missed changes
 			s.Close()
 		}
 	}()
+	s, moves, err := v.src.FollowedSnapshot(q, use.details, x.byLabel)
+	if err != nil {
+		return nil, err
+	}
 	if err := v.updateIndex(s, &moves, use); err != nil {
 		return nil, err
 	}
