@@ -24,10 +24,6 @@ func newJournal(log *tape.Log, format int) journal { return journal{log, format,
 // ClaimedFormat returns the least format that the data have.
 func (j journal) ClaimedFormat() int { return j.format }
 
-// Append implements local.Journal. A record leaves the process only after the engine has applied it, so a record that causes a panic does
-// not reach the next keeper.
-func (j journal) Append(parts ...[]byte) (queue.Index, error) { return j.AppendTentative(parts...) }
-
 // NewTailer implements local.Journal.
 func (j journal) NewTailer(from queue.Index) local.Tailer { return j.Log.NewTailer(from) }
 

@@ -18,6 +18,19 @@ import (
 //
 // inspect_bug.go has the panics of queries.
 
+// confirming is a shared journal that can keep a record in the process until the end of its hold, as tape.Log does. A record that causes
+// a panic then does not reach the next keeper.
+type confirming interface {
+	Journal
+	AppendTentative(parts ...[]byte) (queue.Index, error)
+	Confirm()
+}
+
+// tentative appends all records in that way.
+type tentative struct{ confirming }
+
+func (j tentative) Append(parts ...[]byte) (queue.Index, error) { return j.AppendTentative(parts...) }
+
 // breakage describes the first step.
 type breakage struct {
 	*bug.Panic

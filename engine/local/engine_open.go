@@ -206,8 +206,8 @@ func (e *Engine) openJournal(ctx context.Context) error {
 	s := e.set
 	if s.shared != nil {
 		e.log, e.lease.Tenure = s.shared, s.shared
-		if j, ok := s.shared.(interface{ Confirm() }); ok {
-			e.mu.confirm = j.Confirm
+		if j, ok := s.shared.(confirming); ok {
+			e.log, e.mu.confirm = tentative{j}, j.Confirm
 		}
 		return nil
 	}

@@ -30,7 +30,7 @@ func TestNotesPrecedeTheCallsThatDoNotRepeatThem(t *testing.T) {
 		"of another attempt":     {wire.Call{Op: send, By: other, Effects: results("charge")}, []wire.Op{send, note}},
 		"request of a client":    {wire.Call{Op: send, Effects: &engine.Effects{}}, []wire.Op{send, note}},
 	} {
-		s := &session{}
+		s := &session{c: &Client{}}
 		s.out.stream = s.newStream(&wire.Welcome{})
 		s.holdNote(by, results("charge"))
 		s.post(&c.next)
