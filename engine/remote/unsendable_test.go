@@ -16,9 +16,16 @@ import (
 	"github.com/pawl-go/pawl/engine/remote/wire"
 )
 
-var unreadableTime = time.Date(59_000, 1, 1, 0, 0, 0, 0, time.UTC)
+// unreadable returns a failure whose causes are nested too deeply for the decoder.
+func unreadable() *engine.Failure {
+	f := &engine.Failure{}
+	for range 6000 {
+		f = &engine.Failure{Causes: []*engine.Failure{f}}
+	}
+	return f
+}
 
-// garbling is an engine whose deliveries for two actors cannot cross the wire, and whose reminders cannot be read.
+// garbling is an engine whose deliveries for two actors cannot cross the wire, nor can two of its replies.
 type garbling struct{ remote.Host }
 
 func (g garbling) JoinLasting(ctx context.Context, c engine.Claim, h engine.Handler) (engine.Lasting, error) {
@@ -29,7 +36,11 @@ func (g garbling) JoinLasting(ctx context.Context, c engine.Claim, h engine.Hand
 type garblingSession struct{ engine.Lasting }
 
 func (garblingSession) Reminders(context.Context, engine.Actor) ([]engine.Reminder, error) {
-	return []engine.Reminder{{Due: unreadableTime}}, nil
+	return []engine.Reminder{{Due: time.Date(59_000, 1, 1, 0, 0, 0, 0, time.UTC)}}, nil
+}
+
+func (garblingSession) Read(context.Context, *engine.Request) (*engine.Outcome, engine.Position, error) {
+	return &engine.Outcome{Failure: unreadable()}, 0, nil
 }
 
 type garblingHandler struct{ engine.Handler }
@@ -37,7 +48,7 @@ type garblingHandler struct{ engine.Handler }
 func (h garblingHandler) Deliver(d engine.Delivery) {
 	switch d.Request = new(*d.Request); d.Request.Actor.ID {
 	case "unreadable":
-		d.Made = []engine.Made{{When: unreadableTime}}
+		d.Made = []engine.Made{{Result: &engine.Outcome{Failure: unreadable()}}}
 	case "unsendable":
 		d.Request.Caller = &d.Request.Frame
 	}
@@ -53,10 +64,13 @@ func TestAMessageThatCannotCrossFailsAlone(t *testing.T) {
 		defer client.Close()
 		session, err := client.Join(ctx, engine.Component{Name: "host", Types: []engine.Type{{Name: "A"}}}, inbox)
 		s.must(err)
-		if _, err := session.Reminders(ctx, actorA); !errors.Is(err, engine.ErrUnavailable) {
+		if _, err := session.Reminders(ctx, actorA); err == nil {
+			s.Error("a reply that cannot be sent has no error")
+		}
+		if _, _, err := session.Read(ctx, tell(session, 0)); !errors.Is(err, engine.ErrUnavailable) {
 			s.Errorf("an unreadable reply: %v", err)
 		}
-		_, err = session.Send(engine.Attempt{}, &engine.Effects{Reminders: []engine.ReminderChange{{Reminder: engine.Reminder{Last: unreadableTime}}}})
+		_, err = session.Park(engine.Attempt{}, unreadable())
 		if !errors.Is(err, engine.ErrBadPayload) {
 			s.Errorf("an unreadable call: %v", err)
 		}

@@ -90,11 +90,14 @@ func AppendMessage(b []byte, f Frame, message any, limit int) (_ []byte, size in
 	defer s.free()
 	s.b, s.next = Append(b, f), none
 	m.fields(&s.coder)
-	if size = len(s.b) - len(b) - headerBytes; s.err == nil && size > limit {
+	if s.err != nil {
+		return nil, 0, s.err
+	}
+	if size = len(s.b) - len(b) - headerBytes; size > limit {
 		return nil, 0, tooLarge(size, limit)
 	}
 	binary.BigEndian.PutUint32(s.b[len(b):], uint32(size))
-	return s.b, size, s.err
+	return s.b, size, nil
 }
 
 func tooLarge(size, limit int) error {
