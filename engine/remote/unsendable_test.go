@@ -79,7 +79,7 @@ func TestAMessageThatCannotCrossFailsAlone(t *testing.T) {
 			r.Actor = engine.Actor{Type: "A", ID: id}
 			_, err := session.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{r}})
 			s.must(err)
-			time.Sleep(time.Second)
+			time.Sleep(time.Second) //nolint:forbidigo // the time is virtual
 			in, err := session.Operator().Invocation(ctx, r.ID)
 			if s.must(err); (in.Status == engine.StatusParked) == (id == "plain") {
 				s.Errorf("the %s request is %s", id, in.Status)
