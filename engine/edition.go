@@ -13,8 +13,9 @@ type Edition uint8
 const (
 	Edition1 Edition = iota + 1
 	Edition2
+	Edition3
 
-	NewestEdition = Edition2
+	NewestEdition = Edition3
 )
 
 // NeedsEditions reports whether the component has code of edition 2, whose runs an engine of format 44 would treat as those of edition 1.

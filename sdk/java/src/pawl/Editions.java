@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Finds the {@link Edition} and the {@link DefaultPolicy} of a class. */
 final class Editions {
-  private static final int NEWEST = 2;
+  private static final int NEWEST = 3;
 
   private Editions() {}
 

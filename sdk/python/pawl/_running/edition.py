@@ -2,7 +2,7 @@
 
 from .backoff import Backoff
 
-NEWEST = 2
+NEWEST = 3
 
 
 class Edition:

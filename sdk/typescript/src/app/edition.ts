@@ -20,7 +20,7 @@ import { declareEdition, firstDefined } from '../wire/edition.js'
  *
  * A program without this call has edition 1, which docs/reference/edition-1.md describes.
  */
-export function edition(number: 1 | 2, policy?: Backoff): void {
+export function edition(number: 1 | 2 | 3, policy?: Backoff): void {
   if (policy !== undefined && !(policy instanceof Backoff && number >= 2)) throw new TypeError(`a default policy needs edition 2 and a backoff: write edition(2, backoff({ patient: true, timeout: '10s' }))`)
   declareEdition(number)
   if (!policy || JSON.stringify(policy.members) === JSON.stringify(defaultPolicy?.members)) return
