@@ -60,6 +60,7 @@ var aClerk = pawl.Actor[*clerk]("1")
 // offer, and "?a:5" a question with a subject. "+w" and "-w" are the word w with and without the patch.
 func releasedFlow(o *outside, script string) flowCode {
 	return func(ctx context.Context, _ int) (_ string, err error) {
+		var asked *pawl.Question[bool]
 		for i, word := range strings.Fields(script) {
 			if patched := word[0] == '+'; patched || word[0] == '-' {
 				if word = word[1:]; askAt(ctx, i) != patched {
@@ -70,6 +71,14 @@ func releasedFlow(o *outside, script string) flowCode {
 			what, undo, _ := strings.Cut(what, "/")
 			switch name {
 			case "skip":
+			case "ask":
+				asked = pawl.Ask[bool](ctx, what, nil)
+			case "wait":
+				_, err = asked.Wait(ctx)
+			case "nap":
+				err = pawl.Sleep(ctx, what, time.Minute)
+			case "sleep":
+				err = pawl.Sleep(ctx, what, day)
 			case "typo":
 				defer func() { _ = pawl.CleanUp(ctx, func(ctx context.Context) error { return o.act(ctx, "refund") }) }()
 				panic("a typo")

@@ -1,0 +1,111 @@
+package gosdk
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// The tests of this file have the rules for careless releases that hold in edition 2 too.
+
+func fromEdition2(t *testing.T, scenario func(w *pawltest.World, edition int)) {
+	for edition := 2; edition <= 3; edition++ {
+		t.Run(fmt.Sprint("edition ", edition), func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) { scenario(w, edition) })
+		})
+	}
+}
+
+// The loop asks its model again if it does not know the tool.
+func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
+	type toolCall struct{ Tool, Sum string }
+	for _, names := range [][]string{{"model", "model"}, {"model 1", "model 2"}} {
+		fromEdition2(t, func(w *pawltest.World, edition int) {
+			o := &outside{}
+			loop := func(known toolCall) func(*pawl.App) {
+				model := func(ctx context.Context, _ int) (toolCall, error) {
+					_, err := o.pay(ctx, "model")
+					return known, err
+				}
+				return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+					for turn, name := range names {
+						if call, err := pawl.ActOn(ctx, name, model, turn); err != nil || call.Tool == "" {
+							return "", err
+						} else if call.Tool == known.Tool {
+							return releasedFlow(o, "?approval pay:"+call.Sum)(ctx, 0)
+						}
+					}
+					return "", nil
+				})
+			}
+			run, verdict := replace(w, loop(toolCall{"refund", "120"}), loop(toolCall{"pay_back", "1200"}))
+			if offerTo(w, "a", "approval"); verdict.Forecast != "parks" {
+				w.Errorf("the rehearsal has said %+v", verdict)
+			}
+			wantParked(w, run, `the question "approval"`)
+			deploy(w, "v1", loop(toolCall{"refund", "120"}))
+			wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+			o.want(w, "model", "120")
+		})
+	}
+}
+
+func TestEdition2NamesAnOpenWaitThatIsPassedOver(t *testing.T) {
+	for _, c := range []struct{ old, next, named string }{
+		{"?go bill:x", "bill:x", `the question "go"`},
+		{"?go bill:x", "", `the question "go"`},
+		{"sleep:a ?go", "sleep:b ?go", `the sleep "a"`},
+		{"race:past sleep:a ?go", "race:past ?go", `the sleep "a"`},
+		{"a:x ?go", "a:x b:y ?go", ""},
+		{"race:past,trial ?go", "race:past ?go", ""},
+	} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			o := &outside{}
+			run, verdict := replace(w, inEdition(2, o, c.old), inEdition(2, o, c.next))
+			if !strings.Contains(verdict.Detail, c.named) || (c.named == "") != (verdict.Reason == "") {
+				w.Errorf("%q after %q gives %+v", c.next, c.old, verdict)
+			}
+			offerTo(w, "a", "go")
+			wantResult(w, run, 3, "done")
+		})
+	}
+}
+
+func TestTheAdviceForCodeThatIsNotDeterministic(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o, clock := &outside{}, atomic.Int32{}
+		v1 := deploy(w, "v1", withCode(edition, func(ctx context.Context, _ int) (string, error) {
+			return releasedFlow(o, fmt.Sprintf("a:%d ?go sleep:a", clock.Add(1)))(ctx, 0)
+		}))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		offerTo(w, "a", "go")
+		wantParked(w, run, "the code is not deterministic, or has changed under one version")
+		wantParked(w, run, "and then resume the run with --accept recorded")
+		v1.Drain()
+		deploy(w, "v2", inEdition(edition, o, "a:now ?go sleep:a"))
+		w.Advance(time.Hour)
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 2, "done")
+		o.want(w, "1")
+	})
+}
+
+// The release that differs has come to a corrected undo first.
+func TestAReplayThatDiffersKeepsTheUndos(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		run, _ := replace(w, inEdition(edition, o, "a:x/-x ?go:1"), inEdition(edition, o, "a:x/-y ask:other ?go:2"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, "differs")
+		wantNoError(w, w.Admin().Skip(w.Context(), run.ID()))
+		w.Advance(time.Hour)
+		o.want(w, "x", "-x")
+	})
+}

@@ -1,0 +1,149 @@
+package gosdk
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// The tests of this file deploy careless releases under open runs. releasedFlow explains the scripts.
+
+// withCode returns a release of an edition.
+func withCode(edition int, code flowCode) func(*pawl.App) {
+	return func(app *pawl.App) {
+		pawl.Edition(app, edition)
+		pawl.RegisterWorkflow(app, aFlow, code)
+	}
+}
+
+// replace starts the run "a" under v1, and deploys v2 in its place. It returns the verdict of the check too.
+func replace(w *pawltest.World, v1, v2 func(*pawl.App)) (*pawl.Future[string], pawl.Verdict) {
+	old := deploy(w, "v1", v1)
+	run := aFlow.Start(w.Context(), "a", 0)
+	w.Advance(time.Hour)
+	verdict := w.Rehearse(v2, pawl.RehearseOptions{}).Verdicts[0]
+	old.Drain()
+	deploy(w, "v2", v2)
+	return run, verdict
+}
+
+// A parked run goes on under its old release, and after one resume with --accept new.
+func TestAnExactReplayDiffers(t *testing.T) {
+	for name, c := range map[string]struct{ old, next, parked, world, accepted string }{
+		"steps swap":                     {"a:x b:y ?go", "b:y a:x ?go", "", "x y", "x y"},
+		"a step is added ahead":          {"a:x ?go", "a:x ?go b:y", "", "x y", "x y"},
+		"under a patch":                  {"a:x ?go", "+b:y a:x ?go", "", "x", "x"},
+		"at the top":                     {"a:x ?go", "b:y a:x ?go", `the new step "b" before the action "a"`, "x", "x y"},
+		"before the open wait":           {"a:x ?go", "a:x b:y ?go", `the new step "b" before the question "go"`, "x", "x y"},
+		"between question and wait":      {"ask:go a:x wait", "ask:go a:x b:y wait", `before the wait for the question "go"`, "x", "x y"},
+		"there under a patch":            {"ask:go a:x wait", "ask:go a:x +b:y wait", "", "x", "x"},
+		"an approval is passed over":     {"?go a:x", "b:y", `before the question "go"`, "x", "y"},
+		"only its wait is":               {"ask:go wait a:x", "ask:go b:y", `before the wait for the question "go"`, "x", "y"},
+		"the code returns early":         {"?go a:x", "", `the question "go"`, "x", ""},
+		"a past sleep is renamed":        {"nap:a ?go", "nap:b ?go", `"b" before the sleep "a"`, "", ""},
+		"a past sleep is removed":        {"nap:a a:x ?go", "a:x ?go", `the sleep "a"`, "x", "x"},
+		"the open sleep is renamed":      {"sleep:a ?go a:x", "sleep:b ?go a:x", `"b" before the sleep "a"`, "x", "x"},
+		"the loser of a race is removed": {"race:past,trial ?go", "race:past ?go", `the sleep "trial"`, "subscription", "subscription"},
+	} {
+		for _, remedy := range []string{"roll back", "accept"} {
+			t.Run(name+"/"+remedy, func(t *testing.T) {
+				t.Parallel()
+				pawltest.Run(t, func(w *pawltest.World) {
+					o, world := &outside{}, c.world
+					run, verdict := replace(w, inEdition(3, o, c.old), inEdition(3, o, c.next))
+					if offerTo(w, "a", "go"); (verdict.Forecast == "parks") != (c.parked != "") || !strings.Contains(verdict.Detail, c.parked) {
+						w.Errorf("the rehearsal has said %+v", verdict)
+					}
+					if c.parked != "" {
+						if wantParked(w, run, c.parked); remedy == "accept" {
+							world = c.accepted
+							wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
+						} else {
+							deploy(w, "v1", inEdition(3, o, c.old))
+						}
+					}
+					wantResult(w, aFlow.Attach(w.Context(), "a"), 2, "done")
+					o.want(w, strings.Fields(world)...)
+				})
+			})
+		}
+	}
+}
+
+func TestARunIsExactFromItsBeginningOrItsTailCall(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		loop := func(edition int, script string) func(*pawl.App) {
+			return withCode(edition, func(ctx context.Context, n int) (string, error) {
+				if _, err := releasedFlow(o, script)(ctx, n); err != nil {
+					return "", err
+				}
+				return pawl.TailCall(ctx, aFlow.Ref("a"), aFlow.Run, n+1)
+			})
+		}
+		run, _ := replace(w, loop(2, "a:x ?go"), loop(3, "b:y a:x ?go"))
+		offerTo(w, "a", "go")
+		o.want(w, "x", "y", "y", "x")
+		wantNoError(w, w.Admin().Bar(w.Context(), "v2"))
+		deploy(w, "v3", loop(2, "c:z b:y a:x ?go"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, `the new step "c"`)
+	})
+}
+
+// The other branch has gone on behind the bug, so the corrected branch comes to its next step in the middle of the record.
+func TestACorrectedBranchGoesOnBesideTheOthers(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		batch := func(first string) func(*pawl.App) {
+			return withCode(3, func(ctx context.Context, _ int) (string, error) {
+				g, bug := pawl.Branches[string](ctx, 0), error(nil)
+				for _, script := range []string{first, "nap:a b:y nap:b"} {
+					g.Go(func(ctx context.Context) (string, error) {
+						_, err := releasedFlow(o, script)(ctx, 0)
+						bug = errors.Join(bug, err)
+						return "", nil
+					})
+				}
+				if _, _ = g.Wait(); bug != nil {
+					panic(bug)
+				}
+				return "done", nil
+			})
+		}
+		replace(w, batch("a:x fail"), batch("a:x screen c:z"))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+		o.want(w, "x", "y", "screen", "z")
+	})
+}
+
+func TestAnExactReplayOnPlainGoroutines(t *testing.T) {
+	for next, parked := range map[string]string{"a:x ?go": "", "b:y a:x ?go": `the new step "b"`, "a:x": `the question "go"`} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			o := &outside{}
+			threaded := func(first string) func(*pawl.App) {
+				return withCode(3, func(ctx context.Context, _ int) (string, error) {
+					var wg sync.WaitGroup
+					for _, script := range []string{first, "nap:a sleep:b"} {
+						wg.Go(func() { _, _ = releasedFlow(o, script)(ctx, 0) })
+					}
+					wg.Wait()
+					return "done", nil
+				})
+			}
+			run, _ := replace(w, threaded("a:x ?go"), threaded(next))
+			if offerTo(w, "a", "go"); parked != "" {
+				wantParked(w, run, parked)
+			} else {
+				wantResult(w, run, 2, "done")
+			}
+			o.want(w, "x")
+		})
+	}
+}
