@@ -90,7 +90,7 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 
 func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
-	a.backoff = o.app.reg.policy.policy()
+	a.backoff = o.app.reg.defaultPolicy().policy()
 	for _, opt := range opts {
 		opt.actOption(a)
 	}

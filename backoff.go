@@ -58,7 +58,7 @@ func (b Backoff) policy() dispatch.Backoff {
 	return p
 }
 
-func (b Backoff) actOption(a *action) { a.backoff = b.under(a.app.reg.policy) }
+func (b Backoff) actOption(a *action) { a.backoff = b.under(a.app.reg.defaultPolicy()) }
 
 func (b Backoff) typeOption(r *registration) {
 	r.t.rt.Backoff = new(b.policy())

@@ -4,27 +4,27 @@ import (
 	"cmp"
 	"errors"
 
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // DefaultPolicy gives all actions of the app a policy, also its transactions and undo functions. Call it right behind [Edition], which
-// must be 2:
+// must be 2 or later:
 //
-//	pawl.Edition(app, 2)
-//	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+//	pawl.Edition(app, 3)
+//	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 //
 // The [Backoff] of an action overrides the fields that are not zero, so a long action needs a larger Timeout.
 // An action with its own ProgressTimeout does not get the default Timeout.
 //
-// With Patient, a run that a panic has parked is also tried once on each release that joins, unless it has cleaned up ([CleanUp]).
+// In edition 3 the default policy is always Patient. A run that a panic has parked is then also tried once on each release that joins, unless it has cleaned up ([CleanUp]).
 func DefaultPolicy(app *App, b Backoff) {
 	g, place := &app.reg, callerPlace()
 	switch {
 	case g.closed:
 		panic(misuse(ErrNoApp, errors.New("declare the default policy: the app has started")))
-	case g.edition < engine.Edition2:
-		g.errs = append(g.errs, at(place, errors.New("a default policy needs edition 2: call pawl.Edition(app, 2) first")))
+	case !g.edition.Has(edition.Policies):
+		g.errs = append(g.errs, at(place, errors.New("a default policy needs edition 2 or later: call pawl.Edition(app, 3) first")))
 	case g.policy != Backoff{} && g.policy != b:
 		g.errs = append(g.errs, at(place, errors.New("the app has another default policy already: a program has one")))
 	case min(b.First, b.Max, b.Timeout, b.ProgressTimeout, b.KeyLife) < 0 || b.Attempts < 0 || b.Max > 0 && b.Max < b.First:
@@ -32,9 +32,16 @@ func DefaultPolicy(app *App, b Backoff) {
 	default:
 		g.policy = b
 		for _, t := range g.list {
-			t.rt.Patient = b.Patient
+			t.rt.Patient = g.defaultPolicy().Patient
 		}
 	}
+}
+
+// defaultPolicy returns the declared policy with the patience of the edition.
+func (g *registry) defaultPolicy() Backoff {
+	b := g.policy
+	b.Patient = b.Patient || g.edition.Has(edition.Patient)
+	return b
 }
 
 // under returns the policy of an action with the fields that it leaves to a default policy. A default wait yields to a contradicting own wait.

@@ -10,20 +10,20 @@ import (
 // that tests, [App.Check] and production have the same rules:
 //
 //	func register(app *pawl.App) {
-//		pawl.Edition(app, 2)
-//		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+//		pawl.Edition(app, 3)
+//		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 //		pawl.RegisterWorkflow(app, Order, order)
 //	}
 //
-// Use edition 2 for new programs. If Pawl cannot verify that a step is safe, it parks the invocation:
+// Use edition 3 for new programs. If Pawl cannot verify that a step is safe, it parks the invocation:
 //
-//   - A run is parked, with its results and undos, if a replay is not shown to fit its record. So is any invocation that panics
-//     after a step with an undo.
+//   - A run is parked, with its results and undos, unless its replay reaches every recorded step and every open wait before it takes
+//     a new step or ends. See [Patched]. So is any invocation that panics after a step with an undo.
 //   - The error of an action is a refusal only if it is marked [Final] or registered ([RegisterError]). After any other error the
-//     action is tried again with the same key, and without a patient [DefaultPolicy] the tenth try parks the invocation. See [Act].
+//     action is tried again with the same key, since the [DefaultPolicy] is patient. See [Act].
 //   - [SaveProgress] returns an error once the try is canceled or has timed out.
 //
-// A program without this call has edition 1, which docs/reference/edition-1.md describes, with the steps to move.
+// A program without this call has edition 1. docs/reference/edition-1.md and edition-2.md describe the older editions, with the steps to move.
 // The edition holds for all types of the app, whether they are registered before or after the call. Call it as [Register].
 func Edition(app *App, number int) {
 	g, place := &app.reg, callerPlace()
@@ -37,7 +37,7 @@ func Edition(app *App, number int) {
 	default:
 		g.edition = engine.Edition(number)
 		for _, t := range g.list {
-			t.rt.Edition = g.edition
+			t.rt.Edition, t.rt.Patient = g.edition, g.defaultPolicy().Patient
 		}
 	}
 }

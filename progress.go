@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // SaveProgress records how far a long action has come. The next try of the action has the same key, and gets that
@@ -64,7 +65,7 @@ func decodeProgress[T any](a *action, what string, saved []byte) (progress T, er
 	if saved == nil {
 		return progress, nil
 	}
-	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil && a.try.Edition() >= engine.Edition2 {
+	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil && a.try.Edition().Has(edition.WholeValues) {
 		err = losesMember(a.app, saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
@@ -87,7 +88,7 @@ func saveProgress(ctx context.Context, what string, progress any, commit bool) e
 	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
 		stall.Reset(a.backoff.ProgressTimeout)
 	}
-	if a.try.Edition() < engine.Edition2 {
+	if !a.try.Edition().Has(edition.ProgressEndsTry) {
 		return a.Save(ctx, turn, value, commit)
 	}
 	return cmp.Or(a.Save(context.WithoutCancel(ctx), turn, value, commit), context.Cause(ctx))

@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/scan"
@@ -53,7 +54,7 @@ func noteDecoded[T any](run *dispatch.Run, app *App, q *dispatch.Question, value
 // checkUndoValue returns ErrBadState if the code of an undo would lose a member of its input or of its step's result.
 // Edition 1 looks only at the undos that a newer release has recorded.
 func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
-	if r := try.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || try.Run() != nil || !try.FromNewer() && try.Edition() < engine.Edition2 {
+	if r := try.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || try.Run() != nil || !try.FromNewer() && !try.Edition().Has(edition.WholeValues) {
 		return nil
 	}
 	if err := losesMember(app, args.AsValue(value), t); err != nil {

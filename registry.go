@@ -55,7 +55,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 		g.byName, g.byType = map[string]*actorType{}, map[reflect.Type]*actorType{}
 	}
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
-	r.t.rt.Edition, r.t.rt.Patient = max(g.edition, engine.Edition1), g.policy.Patient
+	r.t.rt.Edition, r.t.rt.Patient = max(g.edition, engine.Edition1), g.defaultPolicy().Patient
 	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.instance
 	return r
 }

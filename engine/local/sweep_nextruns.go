@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/views"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // An id has one run at a time. This file has what the end of a run means for the next run: the wait for its undos, the offers that its
@@ -63,7 +64,7 @@ func (e *Engine) outlastsKeep(run *ledger.EndedRun) (bool, error) {
 		open, err := e.openAftermath(run.ID)
 		strict := false
 		if open != nil && err == nil {
-			strict, err = e.hasEdition2(a)
+			strict, err = e.ordersNextRuns(a)
 		}
 		if strict || err != nil {
 			return strict, err
@@ -82,20 +83,20 @@ func (e *Engine) mayHaveOffers(a engine.Actor) bool {
 	return e.mu.flow.MayHaveOffers(ledger.Slot{Actor: a})
 }
 
-// hasEdition2 reports whether the rules of edition 2 hold for the run of an actor. They do unless its record or its hosts say otherwise.
+// ordersNextRuns reports whether edition.OrderedNextRuns holds for the run of an actor. It does unless its record or its hosts say otherwise.
 // mu is not held.
-func (e *Engine) hasEdition2(a engine.Actor) (bool, error) {
-	var edition engine.Edition
+func (e *Engine) ordersNextRuns(a engine.Actor) (bool, error) {
+	var ofHosts engine.Edition
 	var hosted bool
-	e.mu.read(func() { edition, hosted = e.mu.flow.EditionOfHosts(a.Type) })
-	if edition >= engine.Edition2 {
+	e.mu.read(func() { ofHosts, hosted = e.mu.flow.EditionOfHosts(a.Type) })
+	if ofHosts.Has(edition.OrderedNextRuns) {
 		return true, nil
 	}
 	run, err := e.copyOf(e.origin.RunID(a))
 	if run == nil {
 		return !hosted && err == nil, err
 	}
-	return run.Edition() >= engine.Edition2, nil
+	return run.Edition().Has(edition.OrderedNextRuns), nil
 }
 
 // stoppedRun returns the actor of a run that has ended and keeps its id, or that has failed and waits for an operator. mu is not held.
@@ -128,7 +129,7 @@ func (e *Engine) awaitsNextRun(id engine.ID) (a engine.Actor, awaits bool, err e
 	if next, err := e.offerForNextRun(a, anyNumber); next == nil || err != nil || next.Kind == engine.OfferStart {
 		return a, next != nil, err
 	}
-	awaits, err = e.hasEdition2(a)
+	awaits, err = e.ordersNextRuns(a)
 	return a, awaits, err
 }
 
@@ -142,7 +143,7 @@ func (s sweeper) withdrawOffers(a engine.Actor, end uint64) (withdrawn bool, _ e
 	if next == nil || err != nil {
 		return false, err
 	}
-	strict, err := s.e.hasEdition2(a)
+	strict, err := s.e.ordersNextRuns(a)
 	if err != nil {
 		return false, err
 	}

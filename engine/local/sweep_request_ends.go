@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file ends the requests that an open run will not answer: those that are withdrawn, do not fit their question, have a name that
@@ -141,7 +142,7 @@ func (s sweeper) rejectMisfit(m misfitRequest, earlier *ledger.Changes) error {
 	var asks []engine.Ask
 	open, rejects := false, false
 	err := s.look(m.question.Invocation, func(p *flow.Pending) {
-		open, rejects = true, p.Request.IsRun() && p.EditionInForce() >= engine.Edition2
+		open, rejects = true, p.Request.IsRun() && p.EditionInForce().Has(edition.AnsweredRequests)
 		asks = slices.DeleteFunc(slices.Clone(p.Asks()), func(a engine.Ask) bool { return a.Name != m.question.Name })
 	})
 	if !open { // the next run judges the request

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file has the decisions about the events of runs that need the ledger. The rule is in internal/flow/events.go. While a
@@ -195,7 +196,7 @@ func (s sweeper) outlastLapse(o *ledger.Offer) (bool, error) {
 	open, untaken := false, false
 	err := s.look(s.e.origin.RunID(o.Actor), func(p *flow.Pending) {
 		open = p.Request.IsRun()
-		untaken = o.Kind == engine.OfferRequest && o.Expires.Sub(o.Made) <= s.e.set.offers && !p.WaitsForOperator() && p.Edition() >= engine.Edition2
+		untaken = o.Kind == engine.OfferRequest && o.Expires.Sub(o.Made) <= s.e.set.offers && !p.WaitsForOperator() && p.Edition().Has(edition.AnsweredRequests)
 	})
 	if err != nil {
 		return false, err
@@ -239,7 +240,7 @@ func (s sweeper) renewOffer(o *ledger.Offer, reports bool) error {
 // keepsKeys reports whether an actor has an open run of edition 2, whose offers keep their keys. A program of edition 1 may use a key again
 // after its lapse.
 func (s sweeper) keepsKeys(a engine.Actor) (keeps bool, _ error) {
-	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) { keeps = p.Request.IsRun() && p.EditionInForce() >= engine.Edition2 })
+	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) { keeps = p.Request.IsRun() && p.EditionInForce().Has(edition.LastingEventKeys) })
 	return keeps, err
 }
 

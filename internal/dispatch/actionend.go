@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -24,7 +25,7 @@ func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 
 func (a *Action) policy() fate.Policy {
 	p := a.Backoff.policy()
-	p.Edition, p.Language = int(a.attempt.Edition()), a.Language
+	p.Edition, p.Language = a.attempt.Edition(), a.Language
 	p.Reads, p.Repeats, p.Transaction = a.Declared == ReadStep, a.Declared == RepeatStep, a.isTransaction
 	return p
 }
@@ -104,7 +105,7 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 	if !f.Doubt {
 		return given
 	}
-	if a.ofAgent && a.attempt.Edition() >= engine.Edition2 {
+	if a.ofAgent && a.attempt.Edition().Has(edition.KeptDoubt) {
 		given = given.Because(&engine.Failure{Message: keyInDoubt, Detail: fmt.Appendf(nil, "%q", a.Key())})
 	}
 	return given.Doubted()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -71,10 +72,10 @@ func (t *Type) checkWaits() error {
 
 // CheckWaits is that check for the policy of an action.
 func (attempt *Attempt) CheckWaits(b *Backoff) error {
-	if why := b.contradiction(); why != "" && attempt.Edition() >= engine.Edition2 {
+	if why := b.contradiction(); why != "" && attempt.Edition().Has(edition.Policies) {
 		return attempt.errorf(engine.ErrBadMethod, "the retry policy of an action contradicts itself: %s", why)
 	}
-	if b.KeyLife < 0 || (b.Patient || b.KeyLife > 0) && attempt.Edition() < engine.Edition2 && !attempt.read {
+	if b.KeyLife < 0 || (b.Patient || b.KeyLife > 0) && !attempt.Edition().Has(edition.Policies) && !attempt.read {
 		return attempt.errorf(engine.ErrBadMethod, "a patient policy and the life of a key need edition 2, and that life must be positive")
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // Config describes one component.
@@ -70,7 +71,7 @@ func (c *Config) validate() error {
 	for _, t := range c.Types {
 		setDefault(&t.IdleAfter, 5*time.Minute)
 		setDefault(&t.MaxAttempts, 16)
-		if t.Edition >= engine.Edition2 {
+		if t.Edition.Has(edition.ProvenReplay) {
 			t.Checked, t.ParkOnPanic = true, true
 			if err := t.checkWaits(); err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -153,7 +154,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 func (attempt *Attempt) unrenewed() (ids []engine.ID) {
 	if attempt.run != nil {
 		ids = append(attempt.run.finalRefusals(), attempt.run.unheardJoins()...)
-	} else if attempt.Edition() >= engine.Edition2 {
+	} else if attempt.Edition().Has(edition.DeclaredRefusals) {
 		ids = attempt.finalRefusals(rewind.Retry)
 	} else {
 		ids = attempt.finalRefusals(rewind.RetryOfBatch)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -133,7 +134,7 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 	}
 	what := fmt.Sprintf("the call %q of %s has succeeded", call.Once, nameOf(call.To, call.Method))
 	switch {
-	case s.Unknown && attempt.Edition() >= engine.Edition2:
+	case s.Unknown && attempt.Edition().Has(edition.RepairsAsk):
 		attempt.listStandingCalls(true)
 		return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("%s, and would happen again since its caller has failed and is repeated: %s. "+
 			"Declare the call, with RepeatStep (repeatStep, REPEAT_STEP) only if it may happen twice. Then deploy that, and resume", what, why)))

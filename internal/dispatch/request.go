@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -177,7 +178,7 @@ func (q *Question) Reply(value []byte) error {
 		return attempt.errorf(engine.ErrBadMethod, "the workflow has replied to this event %q already", q.Name())
 	}
 	declared := Undeclared
-	if attempt.Edition() >= engine.Edition2 { // the sender has the first reply, so that one stays for as long as its event does
+	if attempt.Edition().Has(edition.RepairsAsk) { // the sender has the first reply, so that one stays for as long as its event does
 		declared = KeepStep
 	}
 	return r.sendOnce(replay.Offer, replay.ReplyPrefix+q.step.Unique, inputOf(&Call{Payload: value}), declared, e)
@@ -190,7 +191,7 @@ func (q *Question) Reply(value []byte) error {
 // code may reply much later.
 func (q *Question) Reject(reason string) {
 	r, c := q.attempt.run, q.attempt.c
-	if r == nil || q.sleep || q.IsDelegate() || q.TakesBatch() || q.attempt.Edition() < engine.Edition2 || c.lacksRequests(q.attempt.req.Actor) {
+	if r == nil || q.sleep || q.IsDelegate() || q.TakesBatch() || !q.attempt.Edition().Has(edition.AnsweredRequests) || c.lacksRequests(q.attempt.req.Actor) {
 		return
 	}
 	c.mu.Lock()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
 )
@@ -134,7 +135,7 @@ func (r *Run) loadTrail() (*replay.Run, error) {
 		}
 		return nil
 	})
-	loaded.Strict = r.Edition() >= engine.Edition2
+	loaded.Strict = r.Edition().Has(edition.ProvenReplay)
 	loaded.Checked, loaded.Version = loaded.Strict || r.attempt.e.actor.typ.Checked, r.c.cfg.Version
 	return loaded, err
 }

@@ -1,6 +1,10 @@
 package fate
 
-import "time"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/internal/edition"
+)
 
 // Counts has the tries of an action that have ended without an answer.
 type Counts struct {
@@ -70,7 +74,7 @@ const TroubleAfter = 10
 // Decide returns the fate of an action whose try has ended.
 func Decide(e Ending, p Policy, past Past) Fate {
 	m, doubt := meaningOf(e, p), past.Doubt
-	if p.Edition >= 2 && (p.Reads || m == refused && e.ForKey) {
+	if p.Edition.Has(edition.KeptDoubt) && (p.Reads || m == refused && e.ForKey) {
 		doubt = false
 	}
 	doubt = doubt || past.HasProgress || past.OpenRequest
@@ -83,7 +87,7 @@ func Decide(e Ending, p Policy, past Past) Fate {
 	case m == refused && doubt && p.Patient && e.Kind == Signal: // a repeated call of the tool has the same key
 		f.Undeclared = true
 	case m == refused:
-		if f.Refusal = true; doubt && p.Edition >= 2 {
+		if f.Refusal = true; doubt && p.Edition.Has(edition.KeptDoubt) {
 			f.Form = Quoted
 		}
 	case m == catchable:
@@ -104,7 +108,7 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 	if n.Tries++; m == unexpected {
 		n.Unexpected++
 	}
-	if n.Streak++; past.Progressed || e.Wait != nil || p.Edition < 2 {
+	if n.Streak++; past.Progressed || e.Wait != nil || !p.Edition.Has(edition.Policies) {
 		n.Streak = 0
 	}
 	switch {

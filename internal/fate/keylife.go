@@ -1,6 +1,10 @@
 package fate
 
-import "time"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/internal/edition"
+)
 
 // UsualKeyLife is the life of a key under a patient policy. Stripe may forget a key after 24 hours, and the last try needs some time too.
 const UsualKeyLife = 23 * time.Hour
@@ -8,7 +12,7 @@ const UsualKeyLife = 23 * time.Hour
 // ReliesOnKey reports whether a further try is safe only while the provider remembers the action's idempotency key. A transaction keeps
 // its key in the application's database, and an action with progress goes on from there.
 func ReliesOnKey(p Policy, past Past) bool {
-	return p.Edition >= 2 && past.Doubt && !p.Reads && !p.Repeats && !p.Transaction && !past.HasProgress
+	return p.Edition.Has(edition.Policies) && past.Doubt && !p.Reads && !p.Repeats && !p.Transaction && !past.HasProgress
 }
 
 // MayTry reports whether a try may begin now. If not, the invocation is parked until an operator settles the action.

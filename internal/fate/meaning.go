@@ -1,6 +1,9 @@
 package fate
 
-import "github.com/pawl-go/pawl/internal/sqlstate"
+import (
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/sqlstate"
+)
 
 // meaning is what an ending says about its action.
 type meaning uint8
@@ -24,7 +27,7 @@ func meaningOf(e Ending, p Policy) meaning {
 		return happened
 	case e.Kind == Abandoned:
 		return passedOn
-	case e.KeyClosed && p.Edition >= 2:
+	case e.KeyClosed && p.Edition.Has(edition.KeptDoubt):
 		return spent
 	case e.Kind == Network, e.Kind == Retry, e.Selected:
 		return unanswered
@@ -34,7 +37,7 @@ func meaningOf(e Ending, p Policy) meaning {
 		return unanswered
 	case e.Kind == Refusal:
 		return refused
-	case p.Edition >= 2:
+	case p.Edition.Has(edition.DeclaredRefusals):
 		return meaningOfUndeclared(e, p)
 	case p.Language == Go, e.RolledBack, e.Place.OfAgent() && e.Kind != Misuse:
 		return refused

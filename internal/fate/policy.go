@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -20,7 +21,7 @@ const (
 
 // Policy has all that a program says about the tries of an action.
 type Policy struct {
-	Edition  int
+	Edition  edition.Number
 	Language Language
 
 	First, Max time.Duration // of the wait, which doubles; default 100 ms, and LongestWait or First

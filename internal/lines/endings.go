@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -97,7 +98,7 @@ func (r *run) giveError(ctx context.Context, m *Message, a *action, f fate.Fate)
 	reply := done(m.N, nil, nil)
 	if !r.canRecord(&p) {
 		a.LeaveUnrecorded(f)
-	} else if o, err := a.Follow(ctx, f, p.failure()); err != nil || r.workflow != nil || f.Doubt && r.try.Edition() >= engine.Edition2 {
+	} else if o, err := a.Follow(ctx, f, p.failure()); err != nil || r.workflow != nil || f.Doubt && r.try.Edition().Has(edition.KeptDoubt) {
 		reply = done(m.N, o, err)
 	}
 	reply.Unknown = f.Doubt

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // abilityWorkflows has the method engine.WorkflowMethod, keep in a type, the ops sleep, wait and idle, and rests in a cancel.
@@ -242,7 +243,7 @@ func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
 	if w.try.Resting() { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
 		return
 	}
-	if p := reply.Error; p != nil && p.verbatim != "" && w.try.Edition() < engine.Edition2 {
+	if p := reply.Error; p != nil && p.verbatim != "" && !w.try.Edition().Has(edition.WordedErrors) {
 		p.Message = p.verbatim // a run of release 0.6 may have recorded the text as the input of a step, which each replay compares
 	}
 	if w.ahead.checks(h) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // Forecast says what the next attempt of a run would do.
@@ -35,9 +36,9 @@ const (
 	Stalls  ForecastKind = "stalls"
 )
 
-// Raises reports whether the next attempt of a run on this code would raise the edition of that run.
+// Raises reports whether the next attempt of a run on this code would give that run the rules of replay of edition 2.
 func (x *Rehearser) Raises(saved *engine.SavedRun) bool {
-	return x.Types[saved.Workflow].Edition > max(saved.Edition, engine.Edition1)
+	return x.Types[saved.Workflow].Edition.Has(edition.ProvenReplay) && !saved.Edition.Has(edition.ProvenReplay)
 }
 
 // Rehearse replays a run until it only waits, or ends. The run Stalls if its code makes no step for stallAfter; 0 is for never.

@@ -3,14 +3,14 @@ package replay
 import (
 	"fmt"
 
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // Reopen lets the next replay of a failed run repeat the steps that are rewind.Undone, and go on with the waits that a cancel has
 // ended. The other steps keep their results. An error says why the run must not go on. In edition 2 an effect behind an undone step becomes
 // loose, so that no other code does its work again (kept.go).
-func (r *Run) Reopen(states map[*Step]rewind.State, edition engine.Edition) error {
+func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error {
 	canceled, redone := false, map[*name]bool{}
 	cleanUps := map[*Step]bool{} // must stay in the trail, so that the run goes back over them
 	for _, s := range r.lastCleanUps() {
@@ -41,7 +41,7 @@ func (r *Run) Reopen(states map[*Step]rewind.State, edition engine.Edition) erro
 		case undone:
 			redone[s.name] = true
 			r.mark(s, spent)
-		case stands && len(redone) > 0 && edition >= engine.Edition2 && s.Kind <= Call && s.Input.Digest != 0 && !cleanUps[s]:
+		case stands && len(redone) > 0 && ofRun.Has(edition.RepairsAsk) && s.Kind <= Call && s.Input.Digest != 0 && !cleanUps[s]:
 			r.write(tagRedoes, uint64(s.number), uint64(loose))
 		case canceled || len(redone) > 0: // the frontier now lies before it
 			r.mark(s, waived)

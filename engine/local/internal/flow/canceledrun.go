@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
@@ -29,7 +30,7 @@ func (p *Pending) AllEntries() (ids []engine.ID) {
 // NeedsCleanUp reports whether a canceled run of edition 2 is parked if its code cannot go on: a step stands that has neither an undo
 // nor a declaration that it stays.
 func (f *Flow) NeedsCleanUp(p *Pending) bool {
-	if p.EditionInForce() < engine.Edition2 || !p.WakesForCancel() {
+	if !p.EditionInForce().Has(edition.CancelCleansUp) || !p.WakesForCancel() {
 		return false
 	}
 	entries := p.entriesByID(f.Origin)

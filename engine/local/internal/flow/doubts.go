@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
@@ -16,7 +17,7 @@ func (k *Kept) mayHaveHappened() bool { return k.doubt && (!k.failed() || k.Outc
 func (f *Flow) leftInDoubt(p *Pending, o *engine.Outcome) (reports []*engine.Request) {
 	fails := o.Failure != nil
 	hasDoubt := fails && o.Failure.InDoubt() || slices.ContainsFunc(p.ownKeys(), func(x keyFact) bool { return x.doubt })
-	if !hasDoubt || p.EditionInForce() < engine.Edition2 || !p.hasTrail() {
+	if !hasDoubt || !p.EditionInForce().Has(edition.KeptDoubt) || !p.hasTrail() {
 		return nil
 	}
 	report := func(key engine.ID, name string) {

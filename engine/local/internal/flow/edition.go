@@ -3,6 +3,7 @@ package flow
 import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // The edition of a run only rises, and outlasts its tail calls. So code of edition 1 cannot guess for a run that edition 2 has
@@ -42,7 +43,7 @@ func WriteEdition(w *record.Encoder, p *Pending) {
 	if p.Edition() == engine.NewestEdition || !p.choosesRelease() {
 		return
 	}
-	if e := p.EditionInForce(); e >= engine.Edition2 && e > p.Edition() {
+	if e := p.EditionInForce(); e.Has(edition.Recorded) && e > p.Edition() {
 		w.GuardEditions()
 		w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: p.Request.ID, Attempt: uint32(e), Workflow: record.RaisesEdition})
 	}

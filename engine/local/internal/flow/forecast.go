@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -27,7 +28,7 @@ func (o *redoOrder) planResume(run *Copy) (*Redo, error) {
 		run.addNotes(run.resumeNotes(stay))
 		run.renewAllBut(stay)
 	}
-	f := &forecaster{redoOrder: o, rejoins: run.Edition() >= engine.Edition2}
+	f := &forecaster{redoOrder: o, rejoins: run.Edition().Has(edition.StopIsPause)}
 	plan := engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Steps: f.steps(run.Pending)}
 	return &Redo{Copy: run, Plan: plan}, f.err
 }
@@ -48,7 +49,7 @@ func (p *Pending) renewAllBut(stay []engine.ID) {
 
 // completePlan adds the forecast to the plan of a redo and to those of its children.
 func (x *Redo) completePlan() error {
-	f := &forecaster{redoOrder: x.redoOrder, redone: map[engine.ID]*Redo{}, rejoins: x.Edition() >= engine.Edition2 || !x.Request.IsRun()}
+	f := &forecaster{redoOrder: x.redoOrder, redone: map[engine.ID]*Redo{}, rejoins: x.Edition().Has(edition.StopIsPause) || !x.Request.IsRun()}
 	for i, child := range x.Children {
 		f.redone[child.Request.ID], f.err = child, cmp.Or(f.err, child.completePlan())
 		x.Plan.Children[i] = child.Plan
@@ -242,7 +243,7 @@ func withNewKeys(facts []keyFact) (list []engine.RedoStep) {
 // overCleanUps returns the fates of the steps over which a run goes back if its code goes on before its last clean-ups (replay.Run.GoBack).
 func (f *forecaster) overCleanUps(p *Pending, steps []Step, trail *replay.Run) map[*replay.Step]engine.RedoFate {
 	entries := map[*replay.Step]rewind.Entry{}
-	if trail.Strict = p.Edition() >= engine.Edition2; !trail.HasCleanedUp() {
+	if trail.Strict = p.Edition().Has(edition.ProvenReplay); !trail.HasCleanedUp() {
 		return nil
 	}
 	delegates := p.delegatesByName()

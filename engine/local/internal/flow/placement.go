@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/limiter"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -286,7 +287,7 @@ type Vigil struct {
 func (f *Flow) WaitsWithRun(p *Pending) bool {
 	for c := p.Parent; c != nil; c = c.Parent {
 		g := c.Request.Delegation
-		if !c.Hosted() && (c.Edition() >= engine.Edition2 || g != nil && g.OfRun) {
+		if !c.Hosted() && (c.Edition().Has(edition.StopIsPause) || g != nil && g.OfRun) {
 			f.expire(p)
 			return true
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -112,7 +113,7 @@ func (o *redoOrder) plan(run *Copy, from string) (*Redo, error) {
 	}
 	x := &Redo{Copy: run, redoOrder: o, trail: run.Trail(), undos: map[engine.ID]*engine.Request{}}
 	x.Plan, x.steps = engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String()}, run.Steps(o.origin, x.trail)
-	x.spans, x.strict = spansOf(x.steps, x.trail), run.Edition() >= engine.Edition2
+	x.spans, x.strict = spansOf(x.steps, x.trail), run.Edition().Has(edition.RepairsAsk)
 	for _, u := range run.Undos() {
 		x.undos[u.Undo.Of] = run.WithResult(u)
 	}

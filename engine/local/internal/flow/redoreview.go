@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -30,7 +31,7 @@ func (x *Redo) askCode(first int) {
 	if x.review = x.Review(x.Copy); x.review == nil {
 		return
 	}
-	x.strict, x.adopted = x.strict || x.review.Edition >= engine.Edition2, map[engine.ID]*engine.Request{}
+	x.strict, x.adopted = x.strict || x.review.Edition.Has(edition.RepairsAsk), map[engine.ID]*engine.Request{}
 	for _, s := range slices.Backward(x.steps[first:]) {
 		if s.Kind == replay.DropUndos { // it also holds for the undos that the run did not have then
 			return

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // A resume, a redo or a renewal in edition 2 never repeats a parked call (spec/books/shipment.go). It marks the call's fact, so that the
@@ -45,7 +46,7 @@ func (f *Flow) continuesCalls(p *Pending) bool {
 	if g := p.Request.Delegation; g != nil && !p.Request.IsRun() {
 		p = f.Requests[g.For]
 	}
-	return p != nil && (p.Edition() >= engine.Edition2 || p.Nested())
+	return p != nil && (p.Edition().Has(edition.StopIsPause) || p.Nested())
 }
 
 // parkedBelowRenewed returns the facts of the parked calls to which p will come again.

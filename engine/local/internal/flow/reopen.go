@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -71,7 +72,7 @@ func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins
 	trail := p.Trail()
 	steps := p.renewedSteps(origin, trail)
 	reports, undeclared := p.goBack(steps, trail, undone)
-	if undeclared != nil && p.Edition() >= engine.Edition2 {
+	if undeclared != nil && p.Edition().Has(edition.RepairsAsk) {
 		return nil, nil, &Undeclared{child: old.Actor, names: undeclared}
 	}
 	if err := p.reopenTrail(steps, trail, undone, openUndos); err != nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -44,7 +45,7 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 			entries[i].State = rewind.NoEffect
 		}
 	}
-	strict := p.Edition() >= engine.Edition2
+	strict := p.Edition().Has(edition.RepairsAsk)
 	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Renewal, Strict: strict})
 	for i, s := range steps {
 		switch d := plan.Steps[i]; {

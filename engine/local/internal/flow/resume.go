@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -30,7 +31,7 @@ func (p *Pending) place() string {
 
 // continues reports whether a resume of p renews no refusal.
 func (p *Pending) continues() bool {
-	if p.Status != Parked || p.End == nil || p.Edition() < engine.Edition2 || !p.hasTrail() {
+	if p.Status != Parked || p.End == nil || !p.Edition().Has(edition.StopIsPause) || !p.hasTrail() {
 		return false
 	}
 	return !p.stopsAgain(p.End.Outcome.Failure)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
@@ -60,7 +61,7 @@ func (t TriedRelease) Stated() string {
 
 // releaseOf returns the release as which a component counts for p.
 func (p *Pending) releaseOf(m *Member) string {
-	if m.Version == "" && p.EditionInForce() >= engine.Edition2 {
+	if m.Version == "" && p.EditionInForce().Has(edition.SessionIsRelease) {
 		return releaseOfSession(m.Number)
 	}
 	return m.Version
@@ -73,7 +74,7 @@ func (p *Pending) choosesRelease() bool {
 
 // hasChoice reports whether the components of its type may differ for p.
 func (f *Flow) hasChoice(p *Pending) bool {
-	return p.choosesRelease() && (len(f.Releases) > 0 || p.EditionInForce() >= engine.Edition2)
+	return p.choosesRelease() && (len(f.Releases) > 0 || p.EditionInForce().Has(edition.SessionIsRelease))
 }
 
 // hasDiffered reports whether the replay of p has differed on the release of a component. A full list has forgotten older
@@ -241,7 +242,7 @@ func (f *Flow) WriteHandOver(w *record.Encoder, p *Pending, by engine.Attempt, w
 
 // hasUntriedRelease reports whether a release is up that has not tried p, besides that of its component.
 func (f *Flow) hasUntriedRelease(p *Pending) bool {
-	own, strict := p.releaseOf(p.Component), p.EditionInForce() >= engine.Edition2
+	own, strict := p.releaseOf(p.Component), p.EditionInForce().Has(edition.Recorded)
 	return f.hasChoice(p) && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool {
 		return p.releaseOf(o.Member) != own && f.suits(o, p) && (o.Edition != 0 || !strict)
 	})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -33,7 +34,7 @@ func (p *Pending) stalls() (list []stall) {
 	mayStall := func(k Kept) bool {
 		return k.failed() && k.Outcome.Failure.PassesParked() || k.kind == keptJoin && k.succeeded() && bytes.Contains(k.Outcome.Value, []byte(engine.ErrParked))
 	}
-	if p.EditionInForce() < engine.Edition2 || !p.Request.IsRun() || !slices.ContainsFunc(p.Keeps, mayStall) {
+	if !p.EditionInForce().Has(edition.StopIsPause) || !p.Request.IsRun() || !slices.ContainsFunc(p.Keeps, mayStall) {
 		return nil
 	}
 	steps := p.stepsAndLoose(0, p.Trail()) // only questions depend on the origin

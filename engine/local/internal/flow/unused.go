@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -32,7 +33,7 @@ func (p *Pending) unused(unreached []engine.ID, o *engine.Outcome) []*engine.Req
 		case sentAt(undo, o):
 		case undo != nil && k.fallback && replaced:
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
-		case k.doubt && p.Edition() >= engine.Edition2:
+		case k.doubt && p.Edition().Has(edition.KeptDoubt):
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the run has gone on without its result"))
 		default:
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),

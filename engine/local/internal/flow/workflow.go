@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -241,7 +242,7 @@ func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Accepta
 	}
 	trail := p.Trail()
 	var plan *engine.AcceptPlan // nil covers all steps
-	if a != "" && p.Edition() >= engine.Edition2 {
+	if a != "" && p.Edition().Has(edition.PlannedAcceptance) {
 		plan = cmp.Or(p.Brief(f.Now()).LastError.AcceptPlan(), &engine.AcceptPlan{})
 	}
 	isPatient := slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return o.Patient })

@@ -1,0 +1,57 @@
+// Package edition has the table of the rules of each edition. Other code asks whether an edition has a rule, and compares no numbers.
+// docs/reference/edition-1.md and edition-2.md describe what happens without each rule.
+package edition
+
+// Number is the number of an edition. Zero stands for a build that knows no editions, which has the rules of edition 1.
+type Number uint8
+
+// Rule is a behaviour that an edition has introduced, and that all later editions keep. The values are not stored.
+type Rule uint8
+
+// The rules. Those of replays and repairs follow the edition of the run, and the others follow the edition of the code.
+const (
+	Recorded          Rule = iota // the engine stores the edition with each run, which needs format 45
+	ProvenReplay                  // a replay differs unless dry passes show that it fits, and a bug parks its run
+	SessionIsRelease              // a process without a version counts as a release of its own
+	PlannedAcceptance             // an operator's acceptance covers only the differences in its plan
+	RepairsAsk                    // going back asks about each step of which nothing is declared
+	StopIsPause                   // a run is parked and resumed together with its callees, and a resume renews no refusal
+	CancelCleansUp                // a canceled run is parked if its code cannot come to its clean-up
+	DeclaredRefusals              // only a declared error is a refusal, and a refusal stays once an effect has followed it
+	KeptDoubt                     // an action that may have happened gives an error in doubt, and is reported at the end
+	Policies                      // policies may be patient or the default, are checked, and report an action in trouble
+	ProgressEndsTry               // saving progress fails once the try is over
+	WholeValues                   // saved progress and the values of an undo lose no member
+	AnsweredRequests              // the sender of a request learns of its rejection, and operators of a request that no code takes
+	LastingEventKeys              // the key of an event holds for as long as its run is open
+	OrderedNextRuns               // the next run waits for the undos of its predecessor, and does not follow a cancel
+	WordedErrors                  // the SDKs get Pawl's errors in the words of their language
+	ExactReplay                   // a run that begins under this edition takes no step late, and passes over no record
+	Patient                       // the default policy is patient
+	rules
+)
+
+// since has the first edition of each rule.
+var since = [rules]Number{
+	Recorded:          2,
+	ProvenReplay:      2,
+	SessionIsRelease:  2,
+	PlannedAcceptance: 2,
+	RepairsAsk:        2,
+	StopIsPause:       2,
+	CancelCleansUp:    2,
+	DeclaredRefusals:  2,
+	KeptDoubt:         2,
+	Policies:          2,
+	ProgressEndsTry:   2,
+	WholeValues:       2,
+	AnsweredRequests:  2,
+	LastingEventKeys:  2,
+	OrderedNextRuns:   2,
+	WordedErrors:      2,
+	ExactReplay:       3,
+	Patient:           3,
+}
+
+// Has reports whether the edition has a rule.
+func (n Number) Has(r Rule) bool { return n >= since[r] }
