@@ -50,6 +50,8 @@ type Run struct {
 	asksOperator bool                 // the run is parked for a decision that no other release would make
 	defaults     []byte               // see Describe
 
+	holdsRequest bool // see TakeHeld
+
 	adoptions
 	waivers
 	handovers
@@ -97,10 +99,13 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	})
 	r.replay.RenewDelegates(func(name string) bool { return r.renewalOf(name) != nil })
 	if r.hasRecord = !r.replay.Fresh(); !r.hasRecord && !r.replay.HasAwaitedUndos() {
-		r.inherited = e.history.newestResult()
+		if r.inherited = e.history.newestResult(); r.inherited == nil && attempt.Edition().Has(edition.ExactReplay) {
+			r.replay.MakeExact()
+		}
 	} else if c.rehearsal == nil {
 		r.awaitProofs()
 	}
+	r.replay.Prepare(func() bool { return e.canceled() != nil })
 	if r.hasRecord {
 		r.replay.NoteUnbegun(r.isRecorded)
 		r.replay.InDoubt = r.isInDoubt
@@ -137,6 +142,7 @@ func (r *Run) loadTrail() (*replay.Run, error) {
 	})
 	loaded.Strict = r.Edition().Has(edition.ProvenReplay)
 	loaded.Checked, loaded.Version = loaded.Strict || r.attempt.e.actor.typ.Checked, r.c.cfg.Version
+	loaded.NewerReleases = r.attempt.e.d.NewerReleases
 	return loaded, err
 }
 
@@ -171,6 +177,9 @@ func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *r
 	s, err := r.match(kind, name, input)
 	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
+	if errors.Is(err, replay.ErrHeld) {
+		err = r.hold()
+	}
 	if err = cmp.Or(err, r.report(report)); err != nil {
 		return nil, "", err
 	}
@@ -188,6 +197,8 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 	switch {
 	case err == nil && r.replay.HasBorrowed() && r.askForDefaults():
 		return nil, attempt.Check()
+	case errors.Is(err, replay.ErrHeld):
+		return nil, err
 	case errors.Is(err, replay.ErrMayReplace):
 		step := replay.Step{Kind: kind, Name: r.recordedName(kind, name)}
 		r.unproven, r.keptDoubt, err = true, &rehearsal.KeptDoubt{Step: rehearsal.Step{Kind: kind, Name: step.CommonName()}}, replay.ErrAgain
@@ -307,6 +318,8 @@ func (r *Run) conclude(end ending) {
 	} else if err := r.replay.Finish(); err != nil {
 		r.noteDifference(err)
 		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, err.Error()))
+	} else if g.fault == nil && !r.replay.AtFrontier() {
+		r.warnOfPassedWait(r.replay.PassedWait())
 	}
 	report := r.replay.TakeReport()
 	r.c.mu.Unlock()

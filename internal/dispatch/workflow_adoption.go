@@ -70,11 +70,11 @@ func (r *Run) takeAdoptions() (list []engine.Adoption) {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.adopted == nil || r.replay.CatchingUp() || r.unproven || r.attempt.progress.Load().fault != nil {
+	if r.adopted == nil || !r.replay.IsSettled() || r.unproven || r.attempt.progress.Load().fault != nil {
 		return nil
 	}
 	for _, a := range r.adopted {
-		if a.IsNew || a.newCode || r.replay.MayCorrectUndo(a.step) {
+		if a.IsNew || a.newCode && !a.step.KeepsUndo() || r.replay.MayCorrectUndo(a.step) {
 			list = append(list, a.Adoption)
 		}
 	}

@@ -87,6 +87,9 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 		return nil, err
 	}
 	r.c.mu.Lock()
+	for _, q := range j.Parts {
+		r.replay.Await(q.step)
+	}
 	r.awaits++
 	w := &Awaiting{join: j, number: r.awaits, shielded: j.shielded(), known: len(j.Parts) == 0 || len(j.Parts) == 1 && j.Parts[0].taken != nil}
 	r.c.mu.Unlock()

@@ -143,3 +143,8 @@ func (r *Run) Remember(name string, get func() ([]byte, error)) ([]byte, error) 
 	}
 	return value, r.keep(engine.Result{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead, Outcome: engine.Outcome{Value: value}})
 }
+
+// RememberForSDK is Remember for a value that the application's code does not show. An exact replay need not reach its record.
+func (r *Run) RememberForSDK(name string, get func() ([]byte, error)) ([]byte, error) {
+	return r.Remember(replay.NotePrefix+name, get)
+}

@@ -19,9 +19,11 @@ import (
 
 // proofs has the new steps that the rehearsals of a delivery have admitted.
 type proofs struct {
-	admitted  map[rehearsal.Step]bool
-	count     int
-	admitsAll bool // see rehearsal.Judgement
+	admitted   map[rehearsal.Step]bool
+	count      int
+	earlySteps replay.EarlySteps
+	bypassed   *replay.Step // of a dry pass; see rehearsal.Judgement
+	admitsAll  bool         // see rehearsal.Judgement
 	// isSettled is true if the last judgement lets the code go on, and rolledBack is then that of the judgement.
 	isSettled  bool
 	rolledBack []string
@@ -40,8 +42,14 @@ const (
 // awaitProofs makes the replay of a run with a record wait for the judgement of its new steps. Component.mu is held.
 func (r *Run) awaitProofs() {
 	r.replay.Proven, r.replay.Turns = r.isProven, r.turns
-	if p := r.attempt.e.proofs; p != nil && p.isSettled {
-		r.replay.SettlePatches(p.rolledBack)
+	if p := r.attempt.e.proofs; p != nil {
+		if p.bypassed != nil {
+			r.replay.Bypass(p.bypassed.Number())
+			p.bypassed = nil
+		}
+		if r.replay.EarlySteps = p.earlySteps; p.isSettled {
+			r.replay.SettlePatches(p.rolledBack)
+		}
 	}
 }
 
@@ -80,6 +88,10 @@ func (r *Run) prove() {
 		e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.Failure == nil, j.RolledBack
 	} else if patch := r.keptDoubt.Patch; patch != "" && err == nil {
 		e.proofs.heldPatches[patch] = j.HoldsPatch
+	}
+	if j.Failure == nil {
+		e.proofs.earlySteps, e.proofs.bypassed = cmp.Or(j.EarlySteps, e.proofs.earlySteps), j.Bypassed
+		r.warnOfPassedWait(j.PassedWait)
 	}
 	for _, s := range j.Admitted {
 		e.proofs.admitted[s] = true
@@ -279,7 +291,7 @@ func (r *Run) reportAbandoned(end ending) {
 	var names []string
 	r.c.mu.Lock()
 	for _, c := range r.replay.Accepted() {
-		if c.Missing() {
+		if c.Missing() && c.Step.MayStand() {
 			names = append(names, c.Step.NameInPlan())
 		}
 	}

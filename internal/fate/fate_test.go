@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // row has the first two columns of a line of testdata/endings.txt.
@@ -39,6 +41,8 @@ func (r *row) set(t *testing.T, word string) {
 		*field = true
 	case *int:
 		*field = number
+	case *edition.Number:
+		*field = edition.Number(number)
 	case *string:
 		*field = text
 	case *time.Duration:

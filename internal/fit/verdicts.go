@@ -163,7 +163,7 @@ func (v *Verdict) misfit(names []string) string {
 	if v.Reason == rehearsal.ReasonError && v.Step != "" {
 		advice = "The error may lie in the code behind that step. " + advice
 	}
-	if v.Reason == rehearsal.ReasonRenamed {
+	if rehearsal.MayBeRenamed(v.Reason) {
 		advice = "If the step is only renamed, declare its former name: " + replay.FormerNameOptions + ". " + advice
 	}
 	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), human.Visible(example, ""), advice)

@@ -2,7 +2,7 @@ package lines
 
 import "github.com/pawl-go/pawl/engine"
 
-// abilityEdition has the member edition of a type and of a run, unexpected in an acted, and the op members. An application without
+// abilityEdition has the member edition of a type and of a run, exact in a run, unexpected in an acted, and the op members. An application without
 // this ability gets no run of edition 2.
 const abilityEdition = "edition"
 
@@ -21,7 +21,7 @@ func (l *link) editionOf(d *Type) (engine.Edition, error) {
 // tells the application of the ability.
 func (w *workflowRun) describeEdition(first *Message) {
 	if w.l.can(abilityEdition) {
-		first.Edition = w.steps.Edition()
+		first.Edition, first.Exact = w.steps.Edition(), w.steps.IsExact()
 	}
 }
 

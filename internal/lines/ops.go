@@ -95,6 +95,7 @@ type RunOp struct {
 	FromNewer bool            `json:"from_newer,omitempty"`
 	Describes bool            `json:"describes,omitempty"` // the steps are to have Defaults
 	Edition   engine.Edition  `json:"edition,omitempty"`   // see abilityEdition
+	Exact     bool            `json:"exact,omitempty"`     // likewise
 }
 
 // EndOp has the member of end, with which the application ends an attempt.

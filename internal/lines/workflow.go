@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -35,7 +36,9 @@ type workflowRun struct {
 	waits map[int64]abandonable
 	// starts has the starts of other runs, by the numbers of their requests. Only functions of inOrder use it.
 	starts map[int64]*dispatch.Start
-	ahead  ahead
+	// held has the requests that a dry pass holds. Only functions of inOrder use it.
+	held  []int64
+	ahead ahead
 	// receiving is the newest question whose record is left to its wait, or nil. Only functions of inOrder use it.
 	receiving *dispatch.Question
 }
@@ -105,7 +108,12 @@ func (w *workflowRun) take(m *Message) bool {
 			w.steps.Describe(m.Defaults)
 		}
 		if m.N == 0 {
-			return nil, w.takeUnanswered(m)
+			err := w.takeUnanswered(m)
+			if w.steps.TakeHeld() {
+				w.steps.PassesHeld()
+				return nil, nil
+			}
+			return nil, err
 		}
 		rest, err := w.beginRequest(ctx, m, refused)
 		if err != nil {
@@ -130,6 +138,9 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 			w.steps.TookWrongEnd()
 		}
 	case "abandon":
+		if slices.Contains(w.held, m.Of) {
+			w.steps.PassesHeld()
+		}
 		if wait, open := w.waits[m.Of]; open {
 			delete(w.waits, m.Of)
 			wait.Abandon()
@@ -229,8 +240,12 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	return done(m.N, o, err)
 }
 
-// prompt returns the function that sends an answer in its turn.
+// prompt returns the function that sends an answer in its turn. A held step gets no answer.
 func (w *workflowRun) prompt(reply *Message) later {
+	if w.steps.TakeHeld() {
+		w.held = append(w.held, reply.N)
+		return nil
+	}
 	h := w.steps.Prompt()
 	return w.ahead.postpone(reply.N, h, func() {
 		_ = h.Take() // the attempt has ended, and so has the order of its answers

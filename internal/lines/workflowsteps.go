@@ -133,7 +133,7 @@ func (w *workflowRun) beginWait(ctx context.Context, m *Message) (later, error) 
 
 // note returns the value that is recorded under a name, after recording that of m if there is none.
 func (w *workflowRun) note(m *Message) (*engine.Outcome, error) {
-	value, err := w.steps.Remember("note "+m.Name, func() ([]byte, error) {
+	value, err := w.steps.RememberForSDK(m.Name, func() ([]byte, error) {
 		if m.Value == nil {
 			return nil, errorf(engine.ErrNotFound, "the run has not recorded %q", m.Name)
 		}

@@ -83,8 +83,10 @@ func (p *Pass) arrives() {
 	p.decide(Forecast{Kind: GoesOn})
 }
 
-// ReasonRenamed is the Forecast.Reason of a run that would park at a renamed step.
-var ReasonRenamed = (&replay.Conflict{Reason: replay.Renamed}).Summary()
+// MayBeRenamed reports whether a Forecast.Reason is that of a run which would park at a renamed step.
+func MayBeRenamed(reason string) bool {
+	return reason == (&replay.Conflict{Reason: replay.Renamed}).Summary() || reason == (&replay.Conflict{Reason: replay.Overtaken}).Summary()
+}
 
 // ReasonError is the Forecast.Reason of a run whose code fails. Forecast.Step is then the last step that the code has come to.
 const ReasonError = "the code ends with an error"
@@ -177,5 +179,5 @@ func (p *Pass) result() Forecast {
 	if p.trail != nil {
 		f.question = p.trail.WouldAsk()
 	}
-	return f
+	return p.namingPassedWait(f)
 }

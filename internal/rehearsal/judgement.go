@@ -43,6 +43,8 @@ type findings struct {
 	placeholders int
 	used         bool // see Pass.UsesPlaceholder
 
+	openWaits
+
 	fits            bool
 	misfit          *misfit // nil unless the pass has ended with a difference
 	renamed         *misfit // of the pass lentResults, if it fits
@@ -70,10 +72,12 @@ type Judgement struct {
 	Failure    *engine.Failure  // with which the run is parked; nil unless the replay differs
 	Conflict   *replay.Conflict // the reason of that failure, if it is a conflict
 	Admitted   []Step
-	AdmitsAll  bool     // the run is canceled, and goes on here
-	Doubt      string   // for a report
-	RolledBack []string // see replay.Run.SettlePatches
-	HoldsPatch bool     // see JudgeKept
+	AdmitsAll  bool              // the run is canceled, and goes on here
+	Doubt      string            // for a report
+	RolledBack []string          // see replay.Run.SettlePatches
+	HoldsPatch bool              // see JudgeKept
+	EarlySteps replay.EarlySteps // of an exact run
+	Bypassed   *replay.Step      // see replay.Run.Bypass; nil for none
 }
 
 func (m *misfit) judgement() Judgement {
@@ -92,16 +96,9 @@ func (x *Rehearser) Judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	return x.judge(ctx, saved, stallAfter, true)
 }
 
-func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration, isProof bool) (Judgement, error) {
-	owned := map[int]bool{}
-	pass := func(kind passKind) (*Pass, error) {
-		return x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, kind: kind, owned: owned, isProof: isProof})
-	}
-	first, err := pass(emptyResults)
-	if err != nil {
-		return Judgement{}, err
-	}
-	canceled := saved.Mark != nil
+// judgeByPlaceholders takes the pass emptyResults, and plays the others that it needs.
+func (x *Rehearser) judgeByPlaceholders(first *Pass, pass func(passKind) (*Pass, error)) (_ Judgement, err error) {
+	saved, canceled := first.saved, first.saved.Mark != nil
 	if first.strict && len(first.met) == 0 && first.misfit != nil && first.misfit.conflict != nil { // the first new step may be the conflict
 		return first.misfit.judgement(), nil //nolint:nilerr // the conflict is the judgement
 	}
@@ -120,17 +117,23 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	if first.renamedBack != nil {
 		return misfitOf(first.renamedBack).judgement(), nil //nolint:nilerr // the conflict is the judgement
 	}
-	if first.fits {
-		return x.added(first), nil
-	}
-	second := &Pass{}
-	if first.placeholders > 0 && x.Types[saved.Workflow].OtherPlaceholders && !canceled { // a cancel gives the code empty results
+	second, decides := &Pass{}, first.fits && first.round == nil && first.passedWait == nil
+	if !decides && first.placeholders > 0 && x.Types[saved.Workflow].OtherPlaceholders && !canceled { // a cancel gives the code empty results
 		if second, err = pass(otherResults); err != nil {
 			return Judgement{}, err
 		}
-		if second.fits {
-			return x.added(second), nil
-		}
+	}
+	if first.mayMisdirectAnswer(second) {
+		return misfitOf(first.round).judgement(), nil
+	}
+	if second.fits && second.passedWait == nil {
+		first.passedWait = nil
+	}
+	if first.fits {
+		return x.added(first), nil
+	}
+	if second.fits {
+		return x.added(second), nil
 	}
 	if first.checked && (first.misfit != nil || first.placeholders > 0) {
 		third, err := pass(lentResults)
@@ -204,6 +207,9 @@ func (x *Rehearser) added(p *Pass) Judgement {
 		return lacksPatch(&p.patches[0], p.met[0].Name)
 	}
 	j := Judgement{Forecast: p.result(), Admitted: slices.Concat(p.met, p.unjudged)}
+	if p.round != nil && !p.round.Step.IsReached() {
+		j.Bypassed = p.round.Step
+	}
 	if i := slices.IndexFunc(p.patches, func(patch replay.UnaskedPatch) bool {
 		return patch.Release == "" || x.Version == "" && p.saved.Releases == nil
 	}); i >= 0 {
@@ -235,6 +241,8 @@ func (p *Pass) examine() {
 	trail := p.trail
 	p.strict, p.checked = trail.Strict, trail.Checked
 	p.search.examine(trail)
+	p.holding.examine(trail)
+	p.examineWaits()
 	if p.survey != nil {
 		p.survey.examine(trail)
 		return

@@ -42,6 +42,7 @@ type Pass struct {
 	asksAnew bool         // a resume has given a question another id
 	forecast Forecast     // zero until it is decided
 	findings
+	holding
 }
 
 // again returns the pass for a replay that begins again with the results of this pass.
@@ -49,7 +50,9 @@ func (p *Pass) again() *Pass {
 	next := &Pass{
 		saved: p.saved, delivery: p.delivery, calls: maps.Clone(p.calls), delegates: maps.Clone(p.delegates), stallAfter: p.stallAfter,
 		isProof: p.isProof, kind: p.kind, owned: p.owned, search: p.search, survey: p.survey, restarts: p.restarts + 1, added: p.added, findings: p.findings,
+		holding: p.holding,
 	}
+	next.openWaits = openWaits{}
 	p.trail.Reached(p.owned)
 	next.delivery.Made = p.run.Made()
 	return next
@@ -59,6 +62,9 @@ func (p *Pass) again() *Pass {
 func (p *Pass) Begin(r Run, trail *replay.Run, lacksTrail bool) {
 	if p.run, p.trail, p.lacksTrail = r, trail, lacksTrail; p.kind == lentResults {
 		trail.Renames = &replay.Renames{Owned: p.owned}
+	}
+	if trail.EarlySteps = replay.InPlace; p.holds {
+		trail.EarlySteps = replay.HeldForGood
 	}
 	if trail.DemandAllEffects(); p.survey != nil {
 		trail.Survey()
@@ -124,6 +130,7 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 		if p.trail.CatchingUp() {
 			p.metEarly = len(p.met)
 		}
+		p.noteRound(s)
 		p.fill(s, id)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Forecast says what the next attempt of a run would do.
@@ -18,6 +19,8 @@ type Forecast struct {
 	Step   string   // the name of the step at which it would stop or differ, if there is one
 	Reason string   // is the same for all runs with this kind of difference
 	Detail string   // has the values of this run
+
+	PassedWait *replay.Step // an open wait without which the run would go on, or nil
 
 	question error // see replay.Run.WouldAsk
 }
@@ -29,7 +32,7 @@ type ForecastKind string
 const (
 	GoesOn  ForecastKind = "goes_on"
 	NewStep ForecastKind = "new_step"
-	Differs ForecastKind = "differs" // the run is not checked, so it goes on, and operators get a report
+	Differs ForecastKind = "differs" // the run goes on: it is not checked, or passes over an open wait
 	Parks   ForecastKind = "parks"
 	Fails   ForecastKind = "fails"
 	Unknown ForecastKind = "unknown" // the code needs something that is not in the record

@@ -110,7 +110,7 @@ func (d *Differences) Include(c *replay.Conflict) {
 		d.Runs = []string{name}
 	}
 	switch name := c.Step.NameInPlan(); {
-	case c.Reason == replay.OwnerUnknown:
+	case c.Reason == replay.OwnerUnknown, c.Reason == replay.Overtaken:
 	case !c.Missing():
 		add(&d.Changed, name)
 	case !slices.Contains(d.Unproven, name):

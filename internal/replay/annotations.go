@@ -22,6 +22,8 @@ import (
 //	began    time              the time of the world at which the step has begun, which only the timeline shows
 //	ended    time              the same for its end
 //	sent     time              the engine.Request.Created of the start of another run
+//	reached                    a fitting replay has come to the step again: see due.go
+//	awaited                    the code has begun to wait for the step
 const (
 	annotationMark    = "\x00"
 	annotationRelease = "r"
@@ -36,6 +38,8 @@ const (
 	annotationBegan   = "b"
 	annotationEnded   = "e"
 	annotationSent    = "t"
+	annotationReached = "g"
+	annotationAwaited = "w"
 )
 
 // A value is recorded whole up to wholeValue bytes, and otherwise as its outline. Once the values of a run have valueBudget bytes,
@@ -77,7 +81,11 @@ func (r *Run) writeValue(s *Step) {
 	if in.own == 0 || len(in.value) <= excerptBytes && (!hasUndo || in.target == "" && json.Valid(in.value)) {
 		return
 	}
-	r.annotate(annotationValue, string(binary.AppendUvarint(nil, uint64(len(in.target))))+in.target+string(r.stored(in.value)), s.number)
+	r.annotateValue(s, in.target, r.stored(in.value))
+}
+
+func (r *Run) annotateValue(s *Step, target string, value []byte) {
+	r.annotate(annotationValue, string(binary.AppendUvarint(nil, uint64(len(target))))+target+string(value), s.number)
 }
 
 // stored returns a value in the form that the trail has room for.
@@ -112,6 +120,10 @@ func (l *loader) readPatch(name string, n int) {
 	case kind == annotationInput:
 		l.readReading(&l.inputReading, body)
 	case n >= len(l.steps):
+	case kind == annotationReached:
+		l.steps[n].seen = l.sighting()
+	case kind == annotationAwaited:
+		l.steps[n].seenWaiting = l.sighting()
 	case kind == annotationDecoded:
 		l.readReading(&l.steps[n].reading, body)
 	case kind == annotationResent:

@@ -104,7 +104,7 @@ func (r *Run) isBorrowedByOther(s *Step) bool {
 // MayCorrectUndo reports whether the undo of the present code replaces that of a record. Under the release that has made the record, a
 // different undo comes from code that is not deterministic, and the recorded undo is the one that belongs to the effect.
 func (r *Run) MayCorrectUndo(s *Step) bool {
-	return s.corrects || r.acceptsChanged(s) == AsRecorded || r.Checked && s.release != r.Version
+	return s.corrects || r.acceptsChanged(s) == AsRecorded || r.Checked && s.release != r.Version && !s.keepsUndo
 }
 
 // mayHaveChanged reports whether a doubt about a record parks the run. Edition 1 needs versions that show another release.
@@ -132,10 +132,8 @@ func (r *Run) Subject(s *Step, subject, defaults []byte) error {
 		switch r.acceptsChanged(s) {
 		case AsRecorded:
 			r.accepted = append(r.accepted, c)
-		case AsNew: // no input has this digest, so the next replay asks anew
-			r.rebind(s, Input{Digest: 1})
-			r.mark(s, reserved|waived)
-			return ErrAgain
+		case AsNew:
+			return r.askAnew(s)
 		case 0:
 			if r.mayHaveChanged(s) {
 				return c
@@ -150,6 +148,13 @@ func (r *Run) Subject(s *Step, subject, defaults []byte) error {
 	r.writeRelease()
 	r.annotate(annotationSubject, string(s.subject), s.number)
 	return nil
+}
+
+// askAnew gives the record of a question a digest that no input has, and returns ErrAgain.
+func (r *Run) askAnew(s *Step) error {
+	r.rebind(s, Input{Digest: 1})
+	r.mark(s, reserved|waived)
+	return ErrAgain
 }
 
 // SameSubject reports whether a question has no other subject on record.

@@ -15,7 +15,8 @@ type Conflict struct {
 	// InDoubt is true if the step is an action without a result that may have happened. The driver sets it.
 	InDoubt bool
 	member  string // says where the two values differ, unless they differ as a whole
-	other   string // the name of the new step, for Renamed, OwnerUnknown and MayBeReplaced
+	other   string // the name of the new step, for Renamed, OwnerUnknown, MayBeReplaced and Overtaken
+	isWait  bool   // the code begins the step, and lacks only the wait for it
 	parks   bool   // even if the run is not checked
 }
 
@@ -35,6 +36,8 @@ const (
 	PromptDiffers  // the run of an agent has borrowed a record that another run could own
 	MayBeReplaced  // a new step comes before a step that a redo has kept, and no dry pass comes to the kept step
 	LosesMember    // see Run.Decoded
+	Overtaken      // a new step comes before a record that the code must reach first
+	AskedEarlier   // see Run.Bypass
 	noDifference
 )
 
@@ -69,8 +72,22 @@ func (c *Conflict) Difference() string {
 			happened = "may have happened"
 		}
 		return fmt.Sprintf("%v %s before a redo, and the new step %q may do the same work, since a trial replay does not come to the kept step", c.Step, happened, c.other)
+	case AskedEarlier:
+		return fmt.Sprintf("%v was asked before a release added a step, whose result now leads to that question, so its answer may be about something else", c.Step)
+	case Overtaken:
+		return fmt.Sprintf("the code comes to the new step %q before %s, which the run has already reached", c.other, c.record())
+	}
+	if c.isWait || !kinds[c.Step.Kind].effect {
+		return fmt.Sprintf("the run has come to %s, but the code no longer reaches it", c.record())
 	}
 	return fmt.Sprintf("%v has happened, but the code no longer reaches it", c.Step)
+}
+
+func (c *Conflict) record() string {
+	if c.isWait {
+		return fmt.Sprint("the wait for ", c.Step)
+	}
+	return c.Step.String()
 }
 
 // Summary says what differs, in words that are the same for all runs.
@@ -90,6 +107,10 @@ func (c *Conflict) Summary() string {
 		return "the prompt or the agent differs, and another run could own the record"
 	case Renamed:
 		return "the code has a step with another name in its place"
+	case AskedEarlier:
+		return "the code comes to it only by the result of a later step"
+	case Overtaken:
+		return "the code has a new step before it, or in its place"
 	case MayBeReplaced:
 		return "a new step may replace it"
 	case LosesMember:
@@ -122,8 +143,36 @@ func (c *Conflict) Error() string {
 		remedy = "or resume the run with --accept new to run the last of them. " + c.Advice()
 	case Renamed:
 		remedy = c.renamedRemedy()
+	case AskedEarlier:
+		remedy = "or resume the run with --accept new to ask again, or with --accept recorded to let the answer count"
+	case Overtaken:
+		remedy = "with each added or removed step under a patch. If a step is only renamed, declare its former name: " + FormerNameOptions +
+			". A resume with --accept new runs the new step now, and so repeats a renamed step"
+	}
+	if cause := c.causeInOneVersion(); cause != "" {
+		return fmt.Sprintf("the replay differs from the run's record: %s. %s. If the code has changed: Deploy code that fits, %s", c.Difference(), cause, remedy)
 	}
 	return fmt.Sprintf("the replay differs from the run's record: %s. Deploy code that fits, %s", c.Difference(), remedy)
+}
+
+// causeInOneVersion returns the advice for a record that the present version has written, and otherwise "". Corrected code cannot repeat
+// a recorded time or random value, so a deployment alone does not end such a difference.
+func (c *Conflict) causeInOneVersion() string {
+	if c.Step == nil || !c.Step.isOfThisVersion || c.Reason == LosesMember || c.Reason == MayBeReplaced || c.Reason == AskedEarlier {
+		return ""
+	}
+	cause := fmt.Sprintf("The same version, %s, has written that record, so the code is not deterministic, or has changed under one version", c.Step.release)
+	if c.Step.release == "" {
+		cause = "The code is not deterministic, or has changed: without PAWL_APP_VERSION Pawl cannot tell which"
+	}
+	cause += ". In the first case take times and random values from Pawl, move other reads into actions, deploy that under a new version, and then "
+	switch {
+	case c.InDoubt && c.Reason == InputDiffers:
+		return cause + "settle the action"
+	case c.Missing() || c.Reason == Overtaken || c.Reason == OwnerUnknown:
+		return cause + "read the plan of a resume with --accept new if the run stays parked"
+	}
+	return cause + "resume the run with --accept recorded"
 }
 
 // renamedRemedy names the safe remedies first, since the third repeats an effect.

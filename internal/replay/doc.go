@@ -8,6 +8,9 @@
 //	steps.go     rule 2: a step finds its record by its name and its input, or borrows a record
 //	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
 //	compare.go   when another input counts as equal; values.go compares JSON, and conflict.go has the messages
+//	equalinputs.go such an input replaces its record, unless the record would lose a member
+//	exact.go     an exact run reaches all due records before a new step; due.go says which are due
+//	openwaits.go the open waits that the code of another run passes over
 //	proof.go     a new step before the frontier waits for a dry pass
 //	patches.go   the answers of Patched
 //	namesakes.go the doubt about a record without an input; agentruns.go finds the record of an agent's run

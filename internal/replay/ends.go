@@ -137,14 +137,15 @@ func (r *Run) ahead() *event {
 	return nil
 }
 
-// catchingUp reports whether the replay still has a recorded end or effect before it.
+// catchingUp reports whether the replay still has a recorded end or effect before it. An accepted step must also end in its
+// place if only a due wait follows, or the frontier would come before that wait.
 func (r *Run) catchingUp() bool {
 	for r.ahead(); r.lastDue > r.cursor; r.lastDue-- {
 		if e := r.trail[r.lastDue-1]; !e.done && (e.end != nil || e.step.stands()) && e.step.marks&waived == 0 {
 			return true
 		}
 	}
-	return false
+	return r.Accepts() && r.LacksRecord()
 }
 
 // NeedsIdle reports whether Next may depend on the code being idle.

@@ -18,6 +18,7 @@ func (r *Run) tryFrontier(code Code) error {
 		return err
 	}
 	r.atFrontier, r.cursor = true, len(r.trail)
+	r.recordSightings()
 	r.Accept(0, nil)
 	return nil
 }
@@ -27,21 +28,14 @@ func (r *Run) Finish() error {
 	if err := r.settleLoans(); err != nil || r.atFrontier {
 		return err
 	}
+	if err := r.checkDue(); err != nil {
+		return err
+	}
 	if err := r.checkReached(len(r.trail)); err != nil {
 		return err
 	}
 	r.settleEqualLoans()
 	return nil
-}
-
-// settleEqualLoans gives the present inputs to the records that count as equal, so that the next replay finds them by their digests.
-func (r *Run) settleEqualLoans() {
-	for _, c := range r.equalLoans {
-		if c.Step.corrects = r.MayCorrectUndo(c.Step); c.Step.Kind != Delegate { // its undo can only be adopted once it has ended
-			r.rebind(c.Step, c.Input)
-		}
-	}
-	r.equalLoans = nil
 }
 
 // settleLoans is called before anything new happens.
@@ -169,7 +163,7 @@ func (r *Run) EffectsAhead() (list []*Step) {
 func (r *Run) Replaying() bool { return !r.lastWasNew && r.ahead() != nil }
 
 // Behind reports whether the replay has not come to all recorded events, also while it runs an added step.
-func (r *Run) Behind() bool { return r.catchingUp() || r.Replaying() }
+func (r *Run) Behind() bool { return r.catchingUp() || r.Replaying() || r.LacksRecord() }
 
 // AtFrontier reports whether the replay is over.
 func (r *Run) AtFrontier() bool { return r.atFrontier }

@@ -162,6 +162,9 @@ func (c *CleanedUp) Error() string {
 // A canceled run begins no step, so its clean-ups are still right, and it only goes on before them.
 // An added step is proven first, and in a dry pass it is judged by the record as it is: code that does not fit must not change the record.
 func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) error {
+	if r.isEarly(kind, name) && !r.hasFreeRecord(kind, name) {
+		return nil
+	}
 	steps, last := r.cleanUps, lastOf(r.cleanUps)
 	marked := last.traits&unwound != 0
 	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }

@@ -17,6 +17,8 @@ type Run struct {
 	Mutant Mutant
 	// Version is that of the code; empty if it states none.
 	Version string
+	// NewerReleases has the versions that are known to be newer.
+	NewerReleases []string
 
 	trail   []*event // of the earlier attempts, in order
 	cursor  int      // the place of the first event that the replay has not passed
@@ -40,6 +42,7 @@ type Run struct {
 	rewinds
 	annotations
 	proof
+	exactness
 	agentRuns
 	receipts
 	records
@@ -53,6 +56,8 @@ const (
 	unordered        runFlags = 1 << iota // see Run.Unordered
 	reported                              // operators know of a borrowed record
 	cleansUpBranches                      // see Run.CleansUpCanceledBranch
+	// exact ends each page of an exact run. Release 0.8 does not write it, and may pass over any record, so its pages withdraw all events.
+	exact
 )
 
 // Mutant is a rule that is left out on purpose.
@@ -70,16 +75,13 @@ const (
 
 // Load reads the trail of a run. Page returns the note with an id, or nil. After an error the run has an empty trail.
 func Load(page func(engine.ID) *engine.Outcome) (*Run, error) {
-	l := loader{Run: &Run{}}
+	l := loader{Run: &Run{exactness: exactness{withdrawnFrom: nowhere}}}
 	for ; ; l.pages++ {
 		o := page(PageID(l.pages))
 		if o == nil {
 			break
 		}
-		for l.rest = o.Value; len(l.rest) > 0; {
-			l.readEntry()
-		}
-		if l.bad {
+		if l.readPage(o.Value); l.bad {
 			return &Run{}, ErrTrail
 		}
 	}
@@ -99,6 +101,20 @@ type loader struct {
 	redoneAt int64    // the time of the latest redo so far, or 0
 	// settledSteps counts the steps up to the last appended event. A replay has added the others, and has not come to its frontier.
 	settledSteps int
+
+	entries    int // counts them
+	exactAt    int // the last entry with the flag exact
+	doubtfulTo int // see withdrawals
+}
+
+func (l *loader) readPage(page []byte) {
+	for l.rest = page; len(l.rest) > 0; {
+		l.entries++
+		l.readEntry()
+	}
+	if l.IsExact() && l.exactAt != l.entries {
+		l.doubtfulTo = l.entries
+	}
 }
 
 func (l *loader) readEntry() {
@@ -122,7 +138,9 @@ func (l *loader) readEntry() {
 	case tagInserts:
 		l.insertsBefore = l.below(len(l.events) + 1)
 	case tagRenews:
-		l.step().forgetEnd(l.below(math.MaxInt32))
+		s, wait := l.step(), l.below(math.MaxInt32)
+		l.withdraw(withdrawnWith(s.recordedEnd(wait)))
+		s.forgetEnd(wait)
 	case tagMarks:
 		l.readMarks()
 	case tagRepeats:
@@ -134,7 +152,10 @@ func (l *loader) readEntry() {
 	case tagStarts:
 		l.clock = int64(l.number())
 	case tagFlags:
-		l.flags |= runFlags(l.number())
+		flags := runFlags(l.number())
+		if l.flags |= flags; flags&exact != 0 {
+			l.exactAt = l.entries
+		}
 	case tagReceives:
 		l.noteReceipt(l.id(), l.number() != 0)
 	case tagAccepts:
@@ -179,7 +200,9 @@ func (l *loader) readEnd() {
 }
 
 func (l *loader) add(e *event) {
-	l.events = append(l.events, e)
+	if l.events = append(l.events, e); e.end == nil {
+		e.step.sightings = sightings{seen: sighting{l.entries, e}}
+	}
 	if e.number = len(l.events); l.insertsBefore == 0 {
 		l.appended, l.settledSteps = append(l.appended, e), len(l.steps)
 		return
@@ -191,7 +214,9 @@ func (l *loader) add(e *event) {
 // arrange adds events to the trail, each behind those that were inserted before it.
 func (l *loader) arrange(events []*event) {
 	for _, e := range events {
-		if l.arrange(e.before); e.number <= e.step.voidUpTo {
+		l.arrange(e.before)
+		l.doubtfulTo = max(l.doubtfulTo, e.withdrawnAt)
+		if e.doubtfulTo, e.keptBefore = l.doubtfulTo, len(l.trail); e.number <= e.step.voidUpTo {
 			continue
 		}
 		e.place, l.trail = len(l.trail), append(l.trail, e)

@@ -36,7 +36,7 @@ func (r *Run) Patched(name, place string, replays bool) bool {
 	if p.from == p.calls && p.isRecent && r.accepts == AsRecorded && len(r.Replaceable()) > 0 { // the operator has chosen the kept step
 		r.writePatch(name, 0)
 	}
-	if p.from == 0 && p.place == place && !replays && r.ahead() == nil && r.mayTurn(name) {
+	if p.from == 0 && p.place == place && !replays && r.ahead() == nil && !r.LacksRecord() && r.mayTurn(name) {
 		r.writePatch(name, p.calls)
 	}
 	return p.from > 0 && p.calls >= p.from

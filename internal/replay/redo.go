@@ -167,6 +167,7 @@ func (l *loader) readRedo() {
 		if s.keepsEffect = s.isKeptEffect(); s.marks&loose != 0 {
 			l.kept = append(l.kept, s)
 		}
+		l.withdraw(s.begin)
 		for _, p := range l.patches {
 			p.isRecent = false
 		}
@@ -217,7 +218,7 @@ func (n *name) predecessor(digest uint64) *Step {
 }
 
 // takeLoose returns the loose record that a new step takes, or nil.
-func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
+func (r *Run) takeLoose(kind Kind, text string, in Input, before *event) (*Step, error) {
 	n := r.names[nameKey{kind.String(), text}]
 	if n == nil {
 		return nil, nil
@@ -242,8 +243,8 @@ func (r *Run) takeLoose(kind Kind, text string, in Input) (*Step, error) {
 	case differs:
 		r.noteSecondInput(s, in)
 	}
-	s.marks, s.Input, s.begin = 0, in, nil
-	r.writePlace()
+	s.marks, s.Input, s.begin, s.sightings = 0, in, nil, sightings{}
+	r.writePlace(before)
 	r.write(tagBeginsAgain, uint64(s.number))
 	r.writeInput(in)
 	return s, nil

@@ -190,6 +190,9 @@ func (r *Run) forgetUnseenRefusals(place int) {
 }
 
 func (r *Run) renew(e *event) {
+	if from := withdrawnWith(e); from != nil {
+		r.withdrawnFrom = min(r.withdrawnFrom, from.place)
+	}
 	e.step.forgetEnd(e.wait)
 	r.write(tagRenews, uint64(e.step.number), uint64(e.wait))
 }

@@ -7,12 +7,12 @@ import (
 
 // This file has what a rehearsal asks: a replay that begins no step, and only says what the run would do.
 
-// Before returns the step of the next recorded event, or nil if the replay has used up the trail.
+// Before returns the step of the next recorded event or due wait, or nil if the replay has used up the trail.
 func (r *Run) Before() *Step {
 	if e := r.ahead(); e != nil {
 		return e.step
 	}
-	return nil
+	return r.dueWait()
 }
 
 // HeldUp reports whether an open wait keeps the replay from its frontier. It returns the recorded end of that wait, or nil

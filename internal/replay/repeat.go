@@ -27,6 +27,7 @@ func (r *Run) Repeat(s *Step) { r.write(tagRepeats, uint64(s.number)) }
 
 func (l *loader) readRepeat() {
 	s := l.step()
+	l.withdraw(s.begin)
 	l.retired = append(l.retired, *s)
 	for _, e := range s.ends {
 		e.done, s.formerEnd = true, e

@@ -80,10 +80,14 @@ type Step struct {
 	got            bool // see Succeeded
 	open           bool // it counts in name.open
 	unbegun        bool // see Run.NoteUnbegun
+	isEarly        bool // see exact.go
+	sightings
 
 	release          string // the version of the code that has recorded the input
+	isOfThisVersion  bool   // that is the present version, and no other version has recorded a step since
 	subject          []byte // of a question, or its outline; nil if none is recorded
 	corrects         bool   // see MayCorrectUndo
+	keepsUndo        bool   // see KeepsUndo
 	renewed          bool   // this attempt has begun it again after a refusal
 	newUndo          bool   // see HasNewUndo
 	dry              bool   // see EndInPlace
@@ -113,6 +117,7 @@ const (
 	waived                    // an operator has accepted that the code does not reach it
 	unstable                  // one release has given the question two subjects, so its subject is not compared
 	unseen                    // it is spent, but the engine still has its refusal, which no step with another input may get
+	bypassed                  // see Run.Bypass
 )
 
 // isFree reports whether a step with another input may take the record.
@@ -180,6 +185,9 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 	}
 	if n != nil {
 		s, err = r.match(n, kind, in)
+	}
+	if s != nil && s.marks&bypassed != 0 {
+		err = r.checkBypassed(s)
 	}
 	if s == nil && err == nil && r.Renames != nil {
 		s, err = r.borrowAsRenamed(n, kind, text)
@@ -313,6 +321,9 @@ func (r *Run) take(s *Step, in Input) *Step {
 		}
 		s.name.again[in.Digest] = true
 	}
+	if r.atFrontier {
+		r.recordSighting(landmark{step: s})
+	}
 	return s
 }
 
@@ -321,14 +332,14 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	if err := r.settleLoans(); err != nil {
 		return nil, err
 	}
+	if r.isEarly(kind, text) {
+		return r.addEarly(kind, text, in)
+	}
 	added := r.catchingUp()
 	if !added && !r.atFrontier {
 		if err := r.checkReached(r.cursor); err != nil {
 			return nil, err
 		}
-	}
-	if !added {
-		r.settleEqualLoans()
 	}
 	if r.needsProof(kind, text) {
 		return nil, ErrUnproven
@@ -341,16 +352,24 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	if err := r.checkNamesakes(kind, text, in); err != nil {
 		return nil, err
 	}
-	s, err := r.takeLoose(kind, text, in)
+	s, err := r.record(kind, text, in, r.ahead())
 	if err != nil {
 		return nil, err
 	}
-	if s == nil {
-		s = r.newStep(kind, text, in)
-		r.writeBegin(s)
+	if s.added = added; !added && !r.LacksRecord() && !isHidden(kind, text) {
+		r.settleEqualLoans()
 	}
-	s.added = added
 	return s, nil
+}
+
+// record puts the beginning of a new step before an event, or at the end of the trail if that event is nil.
+func (r *Run) record(kind Kind, text string, in Input, before *event) (*Step, error) {
+	s, err := r.takeLoose(kind, text, in, before)
+	if s == nil && err == nil {
+		s = r.newStep(kind, text, in)
+		r.writeBegin(s, before)
+	}
+	return s, err
 }
 
 // newStep gives a step its number and its unique name.
@@ -424,9 +443,15 @@ func (s *Step) String() string {
 }
 
 func (r *Run) mark(s *Step, m mark) {
-	if s.marks&m != m {
-		s.marks |= m
+	if s.marks&m != m || m&waived != 0 && s.seen.entry > 0 {
+		s.setMarks(m)
 		r.write(tagMarks, uint64(s.number), uint64(m))
+	}
+}
+
+func (s *Step) setMarks(m mark) {
+	if s.marks |= m; m&waived != 0 {
+		s.seen, s.seenWaiting = sighting{}, sighting{}
 	}
 }
 
@@ -445,7 +470,7 @@ func (r *Run) Spend(s *Step) { r.mark(s, spent) }
 func (r *Run) Unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.Excerpt}) }
 
 func (s *Step) rebind(in Input, release string) {
-	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^(spent|unseen), false
+	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^(spent|unseen|bypassed), false
 }
 
 // recordedEnd returns the end of the step's n-th wait, or nil.

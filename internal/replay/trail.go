@@ -51,6 +51,7 @@ type event struct {
 	place  int      // in Run.trail
 	before []*event // that were inserted before it
 	done   bool     // the replay has come to it, or it no longer counts
+	withdrawals
 }
 
 // firstPage is the id of the first page of every run. The ids of notes only have to be unique within a run.
@@ -66,6 +67,9 @@ func IsPage(id engine.ID) bool { return id.Lo == firstPage.Lo }
 func (r *Run) CutPage() (note engine.Result, ok bool) {
 	if len(r.page) == 0 {
 		return note, false
+	}
+	if r.IsExact() {
+		r.write(tagFlags, uint64(exact))
 	}
 	note = engine.Result{ID: PageID(r.pages), Note: engine.NoteRead, Outcome: engine.Outcome{Value: r.page}}
 	r.pages, r.page, r.decisive = r.pages+1, nil, false
@@ -102,10 +106,10 @@ func (r *Run) writeInput(in Input) {
 	r.writeText(in.Excerpt)
 }
 
-// writePlace makes the next event stand where the replay is.
-func (r *Run) writePlace() {
+// writePlace makes the next event stand before an event, or at the end if that is nil.
+func (r *Run) writePlace(next *event) {
 	before := 0
-	if next := r.ahead(); next != nil {
+	if next != nil {
 		before = next.number
 	}
 	if before != r.insertsBefore {
@@ -114,8 +118,8 @@ func (r *Run) writePlace() {
 	}
 }
 
-func (r *Run) writeBegin(s *Step) {
-	r.writePlace()
+func (r *Run) writeBegin(s *Step, before *event) {
+	r.writePlace(before)
 	r.writeRelease()
 	r.write(tagBegins, uint64(s.Kind))
 	r.writeText(s.Name)
@@ -124,7 +128,7 @@ func (r *Run) writeBegin(s *Step) {
 }
 
 func (r *Run) writeEnd(w *Wait) {
-	r.writePlace()
+	r.writePlace(r.ahead())
 	r.write(tagEnds, uint64(w.step.number), uint64(w.nth), uint64(r.clock), uint64(w.end.How))
 	if w.end.isRefusal() {
 		r.writeNumbers(w.end.Refusal.Hi, w.end.Refusal.Lo)

@@ -65,7 +65,7 @@ func (r *Run) setTraits(s *Step, t traits) {
 
 func (l *loader) readMarks() {
 	s, bits := l.step(), l.number()
-	if s.marks |= mark(bits); bits&hasTraits != 0 {
+	if s.setMarks(mark(bits)); bits&hasTraits != 0 {
 		s.traits = traits(bits >> traitsShift)
 	}
 }

@@ -95,7 +95,9 @@ func (r *Run) Open(w *Wait, s *Step) {
 		return
 	}
 	w.step, w.nth, w.recorded = s, s.waits, s.recordedEnd(s.waits)
-	s.waits++
+	if s.waits++; s.Kind == Call {
+		r.Await(s)
+	}
 	r.Move(w, Looking)
 	if r.Mutant == EndsInAnyOrder && w.recorded != nil {
 		w.recorded.done, w.recorded = true, nil
@@ -112,7 +114,7 @@ func (r *Run) Open(w *Wait, s *Step) {
 	case s.added && (s.dry || r.catchingUp()) && !r.mayPark(s) && r.Mutant != AddedStepsEndLate:
 		w.inPlace = true
 		r.inPlace++
-	case s.begin != nil && !r.atFrontier && r.Mutant != OpenStepsRunAtOnce:
+	case (s.begin != nil || s.isEarly) && !r.atFrontier && r.Mutant != OpenStepsRunAtOnce:
 		r.Move(w, Held)
 		r.held = append(r.held, w)
 	}

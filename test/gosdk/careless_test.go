@@ -22,43 +22,61 @@ func fromEdition2(t *testing.T, scenario func(w *pawltest.World, edition int)) {
 	}
 }
 
-// The loop asks its model again if it does not know the tool.
-func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
+// supportLoop returns a release whose loop asks its model again if it does not know the tool. Turns has the name of each round.
+func supportLoop(edition int, o *outside, tool, sum string, turns ...string) func(*pawl.App) {
 	type toolCall struct{ Tool, Sum string }
-	for _, names := range [][]string{{"model", "model"}, {"model 1", "model 2"}} {
+	model := func(ctx context.Context, _ int) (toolCall, error) {
+		_, err := o.pay(ctx, "model")
+		return toolCall{tool, sum}, err
+	}
+	return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+		for turn, name := range turns {
+			if call, err := pawl.ActOn(ctx, name, model, turn); err != nil || call.Tool == "" {
+				return "", err
+			} else if call.Tool == tool {
+				return releasedFlow(o, "?approval pay:"+call.Sum)(ctx, 0)
+			}
+		}
+		return "", nil
+	})
+}
+
+func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
+	for _, turns := range [][]string{{"model", "model", "model"}, {"model 1", "model 2", "model 3"}} {
 		fromEdition2(t, func(w *pawltest.World, edition int) {
 			o := &outside{}
-			loop := func(known toolCall) func(*pawl.App) {
-				model := func(ctx context.Context, _ int) (toolCall, error) {
-					_, err := o.pay(ctx, "model")
-					return known, err
-				}
-				return withCode(edition, func(ctx context.Context, _ int) (string, error) {
-					for turn, name := range names {
-						if call, err := pawl.ActOn(ctx, name, model, turn); err != nil || call.Tool == "" {
-							return "", err
-						} else if call.Tool == known.Tool {
-							return releasedFlow(o, "?approval pay:"+call.Sum)(ctx, 0)
-						}
-					}
-					return "", nil
-				})
-			}
-			run, verdict := replace(w, loop(toolCall{"refund", "120"}), loop(toolCall{"pay_back", "1200"}))
+			v1 := supportLoop(edition, o, "refund", "120", turns...)
+			run, verdict := replace(w, v1, supportLoop(edition, o, "pay_back", "1200", turns...))
 			if offerTo(w, "a", "approval"); verdict.Forecast != "parks" {
 				w.Errorf("the rehearsal has said %+v", verdict)
 			}
 			wantParked(w, run, `the question "approval"`)
-			deploy(w, "v1", loop(toolCall{"refund", "120"}))
+			deploy(w, "v1", v1)
 			wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
 			o.want(w, "model", "120")
 		})
 	}
 }
 
+// In its last round the loop ends with each placeholder, like code that no longer needs the approval.
+func TestAnApprovalDoesNotGoToTheLastRound(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		run, _ := replace(w, supportLoop(2, o, "refund", "120", "model", "model"), supportLoop(2, o, "pay_back", "1200", "model", "model"))
+		offerTo(w, "a", "approval")
+		wantParked(w, run, "--accept new to ask again")
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
+		w.Advance(day)
+		o.want(w, "model", "model")
+		offerTo(w, "a", "approval")
+		o.want(w, "model", "model", "1200")
+	})
+}
+
 func TestEdition2NamesAnOpenWaitThatIsPassedOver(t *testing.T) {
 	for _, c := range []struct{ old, next, named string }{
 		{"?go bill:x", "bill:x", `the question "go"`},
+		{"status:open ?go status:billed", "status:open status:billed", `the question "go"`},
 		{"?go bill:x", "", `the question "go"`},
 		{"sleep:a ?go", "sleep:b ?go", `the sleep "a"`},
 		{"race:past sleep:a ?go", "race:past ?go", `the sleep "a"`},

@@ -375,7 +375,7 @@ func TestAResumeAfterTheReleaseHasResumed(t *testing.T) {
 }
 
 func TestAProgramHasOneEdition(t *testing.T) {
-	for want, editions := range map[string][]int{"and not 3": {3}, "and not 0": {0}, "has one edition": {2, 1}} {
+	for want, editions := range map[string][]int{"and not 4": {4}, "and not 0": {0}, "has one edition": {2, 1}} {
 		app, err := pawl.Open(t.Context(), "local:"+t.TempDir(), pawl.Config{App: "test"})
 		if err != nil {
 			t.Fatal(err)

@@ -260,6 +260,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(51, &m.FromNewer)
 	number(c, 52, &m.Edition)
 	c.flag(53, &m.Crowded)
+	rareList(c, 54, &m.NewerReleases)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }

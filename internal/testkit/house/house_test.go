@@ -54,6 +54,7 @@ var arrows = map[string][]string{
 	"internal/replay":          {"internal/fate", "engine", "internal/args", "internal/rewind"},
 	"internal/rehearsal":       {"engine", "internal/replay"},
 	"internal/rewind":          {},
+	"internal/edition":         {},
 	"spec/workflow":            {"engine", "internal/replay", "spec/..."}, // it explores the real code
 	"internal/dispatch":        {"internal/fate", "internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
 	"internal/testkit/house":   {},
@@ -137,6 +138,9 @@ var confined = []struct {
 	{"github.com/spf13/cobra", []string{"cmd"}, "flags are the command line's"},
 }
 
+// editionRules is a table without imports, which each package may read.
+const editionRules = "/internal/edition"
+
 func TestArrows(t *testing.T) {
 	for _, p := range tree(t) {
 		row, ok := rowOf(p.dir)
@@ -146,7 +150,7 @@ func TestArrows(t *testing.T) {
 		}
 		for imp, file := range p.imports {
 			rest, ours := strings.CutPrefix(imp, module)
-			if ours && !allowed(arrows[row], strings.TrimPrefix(rest, "/")) {
+			if ours && rest != editionRules && !allowed(arrows[row], strings.TrimPrefix(rest, "/")) {
 				t.Errorf("%s imports %s: not an arrow of %q", file, imp, row)
 			}
 		}
@@ -166,6 +170,15 @@ func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("these files of the dispatcher import replay or rehearsal:\n%v, want only\n%v", got, want)
 	}
+}
+
+func TestNoCodeComparesEditions(t *testing.T) {
+	comparison := regexp.MustCompile(`(>=|<|==|!=) (engine\.)?Edition[2-9]|Edition(\(\))? (>=|<|==|!=) [2-9]`)
+	sources(t, func(file string, text []byte) {
+		if found := comparison.Find(text); found != nil {
+			t.Errorf("%s has %q: ask for a rule of package internal/edition", file, found)
+		}
+	})
 }
 
 // Each further caller of rewind.Rewind is a further translation of the record, with blind spots of its own. docs/internals/books.md says why

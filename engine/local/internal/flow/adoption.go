@@ -68,3 +68,15 @@ func (p *Pending) PlaceOfUndo(of engine.ID) int {
 	}
 	return len(p.Undos())
 }
+
+// newerReleases returns engine.Delivery.NewerReleases.
+func (f *Flow) newerReleases(p *Pending) []string {
+	if !p.Request.IsRun() || len(p.Undos()) == 0 {
+		return nil
+	}
+	all := f.Releases.Hosting(p.Request.Actor.Type)
+	if own := slices.Index(all, p.Component.Version); own >= 0 && own < len(all)-1 {
+		return all[own+1:]
+	}
+	return nil
+}

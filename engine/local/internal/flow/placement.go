@@ -164,6 +164,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		Placed:     placed,
 	}
 	d.UndoDigests, d.FromNewer, d.Edition, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.Edition(), p.admission == admittedCrowded
+	d.NewerReleases = f.newerReleases(p)
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
 			d.Await = append(d.Await, c.Request.ID)

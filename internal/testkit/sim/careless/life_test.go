@@ -3,9 +3,11 @@ package careless
 import (
 	"context"
 	"fmt"
+	"hash/crc32"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -84,11 +86,17 @@ func (l *life) deploy(r release) {
 	}
 }
 
-// passHour answers half of the open questions, and returns the number of runs that are open an hour later.
+// passHour answers half of the open questions, and returns the number of runs that are open an hour later. A question has the same
+// answer after a redo, and a race the same winner.
 func (l *life) passHour() (open int) {
 	for q, err := range l.Admin().Questions(l.Context(), pawl.QuestionQuery{}) {
-		if l.must(err); l.IntN(2) == 0 {
-			_ = pawl.Offer(l.Context(), order.Ref(q.Actor), q.Name, l.IntN(3) > 0) // an earlier answer may have ended the run
+		l.must(err)
+		mood, answers := crc32.ChecksumIEEE([]byte(q.Actor+q.Name)), l.IntN(2) == 0
+		if strings.HasSuffix(q.Name, inRace) {
+			answers = mood%2 == 0
+		}
+		if answers {
+			_ = pawl.Offer(l.Context(), order.Ref(q.Actor), q.Name, mood%3 > 0) // an earlier answer may have ended the run
 		}
 	}
 	l.Advance(time.Hour + time.Minute)

@@ -28,7 +28,7 @@ const (
 	patched verb = "patched" // runs the first block under the patch, and otherwise the second
 	leave   verb = "leave"   // ends its block
 	presume verb = "presume" // is approve without the wait
-	outwait verb = "outwait" // is race without the timer
+	outwait verb = "outwait" // is race without the question
 )
 
 type step struct {
@@ -122,6 +122,9 @@ func (a *author) carelessly(s step) block {
 }
 
 func (a *author) underPatch(s step) block {
+	if s.verb == leave { // it would end another block
+		return block{s}
+	}
 	return block{{verb: patched, name: a.name(), blocks: [2]block{a.carelessly(s), {s}}}}
 }
 

@@ -15,6 +15,9 @@ const (
 	parcel pawl.Workflow[string, string] = "parcel"
 )
 
+// inRace ends the name of a question that races a timer.
+const inRace = " in time"
+
 var errDeclined = errors.New("declined")
 
 func init() { pawl.RegisterError("declined", errDeclined) }
@@ -143,15 +146,15 @@ func (b *branch) approve(ctx context.Context, s step) error {
 }
 
 func (b *branch) race(ctx context.Context, s step) error {
-	parts := []pawl.Awaitable{b.ask(ctx, s.name)}
+	parts := []pawl.Awaitable{b.timer(ctx, s.name)}
 	if s.verb == race {
-		parts = append(parts, b.timer(ctx, s.name+" timer"))
+		parts = append(parts, b.ask(ctx, s.name+inRace))
 	}
 	first, err := pawl.Any(ctx, parts...)
 	if err != nil {
 		return err
 	}
-	return b.either(ctx, s, first == parts[0])
+	return b.either(ctx, s, first != parts[0])
 }
 
 func (b *branch) both(ctx context.Context, s step) error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 )
@@ -193,7 +194,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			return o, action.End(o)
 		}
 		ending := fate.Ending{Kind: fate.Network}
-		if r.inst.c.edition() == engine.Edition2 {
+		if r.inst.c.edition().Has(edition.DeclaredRefusals) {
 			ending = r.w.bank.endingOf(debt, action.Try(), r.try.Run() != nil)
 		}
 		if ending.SQLState != "" {

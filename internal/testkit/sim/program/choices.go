@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // In edition 2 a run goes back over a step without an undo or a declaration only after an operator's choice. This file has the operator who
@@ -74,7 +75,7 @@ func (c *checker) isChosenCall(v *invocation) bool {
 // checkAsked checks that a run of edition 2 has not made a charge a second time, unless an operator has chosen that. A report is no excuse.
 func (c *checker) checkAsked(x *charge, earlier []*charge) {
 	isSame := func(y *charge) bool { return y.by[0] == x.by[0] && y.action() == x.action() }
-	if x.by[0].isRun && c.p.Editions[0] == engine.Edition2 && !x.isChosen() && slices.ContainsFunc(earlier, isSame) {
+	if x.by[0].isRun && c.p.Editions[0].Has(edition.RepairsAsk) && !x.isChosen() && slices.ContainsFunc(earlier, isSame) {
 		c.wrong("going back: %s has paid the debt %s again, and no operator has chosen that", x.name, x.debt)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file has the debts that span calls. All calls for one debt have one invocation.name, whichever ids Pawl gives them,
@@ -85,5 +86,5 @@ func (c *checker) isSettled(v *invocation) bool {
 			return true // a repetition that has succeeded stands for the failed ones, whose calls it has kept
 		}
 	}
-	return c.p.Editions[0] != engine.Edition2 && c.reported[engine.ID{Hi: v.once}.String()] || v.wasCall && c.isSettled(v.origin)
+	return !c.p.Editions[0].Has(edition.RepairsAsk) && c.reported[engine.ID{Hi: v.once}.String()] || v.wasCall && c.isSettled(v.origin)
 }

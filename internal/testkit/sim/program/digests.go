@@ -12,6 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -199,7 +200,7 @@ func (d *digest) export(action *dispatch.Action) error {
 		err := action.Interrupted()
 		switch f := (&engine.Failure{Message: answer.Error()}); {
 		case err != nil:
-		case errors.Is(answer, errJobIsLost) && d.try.Edition() == engine.Edition2 && d.seed%2 == 0:
+		case errors.Is(answer, errJobIsLost) && d.try.Edition().Has(edition.DeclaredRefusals) && d.seed%2 == 0:
 			action.Backoff.Attempts = 1
 			_, err = action.Failed(d.try, fate.Ending{Kind: fate.Unknown}, f)
 		default:

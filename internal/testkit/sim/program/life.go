@@ -12,6 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
@@ -148,10 +149,12 @@ func (c *component) triesOnRelease(last time.Time) bool {
 	return c.isPatient() && last.Sub(c.life.w.hostsChangedAt) < 11*time.Second
 }
 
-// isPatient is true for a quarter of the programs. It holds for their builds of edition 2.
-func (p *Program) isPatient() bool { return p.Seed%4 == 2 }
+// isPatient is true for the programs with edition 3, and for a quarter of the others. It holds for their builds from edition 2 on.
+func (p *Program) isPatient() bool { return p.Seed%4 == 2 || p.Editions[1].Has(edition.Patient) }
 
-func (c *component) isPatient() bool { return c.edition() == engine.Edition2 && c.life.w.p.isPatient() }
+func (c *component) isPatient() bool {
+	return c.edition().Has(edition.Policies) && c.life.w.p.isPatient()
+}
 
 // jitter draws the backoffs of a component.
 func jitter(seed uint64, name int) func(time.Duration) time.Duration {

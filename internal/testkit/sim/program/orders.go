@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -101,7 +102,7 @@ func (t *trader) request() dispatch.Offer {
 		Offer:  engine.Offer{Actor: stockOf(t.IntN(4) / 3), Name: stepReserve, Value: strconv.AppendQuote(nil, t.try.Self().ID)},
 		Starts: true, StartsNext: true, Input: fmt.Append(nil, t.Uint32()),
 	}
-	if t.IntN(6) == 0 && t.try.Edition() >= engine.Edition2 {
+	if t.IntN(6) == 0 && t.try.Edition().Has(edition.AnsweredRequests) {
 		o.Value = []byte("[]")
 	}
 	if t.IntN(10) == 0 {

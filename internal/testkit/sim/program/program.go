@@ -56,9 +56,9 @@
 // With [WithTurns] and [WithLimitedRuns] runs wait for places, under limits on open runs and in schedules that do not overlap. The world never
 // sees more open runs than a limit allows, and at the end new runs can fill all places.
 //
-// With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in both editions,
+// With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in all editions,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
-// [WithEdition] gives any program edition 2, in which the bank also answers with plain errors.
+// [WithEdition] gives any program edition 2, in which the bank also answers with plain errors. [WithNewestEdition] gives most programs edition 3.
 // With [WithLapses] the program runs again after the end of Keep, with new keys, and once more on a backup, with the keys that were lost.
 // With [WithReader] a client asks every kind of query meanwhile, among values and times at their limits.
 //

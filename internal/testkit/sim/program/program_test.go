@@ -25,6 +25,7 @@ var (
 	shrinks  = flag.Int("shrinks", 2000, "how many runs may be used to make a failing program smaller")
 	survey   = flag.Bool("survey", false, "go on after a failure, and give each one line")
 
+	older     = flag.Bool("older", false, "use only the editions 1 and 2, as the lists of rare seeds do")
 	workflows = flag.Bool("workflows", false, "give workflows to the programs of all seeds")
 )
 
@@ -281,11 +282,18 @@ func withChildren(seed uint64) *program.Program {
 	return program.WithChildren(program.WithEvents(program.WithHabits(program.RandomWorkflows(seed))))
 }
 
-// runAll runs the programs of so many seeds, or that of the flag seed. Some have edition 2.
+func withEdition(p *program.Program) *program.Program {
+	if *older {
+		return program.WithEdition(p)
+	}
+	return program.WithNewestEdition(p)
+}
+
+// runAll runs the programs of so many seeds, or that of the flag seed. Most have edition 3.
 func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) *tally {
 	name, c := t.Name(), &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	if *seed != 0 {
-		p := program.WithEdition(random(*seed))
+		p := withEdition(random(*seed))
 		r := run(t, p)
 		if r.Err != nil {
 			report(t, name, p, r, run)
@@ -300,7 +308,7 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 			t.Run(fmt.Sprint(w), func(t *testing.T) {
 				t.Parallel()
 				for i := taken.Add(1) - 1; i < int64(n) && (*survey || !c.stop()); i = taken.Add(1) - 1 {
-					p := program.WithEdition(random(*from + uint64(i)))
+					p := withEdition(random(*from + uint64(i)))
 					r := run(t, p)
 					switch c.add(r); {
 					case r.Err == nil:

@@ -8,7 +8,7 @@ import (
 )
 
 // TestRareSeedsOfMakeSim runs programs that only make sim reaches, each of which has shown a fault in going back.
-// To see one, run its test with the seed: -run '^TestBooks$' -seed 1328 -v.
+// To see one, run its test with the seed: -run '^TestBooks$' -seed 1328 -older -v.
 func TestRareSeedsOfMakeSim(t *testing.T) {
 	if testing.Short() {
 		t.Skip("further random programs")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file deploys the releases of a program, and checks their runs. Each violation begins with "a release:".
@@ -37,8 +38,19 @@ func WithEdition(p *Program) *Program {
 	return p
 }
 
-// isStrict reports whether a run is of edition 2 as soon as it meets changed code.
-func (p *Program) isStrict() bool { return p.Editions[1] == engine.Edition2 }
+// WithNewestEdition is WithEdition, but gives edition 3 to two of three programs. A quarter of those with releases move there and back.
+func WithNewestEdition(p *Program) *Program {
+	switch n := rand.New(rand.NewPCG(p.Seed, 0xed13)).IntN(6); {
+	case n == 0 && p.Walk != nil:
+		p.Editions = [builds]engine.Edition{2, 3, 2}
+	case n < 4:
+		p.Editions = [builds]engine.Edition{3, 3, 3}
+	}
+	return WithEdition(p)
+}
+
+// isStrict reports whether a run is of edition 2 or later as soon as it meets changed code.
+func (p *Program) isStrict() bool { return p.Editions[1].Has(edition.ProvenReplay) }
 
 // buildOf returns the build with which a component joins now.
 func (w *world) buildOf(slot int) int {

@@ -1,0 +1,57 @@
+package dispatch
+
+import "github.com/pawl-go/pawl/internal/replay"
+
+// The dry pass of an exact run holds each early step for good (replay.HeldForGood). A goroutine of this process blocks in such a step,
+// and a host leaves the request of its code unanswered.
+
+// IsExact reports whether the run has begun, or made its tail call, under an edition with exact replays.
+func (r *Run) IsExact() bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.replay.IsExact()
+}
+
+// hold opens a wait that never ends. For code in this process it returns with the end of the attempt.
+func (r *Run) hold() error {
+	h, foreign := r.newHandover(), r.onForeignGoroutine()
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	h.yield(foreign)
+	r.replay.Open(&h.wait, nil)
+	if r.advance(); r.host != nil {
+		r.holdsRequest = true
+		return replay.ErrHeld
+	}
+	defer h.awaitDismissal()
+	return h.await(replay.Working)
+}
+
+// TakeHeld reports whether the step of the host's present message is held, and forgets that.
+func (r *Run) TakeHeld() (held bool) {
+	if r.c.rehearsal == nil {
+		return false
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	held, r.holdsRequest = r.holdsRequest, false
+	return held
+}
+
+// PassesHeld says that the host's code goes on behind a held step, since it needs no answer or has abandoned the step. That step
+// would run late, so the replay differs. Only foreign threads send their steps in any order.
+func (r *Run) PassesHeld() {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if c := r.replay.LackedRecord(); c != nil && !r.replay.Unordered() {
+		r.halt(c)
+	}
+}
+
+// warnOfPassedWait logs an open wait, which may be nil, without which a run that is not exact goes on. Component.mu is held.
+func (r *Run) warnOfPassedWait(s *replay.Step) {
+	if req := r.attempt.req; s != nil && r.replay.Strict && !r.replay.IsExact() && r.attempt.e.canceled() == nil {
+		r.c.log.Warn("a run goes on without the wait in which it was, since its code passes over that wait or has renamed it. "+
+			"A run that has begun under edition 3 would be parked", "actor", req.Actor, "invocation", req.ID, "wait", s.String())
+	}
+}

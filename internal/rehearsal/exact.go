@@ -1,0 +1,59 @@
+package rehearsal
+
+import (
+	"context"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// The first pass of a judgement holds the early steps of an exact run (replay.EarlySteps), and gives them no placeholders.
+//
+//	a due record is missing   the replay differs
+//	the code reaches all      the early steps are those of other branches, and go on at the frontier
+//	another record is missing such as a clean-up over which the run must go back: the passes of judgement.go decide
+
+// holding is what that pass has found.
+type holding struct {
+	holds     bool
+	firstHeld *replay.Step     // nil for none
+	lacked    *replay.Conflict // see replay.Run.LackedRecord
+	isRacy    bool             // the run is exact, and its foreign threads may have other early steps in the next attempt
+}
+
+func (h *holding) examine(trail *replay.Run) {
+	h.firstHeld, h.lacked, h.isRacy = trail.FirstHeld(), trail.LackedRecord(), trail.IsExact() && trail.Unordered()
+}
+
+func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration, isProof bool) (Judgement, error) {
+	owned := map[int]bool{}
+	play := func(kind passKind, holds bool) (*Pass, error) {
+		return x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, kind: kind, owned: owned, isProof: isProof, holding: holding{holds: holds}})
+	}
+	first, err := play(emptyResults, true)
+	if err != nil {
+		return Judgement{}, err
+	}
+	early := replay.Unjudged
+	switch forecast := first.result(); {
+	case first.firstHeld == nil:
+		if first.isRacy && first.lacked == nil {
+			early = replay.AtTheFrontier
+		}
+	case first.lacked != nil:
+		return misfitOf(first.lacked).judgement(), nil //nolint:nilerr // the conflict is the judgement
+	case len(first.patches) > 0:
+		return lacksPatch(&first.patches[0], first.firstHeld.CommonName()), nil
+	case forecast.Kind == GoesOn:
+		return Judgement{Forecast: forecast, EarlySteps: replay.AtTheFrontier}, nil
+	default:
+		early = replay.InPlace
+		if first, err = play(emptyResults, false); err != nil {
+			return Judgement{}, err
+		}
+	}
+	j, err := x.judgeByPlaceholders(first, func(kind passKind) (*Pass, error) { return play(kind, false) })
+	j.EarlySteps = early
+	return j, err
+}

@@ -1,0 +1,63 @@
+package rehearsal
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// Edition 2 lets code pass over an open wait, and run a new step before it. This file names such a wait in the forecast, and keeps the
+// answer to a question from a further round of its loop.
+
+// openWaits is what a pass has found about them.
+type openWaits struct {
+	passedWait *replay.Step     // see replay.Run.PassedWait
+	round      *replay.Conflict // see replay.Run.QuestionBehindRound
+	isOfAgent  bool             // that round is a step of an agent, whose loop depends on each result
+}
+
+// noteRound is called for each new step before the frontier. The host's mutex is held, as for examineWaits.
+func (p *Pass) noteRound(s *replay.Step) {
+	if p.round == nil && p.trail.Strict && p.saved.Mark == nil {
+		role, _ := p.trail.RoleOf(s)
+		p.round, p.isOfAgent = p.trail.QuestionBehindRound(s), role != replay.NoAgent
+	}
+}
+
+func (p *Pass) examineWaits() {
+	if _, heldUp := p.trail.HeldUp(); p.trail.Strict && !p.trail.IsExact() && p.saved.Mark == nil && (!heldUp || p.met != nil) {
+		p.passedWait = p.trail.PassedWait()
+	}
+}
+
+// mayMisdirectAnswer reports whether it depends on the result of a further round whether the code comes to the question. The second pass has
+// other placeholders, or is empty.
+func (p *Pass) mayMisdirectAnswer(second *Pass) bool {
+	if p.round == nil {
+		return false
+	}
+	reached, reachedInSecond := p.round.Step.IsReached(), second.round == nil || second.round.Step.IsReached()
+	if reached && reachedInSecond {
+		return false
+	}
+	takesOneWay := second.round == nil || reached == reachedInSecond && slices.Equal(p.met, second.met) && second.forecast.Kind == GoesOn
+	return p.isOfAgent || p.forecast.Kind != GoesOn || !takesOneWay
+}
+
+// namingPassedWait adds that wait to the forecast of a run that goes on.
+func (p *Pass) namingPassedWait(f Forecast) Forecast {
+	s := p.passedWait
+	if s == nil || f.Kind != GoesOn && f.Kind != NewStep {
+		return f
+	}
+	if f.Kind == GoesOn {
+		f.Kind = Differs
+	}
+	f.Step, f.Reason = s.CommonName(), "the code may pass over an open wait"
+	f.Detail = fmt.Sprintf("the run waits in %v, and a trial replay does not come to that wait", s)
+	if p.forecast.Kind == GoesOn {
+		f.PassedWait, f.Reason = s, "the code passes over an open wait, or has renamed it"
+	}
+	return f
+}

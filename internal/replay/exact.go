@@ -1,0 +1,157 @@
+package replay
+
+import (
+	"errors"
+	"slices"
+	"strings"
+)
+
+// The replay of an exact run fits only if the code reaches all due records (due.go) without any new step. A new step that comes before
+// such a record is early. It may belong to a branch that is at its own frontier, so a dry pass holds all early steps for good. If the
+// other branches then reach the records, the early steps begin at the frontier. Otherwise the replay differs.
+//
+// This rule adds to those of edition 2, which alone judge a canceled run and the records that are not due.
+
+// EarlySteps says what Begin does with an early step.
+type EarlySteps uint8
+
+// The treatments of early steps.
+const (
+	Unjudged      EarlySteps = iota // Begin returns ErrUnproven
+	HeldForGood                     // Begin returns ErrHeld
+	AtTheFrontier                   // the step goes on when the replay is over
+	InPlace                         // the step runs at once if Run.Proven admits it, as when a run goes back over a clean-up
+)
+
+// ErrHeld is the error of Begin for a step behind which the driver must not let the code go on.
+var ErrHeld = errors.New("a new step is held")
+
+// exactness is the part of a Run for that rule.
+type exactness struct {
+	EarlySteps EarlySteps
+
+	isCanceled    func() bool
+	landmarks     []landmark // in the order of the trail, from the first that may be missing
+	forgone       []landmark // that an operator's decision covers
+	withdrawnFrom int        // the first place at which this attempt has withdrawn an event
+	firstHeld     *Step      // which is not in the trail; nil for none
+}
+
+// IsExact reports whether the run has begun under an edition with exact replays.
+func (r *Run) IsExact() bool { return r.flags&exact != 0 }
+
+// MakeExact is called for a Fresh run, before Prepare.
+func (r *Run) MakeExact() { r.flags |= exact }
+
+// Prepare is called before the replay, when Version is set.
+func (r *Run) Prepare(isCanceled func() bool) {
+	for _, s := range r.steps {
+		s.isOfThisVersion = s.release == r.Version && r.writer == r.Version
+	}
+	if r.isCanceled = isCanceled; r.IsExact() {
+		r.listLandmarks()
+	}
+}
+
+// NotePrefix begins the name of a Read in which an SDK or an adapter records a value for itself.
+const NotePrefix = "note "
+
+// isHidden reports whether a step is such a note, which the application's code does not show.
+func isHidden(kind Kind, text string) bool {
+	return kind == Read && (strings.HasPrefix(text, NotePrefix) || strings.HasPrefix(text, agentRunPrefix))
+}
+
+// LacksRecord reports whether the code has yet to reach a due record.
+func (r *Run) LacksRecord() bool {
+	for ; len(r.landmarks) > 0; r.landmarks = r.landmarks[1:] {
+		switch m := r.landmarks[0]; {
+		case m.isReached() || !r.isDue(m):
+		case r.mayForgo(m):
+			r.forgone = append(r.forgone, m)
+		default:
+			return !r.isCanceled()
+		}
+	}
+	return false
+}
+
+// mayForgo reports whether an operator's decision covers a landmark. No dry pass gets beyond a new question, so a plan has the question
+// that it replaces as unproven.
+func (r *Run) mayForgo(m landmark) bool {
+	return r.acceptsMissing(m.step) || r.covers != nil && !m.step.stands() && slices.Contains(r.covers.Unproven, m.step.NameInPlan())
+}
+
+// LackedRecord returns the conflict for the first such record, or nil.
+func (r *Run) LackedRecord() *Conflict {
+	if !r.LacksRecord() {
+		return nil
+	}
+	c := &Conflict{Step: r.landmarks[0].step, Reason: NotReached, isWait: r.landmarks[0].isWait}
+	if r.firstHeld != nil {
+		c.Reason, c.other = Overtaken, r.firstHeld.CommonName()
+	}
+	return c
+}
+
+// checkDue is called when the code will reach no further record. The error is a Conflict.
+func (r *Run) checkDue() error {
+	if c := r.LackedRecord(); c != nil {
+		return c
+	}
+	for _, m := range r.forgone {
+		if s := m.step; !m.isReached() && r.isDue(m) {
+			r.mark(s, waived)
+			r.accepted = append(r.accepted, &Conflict{Step: s, Reason: NotReached, isWait: m.isWait})
+		}
+	}
+	r.forgone = nil
+	return nil
+}
+
+// dueWait returns a step that the code has begun, and for which it has yet to wait, or nil.
+func (r *Run) dueWait() *Step {
+	if r.LacksRecord() && r.landmarks[0].isWait {
+		return r.landmarks[0].step
+	}
+	for _, m := range r.forgone {
+		if m.isWait && !m.isReached() && m.step.begin.done {
+			return m.step
+		}
+	}
+	return nil
+}
+
+// isEarly is called for a new step. A plan lists only named steps, so it covers the reads and the waits for several as well.
+func (r *Run) isEarly(kind Kind, text string) bool {
+	if r.EarlySteps == InPlace || !r.LacksRecord() || isHidden(kind, text) {
+		return false
+	}
+	return !r.acceptsNew(kind, text) && (!r.Accepts() || (&Step{Kind: kind}).IsNamed())
+}
+
+// addEarly is add for an early step. Its beginning stands at the end of the trail.
+func (r *Run) addEarly(kind Kind, text string, in Input) (*Step, error) {
+	if err := r.checkNamesakes(kind, text, in); err != nil {
+		return nil, err
+	}
+	switch r.EarlySteps {
+	case Unjudged:
+		return nil, ErrUnproven
+	case HeldForGood:
+		if r.firstHeld == nil {
+			r.firstHeld = &Step{Kind: kind, Name: text}
+		}
+		return nil, ErrHeld
+	}
+	if err := r.checkReplacement(kind, text, in); err != nil {
+		return nil, err
+	}
+	s, err := r.record(kind, text, in, nil)
+	if err == nil {
+		s.added, s.isEarly = false, true
+	}
+	return s, err
+}
+
+// FirstHeld returns the first step for which Begin has returned ErrHeld, or nil.
+func (r *Run) FirstHeld() *Step { return r.firstHeld }
