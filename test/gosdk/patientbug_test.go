@@ -35,3 +35,22 @@ func TestACorrectionResumesARunWhoseCleanUpHasOnlyWaited(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOldReleaseThatDiffersDoesNotHideABug(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		old := deploy(w, "v1", inEdition(3, o, "?go"))
+		old.Drain()
+		deploy(w, "v2", withCode(3, func(ctx context.Context, _ int) (string, error) {
+			_, _ = releasedFlow(o, "a:x ?go")(ctx, 0)
+			panic("a typo")
+		}))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		old.Restart()
+		offerTo(w, "a", "go")
+		wantParked(w, run, "a typo")
+		deploy(w, "v3", inEdition(3, o, "a:x ?go"))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+	})
+}

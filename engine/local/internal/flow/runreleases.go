@@ -12,7 +12,8 @@ import (
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
 // that is up. If none fits, the run is parked, and is tried again when another release joins. A barred release gets no work.
-// The same holds for an undo function that cannot read its recorded values, and for a patient run that has met a bug.
+// The same holds for an undo function that cannot read its recorded values, and for a patient run that has met a bug. If all other releases differ,
+// such a run returns to the release with the bug, so that it is parked with the bug as its reason.
 // In edition 2, each session without a version counts as a release.
 
 // TriedRelease is a release that has had a run, other than the one that has begun it and still fits.
@@ -20,7 +21,12 @@ type TriedRelease struct {
 	Version string // or the result of releaseOfSession
 	Differs bool
 	Step    string // at which the replay differs
+	// HasBug is true if Differs stands for a bug in code that fits.
+	HasBug bool
 }
+
+// bugMark is the record.ProgressOp.Attempt for TriedRelease.HasBug. Release 0.8 ignores it.
+const bugMark = 1
 
 // fieldTriedRelease is the field of a row for each of them.
 const fieldTriedRelease = 47
@@ -102,6 +108,9 @@ func (t TriedRelease) op(run engine.ID) *record.ProgressOp {
 	if t.Differs {
 		x.Workflow = record.DiffersOn
 	}
+	if t.HasBug {
+		x.Attempt = bugMark
+	}
 	return x
 }
 
@@ -109,7 +118,7 @@ func (t TriedRelease) op(run engine.ID) *record.ProgressOp {
 func (p *Pending) noteTried(x *record.ProgressOp) {
 	others := slices.DeleteFunc(slices.Clone(p.TriedReleases()), func(t TriedRelease) bool { return t.Version == x.Name })
 	others = others[max(0, len(others)-mostReleases):]
-	p.owing().tried = append(others, TriedRelease{Version: x.Name, Differs: x.Workflow == record.DiffersOn, Step: x.Method})
+	p.owing().tried = append(others, TriedRelease{Version: x.Name, Differs: x.Workflow == record.DiffersOn, Step: x.Method, HasBug: x.Attempt == bugMark})
 }
 
 // forgetTried is called at a tail call, which begins a new record. The row is touched already.
@@ -152,6 +161,9 @@ func (f *Flow) fittingHosts(p *Pending) []Hosting {
 	}
 	suited := only(hosts, func(o Hosting) bool { return f.suits(o, p) })
 	if len(suited) == 0 {
+		if withBug := only(hosts, func(o Hosting) bool { return f.fitsWithBug(o, p) }); len(withBug) > 0 {
+			return withBug
+		}
 		return only(hosts, func(o Hosting) bool { return f.admits(o, p) })
 	}
 	if p.Request.IsRun() {
@@ -178,6 +190,10 @@ func (f *Flow) admits(o Hosting, p *Pending) bool {
 }
 
 func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
+
+func (f *Flow) fitsWithBug(o Hosting, p *Pending) bool {
+	return f.admits(o, p) && slices.Contains(p.TriedReleases(), TriedRelease{Version: p.releaseOf(o.Member), Differs: true, HasBug: true})
+}
 
 func (f *Flow) mayGet(m *Member, p *Pending) bool {
 	return slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m })
@@ -212,8 +228,9 @@ func (f *Flow) differs(p *Pending, why *engine.Failure) bool {
 
 // WriteDiffers adds to the record with which a component parks p that the replay differs on its release, if that is the reason.
 func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) {
-	if step, _ := why.DiffersAt(); f.differs(p, why) {
-		w.Progress(record.OpWorkflow, TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step}.op(p.Request.ID))
+	if step, isDifference := why.DiffersAt(); f.differs(p, why) {
+		tried := TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step, HasBug: !isDifference && p.Request.IsRun()}
+		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
 	}
 }
 
@@ -248,12 +265,16 @@ func (f *Flow) hasUntriedRelease(p *Pending) bool {
 	})
 }
 
-// MayFitNow reports whether p is parked since its replay has differed, and a release is up that has not tried it.
+// MayFitNow reports whether p is parked since its replay has differed, and a release is up that has not tried it, or that fits it with a bug.
 func (f *Flow) MayFitNow(p *Pending) bool {
 	if p.Status != Parked || p.End == nil || !f.hasChoice(p) {
 		return false
 	}
-	return p.End.Outcome.Failure.AwaitsRelease() && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return f.suits(o, p) })
+	why := p.End.Outcome.Failure
+	return why.AwaitsRelease() && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool {
+		_, isDifference := why.DiffersAt()
+		return f.suits(o, p) || isDifference && f.fitsWithBug(o, p)
+	})
 }
 
 // Unrenewed returns the entries that a resume has to keep in order to renew nothing.

@@ -168,7 +168,6 @@ func (w *world) passesOn(r *run, f *engine.Failure) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r.invocation.doubted = r.invocation.doubted || f.InDoubt()
-	r.invocation.metBug = r.invocation.metBug || r.inst.c.isPatient() && f.Kind == engine.FailurePanic
 }
 
 // mayDoubt reports whether an action of v, or below it, may have been left without an answer. mu is held.

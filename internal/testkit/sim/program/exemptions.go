@@ -24,7 +24,6 @@ const (
 	redoneInEdition1  Exemption = "redone in edition 1"
 	redoneLockInDoubt Exemption = "redone lock in doubt"
 	refusedRepetition Exemption = "refused repetition"
-	fitsWithBug       Exemption = "fits with a bug"
 	guessedInEdition1 Exemption = "guessed in edition 1"
 	lostEarlyBegin    Exemption = "lost early begin"
 	untracedRestore   Exemption = "untraced restore"
@@ -33,7 +32,7 @@ const (
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
 	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt,
-	refusedRepetition, fitsWithBug, guessedInEdition1, lostEarlyBegin, untracedRestore,
+	refusedRepetition, guessedInEdition1, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

@@ -119,8 +119,7 @@ func (w *world) checkStops() error {
 			v.unfit[b] = v.unfit[b] || has
 			mayFitAnother = mayFitAnother || v.builds[b] && !v.unfit[b]
 		}
-		if w.res.Stops++; !mayFitAnother && !w.exempt(redoneInOtherCode, v.id, v.redone && v.hasSeveralBuilds()) &&
-			!w.exempt(fitsWithBug, v.id, v.metBug && v.hasSeveralBuilds()) {
+		if w.res.Stops++; !mayFitAnother && !w.exempt(redoneInOtherCode, v.id, v.redone && v.hasSeveralBuilds()) {
 			return fmt.Errorf("a release: %v has stayed parked under each of its builds: %s", in.Request.Actor, in.Why)
 		}
 	}

@@ -19,7 +19,6 @@ const rejected = "a validation rejects "
 type edited struct {
 	builds   [builds]bool         // of its attempts
 	unfit    [builds]bool         // that were up while the run stayed parked for a difference
-	metBug   bool                 // a patient attempt has passed on a panic, so Pawl does not try that release again
 	redone   bool                 // by an operator
 	wentBack bool                 // a redo or a renewal may have dropped steps of it
 	passed   map[string]time.Time // when an attempt has first left each stretch, by place
