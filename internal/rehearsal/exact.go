@@ -10,20 +10,22 @@ import (
 
 // The first pass of a judgement holds the early steps of an exact run (replay.EarlySteps), and gives them no placeholders.
 //
-//	a due record is missing   the replay differs
-//	the code reaches all      the early steps are those of other branches, and go on at the frontier
-//	another record is missing such as a clean-up over which the run must go back: the passes of judgement.go decide
+//   - If a due record is then missing, the replay differs.
+//   - If the code reaches all records, the early steps are those of other branches, and go on at the frontier.
+//   - If only other records are missing, such as a clean-up over which the run must go back, the passes of judgement.go decide.
 
 // holding is what that pass has found.
 type holding struct {
 	holds     bool
 	firstHeld *replay.Step     // nil for none
 	lacked    *replay.Conflict // see replay.Run.LackedRecord
+	goesBack  bool             // see replay.Run.LacksOnlyUnwinding
 	isRacy    bool             // the run is exact, and its foreign threads may have other early steps in the next attempt
 }
 
 func (h *holding) examine(trail *replay.Run) {
 	h.firstHeld, h.lacked, h.isRacy = trail.FirstHeld(), trail.LackedRecord(), trail.IsExact() && trail.Unordered()
+	h.goesBack = trail.LacksOnlyUnwinding()
 }
 
 func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration, isProof bool) (Judgement, error) {
@@ -41,11 +43,11 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 		if first.isRacy && first.lacked == nil {
 			early = replay.AtTheFrontier
 		}
-	case first.lacked != nil:
+	case first.lacked != nil && !first.goesBack:
 		return misfitOf(first.lacked).judgement(), nil //nolint:nilerr // the conflict is the judgement
-	case len(first.patches) > 0:
+	case first.lacked == nil && len(first.patches) > 0:
 		return lacksPatch(&first.patches[0], first.firstHeld.CommonName()), nil
-	case forecast.Kind == GoesOn:
+	case first.lacked == nil && forecast.Kind == GoesOn:
 		return Judgement{Forecast: forecast, EarlySteps: replay.AtTheFrontier}, nil
 	default:
 		early = replay.InPlace

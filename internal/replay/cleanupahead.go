@@ -103,6 +103,21 @@ func (r *Run) hasErrorAhead() bool {
 	return slices.ContainsFunc(r.trail[r.cursor:], func(e *event) bool { return !e.done && e.step.traits&precedesError != 0 })
 }
 
+// LacksOnlyUnwinding reports whether the first due record that the code lacks follows a clean-up which it has not reached either, in a run that
+// an error has unwound. That record may be of a handler, so the rules of going back decide.
+func (r *Run) LacksOnlyUnwinding() bool {
+	if !r.LacksRecord() {
+		return false
+	}
+	isUnreached := func(e *event) bool { return e.end == nil && !e.done && e.step.takesBack() }
+	showsError := func(s *Step) bool {
+		return s.traits&cleansUp != 0 && (s.traits&(unwound|precedesError) != 0 || s.marks&(waived|dropped) != 0)
+	}
+	before := r.trail[:r.landmarks[0].step.begin.place]
+	first := slices.IndexFunc(before, isUnreached)
+	return first >= 0 && slices.ContainsFunc(r.steps[before[first].step.number:], showsError)
+}
+
 // AskedCleanUp returns the clean-up at which a resume with choices begins, or nil.
 func (r *Run) AskedCleanUp() *Step {
 	for _, s := range r.liveSteps() {

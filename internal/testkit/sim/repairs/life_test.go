@@ -31,9 +31,9 @@ type life struct {
 }
 
 // live starts an order, and calls repair when it has stopped.
-func live(t *testing.T, seed uint64, program block, repair func(*life)) (acts []string) {
+func live(t *testing.T, edition int, seed uint64, program block, repair func(*life)) (acts []string) {
 	t.Helper()
-	l := &life{shop: shop{partner: newPartner(), isPatient: seed%4 == 3}, program: program, random: rand.New(rand.NewPCG(seed, 2))}
+	l := &life{shop: shop{partner: newPartner(), edition: edition, isPatient: edition > 2 || seed%4 == 3}, program: program, random: rand.New(rand.NewPCG(seed, 2))}
 	var timeline string
 	pawltest.Run(t, func(w *pawltest.World) {
 		l.World = w

@@ -19,7 +19,7 @@ func TestPlans(t *testing.T) {
 	acts := map[string]int{}
 	for seed := *from; seed < *from+uint64(*programs); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			for _, act := range live(t, seed, randomProgram(seed), (*life).repairOrCancel) {
+			for _, act := range live(t, []int{2, 3, 3}[seed%3], seed, randomProgram(seed), (*life).repairOrCancel) {
 				acts[act]++
 			}
 		})
@@ -43,7 +43,9 @@ func TestRareSeeds(t *testing.T) {
 		7389: "a resume does not renew the action in doubt of another branch",
 		9560: "the panic of a branch cancels the action of another branch",
 	} {
-		t.Run(fault, func(t *testing.T) { live(t, seed, randomProgram(seed), (*life).repairOrCancel) })
+		for edition := 2; edition <= 3; edition++ {
+			t.Run(fault, func(t *testing.T) { live(t, edition, seed, randomProgram(seed), (*life).repairOrCancel) })
+		}
 	}
 }
 

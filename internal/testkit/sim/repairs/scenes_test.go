@@ -57,7 +57,7 @@ func TestAdvice(t *testing.T) {
 		"a declared child comes first": {"resume", block{around(server, 8, "", around(child, 9, "", step{ID: 10, Verb: mail, Declares: 1}), typo)}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			live(t, 1, c.program, func(l *life) {
+			live(t, 2, 1, c.program, func(l *life) {
 				l.repairAll()
 				l.expect(strings.Join(l.acts, " ") == c.acts, "the acts are %q, want %q", l.acts, c.acts)
 				l.expect(l.partner.keys["transfer6"] <= 1, "a rejected transfer is sent again")
@@ -97,7 +97,7 @@ func TestOneActEndsARunAndItsCallee(t *testing.T) {
 	} {
 		for _, link := range []step{callee, around(call, 8, "", callee), around(delegate, 8, "", callee)} {
 			t.Run(name+" below "+link.name(), func(t *testing.T) {
-				live(t, 1, block{charge, around(server, 7, "", link)}, func(l *life) {
+				live(t, 2, 1, block{charge, around(server, 7, "", link)}, func(l *life) {
 					l.mend()
 					l.Crash()
 					l.planResume(l.id)
@@ -114,7 +114,7 @@ func TestOneActEndsARunAndItsCallee(t *testing.T) {
 
 func TestCodeThatCatchesParkedGoesOn(t *testing.T) {
 	t.Parallel()
-	live(t, 1, block{around(call, 8, catches, ship), charge}, func(l *life) {
+	live(t, 2, 1, block{around(call, 8, catches, ship), charge}, func(l *life) {
 		l.mend()
 		l.must(l.operator().Resume(context.Background(), l.callee()))
 		l.wait()
@@ -124,7 +124,7 @@ func TestCodeThatCatchesParkedGoesOn(t *testing.T) {
 
 func TestAnAnsweredCalleeIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	live(t, 1, block{around(call, 8, "", ship), charge}, func(l *life) {
+	live(t, 2, 1, block{around(call, 8, "", ship), charge}, func(l *life) {
 		l.partner.standing["by hand"] = ship.name()
 		l.must(l.Admin().Answer(l.Context(), l.callee().String(), struct{}{}, nil))
 		l.repairAll()
@@ -141,7 +141,7 @@ func TestACallThatWentOnAlone(t *testing.T) {
 		callee := around(call, 9, givesUp, steps...)
 		for _, link := range []step{callee, around(child, 8, "", callee), around(delegate, 8, "", callee)} {
 			t.Run(name+" below "+link.name(), func(t *testing.T) {
-				live(t, 1, block{charge, link}, func(l *life) {
+				live(t, 2, 1, block{charge, link}, func(l *life) {
 					l.mend()
 					l.must(l.operator().Resume(context.Background(), l.callee()))
 					if l.wait(); len(steps) < 4 {
@@ -158,7 +158,7 @@ func TestACallThatWentOnAlone(t *testing.T) {
 
 func TestARedoRepeatsAChildThatHasCleanedUp(t *testing.T) {
 	t.Parallel()
-	live(t, 1, block{around(server, 8, childDeletes, typo)}, func(l *life) {
+	live(t, 2, 1, block{around(server, 8, childDeletes, typo)}, func(l *life) {
 		l.repairOne()
 		keeps := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{"delete8"}}})
 		l.expect(l.operator().Redo(keeps, l.id, "", "") != nil, "a choice leaves the next server behind")
@@ -171,7 +171,7 @@ func TestARedoRepeatsAChildThatHasCleanedUp(t *testing.T) {
 func TestPastRoundsAreAskedAbout(t *testing.T) {
 	t.Parallel()
 	past := func(id int) step { return step{ID: id, Verb: "create", Style: sharesNames, Declares: 1} }
-	live(t, 1, block{past(6), past(7), around(server, 8, sharesNames, typo)}, func(l *life) {
+	live(t, 2, 1, block{past(6), past(7), around(server, 8, sharesNames, typo)}, func(l *life) {
 		l.repairOne()
 		l.expect(l.info(l.id).Status == engine.StatusParked, "the run has not asked")
 		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: l.info(l.id).LastError.Undeclared()}})
@@ -185,7 +185,7 @@ func TestPastRoundsAreAskedAbout(t *testing.T) {
 // The flag is released, so a program that is not patient may still send a key with a second input.
 func TestASecondInputLeavesATrace(t *testing.T) {
 	t.Parallel()
-	live(t, 1, block{{ID: 1, Verb: mail, Trouble: lost, Style: changes}}, func(l *life) {
+	live(t, 2, 1, block{{ID: 1, Verb: mail, Trouble: lost, Style: changes}}, func(l *life) {
 		l.repairOne()
 		l.expect(report.AdviseOn(new(l.info(l.id))).Act == report.Settle, "the advice is not to settle")
 		clear(l.partner.inputs)

@@ -25,6 +25,7 @@ type shop struct {
 	partner      *partner
 	mended       map[string]bool // nil in the first release
 	firstWords   map[string]bool // the mails whose new words are rolled back
+	edition      int
 	isPatient    bool
 	declaresOnce bool // the calls of methods are declared
 }
@@ -40,7 +41,7 @@ type task struct {
 }
 
 func (s *shop) register(app *pawl.App) {
-	pawl.Edition(app, 2)
+	pawl.Edition(app, s.edition)
 	pawl.DefaultPolicy(app, pawl.Backoff{Patient: s.isPatient, Attempts: 2})
 	pawl.RegisterWorkflow(app, order, s.invoke)
 	pawl.RegisterFunc(app, func(string) *clerk { return &clerk{shop: s} })

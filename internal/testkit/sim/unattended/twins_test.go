@@ -18,7 +18,7 @@ var (
 )
 
 // withFewTries makes days of virtual time cheap.
-var withFewTries = declarations{pawl.Backoff{Patient: true, Timeout: asTaught.policy.Timeout, First: time.Second, Max: 5 * time.Hour}, true}
+var withFewTries = declarations{3, pawl.Backoff{Timeout: asTaught.policy.Timeout, First: time.Second, Max: 5 * time.Hour}, true}
 
 var (
 	unattended = days{declarations: asTaught, trouble: 20 * time.Hour}
@@ -78,7 +78,7 @@ func TestRareSeeds(t *testing.T) {
 
 func TestControls(t *testing.T) {
 	impatient, plainRefusals, eternalKeys := unattended, unattended, settled
-	impatient.policy = pawl.Backoff{Timeout: asTaught.policy.Timeout}
+	impatient.edition = 2
 	plainRefusals.holdsForKey = false
 	eternalKeys.policy.KeyLife = 1000 * keyMemory
 	for want, d := range map[error]days{errStopped: impatient, errOtherEnd: plainRefusals, errPaidTwice: eternalKeys} {
