@@ -6,12 +6,14 @@ import (
 	"context"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/test/ordinary"
@@ -26,7 +28,7 @@ var golden = flag.String("golden", "", "write the golden data of this release, s
 //	unfinished.json   the programs
 func TestGoldenRuns(t *testing.T) {
 	eachLanguage(t, programPlayers, func(t *testing.T, language string, player commands) {
-		eachEdition(t, func(t *testing.T, edition int) {
+		eachEdition(t, lastGoldenEdition(), func(t *testing.T, edition int) {
 			rig.EachGolden(t, goldenFolder("testdata", language, edition), *golden,
 				func(dir string) { leaveRuns(newStage(t, dir, player, edition)) },
 				func(t *testing.T, dir string) { finishRuns(newStage(t, dir, player, edition)) })
@@ -34,10 +36,19 @@ func TestGoldenRuns(t *testing.T) {
 	})
 }
 
-// goldenFolder returns the folder of the archives of a player. Those of edition 2 are in a subfolder.
+// lastGoldenEdition returns the newest edition that has golden data, or gets them now.
+func lastGoldenEdition() int {
+	if *golden != "" {
+		return int(engine.NewestEdition)
+	}
+	later, _ := filepath.Glob("testdata/go/edition*")
+	return 1 + len(later)
+}
+
+// goldenFolder returns the folder of the archives of a player. Those of later editions are in subfolders.
 func goldenFolder(testdata, language string, edition int) string {
-	if edition == 2 {
-		return filepath.Join(testdata, language, "edition2")
+	if edition > 1 {
+		return filepath.Join(testdata, language, fmt.Sprint("edition", edition))
 	}
 	return filepath.Join(testdata, language)
 }
@@ -72,22 +83,30 @@ func leaveRuns(s *stage) {
 	rig.RemoveLocks(s.t, filepath.Join(s.dir, "data"))
 }
 
-func finishRuns(s *stage) {
+// leftRuns returns the world of the runs in golden data, and the debts at which they were held.
+func leftRuns(s *stage) (w *world, held []string) {
 	var left []ordinary.Unfinished
 	text, err := os.ReadFile(filepath.Join(s.dir, "unfinished.json"))
 	succeeds(s.t, err)
 	succeeds(s.t, json.Unmarshal(text, &left))
-	w, before := &world{stage: s}, s.entries
-	var held []string
+	w = &world{stage: s}
 	for _, u := range left {
 		w.programs, held = append(w.programs, u.After), append(held, u.Held...)
 		w.sent.Store("start "+u.After.Name, true)
 	}
+	return w, held
+}
+
+func (w *world) settledWithoutLongWaits(ctx context.Context) bool {
+	w.endLongWaits(ctx)
+	return w.settled(ctx)
+}
+
+func finishRuns(s *stage) {
+	before := s.entries
+	w, held := leftRuns(s)
 	w.start(w.programs)
-	w.judge(func(ctx context.Context) bool {
-		w.endLongWaits(ctx)
-		return w.settled(ctx)
-	})
+	w.judge(w.settledWithoutLongWaits)
 	for _, e := range s.entries[len(before):] {
 		if e.Kind != "attempt" && slices.Contains(before, e) && (e.Kind != "pay" || !slices.Contains(held, e.Debt)) {
 			s.t.Errorf("an action whose result is recorded has run again: %v", e)

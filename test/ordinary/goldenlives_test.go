@@ -26,7 +26,7 @@ type leftLives struct {
 //	lives.json   the programs and their worlds
 func TestGoldenLives(t *testing.T) {
 	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player commands) {
-		eachEdition(t, func(t *testing.T, edition int) {
+		eachEdition(t, lastGoldenEdition(), func(t *testing.T, edition int) {
 			rig.EachGolden(t, goldenFolder("lives/testdata", language, edition), *golden,
 				func(dir string) { leaveLives(t, dir, player, edition) },
 				func(t *testing.T, dir string) { finishLives(t, dir, player, edition) })
@@ -38,15 +38,12 @@ func TestGoldenLives(t *testing.T) {
 const lasting = "?offers=876000h&keys=876000h"
 
 func (left leftLives) operator(t *testing.T, dir string, player commands, edition int) *operator {
-	r := rollout{versions: rising, parameters: lasting}
-	if edition == 2 {
-		r.editions = edition2
-	}
+	r := rollout{versions: rising, parameters: lasting, editions: always(edition)}
 	return &operator{site: newSite(t, r, newOutside(t, left.Lives, left.Worlds), dir, player)}
 }
 
 func leaveLives(t *testing.T, dir string, player commands, edition int) {
-	unfinished, left := lives.Leave(lives.Setting{Strict: edition == 2}), leftLives{Worlds: map[string]*lives.World{}}
+	unfinished, left := lives.Leave(lives.Setting{Strict: edition > 1, Exact: edition > 2}), leftLives{Worlds: map[string]*lives.World{}}
 	for _, u := range unfinished {
 		left.Lives = append(left.Lives, u.Life)
 	}

@@ -34,7 +34,7 @@ func TestLives(t *testing.T) {
 					names = strings.Split(*only, ",")
 				}
 				t.Run(r.name, func(t *testing.T) {
-					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Strict: r.editions[1] == 2, Typed: typedVerbs[language]})
+					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Strict: r.editions[1] > 1, Exact: r.editions[0] > 2, Typed: typedVerbs[language]})
 				})
 			}
 		}

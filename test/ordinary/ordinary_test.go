@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/test/ordinary"
 )
@@ -44,9 +45,9 @@ var scenarios = []scenario{
 	{name: "takeovers", postgres: true, kills: 2},
 }
 
-var editionsOfSets = []int{1, 2, 2}
+var editionsOfSets = []int{1, 2, 3, 3}
 
-// TestOrdinary plays each scenario with three sets of programs: the first in edition 1, and the other two in edition 2.
+// TestOrdinary plays each scenario with four sets of programs, two of them in edition 3.
 func TestOrdinary(t *testing.T) {
 	eachLanguage(t, programPlayers, func(t *testing.T, language string, player commands) {
 		for round := range *rounds {
@@ -68,7 +69,7 @@ func TestOrdinary(t *testing.T) {
 // TestCrowd kills the player while a run awaits each of its many children alone.
 func TestCrowd(t *testing.T) {
 	eachLanguage(t, programPlayers, func(t *testing.T, _ string, player commands) {
-		eachEdition(t, func(t *testing.T, edition int) {
+		eachEdition(t, int(engine.NewestEdition), func(t *testing.T, edition int) {
 			p := ordinary.Crowd(*children)
 			p.Steps = append(p.Steps, ordinary.Step{Verb: ordinary.Ask, Name: "last", Debt: "crowd.last", Items: []ordinary.Step{}, Branches: [][]ordinary.Step{}})
 			w := &world{stage: newStage(t, t.TempDir(), player, edition), programs: []ordinary.Program{p}, ignored: []string{"crowd.last"}}

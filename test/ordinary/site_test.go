@@ -33,16 +33,25 @@ const forgetful = "?retain=0s&keys=0s&history=0s&cycle=64KiB&checkpoint=64KiB"
 var (
 	rising   = [lives.Tour]string{"v1", "v2", "v3", "v4", "v5", "v6"}
 	rollBack = [lives.Tour]string{"v1", "v2", "v1", "v3", "v4", "v5"}
-	edition2 = [lives.Tour]int{2, 2, 2, 2, 2, 2}
 	rollouts = []rollout{
 		{name: "rising", versions: rising, kills: true},
-		{name: "unversioned", editions: edition2, kills: true},
+		{name: "unversioned", editions: always(3), kills: true},
 		{name: "back", versions: rollBack, parameters: forgetful},
 		{name: "moving", versions: rising, editions: [lives.Tour]int{1, 2, 1, 2, 1, 2}, parameters: forgetful},
 		{name: "beside", versions: rollBack, postgres: true, sideBySide: true, kills: true},
-		{name: "together", versions: rollBack, editions: edition2, postgres: true, sideBySide: true, kills: true},
+		{name: "together", versions: rollBack, editions: always(3), postgres: true, sideBySide: true, kills: true},
+		{name: "late", editions: always(2), kills: true},
+		{name: "lagging", versions: rollBack, editions: always(2), postgres: true, sideBySide: true, kills: true},
+		{name: "returning", versions: rising, editions: [lives.Tour]int{3, 2, 3, 2, 3, 2}},
 	}
 )
+
+func always(edition int) (editions [lives.Tour]int) {
+	for release := range editions {
+		editions[release] = edition
+	}
+	return editions
+}
 
 // site is an engine with the players of lives that are deployed on it.
 type site struct {

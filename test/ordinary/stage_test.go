@@ -32,25 +32,25 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// commands has the command of a player for each edition. Only Java has two, since its edition is fixed when it is compiled.
+// commands has the command of a player for each edition. Only Java has several, since its edition is fixed when it is compiled.
 type commands map[int][]string
 
-func inBothEditions(command ...string) commands { return commands{1: command, 2: command} }
+func inAllEditions(command ...string) commands { return commands{1: command, 2: command, 3: command} }
 
 // eachLanguage runs a parallel subtest with each player in a folder.
 func eachLanguage(t *testing.T, folder string, test func(t *testing.T, language string, player commands)) {
 	for language, player := range map[string]func(t *testing.T) commands{
-		"go":     func(t *testing.T) commands { return inBothEditions(spawn.Command(t.Context(), folder).Args...) },
-		"python": func(t *testing.T) commands { return inBothEditions(rig.Python(t), folder+"/player.py") },
+		"go":     func(t *testing.T) commands { return inAllEditions(spawn.Command(t.Context(), folder).Args...) },
+		"python": func(t *testing.T) commands { return inAllEditions(rig.Python(t), folder+"/player.py") },
 		"java": func(t *testing.T) commands {
 			compile := func(dir string) []string { return append(rig.Java(t, dir, rig.Maven(t, "../../sdk/java")), "Player") }
-			return commands{1: compile(folder), 2: compile(copyInEdition2(t, folder))}
+			return commands{1: compile(folder), 2: compile(copyInEdition(t, folder, 2)), 3: compile(copyInEdition(t, folder, 3))}
 		},
 		"typescript": func(t *testing.T) commands {
 			rig.Node(t)
 			_, err := spawn.TypeScript(t.Context(), folder)
 			succeeds(t, err)
-			return inBothEditions("node", folder+"/player.mjs")
+			return inAllEditions("node", folder+"/player.mjs")
 		},
 	} {
 		t.Run(language, func(t *testing.T) {
@@ -62,21 +62,21 @@ func eachLanguage(t *testing.T, folder string, test func(t *testing.T, language 
 
 var outerClass = regexp.MustCompile(`(?m)^(public )?class `)
 
-// copyInEdition2 returns a directory with the Java files of a folder, whose classes declare edition 2.
-func copyInEdition2(t *testing.T, folder string) string {
+// copyInEdition returns a directory with the Java files of a folder, whose classes declare an edition.
+func copyInEdition(t *testing.T, folder string, edition int) string {
 	dir := t.TempDir()
 	files, _ := filepath.Glob(folder + "/*.java")
 	for _, file := range files {
 		source, err := os.ReadFile(file)
 		succeeds(t, err)
-		succeeds(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), outerClass.ReplaceAll(source, []byte("@pawl.Edition(2) $0")), 0o600))
+		succeeds(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), outerClass.ReplaceAll(source, fmt.Appendf(nil, "@pawl.Edition(%d) $0", edition)), 0o600))
 	}
 	return dir
 }
 
-// eachEdition runs the subtests edition1 and edition2.
-func eachEdition(t *testing.T, test func(t *testing.T, edition int)) {
-	for edition := 1; edition <= 2; edition++ {
+// eachEdition runs the subtests from edition1 to that of the last edition.
+func eachEdition(t *testing.T, last int, test func(t *testing.T, edition int)) {
+	for edition := 1; edition <= last; edition++ {
 		t.Run(fmt.Sprint("edition", edition), func(t *testing.T) { test(t, edition) })
 	}
 }

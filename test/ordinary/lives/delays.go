@@ -43,9 +43,13 @@ func (m *maker) insist(ending string) {
 	m.insert(&m.before.block, m.act(Pay, m.thing("bill")+ending).with(func(s *Step) { s.Verb, s.Reads = Insist, true }))
 }
 
-// payLate adds a payment at a place that the run has passed.
+// payLate adds a payment at a place that the run has passed. An exact run needs a patch, and is then spared that payment.
 func (m *maker) payLate() {
-	m.insert(&m.before.block, m.act(Pay, m.thing("bill")).in(m.intended(), nothing))
+	pay := m.act(Pay, m.thing("bill"))
+	if m.Exact {
+		pay = nest(If, m.thing("late"), pay)
+	}
+	m.insert(&m.before.block, pay.in(m.intended(), nothing))
 }
 
 // Queues reports whether the life has a step Queue.

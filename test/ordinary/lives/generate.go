@@ -61,6 +61,7 @@ type maker struct {
 	span                    span
 	unlocksIn               []int // the releases that free the lock
 	beforeUnlock            piece
+	inPlaceOfGate           piece   // in a mistaken release; nil for none
 	waivable                []piece // steps of the first release that a run need not take
 }
 
@@ -168,6 +169,9 @@ func (m *maker) finish() *Life {
 // body returns the whole of a line, or one round of a loop.
 func (m *maker) body() piece {
 	parts := []piece{m.before.steps, m.gate(), m.behind.steps}
+	if m.inPlaceOfGate != nil {
+		parts[1] = m.inPlaceOfGate.in(mistaken, parts[1])
+	}
 	if m.shape == line {
 		parts = append(parts, m.gate(), m.further.steps, m.gate())
 	}

@@ -27,6 +27,7 @@ var kinds = map[string]kind{
 	"add_field":    {apply: (*maker).addField, lastShape: tailing, unaided: true},
 	"add_refused":  {apply: (*maker).addRefused, lastShape: tailing},
 	"add_undo":     {apply: (*maker).addUndo, lastShape: line, alone: true},
+	"careless":     {apply: (*maker).careless, lastShape: dropping, unaided: true, alone: true},
 	"swap":         {apply: (*maker).swap, lastShape: tailing, unaided: true},
 	"rename":       {apply: (*maker).rename, lastShape: dropping, unaided: true},
 	"remove":       {apply: (*maker).remove, lastShape: dropping, unaided: true},
@@ -74,20 +75,33 @@ func (m *maker) intended() []int {
 }
 
 // add adds a step that the run has passed. The code reads the result of a screening, so edition 2 needs a patch for that.
+// An exact run needs a patch for each step.
 func (m *maker) add() {
 	added := []piece{m.mail(), m.act(Screen, m.thing("customer"))}
 	if m.shape == line { // in a loop, the payment of a past round would follow the closing of its books
 		added = append(added, m.pay())
 	}
 	where, step := m.anywhere(m.before), pick(m, added...)
-	if m.Strict && step(place{})[0].Reads {
+	if m.Exact || m.Strict && step(place{})[0].Reads {
 		step = nest(If, m.thing("check"), step)
 	}
 	m.insert(where, step.in(m.intended(), nothing))
 }
 
-// addCleanUp frees a lock that the first release has forgotten.
-func (m *maker) addCleanUp() { m.span, m.unlocksIn = beforeGate, m.intended() }
+// addCleanUp frees a lock that the first release has forgotten. An exact run takes that step late only if its operator accepts it.
+func (m *maker) addCleanUp() { m.span, m.unlocksIn, m.Accepts = beforeGate, m.intended(), m.Exact }
+
+// careless adds a harmful step that an exact run has passed, or puts such a step in the place of the gate at which the run waits.
+func (m *maker) careless() {
+	harm := m.act(GiveUp, "order")
+	switch {
+	case !m.Exact:
+	case m.Style == Declared:
+		m.inPlaceOfGate = harm
+	default:
+		m.insert(m.anywhere(m.before), pick(m, harm, m.child(harm), m.about(nest(Claim, ""), "", m.thing("claim"))).in(mistaken, nothing))
+	}
+}
 
 func (m *maker) addField() {
 	old := m.pay().with(func(s *Step) { s.Undo = UndoMethod }) // the function of the players takes the older type
@@ -96,7 +110,11 @@ func (m *maker) addField() {
 
 // addRefused adds a first step, which is refused once.
 func (m *maker) addRefused() {
-	m.before.block = slices.Insert(m.before.block, 0, nest(Retrying, "", m.boot()).in(m.intended(), nothing))
+	step := nest(Retrying, "", m.boot())
+	if m.Exact {
+		step = nest(If, m.thing("boot"), step)
+	}
+	m.before.block = slices.Insert(m.before.block, 0, step.in(m.intended(), nothing))
 }
 
 // addUndo gives a payment the undo that the first release has forgotten, and cancels the run under the last release.

@@ -128,7 +128,8 @@ func (c Code) Find(f func(Step) bool) (Step, bool) {
 // Setting is what the generator must know of the deployments and the player.
 type Setting struct {
 	RollsBack bool   // the third release has the code of the first one
-	Strict    bool   // the first release that changes the code is of edition 2
+	Strict    bool   // the first release that changes the code is of edition 2 or later
+	Exact     bool   // the run begins in edition 3
 	Typed     []Verb // those of Deposit, Quote and Sell that the player has
 }
 

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import pawl.*;
 
-/** Hosts the programs of package ordinary, with the bank and the actor that they use. For edition 2 the test compiles a copy with that annotation. */
+/** Hosts the programs of package ordinary, with the bank and the actor that they use. For a later edition the test compiles a copy with that annotation. */
 public class Player {
   record Bill(String debt, long millis, boolean undo) {
     Target<?, ?> refund() {

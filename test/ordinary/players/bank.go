@@ -17,7 +17,7 @@ var errDeclined = errors.New("declined")
 
 // isDeclined is also true for a refusal that follows a kill, which edition 2 gives to the code as an error in doubt.
 func isDeclined(err error) bool {
-	return errors.Is(err, errDeclined) || inEdition2 && errors.Is(err, pawl.ErrOutcomeUnknown) && strings.Contains(err.Error(), "declined")
+	return errors.Is(err, errDeclined) || edition > 1 && errors.Is(err, pawl.ErrOutcomeUnknown) && strings.Contains(err.Error(), "declined")
 }
 
 // Bill is the input of a payment.

@@ -43,9 +43,9 @@ class Step:
         return replace(self, debt=f"{self.debt}={decision}", millis=0)
 
 
-IN_EDITION_2 = os.environ.get("ORDINARY_EDITION") == "2"
-if IN_EDITION_2:
-    pawl.edition(2)
+EDITION = int(os.environ.get("ORDINARY_EDITION", "1"))
+if EDITION > 1:
+    pawl.edition(EDITION)
 
 FOLDER = Path(os.environ["ORDINARY"])
 PROGRAMS = json.loads((FOLDER / "programs.json").read_text(), object_hook=lambda o: Step(**o) if "verb" in o else o)
@@ -61,7 +61,7 @@ def is_declined(error: BaseException) -> bool:
     """Also true for a refusal that follows a kill, which edition 2 gives to the code as an error in doubt."""
     if isinstance(error, BaseExceptionGroup):
         return all(map(is_declined, error.exceptions))
-    return isinstance(error, Declined) or (IN_EDITION_2 and pawl.outcome_unknown(error) and "declined" in str(error))
+    return isinstance(error, Declined) or (EDITION > 1 and pawl.outcome_unknown(error) and "declined" in str(error))
 
 
 async def note(kind: str, debt: str, key: str) -> None:
@@ -109,7 +109,7 @@ async def act_on(name: str, bank: Bank, bill: Bill, *options: Any) -> str:
 
 class Desk(pawl.Actor):
     async def book(self, bill: Bill) -> str:
-        if IN_EDITION_2:
+        if EDITION > 1:
             receipt: str = await pawl.act_on(self, "book", pay, bill, *filter(None, [refund_of(bill)]))
             return receipt
         return await act("book", pay, bill)

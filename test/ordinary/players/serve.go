@@ -2,7 +2,7 @@
 // files are the player for Go.
 //
 // A player reads programs.json in the directory that the variable ORDINARY names, and appends to the file ledger there.
-// With ORDINARY_EDITION=2 it is written for that edition.
+// ORDINARY_EDITION is its edition.
 // The golden data hold runs of the workflows plain and errand, so the names and the order of their steps must stay.
 package players
 
@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"strconv"
 	"syscall"
 
 	"github.com/pawl-go/pawl"
@@ -27,7 +28,7 @@ const (
 	errand  pawl.Workflow[Bill, string]           = "errand"
 )
 
-var inEdition2 = os.Getenv("ORDINARY_EDITION") == "2"
+var edition, _ = strconv.Atoi(os.Getenv("ORDINARY_EDITION"))
 
 // Serve is the player for Go. It returns after SIGTERM.
 func Serve() error {
@@ -50,8 +51,8 @@ func Serve() error {
 	}
 	defer app.Close()
 
-	if inEdition2 {
-		pawl.Edition(app, 2)
+	if edition > 1 {
+		pawl.Edition(app, edition)
 	}
 	b := &bank{ledger: ledger}
 	pawl.RegisterError("declined", errDeclined)

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import pawl.*;
 
-/** Hosts the lives of package lives. serve.go describes the world's interface. For edition 2 the test compiles a copy with that annotation. */
+/** Hosts the lives of package lives. serve.go describes the world's interface. For a later edition the test compiles a copy with that annotation. */
 public class Player {
   record Order(String deed, String what, int sum) {}
 

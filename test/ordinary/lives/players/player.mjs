@@ -2,8 +2,9 @@
 
 import * as pawl from 'pawl'
 
-const checked = process.env.LIVES_EDITION !== '2'
-if (!checked) pawl.edition(2)
+const edition = Number(process.env.LIVES_EDITION ?? 1)
+const checked = edition < 2
+if (!checked) pawl.edition(edition)
 
 const programs = await (await fetch(process.env.LIVES)).json()
 const declarations = { read: pawl.readStep, repeat: pawl.repeatStep, keep: pawl.keepStep }

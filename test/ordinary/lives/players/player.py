@@ -16,9 +16,10 @@ from typing import Any
 
 import pawl
 
-CHECKED = os.environ.get("LIVES_EDITION") != "2"
+EDITION = int(os.environ.get("LIVES_EDITION", "1"))
+CHECKED = EDITION < 2
 if not CHECKED:
-    pawl.edition(2)
+    pawl.edition(EDITION)
 
 DECADES = timedelta(days=20000)
 

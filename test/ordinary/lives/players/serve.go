@@ -2,7 +2,7 @@
 // files are the player for Go.
 //
 // The variable LIVES has the URL of the world. A GET returns the code of the player's release. A POST with the text
-// "DEED WHAT SUM KEY" makes a request, and the status 402 refuses it. With LIVES_EDITION=2 a player is written for that
+// "DEED WHAT SUM KEY" makes a request, and the status 402 refuses it. With LIVES_EDITION=2 or 3 a player is written for that
 // edition, and also gets the status 503 for requests that were carried out. The golden data hold runs of these players, so the
 // names and the inputs of their steps must stay. A player hosts the workflow booth only with LIVES_BOOTH=true, since its limit
 // raises the format of older data.
@@ -17,6 +17,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -50,8 +51,8 @@ func Serve() error {
 	defer app.Close()
 
 	checked := []pawl.TypeOption{pawl.Checked()}
-	if os.Getenv("LIVES_EDITION") == "2" {
-		pawl.Edition(app, 2)
+	if edition, _ := strconv.Atoi(os.Getenv("LIVES_EDITION")); edition > 1 {
+		pawl.Edition(app, edition)
 		checked = nil
 	}
 	pawl.RegisterError("refused", errRefused)
