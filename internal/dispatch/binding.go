@@ -35,6 +35,9 @@ type Config struct {
 	Groups bool
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
+	// OnTestReplay, if set, has runs replayed after each step (workflow_eachstep.go), and is called before each such replay. It must not
+	// block, or call the component.
+	OnTestReplay func(run engine.ID)
 
 	callees func(typ string) []*engine.Type // of a Rehearser, which has no members; see otherNames
 }

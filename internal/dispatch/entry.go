@@ -38,6 +38,8 @@ type entry struct {
 	tookWrongEnd bool
 	// wantsDefaults is true after Run.askForDefaults.
 	wantsDefaults bool
+	// replayedAtEnd is true once replayBeforeEnd has begun a replay. Code that adds a step in each replay would otherwise never end.
+	replayedAtEnd bool
 	proofs        *proofs // nil until a run has met a new step before its frontier
 
 	await int    // counts the callees of earlier attempts that have not ended

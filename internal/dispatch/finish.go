@@ -45,7 +45,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	if res, late := attempt.stopTimeout(); late {
 		end = ending{Result: res, how: timedOut}
 	}
-	if attempt.Resting() {
+	if attempt.run.replayBeforeEnd(end); attempt.Resting() {
 		end = ending{how: rests}
 	}
 	if c.rehearsal != nil {

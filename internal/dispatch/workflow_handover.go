@@ -270,6 +270,7 @@ func (h *Handover) take(end replay.End) error {
 	h.taken = true
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
+	r.replayAfterStep(end)
 	r.replay.End(&h.wait, end)
 	r.advance()
 	err := h.await(replay.Ready)
