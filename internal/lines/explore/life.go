@@ -36,7 +36,7 @@ type life struct {
 	out []*lines.Message
 }
 
-func newLife(disk *memdisk.Disk, rests bool, log *slog.Logger) (*life, error) {
+func newLife(disk *memdisk.Disk, rests bool, onReplay func(engine.ID), log *slog.Logger) (*life, error) {
 	sleepers := 0
 	if rests {
 		sleepers = -1
@@ -50,7 +50,7 @@ func newLife(disk *memdisk.Disk, rests bool, log *slog.Logger) (*life, error) {
 	cfg := lines.Config{Engine: eng, Logger: log, Stepwise: true, New: func(h lines.Hosting) (_ *dispatch.Component, err error) {
 		c := dispatch.Config{
 			Name: "test", Answers: h.Answers, Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers, Linger: dispatch.LingerInTests,
-			Jitter: func(time.Duration) time.Duration { return 0 },
+			Jitter: func(time.Duration) time.Duration { return 0 }, OnTestReplay: onReplay,
 		}
 		if err = c.SetGroups(os.Getenv(dispatch.ShardsVariable)); err == nil {
 			l.client, err = dispatch.New(c)

@@ -30,12 +30,13 @@ type story struct {
 	hasFields bool               // a method of an actor has run
 	attempts  map[int64]*attempt // of workflows, by run
 	steps     map[string]*step   // of workflows
+	replays   *replays
 }
 
 func newStory() story {
 	return story{
 		clock: time.Now(), runs: map[int64]*lines.Message{}, asked: map[int64]*lines.Message{}, made: map[string]int64{},
-		attempts: map[int64]*attempt{}, steps: map[string]*step{},
+		attempts: map[int64]*attempt{}, steps: map[string]*step{}, replays: &replays{},
 	}
 }
 
@@ -58,6 +59,7 @@ func (s *story) event(text string) { s.lines = append(s.lines, [2]string{"", tex
 
 func (s *story) died(when string) {
 	s.dead = true
+	s.replays.due.Clear()
 	s.event("the process dies " + when + ", and starts again")
 }
 
@@ -154,6 +156,7 @@ func (s *story) begin(m *lines.Message) {
 	switch {
 	case isWorkflow(&m.Target) && s.beginAttempt(m):
 		s.add(m.Run, "wakes, and runs from its top to where it was", "")
+	case s.beginReplay(m):
 	case s.made[key] == 1:
 		s.add(m.Run, "begins", "")
 	default:
@@ -275,6 +278,8 @@ func (s *story) write(w io.Writer) {
 		fmt.Fprintf(w, "\nhint: %s ran again from its top. Use the network, the clock and random numbers only in act, and keep its state in local variables.\n", name(s.again[0]))
 	case len(s.again) > 0:
 		fmt.Fprintf(w, "\nhint: %s ran again from its beginning. Put its effects on the outside into act, and its state into public fields.\n", name(s.again[0]))
+	case !s.dead && s.replays.last != nil:
+		fmt.Fprintf(w, "\nhint: explore runs %s again from its top after each step. It must take the same steps each time, so read the outside only in act.\n", name(s.replays.last))
 	case s.dead && s.hasFields:
 		fmt.Fprint(w, "\nhint: private fields are lost with the process. Put state into public ones.\n")
 	}

@@ -25,12 +25,14 @@ type attempt struct {
 	delegates int
 	keys      map[string]string // the idempotency keys of its present tries, by the name of the action
 	resting   bool              // it has been told to go to disk
+	isReplay  bool              // see replays.go
 }
 
 // step is what the attempts of a run have in common, until its tail call.
 type step struct {
 	told   map[string]int // how often the timeline has each line
 	onDisk bool
+	ending string // the last line about an end
 }
 
 func isWorkflow(t *lines.Target) bool { return t.Method == engine.WorkflowMethod }
@@ -69,8 +71,9 @@ func (s *story) sentByWorkflow(a *attempt, m *lines.Message) (repeated bool) {
 	case "end":
 		if a.step.onDisk = a.resting; a.resting {
 			s.add(m.Run, "goes to disk", "")
-		} else {
-			s.add(m.Run, ending(m), m.Where)
+		} else if text := ending(m); !a.isReplay || text != a.step.ending {
+			a.step.ending = text
+			s.add(m.Run, text, m.Where)
 		}
 	case "sleep":
 		return s.addNew(m.Run, fmt.Sprintf("begins the sleep %q %s", m.Name, endOfSleep(m)), m.Where)

@@ -92,7 +92,7 @@ func (w *world) run() error {
 
 // boot opens the engine, and has the application connect to it.
 func (w *world) boot(op string) (err error) {
-	if w.life, err = newLife(w.disk, w.rests, slog.New(&w.mistakes)); err != nil {
+	if w.life, err = newLife(w.disk, w.rests, w.onReplay(), slog.New(&w.mistakes)); err != nil {
 		return err
 	}
 	// The application repeats its requests, but not its verdict.
@@ -157,6 +157,11 @@ func (w *world) pass() error {
 			w.alarms[m.N] = time.Now().Add(m.Within.Duration())
 		}
 		return nil
+	case "end":
+		if w.story.restsForReplay(m.Run) { // that is no point, so the replays add no schedule
+			w.life.give(m)
+			return nil
+		}
 	}
 	repeated, root := w.story.sent(m), w.cancellable(m.Run)
 	if m.Op == "end" || m.Op == "acted" {
