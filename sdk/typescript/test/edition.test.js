@@ -66,7 +66,7 @@ const failing = (...errors) => () => {
 test('the declaration comes once, above the first workflow', () => {
   pawl.edition(2)
   assert.throws(() => pawl.edition(1), /a program has one edition/)
-  assert.throws(() => pawl.edition(3), /editions 1 and 2, and not 3/)
+  assert.throws(() => pawl.edition(4), /editions 1 to 3, and not 4/)
   const late = spawnSync(process.execPath, ['--input-type=module', '-e', "import * as p from 'pawl'; p.workflow('order', () => {}); p.edition(2)"], { cwd: new URL('.', import.meta.url) })
   assert.match(String(late.stderr), /edition\(2\) comes after the workflow order: put the call above the first workflow/)
 })

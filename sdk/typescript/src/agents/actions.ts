@@ -13,7 +13,7 @@ import { misuse } from '../running/misuse.js'
 import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry } from '../wire/errors.js'
 import type { Description } from '../wire/messages.js'
 import { clearImmediate, setImmediate } from '../wire/timers.js'
@@ -67,7 +67,7 @@ function addAdvice(e: PawlError): void {
 
 /** Says how the journal keeps the exception of a nested step, which is no action of its own. */
 function nestedEnding({ kind, selected }: Description, step: Step): End {
-  if (inEdition2() && step.isLasting && kind !== 'refusal') return { temporary: true, openKey: step.key }
+  if (hasRule('declaredRefusals') && step.isLasting && kind !== 'refusal') return { temporary: true, openKey: step.key }
   return { temporary: kind === 'retry' || kind === 'network' || !!selected || (kind === 'unknown' && isPatient()) }
 }
 
@@ -259,7 +259,7 @@ export class AgentActions {
           return end.again || !shared ? end : { ...end, changes: tracked.changes() }
         } catch (error) {
           const meaning = meaningOf(error)
-          if (inEdition2() && meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
+          if (hasRule('mistakesStop') && meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
           const described: Description = caller?.aborted ? { kind: 'aborted', framework: true } : { ...describe(this.#run, meaning, policy), framework: isOfFramework(meaning) }
           if (stop.aborted || (!parent && (described.kind === 'retry' || inherits(meaning, Failure)))) throw error
           ran = { error }
@@ -303,7 +303,7 @@ export class AgentActions {
       const lane = this.#ownLane()
       const name = `${lane.name}/${step}`
       if (this.#run.replay) return (await actOn(name, (_, key) => code(key), lane.number, ...options)) ?? needsResult(this.#run) // the lanes of a workflow share their names
-      const actor = this.#actor ?? (inEdition2() ? (this.#run.actor as unknown as Actor) : undefined)
+      const actor = this.#actor ?? (hasRule('actionsNameActor') ? (this.#run.actor as unknown as Actor) : undefined)
       return await (actor ? act(actor, name, code, ...options) : act(name, code, ...options))
     } catch (e) {
       if (!(e instanceof PawlError)) throw e

@@ -4,7 +4,7 @@
 
 import { createHash } from 'node:crypto'
 import { isData, isRecord } from '../values/data.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 import { context } from '../running/context.js'
@@ -129,9 +129,9 @@ export class Memory {
   }
 }
 
-/** Edition 2 stops the run, whose replay would go on with another context. */
+/** The rule mistakesStop stops the run, whose replay would go on with another context. */
 function reportLoss(text: string): void {
   const run = context.getStore()?.run
-  if (run && inEdition2()) run.complain('bad_payload', text)
+  if (run && hasRule('mistakesStop')) run.complain('bad_payload', text)
   else logOnce('warn', text)
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { Link } from '../calls/link.js'
 import { link, missingDirectory } from '../calls/process.js'
 import type { Hosted } from '../running/execution.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { errorOf } from '../wire/errors.js'
 import { logLine } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
@@ -65,7 +65,7 @@ let rehearsals = 0
 
 /** @internal Returns the answer to a request that describes types. The engine may run their workflows meanwhile. */
 export async function requestWithCode<T>(own: Link, types: Hosted[], request: Fields): Promise<T> {
-  if (inEdition2()) own.need('edition')
+  if (hasRule('declared')) own.need('edition')
   const rehearsal = ++rehearsals
   own.rehearsals.set(rehearsal, new Map(types.map(t => [t.name, t])))
   const reply = await own.request({ ...request, rehearsal, types: Object.fromEntries(types.map(t => [t.name, t.description])) })

@@ -12,7 +12,7 @@ import { callWorkflow } from '../running/stack.js'
 import { State } from '../running/state.js'
 import { finish } from '../running/unfinished.js'
 import { received } from '../values/data.js'
-import { inEdition2, noteDefined } from '../wire/edition.js'
+import { declaredEdition, hasRule, noteDefined } from '../wire/edition.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
 /** A class of actors, a workflow, or an undo function. */
@@ -28,7 +28,7 @@ export function typeOf(servable: Servable): Hosted {
 /** A link tells by the identity of `of` whether a name is served again, or by another class or workflow. */
 const declaredTypes = new WeakMap<Workflow | UndoFunction, Hosted>()
 
-const rulesOfTypes = (): { edition?: number; patient?: true } => ({ edition: inEdition2() ? 2 : undefined, patient: isPatient() || undefined })
+const rulesOfTypes = (): { edition?: number; patient?: true } => ({ edition: hasRule('declared') ? declaredEdition : undefined, patient: isPatient() || undefined })
 
 function undoType({ name, code, options, input: schema }: UndoFunction): Hosted {
   if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
@@ -53,8 +53,8 @@ function workflowType(workflow: Workflow): Hosted {
   return {
     name,
     of,
-    checked: checked || inEdition2(),
-    errors: errors ?? (checked || inEdition2() ? [] : undefined),
+    checked: checked || hasRule('checkedRuns'),
+    errors: errors ?? (checked || hasRule('checkedRuns') ? [] : undefined),
     methods: new Map([[workflowMethod, method]]),
     description: {
       methods: [workflowMethod],

@@ -49,7 +49,7 @@ export interface ActorClass {
   /**
    * Parks an invocation that has undos after an unexpected exception, and holds them.
    *
-   * Deprecated: declare `edition(2)`, which does that for every class.
+   * Deprecated: declare `edition(3)`, which does that for every class.
    */
   parkOnPanic?: boolean
   /** Declares that the methods touch the outside world only in actions. A call then needs one commit instead of two. */

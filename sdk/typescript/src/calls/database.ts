@@ -12,7 +12,7 @@ import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient
 import { finish } from '../running/unfinished.js'
 import { data, present } from '../values/data.js'
 import { plainAnswer } from '../values/statements.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { ActionFault, PawlError } from '../wire/errors.js'
 import { logOnce } from '../wire/logging.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
@@ -164,7 +164,7 @@ export async function outboxCancel(tx: Queryable | OrmTransaction, run: Fn, reas
 async function insert(tx: object, row: unknown[]): Promise<void> {
   const problem = 'the outbox is used outside of a transaction, so no rollback takes its row back: give it the client that has sent BEGIN, or the tx of your ORM'
   const sql = queryableOf(tx)
-  if (inEdition2() && autocommits(tx)) {
+  if (hasRule('mistakesStop') && autocommits(tx)) {
     await sql.query('SELECT 1') // a BEGIN that is not awaited may still be in the client's queue
     if (autocommits(tx)) throw misuse('bad_method', problem)
   }

@@ -12,7 +12,7 @@ import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
 import { Backoff, defaultPolicy, withDefaults } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
@@ -96,7 +96,7 @@ function withOwner<T>(what: string, args: unknown[], use: (bound: boolean, rest:
 /** Behind a shared queue the context may be that of another method, whose record would get the action and its undo. */
 function withoutOwner<T>(args: unknown[], use: (bound: boolean, rest: unknown[]) => T): T {
   const { run, action } = context.getStore() ?? {}
-  if (inEdition2() && run?.actor instanceof Actor && !action) {
+  if (hasRule('actionsNameActor') && run?.actor instanceof Actor && !action) {
     throw misuse('bad_method', `the action "${args[0]}" in ${run.name} does not name its actor: pass this first, as in act(this, name, ...)`)
   }
   return use(false, args)

@@ -6,7 +6,7 @@ import { placeholder } from '../running/placeholder.js'
 import { valueOf } from '../values/data.js'
 import { suspendAfter } from '../wire/duration.js'
 import { isPatient } from '../running/backoff.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { logLine, logOfEngine, logOnce } from '../wire/logging.js'
 import { mark, restored } from '../wire/marks.js'
@@ -79,7 +79,7 @@ export class Link implements Receiver, Host {
       if (type.methods.has(workflowMethod)) this.#suspendAfter = suspendAfter()
       this.types.set(type.name, type)
     }
-    if (inEdition2()) this.need('edition')
+    if (hasRule('declared')) this.need('edition')
     if (isPatient()) this.need('patience')
     if (this.connection) this.#hello()
     if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')

@@ -4,7 +4,7 @@ import { context, type Try } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import { present, received } from '../values/data.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 
@@ -28,14 +28,14 @@ function stopIfOver(what: string): void {
   const { run, own, cleansUp } = runningTry(what)
   const stop = [own.signal, run.signal(!cleansUp)].find(signal => signal?.aborted)
   if (!stop) return
-  if (!inEdition2()) return logOnce('warn', `an action of ${run.name} saves progress after its try was told to stop: end its loop when signal() is aborted, or declare edition(2), in which ${what} throws`)
+  if (!hasRule('progressStopsTry')) return logOnce('warn', `an action of ${run.name} saves progress after its try was told to stop: end its loop when signal() is aborted, or declare edition(3), in which ${what} throws`)
   own.listens = true
   throw stop.reason
 }
 
 /** The engine records the value of a try that is over too: it may be the id of a paid job. */
 function send(message: Fields, run: Run): void {
-  if (inEdition2() ? run.link.counts(run) : !run.over) run.link.send({ ...message, run: run.message.run })
+  if (hasRule('progressStopsTry') ? run.link.counts(run) : !run.over) run.link.send({ ...message, run: run.message.run })
 }
 
 /**
@@ -55,7 +55,7 @@ export function saveProgress(progress: unknown): void {
 /** Is `saveProgress`, but resolves when no crash can lose the value. */
 export async function commitProgress(progress: unknown): Promise<void> {
   const [message, run] = saving('commitProgress', progress)
-  if (run.over && inEdition2()) send(message, run)
+  if (run.over && hasRule('progressStopsTry')) send(message, run)
   else await run.link.value(message, run)
   stopIfOver('commitProgress')
 }

@@ -5,7 +5,7 @@
 import { callingWorkflow } from '../running/context.js'
 import { isForeign, Losers } from '../running/losers.js'
 import { parts } from './question.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 
 /** The listeners of a wait. */
@@ -115,7 +115,7 @@ export function watchRaces(): void {
       const ended = () => racing.forEach(listeners => listeners.lost++)
       if (racing.length > 0) race.then(ended, ended)
       const foreign = values.filter(isForeign)
-      if (run.replay && foreign.length > 0 && inEdition2()) (run.replay.losers ??= new Losers()).watch(race, foreign)
+      if (run.replay && foreign.length > 0 && hasRule('losersReported')) (run.replay.losers ??= new Losers()).watch(race, foreign)
       return race
     })
   }

@@ -24,7 +24,7 @@ export interface WorkflowOptions {
   /**
    * Parks a run, with its results and undos, after an unexpected exception and at each difference between a replay and the record.
    *
-   * Deprecated: declare `edition(2)`, in which every workflow is checked.
+   * Deprecated: declare `edition(3)`, in which every workflow is checked.
    */
   checked?: boolean
   /**
@@ -49,7 +49,7 @@ export interface WorkflowOptions {
   /**
    * Parks a run that has undos after an unexpected exception, and holds them.
    *
-   * Deprecated: declare `edition(2)`, which does that for every workflow.
+   * Deprecated: declare `edition(3)`, which does that for every workflow.
    */
   parkOnPanic?: boolean
   /**

@@ -6,7 +6,7 @@ import { isObservable } from '../values/lazy.js'
 import { problemOf } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import { exceptionOf, knownClass } from '../values/thrown.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, PawlError } from '../wire/errors.js'
 import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
@@ -39,7 +39,7 @@ export class Action {
   async perform(act: Fields): Promise<unknown> {
     const { run } = this
     if (run.stage !== 'running') throw this.#givenUp(false)
-    if (run.mistake && inEdition2()) throw run.mistake
+    if (run.mistake && hasRule('mistakesStop')) throw run.mistake
     const { replay } = run
     const requestsIfAlone = replay?.open === 0 ? run.requests.length + 1 : undefined
     let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
@@ -62,7 +62,7 @@ export class Action {
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
     // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
     const keepsClass = reply.error?.pawl || reply.error?.undeclared || reply.replays
-    if (reply.error?.unknown && inEdition2() && !keepsClass) throw madeFrom(reply.error, new InDoubt(reply.error.message))
+    if (reply.error?.unknown && hasRule('declaredRefusals') && !keepsClass) throw madeFrom(reply.error, new InDoubt(reply.error.message))
     if (replay && live && (reply.error?.thrown || reply.error?.stack) && !reply.error.code) this.#warnOfLostClass(live[0])
     if (reply.error?.thrown) throw this.#withLive(await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors), () => errorOf(reply.error!)), live)
     if (reply.error) throw this.#withLive(errorOf(reply.error), live)
@@ -163,7 +163,7 @@ export class Action {
     checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
     if (run.failed && own.listens) return abandoned(this.#givenUp(true))
-    if (run.mistake && inEdition2() && !run.inWorkflow) return parking(run.mistake)
+    if (run.mistake && hasRule('mistakesStop') && !run.inWorkflow) return parking(run.mistake)
     if (thrown) return this.#ending(meaningOf(thrown[0]), own)
     try {
       const what = `the result of the action "${name}"`

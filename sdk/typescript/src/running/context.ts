@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { misuse } from './misuse.js'
 import { runsOfActors, type Run } from './run.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import { text, type Labels, type Description } from '../wire/messages.js'
 
@@ -56,10 +56,10 @@ export function maybeRunning(what: string): Run | undefined {
   return c?.run
 }
 
-/** Edition 2 parks the run, so the step that follows has no effect. */
+/** The rule mistakesStop parks the run, so the step that follows has no effect. */
 function reportForeignWait(run: Run): void {
   const text = `${run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`
-  if (!inEdition2()) logOnce('warn', text)
+  if (!hasRule('mistakesStop')) logOnce('warn', text)
   else if (!run.waivers.passes("a promise that is not Pawl's")) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to go on as the code is`)
 }
 

@@ -5,7 +5,7 @@ import { problemOf } from '../values/problem.js'
 import { classOf, stateOf } from '../values/sqlstate.js'
 import { retryAfterOf, statusOf } from '../values/status.js'
 import { thrownOf } from '../values/thrown.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule } from '../wire/edition.js'
 import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, ofParkedRun, PawlError, Retry } from '../wire/errors.js'
 import type { Description, Fields, Problem } from '../wire/messages.js'
 import { isPatient, type Backoff } from './backoff.js'
@@ -42,7 +42,7 @@ export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Bac
   if (lost) return { kind: 'network', text: lost === e ? String(e) : `${e}: ${lost}` }
   if (ofParkedRun.has(e as object)) return { kind: 'retry' }
   const facts = { selected: policy?.selects(e) || undefined, retry_after: retryAfterOf(e), status: statusOf(e), sqlstate: stateOf(e) || undefined, for_key: holdsForKey(e) }
-  if (inEdition2() ? isRefusal(e) : isRefusal(inDoubt(e, false))) return { kind: 'refusal', ...facts }
+  if (hasRule('declaredRefusals') ? isRefusal(e) : isRefusal(inDoubt(e, false))) return { kind: 'refusal', ...facts }
   if (isMistake(e)) return { kind: 'misuse', ...facts }
   if (isAborted(e)) return { kind: 'aborted', ...facts }
   const listed = inherits(e, Failure) ? undefined : errors.find(c => inherits(e, c))
@@ -51,20 +51,20 @@ export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Bac
 
 const holdsForKey = (e: unknown): true | undefined => Object(e).constructor?.holdsForKey === true || undefined
 
-/** Reports whether nothing is known of an exception in edition 2, so that it belongs in the log. */
+/** Reports whether nothing is known of an exception from edition 2 on, so that it belongs in the log. */
 export function isUnexplained({ kind, place, selected, retry_after, status = 0, rolled_back, framework }: Description, e: unknown): boolean {
   const reachesAgent = framework || place === 'model' || (place === 'agent' && !isPatient())
   const isKnown = selected || retry_after !== undefined || rolled_back || reachesAgent || (place === 'transaction' && classOf(e) !== 'final')
-  return inEdition2() && !isKnown && (kind === 'unknown' || (kind === 'listed' && (status === 408 || status === 429 || status >= 500)))
+  return hasRule('declaredRefusals') && !isKnown && (kind === 'unknown' || (kind === 'listed' && (status === 408 || status === 429 || status >= 500)))
 }
 
 /** Returns the members of an `acted` for an engine up to 0.7, which leaves the decision to the SDK. */
 function forOlderEngine(ending: Description, e: unknown, error: Problem): Fields {
   const { kind, place, selected, retry_after, after = retry_after, rolled_back, text } = ending
   if (isUnexplained(ending, e)) return { retry: true, unexpected: true }
-  const isStrict = inEdition2() && place !== 'agent' && place !== 'model' && !rolled_back
+  const isStrict = hasRule('declaredRefusals') && place !== 'agent' && place !== 'model' && !rolled_back
   const passes = (isStrict && (kind === 'aborted' || after !== undefined)) || (place === 'transaction' && classOf(e) !== 'final')
   if (kind === 'retry' || kind === 'network' || selected || passes) return { error: text ? { message: text } : error, retry: true, after }
   if (isStrict && kind === 'listed') return { error: { ...error, code: ending.class, stack: undefined } }
-  return { rolled_back, happened: (inEdition2() && kind === 'misuse') || undefined }
+  return { rolled_back, happened: (hasRule('mistakesStop') && kind === 'misuse') || undefined }
 }

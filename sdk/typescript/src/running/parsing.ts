@@ -41,7 +41,7 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (reply.error?.code === 'not_found') return present
   const note = valueOf(reply) as Note
   if (!accepted) reportReading(run, schema, raw, undefined, question?.id)
-  if (!accepted && run.inEdition2 && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
+  if (!accepted && run.hasRule('checkedRuns') && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
     const remedy = 'restore its name or give it a default, and resume the run. With --accept recorded the run goes on without the member'
     return run.park(`the schema demands a member that the run has not recorded (${end.reason.message}): ${remedy}`)
   }

@@ -2,7 +2,7 @@
 
 import type { Schema } from '../values/shape.js'
 import type { ErrorClass } from '../values/thrown.js'
-import { inEdition2 } from '../wire/edition.js'
+import { hasRule, type Rule } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
 import { logOnce, type LogDetails } from '../wire/logging.js'
 import { undoMethod, workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
@@ -142,12 +142,12 @@ export abstract class Run {
   }
 
   /** The rules of a replay follow the run, which keeps its edition under older code. */
-  get inEdition2(): boolean {
-    return inEdition2() || (this.message.edition ?? 1) >= 2
+  hasRule(rule: Rule): boolean {
+    return hasRule(rule) || hasRule(rule, this.message.edition)
   }
 
   get checked(): boolean {
-    return !!this.type.checked || (this.inWorkflow && this.inEdition2)
+    return !!this.type.checked || (this.inWorkflow && this.hasRule('checkedRuns'))
   }
 
   /** The facts of a log line about the run. */
@@ -186,9 +186,9 @@ export abstract class Run {
     this.#onStage?.forEach(f => f())
   }
 
-  /** Reports code that is probably wrong, but may be meant: an error in edition 2, in `explore` and in a checked workflow, and otherwise a warning. */
+  /** Reports code that is probably wrong, but may be meant: an error from edition 2 on, in `explore` and in a checked workflow, and otherwise a warning. */
   complain(code: string, text: string, warning = text): void {
-    if (this.link.where || ((this.checked || inEdition2()) && !this.waivers.passes(text))) this.mistake ??= new PawlError(code, text)
+    if (this.link.where || ((this.checked || hasRule('mistakesStop')) && !this.waivers.passes(text))) this.mistake ??= new PawlError(code, text)
     else logOnce('warn', warning)
   }
 

@@ -1,22 +1,48 @@
-// The edition of this process's program.
+// The edition of this process's program, and the rules of each edition.
 
 const editions = [1, 2, 3]
 
-let declared: number | undefined
+/** The first edition of each rule. */
+const rules = {
+  /** The program needs an engine with editions, and may have a default policy. */
+  declared: 2,
+  /** A workflow's run is parked at each difference from its record, and at each bug. */
+  checkedRuns: 2,
+  /** Code that is probably wrong is refused or parked, and not only logged. */
+  mistakesStop: 2,
+  /** Only a declared error is a refusal. Any other exception leaves its action in doubt. */
+  declaredRefusals: 2,
+  /** A method passes `this` to its actions. */
+  actionsNameActor: 2,
+  /** `saveProgress` throws once its try has been told to stop. */
+  progressStopsTry: 2,
+  /** An event that an async function takes after losing a race is reported. */
+  losersReported: 2,
+  /** The default policy is patient. */
+  patient: 3,
+  /** The slips in the code of an exact run are stopped or named: see running/slips.ts. */
+  slipsNamed: 3,
+}
+
+/** @internal */
+export type Rule = keyof typeof rules
+
+/** @internal Is undefined until the program declares one. */
+export let declaredEdition: number | undefined
 /** @internal See noteDefined. */
 export let firstDefined: string | undefined
 
 /** @internal */
-export function declareEdition(number: 1 | 2 | 3): void {
+export function declareEdition(number: number): void {
   if (!editions.includes(number)) throw new RangeError(`this release of Pawl has the editions 1 to ${editions.length}, and not ${JSON.stringify(number)}`)
-  if (declared === number) return
-  if (declared) throw new Error(`the program is declared as edition ${declared} and as edition ${number}: a program has one edition`)
+  if (declaredEdition === number) return
+  if (declaredEdition) throw new Error(`the program is declared as edition ${declaredEdition} and as edition ${number}: a program has one edition`)
   if (firstDefined) throw new Error(`edition(${number}) comes after ${firstDefined}: put the call above the first workflow, in the module that defines it`)
-  declared = number
+  declaredEdition = number
 }
 
-/** @internal */
-export const inEdition2 = (): boolean => (declared ?? 1) >= 2
+/** @internal Reports whether an edition, by default that of the program, has a rule. */
+export const hasRule = (rule: Rule, edition: number = declaredEdition ?? 1): boolean => edition >= rules[rule]
 
 /** @internal Notes code whose rules a later declaration could no longer set. */
 export function noteDefined(what: string): void {

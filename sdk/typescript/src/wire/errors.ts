@@ -1,4 +1,4 @@
-import { inEdition2 } from './edition.js'
+import { hasRule } from './edition.js'
 import { logOnce } from './logging.js'
 import { seconds, type Duration, type Problem } from './messages.js'
 import { isMinified } from './minified.js'
@@ -7,7 +7,7 @@ type FailureClass = Function & { code?: string }
 
 /** @internal Refuses a program whose recorded name of an error may change with each build. Edition 1 only logs it. */
 export function rejectMinified(advice: string): void {
-  if (inEdition2()) throw new TypeError(advice)
+  if (hasRule('mistakesStop')) throw new TypeError(advice)
   logOnce('error', advice)
 }
 
@@ -37,7 +37,7 @@ const classes = new Map<string, Function>()
  * it by its class, and its fields travel with it. The code is the name of the class, or its
  * `static code`, which a minified program must declare. Any other exception reaches the caller as a Failure with an empty code.
  *
- * `static holdsForKey = true` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. In edition 2 such a
+ * `static holdsForKey = true` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. From edition 2 on such a
  * refusal reaches its handler also after a crash or a lost answer, where any other becomes an error in doubt. Use it only if the provider
  * would have repeated an earlier success under that key.
  */
@@ -80,7 +80,7 @@ export abstract class Expired extends PawlError {
   }
 }
 
-/** @internal In edition 2, the error of an action that may have happened. It is no Failure, so no handler of refusals gets it. */
+/** @internal From edition 2 on, the error of an action that may have happened. It is no Failure, so no handler of refusals gets it. */
 export class InDoubt extends Error {
   readonly code = ''
 
@@ -159,7 +159,7 @@ export function meaningOf(e: unknown): unknown {
 
 export function errorOf(p: Problem): Failure {
   if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)
-  if (p.unknown && !p.code && !p.stack && !p.thrown && inEdition2()) return madeFrom(p, new InDoubt(p.message))
+  if (p.unknown && !p.code && !p.stack && !p.thrown && hasRule('declaredRefusals')) return madeFrom(p, new InDoubt(p.message))
   const code = p.code ?? ''
   const e = inDoubt(new Failure(p.message, p.stack ? { cause: p.stack } : undefined), p.unknown)
   if (typeof p.detail === 'object' && p.detail) Object.defineProperties(e, Object.getOwnPropertyDescriptors(p.detail))
