@@ -1,0 +1,27 @@
+// A release for editions.test.js: node release.js EDITION DIRECTORY ID.
+// It starts the run or wakes it, and prints the values of that attempt, the number of its requests and its warnings.
+
+import * as pawl from 'pawl'
+
+const [edition, dir, id] = process.argv.slice(2)
+pawl.edition(Number(edition))
+
+const seen = { values: [], requests: 0, warnings: [] }
+globalThis.fetch = async () => seen.requests++
+let woken
+const hasWoken = new Promise(resolve => (woken = resolve))
+
+const flow = pawl.workflow('flow', async () => {
+  seen.values = [Date.now(), new Date(), Math.random(), crypto.randomUUID()]
+  if (id === 'fetching') void fetch('data:,')
+  else await pawl.actOn('save', () => {}, seen.values)
+  for (;;) await pawl.actOn('wake', pid => void (pid === process.pid && woken()), await pawl.receive('go'))
+})
+
+pawl.connect({ engine: `local:${dir}?durability=process`, version: `v${edition}`, logger: (_, message) => seen.warnings.push(message) })
+await pawl.serve(flow)
+await pawl.start(flow.ref(id))
+await pawl.offer(flow.ref(id), 'go', process.pid)
+await hasWoken
+await pawl.close()
+console.log(JSON.stringify(seen))
