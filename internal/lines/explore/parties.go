@@ -52,6 +52,8 @@ func (ps parties) sent(m *lines.Message) {
 		delete(ps.byRun, m.Run)
 	case p != nil && m.Op == "idle":
 		p.owes = false
+	case p != nil && m.Op == "park": // its code waits for the cancel
+		p.awaits = true
 	case p != nil && m.N != 0:
 		ps.byRequest[m.N], p.stalled, p.awaits = p, false, false
 		p.requests++

@@ -31,6 +31,7 @@ type story struct {
 	attempts  map[int64]*attempt // of workflows, by run
 	steps     map[string]*step   // of workflows
 	replays   *replays
+	parked    error // names an invocation that was parked when the scenario failed; or nil
 }
 
 func newStory() story {
@@ -268,6 +269,9 @@ func (s *story) write(w io.Writer) {
 		} else {
 			fmt.Fprintf(w, "    %-*s  %s\n", width, l[0], l[1])
 		}
+	}
+	if s.parked != nil {
+		fmt.Fprintf(w, "\nhint: %v\n", s.parked)
 	}
 	for _, hint := range s.hints {
 		fmt.Fprintf(w, "\nhint: %s\n", hint)

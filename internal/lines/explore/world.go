@@ -149,6 +149,7 @@ func (w *world) pass() error {
 	case "verdict":
 		if w.passed = m.Error == nil; !w.passed {
 			w.story.add(0, "fails", m.Where)
+			w.story.parked = w.life.parked(true)
 			return errors.New(m.Error.Message)
 		}
 		return nil
