@@ -7,7 +7,9 @@ import { clock } from './running/context.js'
 import type { Hosted } from './running/execution.js'
 import { PawlError } from './wire/errors.js'
 import { Link } from './calls/link.js'
+import { releaseGlobals } from './running/globals.js'
 import { placeOf } from './running/place.js'
+import { SlipFinder } from './running/slipfinder.js'
 import { setImmediate } from './wire/timers.js'
 import { child, type Connection } from './wire/transport.js'
 import { seconds, type Duration, type Message } from './wire/messages.js'
@@ -49,6 +51,9 @@ let previous: Promise<unknown> = Promise.resolve()
 /**
  * Runs a scenario once, then with the death of the process at each point, then with each pair of
  * deaths. Each run begins with empty data. It throws the timeline of the first run that fails.
+ *
+ * In edition 3 it also replays each workflow after each step, and fails with the file and line of a timer, a thread or a use of
+ * the network outside of an action. The comment `pawl:ignore` with a reason, on that line or the line above, silences a finding.
  */
 export function explore(classes: Servable[], scenario: () => unknown, options: ExploreOptions = {}): Promise<Report> {
   const { failures = 2, cancels, runs = 2000, schedule } = options
@@ -71,6 +76,7 @@ export async function advance(by: Duration = 0): Promise<void> {
 }
 
 class Exploration extends Link {
+  readonly slips = new SlipFinder()
   #thrown: unknown
 
   constructor(flags: string[], outbox: string, types: Hosted[], readonly scenario: () => unknown, readonly resolve: (r: Report) => void, readonly reject: (e: Error) => void) {
@@ -88,6 +94,7 @@ class Exploration extends Link {
     clock.virtual = m.at ?? clock.virtual
     switch (m.op) {
       case 'scenario':
+        this.slips.beginScenario()
         this.waits.clear()
         this.#restart()
         return void this.#play()
@@ -95,10 +102,19 @@ class Exploration extends Link {
         return this.#restart()
       case 'ping':
         return this.#pong(turns)
+      case 'run':
+        if (m.exact) this.slips.beginAttempt(m.inv)
+        break
       case 'report':
+        this.#finish()
         return m.error ? this.reject(new Error(m.error.message, this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
     }
     super.take(m)
+  }
+
+  #finish(): void {
+    this.slips.close()
+    this.runs.forEach(releaseGlobals)
   }
 
   #pong(left: number): void {
@@ -125,6 +141,7 @@ class Exploration extends Link {
   }
 
   override closed(why: Error): void {
+    this.#finish()
     this.reject(new PawlError('unavailable', `the engine of the exploration has failed: ${why.message}`))
   }
 }

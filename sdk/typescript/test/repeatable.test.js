@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
 import * as pawl from 'pawl'
+import { Replay } from '../dist/running/replay.js'
 import { library } from './library.js'
 
 const NativeDate = Date
@@ -121,9 +122,9 @@ test('a timer warns once', async () => {
   assert.equal(lines.filter(line => /starts a timer .*repeatable\.test\.js:\d+/.test(line)).length, 1)
 })
 
-test('a loop that waits for the clock parks its run', async () => {
-  const spin = () => {
-    for (const { now } = Date, end = now() + 1; now() < end; );
-  }
-  assert.match(await whyParked(spin), /clock moves only with its steps/)
+test('a loop that waits for the clock throws', () => {
+  const replay = new Replay({ seed: '', now: 5 })
+  assert.throws(() => {
+    while (replay.readClock() < 6);
+  }, /clock moves only with its steps/)
 })

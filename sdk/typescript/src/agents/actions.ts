@@ -5,7 +5,7 @@ import { Actor } from '../calls/actor.js'
 import { callbackHint, readHint, type Declaration } from '../calls/declaration.js'
 import { act, actOn } from '../calls/flow.js'
 import { backoff, isPatient, withDefaults, type Backoff } from '../running/backoff.js'
-import { context, inMethodOf, leaveAction, signal } from '../running/context.js'
+import { context, inMethodOf, leaveAction, signal, unrepeated } from '../running/context.js'
 import { describe, recordedAs } from '../running/ending.js'
 import type { Limit } from '../running/limit.js'
 import type { Log } from '../running/log.js'
@@ -283,7 +283,7 @@ export class AgentActions {
       if (call) call.openKey ??= end.openKey
       if (!ran) tracked.replay(end.changes ?? [])
       if (end.raised) throw inDoubt(ran ? ran.error : errorIn(end.raised, errors), unknown)
-      return end.again ? { value: await runningStep.run({ step: new Step(journal, path) }, again!) } : end
+      return end.again ? { value: await unrepeated(() => runningStep.run({ step: new Step(journal, path) }, again!)) } : end
     })
   }
 

@@ -1,4 +1,5 @@
 import { Backoff, setDefaultPolicy } from '../running/backoff.js'
+import { interceptFunctions } from '../running/globals.js'
 import { declareEdition, firstDefined, hasRule } from '../wire/edition.js'
 
 let givenPolicy: Backoff | undefined
@@ -35,6 +36,7 @@ export function edition(number: 1 | 2 | 3, policy?: Backoff): void {
   declareEdition(number)
   if (policy) notePolicy(withRules(policy))
   if (givenPolicy || hasRule('patient')) setDefaultPolicy(givenPolicy ?? withRules(new Backoff({})))
+  if (hasRule('exactRuns')) interceptFunctions() // before the module can keep a reference to one
 }
 
 function withRules(policy: Backoff): Backoff {

@@ -11,6 +11,7 @@ import { errorOf, PawlError } from '../wire/errors.js'
 import { logLine, logOfEngine, logOnce } from '../wire/logging.js'
 import { mark, restored } from '../wire/marks.js'
 import { Execution, type Hosted, type Instance } from '../running/execution.js'
+import { releaseGlobals } from '../running/globals.js'
 import { confirmIdle } from '../running/idleness.js'
 import type { Host, Run } from '../running/run.js'
 import { schemaOf } from '../running/schemas.js'
@@ -301,6 +302,7 @@ export class Link implements Receiver, Host {
   ended(run: Run): void {
     run.over = run.ended = true
     run.guard?.leave(run)
+    releaseGlobals(run)
     run.openHooks?.forEach(end => end(undefined))
     this.runs.delete(run.message.run)
     for (const n of run.requests) this.waits.delete(n)

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { context } from '../running/context.js'
+import { context, unrepeated } from '../running/context.js'
 import { setLogger } from '../wire/logging.js'
 import type { Options } from '../wire/messages.js'
 import { dialer, directoryOf } from '../wire/transport.js'
@@ -33,7 +33,8 @@ export function missingDirectory(): string | undefined {
 /** Says where the engine is, if `PAWL_ENGINE` does not, and where log lines go. Call it before any other use of Pawl. */
 export function connect(where: Options): void {
   if (own && !own.failure) throw new Error('connect comes too late: call it before serve and before the first call')
-  setLogger(where.logger)
+  const { logger } = where
+  setLogger(typeof logger === 'function' ? (...line) => unrepeated(() => logger(...line)) : logger)
   options = where
 }
 

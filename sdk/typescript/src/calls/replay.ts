@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { callingWorkflow, context, leaveAction } from '../running/context.js'
+import { fractionOf, uuidOf } from '../running/draws.js'
 import type { Replay } from '../running/replay.js'
 import { stackOf } from '../running/stack.js'
 import { text, type Fn } from '../wire/messages.js'
@@ -21,14 +22,11 @@ const draw = (name: string): Buffer => callingReplay()?.draw(name) ?? randomByte
  * the number is for, so that a release can add a use without changing the others. Make secrets in an action instead.
  * In an action and outside of workflows, the number is not repeatable.
  */
-export const random = (name = ''): number => Number(draw(name).readBigUInt64BE() >> 11n) / 2 ** 53
+export const random = (name = ''): number => fractionOf(draw(name))
 
 /** Is `random` for a UUID of version 4. */
 export function uuid(name = ''): string {
-  const bytes = draw(name)
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80
-  return bytes.toString('hex', 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+  return uuidOf(draw(name))
 }
 
 /**

@@ -11,7 +11,7 @@ import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, Pawl
 import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
-import { context, hooked, type Try } from './context.js'
+import { context, hooked, unrepeated, type Try } from './context.js'
 import { abandoned, endingOf, isUnexplained, parking, recordedAs, type Ending } from './ending.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
@@ -47,7 +47,7 @@ export class Action {
     let live: [unknown] | undefined
     while (reply.key) {
       const key = replay && reply.key
-      const { members, thrown } = await this.#try(reply)
+      const { members, thrown } = await unrepeated(() => this.#try(reply))
       // The engine orders the ends of a workflow's steps, unless no other code of the run can have gone on since the act.
       const alone = !replay || (run.requests.length === requestsIfAlone && !replay.hasTimer && !replay.validating)
       if (reply.quiet && alone && !members['error']) {

@@ -30,6 +30,7 @@ export interface Context {
   try?: Try
   labels?: Labels
   cleansUp?: true // the code runs in cleanUp
+  unrepeated?: true // see unrepeated
 }
 
 /** @internal */
@@ -76,6 +77,17 @@ function mutes(run: Run): boolean {
 export function callingWorkflow(): Run | undefined {
   const c = context.getStore()
   return c?.run?.inWorkflow && !c.action ? c.run : undefined
+}
+
+/** @internal Returns the run if the calling code is that of an exact run, and each replay repeats that code. */
+export function exactRun(): Run | undefined {
+  const c = context.getStore()
+  return c?.run?.message.exact && !c.action && !c.unrepeated && !c.run.over ? c.run : undefined
+}
+
+/** @internal Runs code that only some attempts of a run come to, such as a hook. Its draws would shift the run's random values. */
+export function unrepeated<T>(code: () => T): T {
+  return exactRun() ? context.run({ ...context.getStore(), unrepeated: true }, code) : code()
 }
 
 /** @internal */
@@ -182,11 +194,12 @@ export function hooked(kind: Operation['kind'], to: string[], name: string, code
   if (hooks.length === 0) return code()
   const run = callingWorkflow()
   if (kind === 'call' && run?.replay?.replays) return code()
+  const inner = exactRun() ? () => context.run({ ...context.getStore(), unrepeated: undefined }, code) : code
   const from = (i: number): unknown => {
     if (i < hooks.length) return hooks[i]!({ kind, actor: to.join('/'), name }, async () => from(i + 1))
-    return run ? untilEnd(run, code) : code()
+    return run ? untilEnd(run, inner) : code()
   }
-  return from(0)
+  return unrepeated(() => from(0))
 }
 
 function untilEnd(run: Run, code: () => unknown): Promise<unknown> {

@@ -6,6 +6,7 @@ import { context, hooked } from './context.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
 import { errorOf, Failure, InDoubt, isRefusal, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { interceptGlobals } from './globals.js'
 import { Guard } from './guard.js'
 import { timerHook } from './idleness.js'
 import type { Limit } from './limit.js'
@@ -48,6 +49,7 @@ export class Execution extends Run {
   constructor(link: Host, type: Hosted, readonly instance: Instance, message: Message) {
     super(link, type, message)
     if (this.replay) timerHook.enable()
+    if (message.exact) interceptGlobals(this)
   }
 
   /** Runs the method, and sends its end. */

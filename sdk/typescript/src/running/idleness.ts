@@ -4,14 +4,16 @@ import { createHook, type HookCallbacks } from 'node:async_hooks'
 import { context } from './context.js'
 import type { Timer } from './replay.js'
 import type { Run } from './run.js'
+import { noteTimer } from './slips.js'
 import { clearInterval, setImmediate, setInterval } from '../wire/timers.js'
 
 /** Gives each run the timers that its code starts outside of actions. It is enabled by the first run of a workflow. */
 export const timerHook = createHook({
-  init(_id: number, type: string, _trigger: number, resource: object): void {
+  init: function init(_id: number, type: string, _trigger: number, resource: object): void {
     if (type !== 'Timeout' && type !== 'Immediate') return
     const c = context.getStore()
     if (!c?.action) c?.run?.replay?.addTimer(resource as Timer)
+    if (type === 'Timeout') noteTimer(init)
   },
   trackPromises: false, // a Node without this option ignores it
 } as HookCallbacks)

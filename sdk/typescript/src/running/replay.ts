@@ -14,6 +14,7 @@ export interface Timer {
 }
 
 const firstSweep = 64
+const mostClockReads = 1_000_000
 
 export class Replay {
   /** The recorded clock, in Unix milliseconds. */
@@ -34,6 +35,7 @@ export class Replay {
   #timers?: Timer[]
   #sweepAt = firstSweep
   #wokenAt = 0 // of arrivals
+  #clockReads = 0 // since the last end
 
   constructor(first: Message) {
     this.#seed = first.seed!
@@ -43,8 +45,15 @@ export class Replay {
   #wake({ now, replays = false }: { now?: number; replays?: boolean }): void {
     this.#wokenAt = arrivals.count
     if (now === undefined) return
+    this.#clockReads = 0
     this.now = now
     this.replays = replays
+  }
+
+  /** Returns the recorded clock. It throws in a loop that waits for the clock, which would block the process for ever. */
+  readClock(): number {
+    if (++this.#clockReads > mostClockReads) throw new RangeError('a workflow has read the time a million times in a row, but its clock moves only with its steps: wait with sleep, or read the time once')
+    return this.now
   }
 
   requested(m: Fields): void {

@@ -12,10 +12,19 @@ import { Replay } from './replay.js'
 import { ifUnhandled } from './unhandled.js'
 import { Waivers } from './waivers.js'
 
+/** The part of a SlipFinder that the globals use. */
+export interface SlipFinding {
+  /** Returns the time for a library, which moves with each replay. */
+  movedClock(run: Run): number
+  /** Names the application's call that has led to a function of the network. */
+  noteNetwork(run: Run, callee: Fn): void
+}
+
 /** The part of a link that its runs use. */
 export interface Host {
   readonly types: ReadonlyMap<string, Signature>
   where?: (error?: unknown) => string | undefined
+  readonly slips?: SlipFinding // in an exploration
   send(m: Fields, members?: string): string
   can(ability: string): boolean
   need(ability: string): void
@@ -141,7 +150,7 @@ export abstract class Run {
     return this.inWorkflow ? `the workflow ${this.type.name}` : `${this.type.name}.${this.message.method}`
   }
 
-  /** The rules of a replay follow the run, which keeps its edition under older code. */
+  /** @internal The rules of a replay follow the run, which keeps its edition under older code. */
   hasRule(rule: Rule): boolean {
     return hasRule(rule) || hasRule(rule, this.message.edition)
   }

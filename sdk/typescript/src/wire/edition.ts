@@ -20,6 +20,8 @@ const rules = {
   losersReported: 2,
   /** The default policy is patient. */
   patient: 3,
+  /** New runs are exact, and have repeatable globals: see running/globals.ts. */
+  exactRuns: 3,
   /** The slips in the code of an exact run are stopped or named: see running/slips.ts. */
   slipsNamed: 3,
 }

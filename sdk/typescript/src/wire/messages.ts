@@ -88,6 +88,7 @@ export interface Message extends Target {
   dry?: boolean // the run is a dry pass of this worker
   from_newer?: boolean // a newer release has started the run, or has recorded the undo
   edition?: number // of a workflow's run, whatever that of the code is
+  exact?: boolean // the run has begun, or made its tail call, under edition 3
   level?: string // of a log line
   text?: string
   attributes?: [name: string, value: string][]

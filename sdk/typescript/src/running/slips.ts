@@ -1,0 +1,49 @@
+// A slip is code of a workflow that can behave differently in a replay. This file reports the slips of exact runs.
+
+import { hasRule } from '../wire/edition.js'
+import { logOnce } from '../wire/logging.js'
+import type { Fn } from '../wire/messages.js'
+import { callersOf, deepStack, textOfFile } from './caller.js'
+import { exactRun, unrepeated } from './context.js'
+import { at, placeOf } from './place.js'
+import type { Run } from './run.js'
+
+const ignoreComment = /(\/\/|\/\*)\s*pawl:ignore[\s:]+(?!\*\/)\S/
+const ignoredPlaces = new Map<string, boolean>()
+
+/** Reports whether the line of a place, or a comment on the line above, has pawl:ignore with a reason. */
+function isIgnored(place: string): boolean {
+  if (!ignoredPlaces.has(place)) {
+    const colon = place.lastIndexOf(':')
+    const [lines, n] = [textOfFile(place.slice(0, colon)).split('\n'), Number(place.slice(colon + 1))]
+    ignoredPlaces.set(place, ignoreComment.test(lines[n - 1] ?? '') || lines[n - 2]?.trimStart().search(ignoreComment) === 0)
+  }
+  return ignoredPlaces.get(place)!
+}
+
+/** Names a slip with its place. In `explore` that parks the run, which fails the test. Otherwise it is a warning. */
+export function reportSlip(run: Run, deed: string, remedy: string, stack: Error = deepStack()): void {
+  unrepeated(() => {
+    const place = placeOf(stack)
+    if (!hasRule('slipsNamed') || (place && isIgnored(place))) return
+    const text = `${run.name} ${deed} outside of an action${at(stack)}, and each replay does so again: ${remedy}. If that is harmless, add the comment "pawl:ignore" with a reason`
+    if (run.link.where) void run.park(text)
+    else logOnce('warn', text)
+  })
+}
+
+/** Is called by an async hook for each new timer. */
+export function noteTimer(hook: Fn): void {
+  const run = exactRun()
+  if (run && callersOf(hook)[0] === 'application') reportSlip(run, 'starts a timer', 'wait with sleep')
+}
+
+/** Parks a run whose code calls fetch. It returns undefined if the request may go out. */
+export function stopFetch(run: Run): Promise<never> | undefined {
+  if (!hasRule('slipsNamed')) return undefined
+  return run.park(`${run.name} calls fetch outside of an action${at(deepStack())}, so each replay would send the request again. It was not sent: move the call into an action, and resume the run`)
+}
+
+export function warnOfBundle(run: Run): void {
+  logOnce('warn', `${run.name} is in a bundle, where Pawl cannot tell its calls from those of libraries. So Date, Math.random and crypto.randomUUID are not repeatable, and fetch is not stopped: use now(), random(), uuid() and actions, or keep packages out of the bundle`)
+}
