@@ -75,6 +75,9 @@ func (f frameworks) test(t *testing.T) {
 	for _, name := range []string{"vercel_releases", "vercel_workflow"} {
 		inParallel(t, name, func(t *testing.T) { run(t, f.dir, f.env(t), "node", name+".mjs") })
 	}
+	for _, edition := range []string{"2", "3"} {
+		inParallel(t, "vercel_approvals/"+edition, func(t *testing.T) { run(t, f.dir, f.env(t), "node", "vercel_approvals.mjs", edition) })
+	}
 	inParallel(t, "types", func(t *testing.T) {
 		tsc := filepath.Join(rig.Root(t), "sdk", "typescript", "node_modules", ".bin", "tsc")
 		run(t, f.dir, nil, tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "vercel_types.ts")
