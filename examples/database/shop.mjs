@@ -2,7 +2,7 @@
 import pg from 'pg'
 import { Actor, backoff, close, database, edition, Failure, outbox, serve, undo, workflow } from 'pawl'
 
-edition(2, backoff({ patient: true, timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }))
 
 // snippet: transact
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })

@@ -3,7 +3,7 @@
 import { actOn, backoff, edition, Expired, receive, workflow, type Duration } from 'pawl'
 import { bank, mail } from './partners.js'
 
-edition(2, backoff({ patient: true, timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }))
 
 export interface Invoice {
   customer: string

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import express, { type ErrorRequestHandler } from 'express'
 import { Actor, backoff, close, edition, Failure, later, serve } from 'pawl'
 
-edition(2, backoff({ patient: true, timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }))
 
 class Conflict extends Failure {}
 

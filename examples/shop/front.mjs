@@ -7,7 +7,7 @@ import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { Actor, backoff, edition, Failure, once, PawlError, serve, start } from 'pawl'
 
-edition(2, backoff({ patient: true, timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }))
 
 class Order extends Actor {} // Go hosts it
 class Unpaid extends Failure {} // Java throws it

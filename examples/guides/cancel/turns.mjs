@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { act, Actor, backoff, cancel, close, defer, edition, serve, signal, start, tail } from 'pawl'
 
-edition(2, backoff({ patient: true, timeout: '2m' }))
+edition(3, backoff({ timeout: '2m' }))
 
 let speak
 const speaking = new Promise((resolve) => { speak = resolve })

@@ -6,7 +6,7 @@ import { Actor, answer, ask, backoff, close, defer, edition, Failure, follow, lo
 import { durable, Stopped, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
 
-edition(2, backoff({ patient: true, timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }))
 
 const refund = tool({
   inputSchema: z.object({ order: z.number() }),

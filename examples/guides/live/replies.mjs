@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { act, Actor, backoff, close, edition, follow, log, serve, start, watch } from 'pawl'
 
-edition(2, backoff({ patient: true, timeout: '2m' }))
+edition(3, backoff({ timeout: '2m' }))
 
 class Chat extends Actor {
   static readOnly = ['count']

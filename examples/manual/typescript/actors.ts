@@ -67,7 +67,7 @@ export async function main(): Promise<void> {
     }
   })
   // snippet: host
-  edition(2, backoff({ patient: true, timeout: '10s' })) // above the first workflow
+  edition(3, backoff({ timeout: '10s' })) // above the first workflow
   await serve(trial)
   // end of snippet
   await serve(Account, Chat, Ticket, Meter, delivery)

@@ -3,7 +3,7 @@
 import { backoff, commitProgress, edition, Failure, PawlError, retry, type Invocation } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
-edition(2, backoff({ patient: true, timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }))
 
 /** Runs a scene once, on an engine of its own. */
 export async function play(name: string, hosted: Parameters<typeof explore>[0], scene: () => Promise<unknown>): Promise<void> {

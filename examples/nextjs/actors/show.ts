@@ -2,7 +2,7 @@
 
 import { Actor, backoff, edition, Failure, later } from 'pawl'
 
-edition(2, backoff({ patient: true, timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }))
 
 export class Conflict extends Failure {
   static code = 'Conflict' // the build renames classes
