@@ -1,7 +1,7 @@
 package dispatch
 
 import (
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -39,7 +39,7 @@ func (r *Run) replayBeforeEnd(end ending) {
 // owesTestReplay reports whether the attempt has taken a step that no replay has seen, and may rest. Component.mu is held.
 func (r *Run) owesTestReplay() bool {
 	attempt, last := r.attempt, r.replay.Last()
-	return r.c.cfg.OnTestReplay != nil && attempt.Edition() >= engine.Edition3 && last != nil && last.IsNew() && !r.replay.Unordered() &&
+	return r.c.cfg.OnTestReplay != nil && attempt.Edition().Has(edition.ExactReplay) && last != nil && last.IsNew() && !r.replay.Unordered() &&
 		!attempt.over.Load() && attempt.e.overruling.Load() == nil && attempt.e.canceled() == nil && attempt.quiet() && !r.owesDelegates()
 }
 
