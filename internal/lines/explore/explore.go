@@ -83,7 +83,7 @@ func (w *world) explain(err error, n int) string {
 		deaths = fmt.Sprintf("with %d deaths", w.deaths)
 	}
 	fmt.Fprintf(&b, "run %d, %s of the process: %v\n\ntimeline:\n", n, deaths, err)
-	w.story.write(&b)
+	w.story.write(&b, err)
 	if text := w.mistakes.skipped.Load(); text != nil {
 		fmt.Fprintf(&b, "\nhint: %s\n", *text)
 	}
