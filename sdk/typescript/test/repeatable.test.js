@@ -116,6 +116,16 @@ test('fetch parks the run before it sends, unless a library calls it', async t =
   assert.equal(mock.callCount(), 2)
 })
 
+test('the check repeats the values, and names a fetch without sending it', async t => {
+  const { mock } = t.mock.method(globalThis, 'fetch', async () => new Response())
+  const code = () => pawl.actOn('save', () => {}, [Date.now(), Math.random()]).then(() => pawl.receive('go'))
+  const { flow } = await started(code)
+  const findingsOf = async release => (await pawl.check([pawl.workflow(flow.name, release)])).filter(text => text.includes(flow.name)).join()
+  assert.equal(await findingsOf(code), '')
+  assert.match(await findingsOf(() => fetch('data:,').then(code)), /calls fetch/)
+  assert.equal(mock.callCount(), 0)
+})
+
 test('a timer warns once', async () => {
   const [first, replayed] = await twice(() => pause(1).then(() => Math.random()))
   assert.equal(replayed, first)
