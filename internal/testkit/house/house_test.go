@@ -106,6 +106,7 @@ var arrows = map[string][]string{
 
 	"internal/live":             {"engine", "internal/dispatch", "internal/overlay"},
 	"internal/cron":             {},
+	"internal/slips":            {},
 	"internal/errcodec":         {"engine", "internal/exactjson"},
 	"internal/scan":             {"engine", "internal/exactjson"},
 	"internal/exactjson":        {"engine"},
@@ -136,6 +137,7 @@ var confined = []struct {
 	{"github.com/hashicorp/memberlist", []string{"mesh/gossip"}, "gossip is for who asks for it"},
 	{"go.etcd.io/raft", []string{"queue/replica/elect"}, "nothing else elects"},
 	{"github.com/spf13/cobra", []string{"cmd"}, "flags are the command line's"},
+	{"golang.org/x/tools", []string{"internal/slips", "cmd/pawlvet"}, "only the analyzer reads Go code"},
 }
 
 // editionRules is a table without imports, which each package may read.

@@ -1,0 +1,13 @@
+module shop
+
+go 1.26.0
+
+require (
+	example.org/library v0.0.0
+	github.com/google/uuid v1.6.0
+)
+
+replace (
+	example.org/library => ../library
+	github.com/google/uuid => ../uuid
+)
