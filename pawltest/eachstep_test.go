@@ -1,0 +1,100 @@
+package pawltest_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// oneRun returns a scenario that starts a run with the time an hour ahead, and checks nothing.
+func oneRun(edition int, code func(context.Context, time.Time) error) func(*pawltest.World) {
+	const flow pawl.Workflow[time.Time, pawl.None] = "flow"
+	return func(w *pawltest.World) {
+		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, edition)
+			pawl.RegisterWorkflow(app, flow, func(ctx context.Context, in time.Time) (pawl.None, error) { return pawl.None{}, code(ctx, in) })
+		})
+		flow.Start(w.Context(), "a", time.Now().Add(time.Hour))
+		w.Advance(2 * time.Hour)
+	}
+}
+
+func doStep(ctx context.Context, name string, effect func()) error {
+	_, err := pawl.Act(ctx, name, func(context.Context) (int, error) { effect(); return 0, nil })
+	return err
+}
+
+func TestExploreReplaysAfterEachStep(t *testing.T) {
+	t.Parallel()
+	var done int
+	var begins []int // the number of steps that were done at each beginning of the code
+	scenario := func(edition int) func(*pawltest.World) {
+		return func(w *pawltest.World) {
+			done, begins = 0, nil
+			oneRun(edition, func(ctx context.Context, _ time.Time) (err error) {
+				begins = append(begins, done)
+				for i := 0; i < 3 && err == nil; i++ {
+					err = doStep(ctx, "count", func() { done++ })
+				}
+				return err
+			})(w)
+		}
+	}
+	for edition, want := range map[int][]int{2: {0}, 3: {0, 1, 2, 3}} {
+		if report, _, _ := pawltest.Find(t, scenario(edition), pawltest.Failures(0)); report != "" || !slices.Equal(begins, want) {
+			t.Errorf("in edition %d the code begins after %v steps, want %v\n%s", edition, begins, want, report)
+		}
+	}
+	_, _, without := pawltest.Find(t, scenario(2), pawltest.Failures(1))
+	if report, _, with := pawltest.Find(t, scenario(3), pawltest.Failures(1)); report != "" || with != without+1 {
+		t.Errorf("the replays make %d schedules of %d, want one more\n%s", with, without, report)
+	}
+}
+
+func TestExploreFindsAReadThatTheLastStepChanges(t *testing.T) {
+	t.Parallel()
+	scenario := func(w *pawltest.World) {
+		sent := false
+		oneRun(3, func(ctx context.Context, _ time.Time) error {
+			if sent {
+				return nil
+			}
+			return doStep(ctx, "mail", func() { sent = true })
+		})(w)
+	}
+	report, schedule, _ := pawltest.Find(t, scenario, pawltest.Failures(0))
+	for _, want := range []string{"is parked", `"mail"`, "is replayed from its top", "pawlvet"} {
+		if !strings.Contains(report, want) {
+			t.Fatalf("the report lacks %q:\n%s", want, report)
+		}
+	}
+	if _, again := pawltest.Replay(t, schedule, scenario); again == "" {
+		t.Errorf("the schedule %q does not fail again", schedule)
+	}
+}
+
+func TestExploreFindsAnEarlyReturnByTheClock(t *testing.T) {
+	t.Parallel()
+	refresh := func(now func(context.Context) time.Time) func(*pawltest.World) {
+		return oneRun(3, func(ctx context.Context, expiry time.Time) error {
+			if !now(ctx).Before(expiry) {
+				return nil
+			}
+			if err := pawl.SleepUntil(ctx, "expiry", expiry); err != nil {
+				return err
+			}
+			return doStep(ctx, "refresh", func() {})
+		})
+	}
+	if report, failed := pawltest.Summary(t, refresh(func(context.Context) time.Time { return time.Now() })); !failed || !strings.Contains(report, `"expiry"`) {
+		t.Errorf("with time.Now the report does not name the sleep:\n%s", report)
+	}
+	if report, failed := pawltest.Summary(t, refresh(pawl.Now)); failed {
+		t.Errorf("with pawl.Now the test fails:\n%s", report)
+	}
+}
