@@ -208,6 +208,9 @@ func (a *App) start(ctx context.Context) error {
 		if p, ok := a.probe.(probe.Resting); ok && p.Rests() {
 			cfg.Component.Sleepers = -1
 		}
+		if p, ok := a.probe.(probe.Replaying); ok {
+			cfg.Component.OnTestReplay = p.OnTestReplay()
+		}
 	} else { // a test sends no notice, and would repeat the warning at each restart
 		cfg.Webhook = os.Getenv(webhook.Variable)
 		dispatch.WarnOfEdition(a.cfg.Logger, types)

@@ -41,6 +41,10 @@ func Run(t *testing.T, scenario func(w *World), opts ...Option) {
 // scenario must pass in every run. The first schedule for which they do not fails
 // the test, with a timeline, the command that repeats it, and a hint.
 //
+// In edition 3, one further run replays each workflow after each of its steps, also
+// after the last one. The clock does not move for that; the command pawlvet finds
+// the workflows that read it.
+//
 // The scenario is plain sequential code that starts components, calls actors with
 // [World.Context], and checks the results. It is a client outside of the process
 // that dies: its calls return, with the answer of the first life that has one. It
@@ -75,6 +79,7 @@ type explorer struct {
 	tried    []int // number of schedules run, by their number of failures
 	left     int   // number of schedules not run because of the limits
 	skipped  bool
+	exact    bool   // the scenario has a run with exact replays
 	warning  string // about the first run whose handler a lost answer has skipped
 }
 
@@ -100,6 +105,11 @@ func (e *explorer) explore() *World {
 				return bad
 			}
 			layer = append(layer, more...)
+		}
+	}
+	if e.exact {
+		if w := e.try(schedule{seed: e.cfg.seed, replays: true}); w.Failed() {
+			return w
 		}
 	}
 	for range e.cfg.failures + e.cfg.cancels + e.cfg.lostAnswers {
@@ -131,6 +141,7 @@ func (e *explorer) plain(seed uint64) (next []schedule, choice bool, bad *World)
 		w.Errorf("LostAnswers(%d) has nothing to lose: no action of the scenario returns a value", e.cfg.lostAnswers)
 		return nil, false, w
 	}
+	e.exact = e.exact || w.mu.exact
 	return w.more(), w.mu.choice, nil
 }
 

@@ -17,7 +17,7 @@ func (w *World) hints() []string {
 	w.mu.Lock()
 	events, lost := w.mu.events, w.mu.memory.lost()
 	w.mu.Unlock()
-	list := slices.Concat(callsMadeTwice(events), plainFields(lost), lostAnswers(events))
+	list := slices.Concat(callsMadeTwice(events), plainFields(lost), lostAnswers(events), replayHints(events))
 	if len(list) > 0 {
 		return list
 	}

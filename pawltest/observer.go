@@ -18,10 +18,12 @@ func (o observer) Begins(try *dispatch.Attempt, actor any) {
 	if s == nil || try.ReadOnly() {
 		return
 	}
-	o.w.note(event{kind: begins, by: run})
+	_, replayed := o.w.dueReplays.LoadAndDelete(run.ID)
+	o.w.note(event{kind: begins, by: run, replayed: replayed})
 	now := fieldsOf(actor)
 	o.w.mu.Lock()
 	defer o.w.mu.Unlock()
+	o.w.mu.exact = o.w.mu.exact || try.Run() != nil && try.Edition() >= 3
 	o.w.mu.seen[try] = now
 	o.w.mu.memory.begins(actor, now)
 }

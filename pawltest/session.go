@@ -84,7 +84,7 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 		return at, err
 	}
 	s.c.w.noteEffects(run, e)
-	if run != nil && (after.step != AfterSend || !onlyAnnounces(e)) {
+	if run != nil && (after.step != AfterSend || !onlyAnnounces(e) && !s.c.w.onlyRestsForReplay(run, e)) {
 		s.c.w.hold(s, after)
 	}
 	return at, nil

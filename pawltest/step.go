@@ -97,6 +97,7 @@ func (p *place) String() string {
 type schedule struct {
 	seed     uint64
 	failures []failure
+	replays  bool // see eachstep.go
 }
 
 // failure is a fault at a place.
@@ -139,6 +140,9 @@ func (s schedule) with(f failure) schedule {
 func (s schedule) String() string {
 	var b strings.Builder
 	b.WriteString(strconv.FormatUint(s.seed, 10))
+	if s.replays {
+		b.WriteString(replaysMark)
+	}
 	for _, f := range s.failures {
 		b.WriteString("@" + string(f.fault) + f.at)
 	}
@@ -148,11 +152,12 @@ func (s schedule) String() string {
 // parseSchedule parses the form that String returns.
 func parseSchedule(text string) (schedule, error) {
 	parts := strings.Split(text, "@")
-	seed, err := strconv.ParseUint(parts[0], 10, 64)
+	number, replays := strings.CutSuffix(parts[0], replaysMark)
+	seed, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
 		return schedule{}, fmt.Errorf("schedule %q: it must begin with a number: copy the whole line that Explore has printed", text)
 	}
-	s := schedule{seed: seed}
+	s := schedule{seed: seed, replays: replays}
 	for _, p := range parts[1:] {
 		f := failure{at: p}
 		for _, marked := range []fault{deathAlone, cancel, loss, refusal} {

@@ -28,15 +28,16 @@ const (
 
 // event is an event of a run.
 type event struct {
-	when    time.Duration // virtual, since the run began
-	kind    kind
-	by      *attempt // nil: the client, or the world
-	at      *place   // of a death, nil if the scenario asked for it
-	effects engine.Effects
-	outcome *engine.Outcome
-	text    string
-	again   bool // an earlier attempt had begun; set for the timeline
-	wakes   bool // that attempt was suspended; set for the timeline
+	when     time.Duration // virtual, since the run began
+	kind     kind
+	by       *attempt // nil: the client, or the world
+	at       *place   // of a death, nil if the scenario asked for it
+	effects  engine.Effects
+	outcome  *engine.Outcome
+	text     string
+	replayed bool // the attempt is a replay after a step
+	again    bool // an earlier attempt had begun; set for the timeline
+	wakes    bool // that attempt was suspended; set for the timeline
 }
 
 // note records an event.
@@ -150,6 +151,9 @@ func (e *event) lines() []line {
 // beginning returns the text for the beginning of an attempt. It mentions the
 // number of the attempt only if an earlier one had begun.
 func (e *event) beginning() string {
+	if e.replayed {
+		return "is replayed from its top"
+	}
 	if e.wakes {
 		return "wakes, and runs from its top"
 	}

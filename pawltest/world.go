@@ -58,6 +58,7 @@ type World struct {
 	keyPrefix string
 
 	doomed         sync.Map               // the keys of the actions whose next try is refused
+	dueReplays     sync.Map               // the ids of the runs whose next attempt is a replay after a step
 	skippedHandler atomic.Pointer[string] // the first entry of dispatch.LogSkippedHandler
 
 	trace trace.Memory // of all lives
@@ -75,6 +76,7 @@ type World struct {
 		next       int     // index in plan.failures of the next one
 		once       []nextFailure
 		choice     bool // there were several possible moves at some time
+		exact      bool // a run with exact replays has begun
 		moves      int  // number of moves since the scenario last continued
 		components []*Component
 		events     []event

@@ -41,6 +41,12 @@ type Resting interface {
 	Rests() bool
 }
 
+// Replaying is an optional interface of a Probe.
+type Replaying interface {
+	// OnTestReplay returns the value for dispatch.Config.OnTestReplay, which may be nil.
+	OnTestReplay() func(run engine.ID)
+}
+
 // Losing is an optional interface of a Probe.
 type Losing interface {
 	// Tries runs the code of one try of an action, or does not, and returns the end of the try.
