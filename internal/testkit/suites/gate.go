@@ -8,8 +8,9 @@ var gate = []part{
 	{name: "core", tests: []selection{{quick: true, folders: `internal/testkit/sim test/gosdk engine/local engine/remote engine/keeper mesh queue
 		sidecar test/dispatch pawltest engine .`}}},
 	{name: "quick", tests: []selection{{quick: true, folders: `cmd bench test spec examples internal/testkit internal/httpapi internal/chaos
-		internal/backup internal/dev internal/webhook api sdk`}}},
+		internal/backup internal/dev internal/slips internal/webhook api sdk`}}},
 	{name: "seeds", tests: []selection{{folders: "internal/testkit/sim/program", names: "TestRareSeedsOfMakeSim"}}}, // the other rare seeds are in core
+	{name: "slips", tests: named("internal/slips", "TestUsualSlipsAreNamed TestFindings TestExamplesHaveNoSlips")},
 	// The part quick has the names of the commands, and the golden data of the embedded engine and of three hosts.
 	{name: "released", tests: []selection{{
 		folders: "test/ordinary cmd/pawl api",

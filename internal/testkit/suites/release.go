@@ -14,7 +14,7 @@ var release = []part{
 	{name: "upgrades", tests: named("cmd/pawl", "TestUpgradeOfHosts TestUpgradeOnPostgres TestEmptyDirectoryAmongOlderHosts TestRestoreIntoShards "+
 		"TestRollBackOfCanary TestRollBackOfRepairs TestRollBackOfGoldenWork TestRaiseOfFormat TestFormatThatIsNotKept")},
 	{name: "kills", tests: in("test")},
-	{name: "examples", tests: append(in("examples"), modules("examples/uploads")...), make: "evaluation"},
+	{name: "examples", tests: append(in("examples internal/slips"), modules("examples/uploads")...), make: "evaluation"},
 	{name: "console", tests: in("internal/httpapi/console internal/testkit/browser")},
 	{name: "sidecar", tests: in("conformance sidecar")},
 	{name: "database", tests: in("database test/endings")},
