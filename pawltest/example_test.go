@@ -16,8 +16,8 @@ var t *testing.T
 func ExampleExplore() {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
-			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+			pawl.Edition(app, 3)
+			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.Register[Account](app)
 			pawl.Register[Transfer](app)
 		})
@@ -50,8 +50,8 @@ func ExampleExplore_workflow() {
 			return pawl.ActOn(ctx, "charge", charge, cents)
 		}
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
-			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+			pawl.Edition(app, 3)
+			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.RegisterWorkflow(app, Trial, trial)
 		})
 
@@ -77,8 +77,8 @@ func TestExampleOfWorkflow(running *testing.T) {
 func ExampleRun() {
 	pawltest.Run(t, func(w *pawltest.World) {
 		register := func(app *pawl.App) {
-			pawl.Edition(app, 2)
-			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+			pawl.Edition(app, 3)
+			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.Register[Clock](app)
 		}
 		one := w.Host(register)

@@ -25,7 +25,7 @@ func testTutorials(t *testing.T, packages string) {
 		p := newProject(t, "bin")
 		p.sh("mkdir bin && ln -s " + rig.Pawl(t) + " bin/pawl")
 		// In a workspace Pawl's packages keep their build ids. With a replace directive they would be compiled again.
-		p.sh("go mod init shop && go work init . " + root)
+		p.sh("go mod init shop && go mod edit -tool github.com/pawl-go/pawl/cmd/pawlvet && go work init . " + root)
 		newReader(p, "go mod tidy && ", "", "go build", "go build -ldflags=-s", "go test", "go test -ldflags=-s -vet=off").follow("go")
 	})
 	t.Run("typescript", func(t *testing.T) {

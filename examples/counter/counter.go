@@ -76,8 +76,8 @@ func Open(ctx context.Context, engine string, newCounter func() *Counter) (*pawl
 	if err != nil {
 		return nil, fmt.Errorf("open counters: %w", err)
 	}
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.Edition(app, 3)
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterFunc(app, func(string) *Counter { return newCounter() })
 	if err := app.Start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start counters: %w", err), app.Close())

@@ -35,8 +35,8 @@ func main() {
 		log.Fatal(err)
 	}
 	defer app.Close()
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.Edition(app, 3)
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Greeter](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)

@@ -47,8 +47,8 @@ func (s stage) play(name string, register func(*pawl.App), scene func(context.Co
 	say("#", name)
 	pawltest.Run(s.T, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
-			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+			pawl.Edition(app, 3)
+			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			register(app)
 		})
 		scene(w.Context(), w)

@@ -34,8 +34,8 @@ func trial(ctx context.Context, email string) (string, error) {
 // snippet: host
 
 func register(app *pawl.App) {
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.Edition(app, 3)
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterWorkflow(app, Trial, trial)
 }
 

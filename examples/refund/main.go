@@ -58,8 +58,8 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer app.Close()
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.Edition(app, 3)
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterUndo(app, Refund, refund)
 	pawl.RegisterWorkflow(app, Order, order)
 	if err := app.Start(ctx); err != nil {

@@ -12,8 +12,8 @@ import (
 const release = "second"
 
 func register(app *pawl.App) {
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.Edition(app, 3)
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Order](app)
 	pawl.Register[Stock](app, pawl.Formerly("Reserve", (*Stock).Take))
 }

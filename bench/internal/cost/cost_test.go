@@ -52,17 +52,19 @@ var loads = []load{
 func TestCountsOfAnOrder(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // else the processors decide which messages share a write
 	for _, l := range loads {
-		t.Run(l.name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { l.check(t, 2) }) })
+		t.Run(l.name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { l.check(t, 3) }) })
 	}
 	t.Run("edition 1", func(t *testing.T) { synctest.Test(t, func(t *testing.T) { loads[len(loads)-1].check(t, 1) }) })
 }
 
-// editionBytes is the room for the op with which a run of edition 2 records its edition.
+// editionBytes is the room for the op with which a run records an edition above 1.
 const editionBytes = 35
 
 func (l load) check(t *testing.T, edition int) {
 	l.most = maps.Clone(l.most)
-	l.most[loggedBytes] += float64(edition-1) * editionBytes
+	if edition > 1 {
+		l.most[loggedBytes] += editionBytes
+	}
 	s := newSite()
 	s.startKeeper(t)
 	var fleet []context.Context
