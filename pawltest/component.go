@@ -21,10 +21,11 @@ type Component struct {
 	rank  int
 	start func(ctx context.Context, engine string) (*pawl.App, error)
 
-	paused  bool // guarded by w.mu, like the fields below
-	stopped bool // a crash does not start it again
-	on      *session
-	lives   []*life
+	paused   bool // guarded by w.mu, like the fields below
+	stopped  bool // a crash does not start it again
+	on       *session
+	lives    []*life
+	restarts int // the calls of Restart
 }
 
 // life is one start of a component, to its death.
@@ -127,7 +128,10 @@ func (c *Component) Kill() {
 // Restart starts the component again. If it is running, it is killed first.
 func (c *Component) Restart() {
 	c.w.Helper()
-	c.w.ask(false, func() { c.w.killComponent(c, nil) })
+	c.w.ask(false, func() {
+		c.w.killComponent(c, nil)
+		c.restarts++
+	})
 	if err := c.launch(); err != nil {
 		c.w.Fatalf("start %s again: %v", c.name, err)
 	}

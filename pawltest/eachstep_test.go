@@ -2,6 +2,7 @@ package pawltest_test
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -67,15 +68,71 @@ func TestExploreFindsAReadThatTheLastStepChanges(t *testing.T) {
 			return doStep(ctx, "mail", func() { sent = true })
 		})(w)
 	}
-	report, schedule, _ := pawltest.Find(t, scenario, pawltest.Failures(0))
+	report, _ := pawltest.Summary(t, scenario, pawltest.Failures(0))
 	for _, want := range []string{"is parked", `"mail"`, "is replayed from its top", "pawlvet"} {
 		if !strings.Contains(report, want) {
 			t.Fatalf("the report lacks %q:\n%s", want, report)
 		}
 	}
-	if _, again := pawltest.Replay(t, schedule, scenario); again == "" {
-		t.Errorf("the schedule %q does not fail again", schedule)
+	if timeline, _ := pawltest.Replay(t, "1+replays", scenario); !strings.Contains(timeline, "is parked") {
+		t.Errorf("the schedule alone does not park the run:\n%s", timeline)
 	}
+	if err := pawltest.CheckSchedule("1+replays"); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestExploreLetsAReleaseParkARun(t *testing.T) {
+	t.Parallel()
+	const flow pawl.Workflow[int, int] = "flow"
+	for _, inPlace := range []bool{false, true} {
+		pawltest.Explore(t, func(w *pawltest.World) {
+			name := "old"
+			register := func(app *pawl.App) {
+				pawl.Edition(app, 3)
+				pawl.RegisterWorkflow(app, flow, func(ctx context.Context, _ int) (int, error) { return 0, pawl.Sleep(ctx, name, time.Hour) })
+			}
+			old := w.Host(register)
+			flow.Start(w.Context(), "a", 0)
+			w.Advance(10 * time.Minute)
+			old.Kill()
+			if name = "new"; inPlace {
+				old.Restart()
+			} else {
+				w.Host(register)
+			}
+			w.Advance(time.Hour)
+			if timeline := w.Timeline(); !strings.Contains(timeline, "is parked") {
+				w.Error("the renamed sleep has not parked the run")
+			}
+		}, pawltest.Failures(0))
+	}
+}
+
+func TestReplaysAfterEachStepKeepTheResult(t *testing.T) {
+	t.Parallel()
+	const parent, child pawl.Workflow[int, int] = "parent", "child"
+	pawltest.Explore(t, func(w *pawltest.World) {
+		w.Host(func(app *pawl.App) {
+			pawl.Edition(app, 3)
+			pawl.Register[Cell](app)
+			pawl.RegisterWorkflow(app, child, func(ctx context.Context, n int) (int, error) { return n, doStep(ctx, "work", func() {}) })
+			pawl.RegisterWorkflow(app, parent, func(ctx context.Context, n int) (int, error) {
+				g := pawl.Branches[int](ctx, 2)
+				g.Go(func(ctx context.Context) (int, error) { return pawl.Call(ctx, pawl.Actor[*Cell]("a"), (*Cell).Set, n) })
+				g.Go(func(ctx context.Context) (int, error) { return 0, doStep(ctx, "second", func() {}) })
+				g.Go(func(ctx context.Context) (int, error) { return 0, pawl.Sleep(ctx, "third", time.Second) })
+				_, err := g.Wait()
+				if err == nil && pawl.Patched(ctx, "race") {
+					_, err = pawl.Any(ctx, child.Delegate(ctx, "c", n), pawl.Ask[int](ctx, "never", nil))
+				}
+				return n, errors.Join(err, doStep(ctx, "last", func() {}))
+			})
+		})
+		if got, err := parent.Start(w.Context(), "a", 7).Wait(w.Context()); got != 7 || err != nil {
+			w.Errorf("the run gives %d, %v; want 7", got, err)
+		}
+	}, pawltest.Failures(1))
 }
 
 func TestExploreFindsAnEarlyReturnByTheClock(t *testing.T) {

@@ -43,7 +43,8 @@ func Run(t *testing.T, scenario func(w *World), opts ...Option) {
 //
 // In edition 3, one further run replays each workflow after each of its steps, also
 // after the last one. The clock does not move for that; the command pawlvet finds
-// the workflows that read it.
+// the workflows that read it. A run that is parked because its replay differs fails
+// the test, unless the run has moved to another component or met [Component.Restart].
 //
 // The scenario is plain sequential code that starts components, calls actors with
 // [World.Context], and checks the results. It is a client outside of the process

@@ -74,8 +74,8 @@ func CheckSchedule(text string) error {
 }
 
 // Summary is Explore, but returns what that would print.
-func Summary(t *testing.T, scenario func(*World)) (text string, failed bool) {
-	cfg, _ := newConfig(nil, false)
+func Summary(t *testing.T, scenario func(*World), opts ...Option) (text string, failed bool) {
+	cfg, _ := newConfig(opts, false)
 	cfg.explores = true
 	e := newExplorer(t, cfg, scenario)
 	if w := e.explore(); w != nil {

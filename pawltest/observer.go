@@ -23,7 +23,7 @@ func (o observer) Begins(try *dispatch.Attempt, actor any) {
 	now := fieldsOf(actor)
 	o.w.mu.Lock()
 	defer o.w.mu.Unlock()
-	o.w.mu.exact = o.w.mu.exact || try.Run() != nil && try.Edition() >= 3
+	o.w.noteBuild(try, s.c)
 	o.w.mu.seen[try] = now
 	o.w.mu.memory.begins(actor, now)
 }

@@ -133,6 +133,7 @@ func (s *session) Park(by engine.Attempt, f *engine.Failure) (engine.Position, e
 	at, err := s.Session.Park(by, f)
 	if err == nil && run != nil {
 		s.c.w.note(event{kind: parked, by: run, text: f.Message})
+		s.c.w.failIfNotDeterministic(run, f)
 	}
 	return at, err
 }

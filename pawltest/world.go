@@ -81,6 +81,7 @@ type World struct {
 		components []*Component
 		events     []event
 		seen       map[*dispatch.Attempt]fields // plain fields at the beginning of each running method
+		onlyBuild  map[engine.ID]build          // of each run; zero if the run has had several, or is not exact
 		memory     memory
 		ending     bool
 	}
@@ -135,6 +136,7 @@ func newWorld(t testing.TB, cfg config, s schedule) *World {
 	close(w.up)
 	w.mu.ordinals = map[string]int{}
 	w.mu.seen = map[*dispatch.Attempt]fields{}
+	w.mu.onlyBuild = map[engine.ID]build{}
 	w.mu.memory = newMemory()
 	w.client = &client{w: w}
 	return w

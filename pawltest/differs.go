@@ -1,0 +1,36 @@
+package pawltest
+
+import (
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
+)
+
+// build stands for one code. A scenario can bring other code with another component, or with Component.Restart.
+type build struct {
+	component *Component
+	restarts  int
+}
+
+// noteBuild records the code with which an attempt begins. mu is held.
+func (w *World) noteBuild(try *dispatch.Attempt, c *Component) {
+	if try.Run() == nil {
+		return
+	}
+	id, present, exact := try.Request().ID, build{c, c.restarts}, try.Edition().Has(edition.ExactReplay)
+	if before, begun := w.mu.onlyBuild[id]; !exact || begun && before != present {
+		present = build{}
+	}
+	w.mu.onlyBuild[id], w.mu.exact = present, w.mu.exact || exact
+}
+
+// failIfNotDeterministic fails an exploration if an exact run is parked because its replay differs on the code that has written its
+// record. The checks of the scenario might not notice the parked run.
+func (w *World) failIfNotDeterministic(run *attempt, why *engine.Failure) {
+	w.mu.Lock()
+	unchanged := w.mu.onlyBuild[run.ID] != build{}
+	w.mu.Unlock()
+	if _, differs := why.DiffersAt(); differs && unchanged && w.cfg.explores {
+		w.giveUp("the workflow of %s is not deterministic: its replay differs on the same code. The command pawlvet names the usual causes", run.Actor)
+	}
+}
