@@ -167,7 +167,7 @@ func (r *reader) expect(command, want string) {
 		cmd.Dir, cmd.Env = r.dir, append(cmd.Environ(), r.env...)
 		got, err := cmd.CombinedOutput()
 		got = regexp.MustCompile(`NOTE: Picked up .*\n|\x1b\[0m`).ReplaceAll(got, nil)        // of the quick JVMs, and of Maven
-		if pattern.Match(got) && (err != nil) == strings.Contains(want, "If you mean that") { // a finding of the check
+		if pattern.Match(got) && (err != nil) == strings.Contains(want, "of the runs of") { // a finding of the check
 			return
 		}
 		if onlyRead.MatchString(command) {
