@@ -16,7 +16,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-keepers release clean
+.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-keepers release clean
 
 USUAL := build demo shop agent test test-release lint fmt bench packages help-all
 LIST = awk -v usual=" $(USUAL) " 'BEGIN {FS = ":.*\#\# "} /^[a-z0-9-]+:.*\#\# / && (index(usual, " " $$1 " ") > 0) == $(1) {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -189,11 +189,15 @@ lives: ## ROUNDS=20 times 630 lives of workflows in each language, through relea
 CLUSTERS ?= 1000
 TWINS ?= 500
 REPAIRS ?= 10000
+CARELESS ?= 1000
 sim-unattended: ## TWINS=500 patient programs on bad days beside their calm twins, and 10,000 runs in an outage
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unattended -count=1 -timeout 60m -v -programs $(TWINS) -from $(FROM) -runs 10000
 
 sim-repairs: ## REPAIRS=10000 half-declared programs whose operator follows Pawl's advice; each plan is checked against the world
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/repairs -count=1 -timeout 60m -v -programs $(REPAIRS) -from $(FROM)
+
+sim-careless: ## CARELESS=1000 workflows of edition 3 under careless and patched releases: no guess, and no needless stop
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/careless -count=1 -timeout 60m -v -programs $(CARELESS) -from $(FROM)
 
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)

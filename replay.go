@@ -60,7 +60,7 @@ func draw(ctx context.Context, name string) (b [32]byte) {
 //		_, err = pawl.ActOn(ctx, "audit", audit, invoice)
 //	}
 //
-// An added step whose result the code needs has to be under Patched. Otherwise the runs that have passed its place are parked.
+// Each added or removed step has to be under Patched, also a sleep or a question. Otherwise the runs that have passed its place are parked.
 //
 // If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it. A
 // place is a call stack. So a patch can move a step across a wait, and a loop changes at its next round. Outside of workflows it is true.

@@ -40,12 +40,17 @@ func (s *survey) examine(trail *replay.Run) {
 		switch name := c.Step.NameInPlan(); {
 		case !c.Missing():
 			s.Changed = append(s.Changed, name)
-		case s.concluded || i < certain:
+		case s.concluded, i < certain, i == certain && replacesWait(trail.Last(), c.Step):
 			s.Abandons = append(s.Abandons, name)
 		default:
 			s.Unproven = append(s.Unproven, name)
 		}
 	}
+}
+
+// replacesWait reports whether the pass stands at a new sleep or question, in the place of a record of that kind. No pass gets beyond such a step.
+func replacesWait(last, record *replay.Step) bool {
+	return last != nil && last.IsNew() && last.Kind == record.Kind && (last.Kind == replay.Sleep || last.Kind == replay.Question)
 }
 
 // NoteCause is called when the code goes on past a difference that the SDK has found. The pass may be nil.

@@ -2,7 +2,6 @@ package replay
 
 import (
 	"errors"
-	"slices"
 	"strings"
 )
 
@@ -66,19 +65,13 @@ func (r *Run) LacksRecord() bool {
 	for ; len(r.landmarks) > 0; r.landmarks = r.landmarks[1:] {
 		switch m := r.landmarks[0]; {
 		case m.isReached() || !r.isDue(m):
-		case r.mayForgo(m):
+		case r.acceptsMissing(m.step):
 			r.forgone = append(r.forgone, m)
 		default:
 			return !r.isCanceled()
 		}
 	}
 	return false
-}
-
-// mayForgo reports whether an operator's decision covers a landmark. No dry pass gets beyond a new question, so a plan has the question
-// that it replaces as unproven.
-func (r *Run) mayForgo(m landmark) bool {
-	return r.acceptsMissing(m.step) || r.covers != nil && !m.step.stands() && slices.Contains(r.covers.Unproven, m.step.NameInPlan())
 }
 
 // LackedRecord returns the conflict for the first such record, or nil.

@@ -2,6 +2,7 @@ package gosdk
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -126,4 +128,72 @@ func TestAReplayThatDiffersKeepsTheUndos(t *testing.T) {
 		w.Advance(time.Hour)
 		o.want(w, "x", "-x")
 	})
+}
+
+// The release that differs has come to a renewed action with another input.
+func TestAReplayThatDiffersKeepsTheInputs(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o, declines := &outside{}, atomic.Bool{}
+		declines.Store(true)
+		charging := func(before, sum string) func(*pawl.App) {
+			return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+				_, _ = releasedFlow(o, before)(ctx, 0)
+				paid, err := pawl.ActOn(ctx, "charge", func(ctx context.Context, sum string) (string, error) {
+					if declines.Swap(false) {
+						return "", pawl.Final(errors.New("declined"))
+					}
+					return o.pay(ctx, sum)
+				}, sum)
+				if err != nil {
+					return "", pawl.RetryAfter(err, day)
+				}
+				return paid, nil
+			})
+		}
+		run, _ := replace(w, charging("a:x", "120"), charging("", "1200"))
+		wantParked(w, run, "differs")
+		deploy(w, "v1", charging("a:x", "120"))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "120")
+	})
+}
+
+// The workflow describes its input as a typed object, as the SDKs do whose types have defaults.
+func TestAnOlderReleaseErasesNoMember(t *testing.T) {
+	type bill = map[string]string
+	const refund pawl.UndoFunc[bill, string] = "refund"
+	for _, ending := range []string{"goes on under v3", "is canceled under v2"} {
+		fromEdition2(t, func(w *pawltest.World, edition int) {
+			o := &outside{}
+			billing := func(b bill) func(*pawl.App) {
+				return func(app *pawl.App) {
+					withCode(edition, func(ctx context.Context, _ int) (string, error) {
+						dispatch.From(ctx).Run().Describe([]byte(`{"": true}`))
+						_, _ = pawl.ActOn(ctx, "charge", func(context.Context, bill) (string, error) { return "", nil }, b, refund.Undo())
+						return releasedFlow(o, "?first ?second")(ctx, 0)
+					})(app)
+					pawl.RegisterUndo(app, refund, func(ctx context.Context, b bill, _ string, _ *string) error {
+						_, err := o.pay(ctx, b["sum"]+b["currency"])
+						return err
+					})
+				}
+			}
+			v2 := deploy(w, "v2", billing(bill{"sum": "5"}))
+			v2.Drain()
+			v3 := deploy(w, "v3", billing(bill{"sum": "5", "currency": "JPY"}))
+			run := aFlow.Start(w.Context(), "a", 0)
+			w.Advance(time.Hour)
+			v3.Drain()
+			v2.Restart()
+			if offerTo(w, "a", "first"); ending == "is canceled under v2" {
+				wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), ""))
+				w.Advance(time.Hour)
+				o.want(w, "5JPY")
+				return
+			}
+			v2.Drain()
+			v3.Restart()
+			offerTo(w, "a", "second")
+			wantResult(w, run, 1, "done")
+		})
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -146,4 +147,40 @@ func TestAnExactReplayOnPlainGoroutines(t *testing.T) {
 			o.want(w, "x")
 		})
 	}
+}
+
+// moody refuses its first call.
+type moody struct {
+	o      *outside
+	called *atomic.Bool
+}
+
+func (m *moody) Pay(ctx context.Context, sum string) (string, error) {
+	if !m.called.Swap(true) {
+		return "", errors.New("declined")
+	}
+	return pawl.ActOn(ctx, "pay", m.o.pay, sum)
+}
+
+func TestAReplayThatDiffersRepeatsNoRefusedCall(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o, called := &outside{}, &atomic.Bool{}
+		calling := func(before, sum string) func(*pawl.App) {
+			return func(app *pawl.App) {
+				pawl.RegisterFunc(app, func(string) *moody { return &moody{o, called} })
+				withCode(3, func(ctx context.Context, _ int) (string, error) {
+					_, _ = releasedFlow(o, before)(ctx, 0)
+					if _, err := pawl.Call(ctx, pawl.Actor[*moody]("1"), (*moody).Pay, sum); err != nil {
+						return "", pawl.RetryAfter(err, day)
+					}
+					return "done", nil
+				})(app)
+			}
+		}
+		run, _ := replace(w, calling("nap:a", "120"), calling("", "1200"))
+		wantParked(w, run, `the sleep "a"`)
+		deploy(w, "v1", calling("nap:a", "120"))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+		o.want(w, "120")
+	})
 }

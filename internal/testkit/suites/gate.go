@@ -15,13 +15,13 @@ var gate = []part{
 	{name: "released", tests: []selection{{
 		folders: "test/ordinary cmd/pawl api",
 		names: `TestNamesInGo TestNamesInTypeScript TestNamesInPython TestNamesInJava TestGoldenSystems TestGoldenShards TestGoldenRuns TestGoldenLives
-			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease,
+			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestCanaryOfRuns/go/" + newestRelease + ".zip",
 	}}},
 	{name: "servers", tests: []selection{{folders: "engine/postgres test/failover", names: "TestConformance TestFailOver TestKills/kafka"}}},
-	// The rollouts unversioned and together are those of edition 2, embedded and on PostgreSQL.
+	// The rollouts unversioned and together are those of edition 3, embedded and on PostgreSQL. The rollout late has edition 2.
 	{name: "sdks", tests: []selection{{
 		folders: "sdk test/ordinary test/endings",
-		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestLives/go/together
+		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestLives/go/together TestLives/go/late
 			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned`,
 	}}},
 	{name: "console", tests: []selection{{folders: "internal/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},

@@ -42,6 +42,7 @@ var release = []part{
 	{name: "sim-twins", make: "sim TESTS=Twins"},
 	{name: "sim-unattended", make: "sim-unattended"},
 	{name: "sim-repairs", make: "sim-repairs"},
+	{name: "sim-careless", make: "sim-careless"},
 	{name: "sim-lives", make: "sim TESTS=Lives"},
 	{name: "sim-releases", make: "sim TESTS=Releases"},
 

@@ -7,5 +7,8 @@
 //   - No guess. The steps that a run has begun are those that its last code takes from the top, in the order of that code. Canceled and
 //     redone runs have other rules, which the packages program and repairs check.
 //
+// One stop passes, and is counted: a redone run asks before a new effect if no dry pass comes to an effect that the redo has kept, as behind
+// an open question, or when a race has got another winner.
+//
 // Run more random programs with make sim-careless, and a single program with -from SEED -programs 1.
 package careless

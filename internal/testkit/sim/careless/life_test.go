@@ -107,6 +107,9 @@ func (l *life) passHour() (open int) {
 			continue
 		case in.Status == pawl.StatusParked && l.mayStop:
 			l.stopped[i] = true
+		case in.Status == pawl.StatusParked && strings.Contains(in.Why, "a trial replay does not come to the kept step"): // see the package comment
+			l.repaired[i] = "asked after a redo"
+			l.must(l.Admin().ResumeAccepting(l.Context(), run.ID(), pawl.AcceptNew))
 		case in.Status == pawl.StatusParked, in.Status == pawl.StatusFailed:
 			l.Fatalf("the run %d (%s) is %s after %q: %s", i, l.repaired[i], in.Status, l.fileOf(fmt.Sprint(i)).begun, in.Why)
 		}

@@ -109,7 +109,7 @@ func (a *author) carelessly(s step) block {
 		return nil
 	case n == 3:
 		return block{{verb: leave}, s}
-	case n == 4 && s.verb != refused:
+	case n == 4 && !strings.Contains(block{s}.String(), string(refused)): // the effect of another branch would make the refusal final
 		return block{{verb: both, blocks: [2]block{a.block(2, 0), {s}}}}
 	case n > 5 && s.verb == approve:
 		s.verb = presume

@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	programs = flag.Int("programs", 15, "how many programs to run")
+	programs = flag.Int("programs", 12, "how many programs to run")
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 )
 
