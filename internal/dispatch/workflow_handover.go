@@ -89,6 +89,7 @@ func (r *Run) Returned() {
 		close(r.gone)
 	}
 	r.returned = true
+	r.replay.ReturnRenewed()
 	r.advance()
 }
 

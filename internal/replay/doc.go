@@ -17,7 +17,7 @@
 //	frontier.go  rule 3: when a run is parked
 //	acceptance.go an operator's decision on the differences
 //	readings.go  the members of inputs and events that the code has read
-//	refusals.go  which refusals are final, and what a retry renews
+//	refusals.go  which refusals are final, and what a retry renews; renewed.go keeps a replay that differs from changing that
 //	goback.go    a run repeats its locks before it goes on after a clean-up; traits.go has what steps declare
 //	repeat.go    a step runs again in its place
 //	cleanupahead.go a run asks before a new step whose clean-up other steps have followed

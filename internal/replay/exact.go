@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 )
@@ -127,14 +128,8 @@ func (r *Run) addEarly(kind Kind, text string, in Input) (*Step, error) {
 	if err := r.checkNamesakes(kind, text, in); err != nil {
 		return nil, err
 	}
-	switch r.EarlySteps {
-	case Unjudged:
-		return nil, ErrUnproven
-	case HeldForGood:
-		if r.firstHeld == nil {
-			r.firstHeld = &Step{Kind: kind, Name: text}
-		}
-		return nil, ErrHeld
+	if err := r.holdEarly(kind, text); err != nil {
+		return nil, err
 	}
 	if err := r.checkReplacement(kind, text, in); err != nil {
 		return nil, err
@@ -144,6 +139,18 @@ func (r *Run) addEarly(kind Kind, text string, in Input) (*Step, error) {
 		s.added, s.isEarly = false, true
 	}
 	return s, err
+}
+
+// holdEarly returns the error of Begin for an early step, or nil if the step may begin.
+func (r *Run) holdEarly(kind Kind, text string) error {
+	switch r.EarlySteps {
+	case Unjudged:
+		return ErrUnproven
+	case HeldForGood:
+		r.firstHeld = cmp.Or(r.firstHeld, &Step{Kind: kind, Name: text})
+		return ErrHeld
+	}
+	return nil
 }
 
 // FirstHeld returns the first step for which Begin has returned ErrHeld, or nil.

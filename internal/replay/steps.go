@@ -188,6 +188,8 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 	}
 	if s != nil && s.marks&bypassed != 0 {
 		err = r.checkBypassed(s)
+	} else if s != nil && s.renewed {
+		err = r.checkRenewed(s)
 	}
 	if s == nil && err == nil && r.Renames != nil {
 		s, err = r.borrowAsRenamed(n, kind, text)
