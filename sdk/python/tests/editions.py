@@ -1,4 +1,4 @@
-"""Lets tests of both editions share a process, and deploy releases on one data directory."""
+"""Lets tests of all editions share a process, and deploy releases on one data directory."""
 
 import contextlib
 import logging
@@ -15,6 +15,7 @@ from pawl._running.edition import Edition
 def restart(number):
     """Begins the program anew, with an edition or without the call."""
     Edition.number, Edition.declared, Edition.first_use = 1, False, ""
+    Edition.policy = None
     if number:
         pawl.edition(number)
 
@@ -27,7 +28,7 @@ class Program(unittest.TestCase):
         self.addCleanup(stack.close)
         self.data = stack.enter_context(tempfile.TemporaryDirectory())
         stack.enter_context(mock.patch.dict(os.environ, PAWL_SUSPEND_AFTER="0"))
-        stack.enter_context(mock.patch.multiple(Edition, number=1, declared=False, first_use=""))
+        stack.enter_context(mock.patch.multiple(Edition, number=1, declared=False, first_use="", policy=None))
         self.effects, self.records = [], []
         handler = logging.Handler()
         handler.emit = self.records.append

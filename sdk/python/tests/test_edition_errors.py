@@ -20,8 +20,8 @@ class Declaration(Program):
         workflow(lambda: None)
         pawl.edition(2)
         self.assertRaisesRegex(RuntimeError, "one edition", pawl.edition, 1)
-        for number in 0, 3, "2", True:
-            self.assertRaisesRegex(ValueError, "editions 1 to 2", pawl.edition, number)
+        for number in 0, 4, "2", True:
+            self.assertRaisesRegex(ValueError, "editions 1 to 3", pawl.edition, number)
 
     def test_it_comes_before_the_first_workflow(self):
         restart(None)
