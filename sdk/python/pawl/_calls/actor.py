@@ -29,7 +29,7 @@ class Actor:
     `actions_only` declares that the methods touch the outside world only in actions; a call then
     needs one commit instead of two.
 
-    `park_on_panic` is deprecated, since `edition(2)` always parks an invocation that has undos after an unexpected exception.
+    `park_on_panic` is deprecated, since `edition(3)` always parks an invocation that has undos after an unexpected exception.
     """
 
     id: str

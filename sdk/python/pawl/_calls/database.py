@@ -10,7 +10,7 @@ from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args
 
 from .._running.context import context
 from .._running.drivers import driver_of, execute, has_autocommitted
-from .._running.edition import Edition
+from .._running.edition import Rules
 from .._running.misuse import misuse, suspect
 from .._running.pruned import check_not_pruned
 from .._running.readings import lost_by
@@ -274,9 +274,9 @@ def outbox_cancel(tx: object, run: WorkflowRef[..., Any], reason: str = "") -> D
 
 
 def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
-    """Only a statement shows for every driver whether a transaction is open. Edition 2 must know that before the insert."""
+    """Only a statement shows for every driver whether a transaction is open. A refusal must come before the insert."""
     insert = functools.partial(execute, tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
-    probes = Edition.is_strict()
+    probes = Rules.MISUSE_IS_ERROR.holds()
     first = execute(tx, "SELECT 1", {}) if probes else insert()
 
     def check(result: object) -> None:

@@ -7,7 +7,7 @@ from typing import Any, Generic, TypeVar, overload
 from .._running.action import Action
 from .._running.backoff import Backoff, merged
 from .._running.context import context, running, within
-from .._running.edition import Edition
+from .._running.edition import Edition, Rules
 from .._running.guard import context_of
 from .._running.limit import Limit, limit_members
 from .._running.losers import note_answer
@@ -118,7 +118,7 @@ def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, ret
 def _check_needs_no_actor() -> None:
     """A shared queue runs the job of one method in the context of another, which would then record the action."""
     run = context.get().run
-    if Edition.is_strict() and run and not run.is_workflow and run.message["method"] != UNDO:
+    if Rules.MISUSE_IS_ERROR.holds() and run and not run.is_workflow and run.message["method"] != UNDO:
         advice = "write act(self, name, ...), and likewise for act_on and the methods of a Database"
         raise misuse("bad_method", f"an action of {run.name} must name its actor: {advice}")
 

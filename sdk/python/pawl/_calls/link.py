@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from .._running.context import context
-from .._running.edition import Edition
+from .._running.edition import Rules
 from .._running.execution import Execution, Instance
 from .._running.idle import IdleRuns, answers_itself
 from .._running.method import WORKFLOW
@@ -85,7 +85,7 @@ class Link:
             if any(WORKFLOW in t.methods for t in types):
                 self.need("workflows")
                 watch_pools()
-                if Edition.is_strict():
+                if Rules.WATCHED_BRANCHES.holds():
                     watch_threads()
                     watch_races()
             if any("edition" in t.description for t in types):

@@ -6,7 +6,7 @@ import time
 from typing import TypeVar
 
 from .._running.context import Try, acting_context
-from .._running.edition import Edition
+from .._running.edition import Rules
 from .._running.misuse import log_once, misuse
 from .._running.readings import lost_by
 from .._running.run import Run
@@ -41,10 +41,10 @@ def _stop_if_over() -> None:
     assert c.run and c.own
     if not (c.own.stop or c.own.ended or c.interrupted or c.run.over or time.monotonic() >= c.own.deadline):
         return
-    if Edition.is_strict():
+    if Rules.PROGRESS_STOPS_TRY.holds():
         c.own.stopped = True
         raise asyncio.CancelledError
-    advice = "ask cancelled() in its loop, or declare pawl.edition(2), in which the save raises"
+    advice = "ask cancelled() in its loop, or declare pawl.edition(3), in which the save raises"
     log_once(
         logging.WARNING, f'the action "{c.action}" of {c.run.name} saves progress after the end of its try: {advice}'
     )
@@ -92,7 +92,7 @@ def undone_progress(of: type[T]) -> T | None:
     """In an undo function, or in an action of another undo: returns the progress that the undone action has saved last.
 
     That may be the id of a job to stop. It is None if that action has saved nothing, or has returned a value.
-    `saved_progress` has the undo's own progress. If the value does not fit the type, or in edition 2 would lose a
+    `saved_progress` has the undo's own progress. If the value does not fit the type, or since edition 2 would lose a
     member, the undo is parked.
     """
     run = _running_try("undone_progress")[0]
@@ -106,6 +106,6 @@ def _decoded(what: str, saved: object, of: type[T]) -> T | None:
         progress: T | None = None if saved is None else at(what, decoder.decode, saved)
     except Exception as e:
         raise ActionFault(str(e)) from e
-    for lost in lost_by("progress", decoder, saved, progress) if Edition.is_strict() else ():
+    for lost in lost_by("progress", decoder, saved, progress) if Rules.WHOLE_READINGS.holds() else ():
         raise ActionFault(f"{lost.path} is saved, but its type lacks that member: restore the field")
     return progress

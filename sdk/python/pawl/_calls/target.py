@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._running.context import context
-from .._running.edition import Edition
+from .._running.edition import Rules
 from .._running.method import UNDO, Method, method_of
 from .._running.misuse import misuse
 from .._running.run import Run
@@ -95,7 +95,7 @@ def undo_members(run: Run, option: object, step: Message, result_type: object) -
     if option.actor is not None and option.actor is not run.actor:
         text = f"an undo of another actor is used in the context of {run.name}, as happens behind a shared queue"
         raise misuse("bad_method", f"{text}: write act(self, name, ...)")
-    if option.check_step and Edition.is_strict() and not run.checks_replay:
+    if option.check_step and Rules.WHOLE_READINGS.holds() and not run.checks_replay:
         option.check_step(step.get("input"), result_type)
     if "finally" in option.members or option.members["method"] == UNDO:
         run.link.need("finally")

@@ -157,7 +157,7 @@ def workflow(
         place until the run and its undos have ended, also while it sleeps or is parked. Further runs wait on disk.
     was: the former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and
         the result that it has recorded. If the names have ids, end both with *: `{"collect/*": "charge/*"}`.
-    checked, park_on_panic: deprecated, since `edition(2)` includes both.
+    checked, park_on_panic: deprecated, since `edition(3)` includes both.
 
     A process that only starts the workflow declares it with the body `...`, and does not serve it.
     """

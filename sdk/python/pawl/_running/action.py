@@ -15,7 +15,7 @@ from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
-from .edition import Edition
+from .edition import Rules
 from .endings import STANDS_FOR, describe, for_older_engine, is_unexplained
 from .guard import Watch
 from .idle import answers_itself
@@ -178,7 +178,7 @@ class Action:
         if self._run.replay and not self._tried:
             what = f'the result of the action "{self._name}"'
             return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=not self._run.checked)
-        is_recorded = Edition.is_strict() and not self._tried
+        is_recorded = Rules.WHOLE_READINGS.holds() and not self._tried
         return await self._convert(
             self._decode_unless_renamed if is_recorded else self._result.decode, reply.get("value")
         )
@@ -306,7 +306,7 @@ class Action:
         if not self._loop or inspect.iscoroutinefunction(code):
             with self._watch:
                 value = code()
-        elif Edition.is_strict():
+        elif Rules.PLAIN_CODE_OFF_LOOP.holds():
             with self._watch if self._awaited_by_method else contextlib.nullcontext():  # other tasks may change fields
                 value = await self._call_in_thread(code)
         else:

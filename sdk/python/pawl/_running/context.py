@@ -13,7 +13,7 @@ from typing import Any, Literal, NamedTuple
 
 from .._values.times import read_datetime
 from .._wire.messages import text
-from .edition import Edition
+from .edition import Rules
 from .misuse import misuse
 from .replay import Replay
 from .run import Run
@@ -91,7 +91,7 @@ def maybe_running(what: str) -> "Run | None":
     run, _, action, _, _, submitter, _ = context.get()
     if submitter and not run:
         advice = "write pool.submit(contextvars.copy_context().run, job), or put the job's code in `with outside()`"
-        thread = "a thread without its context" if Edition.is_strict() else "a pool's thread"
+        thread = "a thread without its context" if Rules.WATCHED_BRANCHES.holds() else "a pool's thread"
         submitter.complain("bad_method", f"{submitter.name} uses {what} in {thread}, where each replay repeats it: {advice}")
     if run and run.is_workflow and (run.over or run.failed):
         run.refusals.count()

@@ -1,8 +1,38 @@
 """The rules for which the program of this process is written."""
 
-from .backoff import Backoff
+from dataclasses import dataclass
+
+from .backoff import Backoff, merged
 
 NEWEST = 3
+_PATIENT = Backoff(patient=True)
+
+
+@dataclass(frozen=True)
+class Rule:
+    since: int  # the first edition that has it
+
+    def holds(self, number: int | None = None) -> bool:
+        """Reports whether an edition has the rule; by default that of the program."""
+        return (number or Edition.number) >= self.since
+
+
+class Rules:
+    """All that this package does differently between editions."""
+
+    ENGINE_KNOWS_EDITION = Rule(since=2)  # the description of each type has the edition
+    DEFAULT_POLICY = Rule(since=2)  # the program may declare one
+    CHECKED_REPLAYS = Rule(since=2)  # every workflow is checked
+    DECLARED_REFUSALS = Rule(since=2)  # only a Failure is a refusal, and an error in doubt is no Failure
+    WHOLE_READINGS = Rule(since=2)  # a type must read all members of a recorded value
+    MISUSE_IS_ERROR = Rule(since=2)  # code that is right only while nothing fails is refused
+    WATCHED_BRANCHES = Rule(since=2)  # a workflow's threads and the losers of its races are noticed
+    PLAIN_CODE_OFF_LOOP = Rule(since=2)  # the plain action or `activate` of an async method runs in a thread
+    PROGRESS_STOPS_TRY = Rule(since=2)  # a save raises once its try is over
+    SLIPS_ARE_NAMED = Rule(since=2)  # `explore` and the check look for code that is not deterministic
+    SLIPS_FAIL = Rule(since=3)  # such a finding is an error, and no warning
+    WALL_CLOCK_MOVES = Rule(since=3)  # between the replays of `explore`
+    PATIENT = Rule(since=3)  # without a policy that says so
 
 
 class Edition:
@@ -10,11 +40,6 @@ class Edition:
     declared = False
     policy: Backoff | None = None  # the default of all actions
     first_use = ""  # names the first workflow or hosted type, after which the edition is fixed
-
-    @classmethod
-    def is_strict(cls) -> bool:
-        """Reports whether the program has edition 2 or later."""
-        return cls.number >= 2
 
     @classmethod
     def is_patient(cls) -> bool:
@@ -27,17 +52,19 @@ class Edition:
 
 def edition(number: int, policy: Backoff | None = None) -> None:
     """Declares the rules for which the program is written, and the default policy of its actions. Write above the first
-    workflow or actor: `pawl.edition(2, pawl.backoff(patient=True, timeout="10s"))`.
+    workflow or actor: `pawl.edition(3, pawl.backoff(timeout="10s"))`.
 
-    The `backoff` of an action overrides the members that it sets. Under a patient default policy, a run that an unexpected
-    exception has parked is tried once on each release that joins, unless it has cleaned up.
+    The `backoff` of an action overrides the members that it sets. Without a `timeout`, a try has no time limit.
 
-    Edition 2 has these rules:
+    Edition 3 has these rules:
 
-    - A run is parked, with its results and undos, if a replay is not shown to fit its record. So is any invocation that
-      has an unexpected exception after a step with an undo.
-    - Only a Failure is a refusal. After an unexpected exception an action is tried again with the same key, and without
-      a patient policy the tenth try parks the invocation. An error whose action may have happened is no Failure: see `outcome_unknown`.
+    - A replay must reach every recorded step and open wait before it takes a new step or ends. Otherwise the run goes to a
+      release that fits, or is parked with its results and undos.
+    - An invocation that has an unexpected exception after a step with an undo is parked. A run that such an exception has
+      parked is tried once on each release that joins, unless it has cleaned up.
+    - Actions are patient: only a Failure is a refusal, and after any other exception an action is tried again with the same
+      key. An error whose action may have happened is no Failure: see `outcome_unknown`.
+    - `explore` and `check` fail if a workflow uses the clock, a random value or the network outside of an action.
     - `save_progress` raises CancelledError once its try is over, and the plain function of an action runs in a thread.
     - Code that would be right only while nothing fails is refused, such as an action that changes a field.
 
@@ -51,15 +78,25 @@ def edition(number: int, policy: Backoff | None = None) -> None:
     if not Edition.declared and Edition.first_use:
         advice = f"put pawl.edition({number}) above the first workflow or actor, in the module that defines it"
         raise RuntimeError(f"the edition is declared after {Edition.first_use}: {advice}")
-    if policy is not None:
-        _check_policy(number, policy)
-    Edition.number, Edition.declared, Edition.policy = number, True, Edition.policy or policy
+    Edition.policy = _default_policy(number, policy)
+    Edition.number, Edition.declared = number, True
 
 
-def _check_policy(number: int, policy: Backoff) -> None:
-    if type(policy) is not Backoff or number < 2:
-        raise TypeError("a default policy needs edition 2 and a backoff: write edition(2, backoff(patient=True))")
-    if Edition.policy and policy.members != Edition.policy.members:
-        raise RuntimeError("the program is declared with two default policies: a program has one")
-    if not Edition.policy and Edition.first_use:
+def _default_policy(number: int, given: Backoff | None) -> Backoff | None:
+    """Returns the default policy after a call of `edition`."""
+    implied = _PATIENT if Rules.PATIENT.holds(number) else None
+    present = Edition.policy or implied
+    if given is None:
+        return present
+    if type(given) is not Backoff or not Rules.DEFAULT_POLICY.holds(number):
+        raise TypeError('a default policy needs edition 2 or 3 and a backoff: write edition(3, backoff(timeout="10s"))')
+    policy = merged(given, implied)
+    if implied and not policy.members["patient"]:
+        raise ValueError(f"edition {number} is patient: remove patient=False, and bound the tries with attempts")
+    if present and present is not implied:
+        if policy.members != present.members:
+            raise RuntimeError("the program is declared with two default policies: a program has one")
+        return present
+    if Edition.first_use:
         raise RuntimeError(f"the default policy comes after {Edition.first_use}: pass it to the first call of edition")
+    return policy

@@ -5,7 +5,7 @@ from .._values.sqlstate import class_of, state_of
 from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, PawlError, Retry
 from .._wire.messages import Message
 from .backoff import Backoff
-from .edition import Edition
+from .edition import Edition, Rules
 
 STANDS_FOR = "_pawl_stands_for"
 """The attribute of a Failure that records the exception of an agent's step. It has that exception and its description."""
@@ -43,14 +43,14 @@ def describe(e: Exception, policy: Backoff | None) -> Message:
 
 
 def is_unexplained(ending: Message, e: Exception) -> bool:
-    """Reports whether nothing is known of an exception in edition 2, so that it belongs in the log."""
+    """Reports whether nothing is known of an exception, so that it belongs in the log."""
     place = ending.get("place")
     is_of_database = "sqlstate" in ending and (place == "transaction" or class_of(e) == "final")
     reaches_code = is_of_database or place in _OF_AGENTS
     if Edition.is_patient():
         reaches_code = bool(ending.get("rolled_back") or ending.get("framework")) or place == "model"
     is_known = reaches_code or "selected" in ending or "retry_after" in ending
-    return Edition.is_strict() and ending["kind"] == "unknown" and not is_known
+    return Rules.DECLARED_REFUSALS.holds() and ending["kind"] == "unknown" and not is_known
 
 
 def for_older_engine(ending: Message, e: Exception) -> Message:
@@ -58,7 +58,7 @@ def for_older_engine(ending: Message, e: Exception) -> Message:
     if is_unexplained(ending, e):
         return {"retry": True, "unexpected": True}
     place, wait = ending.get("place"), ending.get("after", ending.get("retry_after") or None)
-    is_busy = Edition.is_strict() and "retry_after" in ending and place not in _OF_AGENTS
+    is_busy = Rules.DECLARED_REFUSALS.holds() and "retry_after" in ending and place not in _OF_AGENTS
     is_overloaded = place == "transaction" and class_of(e) != "final"
     if ending["kind"] in ("retry", "network") or "selected" in ending or is_busy or is_overloaded:
         return {"retry": True} if wait is None else {"retry": True, "after": wait}

@@ -15,7 +15,7 @@ from .._wire.messages import Message
 from .._wire.transport import Writer
 from .backoff import policy_of
 from .context import Context, context, hooked
-from .edition import Edition
+from .edition import Rules
 from .guard import Guard
 from .losers import report_unread
 from .method import Method
@@ -46,7 +46,7 @@ class Execution(Run):
         self._begun = False
         if "seed" in message:
             edition = max(of.description.get("edition", 1), message.get("edition", 1))  # a run keeps its edition
-            self.replay = Replay(message, "checked" in of.description or edition >= 2)
+            self.replay = Replay(message, "checked" in of.description or Rules.CHECKED_REPLAYS.holds(edition))
 
     def begin(self) -> None:
         method = self.type.methods.get(self.message["method"])
@@ -162,7 +162,7 @@ class Execution(Run):
 
     async def _call_activate(self) -> object:
         activate = self.actor.activate
-        if self.loop and Edition.is_strict() and not inspect.iscoroutinefunction(activate):
+        if self.loop and Rules.PLAIN_CODE_OFF_LOOP.holds() and not inspect.iscoroutinefunction(activate):
             return value_of(await start_in_thread(self.link.workers, activate))
         return activate()
 

@@ -3,7 +3,7 @@
 import logging
 
 from .._wire.errors import PawlError
-from .edition import Edition
+from .edition import Rules
 
 _MOST_TEXTS = 1000
 _logged: set[str] = set()
@@ -25,7 +25,7 @@ def misuse(code: str, text: str) -> PawlError:
 
 
 def suspect(text: str, *, explores: bool) -> None:
-    """Reports code whose results are right only while nothing fails: an error in edition 2 and in `explore`, else a warning."""
-    if explores or Edition.is_strict():
+    """Reports code whose results are right only while nothing fails: an error since edition 2 and in `explore`, else a warning."""
+    if explores or Rules.MISUSE_IS_ERROR.holds():
         raise misuse("bad_method", text)
     log_once(logging.WARNING, text)

@@ -64,5 +64,5 @@ def call_on_loop(function: Callable[[], Any], what: str) -> Any:
         return function()
     finally:
         if time.monotonic() - began > _LONG_BLOCK:
-            advice = "make it async, or declare pawl.edition(2), which runs it in a thread"
+            advice = "make it async, or declare pawl.edition(3), which runs it in a thread"
             log_once(logging.WARNING, f"{what} has a plain function that blocks the event loop: {advice}")

@@ -6,7 +6,7 @@ from typing import Protocol
 from .._values.thrown import raised_by
 from .._wire.errors import KEY_IN_DOUBT, PROBLEM, UNDECLARED, Failure, InDoubt, PawlError, error_of, set_doubt
 from .._wire.messages import Message
-from .edition import Edition
+from .edition import Rules
 from .misuse import log_once
 
 
@@ -29,8 +29,8 @@ def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exce
 
 
 def _without_doubtful_failure(e: Exception, problem: Message) -> Exception:
-    """In edition 2, replaces the Failure for an error whose action may have happened, so that no handler of a refusal gets it."""
-    if not (Edition.is_strict() and problem.get("unknown") and isinstance(e, Failure)) or isinstance(e, PawlError):
+    """Since edition 2, replaces the Failure for an error whose action may have happened, so that no handler of a refusal gets it."""
+    if not (Rules.DECLARED_REFUSALS.holds() and problem.get("unknown") and isinstance(e, Failure)) or isinstance(e, PawlError):
         return e
     doubtful = InDoubt(problem["message"])
     doubtful.__cause__ = e.__cause__

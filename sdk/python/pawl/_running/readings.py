@@ -10,7 +10,7 @@ from .._values.compare import lost
 from .._values.members import LostMember, lost_members
 from .._wire.errors import PawlError
 from .._wire.messages import Message
-from .edition import Edition
+from .edition import Rules
 from .run import Run
 
 REJECTED: Any = object()
@@ -53,7 +53,7 @@ def _has_members(plain: Any) -> bool:
 
 def check_undo_argument(run: Run, what: str, kind: Codec, recorded: Any) -> None:
     """Ends an undo before any effect if its type cannot read all of a recorded argument. The engine then tries other releases."""
-    if recorded is None or not ("from_newer" in run.message or Edition.is_strict()):
+    if recorded is None or not ("from_newer" in run.message or Rules.WHOLE_READINGS.holds()):
         return
     advice = "deploy a release whose type fits"
     try:

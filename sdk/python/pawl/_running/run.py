@@ -14,7 +14,7 @@ from .._wire.marks import with_marks
 from .._wire.messages import Message, dumps
 from .._wire.reading import messages_of
 from .._wire.transport import Writer, running_loop
-from .edition import Edition
+from .edition import Rules
 from .method import UNDO, WORKFLOW, Method
 from .misuse import log_once, misuse
 from .open_work import OpenWork
@@ -139,11 +139,11 @@ class Run:
     def complain(self, code: str, text: str, warning: str = "") -> None:
         """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning.
 
-        A checked workflow is parked. In edition 2 a method gets an error at once, and fails even if it catches that.
+        A checked workflow is parked. Since edition 2 a method gets an error at once, and fails even if it catches that.
         """
         if self.checked and not self.over:
             self.park_unless_waived(text, f"{text}. Then resume the run")
-        elif Edition.is_strict() and not (self.checked and self.waivers.has(text)):
+        elif Rules.MISUSE_IS_ERROR.holds() and not (self.checked and self.waivers.has(text)):
             self.mistake = self.mistake or PawlError(code, text)
             raise misuse(code, text)
         if self.link.explores:

@@ -17,7 +17,7 @@ from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message, seconds
 from .backoff import policy_of
-from .edition import Edition
+from .edition import Edition, Rules
 from .log import Log
 from .map import Map
 from .method import WORKFLOW, method_of
@@ -75,7 +75,7 @@ class Type:
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
-            **({"edition": Edition.number} if Edition.is_strict() else {}),
+            **({"edition": Edition.number} if Rules.ENGINE_KNOWS_EDITION.holds() else {}),
             **({"patient": True} if Edition.is_patient() else {}),
         }
         Edition.use(f"the use of {self.name}")

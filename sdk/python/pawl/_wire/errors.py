@@ -19,7 +19,7 @@ class Failure(Exception):
     code is the name of the class, unless the class sets `code`. Any other exception reaches the
     caller as a Failure with an empty code.
 
-    `holds_for_key = True` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. In
+    `holds_for_key = True` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. Since
     edition 2 such a refusal reaches its handler also after a crash or a lost answer, where any other becomes an error in
     doubt. Use it only if the provider would have repeated an earlier success under that key.
     """

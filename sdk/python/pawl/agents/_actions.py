@@ -11,7 +11,7 @@ from .._calls.declaration import Hint
 from .._calls.flow import act, act_on
 from .._running.backoff import Backoff, merged
 from .._running.context import cancelled, context, within
-from .._running.edition import Edition
+from .._running.edition import Edition, Rules
 from .._running.endings import STANDS_FOR, describe, kind_of
 from .._running.limit import Limit
 from .._running.placeholder import Placeholder, needs_result
@@ -182,7 +182,7 @@ class AgentActions:
             await self._act(f"{name} error", record, Hint.READ)
         except Raised as recorded:
             if form := recorded.step_end().get("raised"):
-                set_doubt(error := error_in(form, exact=Edition.is_strict()), outcome_unknown(given_up))
+                set_doubt(error := error_in(form, exact=Rules.DECLARED_REFUSALS.holds()), outcome_unknown(given_up))
                 return error
         except InDoubt:  # a crash has cut the step off
             pass
@@ -230,7 +230,7 @@ class AgentActions:
             if not step.error:
                 return end
             described = self._describe(step.error, step, policy)
-            if Edition.is_strict() and step.took_key and described["kind"] not in ("refusal", "signal"):
+            if Rules.DECLARED_REFUSALS.holds() and step.took_key and described["kind"] not in ("refusal", "signal"):
                 return end | {"temporary": True, "open key": step.key}
             is_temporary = described["kind"] in ("network", "retry") or "selected" in described
             is_temporary |= described["kind"] == "unknown" and bool(policy.members.get("patient"))
