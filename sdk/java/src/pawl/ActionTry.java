@@ -37,7 +37,7 @@ final class ActionTry {
     var m = Message.of("progress").with("name", c.action()).with("key", c.own().key).with("turn", c.own().turn).with("value", Codec.loose("the progress", progress));
     c.own().progressedAt = System.nanoTime();
     Run run = c.run();
-    boolean stops = run.type().inEdition2();
+    boolean stops = run.type().has(Rule.PROGRESS_STOPS_TRY);
     if (commits && !(stops && Pawl.cancelled())) {
       Context.request(m, run).await();
     } else {
@@ -48,7 +48,7 @@ final class ActionTry {
     if (!Pawl.cancelled()) return;
     if (stops) throw run.over ? run.cancellation() : new CancellationException("the try of the action \"" + c.action() + "\" is canceled or has timed out");
     Misuse.logOnce("progress " + run, "an action of " + run + " saves progress after its try was told to stop: end its loop when cancelled() is true, "
-        + "or declare @Edition(2), in which " + use + " throws");
+        + "or declare @Edition(3), in which " + use + " throws");
   }
 
   static <T> Optional<T> saved(Codec codec) {
@@ -65,7 +65,7 @@ final class ActionTry {
   private static <T> Optional<T> read(Run run, String what, Json saved, Codec codec) {
     try {
       T value = saved == null ? null : codec.read(what, saved);
-      List<String> lost = run.inEdition2() ? Readings.lost(saved, codec, value, true) : List.of();
+      List<String> lost = run.has(Rule.WHOLE_READINGS) ? Readings.lost(saved, codec, value, true) : List.of();
       if (!lost.isEmpty()) throw new IllegalStateException(what + " has " + lost.get(0).substring(1) + ", and its type lacks that field: restore the type");
       return Optional.ofNullable(value);
     } catch (RuntimeException e) {

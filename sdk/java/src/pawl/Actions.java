@@ -120,7 +120,7 @@ final class Actions {
     boolean needed = e instanceof Failure f ? f.problem == null && f.getCause() != null : run.isWorkflow() && !(e instanceof Retry);
     if (needed && run.link.can("replay")) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
     Message acted = acted().with("error", error).with("ending", ending.members());
-    return run.link.can("endings") ? acted : acted.with(ending.forOlderEngine(run.type().inEdition2()));
+    return run.link.can("endings") ? acted : acted.with(ending.forOlderEngine(run.type().has(Rule.DECLARED_REFUSALS)));
   }
 
   private Message request(Message m) {
@@ -130,7 +130,7 @@ final class Actions {
   private Message orThrow(Message answer) {
     if (!(answer.get("error") instanceof Message problem)) return answer;
     // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
-    if (problem.has("unknown") && !problem.has("pawl") && run.type().inEdition2() && !answer.has("replays")) throw new InDoubt(problem);
+    if (problem.has("unknown") && !problem.has("pawl") && run.type().has(Rule.DECLARED_REFUSALS) && !answer.has("replays")) throw new InDoubt(problem);
     throw Unchecked.rethrow(Errors.inDoubt(exception(problem), problem.has("unknown")));
   }
 
@@ -147,7 +147,7 @@ final class Actions {
     Throwable restored = thrown.restore(loader).orElse(null);
     if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
     if (run.replay == null || input == null && !run.type().isChecked) return restored == null ? plain : new Failure(problem, restored);
-    if (restored != null && !problem.has("stack") && run.type().inEdition2()) Errors.REJECTIONS.add(restored);
+    if (restored != null && !problem.has("stack") && run.type().has(Rule.DECLARED_REFUSALS)) Errors.REJECTIONS.add(restored);
     if (restored != null) return declarable(restored);
     String why = "the action \"" + name + "\" has thrown a " + thrown.javaClass() + ", which this release lacks: restore that class and resume the run";
     Waivers.parkUnlessWaived(run, "class " + thrown.javaClass(), why);
@@ -196,7 +196,7 @@ final class Actions {
   /** Reports the exception of a try. Returns the answer that permits the next try, or throws the error that the method gets. */
   private Message failed(Ending ending) {
     Throwable e = ending.error();
-    if (run.type().inEdition2() && ending.isUnexplained()) {
+    if (run.type().has(Rule.DECLARED_REFUSALS) && ending.isUnexplained()) {
       if (logged != e.getClass() && !run.over && !run.interrupted && !(run.link instanceof ExploringLink)) log(e);
       logged = e.getClass();
     }

@@ -41,7 +41,7 @@ final class ActorType {
     isWorkflow = Workflow.class.isAssignableFrom(of);
     edition = Editions.of(of);
     defaultPolicy = Editions.policyOf(of);
-    isChecked = of.isAnnotationPresent(Checked.class) || isWorkflow && inEdition2();
+    isChecked = of.isAnnotationPresent(Checked.class) || isWorkflow && has(Rule.CHECKED_REPLAYS);
     if (isChecked && !isWorkflow) throw new PawlError("bad_method", "@Checked of " + name + " is for a workflow: for an actor there is @ParkOnPanic");
     isUndoFunction = UndoFunction.class.isAssignableFrom(of);
     for (Class<?> c = of; c != Actor.class && c != Workflow.class && c != UndoFunction.class; c = c.getSuperclass()) DroppedWork.warnOf(c);
@@ -68,8 +68,8 @@ final class ActorType {
     return defaultPolicy.members.has("patient");
   }
 
-  boolean inEdition2() {
-    return edition >= 2;
+  boolean has(Rule rule) {
+    return rule.holdsIn(edition);
   }
 
   ActorMethod named(String method) {

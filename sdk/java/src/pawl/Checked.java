@@ -10,7 +10,7 @@ import java.lang.annotation.RetentionPolicy;
  * input, or a recorded effect is not reached. Nothing is undone, so a corrected release can resume the run. The exception of an
  * action arrives with its own class.
  *
- * <p>Deprecated: declare {@link Edition} 2, in which every workflow is checked.
+ * <p>Deprecated: declare {@link Edition} 3, in which every workflow is checked.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

@@ -58,9 +58,9 @@ final class DroppedWork {
 
   /** The work of a future happens anyway, so only lazy work parks the invocation. */
   private static boolean canAwait(Source source) {
-    if (source.handle != null && (source.isLazy || Context.get().run().type().inEdition2())) return true;
+    if (source.handle != null && (source.isLazy || Context.get().run().type().has(Rule.AWAITED_FUTURES))) return true;
     if (source.isLazy) throw new ActionFault(source.text + ", and Pawl cannot subscribe to it: wait for it, as with block() (" + source.obstacle + ")");
-    Misuse.logOnce(source.text, source.text + ", and loses its error: call join() or get()" + (source.handle == null ? " (" + source.obstacle + ")" : ", or declare @Edition(2)"));
+    Misuse.logOnce(source.text, source.text + ", and loses its error: call join() or get()" + (source.handle == null ? " (" + source.obstacle + ")" : ", or declare @Edition(3)"));
     return false;
   }
 

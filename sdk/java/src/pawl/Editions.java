@@ -2,6 +2,7 @@ package pawl;
 
 import java.lang.annotation.Annotation;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,8 +23,9 @@ final class Editions {
 
   static Backoff policyOf(Class<?> type) {
     var declared = nearest(type, DefaultPolicy.class);
-    if (declared.isPresent() && of(type) < 2) throw new PawlError("bad_method", "the @DefaultPolicy of " + type.getName() + " needs @Edition(2)");
-    return declared.map(Backoff::of).orElse(Backoff.NONE);
+    if (declared.isPresent() && !Rule.DEFAULT_POLICY.holdsIn(of(type))) throw new PawlError("bad_method", "the @DefaultPolicy of " + type.getName() + " needs an edition: add @Edition(3)");
+    Backoff policy = declared.map(Backoff::of).orElse(Backoff.NONE);
+    return Rule.PATIENT.holdsIn(of(type)) ? policy.patient() : policy;
   }
 
   static int of(Class<?> type) {
@@ -41,12 +43,12 @@ final class Editions {
     }
   }
 
-  /** Rejects a program in which some classes lack the annotation, since those would be unsafe in silence. */
+  /** Rejects a program whose classes differ in their editions, since the older ones would be unsafe in silence. */
   static void requireOne(Collection<ActorType> types) {
-    ActorType newer = types.stream().filter(ActorType::inEdition2).findFirst().orElse(null);
-    ActorType older = types.stream().filter(type -> !type.inEdition2()).findFirst().orElse(null);
-    if (newer == null || older == null) return;
-    throw new PawlError("bad_method", newer.of.getName() + " has edition 2, and " + older.of.getName() + " has edition 1, but a program has one edition: "
-        + "put @Edition(2) on that class too, or on the package of both");
+    Comparator<ActorType> byEdition = Comparator.comparingInt(type -> type.edition);
+    ActorType newer = types.stream().max(byEdition).orElse(null), older = types.stream().min(byEdition).orElse(null);
+    if (newer == null || newer.edition == older.edition) return;
+    throw new PawlError("bad_method", newer.of.getName() + " has edition " + newer.edition + ", and " + older.of.getName() + " has edition " + older.edition
+        + ", but a program has one edition: put @Edition(" + newer.edition + ") on that class too, or on the package of both");
   }
 }

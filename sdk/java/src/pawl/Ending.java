@@ -16,7 +16,7 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
   private static Kind kindOf(Run run, Throwable e) {
     if (e instanceof Retry || Errors.OF_PARKED_RUN.remove(e)) return Kind.RETRY;
     if (Network.caused(e)) return Kind.NETWORK;
-    if (Pawl.isRefusal(run.type().inEdition2() ? e : Errors.inDoubt(e, false))) return Kind.REFUSAL;
+    if (Pawl.isRefusal(run.type().has(Rule.DECLARED_REFUSALS) ? e : Errors.inDoubt(e, false))) return Kind.REFUSAL;
     return Errors.isMistake(e) ? Kind.MISUSE : Kind.UNKNOWN;
   }
 
@@ -35,12 +35,12 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
   }
 
   /** Returns the members of an acted for an engine up to 0.7, which leaves the decision to the SDK. */
-  Message forOlderEngine(boolean inEdition2) {
-    if (inEdition2 && isUnexplained()) return new Message().with("retry", true).with("unexpected", true);
-    if (kind == Kind.RETRY || kind == Kind.NETWORK || selected || isOverload() || inEdition2 && retryAfter != null) {
+  Message forOlderEngine(boolean declaresRefusals) {
+    if (declaresRefusals && isUnexplained()) return new Message().with("retry", true).with("unexpected", true);
+    if (kind == Kind.RETRY || kind == Kind.NETWORK || selected || isOverload() || declaresRefusals && retryAfter != null) {
       return new Message().with("retry", true).with("after", after() != null ? after() : retryAfter);
     }
-    return new Message().with("rolled_back", flag(own.rolledBack)).with("happened", flag(inEdition2 && kind == Kind.MISUSE));
+    return new Message().with("rolled_back", flag(own.rolledBack)).with("happened", flag(declaresRefusals && kind == Kind.MISUSE));
   }
 
   private boolean isOverload() {

@@ -123,12 +123,12 @@ final class Errors {
     return exception(problem, callee) instanceof Failure known ? known : inDoubt(new Failure(problem), problem.has("unknown"));
   }
 
-  /** Returns the exception that the code gets for an error: in edition 2, one in doubt is no Failure. The callee may be null. */
+  /** Returns the exception that the code gets for an error: since edition 2, one in doubt is no Failure. The callee may be null. */
   static Exception forCode(Exception e, ActorMethod callee) {
     Run run = Context.get().run();
     ActorType type = run != null ? run.type() : callee == null ? null : callee.owner();
     boolean bare = e instanceof Failure f && f.problem != null && f.code().isEmpty() && !f.problem.has("stack") && !f.problem.has("thrown");
-    return bare && doubted(e) && type != null && type.inEdition2() ? new InDoubt(((Failure) e).problem) : e;
+    return bare && doubted(e) && type != null && type.has(Rule.DECLARED_REFUSALS) ? new InDoubt(((Failure) e).problem) : e;
   }
 
   /** Reports whether an error is one of Pawl that only a change of the code ends. */

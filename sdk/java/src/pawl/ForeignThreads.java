@@ -19,7 +19,7 @@ final class ForeignThreads {
     CREATOR.set(null);
   }
 
-  /** Checks a request from outside of methods that has an effect and no key. Edition 2 rejects it, and parks the run. */
+  /** Checks a request from outside of methods that has an effect and no key. Since edition 2 it is rejected, and the run is parked. */
   static void check(Message request) {
     if (request.text("method").equals(Workflow.METHOD)) return; // the id of a run is its key
     var exploring = App.exploring;
@@ -27,7 +27,7 @@ final class ForeignThreads {
     if (!isBusy(run) && exploring != null) run = exploring.runs().stream().filter(r -> isBusy(r) && isOnStack(r.type().of)).findAny().orElse(null);
     if (!isBusy(run) || exploring != null && exploring.isScenario()) return;
     var error = Context.stray("the workflow " + run + " uses " + request.text("op") + " on a thread that Pawl has not started, so each replay repeats it: use parallel or parallelMap");
-    if (run.type().inEdition2()) throw run.mistake = error;
+    if (run.type().has(Rule.MISUSE_IS_ERROR)) throw run.mistake = error;
   }
 
   private static boolean isBusy(Run run) {

@@ -32,7 +32,7 @@ final class Futures {
   /** Waits for the end of unfinished work, and throws its error. Edition 1 waits for no future. */
   static void finish(Object work) {
     if (work == null || work instanceof RunnableScheduledFuture<?> timer && timer.isPeriodic()) return;
-    if (Publishers.isLazy(work.getClass()) || Context.get().run().type().inEdition2()) Unchecked.call(() -> get(futureOf(work)));
+    if (Publishers.isLazy(work.getClass()) || Context.get().run().type().has(Rule.AWAITED_FUTURES)) Unchecked.call(() -> get(futureOf(work)));
   }
 
   private static Future<?> futureOf(Object work) throws ReflectiveOperationException {

@@ -104,7 +104,7 @@ class Layout {
         .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
-        .with("edition", type.inEdition2() ? type.edition : null)
+        .with("edition", type.has(Rule.ENGINE_KNOWS_EDITION) ? type.edition : null)
         .with("patient", type.isPatient() ? Boolean.TRUE : null)
         .with("checked", type.isChecked ? Boolean.TRUE : null)
         .with("former_steps", formerSteps())

@@ -72,7 +72,7 @@ class Link {
         throw new PawlError("bad_method", "two classes have the name " + hosted.type.name + ": give one a @Name");
       }
     }
-    if (more.stream().anyMatch(hosted -> hosted.type.inEdition2())) need("edition");
+    if (more.stream().anyMatch(hosted -> hosted.type.has(Rule.ENGINE_KNOWS_EDITION))) need("edition");
     if (more.stream().anyMatch(hosted -> hosted.type.isPatient())) need("patience");
     hello();
     if (more.stream().anyMatch(Layout::needsRetries)) need("retries");

@@ -41,7 +41,7 @@ public final class Outbox {
     if (tx.getAutoCommit()) {
       var error = Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so no rollback takes the tell back: "
           + "pass the connection of your transaction, after setAutoCommit(false), or in Spring pass the Database"));
-      if (row.type.inEdition2() || App.exploring != null) throw error;
+      if (row.type.has(Rule.MISUSE_IS_ERROR) || App.exploring != null) throw error;
     }
     insert(tx, row);
   }

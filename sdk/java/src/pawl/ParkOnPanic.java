@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 /**
  * Parks an invocation that has undos after an unexpected exception, and holds them.
  *
- * <p>Deprecated: declare {@link Edition} 2, which does that for every class.
+ * <p>Deprecated: declare {@link Edition} 3, which does that for every class.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @java.lang.annotation.Target(ElementType.TYPE)

@@ -19,7 +19,7 @@ public final class Pawl {
     T run(String key) throws Exception;
   }
 
-  /** The code of an action without a result. If its last call returns a publisher such as a Mono, or in edition 2 a future, Pawl awaits that. */
+  /** The code of an action without a result. If its last call returns a publisher such as a Mono, or since edition 2 a future, Pawl awaits that. */
   public interface VoidAction extends Serializable {
     void run(String key) throws Exception;
   }

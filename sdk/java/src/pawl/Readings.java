@@ -21,9 +21,9 @@ final class Readings {
     run.effect(Message.of("members").with("inv", question).with("lost", lost.stream().map(path -> path.substring(1)).toList()).with("renamed", renamed ? Boolean.TRUE : null));
   }
 
-  /** Parks a run of edition 2 whose replay reads the result of a call or a delegate under a renamed field. A waiver notes the losses of the first reading. */
+  /** Since edition 2, parks a run whose replay reads the result of a call or a delegate under a renamed field. A waiver notes the losses of the first reading. */
   static void checkResult(Run run, ActorMethod callee, Json recorded, Object value) {
-    if (run == null || run.replay == null || !run.inEdition2()) return;
+    if (run == null || run.replay == null || !run.has(Rule.WHOLE_READINGS)) return;
     String name = callee.owner().name + "." + callee.reflected().getName();
     for (String member : lost(recorded, callee.result(), value, false)) {
       String cause = "member " + callee.owner().name + member;

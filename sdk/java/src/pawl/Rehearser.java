@@ -72,7 +72,7 @@ final class Rehearser {
       else without.add(layout.type.name);
     }
     Editions.requireOne(layouts.stream().map(layout -> layout.type).toList());
-    if (layouts.stream().anyMatch(layout -> layout.type.inEdition2())) link.need("edition");
+    if (layouts.stream().anyMatch(layout -> layout.type.has(Rule.ENGINE_KNOWS_EDITION))) link.need("edition");
     long number = NUMBERS.incrementAndGet();
     link.rehearsals.put(number, code);
     T found = link.request(request.with("types", types).with("rehearsal", number).with("without", without), null).value(Codec.of(answer), null);

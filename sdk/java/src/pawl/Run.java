@@ -79,12 +79,12 @@ final class Run implements Runnable {
   }
 
   /** The rules of a replay follow the run, which keeps its edition under older code. */
-  boolean inEdition2() {
-    return type().inEdition2() || message.has("edition") && message.number("edition") >= 2;
+  boolean has(Rule rule) {
+    return type().has(rule) || message.has("edition") && rule.holdsIn(message.number("edition"));
   }
 
   boolean isChecked() {
-    return type().isChecked || isWorkflow() && inEdition2();
+    return type().isChecked || isWorkflow() && has(Rule.CHECKED_REPLAYS);
   }
 
   /** Returns Type/id. */

@@ -223,10 +223,10 @@ public final class Target<O, X extends Exception> {
     return new Feed<>(message("watch"), sent -> method.result().read("the result", Feed.value(sent)));
   }
 
-  /** Edition 2 rejects a step whose undo function could not read its whole input. So a lost member always means another release. */
+  /** Since edition 2, rejects a step whose undo function could not read its whole input. So a lost member always means another release. */
   private void requireFit(Json input) {
     Codec codec = method.input();
-    if (!method.owner().inEdition2() || input == null || !input.hasParts() || codec.type == Void.class) return;
+    if (!method.owner().has(Rule.WHOLE_READINGS) || input == null || !input.hasParts() || codec.type == Void.class) return;
     List<String> lost = LostMembers.find(input, codec.recode("input", input), true);
     if (lost.isEmpty()) return;
     throw Misuse.refused(new PawlError("bad_method", "the undo function " + method.owner().name + " would lose input" + lost.get(0) + ": give it the type of its step's input"));

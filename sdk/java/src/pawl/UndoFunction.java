@@ -48,7 +48,7 @@ public abstract class UndoFunction<I, R> extends Actor {
     Codec results = Codec.of(Shape.of(getClass()).resolve(RUN.getGenericParameterTypes()[2]), "the result that " + name + " takes");
     I input = read(method.input(), "input", run.get("input"));
     R result = read(results, "the result", run.get("value"));
-    if (run.has("from_newer") || method.owner().inEdition2()) {
+    if (run.has("from_newer") || method.owner().has(Rule.WHOLE_READINGS)) {
       Readings.requireWhole(name, "input", Readings.lost(run.get("input"), method.input(), input, true));
       Readings.requireWhole(name, "the result", Readings.lost(run.get("value"), results, result, run.has("from_newer")));
     }

@@ -12,7 +12,7 @@ import java.util.Objects;
  * that another process hosts.
  *
  * <pre>{@code
- * public @Edition(2) class Trial extends Workflow {
+ * public @Edition(3) class Trial extends Workflow {
  *   public String run(String email) {
  *     sleep("trial", Duration.ofDays(3));
  *     return receive("paid", Payment.class, Duration.ofDays(7)).plan();

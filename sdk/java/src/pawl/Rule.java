@@ -1,0 +1,37 @@
+package pawl;
+
+/** All that this package does differently between editions. Each rule has the first edition in which it holds. */
+enum Rule {
+  /** The description of each type has the edition. */
+  ENGINE_KNOWS_EDITION(2),
+  /** The program may declare a {@link DefaultPolicy}. */
+  DEFAULT_POLICY(2),
+  /** Every workflow is checked. */
+  CHECKED_REPLAYS(2),
+  /** Only a Failure is a refusal, and an error in doubt is no Failure. */
+  DECLARED_REFUSALS(2),
+  /** A type must read all members of a recorded value. */
+  WHOLE_READINGS(2),
+  /** Code that is right only while nothing fails is refused. */
+  MISUSE_IS_ERROR(2),
+  /** A future that the code of an action drops is awaited. */
+  AWAITED_FUTURES(2),
+  /** A save throws once its try is over. */
+  PROGRESS_STOPS_TRY(2),
+  /** An exploration looks for code that is not deterministic. */
+  SLIPS_ARE_NAMED(2),
+  /** Such a finding is an error, and no warning. */
+  SLIPS_FAIL(3),
+  /** Actions are patient without a policy that says so. */
+  PATIENT(3);
+
+  private final int since;
+
+  Rule(int since) {
+    this.since = since;
+  }
+
+  boolean holdsIn(long edition) {
+    return edition >= since;
+  }
+}
