@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple, cast
 
+from ._app.slips.search import Search
 from ._calls.actor import Actor
 from ._calls.link import Link
 from ._calls.process import Process
@@ -52,6 +53,10 @@ def explore(
     The scenario is a plain or an async function, and each run begins with empty data. The first run that fails
     raises an AssertionError with its timeline.
 
+    So does a workflow that uses the clock, a random value, a timer, a thread, the network, a database or the order of a
+    set outside of an action. The error names each line. A comment `# pawl:ignore` with a reason, on that line or above it,
+    silences a finding. In edition 2 a finding is a warning.
+
     failures: deaths in one run, at most. With 0 the scenario runs once.
     cancels: cancels in one run, at most. They are for the invocations that the scenario begins with `start`.
     lost_answers: lost answers in one run, at most: an action has happened, and its try ends as by a time-out. Each is
@@ -67,11 +72,17 @@ def explore(
     flags += [f"--lost-answers={lost_answers}"] if lost_answers else []
     flags += [] if outbox is None else ["--relay"]
     link = _Exploration([*flags, f"--cancels={cancels}"] if cancels else flags, _outbox_url(outbox))
-    link.host([Type(cls) for cls in classes])
-    with _one_at_a_time:
+    link.host(types := [Type(cls) for cls in classes])
+    search = Search(types)
+
+    def from_the_start() -> object:
+        search.wall_clock.reset()
+        return scenario()
+
+    with _one_at_a_time, search.exploring():
         Process.exploration = link
         try:
-            return link.play(scenario)
+            return link.play(from_the_start)
         finally:
             if link.connection:
                 link.connection.interrupt()

@@ -2,7 +2,6 @@
 
 import pawl
 from editions import Program, restart
-from pawl.testing import explore
 
 
 class Patience(Program):
@@ -21,19 +20,23 @@ class Patience(Program):
         @pawl.workflow
         def order() -> None:
             try:
-                pawl.act("charge", charge)
+                pawl.act("charge", charge, pawl.backoff(max="1ms"))
             except Exception as e:
                 if not pawl.outcome_unknown(e):
                     raise
 
-        explore([order], order.ref("1"), failures=0)
+        self.deploy(order)
+        pawl.start(order.ref("1"))
+        self.assertEqual(self.settled(order).status, "done")
         return len(keys)
 
     def test_the_edition_alone_is_patient(self) -> None:
         self.assertEqual(self.tries(None), 13)
 
-    def test_a_default_policy_adds_members(self) -> None:
+    def test_a_default_policy_is_patient_too(self) -> None:
         self.assertEqual(self.tries(pawl.backoff(timeout="1h"), pawl.backoff(timeout="1h", patient=True)), 13)
+
+    def test_a_default_policy_adds_members(self) -> None:
         self.assertEqual(self.tries(None, pawl.backoff(attempts=11), None), 11)
 
     def test_an_impatient_default_policy_is_refused(self) -> None:

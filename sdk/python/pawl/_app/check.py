@@ -28,6 +28,7 @@ def check(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction", ignore: S
     """Returns a sentence for everything recorded that these classes would not understand, without hosting them.
 
     It also replays the open runs of workflows as `rehearse` does, at most PAWL_CHECK_SAMPLE of each, and prints their summary.
+    Like `explore`, it names the code of a workflow that is not deterministic.
 
     ignore: types ("Cart"), fields, methods and steps ("Order.note") that were changed on purpose.
     """

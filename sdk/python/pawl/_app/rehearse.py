@@ -21,6 +21,7 @@ from .._running.waiting import block
 from .._running.wakers import watch_pools
 from .._wire.messages import Message
 from .._wire.transport import child
+from .slips.search import Search
 
 _numbers = itertools.count(1)
 
@@ -73,16 +74,20 @@ def rehearse(
 
 
 def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
-    """Returns the answer to a request that describes types. The engine may run their workflows meanwhile."""
+    """Returns the answer to a request that describes types. The engine may run their workflows meanwhile.
+
+    The misfits of the answer begin with the slips of those workflows.
+    """
     if any(WORKFLOW in t.methods for t in types):
         watch_pools()
     if any("edition" in t.description for t in types):
         own.need("edition")
+    search = Search(types)
     own.rehearsals[number := next(_numbers)] = {t.name: t for t in types}
     described = request | {"types": {t.name: t.description for t in types}, "rehearsal": number}
     found = block(own.request(described), f"await asyncio.to_thread(pawl.{request['op']}, ...)")["value"]
     del own.rehearsals[number]  # after an interrupt, further runs may come
-    return found
+    return found | {"misfits": [*search.findings.errors(), *found["misfits"]]}
 
 
 def reading_link() -> contextlib.AbstractContextManager[Link]:

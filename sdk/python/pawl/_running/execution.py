@@ -26,7 +26,7 @@ from .recorded import park_if_input_is_lossy, parsed_arguments
 from .replay import Replay
 from .run import Host, Run, TailCall, line_of
 from .state import State, Type
-from .waiting import block, running_loop
+from .waiting import Work, block, running_loop
 
 
 @dataclass
@@ -53,14 +53,21 @@ class Execution(Run):
         if method and method.is_async:
             self.loop = self.link.workers.loop()
             self.link.workers.on_loop(self.loop, self._create_task, self.loop)
-        elif not self.link.workers.in_thread(lambda: contextvars.Context().run(block, self._execute())):
+        elif not self.link.workers.in_thread(lambda: contextvars.Context().run(block, self._attempt())):
             if "state" in self.message and self.instance.state:  # it does not come again
                 self.instance.state.load(self.message["state"])
             later = ending(Retry("the process cannot start another thread: make methods that wait for long async"))
             self._end(line_of({"op": "end", "run": self.message["run"], **later}), at_once=True)
 
     def _create_task(self, loop: asyncio.AbstractEventLoop) -> None:
-        self.task = loop.create_task(self._execute())
+        self.task = loop.create_task(self._attempt())
+
+    def _attempt(self) -> Work[None]:
+        return self._execute_within(self.type.observer(self)) if self.type.observer else self._execute()
+
+    async def _execute_within(self, observation: contextlib.AbstractContextManager[None]) -> None:
+        with observation:
+            await self._execute()
 
     async def _execute(self) -> None:
         """Runs the method, and sends its end."""

@@ -8,6 +8,7 @@ import os
 import sys
 import typing
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 from typing import Any
 
 from .._values.codec import as_state, to_record, uncompared
@@ -47,6 +48,7 @@ class Type:
         self.cls, self.name = cls, cls.__pawl_type__
         public = {name: inspect.getattr_static(cls, name) for name in dir(cls) if name[0] != "_" and name not in ("activate", "deactivate")}
         self.methods = {name: method_of(f, name == WORKFLOW) for name, f in public.items() if inspect.isfunction(f)}
+        self.observer: Callable[[Any], AbstractContextManager[None]] | None = None  # of each attempt, in a test or a check
         self.fields: dict[str, Codec] = {}
         self.maps: dict[str, tuple[Codec, Codec, bool]] = {}
         self.logs: dict[str, Codec] = {}

@@ -63,12 +63,12 @@ def watch_timers(loop: asyncio.AbstractEventLoop) -> None:
 def watch_pools() -> None:
     """A job also gets its submitter, since its requests are not recorded unless it has copied the context."""
     pools: Any = ThreadPoolExecutor
-    submit = pools.submit
+    original = pools.submit
 
-    @functools.wraps(submit)
-    def watched(pool: Any, job: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+    @functools.wraps(original)
+    def submit(pool: Any, job: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
         if (replay := replay_here()) is None:
-            return submit(pool, job, *args, **kwargs)
+            return original(pool, job, *args, **kwargs)
         run = context.get().run
 
         def marked() -> Any:
@@ -76,7 +76,7 @@ def watch_pools() -> None:
                 return job(*args, **kwargs)
 
         with within(Context()):  # the pool may start a thread, which also runs the jobs of others
-            future = submit(pool, marked)
+            future = original(pool, marked)
         ended = False
 
         def end(_: object) -> None:
@@ -91,7 +91,7 @@ def watch_pools() -> None:
             future.add_done_callback(end)
         return future
 
-    pools.submit = watched
+    pools.submit = submit
 
 
 @functools.cache
