@@ -1,21 +1,26 @@
 import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Pawl.*;
 
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
 /** Edition 3 is patient without a further line. */
 @Edition(3)
+@Timeout(300)
 class PatienceTest {
   static final AtomicInteger TRIES = new AtomicInteger();
+  @TempDir Path data;
 
   static class Order extends Workflow {
     public void run() {
       try {
         act("charge", key -> {
           if (TRIES.incrementAndGet() <= 12) throw new IllegalStateException("a bug");
-        });
+        }, null, EditionTest.QUICK);
       } catch (RuntimeException e) {
         if (!outcomeUnknown(e)) throw e;
       }
@@ -28,9 +33,16 @@ class PatienceTest {
   @Edition(2)
   static class Older extends Order {}
 
-  static <W extends Order> int tries(Class<W> code) {
+  <W extends Order> int tries(Class<W> code) {
     TRIES.set(0);
-    Exploration.of(code).failures(0).explore(() -> ref(code, "1").call(Order::run));
+    close();
+    connect(new Options().engine("local:" + data + "?durability=process"));
+    try {
+      serve(code);
+      ref(code, "1").call(Order::run);
+    } finally {
+      close();
+    }
     return TRIES.get();
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The constants and the methods in the file of a class. Chapter 4 of the JVM specification has the format. */
 final class ClassBytes {
@@ -16,7 +17,12 @@ final class ClassBytes {
   private static final int[] CONSTANT_SIZES = {0, 2, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2}; // by tag
 
   /** A field or a method that an instruction names. The name of its owner has slashes. */
-  record Member(String owner, String name, String descriptor) {}
+  record Member(String owner, String name, String descriptor) {
+    /** Reports whether a pattern matches the start of a text such as java/lang/Thread.sleep(J)V. */
+    boolean matches(Pattern pattern) {
+      return pattern.matcher(owner + "." + name + descriptor).lookingAt();
+    }
+  }
 
   final Class<?> of;
   final ByteBuffer bytes;
@@ -76,7 +82,37 @@ final class ClassBytes {
 
   /** Returns the member that the instruction at an offset names. */
   Member memberAt(int instruction) {
-    int member = bytes.getChar(instruction + 1), nameAndType = part(member, 1);
+    return member(bytes.getChar(instruction + 1));
+  }
+
+  String descriptorAt(int instruction) {
+    return text(part(part(bytes.getChar(instruction + 1), 1), 1));
+  }
+
+  /** Returns the method behind the lambda that an invokedynamic creates, or null if it creates no lambda. */
+  Member lambdaAt(int instruction) {
+    int entry = attributes.get("BootstrapMethods") + 8;
+    for (int left = part(bytes.getChar(instruction + 1), 0); left > 0; left--) entry += 4 + 2 * bytes.getChar(entry + 2);
+    return handleAt(entry).owner().equals("java/lang/invoke/LambdaMetafactory") ? handleAt(entry + 6) : null; // the second argument
+  }
+
+  private Member handleAt(int offset) {
+    return member(bytes.getChar(constants[bytes.getChar(offset)] + 2));
+  }
+
+  /** Returns the name of the source file, or else that of the class. */
+  String sourceFile() {
+    return attributes.containsKey("SourceFile") ? text(bytes.getChar(attributes.get("SourceFile") + 6)) : of.getName();
+  }
+
+  /** Returns the offsets of the attributes whose count stands at an offset. */
+  Map<String, Integer> attributesAt(int offset) {
+    bytes.position(offset);
+    return readAttributes();
+  }
+
+  private Member member(int member) {
+    int nameAndType = part(member, 1);
     return new Member(text(part(part(member, 0), 0)), text(part(nameAndType, 0)), text(part(nameAndType, 1)));
   }
 

@@ -87,11 +87,17 @@ public final class Exploration {
    * Runs a scenario once, then with the death of the process at each point, then with each pair of deaths. Each run
    * begins with empty data.
    *
-   * @throws AssertionError with the timeline of the first run that fails
+   * <p>It first names each line at which a workflow uses the clock, a random value, a timer, a thread, the network, a database or the
+   * order of a Set.of outside of an action. A comment {@code // pawl:ignore} with a reason, on that line or above it, silences a finding.
+   * A finding is only a warning in edition 2, and if its source is not under the working directory.
+   *
+   * @throws AssertionError with those findings, or with the timeline of the first run that fails
    */
   public Report explore(Pawl.Block<?> scenario) {
     var link = new ExploringLink(flags, outbox);
-    link.host(classes.stream().map(c -> Hosted.of(c, factory)).toList());
+    var hosted = classes.stream().map(c -> Hosted.of(c, factory)).toList();
+    link.host(hosted);
+    Slips.check(hosted);
     synchronized (Exploration.class) {
       App.exploring = link;
       try {

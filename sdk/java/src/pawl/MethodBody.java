@@ -3,6 +3,7 @@ package pawl;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -57,9 +58,20 @@ record MethodBody(ClassBytes file, int flags, String name, String descriptor, in
   }
 
   /** Returns the offsets of the instructions with a range of opcodes. */
-  private Stream<Integer> instructions(int first, int last) {
-    int end = start() + file.bytes.getInt(start() - 4);
-    return Stream.iterate(start(), at -> at < end, this::next).filter(at -> opcode(at) >= first && opcode(at) <= last);
+  Stream<Integer> instructions(int first, int last) {
+    return Stream.iterate(start(), at -> at < end(), this::next).filter(at -> opcode(at) >= first && opcode(at) <= last);
+  }
+
+  /** Returns the source line of an instruction, or 0 if the class was compiled without lines. */
+  int lineOf(int at) {
+    Integer table = file.attributesAt(end() + 2 + 8 * file.bytes.getChar(end())).get("LineNumberTable"); // behind the handlers
+    if (table == null) return 0;
+    return Stream.iterate(table + 8, entry -> entry + 4).limit(file.bytes.getChar(table + 6)).filter(entry -> start() + file.bytes.getChar(entry) <= at)
+        .max(Comparator.comparing(entry -> file.bytes.getChar(entry))).map(entry -> (int) file.bytes.getChar(entry + 2)).orElse(0);
+  }
+
+  private int end() {
+    return start() + file.bytes.getInt(start() - 4);
   }
 
   private int start() {
