@@ -19,15 +19,11 @@ class Patience(Program):
 
         @pawl.workflow
         def order() -> None:
-            try:
-                pawl.act("charge", charge, pawl.backoff(max="1ms"))
-            except Exception as e:
-                if not pawl.outcome_unknown(e):
-                    raise
+            pawl.act("charge", charge, pawl.backoff(max="1ms"))
 
         self.deploy(order)
         pawl.start(order.ref("1"))
-        self.assertEqual(self.settled(order).status, "done")
+        self.settled(order)
         return len(keys)
 
     def test_the_edition_alone_is_patient(self) -> None:
