@@ -17,17 +17,13 @@ class PatienceTest {
 
   static class Order extends Workflow {
     public void run() {
-      try {
-        act("charge", key -> {
-          if (TRIES.incrementAndGet() <= 12) throw new IllegalStateException("a bug");
-        }, null, EditionTest.QUICK);
-      } catch (RuntimeException e) {
-        if (!outcomeUnknown(e)) throw e;
-      }
+      act("charge", key -> {
+        if (TRIES.incrementAndGet() <= 12) throw new IllegalStateException("a bug");
+      }, null, EditionTest.QUICK);
     }
   }
 
-  @DefaultPolicy(attempts = 11)
+  @DefaultPolicy(timeout = "1h")
   static class Bounded extends Order {}
 
   @Edition(2)
@@ -52,8 +48,8 @@ class PatienceTest {
   }
 
   @Test
-  void aDefaultPolicyAddsMembers() {
-    assertEquals(11, tries(Bounded.class));
+  void aDefaultPolicyIsPatientToo() {
+    assertEquals(13, tries(Bounded.class));
   }
 
   @Test
