@@ -6,8 +6,8 @@ import java.util.List;
 import pawl.*;
 
 /** Inserts an order exactly once, and deletes it if a later step fails. */
-@Edition(2)
-@DefaultPolicy(patient = true, timeout = "10s")
+@Edition(3)
+@DefaultPolicy(timeout = "10s")
 public class Shop {
   // snippet: transact
   static final HikariDataSource POOL = new HikariDataSource();

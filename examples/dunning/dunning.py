@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from partners import Entry, Letter, bank, mail
 from pawl import Expired, act_on, backoff, edition, receive, workflow
 
-edition(2, backoff(patient=True, timeout="10s"))
+edition(3, backoff(timeout="10s"))
 
 
 @dataclass

@@ -10,7 +10,7 @@ from fastapi import FastAPI, Request
 from fastapi.responses import JSONResponse
 from pydantic import RootModel
 
-pawl.edition(2, pawl.backoff(patient=True, timeout="10s"))
+pawl.edition(3, pawl.backoff(timeout="10s"))
 
 
 class Conflict(pawl.Failure): ...

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 import pawl
 
-pawl.edition(2, pawl.backoff(patient=True, timeout="10s"))
+pawl.edition(3, pawl.backoff(timeout="10s"))
 
 
 class Overdrawn(pawl.Failure): ...

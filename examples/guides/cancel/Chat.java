@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import pawl.*;
 
-@Edition(2)
-@DefaultPolicy(patient = true, timeout = "2m")
+@Edition(3)
+@DefaultPolicy(timeout = "2m")
 public class Chat extends Actor {
   static final CountDownLatch speaking = new CountDownLatch(1);
   boolean busy;

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from pawl import Actor, Answer, act, backoff, cancel, defer, edition, serve, start, tail
 
-edition(2, backoff(patient=True, timeout="2m"))
+edition(3, backoff(timeout="2m"))
 
 speaking = threading.Event()
 

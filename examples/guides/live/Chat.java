@@ -2,8 +2,8 @@
 import static pawl.Pawl.*;
 import pawl.*;
 
-@Edition(2)
-@DefaultPolicy(patient = true, timeout = "2m")
+@Edition(3)
+@DefaultPolicy(timeout = "2m")
 public class Chat extends Actor {
   PawlLog<String> messages;
 

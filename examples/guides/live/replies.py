@@ -5,7 +5,7 @@ import time
 
 from pawl import Actor, Log, act, backoff, edition, follow, read_only, serve, start, watch
 
-edition(2, backoff(patient=True, timeout="2m"))
+edition(3, backoff(timeout="2m"))
 
 
 class Chat(Actor):

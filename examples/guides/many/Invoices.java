@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import pawl.*;
 
-@Edition(2)
-@DefaultPolicy(patient = true, timeout = "10s")
+@Edition(3)
+@DefaultPolicy(timeout = "10s")
 public class Invoices {
   public static class Customer extends Actor {
     public int bill(String month) {

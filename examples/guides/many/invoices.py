@@ -2,7 +2,7 @@
 
 from pawl import Actor, Answer, ask, backoff, delegate, edition, offer, on_all, on_answer, serve, start
 
-edition(2, backoff(patient=True, timeout="10s"))
+edition(3, backoff(timeout="10s"))
 
 
 class Customer(Actor):

@@ -5,8 +5,8 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicInteger;
 import pawl.*;
 
-@Edition(2)
-@DefaultPolicy(patient = true, timeout = "10s")
+@Edition(3)
+@DefaultPolicy(timeout = "10s")
 public class Customer extends Actor {
   static class Busy extends Failure {
     Busy() { super("the bank is busy"); }

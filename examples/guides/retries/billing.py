@@ -18,7 +18,7 @@ from pawl import (
     serve,
 )
 
-edition(2, backoff(patient=True, timeout="10s"))
+edition(3, backoff(timeout="10s"))
 
 
 class Busy(Failure):

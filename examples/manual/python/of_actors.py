@@ -89,7 +89,7 @@ def main() -> None:
     # snippet: hook
     pawl.around(log_failures)
     # snippet: host
-    pawl.edition(2, pawl.backoff(patient=True, timeout="10s"))  # above the first workflow
+    pawl.edition(3, pawl.backoff(timeout="10s"))  # above the first workflow
     pawl.serve(trial)
     # end of snippet
     pawl.serve(Account, Chat, Ticket, Meter, delivery)

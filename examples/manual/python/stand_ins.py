@@ -7,7 +7,7 @@ from typing import Any
 import pawl
 from pawl.testing import advance, explore
 
-pawl.edition(2, pawl.backoff(patient=True, timeout="10s"))
+pawl.edition(3, pawl.backoff(timeout="10s"))
 
 
 def play(name: str, *hosted: Any) -> Callable[[Callable[[], None]], None]:

@@ -1,5 +1,5 @@
-@Edition(2)
-@DefaultPolicy(patient = true, timeout = "10s")
+@Edition(3)
+@DefaultPolicy(timeout = "10s")
 package tickets;
 
 import pawl.DefaultPolicy;
