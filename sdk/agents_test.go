@@ -69,7 +69,10 @@ func (f frameworks) test(t *testing.T) {
 	for _, framework := range []string{"openai_agents", "pydantic_ai", "vercel_ai"} {
 		inParallel(t, "patterns/"+framework, func(t *testing.T) { f.python(t, "-m", "patterns.compare", framework) })
 	}
-	for _, name := range []string{"releases", "approvals", "openai_records"} {
+	for _, edition := range []string{"2", "3"} {
+		inParallel(t, "approvals/"+edition, func(t *testing.T) { f.python(t, "approvals.py", edition) })
+	}
+	for _, name := range []string{"releases", "openai_records"} {
 		inParallel(t, name, func(t *testing.T) { f.python(t, name+".py") })
 	}
 	for _, name := range []string{"vercel_releases", "vercel_workflow"} {

@@ -1,4 +1,4 @@
-"""The loop with an approval of docs/guides/agents.md, over releases and redos in edition 2: python approvals.py."""
+"""The loop with an approval of docs/guides/agents.md, over releases and redos: python approvals.py EDITION."""
 
 import asyncio
 import contextlib
@@ -7,7 +7,9 @@ import json
 import os
 import queue
 import subprocess
+import sys
 import tempfile
+import time
 import unittest
 
 import agents
@@ -22,7 +24,7 @@ from scripted_model import PATIENCE, environment
 server = Model()
 os.environ |= environment(server) | {"PAWL_SUSPEND_AFTER": "0"}
 agents.set_default_openai_api("chat_completions")
-pawl.edition(2)
+pawl.edition(int(sys.argv.pop(1)))
 
 PROMPT = "refund | say done"
 keys: list[str] = []
@@ -48,8 +50,10 @@ async def receive(name: str) -> None:
 
 
 class PydanticAI(unittest.TestCase):
+    tool = "refund"
+
     async def support(self, role: str) -> str:
-        tools, case = [pydantic_ai.Tool(refund, requires_approval=True)], Case()
+        tools, case = [pydantic_ai.Tool(refund, name=self.tool, requires_approval=True)], Case()
         outputs = [str, pydantic_ai.DeferredToolRequests]
         agent = pydantic_ai.Agent("openai-chat:a", instructions=role, tools=tools, output_type=outputs)
         result = await agent.run(PROMPT, deps=case, capabilities=[Durable()])
@@ -74,7 +78,7 @@ class PydanticAI(unittest.TestCase):
         keys.clear()
         suspensions.queue.clear()
 
-    def deploy(self, role: str) -> None:
+    def deploy(self, role: str, version: str = "") -> None:
         @pawl.workflow
         async def flow() -> str:
             answer = await self.support(role)
@@ -82,9 +86,9 @@ class PydanticAI(unittest.TestCase):
             return answer
 
         pawl.close()
-        pawl.connect(f"local:{self.data}?durability=process", version=role)
+        pawl.connect(f"local:{self.data}?durability=process", version=version or role)
         pawl.serve(flow)
-        self.ref = flow.ref("a")
+        self.flow, self.ref = flow, flow.ref("a")
 
     def await_suspension(self, at: str) -> None:
         while suspensions.get(timeout=PATIENCE) != at:
@@ -119,6 +123,22 @@ class PydanticAI(unittest.TestCase):
         self.pass_approval("kind", "brief")
         self.assert_one_refund(2)
 
+    def test_a_release_that_renames_the_tool_differs_before_any_effect(self) -> None:
+        self.deploy("kind")
+        pawl.start(self.ref)
+        self.await_suspension("approval")
+        self.tool = "pay_back"
+        self.deploy("kind", "renamed")
+        pawl.offer(self.ref, "approval", True)
+        deadline = time.monotonic() + PATIENCE
+        while not (self.flow.runs(status="parked") or len(server.requests) > 1 or keys):
+            self.assertLess(time.monotonic(), deadline)
+        self.assertEqual((len(server.requests), keys), (1, []))
+        self.tool = "refund"
+        self.deploy("kind", "restored")
+        self.await_suspension("end")
+        self.assert_one_refund(2)
+
     def test_a_redo_keeps_the_answer_that_has_asked_for_the_approval(self) -> None:
         self.pass_approval("kind", "kind")
         self.deploy("brief")
@@ -128,7 +148,8 @@ class PydanticAI(unittest.TestCase):
 
 class OpenAIAgents(PydanticAI):
     async def support(self, role: str) -> str:
-        agent = agents.Agent(role, model="b", tools=[agents.function_tool(refund, needs_approval=True)])
+        tool = agents.function_tool(refund, name_override=self.tool, needs_approval=True)
+        agent = agents.Agent(role, model="b", tools=[tool])
         runner = DurableRunner()
         result = await runner.run(agent, PROMPT, context=Case())
         while result.interruptions:
