@@ -23,6 +23,7 @@ from .._wire.messages import Message
 from .._wire.transport import child
 from .slips.search import Search
 
+_OBSERVED_REPLAYS = 100  # of each workflow: the search for slips makes a replay several times slower
 _numbers = itertools.count(1)
 
 
@@ -82,7 +83,7 @@ def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
         watch_pools()
     if any("edition" in t.description for t in types):
         own.need("edition")
-    search = Search(types)
+    search = Search(types, _OBSERVED_REPLAYS)
     own.rehearsals[number := next(_numbers)] = {t.name: t for t in types}
     described = request | {"types": {t.name: t.description for t in types}, "rehearsal": number}
     found = block(own.request(described), f"await asyncio.to_thread(pawl.{request['op']}, ...)")["value"]

@@ -2,6 +2,7 @@
 
 import contextlib
 import inspect
+import math
 from collections.abc import Generator
 
 from ..._running.edition import Rules
@@ -17,20 +18,24 @@ from .watch import Watch
 
 
 class Search:
-    """Reads the workflows among some types, and observes their attempts from then on."""
+    """Reads the workflows among some types, and observes their attempts from then on, up to `most` of each."""
 
-    def __init__(self, types: list[Type]) -> None:
+    def __init__(self, types: list[Type], most: float = math.inf) -> None:
         workflows = {t: t.methods[WORKFLOW].function for t in types if WORKFLOW in t.methods}
         application = Application(str(function.__module__) for function in workflows.values())
         stacks = Stacks(application)
         self.findings = Findings()
         self.wall_clock = WallClock(stacks)
+        self._left = {of.name: most for of in workflows}
         self._watch = Watch(stacks, self.findings)
         for of, function in workflows.items() if Rules.SLIPS_ARE_NAMED.holds() else ():
             Scan(of.name, application, self.findings).visit(inspect.unwrap(function))
             of.observer = self._observe
 
     def _observe(self, run: Run) -> contextlib.AbstractContextManager[None]:
+        if self._left[run.type_name] <= 0:
+            return contextlib.nullcontext()
+        self._left[run.type_name] -= 1
         self.wall_clock.begin(run)
         return self._watch.over(run)
 

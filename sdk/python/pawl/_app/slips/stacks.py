@@ -12,11 +12,13 @@ from .findings import Place
 
 # All that runs below these modules is exempt, also the application's own handlers, and the modules that an import runs.
 _EXEMPT = re.compile(r"(logging|structlog|loguru\._handler|opentelemetry\.sdk|importlib|_frozen_importlib)\b")
-# The own traffic of these is exempt. Their wrappers around clients carry the application's requests.
-_TELEMETRY = re.compile(
-    r"(opentelemetry|sentry_sdk|ddtrace|datadog|statsd|newrelic|elasticapm|logfire|langfuse|prometheus_client)\b"
-    r"(?!\.(instrumentation|integrations|contrib|hooks))"
+# The own traffic of these is exempt: telemetry, and an agent's session, whose constructor creates its tables.
+_SELF_CONTAINED = re.compile(
+    r"(opentelemetry|sentry_sdk|ddtrace|datadog|statsd|newrelic|elasticapm|logfire|langfuse|prometheus_client"
+    r"|agents\.memory|agents\.extensions\.memory)\b"
 )
+# The wrappers of tracers around clients carry the application's requests.
+_INSTRUMENTATION = re.compile(r"\w+\.(instrumentation|integrations|contrib|hooks)\b|sentry_sdk\.utils")
 # These call a function on behalf of their caller.
 _PASSING = ("pawl._running.wakers", "pawl._app.slips.wall_clock", "pydantic.main")
 _CALLERS_OF_WORKFLOWS = ("pawl._running.execution._execute", "pawl._running.method.invoke")
@@ -56,7 +58,7 @@ class Stacks:
             if place:
                 continue
             if not self._application.has(frame.f_globals):
-                if not through_libraries or _TELEMETRY.match(module):
+                if not through_libraries or (_SELF_CONTAINED.match(module) and not _INSTRUMENTATION.match(module)):
                     return None
             elif not frame.f_code.co_filename.startswith("<"):  # else it is generated, as in a dataclass
                 place = Place(frame.f_code.co_filename, frame.f_lineno)

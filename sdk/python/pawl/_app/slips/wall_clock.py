@@ -35,11 +35,11 @@ class WallClock:
     @contextlib.contextmanager
     def installed(self) -> Generator[None, None, None]:
         seconds, nanoseconds = time.time, time.time_ns
-        vars(time).update(time=self._moved(seconds, 1), time_ns=self._moved(nanoseconds, 10**9))
+        time.__dict__.update(time=self._moved(seconds, 1), time_ns=self._moved(nanoseconds, 10**9))
         try:
             yield
         finally:
-            vars(time).update(time=seconds, time_ns=nanoseconds)
+            time.__dict__.update(time=seconds, time_ns=nanoseconds)
 
     def _moved(self, read: Callable[[], float], per_second: int) -> Callable[[], float]:
         """Actions, libraries and Pawl keep the real time."""

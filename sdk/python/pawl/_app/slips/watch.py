@@ -4,9 +4,11 @@ It uses the hook for profilers, which also sees built-in functions. Debuggers an
 """
 
 import contextlib
+import functools
 import socket
 import sys
 from collections.abc import Generator
+from contextvars import ContextVar
 from types import FrameType
 from typing import Any
 
@@ -16,6 +18,7 @@ from .findings import Findings
 from .kinds import Kind, is_unseeded, kind_of, module_of
 from .stacks import Stacks, module_name
 
+_DATA = {dict, list, set, str, bytes, ContextVar}
 _SENDING = {"connect", "connect_ex", "send", "sendall", "sendto", "sendmsg"}
 _WRAPPERS = {"pawl._running.wakers": "concurrent.futures.thread"}  # it calls submit outside of the run's context
 
@@ -43,6 +46,7 @@ class Watch:
             hook.remove(run)
 
     def see(self, run: Run, frame: FrameType, event: str, argument: Any) -> None:
+        """Takes a call, or the return from `create_task`."""
         if event == "call":
             module = _WRAPPERS.get(name := module_name(frame), name)
             if kind := _kind_of_frame(module, frame):
@@ -50,7 +54,7 @@ class Watch:
         elif event == "c_call":
             if kind := _kind_of_built_in(argument, frame):
                 self._note(run, frame, kind, module_of(argument), argument.__name__)
-        elif event == "return" and frame.f_code.co_name == "create_task":
+        else:
             self._stacks.note_task(argument, frame)
 
     def _note(self, run: Run, caller: FrameType | None, kind: Kind, module: str, function: str) -> None:
@@ -74,9 +78,22 @@ class _Hook:
     def _on_event(self, frame: FrameType, event: str, argument: Any) -> None:
         if self._earlier:
             self._earlier(frame, event, argument)
+        if event == "call":  # most events end here, so these lines decide the cost of a test
+            if not _may_slip(frame.f_globals.get("__name__"), frame.f_code.co_name):
+                return
+        elif event == "c_call":
+            if type(getattr(argument, "__self__", None)) in _DATA or argument.__module__ == "builtins":
+                return
+        elif event != "return" or frame.f_code.co_name != "create_task":
+            return
         here = context.get()
         if here.run and not here.action and (watch := self.watches.get(here.run)):
             watch.see(here.run, frame, event, argument)
+
+
+@functools.cache
+def _may_slip(module: str, function: str) -> bool:
+    return module == "random" or kind_of(_WRAPPERS.get(module, module), function) is not None
 
 
 def _kind_of_frame(module: str, frame: FrameType) -> Kind | None:
