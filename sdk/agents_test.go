@@ -69,6 +69,11 @@ func (f frameworks) test(t *testing.T) {
 	for _, framework := range []string{"openai_agents", "pydantic_ai", "vercel_ai"} {
 		inParallel(t, "patterns/"+framework, func(t *testing.T) { f.python(t, "-m", "patterns.compare", framework) })
 	}
+	for _, framework := range []string{"openai_agents", "pydantic_ai"} {
+		inParallel(t, "exact/"+framework, func(t *testing.T) { // only edition 1 lets a callback use Pawl without plain_tools
+			run(t, f.dir, append(f.env(t), "EDITION=3"), rig.Python(t), "-m", "patterns.compare", framework, "^(?!.*uses Pawl)")
+		})
+	}
 	for _, edition := range []string{"2", "3"} {
 		inParallel(t, "approvals/"+edition, func(t *testing.T) { f.python(t, "approvals.py", edition) })
 	}

@@ -10,8 +10,13 @@ import urllib.request
 from dataclasses import dataclass, field
 
 import pawl
+from pawl._running.edition import Edition
 from pawl.agents import tool_key
 from pawl.testing import advance, explore
+
+if "EDITION" in os.environ:
+    pawl.edition(int(os.environ["EDITION"]))
+    Edition.policy = None  # patient tries would not let the errors of tools and models reach the patterns
 
 PATTERNS = {}
 effects, tried, attempts = [], set(), []
