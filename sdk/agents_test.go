@@ -61,6 +61,9 @@ func (f frameworks) python(t *testing.T, args ...string) string {
 	return run(t, f.dir, f.env(t), append([]string{rig.Python(t)}, args...)...)
 }
 
+// patternsOfEdition3 leaves out the errors that a patient action tries again, and a callback that would need plain_tools.
+const patternsOfEdition3 = "^(?!.*(tool's error|stays down|uses Pawl))"
+
 // test starts the subtests that need no earlier release.
 func (f frameworks) test(t *testing.T) {
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
@@ -70,8 +73,8 @@ func (f frameworks) test(t *testing.T) {
 		inParallel(t, "patterns/"+framework, func(t *testing.T) { f.python(t, "-m", "patterns.compare", framework) })
 	}
 	for _, framework := range []string{"openai_agents", "pydantic_ai"} {
-		inParallel(t, "exact/"+framework, func(t *testing.T) { // only edition 1 lets a callback use Pawl without plain_tools
-			run(t, f.dir, append(f.env(t), "EDITION=3"), rig.Python(t), "-m", "patterns.compare", framework, "^(?!.*uses Pawl)")
+		inParallel(t, "exact/"+framework, func(t *testing.T) {
+			run(t, f.dir, append(f.env(t), "EDITION=3"), rig.Python(t), "-m", "patterns.compare", framework, patternsOfEdition3)
 		})
 	}
 	for _, edition := range []string{"2", "3"} {

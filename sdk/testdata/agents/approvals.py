@@ -168,7 +168,8 @@ class OpenAIAgents(PydanticAI):
 
         async def support(role: str) -> str:
             agent = agents.Agent(role, model="b", tools=[agents.function_tool(pay)])
-            return (await DurableRunner().run(agent, "pay | pay | say done")).final_output
+            runner = DurableRunner(tool_policy=pawl.backoff(patient=False))  # the model gets the error
+            return (await runner.run(agent, "pay | pay | say done")).final_output
 
         self.support = support
         self.deploy("kind")

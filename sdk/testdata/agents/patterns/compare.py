@@ -1,6 +1,7 @@
 """Holds the table of patterns in docs/reference/agents.md: python -m patterns.compare FRAMEWORK [PART OF A NAME].
 
 Each pattern runs without Pawl, in a workflow that replays at its end, and in a workflow and a method that replay before each step.
+With EDITION=3, a pattern of Python runs without Pawl and in a workflow of that edition.
 It is the same if it has the same result and effects and sends the same requests to the model, each effect with its own key.
 """
 
@@ -36,7 +37,7 @@ def differences(name, plain, way, durable):
     if durable["results"] != plain["results"] * 2 or plain["results"][0].startswith("raised"):
         yield f"the results are {durable['results']}, and without Pawl {plain['results']}"
     effects = [tuple(effect) for effect in durable["effects"]]
-    if "each step" in way:  # a replay in the middle of a tool starts that tool again, with its key
+    if way != "workflow":  # a replay in the middle of a tool starts that tool again, with its key
         effects = [e for i, e in enumerate(effects) if e[0] != "before the sub-agent" or e not in effects[:i]]
     if sorted(e[0] for e in effects) != sorted(e[0] for e in plain["effects"]):
         yield f"the effects are {effects}, and without Pawl {plain['effects']}"
@@ -50,7 +51,7 @@ def differences(name, plain, way, durable):
 def faults(name, promise, seen):
     if promise != "same":
         advice = promise.removeprefix("reported: ").replace("`", "")
-        method = seen.get("method, each step", {})
+        method = seen.get("method, each step") or seen.get("exact workflow", {})
         if advice not in str(seen.get("error") or method["results"][0]):
             yield f"no error says {advice!r}: {seen.get('error') or method['results']}"
     elif "error" in seen or not seen:

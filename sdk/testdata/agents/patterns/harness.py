@@ -10,13 +10,13 @@ import urllib.request
 from dataclasses import dataclass, field
 
 import pawl
-from pawl._running.edition import Edition
 from pawl.agents import tool_key
 from pawl.testing import advance, explore
 
-if "EDITION" in os.environ:
-    pawl.edition(int(os.environ["EDITION"]))
-    Edition.policy = None  # patient tries would not let the errors of tools and models reach the patterns
+WAYS = ["workflow", "workflow, each step", "method, each step"]
+if os.environ.get("EDITION") == "3":
+    WAYS = ["exact workflow"]  # explore itself replays after each step
+    pawl.edition(3)
 
 PATTERNS = {}
 effects, tried, attempts = [], set(), []
@@ -123,7 +123,7 @@ def observe(names):
             print(name, file=sys.stderr)
             workflow = unchecked if "uses Pawl" in name else checked
             seen[name]["without Pawl"] = observed([await result_of(name, None)])
-            for way in "workflow", "workflow, each step", "method, each step":
+            for way in WAYS:
                 target = workflow.ref(f"{name} {way}") if "workflow" in way else Host.ref(f"{name} {way}").run
                 started = await pawl.start(target, name)
                 await advance("2d")
@@ -133,7 +133,7 @@ def observe(names):
         explore([checked, unchecked, Host], scenario, failures=0, rests=True)
     except AssertionError as e:
         observed([])
-        seen[next((name for name in names if len(seen[name]) < 4), names[-1])]["error"] = str(e)
+        seen[next((name for name in names if len(seen[name]) <= len(WAYS)), names[-1])]["error"] = str(e)
     return seen
 
 
