@@ -20,7 +20,7 @@ def finish(result: Any) -> None:
         while not result.done():
             if cancelled() and result.cancel():
                 raise asyncio.CancelledError
-            futures.wait([result], _POLL)
+            futures.wait([result], _POLL)  # pyright: ignore[reportUnknownArgumentType]
         finish(result.result())
     elif _is_async(result):
         run = context.get().run
@@ -35,7 +35,7 @@ def finish(result: Any) -> None:
 async def finish_async(result: Any) -> None:
     """Is `finish` on an event loop."""
     if isinstance(result, futures.Future):
-        await finish_async(await asyncio.wrap_future(result))
+        await finish_async(await asyncio.wrap_future(result))  # pyright: ignore[reportUnknownArgumentType]
     elif inspect.isasyncgen(result):
         async for part in result:
             await finish_async(part)

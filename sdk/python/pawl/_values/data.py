@@ -71,12 +71,13 @@ def _untyped(value: Any, other: Convert, depth: int = 0) -> Any:
 
 
 def _refuse(value: object) -> None:
+    kind = type(value).__name__
     advice = "add the missing await" if hasattr(value, "__await__") else "declare its type (for an action: returns=...)"
     if isinstance(value, Future):
         advice = "return its result()"
     elif isinstance(value, (abc.Generator, abc.AsyncGenerator)):
         advice = "return a list of its items"
-    raise Mismatch(f" is a {type(value).__name__}, which would not come back as one: {advice}")
+    raise Mismatch(f" is a {kind}, which would not come back as one: {advice}")
 
 
 def _unmarked(value: object) -> str:
