@@ -91,12 +91,16 @@ var releases = []release{
 	{commit: "ab6a1a8b", goTests: "test/gosdk", leftOut: map[string][]string{
 		"typescript": {silentClose, refusesEdition3}, // the first also wants no warning at the start of a program of edition 1
 		"java":       {checkWithoutFactory},
-		"go":         {"TestARenewedChildGetsTheResultOfItsResumedCall"}, // it wants a run of edition 2 to fail when it passes on the error parked
+		"go":         {"TestARenewedChildGetsTheResultOfItsResumedCall", refusesEdition3InGo}, // the first wants a run of edition 2 to fail when it passes on the error parked
 	}},
 	{commit: "cda0bb5d", goTests: "test/gosdk", leftOut: map[string][]string{
 		"typescript": {refusesEdition3},
+		"go":         {refusesEdition3InGo},
 	}},
 }
 
-// refusesEdition3 is a test of TypeScript that uses 3 as the number of an unknown edition.
-const refusesEdition3 = "the declaration comes once, above the first workflow"
+// These tests use 3 as the number of an unknown edition.
+const (
+	refusesEdition3     = "the declaration comes once, above the first workflow"
+	refusesEdition3InGo = "TestAProgramHasOneEdition"
+)

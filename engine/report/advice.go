@@ -157,6 +157,8 @@ func differing(step, fitting string, plan *engine.AcceptPlan) *Advice {
 	a.Cause, a.Text = a.Cause+".", a.Text+" The run then goes on by itself."
 	if plan != nil && plan.InDoubt != nil {
 		a.Act, a.Text = Settle, a.Text+" Or ask the provider what has become of "+quoted(plan.InDoubt)+" with the recorded input, and settle the action."
+	} else if plan != nil && plan.Changed != nil {
+		a.Text += " No code fits a recorded input with the machine's time or a random value: then correct the code, and resume the run with its recorded results."
 	}
 	return a
 }

@@ -147,32 +147,10 @@ func (c *Conflict) Error() string {
 		remedy = "or resume the run with --accept new to ask again, or with --accept recorded to let the answer count"
 	case Overtaken:
 		remedy = "with each added or removed step under a patch. If a step is only renamed, declare its former name: " + FormerNameOptions +
-			". A resume with --accept new runs the new step now, and so repeats a renamed step"
+			". A resume with --accept recorded runs an added step now; --accept new also repeats each renamed or changed step"
 	}
-	if cause := c.causeInOneVersion(); cause != "" {
-		return fmt.Sprintf("the replay differs from the run's record: %s. %s. If the code has changed: Deploy code that fits, %s", c.Difference(), cause, remedy)
-	}
-	return fmt.Sprintf("the replay differs from the run's record: %s. Deploy code that fits, %s", c.Difference(), remedy)
-}
-
-// causeInOneVersion returns the advice for a record that the present version has written, and otherwise "". Corrected code cannot repeat
-// a recorded time or random value, so a deployment alone does not end such a difference.
-func (c *Conflict) causeInOneVersion() string {
-	if c.Step == nil || !c.Step.isOfThisVersion || c.Reason == LosesMember || c.Reason == MayBeReplaced || c.Reason == AskedEarlier {
-		return ""
-	}
-	cause := fmt.Sprintf("The same version, %s, has written that record, so the code is not deterministic, or has changed under one version", c.Step.release)
-	if c.Step.release == "" {
-		cause = "The code is not deterministic, or has changed: without PAWL_APP_VERSION Pawl cannot tell which"
-	}
-	cause += ". In the first case take times and random values from Pawl, move other reads into actions, deploy that under a new version, and then "
-	switch {
-	case c.InDoubt && c.Reason == InputDiffers:
-		return cause + "settle the action"
-	case c.Missing() || c.Reason == Overtaken || c.Reason == OwnerUnknown:
-		return cause + "read the plan of a resume with --accept new if the run stays parked"
-	}
-	return cause + "resume the run with --accept recorded"
+	cause, advice := c.nondeterminism()
+	return fmt.Sprintf("the replay differs from the run's record: %s%s. Deploy code that fits, %s%s", c.Difference(), cause, remedy, advice)
 }
 
 // renamedRemedy names the safe remedies first, since the third repeats an effect.

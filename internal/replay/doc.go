@@ -7,7 +7,7 @@
 //
 //	steps.go     rule 2: a step finds its record by its name and its input, or borrows a record
 //	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
-//	compare.go   when another input counts as equal; values.go compares JSON, and conflict.go has the messages
+//	compare.go   when another input counts as equal; values.go compares JSON, and conflict.go and nondeterminism.go have the messages
 //	equalinputs.go such an input replaces its record, unless the record would lose a member
 //	exact.go     an exact run reaches all due records before a new step; due.go says which are due
 //	openwaits.go the open waits that the code of another run passes over

@@ -5,7 +5,7 @@ import { plain } from './names.js'
 import { html, isObject } from './parts.js'
 
 // The wording is that of replay.Conflict. A browser test fails if it changes.
-const wording = /(the \w[\w -]* ".*?") has the (input|subject) (.*), and (?:is recorded with the input|was asked with the subject) (.*?)(?: \((\S+) is (.*), and was (.*)\)| \((the [^()]*)\))?\. (?:Correct the code|Deploy code that fits|The run has gone on)/s
+const wording = /(the \w[\w -]* ".*?") has the (input|subject) (.*), and (?:is recorded with the input|was asked with the subject) (.*?)(?: \((\S+) is (.*), and was (.*)\)| \((the [^()]*)\))?\. (?:Correct the code|Deploy code that fits|The same version|The run has gone on)/s
 
 function parsed(text) {
   try {
