@@ -20,7 +20,7 @@ func oneRun(edition int, code func(context.Context, time.Time) error) func(*pawl
 			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, flow, func(ctx context.Context, in time.Time) (pawl.None, error) { return pawl.None{}, code(ctx, in) })
 		})
-		flow.Start(w.Context(), "a", time.Now().Add(time.Hour))
+		flow.Start(w.Context(), "a", time.Now().Add(time.Hour)) //nolint:forbidigo // the time is virtual
 		w.Advance(2 * time.Hour)
 	}
 }
@@ -148,7 +148,7 @@ func TestExploreFindsAnEarlyReturnByTheClock(t *testing.T) {
 			return doStep(ctx, "refresh", func() {})
 		})
 	}
-	if report, failed := pawltest.Summary(t, refresh(func(context.Context) time.Time { return time.Now() })); !failed || !strings.Contains(report, `"expiry"`) {
+	if report, failed := pawltest.Summary(t, refresh(func(context.Context) time.Time { return time.Now() })); !failed || !strings.Contains(report, `"expiry"`) { //nolint:forbidigo // the slip under test
 		t.Errorf("with time.Now the report does not name the sleep:\n%s", report)
 	}
 	if report, failed := pawltest.Summary(t, refresh(pawl.Now)); failed {

@@ -166,7 +166,7 @@ func (r *reader) expect(command, want string) {
 		cmd := exec.CommandContext(r.Context(), "sh", "-c", strings.Replace(command, "curl ", curl, 1))
 		cmd.Dir, cmd.Env = r.dir, append(cmd.Environ(), r.env...)
 		got, err := cmd.CombinedOutput()
-		got = regexp.MustCompile(`NOTE: Picked up .*\n|\x1b\[0m`).ReplaceAll(got, nil)        // of the quick JVMs, and of Maven
+		got = regexp.MustCompile(`NOTE: Picked up .*\n|\x1b\[0m`).ReplaceAll(got, nil)      // of the quick JVMs, and of Maven
 		if pattern.Match(got) && (err != nil) == strings.Contains(want, "of the runs of") { // a finding of the check
 			return
 		}

@@ -44,7 +44,7 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 			early = replay.AtTheFrontier
 		}
 	case first.lacked != nil && !first.goesBack:
-		return misfitOf(first.lacked).judgement(), nil //nolint:nilerr // the conflict is the judgement
+		return misfitOf(first.lacked).judgement(), nil
 	case first.lacked == nil && len(first.patches) > 0:
 		return lacksPatch(&first.patches[0], first.firstHeld.CommonName()), nil
 	case first.lacked == nil && forecast.Kind == GoesOn:
