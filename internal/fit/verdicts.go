@@ -163,9 +163,6 @@ func (v *Verdict) misfit(names []string) string {
 	if v.Reason == rehearsal.ReasonError && v.Step != "" {
 		advice = "The error may lie in the code behind that step. " + advice
 	}
-	if rehearsal.ForecastKind(v.Forecast) == rehearsal.Parks && v.Reason == (&replay.Conflict{Reason: replay.InputDiffers}).Summary() {
-		advice = replay.UnrepeatableInput + ". " + advice
-	}
 	if rehearsal.MayBeRenamed(v.Reason) {
 		advice = "If the step is only renamed, declare its former name: " + replay.FormerNameOptions + ". " + advice
 	}

@@ -57,6 +57,9 @@ func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallA
 	if err == nil {
 		j.Detail = all.AddedTo(j.Detail, append(slices.Clip(all.Runs), j.Step))
 	}
+	if j.Conflict != nil && j.Conflict.Reason == replay.InputDiffers && x.Types[saved.Workflow].Edition.Has(edition.ProvenReplay) {
+		j.Detail += ". " + replay.UnrepeatableInput
+	}
 	return j.Forecast, err
 }
 

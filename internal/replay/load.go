@@ -43,6 +43,7 @@ type Run struct {
 	annotations
 	proof
 	exactness
+	openWaits
 	agentRuns
 	receipts
 	records

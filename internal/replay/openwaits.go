@@ -29,25 +29,35 @@ func (r *Run) followsRenewal(s *Step) bool { return !r.isSighted(landmark{step: 
 // QuestionBehindRound returns a conflict if a new action or call is a further round of a loop, and a question lies ahead that no effect has
 // followed. The result of that round may lead to the same question about something else, as when a model chooses another sum.
 func (r *Run) QuestionBehindRound(added *Step) *Conflict {
-	var question *Step
-	for _, e := range slices.Backward(r.trail[r.cursor:]) {
-		if s := e.step; e.end == nil && s.stands() {
-			break
-		} else if e.end == nil && !e.done && s.Kind == Question && s.marks&(spent|waived) == 0 && !r.followsRenewal(s) {
-			question = s
+	if r.rounds == nil {
+		r.findLastQuestion()
+	}
+	if q := r.lastQuestion; q != nil && !q.IsReached() && added.Kind <= ReadOnlyCall && r.rounds[withoutDigits(added.CommonName())] {
+		return &Conflict{Step: q, Reason: Overtaken, other: added.CommonName()}
+	}
+	return nil
+}
+
+// openWaits is the part of a Run for QuestionBehindRound.
+type openWaits struct {
+	lastQuestion *Step           // nil if an effect has followed each question
+	rounds       map[string]bool // the names of the actions and calls before that question, without digits
+}
+
+func (r *Run) findLastQuestion() {
+	r.rounds = map[string]bool{}
+	for _, s := range slices.Backward(r.liveSteps()) {
+		switch q := r.lastQuestion; {
+		case q != nil:
+			if s.Kind <= ReadOnlyCall && s.begin.number < q.begin.number {
+				r.rounds[withoutDigits(s.CommonName())] = true
+			}
+		case s.stands():
+			return
+		case s.Kind == Question && !s.IsReached() && s.marks&(spent|waived) == 0 && !r.followsRenewal(s):
+			r.lastQuestion = s
 		}
 	}
-	if question == nil || added.Kind > ReadOnlyCall {
-		return nil
-	}
-	round := withoutDigits(added.CommonName())
-	isEarlierRound := func(e *event) bool {
-		return e.end == nil && e.done && e.number < question.begin.number && withoutDigits(e.step.CommonName()) == round
-	}
-	if !slices.ContainsFunc(r.trail, isEarlierRound) {
-		return nil
-	}
-	return &Conflict{Step: question, Reason: Overtaken, other: added.CommonName()}
 }
 
 // Bypass records that such a round runs, and that no dry pass has come to the question behind it.
