@@ -31,6 +31,7 @@ const (
 	unchecked rules = "edition 1"
 	checked   rules = "edition 1 with Checked"
 	edition2  rules = "edition 2"
+	edition3  rules = "edition 3"
 )
 
 // world is what outlasts an attempt.
@@ -56,6 +57,7 @@ type attempt struct {
 	givenUp   []string
 	misled    bool // a step has got the result of another debt
 	stoppedBy error
+	isDry     bool // see exact.go
 }
 
 type openStep struct {
@@ -74,6 +76,10 @@ func (a *attempt) do(s step, then func()) (abandon func()) {
 	var record *core.Step
 	if a.stoppedBy == nil {
 		record, a.stoppedBy = a.run.Begin(s.kind, s.name, in)
+	}
+	if errors.Is(a.stoppedBy, core.ErrHeld) {
+		a.stoppedBy = nil
+		return func() {}
 	}
 	if a.stoppedBy != nil {
 		return func() {}
@@ -105,6 +111,8 @@ func (a *attempt) perform(w *openStep) {
 	case w.Stage() == core.Held:
 	case a.ended[w.key]:
 		a.run.End(&w.Wait, core.End{})
+	case a.isDry:
+		a.run.Move(&w.Wait, core.Working)
 	default:
 		a.save()
 		a.run.Move(&w.Wait, core.Working)
@@ -185,20 +193,27 @@ func (a *attempt) goOn(w *openStep) {
 func (w *world) load() *core.Run {
 	run, err := core.Load(func(id engine.ID) *engine.Outcome { return w.pages[id] })
 	w.require(err == nil, "the trail cannot be read")
-	run.Checked, run.Strict, run.Mutant = w.rules != unchecked, w.rules == edition2, w.mutant
+	run.Checked, run.Strict, run.Mutant = w.rules != unchecked, w.rules == edition2 || w.rules == edition3, w.mutant
+	if w.rules == edition3 {
+		run.MakeExact()
+	}
+	run.Prepare(func() bool { return false })
 	return run
 }
 
 // finish runs a program to its end, and reports whether it was parked.
 func (w *world) finish(p program) (parked bool) {
-	for interruptions := mostCrashes; ; {
+	for interruptions, early := mostCrashes, core.Unjudged; ; {
 		a := &attempt{world: w, run: w.load()}
+		a.run.EarlySteps, early = early, core.Unjudged
 		p(a, interruptions < mostCrashes)
 		switch err := a.play(interruptions); {
 		case errors.Is(err, errInterrupted):
 			interruptions--
 			w.redo()
 		case errors.Is(err, core.ErrAgain):
+		case errors.Is(err, core.ErrUnproven) && w.fitsWithoutEarlySteps(p):
+			early = core.AtTheFrontier
 		case err != nil:
 			return true
 		default:

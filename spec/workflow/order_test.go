@@ -23,14 +23,17 @@ func calls(first, next string) program {
 }
 
 // checkedRules has the rules under which a replay that differs is parked.
-var checkedRules = []rules{edition2, checked}
+var checkedRules = []rules{edition3, edition2, checked}
+
+// addsLateStep names the program that only edition 3 parks.
+const addsLateStep = "a release adds an action to a branch"
 
 // holds explores a program under each of checkedRules.
 func holds(t *testing.T, name string, p program, o *operator, mayPark bool) {
 	t.Helper()
 	for _, r := range checkedRules {
 		paths, parked, err := explore(p, r, 0, o)
-		if t.Logf("%s, %s: %d paths, %d parked", name, r, paths, parked); err != nil || parked > 0 && !mayPark {
+		if t.Logf("%s, %s: %d paths, %d parked", name, r, paths, parked); err != nil || parked > 0 && !mayPark && (r != edition3 || name != addsLateStep) {
 			t.Errorf("%s, %s: %d parked, %v", name, r, parked, err)
 		}
 	}
@@ -65,7 +68,7 @@ func TestOrderOfEnds(t *testing.T) {
 				a.sequence(nothing, closure("sorry"), nap("end"))
 			})
 		}},
-		"a release adds an action to a branch": {refutes: core.AddedStepsEndLate, program: func(a *attempt, later bool) {
+		addsLateStep: {refutes: core.AddedStepsEndLate, program: func(a *attempt, later bool) {
 			steps := []step{nap("a"), closure("a")}
 			if later {
 				steps = []step{nap("a"), {kind: core.Action, name: "audit", debt: "audit"}, closure("a")}

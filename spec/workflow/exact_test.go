@@ -1,0 +1,54 @@
+package workflow
+
+import (
+	"testing"
+
+	core "github.com/pawl-go/pawl/internal/replay"
+)
+
+func named(debt string) step { return step{kind: core.Action, name: debt, debt: debt} }
+
+// Edition 2 stands for the mutant: each program must show its guess there.
+func TestAnExactReplayNeverGuesses(t *testing.T) {
+	t.Parallel()
+	for name, p := range map[string]program{
+		"a step is added at the top": func(a *attempt, later bool) {
+			post := func() { a.sequence(nothing, named("published"), nap("end")) }
+			if a.sequence(nothing, nap("beside")); !later {
+				post()
+				return
+			}
+			isLate := a.isPaid("published") && !a.isPaid("queued")
+			a.do(named("queued"), func() {
+				a.require(!isLate, "a step runs late")
+				post()
+			})
+		},
+		"an open wait is passed over": func(a *attempt, later bool) {
+			if !later {
+				a.sequence(nothing, nap("approval"), named("bill"))
+				return
+			}
+			a.do(named("bill"), func() { a.require(a.ended["approval"], "a wait is passed over") })
+		},
+	} {
+		if _, parked, err := explore(p, edition3, 0, nil); err != nil || parked == 0 {
+			t.Errorf("%s: %d parked, %v", name, parked, err)
+		}
+		if _, _, err := explore(p, edition2, 0, nil); err == nil {
+			t.Errorf("%s: the program does not tell the editions apart", name)
+		}
+	}
+}
+
+func TestABranchGoesOnAtItsOwnFrontier(t *testing.T) {
+	t.Parallel()
+	holds(t, "a release adds steps at the end of a branch", func(a *attempt, later bool) {
+		steps := []step{nap("a")}
+		if later {
+			steps = append(steps, named("x"), named("y"))
+		}
+		a.sequence(nothing, steps...)
+		a.sequence(nothing, nap("b"), named("b2"), nap("end"))
+	}, nil, false)
+}
