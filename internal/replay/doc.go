@@ -6,11 +6,12 @@
 // each input. The frontier is the point at which a replay has used up the trail.
 //
 //	steps.go     rule 2: a step finds its record by its name and its input, or borrows a record
+//	kinds.go     the kinds of steps; marks.go has the recorded facts about a record
 //	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
 //	compare.go   when another input counts as equal; values.go compares JSON, and conflict.go and nondeterminism.go have the messages
 //	equalinputs.go such an input replaces its record, unless the record would lose a member
 //	exact.go     an exact run reaches all due records before a new step; due.go says which are due
-//	openwaits.go the open waits that the code of another run passes over
+//	openwaits.go the open waits that the code passes over in a run that is not exact
 //	proof.go     a new step before the frontier waits for a dry pass
 //	patches.go   the answers of Patched
 //	namesakes.go the doubt about a record without an input; agentruns.go finds the record of an agent's run

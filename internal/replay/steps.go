@@ -10,54 +10,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Kind says what a step is. The numbers are stored.
-type Kind uint8
-
-// The kinds of steps.
-const (
-	Action          Kind = iota // whose code is a closure, so that only its undo has an input
-	ActionWithInput             // it shares its names with Action
-	Call
-	ReadOnlyCall // it shares its names with Call
-	Tell
-	Offer
-	Schedule
-	Cancel
-	Delegate
-	Sleep
-	Question
-	All
-	Any
-	Read
-	AllDelegates // All for delegates only; it shares its names with All
-	DropUndos
-)
-
-var kinds = [...]struct {
-	word                 string
-	effect, result, wait bool
-}{
-	Action:          {word: "action", effect: true, result: true},
-	ActionWithInput: {word: "action", effect: true, result: true},
-	Call:            {word: "call", effect: true, result: true},
-	ReadOnlyCall:    {word: "call", result: true},
-	Tell:            {word: "tell", effect: true},
-	Offer:           {word: "offer", effect: true},
-	Schedule:        {word: "schedule", effect: true},
-	Cancel:          {word: "cancel", effect: true},
-	Delegate:        {word: "delegate", effect: true, result: true, wait: true},
-	Sleep:           {word: "sleep", wait: true},
-	Question:        {word: "question", result: true, wait: true},
-	All:             {word: "all", wait: true},
-	Any:             {word: "any", result: true, wait: true},
-	Read:            {word: "read", result: true},
-	AllDelegates:    {word: "all", wait: true},
-	DropUndos:       {word: "drop", effect: true},
-}
-
-// String returns the word for a kind. The ids of stored notes are derived from it.
-func (k Kind) String() string { return kinds[k].word }
-
 // Step is the record of a step.
 type Step struct {
 	Kind Kind
@@ -106,19 +58,6 @@ type Step struct {
 	repeats   int    // counts the entries repeats
 	formerEnd *event // that the last of them has dropped, or nil
 }
-
-// mark is a recorded fact about a record.
-type mark uint16
-
-const (
-	reserved mark = 1 << iota // only a step with its input may take the record
-	misused                   // the run has gone on with the borrowed result
-	spent                     // its refusal was renewed, so it has no effect, and fits every input
-	waived                    // an operator has accepted that the code does not reach it
-	unstable                  // one release has given the question two subjects, so its subject is not compared
-	unseen                    // it is spent, but the engine still has its refusal, which no step with another input may get
-	bypassed                  // see Run.Bypass
-)
 
 // isFree reports whether a step with another input may take the record.
 func (s *Step) isFree() bool { return !s.begin.done && s.marks&(reserved|unseen) == 0 }
@@ -442,19 +381,6 @@ func (s *Step) String() string {
 		return fmt.Sprintf("the start %q", s.Unique)
 	}
 	return fmt.Sprintf("the %v %q", s.Kind, s.Unique)
-}
-
-func (r *Run) mark(s *Step, m mark) {
-	if s.marks&m != m || m&waived != 0 && s.seen.entry > 0 {
-		s.setMarks(m)
-		r.write(tagMarks, uint64(s.number), uint64(m))
-	}
-}
-
-func (s *Step) setMarks(m mark) {
-	if s.marks |= m; m&waived != 0 {
-		s.seen, s.seenWaiting = sighting{}, sighting{}
-	}
 }
 
 func (r *Run) rebind(s *Step, in Input) {

@@ -2,7 +2,7 @@
 // tail calls. Its arguments are its name, and the world as JSON.
 import { Actor, edition, Failure, serve, tail, tell } from 'pawl'
 
-edition(2)
+edition(3)
 
 type World = { ports: string[]; ships: string[]; containers: number; capacity: number; usualLoad: number; maintenanceDays: number }
 type Sailing = { ship: number; from: string; to: string; departs: number; arrives: number }
