@@ -90,17 +90,20 @@ var releases = []release{
 	}},
 	{commit: "ab6a1a8b", goTests: "test/gosdk", leftOut: map[string][]string{
 		"typescript": {silentClose, refusesEdition3}, // the first also wants no warning at the start of a program of edition 1
+		"python":     {refusesEdition3InPython},
 		"java":       {checkWithoutFactory},
 		"go":         {"TestARenewedChildGetsTheResultOfItsResumedCall", refusesEdition3InGo}, // the first wants a run of edition 2 to fail when it passes on the error parked
 	}},
 	{commit: "cda0bb5d", goTests: "test/gosdk", leftOut: map[string][]string{
 		"typescript": {refusesEdition3},
 		"go":         {refusesEdition3InGo},
+		"python":     {refusesEdition3InPython},
 	}},
 }
 
 // These tests use 3 as the number of an unknown edition.
 const (
-	refusesEdition3     = "the declaration comes once, above the first workflow"
-	refusesEdition3InGo = "TestAProgramHasOneEdition"
+	refusesEdition3         = "the declaration comes once, above the first workflow"
+	refusesEdition3InGo     = "TestAProgramHasOneEdition"
+	refusesEdition3InPython = "test_it_may_be_repeated_and_not_changed"
 )
