@@ -111,8 +111,8 @@ func (d *Differences) Include(c *replay.Conflict) {
 			*list = append(*list, name)
 		}
 	}
-	if name := c.NewStep(); name != "" && len(d.Runs) == 0 {
-		d.Runs = []string{name}
+	if name := c.NewStep(); name != "" && (len(d.Runs) == 0 || c.Reason == replay.MayBeReplaced) { // the survey has turned off the patches that lead to such a step
+		add(&d.Runs, name)
 	}
 	switch name := c.Step.NameInPlan(); {
 	case c.Reason == replay.OwnerUnknown, c.Reason == replay.Overtaken:

@@ -103,7 +103,7 @@ func (r *Run) hasErrorAhead() bool {
 	return slices.ContainsFunc(r.trail[r.cursor:], func(e *event) bool { return !e.done && e.step.traits&precedesError != 0 })
 }
 
-// LacksOnlyUnwinding reports whether the first due record that the code lacks follows a clean-up which it has not reached either, in a run that
+// LacksOnlyUnwinding reports whether the first due record that the code lacks is an unreached clean-up or follows one, in a run that
 // an error has unwound. That record may be of a handler, so the rules of going back decide.
 func (r *Run) LacksOnlyUnwinding() bool {
 	if !r.LacksRecord() {
@@ -113,7 +113,7 @@ func (r *Run) LacksOnlyUnwinding() bool {
 	showsError := func(s *Step) bool {
 		return s.traits&cleansUp != 0 && (s.traits&(unwound|precedesError) != 0 || s.marks&(waived|dropped) != 0)
 	}
-	before := r.trail[:r.landmarks[0].step.begin.place]
+	before := r.trail[:r.landmarks[0].step.begin.place+1]
 	first := slices.IndexFunc(before, isUnreached)
 	return first >= 0 && slices.ContainsFunc(r.steps[before[first].step.number:], showsError)
 }

@@ -54,14 +54,15 @@ func (r *Run) isSighted(m landmark) bool {
 	return x.behind != nil && x.entry > x.behind.doubtfulTo && x.behind.keptBefore < r.withdrawnFrom
 }
 
-// isDue leaves the effects of clean-ups to goback.go. Foreign threads may begin a wait at any time after its step.
+// isDue reports whether the code must reach a landmark. Foreign threads may begin a wait at any time after its step.
 func (r *Run) isDue(m landmark) bool {
 	s := m.step
-	isExempt := s.marks&spent != 0 || s.unbegun || s.PassedOver() || s.traits&cleansUp != 0 && kinds[s.Kind].effect || m.isWait && r.Unordered()
+	isExempt := s.marks&spent != 0 || s.unbegun || s.PassedOver() || m.isWait && r.Unordered()
 	return !isExempt && r.isSighted(m)
 }
 
 // listLandmarks is called before the replay. A wait for several has no landmark, since the waits for its parts stand for it.
+// The clean-ups of an error are left to goback.go.
 func (r *Run) listLandmarks() {
 	for _, s := range r.unwoundSteps() {
 		s.sightings = sightings{}

@@ -256,6 +256,9 @@ func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Accepta
 		}
 		plan.Runs = nil
 	}
+	if tried := p.TriedReleases(); plan != nil && len(tried) > 1 { // the plan is that of the last release, which must get the run again
+		w.Progress(record.OpWorkflow, TriedRelease{Version: tried[len(tried)-1].Version}.op(p.Request.ID))
+	}
 	trail.Accept(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a], plan)
 	if page, ok := trail.CutPage(); ok {
 		w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, &page, f.Now()))
