@@ -182,7 +182,7 @@ func (c *claim) relative(actorType, kind string) engine.Actor {
 
 // greet is a step that the later releases add.
 func (c *claim) greet() error {
-	if c.release == 0 {
+	if !c.hasGreeting() {
 		return nil
 	}
 	return c.mark(stepGreet)()

@@ -71,7 +71,7 @@ func (d *desk) rounds() (err error) {
 		if hasBug && d.release == 1 {
 			panic(scripted("the bug of a desk"))
 		}
-		if greets && d.release > 0 {
+		if greets && d.hasGreeting() {
 			err = d.act(d.try, stepGreet, fmt.Sprint(round), dispatch.RepeatStep, func(string) error { return nil })
 		}
 		if err == nil {
@@ -85,6 +85,11 @@ func (d *desk) rounds() (err error) {
 		}
 	}
 	return err
+}
+
+// hasGreeting is true under the releases after the first one. An exact run needs a patch for that step, and other runs take it late.
+func (d *desk) hasGreeting() bool {
+	return d.release > 0 && (!d.try.Run().IsExact() || d.try.Run().Patched(stepGreet, ""))
 }
 
 // serve waits for events for some time, serves them, and mostly replies to them.
