@@ -41,6 +41,7 @@ type verdict struct {
 func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.Returned()
 	attempt.run.unwatch()
+	attempt.run.awaitSaving()
 	attempt.awaitActions()
 	if res, late := attempt.stopTimeout(); late {
 		end = ending{Result: res, how: timedOut}

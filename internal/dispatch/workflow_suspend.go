@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -18,6 +19,7 @@ import (
 type idleness struct {
 	idleSince time.Time
 	timer     *time.Timer
+	saving    sync.WaitGroup // see awaitSaving
 	// suspendedFor is engine.Progress.Awaits once the attempt has ended in order to be suspended.
 	suspendedFor      []engine.ID
 	suspendedShielded bool      // is engine.Progress.Shielded then
@@ -104,11 +106,23 @@ func (r *Run) leaveIfIdle() {
 		attempt.setStay(&engine.Stay{Awaits: awaited[:min(len(awaited), mostInStay)]})
 	}
 	saves := !r.returned && !attempt.over.Load() && r.replay.Unsaved() && r.replay.Count(replay.Working) > 0
+	if saves {
+		r.saving.Add(1)
+		defer r.saving.Done()
+	}
 	r.c.mu.Unlock()
 	if where != replay.Stay {
 		attempt.seat.close()
 	} else if saves {
 		attempt.RecordResults()
+	}
+}
+
+// awaitSaving returns when no such record of a run, which may be nil, is under way. It follows Returned. The next run with the same id has the
+// same numbers of step and attempt, so a record that came behind the outcome would enter the trail of that run.
+func (r *Run) awaitSaving() {
+	if r != nil {
+		r.saving.Wait()
 	}
 }
 

@@ -59,3 +59,10 @@ func TestReplies(t *testing.T) {
 		t.Errorf("the programs lack a reply or a redo: %s", c.summary())
 	}
 }
+
+// In this schedule the timer of a run saves its trail while the run ends, and the next run with its id begins.
+func TestALateRecordStaysOutOfTheNextRun(t *testing.T) {
+	if r := program.Record(t, program.WithNewestEdition(program.WithDesks(program.Random(9)))); r.Err != nil {
+		t.Error(r.Err)
+	}
+}
