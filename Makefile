@@ -16,7 +16,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-keepers release clean
+.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-unkind sim-keepers release clean
 
 USUAL := build demo shop agent test test-release lint fmt bench packages help-all
 LIST = awk -v usual=" $(USUAL) " 'BEGIN {FS = ":.*\#\# "} /^[a-z0-9-]+:.*\#\# / && (index(usual, " " $$1 " ") > 0) == $(1) {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -198,6 +198,10 @@ sim-repairs: ## REPAIRS=10000 half-declared programs whose operator follows Pawl
 
 sim-careless: ## CARELESS=1000 workflows of edition 3 under careless and patched releases: no guess, and no needless stop
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/careless -count=1 -timeout 60m -v -programs $(CARELESS) -from $(FROM)
+
+UNKIND ?= 2000
+sim-unkind: ## UNKIND=2000 orders whose requests take time: no undo overtakes its action, and no post happens twice
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unkind -count=1 -timeout 60m -v -programs $(UNKIND) -from $(FROM)
 
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)

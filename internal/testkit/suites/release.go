@@ -43,6 +43,7 @@ var release = []part{
 	{name: "sim-unattended", make: "sim-unattended"},
 	{name: "sim-repairs", make: "sim-repairs"},
 	{name: "sim-careless", make: "sim-careless"},
+	{name: "sim-unkind", make: "sim-unkind"},
 	{name: "sim-lives", make: "sim TESTS=Lives"},
 	{name: "sim-releases", make: "sim TESTS=Releases"},
 

@@ -1,0 +1,116 @@
+package unkind
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+var (
+	programs = flag.Int("programs", 30, "how many programs to run")
+	from     = flag.Uint64("from", 1, "the seed of the first of them")
+)
+
+// world says what a program declares, and what it meets.
+type world struct {
+	declarations
+	kills, losesReplies bool
+}
+
+var (
+	slow   = world{declarations: asTaught}
+	killed = world{declarations: asTaught, kills: true}
+	silent = world{declarations: asTaught, kills: true, losesReplies: true}
+)
+
+var (
+	errPostedTwice   = errors.New("a post stands twice")
+	errUnknown       = errors.New("an effect stands without its run's knowledge or a report")
+	errOvertaken     = errors.New("a charge is not refunded")
+	errSentTwice     = errors.New("a request that has had its answer is sent again")
+	errNeedlessDoubt = errors.New("an action is in doubt although each request has had its answer")
+	errOpen          = errors.New("an invocation does not end")
+)
+
+func (l *life) judge() {
+	p, reports, isDone := l.partners, "", l.info(l.run.ID()).Status == engine.StatusDone
+	for _, x := range l.Pending() {
+		if in := l.info(x.ID); in.Request.IsReport() {
+			reports += in.Outcome.Failure.Message
+			l.did("report", in.Outcome.Failure.Message)
+		} else {
+			p.wrong(errOpen, x.Actor+": "+x.Why)
+		}
+	}
+	for _, e := range p.effects {
+		l.tally["effect"]++
+		isLeft := e.OfOrder && !isDone
+		switch {
+		case p.sent[e.key] > 1 && !p.kills:
+			p.wrong(errSentTwice, e.What)
+		case e.isUndone:
+		case (isLeft || !p.known[e.key] && !p.known[e.What]) && !strings.Contains(reports, e.key):
+			p.wrong(errUnknown, e.What+" "+e.key)
+		case isLeft && !p.losesReplies && l.tally["redo"] == 0: // a run that has succeeded has dropped its undos
+			p.wrong(errOvertaken, e.What)
+		}
+	}
+}
+
+func (w world) live(t *testing.T, seed uint64, tally map[string]int) error {
+	l, program := &life{partners: newPartners(w, seed), random: rand.New(rand.NewPCG(seed, 3)), tally: map[string]int{}}, randomProgram(seed)
+	pawltest.Run(t, func(w *pawltest.World) {
+		l.World = w
+		l.pass(program)
+		l.judge()
+	}, pawltest.Seed(seed))
+	for act, n := range l.tally {
+		tally[act] += n
+	}
+	err := errors.Join(l.partners.faults...)
+	if text, _ := json.Marshal(program); err != nil && *programs == 1 {
+		return fmt.Errorf("%w\n%s\n%s", err, text, strings.Join(l.partners.log, "\n"))
+	}
+	return err
+}
+
+func (w world) test(t *testing.T) {
+	t.Parallel()
+	tally := map[string]int{}
+	for seed := *from; seed < *from+uint64(*programs); seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if err := w.live(t, seed, tally); err != nil {
+				t.Errorf("seed %d: %v", seed, err)
+			}
+		})
+	}
+	t.Logf("%d programs: %v", *programs, tally)
+}
+
+func TestSlow(t *testing.T)   { slow.test(t) }
+func TestKilled(t *testing.T) { killed.test(t) }
+func TestSilent(t *testing.T) { silent.test(t) }
+
+func TestControls(t *testing.T) {
+	older, oneAttempt, plainErrors := slow, killed, slow
+	older.edition = 2
+	oneAttempt.atMostOnce = pawl.Backoff{Attempts: 1}
+	plainErrors.notDone = pawl.Retry
+	for want, w := range map[error]world{errUnknown: older, errSentTwice: older, errPostedTwice: oneAttempt, errNeedlessDoubt: plainErrors} {
+		var err error
+		for seed := uint64(1); seed <= 200 && !errors.Is(err, want); seed++ {
+			err = w.live(t, seed, map[string]int{})
+		}
+		if !errors.Is(err, want) {
+			t.Errorf("no program shows that %v", want)
+		}
+	}
+}

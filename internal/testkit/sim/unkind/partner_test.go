@@ -1,0 +1,160 @@
+package unkind
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"sync"
+	"time"
+)
+
+const (
+	timeout = 10 * time.Second
+	// lateBy is the longest way of a request.
+	lateBy = time.Minute
+)
+
+var errTooMany, errUnavailable = errors.New("status 429"), errors.New("status 503")
+
+// request is a charge or a post.
+type request struct {
+	What    string
+	IsPost  bool
+	OfOrder bool // the outermost run holds its undo
+}
+
+// effect is a request that has landed.
+type effect struct {
+	request
+	key      string
+	isUndone bool
+}
+
+// partners has the bank and the network.
+type partners struct {
+	world
+	mu      sync.Mutex
+	random  *rand.Rand
+	effects []*effect
+	sent    map[string]int  // by key, without the rejected requests
+	known   map[string]bool // the keys whose values the code has got, and the names of the posts that it knows to be unconfirmed
+	checked map[string]bool
+	// promised says for each post whether all its keys were first sent by a release that has declared it.
+	promised, seen map[string]bool
+	faults         []error
+	log            []string
+}
+
+func newPartners(w world, seed uint64) *partners {
+	return &partners{
+		world: w, random: rand.New(rand.NewPCG(seed, 2)),
+		sent: map[string]int{}, known: map[string]bool{}, checked: map[string]bool{}, promised: map[string]bool{}, seen: map[string]bool{},
+	}
+}
+
+func (p *partners) with(f func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	f()
+}
+
+// note is called with mu held, as are wrong, land and draw.
+func (p *partners) note(format string, args ...any) {
+	p.log = append(p.log, time.Now().Format("15:04:05.000 ")+fmt.Sprintf(format, args...))
+}
+
+func (p *partners) wrong(kind error, what any) {
+	p.faults = append(p.faults, fmt.Errorf("%w: %v", kind, what))
+}
+
+func (p *partners) land(key string, r request) {
+	for _, e := range p.effects {
+		if !r.IsPost && e.key == key {
+			return
+		}
+		if r.IsPost && e.What == r.What && !e.isUndone && p.promised[r.What] {
+			p.wrong(errPostedTwice, r.What)
+		}
+	}
+	p.note("%s lands with %s", r.What, key)
+	p.effects = append(p.effects, &effect{request: r, key: key})
+}
+
+// way is what happens to one request.
+type way struct {
+	lands, replies time.Duration // a request with a zero time never lands
+	err            error
+	blocks         bool // the client ignores its context
+}
+
+func (p *partners) draw() way {
+	takes := time.Duration(1 + p.random.Int64N(int64(3*time.Second)))
+	switch n := p.random.IntN(12); {
+	case n < 2:
+		return way{replies: takes, err: errTooMany}
+	case n == 2:
+		return way{lands: takes, replies: timeout + time.Second, blocks: true}
+	case n > 6 || !p.losesReplies:
+		return way{lands: takes, replies: takes + time.Millisecond}
+	case n == 3:
+		return way{lands: lateBy - takes, replies: lateBy}
+	case n == 4:
+		return way{lands: 2 * takes, replies: takes, err: io.ErrUnexpectedEOF}
+	case n == 5:
+		return way{lands: takes, replies: 2 * takes, err: errUnavailable}
+	}
+	return way{replies: takes, err: errUnavailable}
+}
+
+func (p *partners) send(ctx context.Context, key string, r request, isDeclared bool) error {
+	var w way
+	p.with(func() {
+		if was, has := p.promised[r.What]; !p.seen[key] {
+			p.promised[r.What], p.seen[key] = isDeclared && (was || !has), true
+		}
+		if w = p.draw(); w.lands > 0 {
+			p.sent[key]++
+			time.AfterFunc(w.lands, func() { p.with(func() { p.land(key, r) }) })
+		}
+		p.note("%s is sent with %s: lands in %v, replies %v in %v", r.What, key, w.lands, w.err, w.replies)
+	})
+	if w.blocks {
+		ctx = context.WithoutCancel(ctx)
+	}
+	select {
+	case <-time.After(w.replies):
+		return w.err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// takeBack refunds a charge by its key. Only its receipt finds a post.
+func (p *partners) takeBack(key string, hasReceipt bool) {
+	p.with(func() {
+		p.note("%s is taken back", key)
+		for _, e := range p.effects {
+			e.isUndone = e.isUndone || e.key == key && (hasReceipt || !e.IsPost)
+		}
+	})
+}
+
+func (p *partners) hasLanded(key string) (found bool) {
+	p.with(func() {
+		for _, e := range p.effects {
+			found = found || e.key == key
+		}
+	})
+	return found
+}
+
+func (p *partners) check(_ context.Context, name string) (_ string, err error) {
+	p.with(func() {
+		if !p.checked[name] {
+			p.checked[name], err = true, errDeclined
+		}
+	})
+	return "", err
+}
