@@ -30,6 +30,9 @@ import (
 // begins. Its outcome is recorded, and its undos are sent, only when each f has returned. The result of
 // such an f is not recorded, since it may be incomplete, and Act returns [ErrEnded].
 //
+// In edition 3 an undo does not overtake its action. If the action has an [Undo] and a Timeout, and no ProgressTimeout, only that time-out
+// ends the context of f. After a cancel, a failed branch or a lost race, Act waits for f, records its value for the undo, and returns the cancel.
+//
 // The name has at most 1 KiB and says what is done, such as "ship/"+sku. The order of actions
 // does not matter. A name that is used twice in one attempt is [ErrKeyReused]; in a [Workflow] it counts up.
 //
@@ -51,6 +54,8 @@ import (
 // [Retry], and [OutcomeUnknown] is true for the error. errors.Is and errors.As do not find that refusal.
 // A refusal that is marked [HoldsForKey] ends the doubt, and so does that of a [ReadStep].
 //
+// An error that is marked [NotDone] adds no doubt. For a partner without idempotency keys, see [AtMostOnce].
+//
 // A long action calls [SaveProgress], so that its next try need not begin anew.
 //
 // A [Workflow] waits for the next try on disk, and a method in memory. While more than 1,000 actions
@@ -58,7 +63,7 @@ import (
 // [ActionsOnly]: Act returns [ErrEnded], nothing that the method then does counts, and it runs again
 // when the wait is over. It stays if that would repeat a call or a write, or if ctx has a deadline.
 //
-// A cancel ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
+// A cancel ([Future.Cancel]) ends the context of any other f. Act then returns [ErrCanceled], unless f
 // returns a value or has a recorded result; see also [CleanUp]. If the result cannot be
 // encoded, is too large, or does not fit T any more ([ErrBadState]), the invocation is parked with
 // its undos, whatever the method returns.
@@ -76,6 +81,7 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 //
 // A replay finds the result by the name and the input, so it cannot get the result of another order. If the run has
 // this action on record with another input, it is parked. The input must be encodable like the argument of a call.
+// In edition 3 each try gets its own copy of the input. Fields that are not encoded, such as a client, are shared.
 func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, In) (T, error), in In, opts ...ActOption) (out T, err error) {
 	o, err := stepOrigin(ctx, "ActOn")
 	if err != nil {
@@ -85,7 +91,7 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 	if err != nil {
 		return out, badPayload("encode", "input", in, err)
 	}
-	return perform(ctx, &action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, func(ctx context.Context) (T, error) { return f(ctx, in) }, opts)
+	return perform(ctx, &action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, withOwnInput(f, in, input), opts)
 }
 
 func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
@@ -118,7 +124,7 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 	return out, err
 }
 
-// ActOption is an option of [Act]: [Undo], a [Backoff], a [Declaration], or up to four of [Limit] and [Limit.Cost].
+// ActOption is an option of [Act]: [Undo], a [Backoff], a [Declaration], [AtMostOnce], or up to four of [Limit] and [Limit.Cost].
 type ActOption interface{ actOption(*action) }
 
 // action is a call of Act.
@@ -130,14 +136,19 @@ type action struct {
 	undo    *UndoOption
 	limits  []dispatch.Use
 
-	declared  dispatch.Declaration
-	inputType reflect.Type
-	stall     atomic.Pointer[time.Timer] // see watchProgress
+	declared   dispatch.Declaration
+	atMostOnce bool
+	inputType  reflect.Type
+	noticed    atomic.Bool                // see watchedContext
+	stall      atomic.Pointer[time.Timer] // see watchProgress
 }
 
 // outcome returns the recorded outcome of the action, after running f if there is none.
 func (a *action) outcome(ctx context.Context, name string, f func(context.Context) (any, error)) (*engine.Outcome, error) {
 	undo, err := a.undo.call(ctx)
+	if a.atMostOnce {
+		err = cmp.Or(err, a.app.placed(a.try.CheckAtMostOnce(a.declared)))
+	}
 	if err = cmp.Or(err, a.app.placed(cmp.Or(a.try.CheckLimits(a.limits), a.try.CheckWaits(&a.backoff)))); err != nil {
 		return nil, err
 	}
@@ -147,7 +158,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	}
 	defer scope.Close()
 	if a.Action, err = a.try.NewAction(name, a.input, undo); err == nil {
-		a.Declared, a.Backoff, a.Language = a.declared, a.backoff, fate.Go
+		a.Declared, a.Backoff, a.Language, a.AtMostOnce = a.declared, a.backoff, fate.Go, a.atMostOnce
 		err = a.Begin(ctx, a.limits...)
 	}
 	if err != nil {
@@ -163,12 +174,11 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		}
 		a.Close()
 	}()
-	inner, cancel := context.WithCancelCause(ctx) // directly on an attempt, it needs no goroutine
+	inner, cancel := a.TryContext(ctx)
 	defer cancel(nil)
 	inner = context.WithValue(inner, actionKey{}, a)
-	a.OnCancel(func() { cancel(a.try.Canceled()) })
 	for {
-		if err := a.try.Returned(); err != nil {
+		if err := a.try.Returned(); err != nil && !a.Finishes() {
 			return nil, err
 		}
 		inCode = true
@@ -178,11 +188,11 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 				return nil, stop
 			}
 		}
-		if stop := a.try.Returned(); stop != nil {
+		if stop := a.try.Returned(); stop != nil && !a.Finishes() {
 			return nil, stop
 		}
 		if err == nil {
-			return a.end(v)
+			return a.end(ctx, v)
 		}
 		if o, err := a.failed(ctx, name, err); o != nil || err != nil {
 			return o, err
@@ -194,7 +204,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
 	ending, err := a.describe(err)
 	givenUp := Final(fmt.Errorf("give up the action %q after try %d: %w", name, a.Try(), unanswered{err}))
-	if ctx.Err() != nil { // many clients report that with an error of their own, which looks like a refusal
+	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a refusal
 		return a.giveUp(ctx, givenUp)
 	}
 	if fault, ok := errors.AsType[*dispatch.ActionFault](err); ok && !Temporary(err) {
@@ -209,7 +219,7 @@ func (a *action) failed(ctx context.Context, name string, err error) (*engine.Ou
 	switch {
 	case stop != nil:
 		return a.giveUp(ctx, stop)
-	case last != nil && a.run() == nil:
+	case last != nil && a.run() == nil && f.Doubt:
 		return nil, givenUp
 	}
 	return last, nil
@@ -223,46 +233,14 @@ func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error)
 	return nil, err
 }
 
-// once makes one try.
-func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
-	if a.backoff.Patient {
-		f = a.withoutPanics(f)
-	}
-	if a.ClosesKey() {
-		ctx = dispatch.WithClosing(ctx, isDeclared)
-	}
-	if a.app.probe != nil {
-		f = a.probed(f)
-	}
-	if a.backoff.ProgressTimeout > 0 {
-		f = a.watchProgress(f)
-	}
-	var op Op
-	if len(a.app.hooks) > 0 {
-		op = opOf(OpAction, a.try)
-		op.Name, op.Attempt = a.Name(), a.Try()
-	}
-	if a.backoff.Timeout <= 0 {
-		return around(ctx, a.app.hooks, op, f)
-	}
-	late := fmt.Errorf("the try has timed out after %v: %w", a.backoff.Timeout, context.DeadlineExceeded)
-	ctx, cancel := context.WithTimeoutCause(ctx, a.backoff.Timeout, late)
-	defer cancel()
-	v, err := around(ctx, a.app.hooks, op, f)
-	if errors.Is(context.Cause(ctx), late) {
-		return nil, late
-	}
-	return v, err
-}
-
 // end records the value of the action's code.
-func (a *action) end(v any) (*engine.Outcome, error) {
+func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
 	value, err := encode(a.app.cfg.Codec, v)
 	if err != nil {
 		return nil, a.try.Fault(a.Name(), badPayload("encode", "result", v, err))
 	}
 	o := &engine.Outcome{Value: value}
-	return o, a.End(o)
+	return o, cmp.Or(a.End(o), a.Withhold(ctx), a.try.Check(), a.try.Returned())
 }
 
 // unanswered is the error of a try that may have happened.

@@ -30,8 +30,10 @@ func (a *action) describe(err error) (e fate.Ending, _ error) {
 		e.SQLState = sqlstate.Of(err)
 	}
 	switch metParked := a.MetParkedRun(); {
+	case v == asked && isNotDone(err):
+		e.Kind, e.RetryAfter = fate.NotDone, &after
 	case v == again || v == asked:
-		if e.Kind = fate.Retry; after >= 0 {
+		if e.Kind, e.TimedOut = fate.Retry, isOfNetwork(err); after >= 0 {
 			e.Wait = &after
 		}
 	case isFinal(err):

@@ -2,6 +2,7 @@ package pawl
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/errcodec"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/scan"
 )
@@ -70,9 +72,11 @@ func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
 		}
 	}
 	if isFinal(err) {
-		return dispatch.Result{Failure: dispatch.AsDeclared(failureOf(err))}
+		return dispatch.Result{Failure: errmark.Declared(failureOf(err))}
 	}
-	return dispatch.Result{Failure: failureOf(err)}
+	f := failureOf(err)
+	isOwn := !errors.As(err, new(*AppError)) && f.Causes == nil
+	return dispatch.Result{Failure: f, IsPlain: isOwn && f.Kind == engine.FailureApp && f.Code == ""}
 }
 
 // retryOf returns the retry that err asks for, or nil.

@@ -24,7 +24,7 @@ type Backoff struct {
 	Attempts int
 	// Timeout ends the context of an attempt. That attempt has failed whatever its code returns,
 	// and the next one waits for that code. 0 means no limit. A method whose last attempt times
-	// out ends with [ErrExpired].
+	// out ends with [ErrExpired]. In edition 3 the late end of an action's try counts if its code has not looked at the context.
 	Timeout time.Duration
 	// ProgressTimeout ends a try of an action as Timeout does, if the try has not called [SaveProgress] or
 	// [CommitProgress] for so long. 0 means no limit. A method cannot have it.
@@ -32,11 +32,11 @@ type Backoff struct {
 
 	// Patient tries an action until it has a value or a refusal: any other error, and a panic, counts like an error of the network.
 	// Without Max, the longest wait grows from a minute to a tenth of the trouble's age, and at most to 15 minutes.
-	// Give Attempts to an action whose provider takes no idempotency key. See [DefaultPolicy].
+	// Declare an action whose provider takes no idempotency key as [AtMostOnce]. See [DefaultPolicy].
 	Patient bool
 	// KeyLife is the time for which the provider remembers an idempotency key. An action in doubt whose key is older gets no
 	// further try, and parks its invocation until an operator settles it. The default is 23 hours with Patient, and else no limit.
-	// A [ReadStep], a [RepeatStep], a transaction and an action with saved progress have no limit.
+	// A [ReadStep], a [RepeatStep] and a transaction have no limit. Neither has an action with saved progress, unless it sets KeyLife in edition 3.
 	KeyLife time.Duration
 
 	on *func(error) bool // a pointer, so that a Backoff is comparable

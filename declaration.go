@@ -28,3 +28,19 @@ func (d Declaration) tellOption(c dispatch.Call) dispatch.Call {
 	c.Declared = dispatch.Declaration(d)
 	return c
 }
+
+// AtMostOnce is an option of an action whose partner takes no idempotency key, such as a mail, an SMS or a post:
+//
+//	id, err := pawl.ActOn(ctx, "post", network.Post, text, pawl.AtMostOnce)
+//	if pawl.OutcomeUnknown(err) {
+//		return "unconfirmed", nil
+//	}
+//
+// Pawl commits each try before it begins. After a crash, or any error but a refusal and [NotDone], there is no further try: the code
+// gets an error for which [OutcomeUnknown] is true. A workflow that passes that error on is parked until an operator settles the action.
+// No [Retry], resume, redo or roll-back repeats the action, unless an undo has taken it back. It implies [KeepStep], and needs edition 2.
+const AtMostOnce = atMostOnce(true)
+
+type atMostOnce bool
+
+func (atMostOnce) actOption(a *action) { a.atMostOnce = true }

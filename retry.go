@@ -2,6 +2,7 @@ package pawl
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/errcodec"
@@ -9,8 +10,9 @@ import (
 
 // retryError is an error that asks for another attempt.
 type retryError struct {
-	err   error
-	after time.Duration // negative: the backoff of the type
+	err     error
+	after   time.Duration // negative: the backoff of the type
+	notDone bool          // see NotDone
 }
 
 func (e *retryError) Error() string { return e.err.Error() }
@@ -41,7 +43,36 @@ func retryIn(err error, d time.Duration) error {
 	if err == nil {
 		return nil
 	}
-	return &retryError{err, d}
+	return &retryError{err: err, after: d}
+}
+
+// NotDone marks the error of an action's try that has certainly had no effect, and asks for another try:
+//
+//	if resp.StatusCode == http.StatusTooManyRequests {
+//		return "", pawl.NotDone(errors.New(resp.Status))
+//	}
+//
+// Unlike [Retry], it does not put the action in doubt: a later refusal reaches the code, the key does not age ([Backoff.KeyLife]), and an
+// [AtMostOnce] action is tried again. It speaks for the whole try, and not for earlier tries. To pass on the wait that a server has named,
+// wrap a [RetryAfter]: that wait then only lengthens the wait of the policy. Outside of an action, NotDone is Retry. NotDone(nil) returns nil.
+func NotDone(err error) error {
+	if err == nil {
+		return nil
+	}
+	marked := &retryError{err: err, after: -1, notDone: true}
+	if named, ok := errors.AsType[*retryError](err); ok {
+		marked.after = named.after
+	}
+	return marked
+}
+
+// isNotDone reports whether NotDone speaks for all of err. Of joined errors, another one may have had an effect.
+func isNotDone(err error) bool {
+	if e, ok := err.(*retryError); ok && e.notDone { //nolint:errorlint // one level at a time is the point
+		return true
+	}
+	below := errcodec.Unwrap(err)
+	return len(below) > 0 && !slices.ContainsFunc(below, func(e error) bool { return e == nil || !isNotDone(e) })
 }
 
 // Final marks an error as the outcome of the method that returns it, even if the error is

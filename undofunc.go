@@ -45,7 +45,10 @@ func RegisterUndo[In, Out any](app *App, name UndoFunc[In, Out], code func(ctx c
 		if err != nil {
 			return None{}, err
 		}
-		return Act(ctx, string(name), func(inner context.Context) (None, error) { return None{}, code(inner, in, UndoneID(ctx), result) }, opts...)
+		try := func(inner context.Context, step undoneStep[In, Out]) (None, error) {
+			return None{}, code(inner, step.Input, UndoneID(ctx), step.Result)
+		}
+		return Act(ctx, string(name), withOwnInput(try, undoneStep[In, Out]{in, result}, nil), opts...)
 	}
 	decodes := run.thunk()
 	var invoke thunk = func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
@@ -67,6 +70,12 @@ func (g *registry) addUndoFunc(app *App, name string, host *method, result refle
 	}
 	g.claimName(r)
 	g.complete(r, nil)
+}
+
+// undoneStep is the input of the tries of an undo function.
+type undoneStep[In, Out any] struct {
+	Input  In
+	Result *Out
 }
 
 // undoneResult decodes the result of the step that the running undo function takes back. It returns nil for a step in doubt.

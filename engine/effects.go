@@ -50,6 +50,8 @@ type Effects struct {
 	// Unreached holds the actions and calls made once of earlier attempts that the attempt has not
 	// reached. The engine undoes or reports those that may have had an effect. It is for Finish only.
 	Unreached []ID
+	// Unwanted holds those of Unreached for whose values the code has stopped waiting. The engine sends their undos.
+	Unwanted []ID `cbor:",omitempty"`
 	// NoEffect is true if a call made once has done nothing but return a value, so that a repetition of its caller may make it
 	// again. It is for Finish only.
 	NoEffect bool

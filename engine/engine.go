@@ -54,6 +54,8 @@ type Type struct {
 	Edition Edition `cbor:",omitempty"`
 	// Patient is true if the code has a patient default policy, so that its waiting actions are tried on a new release.
 	Patient bool `cbor:",omitempty"`
+	// KnowsAtMostOnce is false for a build of format 46 or older, which ignores Made.AtMostOnce.
+	KnowsAtMostOnce bool `cbor:",omitempty" json:"-"`
 	// OpenRuns bounds the open runs of a workflow, together with those of the other workflows whose limits have its name. It is nil for no bound.
 	OpenRuns *Limit `cbor:",omitempty"`
 }
@@ -337,6 +339,11 @@ type Made struct {
 
 	Streak uint32    `cbor:",omitempty" json:",omitempty"` // see Result.Streak
 	Since  time.Time `cbor:",omitzero" json:",omitzero"`   // see Result.Since; zero if that is unknown
+
+	AtMostOnce bool      `cbor:",omitempty" json:",omitempty"` // see Result.AtMostOnce
+	Unreplied  time.Time `cbor:",omitzero" json:",omitzero"`   // see Result.Unreplied
+	// Happened is true, with AtMostOnce, if an earlier repetition of the call has got the value of the action. Saved has that value.
+	Happened bool `cbor:",omitempty" json:",omitempty"`
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for

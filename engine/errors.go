@@ -63,6 +63,9 @@ const (
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
 const CodeUnusedEffect = "unused_effect"
 
+// CodeFailedFiring is the code of the report of a scheduled run that has failed, and whose error nobody receives.
+const CodeFailedFiring = "failed_firing"
+
 // CodeNotCleanedUp is the code of the report of a clean-up that was refused or not reached, and of an action without an undo that
 // a cancel has cut off.
 const CodeNotCleanedUp = "not_cleaned_up"

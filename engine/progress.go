@@ -99,8 +99,21 @@ type Result struct {
 	Doubt bool
 	// Withdrawn takes that announcement back: the try has not begun after all. Next is set too.
 	Withdrawn bool
+	// NotDone is true, with a failed try, if no try has had an effect. The action keeps its key, and is not in doubt.
+	NotDone bool `cbor:",omitempty"`
+	// AtMostOnce is true in the announcement of such an action. The step keeps that mark, whatever a later release declares.
+	AtMostOnce bool `cbor:",omitempty"`
+	// Unreplied is set while a try of an action in doubt has got no reply, if its undo could overtake that request. It is the end of that
+	// try, or of its time-out. The engine reports such an action when it sends the undo.
+	Unreplied time.Time `cbor:",omitzero"`
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`
+}
+
+// AtMostOnceLacker is an optional interface of a Session whose engine may be of format 46 or older.
+type AtMostOnceLacker interface {
+	// LacksAtMostOnce reports whether the engine would ignore Result.AtMostOnce.
+	LacksAtMostOnce() bool
 }
 
 type clearProgressKey struct{}

@@ -63,7 +63,7 @@ func (o operator) RaiseFormat(ctx context.Context) error {
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
-		w.GuardPlaces()
+		w.GuardAtMostOnce()
 		return o.e.recordOp(w, func(engine.Position) {})
 	})
 }
@@ -78,9 +78,9 @@ func FormatAdvice(format int) string {
 			"only a backup from before that time leads back to the older release", format, OldestFormat, Format)
 	}
 	return fmt.Sprintf("the data have format %d, so the older release can still take over. The first use of edition 2, of a request as a step, of a refusal of requests or "+
-		"of forget_ids raises them to format %d, and a limit on open runs, an overlap option or a start of a new run to format %d. "+
+		"of forget_ids raises them to format %d, a limit on open runs, an overlap option or a start of a new run to format %d, and an action that happens at most once to format %d. "+
 		"Only a backup leads back. Until then no start waits on disk, and no request is withdrawn: "+
-		"run pawl raise-format when all processes are upgraded for good", format, completeFormat, Format)
+		"run pawl raise-format when all processes are upgraded for good", format, completeFormat, record.OpPlaces, Format)
 }
 
 // examineDataFormat reports data whose format withholds something. mu is not held.

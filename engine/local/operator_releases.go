@@ -63,7 +63,7 @@ func unknownRelease(known flow.Releases, version string) error {
 }
 
 // retryDiffering resumes the runs that are parked for a replay that differs, once a release is up that has not tried them. It renews
-// nothing. mu is held.
+// no answer. mu is held.
 func (e *Engine) retryDiffering(time.Time) (time.Duration, error) {
 	f := e.mu.flow
 	if !f.Placement.HostsChanged {
@@ -102,7 +102,7 @@ func (e *Engine) resumeAsItIs(p *flow.Pending) error {
 	if !f.MayFitNow(p) { // an operator was first
 		return nil
 	}
-	stay := p.Unrenewed()
+	stay := p.StayOnRelease()
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Resumed(p.Request.ID, stay)

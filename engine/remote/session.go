@@ -250,6 +250,9 @@ func (s *session) LacksWorkflows() bool { return s.revision.Load() < 3 }
 // LacksReplay implements engine.ReplayLacker.
 func (s *session) LacksReplay() bool { return s.revision.Load() < 4 }
 
+// LacksAtMostOnce implements engine.AtMostOnceLacker.
+func (s *session) LacksAtMostOnce() bool { return s.revision.Load() < 9 }
+
 // LacksPlaces implements engine.PlacesLacker.
 func (s *session) LacksPlaces() bool { return s.revision.Load() < 8 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // Advice says why an invocation has stopped, and what to do. The command line and the console both show it. The recommended act never repeats an
@@ -65,6 +66,16 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		}
 	case differs:
 		return differing(step, f.FittingRelease(), f.AcceptPlan())
+	case errmark.Unconfirmed.IsOn(f) && f.RenewsNothing():
+		return &Advice{
+			Act: Settle, Cause: "An action that must happen at most once may have happened.",
+			Text: "Look at its provider whether it has happened, and settle the action. A resume does not try it again.",
+		}
+	case f.AwaitsRelease() && errmark.Undeclared.IsOn(f):
+		return &Advice{
+			Act: Resume, Cause: "A step has failed with an error that the code neither declares nor handles.",
+			Text: "Remove the cause and resume the run, which tries that step again. A new release does so too, unless an effect has followed the step.",
+		}
 	case key != nil && !time.Now().Before(key.Until):
 		return &Advice{
 			Act: Settle, Cause: fmt.Sprintf("The action %q may have happened, and its provider may have forgotten its idempotency key, which is %s old.", key.Step, ageOf(key)),

@@ -23,6 +23,8 @@ type Action struct {
 	Declared Declaration // says what going back does with the action
 	Backoff  Backoff
 	Language fate.Language
+	// AtMostOnce and OfTool are those of fate.Policy. Begin also sets AtMostOnce if the step has that mark on record.
+	AtMostOnce, OfTool bool
 
 	showing showing
 	requesting
@@ -49,7 +51,11 @@ type Action struct {
 	runClock      time.Time
 	followsResult bool
 	isTransaction bool
-	announced     bool // a failed try with the present key is on record
+	announced     bool // the record shows all that the next try could add
+
+	unreplied time.Time       // engine.Result.Unreplied of the tries that have ended
+	earlier   *engine.Outcome // see engine.Made.Happened
+	isMarked  bool            // see engine.Made.AtMostOnce
 
 	// Guarded by Component.mu.
 	claim      *claim      // of the present try
@@ -97,7 +103,10 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	a := &Action{
 		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
 		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
-		since: m.Since, announced: m.Tries > 0,
+		since: m.Since, announced: m.Tries > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
+	}
+	if m.Happened {
+		a.earlier = &engine.Outcome{Value: m.Saved}
 	}
 	if a.doubt && a.Kept == nil && a.since.IsZero() {
 		a.notePlace()
@@ -113,7 +122,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	if undo != nil && attempt.req.Once {
 		attempt.noteUndoOnWay(a.id)
 	}
-	a.Handover = attempt.run.open(step, nil)
+	a.Handover = attempt.run.open(step, a.watchHost())
 	return a, nil
 }
 
@@ -125,7 +134,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	if a.shielded = shielded(ctx); a.shielded && a.Declared != CallbackStep {
 		attempt.noteCleanUp(a.asCleanUp())
 	}
-	attempt.run.declare(ctx, a.step, a.Declared)
+	a.declare(ctx)
 	if a.isTransaction = isTransaction(ctx); a.Kept == nil {
 		a.inheritDoubt()
 	}
@@ -136,7 +145,11 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	}()
 	recorded, err := a.Handover.admit(a.Kept != nil)
 	if err == nil && recorded != nil && recorded.How == replay.Abandoned {
+		a.LeaveValue(Unwanted)
 		return a.Handover.abandonAgain(ctx, recorded)
+	}
+	if err == nil && recorded != nil && recorded.How == replay.Canceled {
+		err = a.withholdIfCanceled()
 	}
 	if err == nil && a.Kept == nil {
 		if err = a.abandon(); engine.CodeOf(err) == engine.ErrCanceled && attempt.run.passOver(ctx, a.step) {
@@ -152,6 +165,12 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	a.closed = false
 	attempt.progress.Load().live++
 	attempt.c.mu.Unlock()
+	if a.AtMostOnce && a.doubt && attempt.c.rehearsal == nil {
+		err = a.endWithoutTry()
+		err = cmp.Or(a.handOver(replay.Ended), err)
+		a.Kept = a.outcome
+		return err
+	}
 	if len(limits) > 0 {
 		a.permit = permitOf(limits, attempt.req.ID, attempt.labels(ctx))
 		attempt.seat.leave()
@@ -178,7 +197,11 @@ func (a *Action) handOver(how replay.How) error {
 			a.attempt.run.passOverLater(a.step)
 		}
 	}
-	return a.Handover.take(end)
+	err := a.Handover.take(end)
+	if err != nil {
+		a.LeaveValue(Unawaited)
+	}
+	return err
 }
 
 // begin returns when the first try of this attempt may run, which is not before next.
@@ -210,7 +233,13 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if err := a.acquire(ctx); err != nil {
 		return err
 	}
-	if undo != nil || attempt.announcesActions() {
+	return a.commitBeforeTry(ctx, g)
+}
+
+// commitBeforeTry returns when g and the announcement of the next try are committed, and that try may run.
+func (a *Action) commitBeforeTry(ctx context.Context, g engine.Progress) (err error) {
+	attempt := a.attempt
+	if a.undo != nil || a.AtMostOnce || attempt.announcesActions() {
 		err = attempt.note(g)
 	} else {
 		err = attempt.confirm()
@@ -218,7 +247,10 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if err == nil {
 		err = attempt.synced(ctx, attempt.c.session.Last())
 	}
-	if err = cmp.Or(err, attempt.Check(), a.abandon()); err != nil {
+	if err == nil && a.Finishes() { // its code would not notice the end of ctx
+		err = context.Cause(ctx)
+	}
+	if err = cmp.Or(err, attempt.Check(), a.abandon(), a.checkKeeper()); err != nil {
 		a.withdraw()
 		return err
 	}
@@ -226,12 +258,12 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	return a.checkKey()
 }
 
-// withdraw takes back the announcement of a first try that does not begin after all.
+// withdraw takes back the announcement of a try that does not begin after all.
 func (a *Action) withdraw() {
 	attempt := a.attempt
 	attempt.forgetOpen(a.id)                        // the record of another branch would otherwise announce the action again
 	if !a.doubt && attempt.announcing.Load() != 0 { // if the record is refused, the action stays in doubt
-		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true}}})
+		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true, NotDone: a.failed.Tries > 0}}})
 	}
 }
 

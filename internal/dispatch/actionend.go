@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -20,13 +21,18 @@ func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 		e.Kind = fate.Misuse
 	}
 	a.ofAgent = e.Place.OfAgent()
-	return fate.Decide(e, a.policy(), a.past())
+	f := fate.Decide(e, a.policy(), a.past())
+	if f.Unreplied {
+		a.noteUnreplied()
+	}
+	return f
 }
 
 func (a *Action) policy() fate.Policy {
 	p := a.Backoff.policy()
 	p.Edition, p.Language = a.attempt.Edition(), a.Language
 	p.Reads, p.Repeats, p.Transaction = a.Declared == ReadStep, a.Declared == RepeatStep, a.isTransaction
+	p.AtMostOnce, p.OfTool, p.HasUndo = a.AtMostOnce, a.OfTool, a.undo != nil
 	return p
 }
 
@@ -46,6 +52,9 @@ func (a *Action) past() fate.Past {
 // run. After fate.Park it returns the error of the ended attempt.
 func (a *Action) Follow(ctx context.Context, f fate.Fate, cause *engine.Failure) (*engine.Outcome, error) {
 	switch {
+	case f.Doubt && a.cancelHolds() && a.Finishes():
+		a.doubt = true
+		return nil, a.abandon()
 	case f.Next == fate.TryAgain && !f.KeepsKey:
 		return nil, a.renewKey(ctx, cause)
 	case f.Next == fate.TryAgain:
@@ -84,7 +93,15 @@ func (a *Action) End(o *engine.Outcome) error {
 // GiveUp records that a run no longer waits for the answer of an action, and returns its outcome. Otherwise the next
 // attempt would run the action again, and might take another way.
 func (a *Action) GiveUp(cause *engine.Failure) (*engine.Outcome, error) {
-	return a.Failed(a.attempt, fate.Ending{Kind: fate.Abandoned}, cause)
+	return a.Failed(a.attempt, fate.Ending{Kind: fate.Abandoned, Idle: !a.isTrying()}, cause)
+}
+
+// isTrying reports whether a try has begun, and its end is not recorded.
+func (a *Action) isTrying() bool {
+	a.attempt.c.mu.Lock()
+	defer a.attempt.c.mu.Unlock()
+	_, open := a.attempt.progress.Load().open[a.id]
+	return open
 }
 
 // errorForCode returns the error that the code gets for that of the last try.
@@ -98,9 +115,14 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 		given = &engine.Failure{Message: fmt.Sprintf("the action %q may have had an effect, and was then refused: %s", a.name, brief.Text())}
 	case fate.GivenUp:
 		given = &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, f.Counts.Tries, brief.Text()), Causes: []*engine.Failure{brief}}
+		if !f.Doubt { // else its doubt tells the error from a refusal
+			given = errmark.Spent.Put(given)
+		}
+	case fate.Unconfirmed:
+		given = a.unconfirmed(cause)
 	}
 	if f.Undeclared {
-		given = AsUndeclared(given)
+		given = errmark.Undeclared.Put(given)
 	}
 	if !f.Doubt {
 		return given
@@ -130,7 +152,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	a.free()
 	defer a.leave()
 	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
-	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Since: a.since}
+	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Since: a.since, AtMostOnce: a.AtMostOnce}
 	if a.doubt || f.Doubt {
 		a.firstUse()
 		a.noteAging(f.Doubt && f.Undeclared) // the code goes on after any other end
@@ -143,7 +165,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	g.size += len(o.Value)
 	size := g.size
 	c.mu.Unlock()
-	if err := attempt.Check(); err != nil {
+	if err := a.mayRecord(); err != nil {
 		return err
 	}
 	err := cmp.Or(
@@ -155,12 +177,12 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	var results []engine.Result
 	if o.Failure != nil {
 		if o.Failure, results = a.errorForCode(f, o.Failure), a.repeatSaved(); f.KeepsKey {
-			r.Doubt, r.Next = true, time.Now()
+			r.Doubt, r.Next, r.Unreplied = true, time.Now(), a.unreplied
 		}
 	}
 	r.Outcome = *o
 	results = append(results, r)
-	lazy := c.poster != nil && o.Failure == nil
+	lazy := c.poster != nil && o.Failure == nil && !a.AtMostOnce
 	if lazy {
 		attempt.sendLazily(results)
 	} else if err := attempt.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
@@ -174,7 +196,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries, Since: a.since})
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries, Since: a.since, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce})
 	a.ended, a.outcome = r.Tries == 0, o
 	return nil
 }

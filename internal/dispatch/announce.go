@@ -28,9 +28,11 @@ const (
 
 // openAction is an action whose try has begun, and has no result.
 type openAction struct {
-	name     string
-	recorded bool
-	since    time.Time // see engine.Result.Since
+	name       string
+	recorded   bool
+	since      time.Time // see engine.Result, as for the next two
+	unreplied  time.Time
+	atMostOnce bool
 }
 
 // record records effects of the attempt before its outcome. It adds the results that were sent lazily, and the
@@ -79,7 +81,7 @@ func (attempt *Attempt) unrecorded(sends bool) (due []engine.Result, lazy int) {
 	}
 	for id, a := range g.open {
 		if !a.recorded {
-			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since})
+			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since, Unreplied: a.unreplied, AtMostOnce: a.atMostOnce})
 		}
 	}
 	if sends && len(due) > lazy {
@@ -144,8 +146,9 @@ func (attempt *Attempt) sent(unsure, open []engine.Result, recorded bool) {
 		g.unsure = slices.Delete(g.unsure, 0, 1+slices.IndexFunc(g.unsure, func(r engine.Result) bool { return r.ID == last.ID && r.Next.Equal(last.Next) }))
 	}
 	for _, r := range open {
-		if _, still := g.open[r.ID]; still {
-			g.open[r.ID] = openAction{name: r.Name, recorded: true, since: r.Since}
+		if a, still := g.open[r.ID]; still {
+			a.recorded = true
+			g.open[r.ID] = a
 		}
 	}
 }
@@ -189,8 +192,8 @@ func (attempt *Attempt) noteProgress() {
 	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
-	for id := range g.open {
-		attempt.e.history.note(engine.Made{ID: id, Doubt: true})
+	for id, a := range g.open {
+		attempt.e.history.note(engine.Made{ID: id, Doubt: true, AtMostOnce: a.atMostOnce, Unreplied: a.unreplied})
 	}
 	clear(g.open)
 }

@@ -28,7 +28,9 @@ type Attempt struct {
 	run  *Run // nil unless the attempt is that of a workflow
 	read bool // read-only: bound to a copy
 
-	began time.Time
+	began        time.Time
+	isSpent      bool // its code has asked for another attempt, and the policy allows none
+	returnsPlain bool // see Result.IsPlain
 
 	mu struct {
 		sync.Mutex

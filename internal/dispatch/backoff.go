@@ -97,7 +97,7 @@ func (b *Backoff) Check() error {
 }
 
 func (b *Backoff) policy() fate.Policy {
-	return fate.Policy{First: b.First, Max: b.Max, Attempts: b.Attempts, Patient: b.Patient, KeyLife: b.KeyLife}
+	return fate.Policy{First: b.First, Max: b.Max, Attempts: b.Attempts, Patient: b.Patient, KeyLife: b.KeyLife, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout}
 }
 
 // wait returns the time between failure n, counted from 1, and the next attempt.
@@ -143,6 +143,7 @@ func (attempt *Attempt) Retry(cause error, after time.Duration, asked bool) *Ret
 		failures = int(attempt.n - attempt.e.d.Rests)
 	}
 	if b := attempt.Backoff(); b != nil && asked && b.policy().Spent(failures) {
+		attempt.isSpent = true
 		return nil
 	}
 	return &Retry{Cause: cause, After: after, NamedWait: after >= 0, Unasked: !asked}

@@ -196,6 +196,9 @@ type Leaver interface {
 // Result is how a method's code ended, as the binding understood it. At most one
 // of Failure, Tail and Retry is set; with none of them it is Value.
 type Result struct {
+	// IsPlain is true if Go code has returned an error of its own that it has not declared.
+	IsPlain bool
+
 	Value   []byte
 	Failure *engine.Failure
 	Tail    *Tail

@@ -125,7 +125,7 @@ func (a *Action) OnCancel(f func()) {
 	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.shielded {
+	if a.shielded || a.Finishes() {
 		return
 	}
 	if a.cancelHolds() {
@@ -155,12 +155,13 @@ func (attempt *Attempt) interruptActions() {
 
 // Interrupted is called when the code of the action has returned an error. If a cancel holds, it
 // returns the error for the method, and the caller records nothing: whatever the code says, the
-// cancel may have cut it off after its effect.
+// cancel may have cut it off after its effect. No cancel cuts off a try that finishes.
 func (a *Action) Interrupted() error {
-	if !a.cancelHolds() {
+	if !a.cancelHolds() || a.Finishes() {
 		return nil
 	}
 	a.doubt = true
+	a.noteUnreplied()
 	return a.abandon()
 }
 
@@ -175,6 +176,8 @@ func (a *Action) abandon() error {
 		return err
 	}
 	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since} // the try of a lost attempt may not be on record
+	inDoubt.Unreplied, inDoubt.AtMostOnce = a.unreplied, a.isMarked
+	a.closeAnnouncement()
 	if refused := a.attempt.note(engine.Progress{Results: []engine.Result{inDoubt}, Abandoned: a.id}); refused != nil {
 		return refused
 	}

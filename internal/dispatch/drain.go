@@ -163,7 +163,7 @@ func (a *Action) enter(ctx context.Context) error {
 	halts := c.halts(a.attempt)
 	if !halts {
 		a.setActing(true)
-		g.open[a.id] = openAction{name: a.name, recorded: a.announced, since: a.since}
+		g.open[a.id] = a.announcement()
 	}
 	c.mu.Unlock()
 	if a.began = time.Now(); !halts {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // ActionFault ends the code of an action whose outcome only a person can decide. It is not recorded, and leads to
@@ -47,12 +49,27 @@ func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
 	case g != nil && g.fault != nil:
 		return g.fault
 	case f == nil:
+	case attempt.parksUnconfirmed(f):
+		return attempt.awaitingSettlement(f)
 	case f.Is(engine.ErrBadState), attempt.e.actor.typ.ParkOnPanic && attempt.e.d.Undos && isBug(f), attempt.run.parksFor(f):
 		return f
 	case attempt.run.passesParked(f):
 		return stoppedWithCallee(f)
 	}
 	return nil
+}
+
+// marked returns the failure of a result with the facts that decide how a run ends with it.
+func (attempt *Attempt) marked(res Result) *engine.Failure {
+	switch f, r := res.Failure, attempt.req; {
+	case f == nil || !attempt.Edition().Has(edition.DeclaredAnswers) || attempt.run == nil && !r.Nested() && r.Delegation == nil:
+	case attempt.isSpent:
+		return errmark.Spent.Put(f)
+	case res.IsPlain && attempt.e.canceled() == nil:
+		attempt.returnsPlain = true
+		return errmark.Plain.Put(f)
+	}
+	return res.Failure
 }
 
 // mistakes are the errors of Pawl that only a change of the code ends.
@@ -63,7 +80,7 @@ var mistakes = []engine.Code{
 
 // isBug reports whether f is a panic, a mistake or the undeclared error of an action, or passes on that of a callee. A callee that is
 // parked does not count: a method that is resumed would make the call a second time.
-func isBug(f *engine.Failure) bool { return isPanic(f) || isMistake(f) || IsUndeclared(f) }
+func isBug(f *engine.Failure) bool { return isPanic(f) || isMistake(f) || errmark.Undeclared.IsOn(f) }
 
 func isPanic(f *engine.Failure) bool {
 	return f.Kind == engine.FailurePanic || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isPanic)
@@ -88,6 +105,9 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	}
 	if attempt.run != nil && attempt.e.canceled() != nil { // the engine ends the run instead
 		attempt.reportCleanUps()
+		if !attempt.awaitLostTries() {
+			return c.abandon(attempt.e)
+		}
 	}
 	attempt.noteProgress()
 	attempt.discard()

@@ -56,6 +56,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.prove()
 	res := attempt.afterCancel(end)
 	res.Failure = attempt.namingParkedCalls(attempt.run.explainMisfit(res.Failure))
+	res.Failure = attempt.marked(res)
 	attempt.run.conclude(end)
 	attempt.run.survey()
 	attempt.run.reportAbandoned(end)
@@ -104,6 +105,9 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	if v.Failure != nil && attempt.settleBeforeUndos() != nil {
 		return c.undone(attempt)
 	}
+	if !attempt.awaitLostTries() {
+		return c.abandon(attempt.e)
+	}
 	attempt.run.sendRejections()
 	attempt.eff = newEffects()
 	if !v.discards {
@@ -114,11 +118,11 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	if f := attempt.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
 		v.Outcome = &engine.Outcome{Failure: f}
 	}
-	var inDoubt []engine.ID
+	unused, unwanted := attempt.unusedValues()
 	if v.Failure == nil {
-		inDoubt = attempt.run.actionsInDoubt()
+		unused = append(unused, attempt.run.actionsInDoubt()...)
 	}
-	if attempt.reportCleanUps(); v.discards || inDoubt != nil || attempt.undosNeedResults.Load() || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
+	if attempt.reportCleanUps(); v.discards || unused != nil || attempt.undosNeedResults.Load() || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
 		attempt.noteProgress()
 	}
 	if v.discards {
@@ -136,7 +140,7 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 		attempt.eff.Unreached = attempt.e.history.unreached()
 		c.mu.Unlock()
 	}
-	attempt.eff.Unreached = slices.Concat(attempt.eff.Unreached, attempt.run.unusedDelegates(), inDoubt)
+	attempt.eff.Unreached, attempt.eff.Unwanted = slices.Concat(attempt.eff.Unreached, attempt.run.unusedDelegates(), unused), unwanted
 	if c.poster != nil {
 		attempt.eff.Progress = attempt.lastResult(v.Outcome)
 		if next, over := c.post(attempt, v); over {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // history is what the attempts of a step have made so far: calls made once, actions and questions. It begins as the
@@ -52,7 +53,7 @@ func (h *history) note(m engine.Made) {
 	}
 	order, held := len(*h), false
 	if old := h.find(m.ID); old != nil {
-		order = old.order
+		order, m.AtMostOnce = old.order, m.AtMostOnce || old.AtMostOnce
 		if m.Doubt && old.ID == m.ID {
 			if m.Since, held = cmp.Or(m.Since, old.Since), old.held; m.Saved == nil {
 				m.Saved = old.Saved
@@ -98,12 +99,26 @@ func (h history) renew(s *engine.Setback) {
 		case m.Note != 0, s.KeepsRefusals && !m.Temporary, unseen[m.ID]:
 		case m.Join:
 			m.Renewed = true
-		case m.Doubt:
-			m.Made = engine.Made{ID: m.ID, Doubt: true, Saved: m.Saved, Since: m.Since}
+		case m.Doubt, m.Tries > 0 && m.Result == nil:
+			m.Made = engine.Made{ID: m.ID, Doubt: m.Doubt, Saved: m.Saved, Since: m.Since, Unreplied: m.Unreplied, AtMostOnce: m.AtMostOnce, Happened: m.Happened}
 		case m.Failed:
-			m.Made = engine.Made{ID: m.ID.Again()}
+			m.Made = engine.Made{ID: m.ID.Again(), AtMostOnce: m.AtMostOnce}
 		}
 	}
+}
+
+// hasError reports whether the attempt has come to an action whose error has a mark.
+func (h history) hasError(mark errmark.Mark) bool {
+	for _, m := range h {
+		if !m.unreached && m.hasError(mark) {
+			return true
+		}
+	}
+	return false
+}
+
+func (m *made) hasError(mark errmark.Mark) bool {
+	return m.Failed && m.Result != nil && m.Result.Failure != nil && mark.IsOn(m.Result.Failure)
 }
 
 // newestResult returns the entry with a result that was made last, or nil.

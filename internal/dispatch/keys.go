@@ -42,11 +42,12 @@ func (a *Action) inheritDoubt() {
 	}
 }
 
-// wouldBeRecorded reports whether a lost attempt cannot have begun a patient action of which the engine has no record: an undo is
-// committed before its action begins. That proves nothing for the code of another release, which may have lacked the undo.
+// wouldBeRecorded reports whether a lost attempt cannot have begun a patient action of which the engine has no record: an undo, and the mark
+// at most once, are committed before their action begins. That proves nothing for the first actions of another release, which may have lacked both.
 func (a *Action) wouldBeRecorded() bool {
 	sender := a.attempt.req.Release
-	return a.Backoff.Patient && a.undo != nil && a.attempt.e.d.Cut && (sender == "" || sender == a.attempt.c.cfg.Version)
+	isSameRelease := sender == "" || sender == a.attempt.c.cfg.Version
+	return a.attempt.e.d.Cut && (a.Backoff.Patient && a.undo != nil && isSameRelease || a.AtMostOnce && (isSameRelease || a.followsResult))
 }
 
 // notePlace notes the run's clock, and whether a recorded step precedes the action. inheritDoubt derives the age of an unrecorded key from both.
@@ -116,11 +117,15 @@ func (a *Action) checkKey() error {
 }
 
 func (a *Action) stopForSettlement(why string) error {
-	f, call := &engine.Failure{Message: why}, ""
-	if req := a.attempt.req; req.Nested() && req.Once {
-		call = req.ID.String()
+	return a.stop(a.attempt.awaitingSettlement(&engine.Failure{Message: why}))
+}
+
+// awaitingSettlement returns the reason to park the invocation until an operator has settled an action.
+func (attempt *Attempt) awaitingSettlement(why *engine.Failure) *engine.Failure {
+	if req := attempt.req; req.Nested() && req.Once {
+		return why.AwaitingSettlement(req.ID.String())
 	}
-	return a.stop(f.AwaitingSettlement(call))
+	return why.AwaitingSettlement("")
 }
 
 // isHeld reports whether the action is engine.HeldForSettle, on record or by Component.TryNow.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -33,7 +34,9 @@ func (attempt *Attempt) Retrying() bool {
 }
 
 // GivenUp reports whether Kept is the failure of an action whose tries were spent.
-func (a *Action) GivenUp() bool { return a.Kept != nil && a.Kept.Failure != nil && a.failed.Tries > 0 }
+func (a *Action) GivenUp() bool {
+	return a.Kept != nil && a.Kept.Failure != nil && a.failed.Tries > 0 && !errmark.Unconfirmed.IsOn(a.Kept.Failure)
+}
 
 // LogParkingError is the key of a log attribute with the error of an action that parks its invocation, or is in trouble. An exploration fails on such an entry.
 const LogParkingError = "trouble"
@@ -45,6 +48,9 @@ func (a *Action) parkAfter(f fate.Fate, cause *engine.Failure) error {
 	}
 	if err := a.recordTry(f, cause); err != nil {
 		return err
+	}
+	if f.Form == fate.Unconfirmed {
+		return a.stop(a.attempt.awaitingSettlement(a.unconfirmed(cause)))
 	}
 	return a.park(cause)
 }
@@ -76,11 +82,12 @@ func (a *Action) recordTry(f fate.Fate, cause *engine.Failure) error {
 	a.free()
 	attempt, c, g, now := a.attempt, a.attempt.c, a.attempt.progress.Load(), time.Now()
 	sleeps := f.Next == fate.TryAgain
-	a.failed, a.doubt, a.announced = f.Counts, true, true
-	a.noteAging(true)
-	if err := attempt.Check(); err != nil {
+	a.failed, a.doubt, a.announced = f.Counts, f.Doubt, f.Doubt
+	a.noteAging(f.Doubt)
+	if err := a.mayRecord(); err != nil {
 		return err
 	}
+	attempt.forgetOpen(a.id)
 	if n := a.failed.Tries; sleeps && n&(n-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
 		c.log.Warn("an action has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name,
 			"invocation", attempt.req.ID, "tries", n, "last_error", cause.Text())
@@ -88,14 +95,18 @@ func (a *Action) recordTry(f fate.Fate, cause *engine.Failure) error {
 	r := engine.Result{
 		ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(f.Wait),
 		Tries: uint32(a.failed.Tries), NamedWaits: uint32(a.failed.Named), Unexpected: uint32(a.failed.Unexpected),
-		Streak: uint32(a.failed.Streak), OnRelease: f.OnRelease, Since: a.firstUse(),
+		Streak: uint32(a.failed.Streak), OnRelease: f.OnRelease, NotDone: !f.Doubt,
+	}
+	if f.Doubt {
+		r.Since, r.Unreplied = a.firstUse(), a.unreplied
 	}
 	progress := engine.Progress{Results: append(a.repeatSaved(), r)}
 	c.mu.Lock()
 	a.setActing(false)
 	a.progressed = false
-	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Streak: r.Streak, Next: r.Next, Since: r.Since})
+	attempt.e.history.note(engine.Made{
+		ID: a.id, Doubt: f.Doubt, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Streak: r.Streak, Next: r.Next, Since: r.Since, Unreplied: r.Unreplied,
+	})
 	if sleeps && g.live == len(g.waiters)+1 && attempt.quiet() {
 		progress.Idle = engine.Sleeps
 	}
@@ -116,7 +127,7 @@ func (a *Action) tryAgain(ctx context.Context, f fate.Fate, cause *engine.Failur
 	if f.Spread {
 		f.Wait = c.spread(&a.Backoff, f.Wait)
 	}
-	if a.isHeld() {
+	if f.Doubt && a.isHeld() {
 		f.Wait, f.Counts.Unexpected = 0, engine.HeldForSettle
 	}
 	if cause = cause.Shortened(briefFailure); a.Backoff.Patient && f.Counts.Streak == fate.TroubleAfter && f.Counts.Unexpected > a.failed.Unexpected {
@@ -135,6 +146,9 @@ func (a *Action) tryAgain(ctx context.Context, f fate.Fate, cause *engine.Failur
 	}
 	if err := a.acquire(ctx); err != nil {
 		return err
+	}
+	if !a.announcement().recorded {
+		return a.commitBeforeTry(ctx, engine.Progress{})
 	}
 	return a.checkKey()
 }

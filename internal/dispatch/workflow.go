@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
 )
@@ -337,7 +338,7 @@ func (r *Run) skippedWait(end ending) *replay.Step {
 // parksFor reports whether the error with which a run ends is a bug, and no decision of its code. The run may be nil.
 // Component.mu is held.
 func (r *Run) parksFor(f *engine.Failure) bool {
-	return r != nil && (r.tooMany || r.Checked() && isBug(f) || r.replay.Last() != nil && isMistake(f))
+	return r != nil && (r.tooMany || r.Checked() && isBug(f) || r.attempt.Edition().Has(edition.DeclaredAnswers) && errmark.Plain.IsOn(f) || r.replay.Last() != nil && isMistake(f))
 }
 
 // report tells operators of a conflict, which may be nil, with which the run goes on.

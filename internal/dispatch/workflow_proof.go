@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
 )
@@ -193,12 +195,14 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 // markBug does the same for a patient run whose code has a bug. A clean-up may have released what the corrected code needs, and a
 // caller goes on after the error parked, so such runs are left to an operator.
 func (r *Run) markBug(f *engine.Failure) *engine.Failure {
-	if r == nil || !r.attempt.e.actor.typ.Patient || r.attempt.req.Nested() || f.AwaitsRelease() || !isPanic(f) && !isMistake(f) {
+	if r == nil || !r.attempt.e.actor.typ.Patient || r.attempt.req.Nested() || f.AwaitsRelease() || f.RenewsNothing() {
 		return f
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.asksOperator || r.replay.HasEffectInCleanUp() || len(r.attempt.progress.Load().cleanUps) > 0 || r.replaysBug() {
+	isRenewed := r.attempt.Edition().Has(edition.DeclaredAnswers) && errmark.Undeclared.IsOn(f) && r.attempt.e.history.hasError(errmark.Undeclared)
+	isOfCode := (isPanic(f) || isMistake(f) || r.attempt.returnsPlain) && !r.replaysBug()
+	if !isRenewed && !isOfCode || r.asksOperator || r.replay.HasEffectInCleanUp() || len(r.attempt.progress.Load().cleanUps) > 0 {
 		return f
 	}
 	return f.Shortened(briefFailure / 2).AwaitingRelease()

@@ -28,6 +28,13 @@ const (
 	WordedErrors                  // the SDKs get Pawl's errors in the words of their language
 	ExactReplay                   // a run that begins under this edition takes no step late, and passes over no record
 	Patient                       // the default policy is patient
+	AtMostOnce                    // an action can be declared to happen at most once
+	TriesFinish                   // an undo does not overtake its action, and a value that the code has not got is undone or reported
+	LateEndings                   // the ending of a try counts after its time-out, if the code has not noticed that time-out
+	LongerWaits                   // the wait that a server names only lengthens the wait of the policy
+	OwnInputs                     // each try gets its own copy of the input
+	StatedKeyLife                 // the stated life of a key also holds for an action that has saved progress
+	DeclaredAnswers               // a declared error fails a run, any other error parks the run, and a release then tries its step again
 	rules
 )
 
@@ -51,6 +58,13 @@ var since = [rules]Number{
 	WordedErrors:      2,
 	ExactReplay:       3,
 	Patient:           3,
+	AtMostOnce:        2,
+	TriesFinish:       3,
+	LateEndings:       3,
+	LongerWaits:       3,
+	OwnInputs:         3,
+	StatedKeyLife:     3,
+	DeclaredAnswers:   3,
 }
 
 // Has reports whether the edition has a rule.

@@ -6,5 +6,6 @@
 //
 // Edition 2 has one rule: an error that the application has not declared never drops an undo, changes a key or refunds an order.
 // A patient policy adds: an action is tried until it has an answer, or until its key is too old ([MayTry]).
+// Edition 3 adds: a try runs to its answer ([Finishes], [CountsLate]).
 // testdata/endings.txt has each case, and docs/guides/flows.md the table for users. Package test/endings checks the descriptions.
 package fate

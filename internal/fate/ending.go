@@ -13,6 +13,7 @@ const (
 	Network   Kind = "network"   // a connection has failed, or the client has timed out
 	Aborted   Kind = "aborted"   // the client has given a request up, or could not read the answer
 	Retry     Kind = "retry"     // the code asks for another try, or has exceeded the time-out of its policy
+	NotDone   Kind = "not_done"  // the code declares that this try has had no effect, and asks for another
 	Signal    Kind = "signal"    // an exception that is meant for the framework of an agent
 	Misuse    Kind = "misuse"    // an error of Pawl that only a change of the code ends
 	Abandoned Kind = "abandoned" // the method no longer waits for the action
@@ -37,6 +38,9 @@ type Ending struct {
 	Kind  Kind
 	Place Place
 
+	TimedOut bool // with Retry: a time-out or an error of the network has ended the try
+	Idle     bool // with Abandoned: the action was waiting for its next try
+
 	Selected   bool           // the predicate of the action's policy is true for the error
 	Wait       *time.Duration // the wait that the code has named, or nil
 	RetryAfter *time.Duration // the wait that an HTTP server has named, or nil
@@ -49,4 +53,10 @@ type Ending struct {
 	Framework  bool // the framework of an agent has raised the error itself
 	RolledBack bool // the database has rejected the transaction's work, and a second transaction has found that nothing is committed
 	KeyUnread  bool // the code of an agent's step has not asked for its idempotency key
+}
+
+// isUnreplied reports whether the partner has not replied at all, so that the request may still be on its way. The statuses 502 and 504
+// are the replies of a gateway.
+func (e Ending) isUnreplied() bool {
+	return e.Kind == Network || e.Kind == Aborted || e.Kind == Abandoned && !e.Idle || e.TimedOut || e.Status == 502 || e.Status == 504
 }

@@ -41,9 +41,10 @@ type Form uint8
 
 // The forms.
 const (
-	Itself  Form = iota
-	Quoted       // only its text, so that the handler of a declined card does not try a second card
-	GivenUp      // the cause of an error which says that the attempts are spent
+	Itself      Form = iota
+	Quoted           // only its text, so that the handler of a declined card does not try a second card
+	GivenUp          // the cause of an error which says that the attempts are spent
+	Unconfirmed      // the text in an error which says that an action that happens at most once may have happened
 )
 
 // Fate is the decision on an ending.
@@ -56,12 +57,13 @@ type Fate struct {
 	// OnRelease is true if a new release ends the wait or the park, since it may have corrected the cause.
 	OnRelease bool
 
-	Form       Form // with Give
+	Form       Form // with Give; Unconfirmed also with Park
 	Refusal    bool // with Give: the error says that this try has had no effect
 	Undeclared bool // with Give: if the code lets the error escape, that is a bug like a panic, and sends no undo
 
-	Doubt    bool // the action may have happened
-	KeepsKey bool // a further try would have the same key, and the undo stays. It is true if Doubt is
+	Doubt     bool // the action may have happened
+	KeepsKey  bool // a further try would have the same key, and the undo stays. It is true if Doubt is
+	Unreplied bool // with Doubt: the request of this try may still be on its way
 }
 
 // unexpectedTries is the number of unexpected errors that park the invocation, unless the policy is patient or bounds all tries. With
@@ -74,7 +76,7 @@ const TroubleAfter = 10
 // Decide returns the fate of an action whose try has ended.
 func Decide(e Ending, p Policy, past Past) Fate {
 	m, doubt := meaningOf(e, p), past.Doubt
-	if p.Edition.Has(edition.KeptDoubt) && (p.Reads || m == refused && e.ForKey) {
+	if p.Edition.Has(edition.KeptDoubt) && (p.Reads || (m == refused || m == rejected) && e.ForKey) {
 		doubt = false
 	}
 	doubt = doubt || past.HasProgress || past.OpenRequest
@@ -84,10 +86,14 @@ func Decide(e Ending, p Policy, past Past) Fate {
 		return Fate{Next: Record, Counts: past.Counts, KeepsKey: true}
 	case m == spent:
 		return Fate{Next: TryAgain, Counts: past.Counts}
+	case p.AtMostOnce && m != mistaken && m != passedOn && (doubt || m != refused && m != rejected && m != notDone):
+		f = Unconfirm(p, past)
+		f.Unreplied = e.isUnreplied()
+	case m == passedOn && e.Idle && !past.Doubt && !doubt:
 	case m == refused && doubt && p.Patient && e.Kind == Signal: // a repeated call of the tool has the same key
 		f.Undeclared = true
-	case m == refused:
-		if f.Refusal = true; doubt && p.Edition.Has(edition.KeptDoubt) {
+	case m == refused, m == rejected:
+		if f.Refusal, f.Undeclared = true, m == rejected; doubt && p.Edition.Has(edition.KeptDoubt) {
 			f.Form = Quoted
 		}
 	case m == catchable:
@@ -95,8 +101,21 @@ func Decide(e Ending, p Policy, past Past) Fate {
 		if doubt && e.Place != "" && !p.Patient { // there, handlers take the error for proof that nothing has happened
 			f.Form = Quoted
 		}
+	case m == notDone:
+		f = withoutAnswer(m, e, p, past)
+		f.Doubt, f.KeepsKey = doubt, doubt || f.Next == TryAgain
 	default:
-		return withoutAnswer(m, e, p, past)
+		f = withoutAnswer(m, e, p, past)
+		f.Unreplied = e.isUnreplied()
+	}
+	return f
+}
+
+// Unconfirm returns the fate of an action in doubt that happens at most once. A model that got the error would call its tool again.
+func Unconfirm(p Policy, past Past) Fate {
+	f := Fate{Next: Give, Counts: past.Counts, Form: Unconfirmed, Undeclared: true, Doubt: true, KeepsKey: true}
+	if p.OfTool {
+		f.Next = Park
 	}
 	return f
 }
@@ -122,6 +141,9 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 		f.Next, f.Form = Give, GivenUp
 	case e.Wait != nil:
 		f.Wait, n.Named = *e.Wait, n.Named+1
+	case e.RetryAfter != nil && *e.RetryAfter > 0 && (m == notDone || p.Edition.Has(edition.LongerWaits)):
+		f.Wait = max(*e.RetryAfter, p.waitAfter(*n))
+		f.Spread = *e.RetryAfter <= f.Wait/2
 	case e.RetryAfter != nil && *e.RetryAfter > 0:
 		f.Wait, n.Named = *e.RetryAfter, n.Named+1
 	default:

@@ -17,6 +17,7 @@ type row struct {
 	policy    Policy
 	past      Past
 	languages []Language
+	noticed   bool
 }
 
 func (r *row) set(t *testing.T, word string) {
@@ -32,6 +33,8 @@ func (r *row) set(t *testing.T, word string) {
 		"model": &e.Place, "for-key": &e.ForKey, "key-closed": &e.KeyClosed, "framework": &e.Framework,
 		"patient": &p.Patient, "max": &p.Max, "key-life": &p.KeyLife, "reads": &p.Reads, "repeats": &p.Repeats, "commits-key": &p.Transaction,
 		"streak": &past.Streak, "age": &past.KeyAge, "has-progress": &past.HasProgress, "progressed": &past.Progressed, "open-request": &past.OpenRequest,
+		"timed-out": &e.TimedOut, "idle": &e.Idle, "noticed": &r.noticed,
+		"at-most-once": &p.AtMostOnce, "tool": &p.OfTool, "undo": &p.HasUndo, "timeout": &p.Timeout, "progress-timeout": &p.ProgressTimeout,
 		"go": Go, "node": TypeScript, "python": Python, "java": Java,
 	}
 	switch field := fields[name].(type) {
@@ -57,11 +60,16 @@ func (r *row) set(t *testing.T, word string) {
 }
 
 func (r *row) fate() string {
-	if r.ending.Kind == "next-try" {
+	switch r.ending.Kind {
+	case "cancel":
+		return map[bool]string{true: "finish", false: "interrupt"}[Finishes(r.policy)]
+	case "late":
+		return map[bool]string{true: "count", false: "discard"}[CountsLate(r.policy, r.noticed)]
+	case "next-try":
 		return map[bool]string{true: "try", false: "park"}[MayTry(r.policy, r.past)]
 	}
 	f := Decide(r.ending, r.policy, r.past)
-	text := map[Form]string{Itself: "give", Quoted: "give its text", GivenUp: "give up"}[f.Form]
+	text := map[Form]string{Itself: "give", Quoted: "give its text", GivenUp: "give up", Unconfirmed: "give as unconfirmed"}[f.Form]
 	switch {
 	case f.Next == Record && f.KeepsKey && !f.Doubt:
 		return "record"
@@ -76,6 +84,9 @@ func (r *row) fate() string {
 	}
 	if f.OnRelease {
 		text += ", or on a release"
+	}
+	if f.Unreplied && GuardsUndo(r.policy) {
+		text += ", and report an undo"
 	}
 	return text + "; " + map[[2]bool]string{{true, true}: "in doubt", {false, true}: "key and undo stay", {}: "new key, no undo"}[[2]bool{f.Doubt, f.KeepsKey}]
 }

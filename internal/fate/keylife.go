@@ -10,9 +10,10 @@ import (
 const UsualKeyLife = 23 * time.Hour
 
 // ReliesOnKey reports whether a further try is safe only while the provider remembers the action's idempotency key. A transaction keeps
-// its key in the application's database, and an action with progress goes on from there.
+// its key in the application's database, and an action with progress goes on from there, unless its policy states the life of a key.
 func ReliesOnKey(p Policy, past Past) bool {
-	return p.Edition.Has(edition.Policies) && past.Doubt && !p.Reads && !p.Repeats && !p.Transaction && !past.HasProgress
+	goesOn := past.HasProgress && (p.KeyLife == 0 || !p.Edition.Has(edition.StatedKeyLife))
+	return p.Edition.Has(edition.Policies) && past.Doubt && !p.Reads && !p.Repeats && !p.Transaction && !p.AtMostOnce && !goesOn
 }
 
 // MayTry reports whether a try may begin now. If not, the invocation is parked until an operator settles the action.

@@ -11,6 +11,8 @@ type meaning uint8
 const (
 	happened   meaning = iota
 	refused            // the try has had no effect
+	rejected           // likewise, but the application has not declared the error
+	notDone            // likewise, and the trouble is known to pass
 	unanswered         // the trouble is known to pass
 	unexpected         // nothing is known
 	catchable          // as unexpected, but released programs handle this error, so it has to reach their code
@@ -29,6 +31,8 @@ func meaningOf(e Ending, p Policy) meaning {
 		return passedOn
 	case e.KeyClosed && p.Edition.Has(edition.KeptDoubt):
 		return spent
+	case e.Kind == NotDone:
+		return notDone
 	case e.Kind == Network, e.Kind == Retry, e.Selected:
 		return unanswered
 	case e.Kind == Signal:
@@ -54,6 +58,9 @@ func meaningOfUndeclared(e Ending, p Policy) meaning {
 	case e.Kind == Misuse:
 		return mistaken
 	case e.RolledBack && !sqlstate.BlamesSetup(e.SQLState):
+		if p.Edition.Has(edition.DeclaredAnswers) && e.Kind != Listed {
+			return rejected
+		}
 		return refused
 	case !p.Patient && (e.RolledBack || e.Place.OfAgent()), isVerdictForAgent(e):
 		return catchable

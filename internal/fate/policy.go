@@ -32,6 +32,11 @@ type Policy struct {
 
 	Reads, Repeats bool // the action is declared to have no effect, or to be safe to repeat
 	Transaction    bool
+	AtMostOnce     bool // only NotDone leads to another try
+	OfTool         bool // the action is the tool of an agent
+
+	HasUndo                  bool
+	Timeout, ProgressTimeout time.Duration
 }
 
 // LongestWait is the default of Policy.Max.

@@ -45,6 +45,7 @@ var Abilities = []string{
 	abilityEdition,
 	abilityEndings,
 	abilityPatience,
+	abilityTries,
 }
 
 // can reports whether the application has named an ability in its first hello.

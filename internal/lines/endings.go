@@ -18,6 +18,7 @@ type Ending struct {
 	Kind       fate.Kind  `json:"kind"`
 	Place      fate.Place `json:"place,omitempty"`
 	Selected   bool       `json:"selected,omitempty"`
+	TimedOut   bool       `json:"timed_out,omitempty"`
 	After      *Seconds   `json:"after,omitempty"`
 	RetryAfter *Seconds   `json:"retry_after,omitempty"`
 	Status     int        `json:"status,omitempty"`
@@ -42,7 +43,7 @@ func (s *Seconds) optional() *time.Duration {
 func (e *Ending) described() fate.Ending {
 	return fate.Ending{
 		Kind: e.Kind, Place: e.Place, Selected: e.Selected, Wait: e.After.optional(), RetryAfter: e.RetryAfter.optional(), Status: e.Status,
-		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread, ForKey: e.ForKey, KeyClosed: e.KeyClosed, Framework: e.Framework,
+		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread, ForKey: e.ForKey, KeyClosed: e.KeyClosed, Framework: e.Framework, TimedOut: e.TimedOut,
 	}
 }
 
@@ -68,7 +69,7 @@ func (r *run) failedTry(ctx context.Context, m *Message, a *action) *Message {
 	e := m.ending()
 	cause := m.Error.setback()
 	f := a.Decide(e.described(), cause)
-	if f.Next == fate.Give && f.Form != fate.GivenUp {
+	if f.Next == fate.Give && f.Form != fate.GivenUp && f.Form != fate.Unconfirmed {
 		return r.giveError(ctx, m, a, f)
 	}
 	if e.Text != "" {

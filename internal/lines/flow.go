@@ -110,12 +110,18 @@ func (r *run) newAction(m *Message) (*action, error) {
 	if err = cmp.Or(err, r.try.CheckLimits(m.limits()), r.try.CheckWaits(new(m.Backoff.policy()))); err != nil {
 		return nil, err
 	}
+	if m.AtMostOnce {
+		if err := r.try.CheckAtMostOnce(dispatch.Declaration(m.Declared)); err != nil {
+			return nil, err
+		}
+	}
 	if m.Stay {
 		r.try.Stay()
 	}
 	a, err := r.try.NewAction(m.Name, m.Input, undo)
 	if err == nil {
 		a.Declared, a.Backoff, a.Language = dispatch.Declaration(m.Declared), m.Backoff.policy(), r.l.language
+		a.AtMostOnce, a.OfTool = m.AtMostOnce, m.Tool
 	}
 	return &action{Action: a}, err
 }
@@ -127,7 +133,7 @@ func (r *run) act(ctx context.Context, m *Message, a *action) *Message {
 	}
 	r.interruptOnCancel(a.Action)
 	reply := r.perform(m, a)
-	reply.Quiet = len(limits) == 0 && !a.Handover.KeepsClock() // after an action with limits, the method has to wait for its seat
+	reply.Quiet = len(limits) == 0 && !reply.Finishes && !a.Handover.KeepsClock() // after an action with limits, the method has to wait for its seat
 	return reply
 }
 
@@ -150,7 +156,7 @@ func (r *run) perform(m *Message, a *action) *Message {
 	key := a.Key()
 	r.mu.actions[r.actionID(m.Name, key)] = a
 	permit := &Message{Op: "done", N: m.N, Key: key, Turn: a.Turn(), Value: saved}
-	if a.ClosesKey() {
+	if permit.Finishes = a.Finishes() && r.l.can(abilityTries); a.ClosesKey() {
 		permit.ClosesUnless = sqlstate.SetupClasses
 	}
 	return permit
@@ -162,7 +168,9 @@ func (r *run) takeAction(m *Message) *action {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	a := r.mu.actions[id]
-	delete(r.mu.actions, id)
+	if delete(r.mu.actions, id); r.try.Err() != nil {
+		signal(r.wake) // see finishingTime
+	}
 	return a
 }
 
@@ -203,7 +211,10 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 	}()
 	if m.Error == nil {
 		o := &engine.Outcome{Value: m.Value}
-		return done(m.N, o, a.End(o))
+		if m.Unused != "" {
+			a.LeaveValue(m.Unused)
+		}
+		return done(m.N, o, cmp.Or(a.End(o), a.Withhold(r.try)))
 	}
 	if err := a.Interrupted(); err != nil {
 		reply = done(m.N, nil, err)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // Body has the members that plain calls and actions leave empty, so that encoding skips them at once. Each op has a type for
@@ -114,6 +115,7 @@ type DoneOp struct {
 
 	// ClosesUnless is set if a refusal closes the key of this try (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
 	ClosesUnless string `json:"closes_unless,omitempty"`
+	Finishes     bool   `json:"finishes,omitempty"` // only its time-out interrupts this try
 }
 
 // CancelOp has the members of cancel, from either side.
@@ -137,12 +139,15 @@ type ActOp struct {
 	Also        []Limit  `json:"also,omitempty"` // the limits of an action besides Under
 	Backoff     *Backoff `json:"backoff,omitempty"`
 	Transaction bool     `json:"transaction,omitempty"` // the action commits its key
+	AtMostOnce  bool     `json:"at_most_once,omitempty"`
+	Tool        bool     `json:"tool,omitempty"` // of an agent
 }
 
 // ActedOp has the members of acted, which ends a try of an action.
 type ActedOp struct {
-	Happened bool    `json:"happened,omitempty"` // the error is about the result of the action
-	Ending   *Ending `json:"ending,omitempty"`
+	Happened bool            `json:"happened,omitempty"` // the error is about the result of the action
+	Ending   *Ending         `json:"ending,omitempty"`
+	Unused   dispatch.Unused `json:"unused,omitempty"`
 
 	// The packages up to 0.7 send these, and Retry, in place of Ending.
 	RolledBack bool `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/wording"
 )
@@ -23,8 +24,9 @@ type Problem struct {
 	Unknown bool            `json:"unknown,omitempty"` // an action may have happened
 	Thrown  json.RawMessage `json:"thrown,omitempty"`  // from which the SDK makes the same exception again
 
-	Undeclared bool   `json:"undeclared,omitempty"` // see dispatch.IsUndeclared
-	Key        string `json:"key,omitempty"`        // see dispatch.KeyInDoubt
+	Undeclared  bool   `json:"undeclared,omitempty"` // see package errmark, as for Unconfirmed
+	Unconfirmed bool   `json:"unconfirmed,omitempty"`
+	Key         string `json:"key,omitempty"` // see dispatch.KeyInDoubt
 
 	verbatim string // of a refusal: Message with the reserved method of a workflow
 }
@@ -49,7 +51,10 @@ func (p *Problem) failure() *engine.Failure {
 		f.Causes = []*engine.Failure{{Message: asThrown, Detail: p.Thrown}}
 	}
 	if p.Undeclared {
-		f = dispatch.AsUndeclared(f)
+		f = errmark.Undeclared.Put(f)
+	}
+	if p.Unconfirmed {
+		f = errmark.Unconfirmed.Put(f)
 	}
 	if p.Unknown {
 		return f.Doubted()
@@ -68,7 +73,7 @@ func (p *Problem) setback() *engine.Failure {
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {
 	p := &Problem{Code: f.Code, Message: cmp.Or(f.Message, f.Code), Pawl: f.Kind == engine.FailurePawl, Unknown: f.InDoubt()}
-	p.Undeclared, p.Key = dispatch.IsUndeclared(f), dispatch.KeyInDoubt(f)
+	p.Undeclared, p.Unconfirmed, p.Key = errmark.Undeclared.IsOn(f), errmark.Unconfirmed.IsOn(f), dispatch.KeyInDoubt(f)
 	if len(f.Causes) > 0 && f.Causes[0].Message == asThrown {
 		p.Thrown, _ = inline("", f.Causes[0].Detail) // as for Detail below
 	}

@@ -3,6 +3,7 @@ package lines
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
@@ -25,6 +26,7 @@ func (r *run) post(m *Message) {
 // attend makes the nested calls of the run and answers them, and returns its end, or nil if
 // the connection has ended. A cancelled run keeps its actor until its code has returned.
 func (r *run) attend() *Message {
+	var cancelDue <-chan time.Time
 	for over := r.try.Done(); ; {
 		if len(r.calls) > 0 && r.try.Err() == nil {
 			r.yield()
@@ -32,11 +34,17 @@ func (r *run) attend() *Message {
 			select {
 			case <-r.wake:
 			case <-over:
-				over = nil
-				r.l.send(&Message{Op: "cancel", Run: r.number, Body: Body{CancelOp: CancelOp{Suspended: r.workflow != nil && r.try.Resting()}}})
+				over, cancelDue = nil, time.After(r.finishingTime())
+			case <-cancelDue:
+				cancelDue = nil
+				r.sendCancel()
 			case <-r.l.ctx.Done():
 				return nil
 			}
+		}
+		if cancelDue != nil && r.finishingTime() == 0 {
+			cancelDue = nil
+			r.sendCancel()
 		}
 		r.mu.Lock()
 		inbox := r.mu.inbox

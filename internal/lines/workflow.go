@@ -255,7 +255,7 @@ func (w *workflowRun) prompt(reply *Message) later {
 
 // deliver sends the answer of a wait.
 func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
-	if w.try.Resting() { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
+	if w.try.Resting() && !reply.Finishes { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
 		return
 	}
 	if p := reply.Error; p != nil && p.verbatim != "" && !w.try.Edition().Has(edition.WordedErrors) {

@@ -195,6 +195,7 @@ func effects(c *coder, m *engine.Effects) {
 	c.flag(9, &m.Announces)
 	repeated(c, 10, &m.Unreached, id)
 	c.flag(11, &m.NoEffect)
+	repeated(c, 12, &m.Unwanted, id)
 }
 
 func offer(c *coder, m *engine.Offer) {

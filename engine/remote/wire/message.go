@@ -11,7 +11,7 @@ import (
 // Revision rises with the ops, events and fields that the other side must not meet unprepared. An
 // unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, 2 to format 41,
 // 3 to format 42, 4 to format 43, 5 to format 44, and 6 to format 45. Revision 7 adds OpSettle, OpUseRelease and OpRaiseFormat.
-// Revision 8 belongs to format 46. Revision 9 adds KindPart, lists in pages, Query.By and Fenced.Call.
+// Revision 8 belongs to format 46. Revision 9 belongs to format 47, and adds KindPart, lists in pages, Query.By and Fenced.Call.
 const Revision = 9
 
 // Hello is a component's first message. With Resume it comes back as the

@@ -181,7 +181,7 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	f.list.remove(p)
 	f.calleeLeft(parent)
 	if parent != nil && p.Nested() && p.Request.Once {
-		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: x.Outcome, At: at, when: record.Nanos(x.Ended)})
+		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: x.Outcome, At: at, when: record.Nanos(x.Ended), atMostOnce: p.holdsAtMostOnce()})
 	}
 	f.answer(p, parent, engine.Response{ID: p.Request.ID, Outcome: x.Outcome, At: at})
 	f.complete(p.Request, at)

@@ -99,7 +99,7 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 	f.NudgeIfParked(p)
 	f.passTurn(p.Request.ID)
 	if parent != nil && p.Nested() && p.Request.Once {
-		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at, when: record.Nanos(when)})
+		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at, when: record.Nanos(when), atMostOnce: p.holdsAtMostOnce()})
 	}
 	awaited := p.awaitedWhileParked()
 	if awaited != nil { // its join gets no answer

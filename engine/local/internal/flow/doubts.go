@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -37,6 +38,23 @@ func (f *Flow) leftInDoubt(p *Pending, o *engine.Outcome) (reports []*engine.Req
 		case k.kind == keptCall && k.failed() && !k.Outcome.Failure.Is(engine.ErrParked): // a parked callee is listed itself
 			p.callFact(k.ID).eachDoubt(report)
 		}
+	}
+	return reports
+}
+
+// leftBehindUndos returns the reports for the actions that may stand although p sends their undos.
+func (f *Flow) leftBehindUndos(p *Pending, undos []*engine.Request) (reports []*engine.Request) {
+	for _, u := range undos {
+		k := p.KeptOf(u.Undo.Of)
+		if k == nil || !k.doubt || k.unreplied == 0 && !k.isUnconfirmed() || f.Requests[reportID(p.Request, k.ID)] != nil {
+			continue
+		}
+		why := "a try has got no reply, so its request may land after that undo"
+		if k.isUnconfirmed() {
+			why = "that undo has no result, so it may not find the effect"
+		}
+		r := notCleanedUp(p.Request, k.ID, fmt.Sprintf("the undo of the action %q is sent (key %v), but %s", k.name, k.ID, why))
+		r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
 	}
 	return reports
 }

@@ -39,7 +39,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	if by.Attempt != nil && x.Outcome.Failure != nil {
 		if f.CancelOf(p) != nil {
 			x.Flags |= record.FlagStopped
-		} else if p.Unheard(x) && x.Undos == nil && f.awaitingRun(p) == nil { // else it must not be resumed: its results are taken back
+		} else if p.Unheard(x) && x.Undos == nil && f.awaitingRun(p) == nil && !p.isAnswer(x.Outcome.Failure) { // else it must not be resumed: its results are taken back
 			x.Flags |= record.FlagKept
 			return nil // after a resume it may still reach its effects
 		}
@@ -52,12 +52,12 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	case x.Ran == 0 && x.Outcome.Failure != nil: // the component has ended p between two attempts
 		leftovers = p.unusedWithoutAttempt(x.Outcome)
 	case by.Attempt.Unreached != nil || p.Request.KeyScope != 0:
-		leftovers = p.unused(by.Attempt.Unreached, x.Outcome)
+		leftovers = p.unused(by.Attempt.Unreached, by.Attempt.Unwanted, x.Outcome)
 	}
-	if !p.Request.IsRun() {
+	if leftovers = append(leftovers, f.leftBehindUndos(p, x.Undos)...); !p.Request.IsRun() {
 		return leftovers
 	}
-	for _, r := range append(f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x.Outcome)...) {
+	for _, r := range slices.Concat(f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x.Outcome), f.leftByFiring(p, x)) {
 		if !slices.ContainsFunc(leftovers, func(known *engine.Request) bool { return known.ID == r.ID }) {
 			leftovers = append(leftovers, r)
 		}

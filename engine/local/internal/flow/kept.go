@@ -31,10 +31,13 @@ type Kept struct {
 	renewed, fallback bool
 	// final is true if the code has dropped the undo, which a replay must not add again.
 	final bool
+	// atMostOnce is true for such an action, and for a call that has begun one: see atmostonce.go.
+	atMostOnce bool
 
-	failing *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
-	saved   []byte   // see engine.Made.Saved
-	since   int64    // see keyages.go
+	failing   *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
+	saved     []byte   // see engine.Made.Saved
+	since     int64    // see keyages.go
+	unreplied int64    // engine.Result.Unreplied, in Unix nanoseconds
 
 	// The remaining fields only serve the timeline of a run.
 
@@ -67,6 +70,11 @@ func (k *Kept) isAnswer() bool { return k.kind == keptAnswer || k.kind == keptJo
 func (k *Kept) failed() bool { return k.Outcome != nil && k.Outcome.Failure != nil }
 
 func (k *Kept) succeeded() bool { return k.Outcome != nil && k.Outcome.Failure == nil }
+
+// isNotDone reports whether an action waits for another try, and has had no effect.
+func (k *Kept) isNotDone() bool {
+	return k.kind == keptAction && k.Outcome == nil && k.failing != nil && !k.doubt
+}
 
 // stands reports whether the entry may have an effect.
 func (k *Kept) stands() bool {
@@ -125,6 +133,7 @@ func (f *Flow) keep(p *Pending, k Kept) {
 	i := p.positionOf(k.ID)
 	if i >= 0 {
 		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback
+		k.atMostOnce = k.atMostOnce || p.Keeps[i].atMostOnce
 		k.failedTries += p.Keeps[i].failedTries
 		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
 			k.failedTries++
@@ -174,7 +183,7 @@ func (p *Pending) renew(which func(*Kept) bool) {
 		if k.failed() {
 			k.renewed, k.again, behind = true, !k.doubt, true
 		}
-		if k.doubt {
+		if k.doubt || k.isNotDone() {
 			k.Outcome, k.failing = nil, nil
 		}
 	}
@@ -185,7 +194,7 @@ func (p *Pending) cutOff() {
 	p.cut = true
 	for i := range p.Keeps {
 		switch k := &p.Keeps[i]; {
-		case k.kind != keptAction:
+		case k.kind != keptAction, k.atMostOnce:
 		case k.again:
 			k.ID, k.Outcome, k.again, k.doubt, k.since = k.ID.Again(), nil, false, true, 0
 		case k.Outcome == nil:
@@ -213,6 +222,8 @@ func (p *Pending) made() (list []engine.Made) {
 			case p.keptAs(x.key) != nil:
 			case x.rejoins:
 				list = append(list, engine.Made{ID: x.parked})
+			case !x.call && x.atMostOnce:
+				list = append(list, x.madeAtMostOnce())
 			case !x.call:
 				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress(), Since: p.inheritedUse(&x)})
 			case x.state == keyStands && !x.noEffect && x.result == nil: // else the call only takes that result
@@ -262,14 +273,14 @@ func (p *Pending) made() (list []engine.Made) {
 
 func (k *Kept) made(ofRun bool) engine.Made {
 	if k.again {
-		return engine.Made{ID: k.ID.Again()}
+		return engine.Made{ID: k.ID.Again(), AtMostOnce: k.isAtMostOnce()}
 	}
 	m := engine.Made{ID: k.ID, Failed: k.failed(), Doubt: k.doubt, Temporary: k.temporary(), Note: notes[k.kind], When: k.answeredAt()}
 	if k.kind == keptAction || k.kind == keptRead || ofRun && k.kind != keptCall {
 		m.Result = k.Outcome
 	}
-	if k.doubt {
-		m.Saved, m.Since = k.saved, timeOf(k.since)
+	if m.AtMostOnce = k.isAtMostOnce(); k.doubt {
+		m.Saved, m.Since, m.Unreplied = k.saved, timeOf(k.since), timeOf(k.unreplied)
 	}
 	if k.kind == keptJoin {
 		m.Join, m.Renewed, m.Failed = true, k.renewed, false
@@ -305,6 +316,8 @@ func (k *Kept) encode(w *record.Encoder) {
 	}
 	w.Bytes(60, k.saved)
 	w.Uint(61, uint64(k.since))
+	w.Flag(62, k.atMostOnce)
+	w.Uint(63, uint64(k.unreplied))
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -350,6 +363,10 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.saved = d.Bytes()
 		case 61:
 			k.since = int64(d.Num)
+		case 62:
+			k.atMostOnce = d.Num != 0
+		case 63:
+			k.unreplied = int64(d.Num)
 		case 6:
 			o.Value = d.Bytes()
 		case 7:

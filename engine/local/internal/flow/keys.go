@@ -32,6 +32,8 @@ type keyFact struct {
 	doubt bool   // a try of the action, or of one below the call, has had no answer
 	saved []byte // the progress of the action: see engine.Made.Saved
 	since int64  // see keyages.go
+	// atMostOnce is true for such an action. Saved then has its value.
+	atMostOnce bool
 
 	inherited bool // it comes from an earlier repetition of the invocation, and the present one has not reached it
 	reported  bool // operators have got a report of the unused effect
@@ -74,7 +76,10 @@ func (x *keyFact) next() engine.ID {
 }
 
 func (k *Kept) fact() keyFact {
-	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved, since: k.since}
+	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved, since: k.since, atMostOnce: k.atMostOnce}
+	if k.atMostOnce && k.succeeded() {
+		x.saved = k.Outcome.Value
+	}
 	switch {
 	case k.stands():
 		x.state = keyStands
@@ -202,6 +207,9 @@ func (p *Pending) closeStep() {
 		keys := mergeKeys(p.ownKeys(), facts)
 		p.owing().keys = keys
 	}
+	if p.holdsAtMostOnce() {
+		p.learn(atMostOnceBefore)
+	}
 	if p.Request.Once {
 		p.carryStandingCalls()
 	}
@@ -297,8 +305,8 @@ func withSpent(facts []keyFact, undos []*engine.Request) []keyFact {
 		undone[u.Undo.Of.Hi] = !mutant.Is(mutant.UndoneKeyStays)
 	}
 	for i := range facts {
-		if undone[facts[i].key.Hi] {
-			facts[i].state = keySpent
+		if x := &facts[i]; undone[x.key.Hi] && (!x.atMostOnce || !x.doubt) {
+			x.state = keySpent
 		}
 	}
 	return facts
@@ -353,6 +361,7 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Bytes(19, x.saved)
 		w.Uint(30, uint64(x.since))
 		w.Flag(32, x.rejoins)
+		w.Flag(33, x.atMostOnce)
 		if x.link != nil {
 			encodeLink(w, x.link)
 		}
@@ -437,6 +446,8 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.result.Failure, d.Err = record.DecodeFailure(d.Body, 0)
 		case 32:
 			x.rejoins = d.Num != 0
+		case 33:
+			x.atMostOnce = d.Num != 0
 		case fieldLink:
 			x.link, d.Err = decodeLink(d.Body)
 		}

@@ -148,7 +148,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		At:         p.At,
 		Attempts:   p.Attempts,
 		Lost:       p.Lost,
-		Made:       p.made(),
+		Made:       forComponent(p.Component, p.made()),
 		Cut:        p.wasCut(),
 		Failures:   p.failures,
 		NamedWaits: uint32(p.namedWaits),

@@ -173,7 +173,7 @@ func needsRecord(old *Kept, x *record.ProgressOp) bool {
 	case x.SavesProgress():
 		return old.Outcome == nil && !bytes.Equal(old.saved, x.Out.Value)
 	case x.Kind == record.Unanswered:
-		return !old.doubt && old.Outcome == nil
+		return old.Outcome == nil && (!old.doubt || old.unreplied != record.Nanos(x.Unreplied))
 	}
 	return old.doubt || old.Outcome == nil
 }
@@ -199,6 +199,9 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 	writeRelease(w, p)
 	for i := range g.Results {
 		r := &g.Results[i]
+		if err := p.admitsAtMostOnce(r); err != nil {
+			return err
+		}
 		old := p.KeptOf(r.ID)
 		if r.Note != 0 {
 			if old == nil || old.Outcome == nil && r.Next.IsZero() {

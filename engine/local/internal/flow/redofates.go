@@ -23,6 +23,7 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 	for i, s := range x.steps {
 		e := x.reviewed(s)
 		e.Chosen, e.Beside = x.choiceFor(s), beside[s.Step]
+		x.keepAtMostOnce(s, &e)
 		switch {
 		case i < first && s.Kind == replay.Delegate:
 			if d := x.delegates[s.Unique]; !cleansUp || d == nil || d.answer == nil || !x.hasSucceeded(s.Unique) {
@@ -51,6 +52,7 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 			e.Chosen = rewind.Repeat
 		case unrecognizable[s.Step]:
 			e.State, e.Declared, e.Chosen = rewind.Stands, unlessKeep(e.Declared), unlessKeep(e.Chosen)
+			e.HasUndo = e.HasUndo && !s.Kept.isUnconfirmed()
 		case s.Kind == replay.Offer && e.Declared == rewind.Keep && askedAgain[strings.TrimPrefix(s.Name, replay.ReplyPrefix)]: // the next event needs its own reply
 			e.Declared = rewind.Repeat
 		}
@@ -68,6 +70,11 @@ func (x *Redo) decide(first, named int) ([]engine.RedoStep, error) {
 		s, e := x.steps[i], entries[i]
 		if i == named && e.State == rewind.Stands && d.Fate == rewind.Stay && e.Chosen != rewind.Keep && !x.ambiguous {
 			d = rewind.Step{Fate: rewind.NewKey, Unknown: true}
+		}
+		if d.Fate == rewind.NewKey && (!d.Unknown || i == named || s.isAction()) { // else the operator is asked first
+			if err := x.checkNewKey(s, e); err != nil {
+				return nil, err
+			}
 		}
 		decisions[i] = engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: fateOf(s, e, d), Missing: i >= first && x.isMissing(s)}
 		isRepeatedInPlace := i < first && d.Fate == rewind.NewKey && s.Kind != replay.Delegate

@@ -18,7 +18,7 @@ import (
 // mayReopenAfter reports whether the ledger keeps the row of p, which ends with x. After a forced end the row may lack actions.
 func (p *Pending) mayReopenAfter(x *record.Ending) bool {
 	g := p.Request.Delegation
-	return (p.Request.IsRun() && p.hasTrail() || (p.Request.IsRun() || g != nil && g.OfRun) && x.Outcome.Failure != nil) && x.Flags&record.FlagForced == 0
+	return (p.Request.IsRun() && p.hasTrail() || (p.Request.IsRun() || g != nil && g.OfRun) && (x.Outcome.Failure != nil || p.holdsAtMostOnce())) && x.Flags&record.FlagForced == 0
 }
 
 // lastRow returns the row of p, which has ended with x, as that of a failed tell. If x is an error, it has sent the undos of the row.
@@ -31,6 +31,10 @@ func (p *Pending) lastRow(x *record.Ending) []byte {
 		attempts += p.rests
 	}
 	t.Status, t.Attempts, t.Begun, t.holds = Failed, max(p.Attempts, attempts), false, false
+	if isUnconfirmed := func(u *engine.Request) bool { return p.KeptOf(u.Undo.Of).isUnconfirmed() }; slices.ContainsFunc(p.Undos(), isUnconfirmed) {
+		t.owed = new(*p.owed) // such an action does not count as undone
+		t.owed.undos = slices.DeleteFunc(slices.Clone(p.Undos()), isUnconfirmed)
+	}
 	t.CancelMark, t.Ending, t.End, t.Setback = nil, nil, nil, nil
 	if g := p.Request.Delegation; x.Outcome.Failure == nil { // no renewal finds it, and a redo does not answer its parent again
 		t.Request.Delegation = nil

@@ -79,7 +79,7 @@ func (f *Flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		}
 		f.ApplyJoin(x)
 		return nil
-	case record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpEditions, record.OpPlaces:
+	case record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpEditions, record.OpPlaces, record.OpAtMostOnce:
 		return nil
 	case record.OpParcel, record.OpShard:
 		return f.replayShardOp(op, b)

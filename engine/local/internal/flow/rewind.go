@@ -76,6 +76,9 @@ func (p *Pending) finalRefusals() (stay []engine.ID) {
 func (p *Pending) entryOf(s Step) rewind.Entry {
 	e, k := s.Entry(), s.Kept
 	e.State, e.HasUndo = rewind.NoEffect, p.undoOf(s.ID) != nil
+	if k.isAtMostOnce() { // a method has no trail
+		e.Declared = rewind.Keep
+	}
 	switch {
 	case s.Kind == replay.Delegate:
 		e.State = rewind.Stands

@@ -186,7 +186,7 @@ func only(hosts []Hosting, keep func(Hosting) bool) []Hosting {
 
 // admits reports whether a host may get p at all.
 func (f *Flow) admits(o Hosting, p *Pending) bool {
-	return !f.Releases.bars(o.Member.Version) && (o.Edition != 0 || p.Edition() == 0)
+	return !f.Releases.bars(o.Member.Version) && (o.Edition != 0 || p.Edition() == 0) && (o.KnowsAtMostOnce || !p.hasAtMostOnce())
 }
 
 func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
@@ -248,7 +248,7 @@ func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
 // WriteHandOver writes the record that gives such a run to another release in place of parking it. It returns false, and writes nothing,
 // unless a release is up that has not tried the run.
 func (f *Flow) WriteHandOver(w *record.Encoder, p *Pending, by engine.Attempt, why *engine.Failure) bool {
-	if !f.differs(p, why) || !p.Request.IsRun() || p.Child != nil || !f.hasUntriedRelease(p) {
+	if !f.differs(p, why) || !p.Request.IsRun() || p.Child != nil || !f.hasUntriedRelease(p) || p.triedOnRelease(why) != nil {
 		return false
 	}
 	WriteEdition(w, p)
@@ -280,7 +280,7 @@ func (f *Flow) MayFitNow(p *Pending) bool {
 // Unrenewed returns the entries that a resume has to keep in order to renew nothing.
 func (p *Pending) Unrenewed() (stay []engine.ID) {
 	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.failed() || k.doubt || k.kind == keptJoin {
+		if k := &p.Keeps[i]; k.failed() || k.doubt || k.isNotDone() || k.kind == keptJoin {
 			stay = append(stay, k.ID)
 		}
 	}
@@ -295,6 +295,9 @@ func (f *Flow) lacks(p *Pending) string {
 			return typ + " in a release that is not rolled back"
 		}
 		if slices.ContainsFunc(f.Placement.Hosts[typ], func(o Hosting) bool { return !f.Releases.bars(o.Member.Version) }) {
+			if p.hasAtMostOnce() {
+				return typ + " in a build of Pawl that knows actions that happen at most once"
+			}
 			return typ + " in a build of Pawl that knows edition 2"
 		}
 		return typ + " in a release that is not barred"

@@ -121,10 +121,14 @@ func (f *Flow) writeSettledInput(w *record.Encoder, p *Pending, k *Kept, newKey 
 // WriteHolds adds the ops to a record by which the failing actions of p park it in place of their next tries. It returns engine.HoldOf of each.
 func (f *Flow) WriteHolds(w *record.Encoder, p *Pending) (holds []engine.ID) {
 	for k := range p.failingActions {
+		if !k.doubt {
+			continue
+		}
 		s := k.failing
 		cause := *s.cause
 		cause.Message = strings.TrimPrefix(cause.Message, ofAction(k.name))
 		held := &engine.Result{ID: k.ID, Name: k.name, Outcome: engine.Outcome{Failure: &cause}, Next: s.next, Tries: s.tries, Unexpected: engine.HeldForSettle}
+		held.Unreplied = timeOf(k.unreplied)
 		w.Progress(record.OpResult, record.ResultOp(p.Request.ID, held, f.Now()))
 		holds = append(holds, engine.HoldOf(k.ID))
 	}

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -82,6 +83,7 @@ func (f *Flow) Retry(p *Pending, attempt uint32, s engine.Setback) {
 // result applies the op result.
 func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 	k := Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, doubt: x.Kind.InDoubt(), kind: keptAction, recordedAt: record.Nanos(x.When)}
+	k.atMostOnce, k.unreplied = x.AtMostOnce, record.Nanos(x.Unreplied)
 	switch x.Kind {
 	case record.TriesNow:
 		p.tryNow(x.Due)
@@ -104,17 +106,16 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 		p.idle = engine.Sleeps
 	case record.Rests:
 		p.idle, p.Attempts, p.Begun, p.Announced, p.rests = engine.Rests, max(p.Attempts, x.Attempt), false, 0, p.rests+1
-	case record.Answered:
-		f.keep(p, k)
 	case record.Unanswered, record.Withdrawn:
+		old := cmp.Or(p.KeptOf(x.ID), &Kept{})
 		if k.Outcome = nil; x.SavesProgress() {
-			k.saved = x.Out.Value
-			if old := p.KeptOf(x.ID); old != nil {
-				k.failing = old.failing
-			}
+			k.saved, k.unreplied = x.Out.Value, old.unreplied
+		}
+		if x.Kind == record.Unanswered || x.NotDone {
+			k.failing = old.failing
 		}
 		f.keep(p, k)
-	case record.FailedInDoubt:
+	case record.Answered, record.FailedInDoubt:
 		if x.Tries > 0 {
 			k.failing = &setback{tries: x.Tries}
 		}
@@ -123,7 +124,7 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 		f.measureFailedTry(p)
 		cause := CauseOf(x.Out.Failure)
 		cause.Message = ofAction(x.Name) + cause.Message
-		k.Outcome, k.doubt, k.failing = nil, true, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits, x.Unexpected, x.Streak, x.OnRelease}
+		k.Outcome, k.doubt, k.failing = nil, !x.NotDone, &setback{f.sharedCause(cause), x.Due, x.Name, x.Tries, x.NamedWaits, x.Unexpected, x.Streak, x.OnRelease}
 		if old := p.KeptOf(x.ID); old == nil || old.failing == nil || old.failing.tries != x.Tries { // a record may repeat a result
 			k.failedTries = 1
 		}
@@ -144,8 +145,15 @@ func (p *Pending) failingActions(yield func(*Kept) bool) {
 	}
 }
 
-// HasFailingAction reports whether there is such an action.
-func (p *Pending) HasFailingAction() bool { return p.nextTry() != nil }
+// HasFailingAction reports whether such an action is in doubt.
+func (p *Pending) HasFailingAction() bool {
+	for k := range p.failingActions {
+		if k.doubt {
+			return true
+		}
+	}
+	return false
+}
 
 // WaitsPatientlyUntil reports whether no try of p is due before a time, and a new release may bring all of them forward.
 func (p *Pending) WaitsPatientlyUntil(t time.Time) bool {

@@ -19,9 +19,9 @@ import (
 
 // unused returns the undos and the reports for the effects that a step of p leaves behind. The step ends with o,
 // and has not reached some entries of its earlier attempts. A run also lists the delegates whose successes it has not got.
-func (p *Pending) unused(unreached []engine.ID, o *engine.Outcome) []*engine.Request {
+func (p *Pending) unused(unreached, unwanted []engine.ID, o *engine.Outcome) []*engine.Request {
 	var undos, reports []*engine.Request
-	missed := engine.SetOf(unreached)
+	missed, isUnwanted := engine.SetOf(unreached), engine.SetOf(unwanted)
 	replaced := false // an earlier entry has succeeded since it was renewed
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
@@ -31,9 +31,9 @@ func (p *Pending) unused(unreached []engine.ID, o *engine.Outcome) []*engine.Req
 		}
 		switch undo := p.undoOf(k.ID); {
 		case sentAt(undo, o):
-		case undo != nil && k.fallback && replaced:
+		case undo != nil && (isUnwanted[k.ID] || k.fallback && replaced && !k.isUnconfirmed()):
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
-		case k.doubt && p.Edition().Has(edition.KeptDoubt):
+		case k.doubt && p.Edition().Has(edition.KeptDoubt), isUnwanted[k.ID], p.Edition().Has(edition.TriesFinish):
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the run has gone on without its result"))
 		default:
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),

@@ -27,12 +27,15 @@ type ProgressOp struct {
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
-	Tries      uint32 // see engine.Result, as for the next five
+	Tries      uint32 // see engine.Result, as for the next eight
 	NamedWaits uint32
 	Unexpected uint32
 	Streak     uint32
 	OnRelease  bool
 	Since      time.Time
+	NotDone    bool
+	AtMostOnce bool
+	Unreplied  time.Time
 	Attempt    uint32 // the attempt that sleeps, rests or announces
 }
 
@@ -44,6 +47,9 @@ func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
 	}
 	if x.Batch.Most > 0 {
 		w.GuardLives()
+	}
+	if x.AtMostOnce {
+		w.GuardAtMostOnce()
 	}
 	at := w.Open(op)
 	w.ProgressBody(x)

@@ -46,6 +46,7 @@ func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
 	x.Streak, x.OnRelease, x.Since = r.Streak, r.OnRelease, r.Since
+	x.NotDone, x.AtMostOnce, x.Unreplied = r.NotDone, r.AtMostOnce, r.Unreplied
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
 		flags.idle = idleWithdrawn
@@ -104,6 +105,9 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Uint(23, uint64(x.Streak))
 	w.Flag(24, x.OnRelease)
 	w.Time(25, x.Since)
+	w.Flag(26, x.NotDone)
+	w.Flag(27, x.AtMostOnce)
+	w.Time(28, x.Unreplied)
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -129,5 +133,11 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 		x.OnRelease = d.Num != 0
 	case 25:
 		x.Since = d.Time()
+	case 26:
+		x.NotDone = d.Num != 0
+	case 27:
+		x.AtMostOnce = d.Num != 0
+	case 28:
+		x.Unreplied = d.Time()
 	}
 }

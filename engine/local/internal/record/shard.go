@@ -169,7 +169,7 @@ func DecodeParcel(b []byte) (*engine.Effects, Starts, error) {
 			e.Requests = append(e.Requests, x.Request)
 		case OpShard:
 			d.Err = shard.Decode(d.Body)
-		case OpGuard, OpBooks, OpWorkflow, OpRuns, OpLives, OpEditions, OpPlaces:
+		case OpGuard, OpBooks, OpWorkflow, OpRuns, OpLives, OpEditions, OpPlaces, OpAtMostOnce:
 		default: // a later release has made the parcel, which waits until this shard is upgraded
 			d.Err = ErrBad
 		}

@@ -26,7 +26,7 @@ type declarations struct {
 	notDone    func(error) error
 }
 
-var asTaught = declarations{3, pawl.Backoff{Attempts: 1}, pawl.Retry}
+var asTaught = declarations{3, pawl.AtMostOnce, pawl.NotDone}
 
 // shop is a release of the application, which interprets programs.
 type shop struct {

@@ -1,0 +1,99 @@
+package pawl
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/structcopy"
+)
+
+// once makes one try.
+func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
+	if a.noticed.Store(false); a.CountsLate(false) && a.backoff.Timeout+a.backoff.ProgressTimeout > 0 {
+		f = a.watched(f)
+	}
+	if a.backoff.Patient {
+		f = a.withoutPanics(f)
+	}
+	if a.ClosesKey() {
+		ctx = dispatch.WithClosing(ctx, isDeclared)
+	}
+	if a.app.probe != nil {
+		f = a.probed(f)
+	}
+	if a.backoff.ProgressTimeout > 0 {
+		f = a.watchProgress(f)
+	}
+	var op Op
+	if len(a.app.hooks) > 0 {
+		op = opOf(OpAction, a.try)
+		op.Name, op.Attempt = a.Name(), a.Try()
+	}
+	if a.backoff.Timeout <= 0 {
+		return around(ctx, a.app.hooks, op, f)
+	}
+	late := fmt.Errorf("the try has timed out after %v: %w", a.backoff.Timeout, context.DeadlineExceeded)
+	ctx, cancel := context.WithTimeoutCause(ctx, a.backoff.Timeout, late)
+	defer cancel()
+	v, err := around(ctx, a.app.hooks, op, f)
+	if errors.Is(context.Cause(ctx), late) && !a.CountsLate(a.noticed.Load()) {
+		return nil, late
+	}
+	return v, err
+}
+
+// watchedContext notes whether the code of a try may know of its time-out.
+type watchedContext struct {
+	context.Context
+	noticed *atomic.Bool
+}
+
+func (c watchedContext) Done() <-chan struct{} {
+	c.noticed.Store(true)
+	return c.Context.Done()
+}
+
+func (c watchedContext) Deadline() (time.Time, bool) {
+	c.noticed.Store(true)
+	return c.Context.Deadline()
+}
+
+func (c watchedContext) Err() error {
+	err := c.Context.Err()
+	if err != nil {
+		c.noticed.Store(true)
+	}
+	return err
+}
+
+func (a *action) watched(f func(context.Context) (any, error)) func(context.Context) (any, error) {
+	return func(ctx context.Context) (any, error) { return f(watchedContext{ctx, &a.noticed}) }
+}
+
+// withOwnInput returns the code of an action whose tries each get a copy of the input. Older editions share the input, and warn
+// if it no longer has its first encoding, which may be nil. So does edition 3 after a change in an unexported field.
+func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, encoded []byte) func(context.Context) (T, error) {
+	return func(ctx context.Context) (T, error) {
+		a := actionOf(ctx)
+		if a == nil { // a hook has replaced the context
+			return f(ctx, in)
+		}
+		if a.Try() > 1 && encoded != nil {
+			if now, err := encode(a.app.cfg.Codec, in); err == nil && !bytes.Equal(now, encoded) {
+				encoded = nil
+				a.app.cfg.Logger.Warn("a try of an action has changed its input, so the next try sends other data with the same key: change only a copy",
+					"action", a.Name(), "invocation", a.try.ID())
+			}
+		}
+		if a.try.Edition().Has(edition.OwnInputs) {
+			return f(ctx, structcopy.Of(in))
+		}
+		return f(ctx, in)
+	}
+}

@@ -1,0 +1,84 @@
+package flow
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
+)
+
+// In edition 3 only a declared error is an answer. Such an error fails its run, with or without undos, and however the run was started. The
+// dispatcher parks a run for any other error, and the step with that error is then tried again.
+
+// isAnswer reports whether an error fails the run p although nobody receives it. A run that is an undo has to succeed.
+func (p *Pending) isAnswer(f *engine.Failure) bool {
+	if !p.Request.IsRun() || p.Request.Undo != nil || p.Component == nil || !p.Component.editionOf(p.Request.Actor.Type).Has(edition.DeclaredAnswers) {
+		return false
+	}
+	return !errmark.Spent.IsOn(f) && isDeclared(f)
+}
+
+// isDeclared reports whether f has a code of the application, is ErrExpired, or wraps no other error of Pawl.
+func isDeclared(f *engine.Failure) bool {
+	isOther := func(c *engine.Failure) bool { return !isDeclared(c) }
+	return f.Is(engine.ErrExpired) || f.Kind == engine.FailureApp && (f.Code != "" || !slices.ContainsFunc(f.Causes, isOther))
+}
+
+// leftByFiring returns the report of a scheduled run that ends with such an error. All runs of a schedule share one open report.
+func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
+	run, fail := p.Request, x.Outcome.Failure
+	if fail == nil || run.Tracked || run.NotBefore.IsZero() || !p.Unheard(x) || !p.isAnswer(fail) {
+		return nil
+	}
+	r := newReport(run, nil, run.ID, "", "")
+	schedule := strings.TrimSuffix(run.Actor.String(), run.NotBefore.UTC().Format(time.RFC3339Nano))
+	if r.ID = engine.Derive("failed firing", schedule); f.Requests[r.ID] != nil {
+		return nil
+	}
+	r.After.Failure.Code = engine.CodeFailedFiring
+	r.After.Failure.Message = fmt.Sprintf("a scheduled run has failed: %s. Redo the run if its work is still wanted. "+
+		"Then skip this report, which also stands for later failures of its schedule", CauseOf(fail).Text())
+	return []*engine.Request{r}
+}
+
+// unanswered returns the steps with undeclared errors that a resume of p tries again: those that no effect has followed, and the last
+// one whose error has escaped.
+func (p *Pending) unanswered(why *engine.Failure, final map[engine.ID]bool) map[engine.ID]bool {
+	if _, differs := why.DiffersAt(); differs || !p.EditionInForce().Has(edition.DeclaredAnswers) && !errmark.Unconfirmed.IsOn(why) {
+		return nil
+	}
+	steps, hasEscaped := map[engine.ID]bool{}, errmark.ParksRun(why)
+	for i := range slices.Backward(p.Keeps) {
+		if k := &p.Keeps[i]; k.kind <= keptAction && k.failed() && errmark.ParksRun(k.Outcome.Failure) {
+			if steps[k.ID] = !final[k.ID]; hasEscaped && carries(why, k.Outcome.Failure) {
+				steps[k.ID], hasEscaped = true, false
+			}
+		}
+	}
+	return steps
+}
+
+// triedOnRelease returns the actions among those that a new release tries again by itself.
+func (p *Pending) triedOnRelease(why *engine.Failure) (actions []engine.ID) {
+	if !errmark.Undeclared.IsOn(why) {
+		return nil
+	}
+	final := engine.SetOf(p.finalRefusals())
+	for id := range p.unanswered(why, final) {
+		if !final[id] && p.KeptOf(id).kind == keptAction {
+			actions = append(actions, id)
+		}
+	}
+	return actions
+}
+
+// StayOnRelease returns the entries of a parked run that a new release does not renew.
+func (p *Pending) StayOnRelease() []engine.ID {
+	renewed := engine.SetOf(p.triedOnRelease(p.End.Outcome.Failure))
+	return slices.DeleteFunc(p.Unrenewed(), func(id engine.ID) bool { return renewed[id] })
+}

@@ -1,0 +1,108 @@
+package flow
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// The dispatcher never sends the key of an action that happens at most once while that key may have an effect. So the engine only has to
+// keep the mark with the key, and to give the action no new key. A new key follows a refusal, a settlement, or an undo that had the action's value.
+
+func (k *Kept) isAtMostOnce() bool { return k != nil && k.atMostOnce && k.kind == keptAction }
+
+// isUnconfirmed reports whether an entry, which may be nil, is such an action in doubt. Its undo has no result, and may find nothing.
+func (k *Kept) isUnconfirmed() bool { return k.isAtMostOnce() && k.doubt }
+
+// atMostOnceBefore stands for all such actions before a tail call.
+var atMostOnceBefore = keyFact{key: engine.Derive("at most once"), call: true, atMostOnce: true}
+
+// holdsAtMostOnce reports whether such an action of p, or of its callees, may have happened.
+func (p *Pending) holdsAtMostOnce() bool {
+	for i := range p.Keeps {
+		if k := &p.Keeps[i]; k.atMostOnce && (k.kind == keptCall || k.stands()) {
+			return true
+		}
+	}
+	return findKey(p.ownKeys(), atMostOnceBefore.key) != nil
+}
+
+// madeAtMostOnce describes such an action to the next repetition of its call.
+func (x *keyFact) madeAtMostOnce() engine.Made {
+	stands := x.state == keyStands
+	return engine.Made{ID: x.next(), AtMostOnce: true, Doubt: stands, Happened: stands && !x.doubt, Saved: x.progress(), Since: timeOf(x.since)}
+}
+
+// admitsAtMostOnce returns an error if r announces such an action below a plain call, whose record a crash of the caller would lose.
+func (p *Pending) admitsAtMostOnce(r *engine.Result) error {
+	for ; r.AtMostOnce && p != nil && p.Nested(); p = p.Parent {
+		if !p.Request.Once {
+			return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf(
+				"the action %q cannot happen at most once, since a crash would repeat the call of %v.%s: make that call with Once", r.Name, p.Request.Actor, p.Request.Method)}
+		}
+	}
+	return nil
+}
+
+// hasAtMostOnce reports whether the present step of p has such an action on record.
+func (p *Pending) hasAtMostOnce() bool {
+	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.isAtMostOnce() })
+}
+
+// forComponent rewrites the list of Pending.made if the component is of format 46 or older. Such a component gets no run with the
+// mark, but an actor may live there. Its method is then parked at the action. It also announces only the tries that it takes for first tries.
+func forComponent(m *Member, list []engine.Made) []engine.Made {
+	if len(m.Types) == 0 || m.Types[0].KnowsAtMostOnce {
+		return list
+	}
+	for i, x := range list {
+		switch {
+		case x.AtMostOnce: // without Failed and Doubt, no retry renews the entry
+			list[i] = engine.Made{ID: x.ID, Result: x.Result, Unexpected: engine.NoTryLeft}
+			if x.Result == nil && m.Types[0].Edition == 0 { // format 44 does not know NoTryLeft
+				list[i].Result = &engine.Outcome{Failure: engine.Fail(engine.ErrBadState, "the action happens at most once, which needs a newer Pawl")}
+			}
+		case !x.Doubt && x.Result == nil:
+			list[i].Tries = 0
+		}
+	}
+	return list
+}
+
+// keepAtMostOnce keeps the result of such an action in a redo, unless the operator has named the action among those to repeat.
+func (x *Redo) keepAtMostOnce(s Step, e *rewind.Entry) {
+	if s.Kept.isAtMostOnce() && e.State == rewind.Stands && !e.HasUndo && !slices.Contains(x.choices.Repeat, s.Name) {
+		e.Chosen = rewind.Keep
+	}
+}
+
+// checkNewKey returns an error if a step that a redo would repeat without an undo is such an action, or has one below it.
+func (x *Redo) checkNewKey(s Step, e rewind.Entry) error {
+	if e.State == rewind.Undone || e.Declared == rewind.Repeat && !s.isAction() {
+		return nil
+	}
+	holds, err := x.isOrHoldsAtMostOnce(s)
+	if holds {
+		return fmt.Errorf("%v cannot happen again, since that would repeat an action that happens at most once: keep the step, or redo from a later step", s.Step)
+	}
+	return err
+}
+
+func (o *redoOrder) isOrHoldsAtMostOnce(s Step) (bool, error) {
+	if s.Kind != replay.Delegate {
+		return s.Kept != nil && s.Kept.atMostOnce && s.Kept.stands(), nil
+	}
+	child, err := o.Read(s.ID)
+	if child == nil || child.holdsAtMostOnce() {
+		return child != nil, err
+	}
+	for _, below := range child.Steps(o.origin, child.Trail()) {
+		if holds, err := o.isOrHoldsAtMostOnce(below); holds || err != nil {
+			return holds, err
+		}
+	}
+	return false, nil
+}

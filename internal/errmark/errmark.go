@@ -1,0 +1,57 @@
+// Package errmark has the facts that a recorded error carries from the code to the engine, and from a callee to its callers.
+// A fact is a cause with a fixed message, since every release stores such causes and passes them on.
+package errmark
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Mark is a fact about an error. The texts are stored.
+type Mark string
+
+// The marks.
+const (
+	// Undeclared is on the error of an action that the code may catch, and that is a bug if it escapes.
+	Undeclared Mark = "an error that the program has not declared"
+	// Unconfirmed is on the Undeclared error of an action in doubt that happens at most once.
+	Unconfirmed Mark = "an action that happens at most once is unconfirmed"
+	// Plain is on an error that Go code of edition 3 has returned without declaring it. It parks only runs.
+	Plain Mark = "an error that is neither registered nor final"
+	// Spent is on the last error of an action or an invocation whose attempts are used up.
+	Spent Mark = "the attempts are used up"
+)
+
+// Put returns a copy of f with the mark.
+func (m Mark) Put(f *engine.Failure) *engine.Failure {
+	return f.Because(&engine.Failure{Message: string(m)})
+}
+
+// IsOn reports whether f has the mark, or wraps such an error without declaring a code of its own.
+func (m Mark) IsOn(f *engine.Failure) bool {
+	return slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return c.Message == string(m) || f.Code == "" && m.IsOn(c) })
+}
+
+// Strip returns f, or a copy of it, for which IsOn is false.
+func (m Mark) Strip(f *engine.Failure) *engine.Failure {
+	if !m.IsOn(f) {
+		return f
+	}
+	stripped := *f
+	stripped.Causes = nil
+	for _, c := range f.Causes {
+		if c.Message != string(m) {
+			stripped.Causes = append(stripped.Causes, m.Strip(c))
+		}
+	}
+	return &stripped
+}
+
+// ParksRun reports whether f has a mark with which it must not end a run.
+func ParksRun(f *engine.Failure) bool { return Undeclared.IsOn(f) || Plain.IsOn(f) }
+
+// Declared returns f without those marks.
+func Declared(f *engine.Failure) *engine.Failure {
+	return Plain.Strip(Unconfirmed.Strip(Undeclared.Strip(f)))
+}

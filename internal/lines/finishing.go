@@ -1,0 +1,30 @@
+package lines
+
+import "time"
+
+// abilityTries has the ending not_done, and the members at_most_once, tool, finishes, timed_out, unused and unconfirmed.
+const abilityTries = "tries"
+
+// reportingTime is the time that an application gets to report a try whose time-out is over.
+const reportingTime = time.Second
+
+// finishingTime returns the longest time for which an attempt that has ended holds back its cancel: a run that is about to be parked
+// first lets its tries finish. It returns 0 without such a try.
+func (r *run) finishingTime() (longest time.Duration) {
+	if !r.try.Resting() || !r.l.can(abilityTries) {
+		return 0
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, a := range r.mu.actions {
+		if a.Finishes() {
+			longest = max(longest, a.Backoff.Timeout+reportingTime)
+		}
+	}
+	return longest
+}
+
+// sendCancel tells the application that the run no longer counts.
+func (r *run) sendCancel() {
+	r.l.send(&Message{Op: "cancel", Run: r.number, Body: Body{CancelOp: CancelOp{Suspended: r.workflow != nil && r.try.Resting()}}})
+}
