@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -123,10 +124,10 @@ func (attempt *Attempt) unusedValues() (all, unwanted []engine.ID) {
 	defer attempt.c.mu.Unlock()
 	for a, why := range g.unused {
 		m := attempt.e.history.find(a.id)
-		if m == nil || m.Result == nil || m.Failed || a.Declared == ReadStep || !a.AtMostOnce && !attempt.undoesUnwanted() {
+		if m == nil || m.Result == nil || m.Failed && !m.hasError(errmark.Unconfirmed) || a.Declared == ReadStep || !a.AtMostOnce && !attempt.undoesUnwanted() {
 			continue
 		}
-		if all = append(all, a.id); why == Unwanted {
+		if all = append(all, a.id); why == Unwanted && !m.Failed {
 			unwanted = append(unwanted, a.id)
 		}
 	}

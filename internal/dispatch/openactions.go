@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -118,6 +119,7 @@ func (attempt *Attempt) awaitActions() {
 }
 
 // actionsInDoubt returns the actions that a run of edition 2, which may be nil, leaves in doubt if its step succeeds. The engine reports them.
+// Code that goes on behind an unconfirmed action knows all that a report would say.
 func (r *Run) actionsInDoubt() (ids []engine.ID) {
 	if r == nil || !r.replay.Strict || r.attempt.e.canceled() != nil {
 		return nil
@@ -133,7 +135,7 @@ func (r *Run) actionsInDoubt() (ids []engine.ID) {
 		if m != nil {
 			id = m.ID
 		}
-		if _, open := r.attempt.progress.Load().open[id]; open || m != nil && !m.unreached && m.mayHaveHappened() {
+		if _, open := r.attempt.progress.Load().open[id]; open || m != nil && !m.unreached && m.mayHaveHappened() && !m.hasError(errmark.Unconfirmed) {
 			ids = append(ids, id)
 		}
 	}

@@ -39,7 +39,7 @@ type Ending struct {
 	Place Place
 
 	TimedOut bool // with Retry: a time-out or an error of the network has ended the try
-	Idle     bool // with Abandoned: the action was waiting for its next try
+	Idle     bool // with Abandoned: the code of the try has not begun
 
 	Selected   bool           // the predicate of the action's policy is true for the error
 	Wait       *time.Duration // the wait that the code has named, or nil

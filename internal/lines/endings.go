@@ -19,6 +19,7 @@ type Ending struct {
 	Place      fate.Place `json:"place,omitempty"`
 	Selected   bool       `json:"selected,omitempty"`
 	TimedOut   bool       `json:"timed_out,omitempty"`
+	Idle       bool       `json:"idle,omitempty"`
 	After      *Seconds   `json:"after,omitempty"`
 	RetryAfter *Seconds   `json:"retry_after,omitempty"`
 	Status     int        `json:"status,omitempty"`
@@ -43,7 +44,7 @@ func (s *Seconds) optional() *time.Duration {
 func (e *Ending) described() fate.Ending {
 	return fate.Ending{
 		Kind: e.Kind, Place: e.Place, Selected: e.Selected, Wait: e.After.optional(), RetryAfter: e.RetryAfter.optional(), Status: e.Status,
-		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread, ForKey: e.ForKey, KeyClosed: e.KeyClosed, Framework: e.Framework, TimedOut: e.TimedOut,
+		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread, ForKey: e.ForKey, KeyClosed: e.KeyClosed, Framework: e.Framework, TimedOut: e.TimedOut, Idle: e.Idle,
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 type failedTell struct {
 	request spec.Message
 	kept    []spec.Message
+	debts   []debt // the undos that a success has not sent
 }
 
 // runMethod is the method of a workflow, whose run an operator may redo after its success too.
@@ -38,6 +39,14 @@ func (c *Checker) noteEnded(id spec.ID) {
 	put(c, c.reopenable, id, x)
 }
 
+// keepDebts is called when a run has ended with a value, and has sent the undos of that end.
+func (c *Checker) keepDebts(id spec.ID, sent []debt) {
+	if x, ok := c.reopenable[id]; ok {
+		x.debts = slices.DeleteFunc(slices.Clone(c.debts[id]), func(d debt) bool { return slices.Contains(sent, debt{of: d.of, to: d.to}) })
+		put(c, c.reopenable, id, x)
+	}
+}
+
 // reopen resumes an invocation that has ended with an error, or a run that has ended.
 func (c *Checker) reopen(e *trace.Event) error {
 	id := spec.ID(e.ID)
@@ -47,6 +56,7 @@ func (c *Checker) reopen(e *trace.Event) error {
 	}
 	take(c, c.decided, id)
 	put(c, c.reopened, id, true)
+	put(c, c.debts, id, x.debts)
 	c.s.Parked, c.s.Kept = append(slices.Clip(c.s.Parked), x.request), append(slices.Clip(c.s.Kept), x.kept...)
 	return c.resume(e)
 }

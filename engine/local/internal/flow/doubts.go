@@ -58,3 +58,18 @@ func (f *Flow) leftBehindUndos(p *Pending, undos []*engine.Request) (reports []*
 	}
 	return reports
 }
+
+// leftByMethod is leftInDoubt for a failed method whose keys no run will judge: a delegate, or a call that was parked.
+func (f *Flow) leftByMethod(p *Pending) (reports []*engine.Request) {
+	if p.Request.Delegation == nil && p.parkedCall() == nil || !p.EditionInForce().Has(edition.TriesFinish) && !p.holdsAtMostOnce() {
+		return nil
+	}
+	all := keyFact{call: true, below: mergeKeys(p.knownKeys(), p.stepKeys())}
+	all.eachDoubt(func(key engine.ID, name string) {
+		if p.undoOf(key) == nil && f.Requests[reportID(p.Request, key)] == nil {
+			r := newReport(p.Request, nil, key, describeEffect(false, name, true), "the method has ended without its result")
+			r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
+		}
+	})
+	return reports
+}

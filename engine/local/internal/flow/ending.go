@@ -54,10 +54,13 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	case by.Attempt.Unreached != nil || p.Request.KeyScope != 0:
 		leftovers = p.unused(by.Attempt.Unreached, by.Attempt.Unwanted, x.Outcome)
 	}
-	if leftovers = append(leftovers, f.leftBehindUndos(p, x.Undos)...); !p.Request.IsRun() {
-		return leftovers
+	reports := f.leftBehindUndos(p, x.Undos)
+	if p.Request.IsRun() {
+		reports = slices.Concat(reports, f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x.Outcome), f.leftByFiring(p, x))
+	} else if x.Outcome.Failure != nil {
+		reports = append(reports, f.leftByMethod(p)...)
 	}
-	for _, r := range slices.Concat(f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x.Outcome), f.leftByFiring(p, x)) {
+	for _, r := range reports {
 		if !slices.ContainsFunc(leftovers, func(known *engine.Request) bool { return known.ID == r.ID }) {
 			leftovers = append(leftovers, r)
 		}

@@ -59,7 +59,7 @@ func (l *life) judge() {
 		case e.isUndone:
 		case (isLeft || !p.known[e.key] && !p.known[e.What]) && !strings.Contains(reports, e.key):
 			p.wrong(errUnknown, e.What+" "+e.key)
-		case isLeft && !p.losesReplies && l.tally["redo"] == 0: // a run that has succeeded has dropped its undos
+		case isLeft && !p.losesReplies:
 			p.wrong(errOvertaken, e.What)
 		}
 	}
