@@ -74,7 +74,7 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 	case f.AwaitsRelease() && errmark.Undeclared.IsOn(f):
 		return &Advice{
 			Act: Resume, Cause: "A step has failed with an error that the code neither declares nor handles.",
-			Text: "Remove the cause and resume the run, which tries that step again. A new release does so too, unless an effect has followed the step.",
+			Text: "Remove the cause, and resume the run or deploy a release: both try that step again. If an effect has followed the error, redo the run from that step.",
 		}
 	case key != nil && !time.Now().Before(key.Until):
 		return &Advice{

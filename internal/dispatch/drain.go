@@ -123,14 +123,14 @@ func (c *Component) stuck() (list []*engine.Frame) {
 }
 
 // halted reports whether the attempt of e runs no action, and waits for one that will not begin. A run that waits
-// goes on elsewhere too, and so does an attempt whose code waits for room.
+// goes on elsewhere too, and so does an attempt whose code waits for room, or whose end waits for a lost try.
 func (c *Component) halted(e *entry) bool {
 	attempt := e.inv.Load()
 	if attempt == nil {
 		return false
 	}
 	g := attempt.progress.Load()
-	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.held != nil || attempt.run != nil && len(attempt.run.blocked) > 0) && c.halts(attempt)
+	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.held != nil || g.awaitsLost || attempt.run != nil && len(attempt.run.blocked) > 0) && c.halts(attempt)
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.

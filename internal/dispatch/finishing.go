@@ -183,6 +183,10 @@ func (attempt *Attempt) awaitLostTries() (ok bool) {
 		return true
 	}
 	attempt.noteProgress()
+	c.mu.Lock()
+	attempt.progressing().awaitsLost = true
+	c.wakeDrain()
+	c.mu.Unlock()
 	c.idly(attempt.e.actor, func() {
 		select {
 		case <-time.After(left):

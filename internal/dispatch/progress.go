@@ -46,6 +46,7 @@ type progress struct {
 	slowTries []*Action    // see slowtries.go
 
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
+	awaitsLost bool                    // see awaitLostTries
 	stays      bool                    // see Stay
 	rests      bool                    // see rest.go
 	timeout    atomic.Pointer[timeout] // nil for none

@@ -127,9 +127,6 @@ func (c *Checker) settle(e *trace.Event) error {
 	if !slices.Equal(sent, owed) && !slices.Equal(sent, purged) {
 		return broken(15, "%s ends with the undos %v, not %v", id, sent, owed)
 	}
-	if e.End == trace.EndValue {
-		c.keepDebts(id, sent)
-	}
 	if e.End != trace.EndTail {
 		take(c, c.debts, id)
 	}

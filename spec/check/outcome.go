@@ -21,6 +21,7 @@ func (c *Checker) outcome(e *trace.Event) error {
 	if e.End == trace.EndError && !e.Operator && c.record.writes+c.record.sends > 0 {
 		return broken(9, "an error is recorded with %d writes and %d requests", c.record.writes, c.record.sends)
 	}
+	unsent := c.unsent(e)
 	if err := c.settle(e); err != nil {
 		return err
 	}
@@ -37,7 +38,7 @@ func (c *Checker) outcome(e *trace.Event) error {
 		}
 	}
 	if (e.End == trace.EndError || e.End == trace.EndValue && was.Method == runMethod) && !e.Forced {
-		c.noteEnded(id)
+		c.noteEnded(id, unsent)
 	}
 	var kept []spec.Message
 	if e.Kept {

@@ -18,7 +18,7 @@ type failedTell struct {
 const runMethod = "@workflow"
 
 // noteEnded is called before an invocation ends with an error, or a run with a value.
-func (c *Checker) noteEnded(id spec.ID) {
+func (c *Checker) noteEnded(id spec.ID, unsent []debt) {
 	request, found := c.scheduled[id]
 	if q := c.s.Request(id); q != nil {
 		request, found = *q, true
@@ -30,7 +30,7 @@ func (c *Checker) noteEnded(id spec.ID) {
 	}
 	request.Kind, request.Return, request.Sender, request.InPlace = spec.Tell, "", spec.Attempt{}, false
 	request.Decided, request.Verdict, request.Step = false, "", max(request.Step, 1) // a scheduled request has no step yet
-	x := failedTell{request: request}
+	x := failedTell{request: request, debts: unsent}
 	for _, m := range c.s.Kept {
 		if m.Return == id {
 			x.kept = append(x.kept, m)
@@ -39,12 +39,11 @@ func (c *Checker) noteEnded(id spec.ID) {
 	put(c, c.reopenable, id, x)
 }
 
-// keepDebts is called when a run has ended with a value, and has sent the undos of that end.
-func (c *Checker) keepDebts(id spec.ID, sent []debt) {
-	if x, ok := c.reopenable[id]; ok {
-		x.debts = slices.DeleteFunc(slices.Clone(c.debts[id]), func(d debt) bool { return slices.Contains(sent, debt{of: d.of, to: d.to}) })
-		put(c, c.reopenable, id, x)
-	}
+// unsent returns the undos that an outcome does not send.
+func (c *Checker) unsent(e *trace.Event) []debt {
+	return slices.DeleteFunc(slices.Clone(c.debts[spec.ID(e.ID)]), func(d debt) bool {
+		return e.End != trace.EndValue || d.when == trace.OpAlways || d.when == trace.OpFinally || d.when == trace.OpDeferred
+	})
 }
 
 // reopen resumes an invocation that has ended with an error, or a run that has ended.

@@ -46,32 +46,21 @@ func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
 	return []*engine.Request{r}
 }
 
-// unanswered returns the steps with undeclared errors that a resume of p tries again: those that no effect has followed, and the last
-// one whose error has escaped.
-func (p *Pending) unanswered(why *engine.Failure, final map[engine.ID]bool) map[engine.ID]bool {
-	if _, differs := why.DiffersAt(); differs || !p.EditionInForce().Has(edition.DeclaredAnswers) && !errmark.Unconfirmed.IsOn(why) {
-		return nil
-	}
-	steps, hasEscaped := map[engine.ID]bool{}, errmark.ParksRun(why)
-	for i := range slices.Backward(p.Keeps) {
-		if k := &p.Keeps[i]; k.kind <= keptAction && k.failed() && errmark.ParksRun(k.Outcome.Failure) {
-			if steps[k.ID] = !final[k.ID]; hasEscaped && carries(why, k.Outcome.Failure) {
-				steps[k.ID], hasEscaped = true, false
-			}
-		}
-	}
-	return steps
+// isUnanswered reports whether a step has an undeclared error, which may be the reason why p is parked.
+func (p *Pending) isUnanswered(k *Kept, why *engine.Failure) bool {
+	_, differs := why.DiffersAt()
+	return !differs && k.kind <= keptAction && k.failed() && errmark.ParksRun(k.Outcome.Failure) && p.EditionInForce().Has(edition.DeclaredAnswers)
 }
 
-// triedOnRelease returns the actions among those that a new release tries again by itself.
+// triedOnRelease returns those of such actions that no effect has followed. A new release tries them again by itself.
 func (p *Pending) triedOnRelease(why *engine.Failure) (actions []engine.ID) {
 	if !errmark.Undeclared.IsOn(why) {
 		return nil
 	}
 	final := engine.SetOf(p.finalRefusals())
-	for id := range p.unanswered(why, final) {
-		if !final[id] && p.KeptOf(id).kind == keptAction {
-			actions = append(actions, id)
+	for i := range p.Keeps {
+		if k := &p.Keeps[i]; k.kind == keptAction && !final[k.ID] && p.isUnanswered(k, why) {
+			actions = append(actions, k.ID)
 		}
 	}
 	return actions

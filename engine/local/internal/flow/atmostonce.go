@@ -52,6 +52,19 @@ func (p *Pending) hasAtMostOnce() bool {
 	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.isAtMostOnce() })
 }
 
+// leftUnseen returns the reports for such actions of a failed run that have succeeded while a bug was parking the run.
+func (f *Flow) leftUnseen(p *Pending, o *engine.Outcome) (reports []*engine.Request) {
+	if o.Failure == nil || !p.hasAtMostOnce() {
+		return nil
+	}
+	for _, s := range p.Steps(f.Origin, p.Trail()) {
+		if k := s.Kept; k.isAtMostOnce() && k.succeeded() && !s.HasRecordedEnd() && p.undoOf(k.ID) == nil && f.Requests[reportID(p.Request, k.ID)] == nil {
+			reports = append(reports, newReport(p.Request, nil, k.ID, k.describe(), "the run has ended without its result"))
+		}
+	}
+	return reports
+}
+
 // forComponent rewrites the list of Pending.made if the component is of format 46 or older. Such a component gets no run with the
 // mark, but an actor may live there. Its method is then parked at the action. It also announces only the tries that it takes for first tries.
 func forComponent(m *Member, list []engine.Made) []engine.Made {

@@ -49,3 +49,11 @@ func timeOf(nanos int64) time.Time {
 	}
 	return time.Unix(0, nanos)
 }
+
+// nanosOf is the inverse of timeOf.
+func nanosOf(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return record.Nanos(t)
+}

@@ -173,7 +173,7 @@ func needsRecord(old *Kept, x *record.ProgressOp) bool {
 	case x.SavesProgress():
 		return old.Outcome == nil && !bytes.Equal(old.saved, x.Out.Value)
 	case x.Kind == record.Unanswered:
-		return old.Outcome == nil && (!old.doubt || old.unreplied != record.Nanos(x.Unreplied))
+		return old.Outcome == nil && (!old.doubt || old.unreplied != nanosOf(x.Unreplied))
 	}
 	return old.doubt || old.Outcome == nil
 }

@@ -82,14 +82,11 @@ func (p *Pending) StayAtResume() []engine.ID {
 
 func (p *Pending) stayToContinue() []engine.ID {
 	final, blocking := engine.SetOf(p.finalRefusals()), p.blockingRefusals()
-	unanswered := p.unanswered(p.End.Outcome.Failure, final)
 	return slices.DeleteFunc(p.Unrenewed(), func(id engine.ID) bool {
 		switch k := p.KeptOf(id); {
-		case unanswered[id]:
-			return true
 		case final[id]:
 			return false
-		case blocking[id]:
+		case blocking[id], p.isUnanswered(k, p.End.Outcome.Failure):
 			return true
 		case k.kind == keptJoin && k.succeeded():
 			unanswered, _ := p.unansweredIn(k)

@@ -1,0 +1,110 @@
+package gosdk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// herald posts to a network without keys.
+type herald struct{ o *outside }
+
+var aHerald = pawl.Actor[*herald]("h")
+
+// Post fails behind its post until the outside has seen some requests.
+func (h *herald) Post(ctx context.Context, until int) (string, error) {
+	id, err := pawl.Act(ctx, "post", h.o.slowly("post"), pawl.AtMostOnce)
+	if err == nil && until > 0 && h.o.sees("check") < until {
+		return "", errTokenExpired
+	}
+	return id, err
+}
+
+func (h *herald) Relay(ctx context.Context, _ int) (string, error) {
+	return pawl.Call(ctx, pawl.Actor[*herald]("other"), (*herald).Post, 0)
+}
+
+func TestTheCodeLearnsThatAPostIsUnconfirmed(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+			_, err := (&herald{o}).Post(ctx, 0)
+			return fmt.Sprint(pawl.OutcomeUnknown(err)), pawl.Sleep(ctx, "nap", time.Hour)
+		})
+		w.Crash()
+		wantResult(w, run, 1, "true")
+		o.want(w, "post")
+		wantReports(w)
+	})
+}
+
+func TestAnUnconfirmedPostWaitsForItsSettlement(t *testing.T) {
+	for _, inCall := range []bool{false, true} {
+		for posts, finding := range map[string]*engine.Outcome{"post": {Value: []byte(`"receipt"`)}, "post post": nil} {
+			fromEdition2(t, func(w *pawltest.World, edition int) {
+				o := &outside{}
+				run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+					if inCall {
+						return pawl.Call(ctx, aHerald, (*herald).Post, 0)
+					}
+					return (&herald{o}).Post(ctx, 0)
+				})
+				w.Crash()
+				for range 3 {
+					wantEnd(w, run, pawl.StatusParked)
+					resumeRun(w, run)
+				}
+				wantEnd(w, run, pawl.StatusParked)
+				operator := probe.Component(deploy(w, "", func(*pawl.App) {}).App()).Session().Operator()
+				id, _ := engine.ParseID(run.ID())
+				in, _ := operator.Invocation(context.Background(), id)
+				if advice := report.AdviseOn(&in); advice.Act != report.Settle {
+					w.Fatalf("the advice is %+v", advice)
+				} else if inCall {
+					id, _ = engine.ParseID(advice.Callee)
+					in, _ = operator.Invocation(context.Background(), id)
+				}
+				wantNoError(w, operator.Settle(context.Background(), id, engine.Settlement{Step: "post", Seen: in.Doubts[0].Seen, Outcome: finding}))
+				wantResult(w, run, 1, "receipt")
+				o.want(w, strings.Fields(posts)...)
+			})
+		}
+	}
+}
+
+func TestARepeatedCallFindsTheValueOfItsPost(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+			id, err := pawl.Call(ctx, aHerald, (*herald).Post, 4)
+			return id, pawl.Retry(err)
+		})
+		wantResult(w, run, 1, "receipt")
+		o.want(w, "post", "check", "check", "check")
+		wantReports(w)
+		if _, err := w.Admin().PlanRedo(w.Context(), run.ID(), "herald/h.Post"); err == nil || !strings.Contains(err.Error(), "at most once") {
+			w.Errorf("a redo of the call gives %v", err)
+		}
+	})
+}
+
+func TestAtMostOnceIsRefusedBelowAPlainCall(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		startAsTaught(w, 3, o, func(context.Context, int) (string, error) { return "", nil })
+		if _, err := pawl.Call(w.Context(), aHerald, (*herald).Relay, 0); !errors.Is(err, pawl.ErrBadMethod) || pawl.OutcomeUnknown(err) {
+			w.Errorf("the call gives %v", err)
+		}
+		w.Advance(time.Hour)
+		o.want(w)
+	})
+}
