@@ -107,6 +107,9 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 	if o.run().LeaveIfResting(); err != nil {
 		return out, err
 	}
+	if res.Failure != nil && ctx.Err() != nil { // nobody reads the error of a branch that has lost
+		a.LeaveValue(dispatch.Unawaited)
+	}
 	if out, is := placeholderFor[T](ctx, o.run(), res); is {
 		return out, nil
 	}

@@ -299,7 +299,7 @@ func (w *World) hold(on *session, p place) {
 // held is like hold, but returns false if the component has died, so that the
 // goroutine can end itself.
 func (w *World) held(on *session, p place) bool {
-	if on.left.Load() && !on.killed.Load() { // Close waits for the branch that a drain has left running
+	if on.isDrained() {
 		return true
 	}
 	r := &ready{place: p, on: on, wake: make(chan struct{})}

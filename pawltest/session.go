@@ -26,6 +26,9 @@ type session struct {
 
 func (s *session) alive() bool { return !s.killed.Load() && !s.left.Load() }
 
+// isDrained reports whether the component has left alive. Its Close waits for the branches that are still running.
+func (s *session) isDrained() bool { return s.left.Load() && !s.killed.Load() }
+
 // at is called before each step of the component; see sim.Watch.
 func (s *session) at(p sim.Point) error {
 	switch p.Kind {
@@ -34,6 +37,9 @@ func (s *session) at(p sim.Point) error {
 			return engine.ErrFenced
 		}
 	case sim.Gone:
+		if s.isDrained() {
+			return engine.ErrFenced
+		}
 		s.c.w.bury()
 	case sim.Fenced:
 		if !s.left.Load() {

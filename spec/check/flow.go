@@ -65,6 +65,7 @@ func (c *Checker) progress(e *trace.Event) error {
 	case trace.Undo:
 		if e.Op == trace.OpUnused {
 			c.forgive(a.ID, e.Callee)
+			c.forgiveEnded(a.ID, e.Callee)
 			return nil
 		}
 		d := debt{of: e.Callee, to: e.To, when: e.Op}

@@ -46,6 +46,14 @@ func (c *Checker) unsent(e *trace.Event) []debt {
 	})
 }
 
+// forgiveEnded is forgive for the undo that a redo sends before it reopens its run.
+func (c *Checker) forgiveEnded(id spec.ID, of string) {
+	if x := c.reopenable[id]; x.debts != nil {
+		x.debts = slices.DeleteFunc(slices.Clone(x.debts), func(d debt) bool { return d.of == of })
+		put(c, c.reopenable, id, x)
+	}
+}
+
 // reopen resumes an invocation that has ended with an error, or a run that has ended.
 func (c *Checker) reopen(e *trace.Event) error {
 	id := spec.ID(e.ID)

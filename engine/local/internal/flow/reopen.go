@@ -31,7 +31,8 @@ func (p *Pending) lastRow(x *record.Ending) []byte {
 		attempts += p.rests
 	}
 	t.Status, t.Attempts, t.Begun, t.holds = Failed, max(p.Attempts, attempts), false, false
-	if isUnconfirmed := func(u *engine.Request) bool { return p.KeptOf(u.Undo.Of).isUnconfirmed() }; slices.ContainsFunc(p.Undos(), isUnconfirmed) {
+	isUnconfirmed := func(u *engine.Request) bool { return sentAt(u, x.Outcome) && p.KeptOf(u.Undo.Of).isUnconfirmed() }
+	if slices.ContainsFunc(p.Undos(), isUnconfirmed) {
 		t.owed = new(*p.owed) // such an action does not count as undone
 		t.owed.undos = slices.DeleteFunc(slices.Clone(p.Undos()), isUnconfirmed)
 	}

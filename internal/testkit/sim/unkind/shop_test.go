@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -129,6 +130,10 @@ func (s shop) branch(ctx context.Context, x step, ofOrder bool) error {
 	for _, err := range g.Results() {
 		stop()
 		ends = append(ends, err)
+	}
+	if _, name, isNamed := strings.Cut(fmt.Sprint(ends[len(ends)-1]), `"`); isNamed && len(ends) > 1 { // the code drops the error of the loser
+		name, _, _ = strings.Cut(name, `" is unconfirmed`)
+		s.with(func() { s.known[name] = true })
 	}
 	return ends[0]
 }
