@@ -209,7 +209,7 @@ type formatRaise struct {
 	raise  func(t *testing.T, url string)
 }
 
-// TestRaiseOfFormat raises the format of the data of 0.6 and 0.7, after which that release leaves them alone.
+// TestRaiseOfFormat raises the format of the data of 0.6 to 0.8, after which that release leaves them alone.
 func TestRaiseOfFormat(t *testing.T) {
 	t.Parallel()
 	pg := rig.Postgres(t, "")
@@ -220,6 +220,7 @@ func TestRaiseOfFormat(t *testing.T) {
 		"edition":   {"e06e65ad", 45, func(t *testing.T, url string) { hostFerries(t, url, true).Close() }},
 		"command44": {"e06e65ad", local.Format, byCommand},
 		"command45": {"ab6a1a8b", local.Format, byCommand},
+		"once":      {"cda0bb5d", 47, postOnce},
 		"limit": {"ab6a1a8b", 46, func(t *testing.T, url string) {
 			hostRafts(t, url, pawl.LimitRuns(pawl.Limit{Name: "rafts", AtOnce: 1})).Close()
 		}},
@@ -232,6 +233,20 @@ func TestRaiseOfFormat(t *testing.T) {
 		t.Run(name+"/directory", r.inDirectory)
 		t.Run(name+"/postgres", func(t *testing.T) { r.onShared(t, pg.URL()+"?schema=by_"+name+"&") })
 	}
+}
+
+func postOnce(t *testing.T, url string) {
+	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders"})
+	succeeds(t, err)
+	defer app.Close()
+	const news pawl.Workflow[int, int] = "news"
+	pawl.Edition(app, 2)
+	pawl.RegisterWorkflow(app, news, func(ctx context.Context, n int) (int, error) {
+		return pawl.Act(ctx, "post", func(context.Context) (int, error) { return n, nil }, pawl.AtMostOnce)
+	})
+	succeeds(t, app.Start(t.Context()))
+	_, err = news.Start(app.Context(t.Context()), "today", 1).Wait(t.Context())
+	succeeds(t, err)
 }
 
 // perform expects a warning only for format 44, since the later formats withhold nothing.

@@ -63,6 +63,17 @@ func (r *Run) findLastQuestion() {
 // Bypass records that such a round runs, and that no dry pass has come to the question behind it.
 func (r *Run) Bypass(question int) { r.mark(r.steps[question], bypassed) }
 
+// bypassIfAbandoned is Bypass for a round that an operator has accepted, by a plan in which the code does not come to the question.
+// Only the plan of an exact run says that.
+func (r *Run) bypassIfAbandoned(added *Step) {
+	if r.covers == nil || !r.acceptsNew(added.Kind, added.Name) {
+		return
+	}
+	if c := r.QuestionBehindRound(added); c != nil && (r.acceptsMissing(c.Step) || !r.IsExact()) {
+		r.mark(c.Step, bypassed)
+	}
+}
+
 // checkBypassed is called when the code comes to that question after all. The error is a Conflict, or ErrAgain.
 func (r *Run) checkBypassed(question *Step) error {
 	if !slices.ContainsFunc(r.steps[question.number:], (*Step).Succeeded) { // the code is that of the old release

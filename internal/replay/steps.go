@@ -297,6 +297,7 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.bypassIfAbandoned(s)
 	if s.added = added; !added && !r.LacksRecord() && !isHidden(kind, text) {
 		r.settleEqualLoans()
 	}

@@ -60,6 +60,18 @@ func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
 	}
 }
 
+func TestAnAcceptedRoundDoesNotGetTheOldApproval(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		run, _ := replace(w, supportLoop(edition, o, "refund", "120", "model", "model", "model"), supportLoop(edition, o, "pay_back", "1200", "model", "model", "model"))
+		offerTo(w, "a", "approval")
+		wantParked(w, run, `the question "approval"`)
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
+		w.Advance(day)
+		o.want(w, "model", "model")
+	})
+}
+
 // In its last round the loop ends with each placeholder, like code that no longer needs the approval.
 func TestAnApprovalDoesNotGoToTheLastRound(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {

@@ -301,7 +301,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Uint(3, uint64(k.At))
 	w.Flag(4, k.Outcome != nil)
 	w.Flag(5, k.again)
-	w.Flag(10, k.doubt)
+	w.Flag(10, k.doubt || k.isNotDone()) // format 46 would not announce the next try
 	w.Uint(9, uint64(k.kind))
 	k.failing.encode(w, 11)
 	w.Str(12, k.name)
@@ -318,6 +318,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Uint(61, uint64(k.since))
 	w.Flag(62, k.atMostOnce)
 	w.Uint(63, uint64(k.unreplied))
+	w.Flag(64, k.isNotDone())
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -367,6 +368,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.atMostOnce = d.Num != 0
 		case 63:
 			k.unreplied = int64(d.Num)
+		case 64:
+			k.doubt = false
 		case 6:
 			o.Value = d.Bytes()
 		case 7:

@@ -131,12 +131,12 @@ func (p *partners) send(ctx context.Context, key string, r request, isDeclared b
 	}
 }
 
-// takeBack refunds a charge by its key. Only its receipt finds a post.
+// takeBack refunds a charge by its key. Only its receipt finds a post, but a release without the declaration claims that its key does.
 func (p *partners) takeBack(key string, hasReceipt bool) {
 	p.with(func() {
 		p.note("%s is taken back", key)
 		for _, e := range p.effects {
-			e.isUndone = e.isUndone || e.key == key && (hasReceipt || !e.IsPost)
+			e.isUndone = e.isUndone || e.key == key && (hasReceipt || !e.IsPost || !p.promised[e.What])
 		}
 	})
 }

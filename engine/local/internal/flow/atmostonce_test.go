@@ -1,0 +1,42 @@
+package flow
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+func TestAnOlderComponentGetsNoTryOfAMarkedStep(t *testing.T) {
+	p := &Pending{Request: &engine.Request{}, Keeps: []Kept{
+		{ID: engine.ID{Hi: 1}, kind: keptAction, doubt: true, atMostOnce: true},
+		{ID: engine.ID{Hi: 2}, kind: keptAction, failing: &setback{tries: 3}},
+	}}
+	for _, knows := range []bool{false, true} {
+		m := &Member{}
+		m.Types = []engine.Type{{Edition: engine.Edition2, KnowsAtMostOnce: knows}}
+		want := []engine.Made{{ID: engine.ID{Hi: 1}, Unexpected: engine.NoTryLeft}, {ID: engine.ID{Hi: 2}}}
+		if knows {
+			want = []engine.Made{{ID: engine.ID{Hi: 1}, Doubt: true, AtMostOnce: true}, {ID: engine.ID{Hi: 2}, Tries: 3}}
+		}
+		if got := forComponent(m, p.made()); !reflect.DeepEqual(got, want) {
+			t.Errorf("the component gets %+v, want %+v", got, want)
+		}
+		if got := new(Flow).admits(m.hosting(&m.Types[0]), p); got != knows {
+			t.Errorf("a component that knows the mark (%v) gets the run: %v", knows, got)
+		}
+	}
+}
+
+func TestARowKeepsTheFactsOfATry(t *testing.T) {
+	for _, want := range []Kept{{kind: keptAction, doubt: true, atMostOnce: true, unreplied: 7}, {kind: keptAction, failing: &setback{tries: 3}}} {
+		var w record.Encoder
+		want.encode(&w)
+		d := record.Decoder{Rest: w.Buf}
+		d.Next()
+		if got, err := decodeKept(d.Body); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("got %+v, %v; want %+v", got, err, want)
+		}
+	}
+}
