@@ -58,9 +58,7 @@ final class Actions {
     if (policy != Backoff.NONE) begin.with("backoff", policy.members);
     if (!limits.isEmpty()) begin.with("under", limits.get(0).members);
     if (limits.size() > 1) begin.with("also", limits.stream().skip(1).map(l -> l.members).toList());
-    List<Declaration> declarations = options.stream().filter(Declaration.class::isInstance).map(Declaration.class::cast).toList();
-    if (declarations.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Declaration");
-    if (!declarations.isEmpty()) begin.with("declared", declarations.get(0).member());
+    begin.with(Declaration.ofAction(run, name, options));
     OpenTransactions.check(run, "action", name);
     try (exchange) {
       Message reply = open(begin);

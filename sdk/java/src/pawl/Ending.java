@@ -5,15 +5,17 @@ import java.util.Locale;
 
 /** Describes how a try of an action has ended. The engine decides what follows. */
 record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter, ActionTry own) {
-  enum Kind { REFUSAL, NETWORK, RETRY, MISUSE, UNKNOWN }
+  enum Kind { REFUSAL, NETWORK, RETRY, NOT_DONE, MISUSE, UNKNOWN }
 
   /** {@code interrupted} is true if another party than Pawl has interrupted the thread. */
   static Ending of(Run run, ActionTry own, Throwable thrown, Backoff policy, boolean interrupted) {
     Throwable e = Errors.unwrapped(thrown, null);
-    return new Ending(interrupted ? Kind.RETRY : kindOf(run, e), e, policy.selects(thrown), HttpAnswer.retryAfter(e), own);
+    Duration wait = e instanceof NotDone named && named.after != null ? named.after : HttpAnswer.retryAfter(e);
+    return new Ending(interrupted ? Kind.RETRY : kindOf(run, e), e, policy.selects(thrown), wait, own);
   }
 
   private static Kind kindOf(Run run, Throwable e) {
+    if (e instanceof NotDone && run.link.can("tries")) return Kind.NOT_DONE;
     if (e instanceof Retry || Errors.OF_PARKED_RUN.remove(e)) return Kind.RETRY;
     if (Network.caused(e)) return Kind.NETWORK;
     if (Pawl.isRefusal(run.type().has(Rule.DECLARED_REFUSALS) ? e : Errors.inDoubt(e, false))) return Kind.REFUSAL;
@@ -48,7 +50,7 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
   }
 
   private Duration after() {
-    return error instanceof Retry retry ? retry.after : null;
+    return error instanceof Retry retry && !(error instanceof NotDone) ? retry.after : null;
   }
 
   private static Boolean flag(boolean set) {

@@ -73,7 +73,8 @@ final class Errors {
   static Message ending(Throwable e, ActorMethod method) {
     if (e instanceof Retry retry) return again(e).with("after", retry.after != null ? retry.after : HttpAnswer.retryAfter(e));
     if (e instanceof InDoubt doubt) { // with a stack it would be a panic
-      return new Message().with("error", problem(e, e.getMessage()).with("undeclared", doubt.undeclared ? Boolean.TRUE : null));
+      return new Message().with("error", problem(e, e.getMessage()).with("undeclared", doubt.undeclared ? Boolean.TRUE : null)
+          .with("unconfirmed", doubt.unconfirmed ? Boolean.TRUE : null));
     }
     if (e instanceof Failure failure && failure.problem != null) return new Message().with("error", failure.problem);
     Class<?> declared = method == null ? null : method.declared(e);

@@ -4,10 +4,12 @@ package pawl;
 @SuppressWarnings("serial")
 final class InDoubt extends RuntimeException {
   final boolean undeclared; // it parks the invocation if it escapes
+  final boolean unconfirmed; // its action is at most once, and waits for a settlement
 
   InDoubt(Message problem) {
     super(problem.text("message"));
     undeclared = problem.has("undeclared");
+    unconfirmed = problem.has("unconfirmed");
     Errors.inDoubt(this, true);
   }
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Throw it to run the method or the action again. Without a time, the waits grow. */
 @SuppressWarnings("serial")
-public final class Retry extends RuntimeException {
+public sealed class Retry extends RuntimeException permits NotDone {
   final Duration after;
 
   /** The reason is an exception or a text. */

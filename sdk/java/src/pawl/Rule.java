@@ -22,6 +22,8 @@ enum Rule {
   SLIPS_ARE_NAMED(2),
   /** Such a finding is an error, and no warning. */
   SLIPS_FAIL(3),
+  /** An action may be declared so. */
+  AT_MOST_ONCE(2),
   /** Actions are patient without a policy that says so. */
   PATIENT(3);
 

@@ -29,7 +29,7 @@ from .._wire.marks import restored
 from .._wire.messages import Duration, Message, seconds, text
 from .actor import Actor
 from .calls import WorkflowRef, request
-from .declaration import Declaration, Hint, declared_members
+from .declaration import Declaration, Hint, declared_members_of_action
 from .process import link
 from .target import Undo, described, target_of, undo_members
 
@@ -159,10 +159,7 @@ def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...
     policies = [o for o in options if isinstance(o, Backoff)]
     limits = [limit_members(o) for o in (*(o for o in options if isinstance(o, Limit)), limit) if o is not None]
     undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit, Declaration, Hint))]
-    declarations = [o for o in options if isinstance(o, (Declaration, Hint))]
-    if len(declarations) > 1:
-        raise TypeError(f"{what} can have one of READ_STEP, REPEAT_STEP and KEEP_STEP")
-    begin |= declared_members(run, next(iter(declarations), None))
+    begin |= declared_members_of_action(run, what, [o for o in options if isinstance(o, (Declaration, Hint))])
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
     begin |= undo_members(run, next(iter(undos), None), begin, returns)

@@ -211,6 +211,8 @@ class Action:
         """Returns the members of an `acted`. A workflow records each exception of an action, and a method only a Failure."""
         run, (cause, described) = self._run, vars(e).pop(STANDS_FOR, None) or (e, describe(e, self._policy))
         described |= own.facts
+        if described["kind"] == "not_done" and not run.link.can("tries"):
+            described["kind"] = "retry"
         if is_unexplained(described, cause):
             if self._unwanted() or self._context.interrupted:
                 described["kind"] = "abandoned"

@@ -32,6 +32,7 @@ class Rules:
     SLIPS_ARE_NAMED = Rule(since=2)  # `explore` and the check look for code that is not deterministic
     SLIPS_FAIL = Rule(since=3)  # such a finding is an error, and no warning
     WALL_CLOCK_MOVES = Rule(since=3)  # between the replays of `explore`
+    AT_MOST_ONCE = Rule(since=2)  # an action may be declared so
     PATIENT = Rule(since=3)  # without a policy that says so
 
 

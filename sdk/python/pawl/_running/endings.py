@@ -2,7 +2,7 @@
 
 from .._values.network import of_network, retry_after, status_of
 from .._values.sqlstate import class_of, state_of
-from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, PawlError, Retry
+from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, NotDone, PawlError, Retry
 from .._wire.messages import Message
 from .backoff import Backoff
 from .edition import Edition, Rules
@@ -19,6 +19,8 @@ _OF_AGENTS = "agent", "model"
 
 
 def kind_of(e: BaseException) -> str:
+    if isinstance(e, NotDone):
+        return "not_done"
     if isinstance(e, Retry) or OF_PARKED_RUN in vars(e):
         return "retry"
     if of_network(e):
@@ -39,7 +41,14 @@ def describe(e: Exception, policy: Backoff | None) -> Message:
         "status": status_of(e),
         "for_key": (isinstance(e, Failure) and e.holds_for_key) or None,
     }
-    return {name: fact for name, fact in facts.items() if fact is not None}
+    ending = {name: fact for name, fact in facts.items() if fact is not None}
+    return with_wait_of_server(ending) if isinstance(e, NotDone) else ending
+
+
+def with_wait_of_server(ending: Message) -> Message:
+    """Returns an ending whose named wait counts as a Retry-After."""
+    rest = {name: fact for name, fact in ending.items() if name != "after"}
+    return rest | {"retry_after": ending["after"]} if "after" in ending else ending
 
 
 def is_unexplained(ending: Message, e: Exception) -> bool:

@@ -4,7 +4,7 @@ import logging
 from typing import Protocol
 
 from .._values.thrown import raised_by
-from .._wire.errors import KEY_IN_DOUBT, PROBLEM, UNDECLARED, Failure, InDoubt, PawlError, error_of, set_doubt
+from .._wire.errors import KEY_IN_DOUBT, PROBLEM, UNCONFIRMED, UNDECLARED, Failure, InDoubt, PawlError, error_of, set_doubt
 from .._wire.messages import Message
 from .edition import Rules
 from .misuse import log_once
@@ -23,6 +23,8 @@ def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exce
         error = _without_doubtful_failure(error, problem)
     if "undeclared" in problem:
         vars(error)[UNDECLARED] = True
+    if "unconfirmed" in problem:
+        vars(error)[UNCONFIRMED] = True
     if "key" in problem:
         vars(error)[KEY_IN_DOUBT] = problem["key"]
     return error

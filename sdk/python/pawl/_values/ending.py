@@ -3,7 +3,7 @@
 import contextlib
 import traceback
 
-from .._wire.errors import DOUBT, PROBLEM, UNDECLARED, Failure, Mismatch, PawlError, Retry
+from .._wire.errors import DOUBT, PROBLEM, UNCONFIRMED, UNDECLARED, Failure, Mismatch, PawlError, Retry
 from .._wire.messages import Message
 from .data import loose
 
@@ -23,6 +23,8 @@ def ending(e: BaseException) -> Message:
         problem["unknown"] = True
     if UNDECLARED in vars(e):
         problem["undeclared"] = True
+    if UNCONFIRMED in vars(e):
+        problem["unconfirmed"] = True
     return m
 
 

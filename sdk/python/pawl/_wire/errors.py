@@ -9,6 +9,7 @@ DOUBT = "_pawl_doubt"  # the attribute of an exception whose action may have hap
 PROBLEM = "_pawl_problem"  # the attribute with the recorded error from which an unexpected exception was made
 OF_PARKED_RUN = "_pawl_of_parked_run"  # the attribute of the error of a request that a workflow's action may repeat
 UNDECLARED = "_pawl_undeclared"  # the attribute of an action's error that parks the invocation if it escapes
+UNCONFIRMED = "_pawl_unconfirmed"  # the attribute of the error of an at-most-once action without an answer
 KEY_IN_DOUBT = "_pawl_key"  # the attribute with the key of an agent's step that may have happened
 
 
@@ -79,6 +80,20 @@ class Retry(Exception):
         self.after = None if after is None else seconds(after)
 
 
+class NotDone(Retry):
+    """`raise NotDone(cause)` in an action says that this whole try has had no effect, as after status 429 or 401.
+
+    The action runs again, also if it is `AT_MOST_ONCE`. The try adds no doubt, so a later Failure reaches its handler, and
+    it does not start the `key_life`. The doubt of an earlier try stays. `after`, or else the Retry-After of the cause, only
+    lengthens the wait of the policy. Outside of an action it is a Retry.
+    """
+
+    def __init__(self, cause: object, after: Duration | None = None) -> None:
+        super().__init__(cause, after)
+        if isinstance(cause, BaseException):
+            self.__cause__ = cause
+
+
 class RemoteTraceback(Exception):
     """The cause of a Failure that stands for an exception in another method."""
 
@@ -120,14 +135,17 @@ def members_of(e: BaseException) -> list[BaseException]:
 def meaning_of(e: BaseException) -> BaseException:
     """Returns the exception that a group stands for: a cancel in it, or else a Retry, or else a Failure if it has nothing else.
 
-    Of several Failures, those of Pawl and those in doubt come first.
+    Of several Failures, those of Pawl and those in doubt come first. A NotDone beside another exception is only a Retry.
     """
     members = members_of(e)
     ranked = [m for m in members if _has_code(m, "canceled")]
     ranked += [m for m in members if isinstance(m, (asyncio.CancelledError, Retry))]
     if all(isinstance(m, (Failure, InDoubt)) for m in members):
         ranked += sorted(members, key=lambda m: (not isinstance(m, PawlError), not outcome_unknown(m)))
-    return ranked[0] if ranked else e
+    meant = ranked[0] if ranked else e
+    if isinstance(meant, NotDone) and not all(isinstance(m, NotDone) for m in members):
+        return Retry(meant, meant.after)
+    return meant
 
 
 def set_doubt(e: BaseException, unknown: object) -> None:
