@@ -34,6 +34,7 @@ func TestORMs(t *testing.T) {
 	for name, words := range map[string][]string{
 		"django":     {"python", "-m", "unittest", "-v", "test_django"},
 		"sqlalchemy": {"python", "-m", "unittest", "-v", "test_sqlalchemy"},
+		"rejections": {"python", "-m", "unittest", "-v", "test_rejections"},
 		"node":       {"node", "orms.test.mjs"},
 		"types":      {"node", tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "types.ts"},
 	} {

@@ -80,7 +80,7 @@ func (f frameworks) test(t *testing.T) {
 	for _, edition := range []string{"2", "3"} {
 		inParallel(t, "approvals/"+edition, func(t *testing.T) { f.python(t, "approvals.py", edition) })
 	}
-	for _, name := range []string{"releases", "openai_records"} {
+	for _, name := range []string{"releases", "openai_records", "tries"} {
 		inParallel(t, name, func(t *testing.T) { f.python(t, name+".py") })
 	}
 	for _, name := range []string{"vercel_releases", "vercel_workflow"} {
