@@ -4,7 +4,7 @@ import asyncio
 import functools
 import inspect
 import os
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args, overload
 
@@ -17,6 +17,7 @@ from .._running.readings import lost_by
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
 from .._values.data import Codec, at, codec, hints_of, loose
+from .._values.structure import copy_of
 from .._wire.errors import ActionFault, PawlError
 from .._wire.marks import from_recorded, recorded
 from .._wire.messages import Message, dumps, text
@@ -114,9 +115,9 @@ class Database(Generic[Tx]):
             raise TypeError(f'the transaction "{name}" needs an input: write db.transact_on(name, code, input)')
         hints = _hints(code)
         returns = hints.get("return", Any) if returns is None else returns
-        work = _committing(name, returns, code, rest[0])
+        work = _committing(name, returns, code)
 
-        one_try = self._code(lambda key: self._try(key, work), with_input=True)
+        one_try = self._code(lambda input, key: self._try(key, lambda tx: work(tx, input)), with_input=True)
         one_try.__annotations__ = {"_input": hints.get(_second_parameter(code), Any)}  # act_on may need it to encode
         return _act_on(*actor, name, one_try, *rest, TRANSACTION, returns=returns)
 
@@ -157,17 +158,17 @@ class Database(Generic[Tx]):
 
         return _act(*actor, name, self._code(one_try), *options, TRANSACTION, returns=Any)
 
-    def _code(self, one_try: Callable[[str], Any], with_input: bool = False) -> Callable[..., Any]:
+    def _code(self, one_try: Callable[..., Any], with_input: bool = False) -> Callable[..., Any]:
         """Returns the function of an action. On an event loop it is async, so that act leaves the choice of a thread to `_try`."""
 
         async def awaited(key: str) -> Any:
             return await one_try(key)
 
         async def awaited_on(_input: object, key: str) -> Any:
-            return await one_try(key)
+            return await one_try(_input, key)
 
         def plain_on(_input: object, key: str) -> Any:
-            return one_try(key)
+            return one_try(_input, key)
 
         if running_loop():
             return awaited_on if with_input else awaited
@@ -186,15 +187,15 @@ _act: Callable[..., Any] = act
 _act_on: Callable[..., Any] = act_on
 
 
-def _committing(name: str, returns: object, code: Callable[..., Any], *input: object) -> Work:
+def _committing(name: str, returns: object, code: Callable[..., Any]) -> Callable[..., Awaitable[Any]]:
     """Returns the work that runs the code, unless its result is stored."""
     what = f'the result of the transaction "{name}"'
     kind: Codec = at(what, codec, returns)
 
-    async def work(tx: Transaction) -> Any:
+    async def work(tx: Transaction, *input: object) -> Any:
         if tx.state != "new":
             return at(what, kind.decode, _result_of(tx))
-        value = await tx.run(code, *input)
+        value = await tx.run(code, *(copy_of(input) if Rules.OWN_INPUTS.holds() else input))  # a conflict repeats it
         await tx.store(recorded(at(what, kind.encode, value)))
         return value
 

@@ -18,6 +18,7 @@ from .._running.readings import REJECTED, report_reading
 from .._running.recorded import decode_result
 from .._running.run import Run
 from .._running.timers import has_timer
+from .._running.try_input import TryInput
 from .._running.waiting import Done, Work, block, running_loop, tracked
 from .._values.data import Codec, at, codec, loose
 from .._values.models import Adapter
@@ -82,6 +83,9 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     A step ends after its open actions. Once the method has returned or failed, no further try begins. After a failure,
     or if the task that awaits act is cancelled, the running try is stopped in the same way, and records no value.
 
+    In edition 3 a try with an undo and a `timeout`, and without a `progress_timeout`, runs to its answer instead, so that
+    the undo cannot overtake it. So does such a try that is `AT_MOST_ONCE`. Its value is recorded for the undo.
+
     The first argument, `self`, ties the action to the method that holds this actor, also on another thread or behind a
     shared queue. A workflow has none.
     """
@@ -106,7 +110,7 @@ def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, ret
     """Is `act` with an input, which must be data: `act_on("charge", charge, order)` runs `charge(order, key)`.
 
     A workflow finds the record of the action by its name and its input, so a replay never gets the result for another
-    input. If the input differs from the recorded one, the run is parked.
+    input. If the input differs from the recorded one, the run is parked. In edition 3 each try gets its own copy of the input.
     """
     if args and isinstance(args[0], Actor):
         with within(context_of(args[0], "act_on", context.get())):
@@ -136,11 +140,13 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
     if returns is None:
         returns = result_type(code)
     begin: Message = {"op": "act", "name": name}
+    each_try = None
     if input:
         run.link.need("replay")
-        begin["input"] = encode_input(f"the input of {what}", code, input[0])
+        encode = functools.partial(encode_input, f"the input of {what}", code)
+        begin["input"] = encode(input[0])
         described(begin, input[0])
-        code = functools.partial(code, input[0])
+        each_try = TryInput(what, input[0], encode, begin["input"])
     policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else Edition.policy
     if policy and policy.members:
         begin["backoff"] = policy.members
@@ -148,7 +154,7 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
             run.link.need("patience")
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
-    work = Action(run, begin, code, policy, at(f"the result of {what}", codec, returns)).perform()
+    work = Action(run, begin, code, each_try, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
 
 

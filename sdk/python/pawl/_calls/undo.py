@@ -12,6 +12,7 @@ from .._running.limit import Limit
 from .._running.method import UNDO
 from .._running.misuse import misuse
 from .._running.readings import check_undo_argument, lost_by
+from .._running.try_input import TryInput
 from .._running.unfinished import finish, finish_async
 from .._values.data import Mismatch, at, codec, hints_of
 from .._values.hints import classes_with_fields
@@ -68,12 +69,13 @@ class UndoFunction:
             arguments = (input, key, None if value is None else at("the result", result.decode, value))[
                 : len(self._parameters)
             ]
+            each_try = TryInput(f"the undo function {self.name}", arguments)
 
             def plain(_: str) -> None:
-                finish(self._function(*arguments))
+                finish(self._function(*each_try.take()))
 
             async def awaited(_: str) -> None:
-                await finish_async(self._function(*arguments))
+                await finish_async(self._function(*each_try.take()))
 
             return act(self.name, awaited if is_async else plain, *self._options)
 

@@ -16,7 +16,7 @@ from .._wire.transport import running_loop
 from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
 from .edition import Rules
-from .endings import STANDS_FOR, describe, for_older_engine, is_unexplained
+from .endings import STANDS_FOR, describe, for_older_engine, is_unexplained, with_wait_of_server
 from .guard import Watch
 from .idle import answers_itself
 from .misuse import misuse
@@ -27,6 +27,7 @@ from .readings import lost_by
 from .recorded import decode_or_park, note_defaults
 from .run import Run
 from .timelimit import TimeLimit
+from .try_input import TryInput
 
 _tasks: set["asyncio.Task[None]"] = set()  # a loop refers to its tasks only weakly
 
@@ -34,8 +35,17 @@ _tasks: set["asyncio.Task[None]"] = set()  # a loop refers to its tasks only wea
 class Action:
     """On an event loop an action has a task of its own, which outlasts a cancellation of the task that awaits it."""
 
-    def __init__(self, run: Run, begin: Message, code: Callable[[str], Any], policy: Backoff | None, result: Codec):
+    def __init__(
+        self,
+        run: Run,
+        begin: Message,
+        code: Callable[..., Any],
+        input: TryInput[Any] | None,
+        policy: Backoff | None,
+        result: Codec,
+    ):
         self._run, self._begin, self._code, self._policy, self._result = run, begin, code, policy, result
+        self._input = input
         self._name: str = begin["name"]
         self._about: Message = {"name": self._name} | run.link.where()
         self._begin |= self._about
@@ -114,7 +124,13 @@ class Action:
 
     def _unwanted(self) -> bool:
         """Reports whether the method has failed, or has cancelled its wait for the action."""
-        return self._run.failed or self._run.over or bool(self._outcome and self._outcome.cancelled())
+        return self._run.failed or self._run.over or self._abandoned()
+
+    def _abandoned(self) -> bool:
+        return bool(self._outcome and self._outcome.cancelled())
+
+    def _must_stop(self, own: Try) -> bool:
+        return self._run.over if own.finishes else self._unwanted() or self._context.interrupted
 
     def _may_try(self) -> bool:
         """After the return of the method, only a first try that waits for no limit and no time still begins."""
@@ -138,7 +154,7 @@ class Action:
             elif self._outcome and not self._outcome.done():
                 self._outcome.set_exception(self._error())
             self._run.work.remove(self)
-        elif (own := self._try) and not own.stop and (self._unwanted() or self._context.interrupted):
+        elif (own := self._try) and not own.stop and self._must_stop(own):
             own.stop = True
             if not self._context.interrupted and self._watch and (thread := self._watch.awaited_thread()):
                 thread.add_done_callback(lambda _: self._cancel(own))  # the thread would outlive its try
@@ -152,11 +168,27 @@ class Action:
         elif self._task and self._try is own:
             own.stopped = self._task.cancel()
 
+    def _time_out(self, own: Try) -> None:
+        """Nothing stops a thread, so the try waits for its result. A transaction need not, since its key bars a second commit."""
+        assert self._task and self._watch
+        task, blocking_call = own.apart or (self._task, self._watch.blocking_call)
+
+        def stop(_: object = None) -> None:
+            if not task.done():
+                self._cancel(own)
+
+        if not Rules.LATE_ENDINGS_COUNT.holds() or "transaction" in self._begin:
+            self._cancel(own)
+        elif thread := blocking_call():
+            thread.add_done_callback(stop)
+        else:
+            stop()
+
     async def _tries(self) -> Any:
         reply = await self._next_try(self._begin)
         while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
             self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"))
-            own.closes_unless = reply.get("closes_unless", "")
+            own.closes_unless, own.finishes = reply.get("closes_unless", ""), "finishes" in reply
             try:
                 value = await self._one_try(own)
             except ActionFault as fault:
@@ -168,7 +200,8 @@ class Action:
             else:
                 result, value = value, await self._convert(self._result.encode, value)
                 note_defaults(self._run, self._result, result, value)
-                reply = await self._succeeded({} if value is None else {"value": value}, reply.get("quiet", False))
+                members = ({} if value is None else {"value": value}) | (self._unused() if own.finishes else {})
+                reply = await self._succeeded(members, reply.get("quiet", False))
                 continue
             reply = await self._failed(own, error)
         if self._run.failed:  # the code behind the action must not go on
@@ -182,6 +215,12 @@ class Action:
         return await self._convert(
             self._decode_unless_renamed if is_recorded else self._result.decode, reply.get("value")
         )
+
+    def _unused(self) -> Message:
+        """Returns the member of an `acted` which says why the code will not get the value."""
+        if self._abandoned():
+            return {"unused": "abandoned"}
+        return {"unused": "unawaited"} if self._run.is_workflow and self._run.work.stage == "returned" else {}
 
     def _decode_unless_renamed(self, recorded: Any) -> Any:
         """No operator can accept a difference for a method, so its result may lose a member, but not get a default in its place."""
@@ -211,10 +250,12 @@ class Action:
         """Returns the members of an `acted`. A workflow records each exception of an action, and a method only a Failure."""
         run, (cause, described) = self._run, vars(e).pop(STANDS_FOR, None) or (e, describe(e, self._policy))
         described |= own.facts
+        if described.get("place") == "model" and Rules.SERVERS_ONLY_LENGTHEN.holds():
+            described = with_wait_of_server(described)
         if described["kind"] == "not_done" and not run.link.can("tries"):
             described["kind"] = "retry"
         if is_unexplained(described, cause):
-            if self._unwanted() or self._context.interrupted:
+            if self._must_stop(own):
                 described["kind"] = "abandoned"
             elif run.link.explores:
                 run.link.note_unexpected(cause)
@@ -264,12 +305,12 @@ class Action:
         """Runs the code once. Only after a cancel of the invocation does the result of stopped code count."""
         run, limit = self._run, self._policy and TimeLimit.of(self._policy, own)
         self._try, value, error = own, None, None
-        if self._context.interrupted or self._unwanted():
+        if self._must_stop(own):
             self._notice()
         c = context.get()
         outer = context.set(Context(c.run, c.labels, self._name, c.origin, own, cleans_up=c.cleans_up))
         if limit and self._loop:
-            limit.watch(self._loop, lambda: self._cancel(own))
+            limit.watch(self._loop, lambda: self._time_out(own))
         self._set_acting(True)
         try:
             with hooked("action", run.message["to"], self._name):
@@ -285,13 +326,17 @@ class Action:
                 limit.close()
             while self._task and getattr(self._task, "uncancel", int)():  # from Python 3.11
                 pass
-        if (own.stopped and self._unwanted()) or (self._outcome and self._outcome.cancelled()):
+        if self._must_stop(own) and ((own.stopped and self._unwanted()) or self._abandoned()):
             raise self._error()
-        if limit and (limit.is_over() or (own.stopped and not own.stop)):
+        counts_late = Rules.LATE_ENDINGS_COUNT.holds() and not own.stopped
+        if limit and not counts_late and (limit.is_over() or (own.stopped and not own.stop)):
+            if run.link.can("tries"):
+                own.facts["timed_out"] = True
             raise limit.error()
         if isinstance(error, asyncio.CancelledError):
             stray = Retry("the code of the action has raised CancelledError")
-            raise PawlError("canceled", "the action was interrupted") if self._context.interrupted else stray
+            is_canceled = self._context.interrupted and not own.finishes
+            raise PawlError("canceled", "the action was interrupted") if is_canceled else stray
         if error:
             raise error
         return value
@@ -304,7 +349,7 @@ class Action:
 
     async def _call(self, key: str) -> Any:
         self._watch = Watch(self._run, self._name)
-        code = functools.partial(self._code, key)
+        code = functools.partial(self._code, *([self._input.take()] if self._input else []), key)
         if not self._loop or inspect.iscoroutinefunction(code):
             with self._watch:
                 value = code()

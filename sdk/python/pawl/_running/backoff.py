@@ -18,12 +18,13 @@ class Backoff:
     """A policy for retries: `policy = Backoff(attempts=8, first="1s", timeout="10s", on=Busy)`.
 
     The wait doubles from `first` to `max`, by default from 100 ms to a minute. After `attempts` the error stays. `on`
-    names further exceptions to try again, by their classes or by a function. A try that exceeds `timeout` has failed
-    whatever it returns: async code is cancelled, and plain code asks `cancelled()`. `progress_timeout` ends a try of an
+    names further exceptions to try again, by their classes or by a function. A try that exceeds `timeout` is told to
+    stop: async code is cancelled, and plain code asks `cancelled()`. It has then failed whatever it returns, but in edition 3
+    the result of an action counts if its code has learnt of neither. `progress_timeout` ends a try of an
     action in the same way, if the try has not called `save_progress` or `commit_progress` for so long.
 
     A `patient` action is tried until it has a value or a Failure: any other exception counts like an error of the network.
-    Without `max`, its longest wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give `attempts` to an
+    Without `max`, its longest wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give `AT_MOST_ONCE` to an
     action whose provider takes no idempotency key.
 
     `key_life` is the time for which the provider remembers such a key: 23 hours if the policy is patient, and else unlimited.

@@ -31,12 +31,14 @@ class Try:
     closes_unless: str = ""  # if a refusal closes the key of its transaction: the classes of SQLSTATE that are no refusals
     deadline: float = math.inf  # by time.monotonic
     progressed: Callable[[], None] | None = None  # restarts its progress_timeout
+    finishes: bool = False  # only its time-out and the end of the attempt stop it
     stop: bool = False  # its code is told to stop
     stopped: bool = False  # its code has learnt of that, or of the deadline
     ended: bool = False  # a thread of its code may go on
     halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends
     facts: dict[str, Any] = field(default_factory=dict[str, Any])  # that a transaction or an agent adds to its ending
-    # The adapters for agents set these two.
+    # The adapters for agents set these three.
+    apart: "tuple[asyncio.Future[Any], Callable[[], asyncio.Future[Any] | None]] | None" = None  # the task of its code, with `Watch.blocking_call`
     leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code goes on
     continued: "Context | None" = None  # of the later action under which the code runs now
 
@@ -53,7 +55,7 @@ class Context(NamedTuple):
     @property
     def interrupted(self) -> bool:
         """Reports whether a cancel has reached the actions of this code."""
-        return bool(self.run and self.run.interrupted and not self.cleans_up)
+        return bool(self.run and self.run.interrupted and not self.cleans_up and not (self.own and self.own.finishes))
 
 
 context = ContextVar("pawl", default=Context())
@@ -145,6 +147,7 @@ def cancelled() -> bool:
     """Reports whether the running method no longer counts, or the action that asks is told to stop.
 
     A cancel, a time-out and a failure of the method stop an action. Async code also gets a CancelledError.
+    Only the time-out stops a try that runs to its answer: see `act`.
     """
     run = context.get().run or running("cancelled")
     if (own := acting_context().own) and (own.stop or context.get().interrupted or time.monotonic() >= own.deadline):

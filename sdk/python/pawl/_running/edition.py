@@ -34,6 +34,10 @@ class Rules:
     WALL_CLOCK_MOVES = Rule(since=3)  # between the replays of `explore`
     AT_MOST_ONCE = Rule(since=2)  # an action may be declared so
     PATIENT = Rule(since=3)  # without a policy that says so
+    LATE_ENDINGS_COUNT = Rule(since=3)  # unless the code has learnt of its time-out
+    CHANGED_INPUTS_ARE_NAMED = Rule(since=2)  # a warning names a try that has changed the input of the next one
+    OWN_INPUTS = Rule(since=3)  # each try gets a copy instead
+    SERVERS_ONLY_LENGTHEN = Rule(since=3)  # the wait that a model's provider names does not shorten the backoff
 
 
 class Edition:
@@ -65,6 +69,8 @@ def edition(number: int, policy: Backoff | None = None) -> None:
       parked is tried once on each release that joins, unless it has cleaned up.
     - Actions are patient: only a Failure is a refusal, and after any other exception an action is tried again with the same
       key. An error whose action may have happened is no Failure: see `outcome_unknown`.
+    - A try with an undo and a `timeout` runs to its answer, also after a cancel. A late result counts unless the code has
+      learnt of its time-out. Each try gets its own copy of the input.
     - `explore` and `check` fail if a workflow uses the clock, a random value or the network outside of an action.
     - `save_progress` raises CancelledError once its try is over, and the plain function of an action runs in a thread.
     - Code that would be right only while nothing fails is refused, such as an action that changes a field.

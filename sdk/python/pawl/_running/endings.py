@@ -32,13 +32,14 @@ def kind_of(e: BaseException) -> str:
 
 def describe(e: Exception, policy: Backoff | None) -> Message:
     """Returns the member `ending` of an `acted`."""
+    answer = e.args[0] if isinstance(e, NotDone) and isinstance(e.args[0], Exception) else e
     facts = {
         "kind": kind_of(e),
         "selected": (policy and policy.selects(e)) or None,
         "after": e.after if isinstance(e, Retry) else None,
-        "retry_after": retry_after(e),
+        "retry_after": retry_after(answer),
         "sqlstate": state_of(e) or None,
-        "status": status_of(e),
+        "status": status_of(answer),
         "for_key": (isinstance(e, Failure) and e.holds_for_key) or None,
     }
     ending = {name: fact for name, fact in facts.items() if fact is not None}

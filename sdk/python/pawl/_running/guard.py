@@ -5,6 +5,7 @@ and before a method begins.
 """
 
 import asyncio
+import inspect
 import threading
 import time
 import weakref
@@ -112,6 +113,7 @@ class Watch:
         self._before: dict[str, str] | None = None
         self._begun = 0  # that of the guard, at the beginning of the step
         self.awaited: object = None  # the future for which the code waits
+        self.work: object = None  # the coroutine of the code
 
     def __enter__(self) -> None:
         self._before = None
@@ -127,6 +129,7 @@ class Watch:
                     self._on_change() if self._on_change else guard.in_action(self._run, self._action, name)
 
     def steps(self, work: Awaitable[Any]) -> Awaitable[Any]:
+        self.work = work
         return _Steps(self, work)
 
     def awaited_thread(self) -> "asyncio.Future[Any] | None":
@@ -139,6 +142,15 @@ class Watch:
             if getattr(callback, "__qualname__", "").startswith("_chain_future."):
                 return cast("asyncio.Future[Any]", future)
         return None
+
+    def blocking_call(self) -> "asyncio.Future[Any] | None":
+        """Is `awaited_thread`, and also finds a thread of anyio, in which Pydantic AI runs a plain tool."""
+        inner: Any = self.work
+        while inspect.iscoroutine(getattr(inner, "cr_await", None)):
+            inner = inner.cr_await
+        if getattr(inner, "__name__", "") == "run_sync_in_worker_thread" and asyncio.isfuture(self.awaited):
+            return self.awaited
+        return self.awaited_thread()
 
 
 class _Steps:

@@ -4,7 +4,17 @@ import logging
 from typing import Protocol
 
 from .._values.thrown import raised_by
-from .._wire.errors import KEY_IN_DOUBT, PROBLEM, UNCONFIRMED, UNDECLARED, Failure, InDoubt, PawlError, error_of, set_doubt
+from .._wire.errors import (
+    KEY_IN_DOUBT,
+    PROBLEM,
+    UNCONFIRMED,
+    UNDECLARED,
+    Failure,
+    InDoubt,
+    PawlError,
+    error_of,
+    set_doubt,
+)
 from .._wire.messages import Message
 from .edition import Rules
 from .misuse import log_once

@@ -18,7 +18,7 @@ def finish(result: Any) -> None:
     """Waits on a thread for the work in a result, and raises its error. Async work runs on the loop of async methods."""
     if isinstance(result, futures.Future):
         while not result.done():
-            if cancelled() and result.cancel():
+            if not result.running() and cancelled() and result.cancel():
                 raise asyncio.CancelledError
             futures.wait([result], _POLL)  # pyright: ignore[reportUnknownArgumentType]
         finish(result.result())

@@ -88,11 +88,6 @@ class NotDone(Retry):
     lengthens the wait of the policy. Outside of an action it is a Retry.
     """
 
-    def __init__(self, cause: object, after: Duration | None = None) -> None:
-        super().__init__(cause, after)
-        if isinstance(cause, BaseException):
-            self.__cause__ = cause
-
 
 class RemoteTraceback(Exception):
     """The cause of a Failure that stands for an exception in another method."""

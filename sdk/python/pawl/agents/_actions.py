@@ -7,21 +7,24 @@ from collections.abc import Awaitable, Callable, Sequence
 from contextvars import ContextVar
 from typing import Any, NamedTuple
 
-from .._calls.declaration import Hint
-from .._calls.flow import act, act_on
+from .._calls.declaration import AT_MOST_ONCE, Hint
+from .._calls.flow import Option, act, act_on
 from .._running.backoff import Backoff, merged
 from .._running.context import cancelled, context, within
 from .._running.edition import Edition, Rules
 from .._running.endings import STANDS_FOR, describe, kind_of
 from .._running.limit import Limit
+from .._running.misuse import misuse
 from .._running.placeholder import Placeholder, needs_result
 from .._running.run import Run
+from .._values.network import of_network
 from .._wire.errors import (
     DOUBT,
     KEY_IN_DOUBT,
     UNDECLARED,
     Failure,
     InDoubt,
+    NotDone,
     PawlError,
     Retry,
     meaning_of,
@@ -190,6 +193,11 @@ class AgentActions:
 
     async def call_tool(self, tool: str, call_id: str, arguments: object, step: Step) -> Any:
         """Returns the result of a tool, or raises Stopped. If the model repeats a call that is in doubt, the key stays."""
+        step.at_most_once = self._is_at_most_once(tool)
+        if step.at_most_once and self.parent:
+            advice = "put the tool around it in plain_tools, and give the sub-agent an adapter with at_most_once"
+            self.fault = misuse("bad_method", f"the tool {tool} of a sub-agent is no action of its own: {advice}")
+            raise self.fault
         await self._find_lane()
         turn, call = self.lane.model_calls, (tool, text_of_arguments(arguments))
         name = self.lane.counted(f"tool {turn} {tool} {call_id}")  # some servers give all calls the same id
@@ -197,11 +205,14 @@ class AgentActions:
             self._in_doubt.remove(earlier)
             step.open_key = earlier.key
         try:
-            return await self._perform(name, step, self.adapter.tool_policy)
+            return await self._perform(name, step, self.adapter.tool_policy, hint=Hint.TOOL)
         except Exception as e:
             if earlier or KEY_IN_DOUBT in vars(e):
                 self._in_doubt.append(_CallInDoubt(turn, step.key or vars(e)[KEY_IN_DOUBT], call))
             raise
+
+    def _is_at_most_once(self, tool: str) -> bool:
+        return tool in self.adapter.at_most_once or bool(self.parent and self.parent.owner._is_at_most_once(tool))
 
     async def call_store(self, name: str, code: Work) -> Any:
         """Reads or writes the history, also after a cancel. The result is JSON."""
@@ -229,6 +240,9 @@ class AgentActions:
             end = await step.record(objects, lambda _: False)
             if not step.error:
                 return end
+            if isinstance(meant := meaning_of(step.error), NotDone):  # it says nothing of the step around this one
+                step.error = Retry(meant, meant.after)
+                end |= {"raised": form_of(step.error)}
             described = self._describe(step.error, step, policy)
             if Rules.DECLARED_REFUSALS.holds() and step.took_key and described["kind"] not in ("refusal", "signal"):
                 return end | {"temporary": True, "open key": step.key}
@@ -246,7 +260,9 @@ class AgentActions:
 
         async def part(suffix: str, code: Code) -> Any:
             with within(context.get()._replace(cleans_up=True)) if hint is Hint.CALLBACK else contextlib.nullcontext():
-                return await self._act(name + suffix, code, policy, *limits, hint)
+                return await self._act(
+                    name + suffix, code, policy, *limits, hint, AT_MOST_ONCE if step.at_most_once else None
+                )
 
         with self._scope.memory.tracking(step.shared.objects) as objects:
             if self.parent:
@@ -255,9 +271,8 @@ class AgentActions:
                 marks: Message = {KEY_IN_DOUBT: end["open key"]} if "open key" in end else {}
                 return await _marking(step.result(end, objects), marks)
             is_callback = isinstance(step, Callback)
-            step.place(
-                self, None, Journal(is_callback and not self.run.checked, self._inherits and not is_callback), ""
-            )
+            may_leave, shares_key = is_callback and not self.run.checked, self._inherits and not is_callback
+            step.place(self, None, Journal(may_leave, shares_key, step.at_most_once), "")
             try:
                 end, marks = await step.journal.perform(part, outermost, "model" if is_model else "agent"), {}
             except Raised as recorded:
@@ -267,10 +282,13 @@ class AgentActions:
 
     def _describe(self, e: Exception, step: Step, policy: Backoff) -> Message:
         kind = "signal" if isinstance(e, self.adapter.signals) else kind_of(meaning_of(e))
-        facts = {"key_unread": not step.journal.key_was_read, "framework": isinstance(e, self.adapter.own_errors)}
+        if step.at_most_once and of_network(e):  # Pydantic AI turns the time-out of a tool into a signal
+            kind = "network"
+        key_unread = not (step.journal.key_was_read or step.at_most_once)
+        facts = {"key_unread": key_unread, "framework": isinstance(e, self.adapter.own_errors)}
         return describe(e, policy) | facts | {"kind": kind}
 
-    async def _act(self, name: str, code: Code, *options: Backoff | Limit | Hint | None) -> Any:
+    async def _act(self, name: str, code: Code, *options: Option) -> Any:
         name, actor = f"{self.lane.name}/{name}", self.adapter.actor
 
         async def in_lane(_: int, key: str) -> Any:

@@ -24,6 +24,10 @@ class Adapter(Options):
             )
         if isinstance(self.plain_tools, str):
             raise TypeError(f"plain_tools must be a list of names: write plain_tools=[{self.plain_tools!r}]")
+        if isinstance(self.at_most_once, str):
+            raise TypeError(f"at_most_once must be a list of names: write at_most_once=[{self.at_most_once!r}]")
+        for tool in sorted(set(self.at_most_once) & set(self.plain_tools)):
+            raise TypeError(f"the plain tool {tool} is no action: give AT_MOST_ONCE to the action inside it")
 
     def begin(self, prompt: str, identity: Identity) -> AgentActions:
         """Begins a run for which the application has named this adapter. The caller must end the run."""

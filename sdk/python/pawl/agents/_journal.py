@@ -21,9 +21,13 @@ _END = "pawl end"  # the release a6e1fcd9 has recorded bare values, and an opera
 
 
 class Journal:
-    """With `may_leave`, code that uses Pawl or changes a field leaves its action, and goes on as code of the method."""
+    """With `may_leave`, code that uses Pawl or changes a field leaves its action, and goes on as code of the method.
 
-    def __init__(self, may_leave: bool, shares_key: bool) -> None:
+    Code that is `at_most_once` has only one part, since a crash between two parts would start it again.
+    """
+
+    def __init__(self, may_leave: bool, shares_key: bool, at_most_once: bool) -> None:
+        self.at_most_once = at_most_once
         self.key = ""  # of the first part
         self.left = self.key_was_read = False
         self.may_leave = may_leave
@@ -55,7 +59,7 @@ class Journal:
                 run.complain("bad_method", f"{text}: give that agent an adapter of its own")
             self._ends[path] = self._unsaved[path] = await code()
         end = self._ends[path]
-        if "temporary" in end:
+        if "temporary" in end or self.at_most_once:
             return end
         if asyncio.get_running_loop() is self._loop:
             await self._save(path)
@@ -142,6 +146,7 @@ class Journal:
         assert c.own
         c.own.facts["place"] = place
         task, first, watch = self._running = self._running or self._start(code, c)
+        c.own.apart = task, watch.blocking_call
         first.continued = None if first is c.own else c
         self._release()
         try:

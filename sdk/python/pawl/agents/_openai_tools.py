@@ -17,6 +17,7 @@ from agents.tool import (
 )
 from pydantic_core import to_jsonable_python
 
+from .._wire.errors import Retry
 from ._actions import STOPPED_TOOL
 from ._errors import Stopped
 from ._openai_callbacks import callback, guardrails, running, shared_in
@@ -116,7 +117,10 @@ def _as_step(tool: FunctionTool, invoke: _Invoke) -> _Invoke:
     @functools.wraps(invoke)  # the framework reads its attributes and its annotations
     async def invoke_durably(ctx: Any, arguments: str) -> Any:
         async def run() -> Any:
-            return _recorded(await _within(tool.timeout_seconds, invoke(ctx, arguments)))
+            result = await _within(tool.timeout_seconds, invoke(ctx, arguments))
+            if result is _TIMED_OUT and step.at_most_once:  # the model would call the tool again
+                raise Retry(f"the tool has timed out after {tool.timeout_seconds}s")
+            return _recorded(result)
 
         step = Step(run, shared_in(ctx), again=lambda: _waits_for_approval(ctx))
         try:

@@ -21,3 +21,4 @@ class Options:
     limits: Sequence[Limit]
     signals: tuple[type[Exception], ...] = ()  # the exceptions that are meant for the framework, whatever their cause
     own_errors: tuple[type[Exception], ...] = ()  # the exceptions that the framework raises itself
+    at_most_once: Collection[str] = ()

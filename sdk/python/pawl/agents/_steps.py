@@ -41,7 +41,7 @@ class Step:
 
     def __init__(self, code: Callable[[], Awaitable[Any]], shared: Shared, again: Callable[[], bool] = bool) -> None:
         self.code, self.shared, self._again = code, shared, again
-        self.ran = self.took_key = False
+        self.ran = self.took_key = self.at_most_once = False
         self.open_key = ""  # of an earlier call of the same tool with the same arguments, which is in doubt
         self.error: Exception | None = None
         self.value: Any = None

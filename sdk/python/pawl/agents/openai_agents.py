@@ -49,6 +49,9 @@ class DurableRunner:
     run as code of the method instead, so they can call actors and make their own actions. Each try of a model call waits
     for `limits`.
 
+    The tools named in `at_most_once` are `AT_MOST_ONCE`. After a crash or a try without an answer, such a tool parks the run
+    until an operator settles it.
+
     The application's agents are not changed: the run uses copies, each of which is equal to its original.
     """
 
@@ -59,12 +62,13 @@ class DurableRunner:
         name: str = "agent",
         preview: Log[Any] | None = None,
         plain_tools: Collection[str] = (),
+        at_most_once: Collection[str] = (),
         model_policy: Backoff = DEFAULT_POLICY,
         tool_policy: Backoff = DEFAULT_POLICY,
         limits: Sequence[Limit] = (),
     ) -> None:
         self._adapter = Adapter(
-            actor, name, preview, plain_tools, model_policy, tool_policy, limits, own_errors=(AgentsException,)
+            actor, name, preview, plain_tools, model_policy, tool_policy, limits, (), (AgentsException,), at_most_once
         )
         self._copies = Copies(plain_tools)
 

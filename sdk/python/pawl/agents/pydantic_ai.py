@@ -28,6 +28,7 @@ from .._running.backoff import Backoff
 from .._running.context import context
 from .._running.limit import Limit
 from .._running.log import Log
+from .._running.try_input import TryInput
 from .._wire.errors import PawlError
 from ._actions import DEFAULT_POLICY, STOPPED_TOOL, AgentActions, in_plain_code
 from ._adapter import Adapter, enclosing_step
@@ -55,6 +56,9 @@ class Durable(Recording):
     The model's text is streamed to the previews of the log `preview`. The tools and callbacks named in `plain_tools`
     run as code of the method instead, so they can call actors and make their own actions. Each try of a model call waits
     for `limits`. After a cancel the run raises `Stopped`.
+
+    The tools named in `at_most_once` are `AT_MOST_ONCE`. After a crash or a try without an answer, such a tool parks the run
+    until an operator settles it.
     """
 
     def __init__(
@@ -64,6 +68,7 @@ class Durable(Recording):
         name: str = "agent",
         preview: Log[Any] | None = None,
         plain_tools: Collection[str] = (),
+        at_most_once: Collection[str] = (),
         model_policy: Backoff = DEFAULT_POLICY,
         tool_policy: Backoff = DEFAULT_POLICY,
         limits: Sequence[Limit] = (),
@@ -72,7 +77,7 @@ class Durable(Recording):
         record_functions()
         _adapt_nested_runs()
         self._adapter = Adapter(
-            actor, name, preview, plain_tools, model_policy, tool_policy, limits, _SIGNALS, _OWN_ERRORS
+            actor, name, preview, plain_tools, model_policy, tool_policy, limits, _SIGNALS, _OWN_ERRORS, at_most_once
         )
         self._parent: Step | None = None  # of a run that has got the capability because it is nested
         self._usage = RunUsage()
@@ -201,10 +206,14 @@ class _DurableToolset(WrapperToolset[Any]):
                 self.actions.stop = Stopped(str(e))
                 return STOPPED_TOOL
 
+        each_try = TryInput(f"the tool {name}", tool_args)
+
         async def run() -> Any:
             try:
-                result = await self.wrapped.call_tool(name, tool_args, ctx, tool)
+                result = await self.wrapped.call_tool(name, each_try.take(), ctx, tool)
             except ValidationError as e:  # the framework treats both alike, and only ModelRetry can be rebuilt
+                if name in self.actions.adapter.at_most_once:  # the invalid value may be the partner's receipt
+                    raise
                 raise exceptions.ModelRetry(str(e)) from e
             whole: ToolReturn[Any] = result if isinstance(result, ToolReturn) else ToolReturn(result)
             return {"whole": whole is result, "result": _TOOL_RETURN.dump_python(whole, mode="json", by_alias=True)}
