@@ -6,6 +6,7 @@ import (
 	"context"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 
@@ -35,6 +36,7 @@ func TestORMs(t *testing.T) {
 		"django":     {"python", "-m", "unittest", "-v", "test_django"},
 		"sqlalchemy": {"python", "-m", "unittest", "-v", "test_sqlalchemy"},
 		"rejections": {"python", "-m", "unittest", "-v", "test_rejections"},
+		"jdbc":       {"java", "Rejections"},
 		"node":       {"node", "orms.test.mjs"},
 		"types":      {"node", tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "types.ts"},
 	} {
@@ -47,7 +49,7 @@ func TestORMs(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), rig.Patience)
 			defer cancel()
-			cmd := exec.CommandContext(ctx, command[0], words[1:]...)
+			cmd := exec.CommandContext(ctx, command[0], slices.Concat(command[1:], words[1:])...)
 			cmd.Dir, cmd.WaitDelay = ormsDir, rig.Patience
 			cmd.Env = append(cmd.Environ(), append(env, "DATABASE="+s.url, "PAWL_ENGINE=local:"+s.data+"?durability=process")...)
 			if out, err := cmd.CombinedOutput(); err != nil {

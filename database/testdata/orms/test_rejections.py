@@ -8,9 +8,9 @@ import pawl
 import psycopg
 from psycopg_pool import ConnectionPool
 
-pawl.edition(3)
+pawl.edition(3)  # before the workflow of jobs
 
-from jobs import URL, Case, flow, job, names, observer  # noqa: E402 - it declares a workflow
+from jobs import URL, Case, flow, job, names, observer
 
 db = pawl.Database(ConnectionPool(URL, open=True))
 refunds: list[str] = []

@@ -160,7 +160,8 @@ class NotDone(Posting):
         self.assertGreaterEqual(self.duration(QUICK, 429), timedelta(seconds=1))
 
     def test_the_wait_of_a_server_does_not_shorten_it(self) -> None:
-        for self.post in (self.post, self.partner.send):
+        for post in (self.post, self.partner.send):
+            self.post = post
             self.assertGreater(self.duration(pawl.backoff(first="1h", max="1h"), 429, 429), timedelta(hours=1))
 
     def test_outside_of_an_action_it_is_a_retry(self) -> None:
