@@ -10,6 +10,10 @@ final class ActionTry {
   final String key;
   private final Json saved; // null unless an earlier try has saved progress
   volatile long progressedAt = System.nanoTime();
+  final boolean finishes; // only its time-out and the end of the attempt interrupt it
+  volatile boolean late; // its time-out has passed
+  volatile boolean knowsOfStop; // its code has learnt of that, or of a cancel
+  boolean timedOut; // the engine is told that the time-out has ended it
   boolean inTransaction;
   boolean rolledBack; // the database has rejected the work of that transaction, which has certainly not committed
   boolean foundKeyClosed;
@@ -21,6 +25,7 @@ final class ActionTry {
     turn = permit.number("turn");
     key = permit.text("key");
     closesUnless = permit.has("closes_unless") ? permit.text("closes_unless") : null;
+    finishes = permit.has("finishes");
     saved = permit.get("value");
   }
 

@@ -27,15 +27,16 @@ final class Actions {
   }
 
   static <I, T> T performOn(String name, Codec result, Pawl.ActionOn<I, T, ?> code, I input, Target<?, ?> undo, ActOption... options) {
-    return on(name, input, result).perform(key -> code.run(input, key), undo, null, options);
+    var eachTry = TryInput.ofAction(name, input);
+    return on(name, eachTry, result).perform(key -> code.run(eachTry.take(), key), undo, null, options);
   }
 
   static Actions named(String name, Codec result) {
     return new Actions(name, null, result);
   }
 
-  static Actions on(String name, Object input, Codec result) {
-    var action = new Actions(name, Codec.loose("the input of the action \"" + name + "\"", input), result);
+  static Actions on(String name, TryInput<?> input, Codec result) {
+    var action = new Actions(name, input.encoded, result);
     Context.need("replay");
     return action;
   }
@@ -73,7 +74,7 @@ final class Actions {
   private Message tryOnce(Message permit, Pawl.Action<?> code, Backoff policy) {
     var own = new ActionTry(permit);
     var inside = new Context(run, Context.get().labels(), name, own, Context.get().cleansUp());
-    Callable<Object> timed = () -> run.interruptible(() -> policy.timed(run, own, () -> Futures.awaited(code.run(permit.text("key")))));
+    Callable<Object> timed = () -> run.interruptible(() -> TimeLimit.enforce(run, own, policy, () -> Futures.awaited(code.run(permit.text("key")))));
     Callable<Object> oneTry = () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, timed));
     Object value;
     try {
@@ -83,7 +84,7 @@ final class Actions {
     } catch (Throwable thrown) {
       Throwable e = Errors.unwrapped(thrown, null);
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
-      return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && !run.interrupted));
+      return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && (own.finishes || !run.interrupted)));
     }
     Message end = acted().with("value", encode(value));
     return permit.has("quiet") ? orThrow(exchange.report(end)) : request(end);
@@ -127,9 +128,12 @@ final class Actions {
 
   private Message orThrow(Message answer) {
     if (!(answer.get("error") instanceof Message problem)) return answer;
+    if (problem.has("unconfirmed")) throw new InDoubt(problem);
     // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
     if (problem.has("unknown") && !problem.has("pawl") && run.type().has(Rule.DECLARED_REFUSALS) && !answer.has("replays")) throw new InDoubt(problem);
-    throw Unchecked.rethrow(Errors.inDoubt(exception(problem), problem.has("unknown")));
+    Throwable e = exception(problem);
+    if (problem.has("undeclared")) Errors.UNDECLARED.add(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);
+    throw Unchecked.rethrow(Errors.inDoubt(e, problem.has("unknown")));
   }
 
   /** Returns the exception for a recorded error. A workflow that has opted for neither Checked nor actOn may rely on catching Failure. */

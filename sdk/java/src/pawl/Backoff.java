@@ -1,11 +1,7 @@
 package pawl;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
@@ -19,7 +15,7 @@ public final class Backoff implements ActOption {
   static final Backoff NONE = new Backoff();
 
   final Message members;
-  private final Duration timeout;
+  final Duration timeout;
   final Duration progressTimeout;
   private final Predicate<Throwable> on;
 
@@ -51,7 +47,11 @@ public final class Backoff implements ActOption {
     return new Backoff(with("max", wait), timeout, progressTimeout, on);
   }
 
-  /** Interrupts the thread of a try. That has then failed whatever it returns, and the next one waits for its code. */
+  /**
+   * Interrupts the thread of a try. That has then failed whatever it returns, and the next one waits for its code. In edition 3 the result of an
+   * action still counts if its code has not learnt of the time-out. There, no cancel interrupts a try that has this time-out, no
+   * {@link #progressTimeout}, and an undo or {@link Declaration#AT_MOST_ONCE}.
+   */
   public Backoff timeout(Duration limit) {
     return new Backoff(with("timeout", limit), limit, progressTimeout, on);
   }
@@ -63,7 +63,7 @@ public final class Backoff implements ActOption {
 
   /**
    * Tries an action until it has a value or a {@link Failure}: any other exception counts like an error of the network. Without {@link #max}, the longest
-   * wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give {@link #attempts} to an action whose provider takes no idempotency key.
+   * wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give {@link Declaration#AT_MOST_ONCE} to an action whose provider takes no idempotency key.
    */
   public Backoff patient() {
     return new Backoff(new Message().with(members).with("patient", true), timeout, progressTimeout, on);
@@ -129,36 +129,5 @@ public final class Backoff implements ActOption {
     } catch (RuntimeException mistake) {
       return false;
     }
-  }
-
-  /** Runs a try of an action. One that is late throws Retry. */
-  <T> T timed(Run run, ActionTry own, Callable<T> code) throws Exception {
-    if (timeout == null && progressTimeout == null) return code.call();
-    var late = new CompletableFuture<String>(); // what the try has done; null if it is in time
-    if (timeout != null) late.completeOnTimeout("timed out after " + Scalars.seconds(timeout), NANOSECONDS.convert(timeout), NANOSECONDS);
-    if (progressTimeout != null) watchProgress(own, late);
-    var acting = Thread.currentThread();
-    var interrupted = late.thenAccept(how -> run.timeOut(acting, how != null));
-    try {
-      T value = code.call();
-      if (late.complete(null)) return value;
-    } catch (Exception e) {
-      if (late.complete(null)) throw e;
-    } finally {
-      late.complete(null);
-      interrupted.join();
-      run.timeOut(acting, false);
-    }
-    throw new Retry("the try has " + late.join() + "s");
-  }
-
-  private void watchProgress(ActionTry own, CompletableFuture<String> late) {
-    if (late.isDone()) return;
-    long left = NANOSECONDS.convert(progressTimeout) - (System.nanoTime() - own.progressedAt);
-    if (left <= 0) {
-      late.complete("saved no progress for " + Scalars.seconds(progressTimeout));
-      return;
-    }
-    late.copy().completeOnTimeout(null, left, NANOSECONDS).thenRun(() -> watchProgress(own, late)); // the end of the try cancels the timer
   }
 }

@@ -17,6 +17,11 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
     return run != null && run.isWorkflow() && action == null ? run : null;
   }
 
+  /** Reports whether a cancel interrupts this code. */
+  boolean takesCancels() {
+    return action != null && !cleansUp && (own == null || !own.finishes);
+  }
+
   static Context get() {
     return CURRENT.get();
   }

@@ -179,9 +179,10 @@ public final class Database {
   }
 
   private <I, T> T transactOn(String name, Codec result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption[] options) {
-    Pawl.Action<T> action = committing(name, result, tx -> code.run(tx, input));
+    var eachRun = TryInput.ofAction(name, input);
+    Pawl.Action<T> action = committing(name, result, tx -> code.run(tx, eachRun.take()));
     try {
-      return Actions.on(name, input, result).performTransaction(action, undo, options);
+      return Actions.on(name, eachRun, result).performTransaction(action, undo, options);
     } catch (Exception e) { // unlike actOn, this method does not declare the checked exceptions of its code
       boolean passes = e instanceof RuntimeException || e instanceof InterruptedException || Context.get().run().method.declared(e) != null;
       throw Unchecked.rethrow(passes ? e : new CompletionException(e));

@@ -26,7 +26,7 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
   Message members() {
     String state = SqlState.of(error);
     return new Message().with("kind", kind.name().toLowerCase(Locale.ROOT)).with("place", own.inTransaction ? "transaction" : null)
-        .with("selected", flag(selected)).with("after", after()).with("retry_after", retryAfter)
+        .with("selected", flag(selected)).with("after", after()).with("retry_after", retryAfter).with("timed_out", flag(own.timedOut))
         .with("sqlstate", state.isEmpty() ? null : state).with("rolled_back", flag(own.rolledBack)).with("key_closed", flag(own.foundKeyClosed))
         .with("for_key", flag(own.inTransaction ? own.hasClosedKey : error.getClass().isAnnotationPresent(HoldsForKey.class)));
   }

@@ -18,6 +18,9 @@ final class Errors {
   /** The recorded errors with which a database has refused the data of a transaction. They are no bugs. */
   static final Set<Throwable> REJECTIONS = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+  /** The errors of actions that code may catch, and that park the invocation if they escape. */
+  static final Set<Throwable> UNDECLARED = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
   /** The errors parked of the requests that the actions of workflows have made with a key. Such a request stays open. */
   static final Set<Throwable> OF_PARKED_RUN = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -100,7 +103,8 @@ final class Errors {
   }
 
   private static Message problem(Throwable e, String message) {
-    return new Message().with("message", cut(message)).with("unknown", doubted(e) ? Boolean.TRUE : null);
+    boolean undeclared = UNDECLARED.contains(e instanceof CompletionException ? e.getCause() : e);
+    return new Message().with("message", cut(message)).with("unknown", doubted(e) ? Boolean.TRUE : null).with("undeclared", undeclared ? Boolean.TRUE : null);
   }
 
   static String cut(String text) {

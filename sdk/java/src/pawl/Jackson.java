@@ -1,7 +1,9 @@
 package pawl;
 
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -60,6 +62,15 @@ final class Jackson {
 
   static boolean converts(Class<?> type) {
     return marks(type).findAny().isPresent();
+  }
+
+  /** Reports whether Jackson encodes a field by its usual rules: it is public, annotated or has a getter, and is not ignored. */
+  static boolean shows(Field field) {
+    Class<?> owner = field.getDeclaringClass();
+    List<Method> getters = Stream.of(owner.getMethods()).filter(m -> m.getParameterCount() == 0 && m.getName().equalsIgnoreCase("get" + field.getName())).toList();
+    List<String> marks = Stream.<AnnotatedElement>concat(Stream.of(field), getters.stream()).flatMap(member -> Stream.of(member.getAnnotations()))
+        .map(mark -> mark.annotationType().getSimpleName()).filter(name -> name.startsWith("Json")).toList();
+    return !marks.contains("JsonIgnore") && (owner.isRecord() || Modifier.isPublic(field.getModifiers()) || !getters.isEmpty() || !marks.isEmpty());
   }
 
   static Optional<Codec.Pair> of(Shape shape) {

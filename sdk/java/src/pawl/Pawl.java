@@ -255,7 +255,7 @@ public final class Pawl {
   /**
    * Is {@link #act} with an input, which must be data: {@code actOn("charge", Receipt.class, bank::charge, order)}. A {@link
    * Workflow} finds the recorded result by name and input, so it never takes the result for another order. Operators see the input.
-   * The undo may be null.
+   * In edition 3 each try gets its own copy of the input. The undo may be null.
    */
   public static <I, T, X extends Exception> T actOn(String name, Class<T> result, ActionOn<I, T, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     return Actions.performOn(name, Codec.of(result), code, input, undo, options);
@@ -360,8 +360,10 @@ public final class Pawl {
 
   /** Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks. Its thread is then interrupted, too. */
   public static boolean cancelled() {
-    Run run = Context.get().run();
-    return run != null && (run.over || (run.interrupted && !Context.get().cleansUp() || run.isLate()) && Context.get().action() != null);
+    var c = Context.get();
+    boolean stops = c.run() != null && (c.run().over || c.run().interrupted && c.takesCancels() || c.own() != null && c.own().late);
+    if (stops && c.own() != null) c.own().knowsOfStop = true;
+    return stops;
   }
 
   /**

@@ -25,7 +25,13 @@ enum Rule {
   /** An action may be declared so. */
   AT_MOST_ONCE(2),
   /** Actions are patient without a policy that says so. */
-  PATIENT(3);
+  PATIENT(3),
+  /** The ending of a late try counts, unless its code has learnt of the time-out. */
+  LATE_ENDINGS_COUNT(3),
+  /** A warning names a try that has changed the input of the next one. */
+  CHANGED_INPUTS_ARE_NAMED(2),
+  /** Each try gets a copy instead. */
+  OWN_INPUTS(3);
 
   private final int since;
 

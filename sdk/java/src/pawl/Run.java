@@ -29,9 +29,8 @@ final class Run implements Runnable {
   int delegates; // so far
   Copies copies; // null until the method uses a map
   private final LineWriter writer; // of its connection
-  private final List<Thread> threads = new ArrayList<>(1); // guarded by this, as the next two
+  private final List<Thread> threads = new ArrayList<>(1); // guarded by this, as the next one
   private final List<Thread> acting = new ArrayList<>(); // those that run the code of an action
-  private final List<Thread> late = new ArrayList<>(); // those whose try of an action has timed out
   volatile boolean interrupted; // a cancel has reached its actions
   volatile boolean rests; // it is over since its workflow goes to disk
   private int ignoredEnds; // counts the uses of Pawl by a workflow that is over
@@ -169,7 +168,7 @@ final class Run implements Runnable {
 
   /** Runs the code of an action. A cancel interrupts the thread only meanwhile. */
   <T> T interruptible(Callable<T> code) throws Exception {
-    if (Context.get().cleansUp()) return code.call();
+    if (!Context.get().takesCancels()) return code.call();
     beginAction();
     try {
       return code.call();
@@ -178,19 +177,9 @@ final class Run implements Runnable {
     }
   }
 
-  /** Interrupts the action whose try has timed out, or with false ends that state on the thread of the action. */
-  synchronized void timeOut(Thread action, boolean now) {
-    if (now) {
-      late.add(action);
-      action.interrupt();
-    } else if (late.remove(action) && !over && !(interrupted && acting.contains(action))) {
-      Thread.interrupted();
-    }
-  }
-
-  /** Reports whether the try of the action on the calling thread has timed out. */
-  synchronized boolean isLate() {
-    return late.contains(Thread.currentThread());
+  /** Clears the interrupt of a time-out on the thread of its action, unless that thread has another reason to stop. */
+  synchronized void clearTimeOut() {
+    if (!over && !(interrupted && acting.contains(Thread.currentThread()))) Thread.interrupted();
   }
 
   private synchronized void beginAction() {

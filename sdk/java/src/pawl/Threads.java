@@ -8,7 +8,7 @@ final class Threads {
   private Threads() {}
 
   static Thread daemon(String name, Runnable work) {
-    var thread = new Thread(null, work, name, 0, false);
+    var thread = new WatchedThread(name, work);
     thread.setDaemon(true);
     return thread;
   }

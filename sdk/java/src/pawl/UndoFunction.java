@@ -52,8 +52,12 @@ public abstract class UndoFunction<I, R> extends Actor {
       Readings.requireWhole(name, "input", Readings.lost(run.get("input"), method.input(), input, true));
       Readings.requireWhole(name, "the result", Readings.lost(run.get("value"), results, result, run.has("from_newer")));
     }
+    TryInput<I> inputs = TryInput.decoded("the input", input, method.input());
+    TryInput<R> values = TryInput.decoded("the result", result, results);
     Actions.perform(name, Codec.of(Void.class), ownKey -> {
-      if (!DroppedWork.runAndAwait(this, input, run.text("key"), result)) run(input, run.text("key"), result);
+      I ownInput = inputs.take();
+      R ownResult = values.take();
+      if (!DroppedWork.runAndAwait(this, ownInput, run.text("key"), ownResult)) run(ownInput, run.text("key"), ownResult);
       return null;
     }, null, null, options().toArray(ActOption[]::new));
   }

@@ -1,0 +1,110 @@
+package pawl;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Enforces the timeout and the progressTimeout of a policy on one try of an action.
+ *
+ * <p>Since edition 3 a late ending counts if the code has not learnt of its time-out. A {@link WatchedThread} shows that. A virtual thread
+ * does not, so each interrupt counts as received, and none is sent during a call that would ignore it.
+ */
+final class TimeLimit {
+  private static final long RECHECK_MILLIS = 20;
+
+  private final Run run;
+  private final ActionTry own;
+  private final Backoff policy;
+  private final boolean countsLate;
+  private final Thread acting = Thread.currentThread();
+  private final CompletableFuture<String> late = new CompletableFuture<>(); // what the try has done; null if it is in time
+  private boolean interrupted; // guarded by this, as the next one
+  private boolean ended;
+
+  private TimeLimit(Run run, ActionTry own, Backoff policy) {
+    this.run = run;
+    this.own = own;
+    this.policy = policy;
+    countsLate = run.type().has(Rule.LATE_ENDINGS_COUNT);
+  }
+
+  /** Runs the code of a try. One that its time-out has ended throws Retry. */
+  static <T> T enforce(Run run, ActionTry own, Backoff policy, Callable<T> code) throws Exception {
+    return policy.timeout == null && policy.progressTimeout == null ? code.call() : new TimeLimit(run, own, policy).call(code);
+  }
+
+  private <T> T call(Callable<T> code) throws Exception {
+    if (acting instanceof WatchedThread watched) watched.noticed = false;
+    late.thenRun(this::interrupt);
+    Duration timeout = policy.timeout;
+    if (timeout != null) late.completeOnTimeout("timed out after " + Scalars.seconds(timeout), NANOSECONDS.convert(timeout), NANOSECONDS);
+    if (policy.progressTimeout != null) watchProgress();
+    try {
+      T value = code.call();
+      if (endingCounts()) return value;
+    } catch (Exception e) {
+      if (endingCounts()) throw e;
+    } finally {
+      close();
+    }
+    own.timedOut = run.link.can("tries");
+    throw new Retry("the try has " + late.join() + "s");
+  }
+
+  private synchronized boolean endingCounts() {
+    ended = true;
+    if (late.complete(null)) return true;
+    boolean unnoticed = !interrupted || acting instanceof WatchedThread watched && !watched.noticed && watched.isInterrupted();
+    return countsLate && !own.knowsOfStop && unnoticed;
+  }
+
+  private synchronized void close() {
+    ended = true;
+    late.complete(null);
+    own.late = false;
+    if (interrupted) run.clearTimeOut();
+  }
+
+  private synchronized void interrupt() {
+    if (ended) return;
+    own.late = true;
+    StackTraceElement[] stack = countsLate ? acting.getStackTrace() : new StackTraceElement[0];
+    if (!(acting instanceof WatchedThread) && ignoresInterrupts(stack)) {
+      CompletableFuture.delayedExecutor(RECHECK_MILLIS, MILLISECONDS, Runnable::run).execute(this::interrupt);
+      return;
+    }
+    if (Stream.of(stack).anyMatch(TimeLimit::isOfChannel)) own.knowsOfStop = true;
+    interrupted = true;
+    acting.interrupt();
+  }
+
+  private static boolean ignoresInterrupts(StackTraceElement[] stack) {
+    if (stack.length > 0 && stack[0].isNativeMethod() && !isOfJdk(stack[0])) return true;
+    return Stream.of(stack).takeWhile(TimeLimit::isOfJdk).anyMatch(frame -> frame.getMethodName().endsWith("Uninterruptibly")
+        || frame.getMethodName().equals("join") && frame.getClassName().equals(CompletableFuture.class.getName()));
+  }
+
+  private static boolean isOfJdk(StackTraceElement frame) {
+    return "java.base".equals(frame.getModuleName());
+  }
+
+  /** An interrupt ends the wait of a channel or a selector, and leaves no trace in the thread. */
+  private static boolean isOfChannel(StackTraceElement frame) {
+    return isOfJdk(frame) && (frame.getClassName().endsWith("ChannelImpl") || frame.getClassName().endsWith("SelectorImpl"));
+  }
+
+  private void watchProgress() {
+    if (late.isDone()) return;
+    long left = NANOSECONDS.convert(policy.progressTimeout) - (System.nanoTime() - own.progressedAt);
+    if (left <= 0) {
+      late.complete("saved no progress for " + Scalars.seconds(policy.progressTimeout));
+      return;
+    }
+    late.copy().completeOnTimeout(null, left, NANOSECONDS).thenRun(this::watchProgress); // the end of the try cancels the timer
+  }
+}
