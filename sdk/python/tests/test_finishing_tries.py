@@ -92,6 +92,50 @@ class Undos(WithPartner):
         self.assertEqual(self.status(), "failed")
         self.assert_refunded()
 
+    def test_a_run_that_is_parked_meanwhile_records_the_value(self) -> None:
+        async def order() -> bool:
+            question = await pawl.ask("approval", bool)
+            await self.charging()
+            return bool(question)
+
+        self.begin(order, self.refund)
+        self.assertEqual(self.status(), "parked")
+        self.assertEqual([step.value for step in self.order.steps("1") if step.name == "charge"], ["receipt"])
+
+    def test_a_release_that_mends_a_sibling_keeps_the_charge(self) -> None:
+        bugs = [KeyError("a bug")]
+
+        async def order() -> str:
+            charge = await self.charging()
+            if bugs:  # as a TaskGroup does
+                charge.cancel()
+                await asyncio.gather(charge, return_exceptions=True)
+                raise bugs.pop()
+            return await charge
+
+        self.begin(order, self.refund)
+        self.assertEqual(self.status(), "parked")
+        self.settled(self.release("v2", order, self.refund, edition=3), "done")
+        self.assertNotIn("refund", self.command("invocations", "ls", "-o", "json"))
+        self.assertEqual((self.partner.landed, self.effects), (["charge"], []))
+
+    def test_a_method_that_runs_again_keeps_its_charge(self) -> None:
+        restart(3)
+        test, troubles = self, [pawl.Retry("a sibling has failed", after=0)]
+
+        class Till(pawl.Actor):
+            async def sell(self) -> str:
+                charge = await test.charging(self)
+                if troubles:
+                    charge.cancel()
+                    raise troubles.pop()
+                return await charge
+
+        self.deploy(Till, self.refund)
+        self.assertEqual(pawl.start(Till.ref("1").sell).result(), "receipt")
+        self.assertNotIn("refund", self.command("invocations", "ls", "-o", "json"))
+        self.assertEqual((self.partner.landed, self.effects), (["charge"], []))
+
     def test_a_canceled_task_is_undone_after_a_success(self) -> None:
         async def order() -> None:
             (await self.charging()).cancel()

@@ -203,6 +203,9 @@ class Link:
         n, reply = m["n"], Reply(line, run)
         with self._lock:
             if run and run.over:
+                if m["op"] == "acted" and not run.is_over_for(m.get("key", "")):
+                    run.writer.add(line)
+                    run.writer.flush()
                 raise asyncio.CancelledError
             if self.failure:
                 raise self.failure

@@ -39,7 +39,8 @@ def _stop_if_over() -> None:
     """Ends the loop of a try that is over. CancelledError passes the `except Exception` that such a loop may have."""
     c = acting_context()
     assert c.run and c.own
-    if not (c.own.stop or c.own.ended or c.interrupted or c.run.over or time.monotonic() >= c.own.deadline):
+    is_over = c.own.ended or c.run.is_over_for(c.own.key)
+    if not (c.own.stop or is_over or c.interrupted or time.monotonic() >= c.own.deadline):
         return
     if Rules.PROGRESS_STOPS_TRY.holds():
         c.own.stopped = True

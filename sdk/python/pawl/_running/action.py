@@ -130,7 +130,7 @@ class Action:
         return bool(self._outcome and self._outcome.cancelled())
 
     def _must_stop(self, own: Try) -> bool:
-        return self._run.over if own.finishes else self._unwanted() or self._context.interrupted
+        return self._run.is_over_for(own.key) if own.finishes else self._unwanted() or self._context.interrupted
 
     def _may_try(self) -> bool:
         """After the return of the method, only a first try that waits for no limit and no time still begins."""
@@ -218,6 +218,8 @@ class Action:
 
     def _unused(self) -> Message:
         """Returns the member of an `acted` which says why the code will not get the value."""
+        if self._run.over:  # a replay gets it
+            return {}
         if self._abandoned():
             return {"unused": "abandoned"}
         return {"unused": "unawaited"} if self._run.is_workflow and self._run.work.stage == "returned" else {}
@@ -291,8 +293,11 @@ class Action:
         self._waiting = False
         if self._run.replay and "key" in reply:  # two open actions may have one name
             self._about["key"] = reply["key"]
+        if "finishes" in reply:
+            self._run.finishing.add(reply["key"])
         if reply.get("key") and not self._may_try():
-            await self._acted(ending(self._error()))  # it frees the permit
+            unbegun = {"ending": {"kind": "abandoned", "idle": True}} if "finishes" in reply else {}
+            await self._acted(ending(self._error()) | unbegun)  # it frees the permit
             raise self._error()
         return reply
 

@@ -153,7 +153,7 @@ def cancelled() -> bool:
     if (own := acting_context().own) and (own.stop or context.get().interrupted or time.monotonic() >= own.deadline):
         own.stopped = True
         return True
-    return run.over
+    return run.is_over_for(own.key) if own else run.over
 
 
 def outside() -> AbstractContextManager[None]:

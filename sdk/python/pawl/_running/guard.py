@@ -146,10 +146,10 @@ class Watch:
     def blocking_call(self) -> "asyncio.Future[Any] | None":
         """Is `awaited_thread`, and also finds a thread of anyio, in which Pydantic AI runs a plain tool."""
         inner: Any = self.work
-        while inspect.iscoroutine(getattr(inner, "cr_await", None)):
+        while inspect.iscoroutine(inner):
+            if inner.__name__ == "run_sync_in_worker_thread" and asyncio.isfuture(self.awaited):
+                return self.awaited
             inner = inner.cr_await
-        if getattr(inner, "__name__", "") == "run_sync_in_worker_thread" and asyncio.isfuture(self.awaited):
-            return self.awaited
         return self.awaited_thread()
 
 

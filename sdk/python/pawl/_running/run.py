@@ -73,6 +73,7 @@ class Run:
         self.is_workflow: bool = message["method"] == WORKFLOW
         self.rests = False  # it is over since its workflow goes to disk
         self.interrupted = False  # a cancel has reached its actions
+        self.finishing: set[str] = set()  # the keys of the actions whose tries run to their answers
         self.work = OpenWork()
         self.on_again: dict[str, Callable[[], None]] = {}  # by the keys of the actions that have reported a failed try
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
@@ -99,6 +100,10 @@ class Run:
     def failed(self) -> bool:
         """Reports whether the method has failed. The step may still wait for open actions."""
         return self.work.stage == "failed"
+
+    def is_over_for(self, key: str) -> bool:
+        """Reports whether a try no longer counts. One that runs to its answer still counts while its run is being parked."""
+        return self.over and not (self.rests and key in self.finishing and not self.ended)
 
     @property
     def checked(self) -> bool:
