@@ -12,7 +12,7 @@ LONG = pawl.backoff(timeout="1h")
 SHORT = pawl.backoff(timeout="50ms", attempts=2, first="1ms")
 
 
-class OutOfStock(pawl.Failure):
+class ShelfEmpty(pawl.Failure):
     pass
 
 
@@ -83,7 +83,7 @@ class Undos(WithPartner):
 
     def test_a_failure_waits(self) -> None:
         async def fail() -> None:
-            raise OutOfStock
+            raise ShelfEmpty
 
         async def order() -> None:
             await asyncio.gather(await self.charging(), fail())
@@ -184,7 +184,7 @@ class LateEndings(WithPartner):
         async def order() -> str:
             try:
                 return await pawl.act_on("send", code, "mail", SHORT)
-            except OutOfStock:
+            except ShelfEmpty:
                 return "refused"
             except Exception as e:
                 if not pawl.outcome_unknown(e):
@@ -218,7 +218,7 @@ class LateEndings(WithPartner):
     def test_a_late_refusal_reaches_its_handler(self) -> None:
         def send(what: str, key: str) -> None:
             self.partner.send(what)
-            raise OutOfStock
+            raise ShelfEmpty
 
         self.assertEqual(self.outcome(send), "refused")
 
