@@ -3,7 +3,7 @@
 import { Actor, actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
 import { undoOf, type Undo } from './calls.js'
-import { Declaration, declaredOf } from './declaration.js'
+import { Declaration, declaredOfAction } from './declaration.js'
 import { parts, questionOf, type Answer, type Question } from './question.js'
 import { request } from './request.js'
 import { awaitOne, closeOne, replyTo } from './waits.js'
@@ -111,15 +111,14 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function: write act(this, name, key => ...)`)
   const [limits, policies] = [options.filter(o => o instanceof Limit).map(l => l.members), options.filter(o => o instanceof Backoff)]
   const schemas = options.filter(isSchema)
-  const declarations = options.filter(o => o instanceof Declaration)
-  if (declarations.length > 1) throw new TypeError(`the action "${name}" can have one of readStep, repeatStep and keepStep`)
+  const declared = declaredOfAction(run, name, options.filter(o => o instanceof Declaration))
   const undos = options.filter(o => o && o !== transaction && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
   if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const policy = policies[0] ? withDefaults(policies[0]) : defaultPolicy
   if (policy?.members['patient'] || policy?.members['key_life']) run.link.need('patience')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, undo: undoOf(run, undos[0], bound), declared: declaredOf(run, declarations[0]), under: limits[0], also, backoff: policy?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
+  const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, undo: undoOf(run, undos[0], bound), ...declared, under: limits[0], also, backoff: policy?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
   const action = new Action(run, name, code, policy, schemas[0])
   return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }

@@ -19,7 +19,7 @@ export function problemOf(e: unknown): Problem {
   const { message, stack, ...rest } = describe(e)
   const recorded = problems.get(e as object)
   const isNoBug = recorded?.thrown && !recorded.stack && hasRule('declaredRefusals') // such as a constraint that a transaction has violated
-  const flags = { unknown: doubted.has(e as object) || undefined, undeclared: recorded?.undeclared }
+  const flags = { unknown: doubted.has(e as object) || undefined, undeclared: recorded?.undeclared, unconfirmed: recorded?.unconfirmed }
   return { ...rest, message: message.slice(0, textLimit), stack: isNoBug ? undefined : stack?.slice(0, textLimit), ...flags }
 }
 

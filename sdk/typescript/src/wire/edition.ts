@@ -18,6 +18,8 @@ const rules = {
   progressStopsTry: 2,
   /** An event that an async function takes after losing a race is reported. */
   losersReported: 2,
+  /** An action may be declared `atMostOnce`. */
+  atMostOnce: 2,
   /** The default policy is patient. */
   patient: 3,
   /** New runs are exact, and have repeatable globals: see running/globals.ts. */

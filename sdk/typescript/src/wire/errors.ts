@@ -99,6 +99,20 @@ export class Retry extends Error {
 /** `throw retry(cause, '5s')` runs the method or action again. Without a time, the waits grow. */
 export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
 
+/** @internal Its wait is that of a server, which does not replace the backoff of an action. */
+export class ServerRetry extends Retry {}
+
+/** @internal */
+export class NotDone extends ServerRetry {}
+
+/**
+ * `throw notDone(cause)` tries an action again, and declares that this whole try has had no effect, as after the status 429 or 401. So a later
+ * refusal reaches its handler, the key does not age, and an action that is `atMostOnce` gets another try. The doubt of earlier tries stays.
+ *
+ * `after`, or else the Retry-After in the cause, only lengthens the backoff. Outside of an action it is `retry`.
+ */
+export const notDone = (cause: unknown, after?: Duration): Error => new NotDone(cause, after === undefined ? after : seconds(after))
+
 /** @internal Ends the code of an action whose outcome only a person can decide. The invocation is parked. */
 export class ActionFault extends Error {}
 
@@ -153,6 +167,7 @@ export function membersOf(e: unknown, depth = 0): unknown[] {
 export function meaningOf(e: unknown): unknown {
   const members = membersOf(e)
   const urgent = members.find(m => hasCode(m, 'canceled')) ?? members.find(m => m instanceof Retry)
+  if (urgent instanceof NotDone && !members.every(m => m instanceof NotDone)) return new ServerRetry(urgent.reason, urgent.after) // another part may have happened
   if (urgent || !members.every(m => inherits(m, Failure) || m instanceof InDoubt || isRefusal(m))) return urgent ?? e
   return members.find(m => inherits(m, PawlError)) ?? members.find(outcomeUnknown) ?? members[0]
 }

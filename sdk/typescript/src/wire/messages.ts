@@ -29,12 +29,13 @@ export interface Problem {
   thrown?: { node?: string } // other languages have other members
   unknown?: boolean
   undeclared?: boolean // it parks the invocation if it escapes
+  unconfirmed?: boolean // of an action that is at most once
   key?: string // of an agent's step that may have happened
 }
 
 /** How a try of an action has ended. */
 export interface Description {
-  kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'signal' | 'misuse' | 'unknown'
+  kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'not_done' | 'signal' | 'misuse' | 'unknown'
   place?: 'transaction' | 'agent' | 'model'
   selected?: boolean
   after?: number
