@@ -323,3 +323,19 @@ test('a redo goes back over a declared tell and offer, and sends neither again',
   assert.equal((await settled(order)).status, 'done')
   assert.deepEqual(effects, ['look', 'mail', 'look'])
 })
+
+test('the tries of an action share their input, and a change gets one warning', async () => {
+  const pay = lines => effects.push((lines[0] -= 30)) < 3 && Promise.reject(answering(503))
+  await outcome(() => pawl.actOn('pay', pay, [1000], quick))
+  assert.deepEqual([effects, lines.filter(([, text]) => text.includes('has changed its input')).length], [[970, 940, 910], 1])
+})
+
+test('a late value does not count', async () => {
+  await outcome(() => pawl.act('mail', () => pause(20).then(() => effects.push('mail')), pawl.backoff({ timeout: '1ms', first: '1ms', attempts: 2 })))
+  assert.deepEqual(effects, ['mail', 'mail'])
+})
+
+test('only notDone repeats an action that is at most once', async () => {
+  const { status } = await outcome(() => pawl.act('post', failing(pawl.notDone(answering(429)), pawl.retry('lost')), quick, pawl.atMostOnce))
+  assert.deepEqual([status, effects], ['parked', ['try', 'try']])
+})

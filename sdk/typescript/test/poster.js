@@ -1,0 +1,13 @@
+// A process for tries.test.js to kill: node poster.js DIRECTORY URL. It posts at most once.
+
+import * as pawl from 'pawl'
+
+const [dir, url] = process.argv.slice(2)
+pawl.edition(3, pawl.backoff({ timeout: '2s' }))
+
+const post = async path => (await fetch(`${url}/${path}`, { method: 'POST' })).text()
+const order = pawl.workflow('order', () => pawl.actOn('post', post, 'post/1', pawl.atMostOnce))
+
+pawl.connect({ engine: `local:${dir}?durability=process`, version: 'v1' })
+await pawl.serve(order)
+await pawl.start(order.ref('1'))
