@@ -5,6 +5,7 @@ import { typeOf, type Servable } from './app/type.js'
 import { exploration } from './calls/process.js'
 import { clock } from './running/context.js'
 import type { Hosted } from './running/execution.js'
+import { hasRule } from './wire/edition.js'
 import { PawlError } from './wire/errors.js'
 import { Link } from './calls/link.js'
 import { releaseGlobals } from './running/globals.js'
@@ -124,7 +125,10 @@ class Exploration extends Link {
 
   /** The methods of a dead process never go on, not even in a catch or a finally. */
   #restart(): void {
-    for (const run of this.runs.values()) this.ended(run)
+    for (const run of this.runs.values()) {
+      this.ended(run)
+      if (hasRule('deathsStopTries')) run.stopTries(new PawlError('fenced', 'the process has died in the exploration'))
+    }
     for (const [n, wait] of this.waits) if (wait.background) this.waits.delete(n)
     this.instances.clear()
     super.opened(this.connection!)

@@ -7,6 +7,7 @@ import { durableModel, type Model } from './agents/vercel-model.js'
 import { warnIfUntested } from './agents/versions.js'
 import { Actor } from './calls/actor.js'
 import { inherits } from './wire/errors.js'
+import { logOnce } from './wire/logging.js'
 
 export { Stopped, type DurableOptions } from './agents/actions.js'
 export { toolKey } from './agents/steps.js'
@@ -118,6 +119,7 @@ function identityOf(settings: Settings): Identity {
 
 /** Returns the settings that make steps of the model calls and the tools of one run. */
 function durableParts({ tools, _internal, experimental_prepareStep, prepareStep = experimental_prepareStep }: Settings, actions: AgentActions): Settings {
+  for (const name of actions.options.atMostOnce) if (!tools?.[name]) logOnce('warn', `atMostOnce names the tool ${name}, which the agent does not have: check its spelling`)
   return {
     _internal: { generateId: () => actions.nextId(), ..._internal }, // for the ids of approvals
     tools: tools && Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, durableTool(name, tool, actions)])),
@@ -143,7 +145,20 @@ function durableTool(name: string, tool: Tool, actions: AgentActions): Tool {
   if (!tool.execute || actions.options.plainTools.includes(name)) return tool
   return {
     ...tool,
-    execute: (input, call) => actions.callTool(name, call.toolCallId, input, call.abortSignal, contextOf(call), abortSignal => finalResult(tool.execute!(input, { ...call, abortSignal }))),
+    execute: (input, call) => actions.callTool(name, call.toolCallId, input, call.abortSignal, contextOf(call), (own, takeSignal) => finalResult(tool.execute!(own, withSignal(call, takeSignal)))),
+  }
+}
+
+/** The getter shows whether a tool takes its signal. */
+function withSignal<C>(call: C, takeSignal: () => AbortSignal): C {
+  return {
+    ...call,
+    get abortSignal(): AbortSignal {
+      return takeSignal()
+    },
+    set abortSignal(other: AbortSignal) {
+      takeSignal = () => other
+    },
   }
 }
 

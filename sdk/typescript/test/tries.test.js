@@ -110,7 +110,7 @@ test('a charge that has lost a race is reported', async () => {
   const release = partner.hold()
   await resultOf(() => Promise.race([charge(1), pawl.act('other', () => partner.received(1))]).finally(release))
   assert.deepEqual(partner.standing(), ['charge/1'])
-  assert.match(await command('invocations', '--reports', '--json'), /charge/)
+  assert.match(await command('invocations', 'ls', '--only', 'reports', '--json'), /charge/)
 })
 
 const tooShort = pawl.backoff({ timeout: '5ms', attempts: 3 })

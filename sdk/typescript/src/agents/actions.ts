@@ -2,11 +2,12 @@
 
 import { randomUUID } from 'node:crypto'
 import { Actor } from '../calls/actor.js'
-import { callbackHint, readHint, type Declaration } from '../calls/declaration.js'
-import { act, actOn } from '../calls/flow.js'
+import { atMostOnce, callbackHint, readHint, type Declaration } from '../calls/declaration.js'
+import { act, actOn, ofTool, type ActOption } from '../calls/flow.js'
 import { backoff, isPatient, withDefaults, type Backoff } from '../running/backoff.js'
-import { context, inMethodOf, leaveAction, signal, unrepeated } from '../running/context.js'
+import { context, countsLate, inMethodOf, leaveAction, signal, signalForPawl, unrepeated } from '../running/context.js'
 import { describe, recordedAs } from '../running/ending.js'
+import { inputOfTries } from '../running/inputs.js'
 import type { Limit } from '../running/limit.js'
 import type { Log } from '../running/log.js'
 import { misuse } from '../running/misuse.js'
@@ -33,6 +34,8 @@ export interface DurableOptions {
   preview?: Pick<Log<unknown>, 'preview'>
   /** These tools and callbacks run as code of the method, not as actions, so they can call actors and make their own actions. */
   plainTools?: readonly string[]
+  /** These tools are `atMostOnce`. After a crash or a try without an answer the run is parked for a settlement, since the model would call the tool again. */
+  atMostOnce?: readonly string[]
   /** Default: 500 ms before the second try, and 8 tries unless the default policy is patient. */
   modelPolicy?: Backoff
   /** The default is that of `modelPolicy`. */
@@ -65,16 +68,25 @@ function addAdvice(e: PawlError): void {
   if (e.code === 'read_only' && !e.message.endsWith(advice)) e.message += advice
 }
 
+function checkAtMostOnce(tools: readonly string[], plainTools: readonly string[], isNested: boolean): void {
+  if (!Array.isArray(tools)) throw new TypeError("atMostOnce must be an array of the names of tools: write atMostOnce: ['post']")
+  for (const tool of tools) {
+    if (plainTools.includes(tool)) throw new TypeError(`the plain tool ${tool} is no action: give atMostOnce to the action in its code`)
+    if (isNested) throw misuse('bad_method', `the tool ${tool} of a sub-agent is no action, and cannot be atMostOnce: give that tool to the outer agent`)
+  }
+}
+
 /** Says how the journal keeps the exception of a nested step, which is no action of its own. */
 function nestedEnding({ kind, selected }: Description, step: Step): End {
   if (hasRule('declaredRefusals') && step.isLasting && kind !== 'refusal') return { temporary: true, openKey: step.key }
-  return { temporary: kind === 'retry' || kind === 'network' || !!selected || (kind === 'unknown' && isPatient()) }
+  return { temporary: kind === 'retry' || kind === 'not_done' || kind === 'network' || !!selected || (kind === 'unknown' && isPatient()) }
 }
 
 /** A model call, a tool or a callback. */
 interface Work {
   name: string
-  code(abort: AbortSignal, step: Step): Promise<End>
+  /** The late end of code that has not taken its signal counts. */
+  code(takeSignal: () => AbortSignal, step: Step): Promise<End>
   policy: Backoff
   limits?: readonly Limit[]
   hint?: Declaration
@@ -110,18 +122,19 @@ export class AgentActions {
   readonly parent: Step | undefined
   readonly options: Required<Omit<DurableOptions, 'preview'>> & DurableOptions
 
-  constructor(actor: Actor | undefined, { name = 'agent', preview, plainTools = [], modelPolicy = defaultPolicy, toolPolicy = defaultPolicy, limits = [], ...unknown }: DurableOptions) {
+  constructor(actor: Actor | undefined, { name = 'agent', preview, plainTools = [], atMostOnce: onceOnly = [], modelPolicy = defaultPolicy, toolPolicy = defaultPolicy, limits = [], ...unknown }: DurableOptions) {
     leaveAction()
     const here = context.getStore()
     this.parent = here?.action ? runningStep.getStore()?.step : undefined
     if (!(actor instanceof Actor) && !here?.run?.inWorkflow && !runningStep.getStore()) throw new TypeError('the first argument must be the actor whose method runs the agent: pass this')
-    for (const other in unknown) throw new TypeError(`the options have ${other}: use name, preview, plainTools, modelPolicy, toolPolicy and limits`)
+    for (const other in unknown) throw new TypeError(`the options have ${other}: use name, preview, plainTools, atMostOnce, modelPolicy, toolPolicy and limits`)
     if (!Array.isArray(plainTools)) throw new TypeError(`plainTools must be an array of names: write plainTools: ['${plainTools}']`)
+    checkAtMostOnce(onceOnly, plainTools, !!this.parent)
     this.#actor = actor
     this.#run = (actor ? inMethodOf(actor, 'durable', () => context.getStore()) : here)!.run!
     this.#namesakes = Namesakes.in(this.#run, name)
     this.#isLate = this.#namesakes.openSteps > 0
-    this.options = { name, preview, plainTools, modelPolicy, toolPolicy, limits }
+    this.options = { name, preview, plainTools, atMostOnce: onceOnly, modelPolicy, toolPolicy, limits }
     if (this.parent) this.parent.isLasting = true
   }
 
@@ -172,14 +185,14 @@ export class AgentActions {
     const { preview, modelPolicy: policy, limits } = this.options
     const [name, prompt] = [`model ${++this.#modelCalls}`, this.#prompt]
     let last: unknown
-    const code = async (abort: AbortSignal): Promise<End> => {
+    const code = async (takeSignal: () => AbortSignal): Promise<End> => {
       let text = ''
       const show = (piece: string) => {
         text += piece
         preview?.preview(piece)
       }
       try {
-        return { ...recorded(await request(abort, show)), prompt, seed: randomUUID() }
+        return { ...recorded(await request(takeSignal(), show)), prompt, seed: randomUUID() }
       } catch (e) {
         if (signal().aborted) return { stopped: text } // it is recorded after a cancel, and dropped after a time-out
         last = e instanceof Retry && e.reason instanceof Error ? e.reason : e
@@ -209,12 +222,14 @@ export class AgentActions {
   }
 
   /** Returns the result of a tool. After a cancel it throws an error whose text is meant for the model. */
-  async callTool(tool: string, callId: string, input: unknown, caller: AbortSignal | undefined, shared: unknown, execute: (signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
+  async callTool(tool: string, callId: string, input: unknown, caller: AbortSignal | undefined, shared: unknown, execute: (input: unknown, takeSignal: () => AbortSignal) => Promise<unknown>): Promise<unknown> {
     if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callTool(tool, callId, input, caller, shared, execute)
     const name = counted(this.#counts, `tool ${this.#modelCalls} ${tool} ${callId}`) // some servers give all calls the same id
     const call = this.#inDoubt.begin(this.#modelCalls, tool, input)
+    const nextInput = inputOfTries(`the tool ${tool}`, input)
+    const hint = this.options.atMostOnce.includes(tool) ? atMostOnce : undefined
     try {
-      return restored(await this.#perform({ name, code: async abort => recorded(await execute(abort)), policy: this.options.toolPolicy, call, caller, shared }))
+      return restored(await this.#perform({ name, code: async takeSignal => recorded(await execute(nextInput(), takeSignal)), policy: this.options.toolPolicy, hint, call, caller, shared }))
     } catch (e) {
       this.#inDoubt.add(call)
       throw inherits(e, Stopped) ? new Stopped('The user stopped the turn before this tool had finished. It may or may not have taken effect.') : e
@@ -229,7 +244,7 @@ export class AgentActions {
     if (this.options.plainTools.includes(callback) || !this.#run.link.can('replay') || this.#run.stage !== 'running') return call()
     if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callBack(callback, callId, shared, call)
     let result: Promise<unknown> | undefined
-    const code = async (_: AbortSignal, step: Step): Promise<End> => {
+    const code = async (_: unknown, step: Step): Promise<End> => {
       let waited = false
       const timer = setImmediate(() => (waited = true))
       const value = await (result = (async () => call())()).finally(() => clearImmediate(timer))
@@ -245,33 +260,38 @@ export class AgentActions {
     const policy = policyOfStep(own, hint === readHint)
     const { parent } = this
     const { errors, checked } = this.#run.type
-    const journal = parent?.journal ?? new Journal(!!again && !checked, this.#inherits && !again)
+    const journal = parent?.journal ?? new Journal(!!again && !checked, this.#inherits && !again, hint === atMostOnce)
     const path = parent ? `${this.#ownLane().name}/${name}` : ''
     return (parent ?? this.#namesakes).memory.tracking(shared, async tracked => {
       let ran: { error?: unknown } | undefined
       const execute = async (): Promise<End> => {
-        const [step, stop] = [new Step(journal, path, call?.openKey), signal()]
+        const [step, stop, thisTry] = [new Step(journal, path, call?.openKey), signalForPawl(), context.getStore()?.try]
+        const abort = caller ? AbortSignal.any([caller, stop]) : stop
+        const takeSignal = (): AbortSignal => {
+          if (thisTry) thisTry.listens = true
+          return abort
+        }
         ran = {}
         tracked.begin()
         try {
-          const end = await runningStep.run({ step }, code, caller ? AbortSignal.any([caller, stop]) : stop, step)
+          const end = await runningStep.run({ step }, code, takeSignal, step)
           if (step.strayKeys > 0 && this.#run.mistake) throw this.#run.mistake // no later attempt would find it again
           return end.again || !shared ? end : { ...end, changes: tracked.changes() }
         } catch (error) {
           const meaning = meaningOf(error)
           if (hasRule('mistakesStop') && meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
           const described: Description = caller?.aborted ? { kind: 'aborted', framework: true } : { ...describe(this.#run, meaning, policy), framework: isOfFramework(meaning) }
-          if (stop.aborted || (!parent && (described.kind === 'retry' || inherits(meaning, Failure)))) throw error
+          if ((stop.aborted && !(thisTry && countsLate(thisTry))) || (!parent && (described.kind === 'retry' || described.kind === 'not_done' || inherits(meaning, Failure)))) throw error
           ran = { error }
           const end = { raised: formOf(error, errors), changes: tracked.changes() }
           if (parent) return { ...end, ...nestedEnding(described, step) }
           const raised = new Raised(error, end)
-          recordedAs.set(raised, [error, { text: `${raised.errorName}: ${raised.message}`, ...described, key_unread: !journal.keyWasRead }])
+          recordedAs.set(raised, [error, { text: `${raised.errorName}: ${raised.message}`, ...described, key_unread: !journal.keyWasRead && !journal.atMostOnce }])
           throw raised
         }
       }
       const part = (suffix: string, oneTry: (key: string) => Promise<End>) =>
-        context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits, hint))
+        context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits, hint, call && ofTool))
       let unknown = false
       const end = await (parent ? journal.nested(path, execute) : journal.perform(part, execute, hint === readHint ? 'model' : 'agent')).catch((e: unknown) => {
         const keyInDoubt = problems.get(e as object)?.key
@@ -297,7 +317,7 @@ export class AgentActions {
     return (this.#lane = { name: number === 1 || this.#run.inWorkflow ? name : `${name}/run ${number}`, number })
   }
 
-  async #act(step: string, code: (key: string) => Promise<End>, ...options: (Backoff | Limit | Declaration | undefined)[]): Promise<End> {
+  async #act(step: string, code: (key: string) => Promise<End>, ...options: ActOption[]): Promise<End> {
     this.#namesakes.openSteps++
     try {
       const lane = this.#ownLane()

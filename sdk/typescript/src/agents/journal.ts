@@ -2,8 +2,9 @@
 // An action cannot contain actions, so the code runs under a chain of actions: its parts. A part ends when a nested step ends,
 // and records that end. The last part records the end of the code. A replay reads the parts without running the code.
 // If the last part is missing, the code starts again with its key, and its nested steps get their ends.
+// Code that is at most once must not start again, so it has only one part.
 
-import { context, signal, type Try } from '../running/context.js'
+import { context, countsLate, signal, signalForPawl, type Try } from '../running/context.js'
 import { digestOf } from './memory.js'
 import { endIn, type End } from './records.js'
 
@@ -26,7 +27,7 @@ export class Journal {
   #left = false
   #closed = false
 
-  constructor(readonly mayLeave: boolean, readonly sharesKey: boolean) {}
+  constructor(readonly mayLeave: boolean, readonly sharesKey: boolean, readonly atMostOnce: boolean) {}
 
   keyOf(path: string): string {
     return !path || this.sharesKey ? this.#key : digestOf(`${this.#key}\n${path}`)
@@ -46,7 +47,7 @@ export class Journal {
       this.#ends.set(path, end)
       this.#unsaved.set(path, end)
     }
-    while (!this.#closed && !end.temporary && this.#unsaved.has(path)) {
+    while (!this.#closed && !this.atMostOnce && !end.temporary && this.#unsaved.has(path)) {
       this.#wake()
       await new Promise<void>(resolve => this.#waiting.push(resolve))
       stop.throwIfAborted()
@@ -94,10 +95,11 @@ export class Journal {
   }
 
   async #part(code: () => Promise<End>, place: 'agent' | 'model'): Promise<End> {
-    context.getStore()!.try!.facts = { place }
+    const own = context.getStore()!.try!
+    own.facts = { place }
     const news = new Promise<undefined>(resolve => (this.#wake = () => resolve(undefined)))
     const running = (this.#running ??= this.#start(code))
-    const stop = signal()
+    const stop = signalForPawl()
     const forget = (): void => {
       if (this.#running === running && !this.#left) this.#running = undefined
     }
@@ -117,6 +119,7 @@ export class Journal {
       forget()
       return await running.end
     } finally {
+      own.listens ||= !countsLate(running.first)
       stop.removeEventListener('abort', abort)
     }
   }

@@ -3,7 +3,8 @@
 // The types name only the members of the SDK's provider specification that this file reads. The package then needs no
 // dependency on `ai`, and passes on all other members unchanged.
 
-import { Retry } from '../wire/errors.js'
+import { hasRule } from '../wire/edition.js'
+import { Retry, ServerRetry } from '../wire/errors.js'
 import type { AgentActions } from './actions.js'
 
 /** A part of a stream, or of the content of an answer. */
@@ -64,7 +65,8 @@ async function retrying<T>(request: () => PromiseLike<T>): Promise<T> {
     return await request()
   } catch (e) {
     const error = e as ProviderError | undefined
-    throw error?.isRetryable && !isLasting(error.data?.error) ? new Retry(e, retryAfter(error)) : e
+    if (!error?.isRetryable || isLasting(error.data?.error)) throw e
+    throw hasRule('serverWaits') ? new ServerRetry(e, retryAfter(error)) : new Retry(e, retryAfter(error))
   }
 }
 

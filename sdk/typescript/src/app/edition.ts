@@ -19,6 +19,7 @@ let givenPolicy: Backoff | undefined
  *   and its call of `fetch` parks the run.
  * - The exception of an action is a refusal only if it is a Failure, or has a class in the workflow's option `errors`. After any
  *   other exception the action is tried again with the same key, until it has an answer.
+ * - A try with an undo and a time-out runs to its answer, also after a cancel. Each try gets its own copy of its input.
  * - An unexpected exception parks a run, and an invocation that has undos. Such a run is tried once on each release that joins,
  *   unless it has cleaned up.
  * - `saveProgress` throws once the try is canceled or has timed out.

@@ -6,6 +6,7 @@ import { noFields, Workflow, WorkflowRun } from '../calls/workflow.js'
 import { backoffsOf, isPatient } from '../running/backoff.js'
 import { context } from '../running/context.js'
 import type { Hosted } from '../running/execution.js'
+import { inputOfTries } from '../running/inputs.js'
 import { limitsOf } from '../running/limit.js'
 import { LogField } from '../running/log.js'
 import { callWorkflow } from '../running/stack.js'
@@ -34,7 +35,8 @@ function undoType({ name, code, options, input: schema }: UndoFunction): Hosted 
   if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
   const method = (input: unknown) => {
     const [key, result] = [undoneId(), received('the result', context.getStore()!.run!.message.value)]
-    return act(name, async () => finish(code(input, key, result)), ...options)
+    const nextArguments = inputOfTries(`the undo function ${name}`, [input, key, result] as const)
+    return act(name, async () => finish(code(...nextArguments())), ...options)
   }
   const of = { input: schema && { [undoMethod]: schema } }
   return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod], ...rulesOfTypes() }, make: () => new State(name, {}) }

@@ -2,7 +2,7 @@
 
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
-import { act, actOn, isOwner, transaction, undoneId, type ActOption as Option, type Owner } from './flow.js'
+import { act, actOnCopies, isOwner, transaction, undoneId, type ActOption as Option, type Owner } from './flow.js'
 import { startOf } from './many.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
@@ -59,8 +59,8 @@ export class Database<C> {
     const owner = isOwner(args[0]) ? args[0] : undefined
     const [name, code, input, ...options] = args.slice(owner ? 1 : 0) as [string, Fn, unknown, ...Option[]]
     if (typeof code !== 'function') throw new TypeError(`the transaction "${name}" needs a function, and then its input: write db.transactOn(name, (tx, input) => ..., input)`)
-    const oneTry = (given: unknown, key: string) => this.#commitOnce(name, (tx: C) => code(tx, given), key)
-    return owner ? actOn(owner, name, oneTry, input, ...options, transaction) : actOn(name, oneTry, input, ...options, transaction)
+    const marked = [name, code, input, ...options, transaction]
+    return actOnCopies(owner ? [owner, ...marked] : marked, (_, nextInput, key) => this.#commitOnce(name, (tx: C) => code(tx, nextInput()), key))
   }
 
   #commitOnce(name: string, code: Fn, key: string): Promise<unknown> {

@@ -10,6 +10,7 @@ import { awaitOne, closeOne, replyTo } from './waits.js'
 import { WorkflowRun } from './workflow.js'
 import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
+import { inputOfTries } from '../running/inputs.js'
 import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
 import { hasRule } from '../wire/edition.js'
@@ -36,6 +37,9 @@ export type ActOption = Undo | Limit | Backoff | Schema | Declaration | undefine
 /** @internal The option with which `transact` marks its action. */
 export const transaction = {} as ActOption
 
+/** @internal The option with which an agent marks the action of a tool. */
+export const ofTool = {} as ActOption
+
 /** The owner of an action: `this` in a method, or the third argument of a workflow's function. */
 export type Owner = Actor | WorkflowRun
 
@@ -47,7 +51,7 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  * result instead. If the process dies in between, the code runs again with the same key.
  *
  * A Failure is a refusal: it says that nothing has happened, and is recorded and thrown. So is an exception whose class the workflow
- * lists in `errors`. After an error of the network or `retry`, the code runs again. It also does after any other exception, and the
+ * lists in `errors`. After an error of the network, `retry` or `notDone`, the code runs again. It also does after any other exception, and the
  * tenth of those parks the invocation, unless its policy is patient.
  * The options are an undo, a `backoff`, a `Declaration`, up to four limits, for which each try waits, and a Standard Schema of the result.
  * A result that does not fit the schema parks the invocation, also if an earlier release has recorded the result.
@@ -60,6 +64,9 @@ export const isOwner = (first: unknown): first is Owner => first instanceof Acto
  *
  * A step ends after its open actions. Once the method has returned or failed, no further try begins; after a failure,
  * the `signal()` of the running tries is aborted.
+ *
+ * A try runs to its answer if it has a `timeout` and no `progressTimeout`, and is `atMostOnce` or, in edition 3, has an undo. No cancel and no
+ * failure aborts its signal, so its undo cannot overtake it. After a cancel the undo gets its value, and act throws `canceled`.
  *
  * The first argument, `this`, ties the action to the method that holds this actor, also behind a shared queue or pool.
  * There a workflow passes its run.
@@ -74,14 +81,23 @@ export function act(...args: unknown[]): Promise<unknown> {
 /**
  * Is `act` with an input, which must be data: `actOn('charge', charge, order)` calls `charge(order, key)`. A replay finds the
  * record by the name and the input, and parks the run instead of using the result for another input.
+ *
+ * In edition 3 each try gets its own copy of the input as it is at this call.
  */
 export function actOn<I, T>(name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
 export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
 export function actOn(...args: unknown[]): Promise<unknown> {
+  return actOnCopies(args, (code, nextInput, key) => code(nextInput(), key))
+}
+
+/** @internal Is `actOn` with its arguments, for a try that may call the code more than once. */
+export function actOnCopies(args: unknown[], oneTry: (code: Fn, nextInput: () => unknown, key: string) => unknown): Promise<unknown> {
   return withOwner('actOn', args, (bound, [name, code, input, ...options]) => {
     running('actOn').link.need('replay')
     if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function, and then its input: write actOn(name, (input, key) => ..., input)`)
-    return begin(bound, [name, (key: string) => code(input, key), ...options], comparable(`the input of the action "${name}"`, input))
+    const recorded = comparable(`the input of the action "${name}"`, input)
+    const nextInput = inputOfTries(`the action "${name}"`, input)
+    return begin(bound, [name, (key: string) => oneTry(code as Fn, nextInput, key), ...options], recorded)
   })
 }
 
@@ -112,13 +128,13 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   const [limits, policies] = [options.filter(o => o instanceof Limit).map(l => l.members), options.filter(o => o instanceof Backoff)]
   const schemas = options.filter(isSchema)
   const declared = declaredOfAction(run, name, options.filter(o => o instanceof Declaration))
-  const undos = options.filter(o => o && o !== transaction && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
+  const undos = options.filter(o => o && o !== transaction && o !== ofTool && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
   if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const policy = policies[0] ? withDefaults(policies[0]) : defaultPolicy
   if (policy?.members['patient'] || policy?.members['key_life']) run.link.need('patience')
   const also = limits.length > 1 ? limits.slice(1) : undefined
-  const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, undo: undoOf(run, undos[0], bound), ...declared, under: limits[0], also, backoff: policy?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
+  const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, tool: options.includes(ofTool) || undefined, undo: undoOf(run, undos[0], bound), ...declared, under: limits[0], also, backoff: policy?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
   const action = new Action(run, name, code, policy, schemas[0])
   return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }

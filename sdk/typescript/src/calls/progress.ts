@@ -1,6 +1,6 @@
 // The progress of a long action, with which its next try begins.
 
-import { context, type Try } from '../running/context.js'
+import { context, interruptionOf, type Try } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import { present, received } from '../values/data.js'
@@ -26,7 +26,7 @@ function saving(what: string, progress: unknown): [Fields, Run] {
 /** Throws the reason if the try has been told to stop. Edition 1 only logs that. */
 function stopIfOver(what: string): void {
   const { run, own, cleansUp } = runningTry(what)
-  const stop = [own.signal, run.signal(!cleansUp)].find(signal => signal?.aborted)
+  const stop = [own.signal, interruptionOf(run, own, cleansUp)].find(signal => signal?.aborted)
   if (!stop) return
   if (!hasRule('progressStopsTry')) return logOnce('warn', `an action of ${run.name} saves progress after its try was told to stop: end its loop when signal() is aborted, or declare edition(3), in which ${what} throws`)
   own.listens = true
@@ -43,7 +43,7 @@ function send(message: Fields, run: Run): void {
  * `savedProgress`. It waits for nothing, so a crash can lose the newest values: see `commitProgress`.
  *
  * After a cancel, a time-out of the try or a lost connection it sends the value, and then throws the reason of `signal()`, so that the
- * loop around it ends.
+ * loop around it ends. No cancel reaches a try that runs to its answer, so give a long action with an undo a `progressTimeout`.
  *
  * An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
  */

@@ -11,7 +11,7 @@ import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, Pawl
 import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
-import { context, hooked, unrepeated, type Try } from './context.js'
+import { context, countsLate, hooked, interruptionOf, unrepeated, type Try } from './context.js'
 import { abandoned, endingOf, isUnexplained, parking, recordedAs, type Ending } from './ending.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
@@ -54,6 +54,7 @@ export class Action {
         reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now: replay?.endQuietly() }, run)
         break
       }
+      if (reply.finishes && run.inWorkflow && run.returned && !members['error']) members['unused'] = 'unawaited'
       const reported = this.#request({ op: 'acted', key, ...members })
       reply = await (members['retry'] ? this.#nextTry(reported, false, true) : members.ending ? this.#verdict(reported, reply.key) : reported)
       if (thrown && !reply.error && !reply.key) throw this.#withLive(inDoubt(thrown[0], reply.unknown), thrown)
@@ -122,7 +123,7 @@ export class Action {
   /** Waits for an answer that may allow a try. The end of the method ends the wait; its return spares a prompt one, which waits for no limit and no time. */
   #nextTry(answer: Promise<Message>, prompt: boolean, tried: boolean): Promise<Message> {
     const { run } = this
-    const givenUp = () => run.failed || (run.stage === 'returned' && !prompt)
+    const givenUp = () => run.failed || (run.returned && !prompt)
     return new Promise((resolve, reject) => {
       const giveUp = () => {
         const error = this.#givenUp(tried)
@@ -139,10 +140,10 @@ export class Action {
     })
   }
 
-  async #try({ key, turn, value: saved, closes_unless: closesUnless }: Message): Promise<Ending> {
+  async #try({ key, turn, value: saved, closes_unless: closesUnless, finishes }: Message): Promise<Ending> {
     const { run, name, policy } = this
     if (run.onDisk) return abandoned(this.#givenUp(false))
-    const own: Try = { turn, key, saved, closesUnless, progressed: undefined, signal: undefined, listens: false }
+    const own: Try = { turn, key, saved, closesUnless, finishes, progressed: undefined, signal: undefined, listens: false }
     const once = (signal?: AbortSignal, progressed?: () => void) => {
       own.signal = signal
       own.progressed = progressed
@@ -155,14 +156,14 @@ export class Action {
     let thrown: [unknown] | undefined
     run.tries++
     try {
-      value = await context.run(inAction, () => (policy ? policy.timed(run.signal(!cleansUp), once) : once()))
+      value = await context.run(inAction, () => (policy ? policy.timed(interruptionOf(run, own, cleansUp), once, () => countsLate(own)) : once()))
     } catch (e) {
       thrown = [e]
     }
     if (--run.tries === 0) run.afterTries?.()
     checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
-    if (run.failed && own.listens) return abandoned(this.#givenUp(true))
+    if (run.failed && own.listens && !finishes) return abandoned(this.#givenUp(true))
     if (run.mistake && hasRule('mistakesStop') && !run.inWorkflow) return parking(run.mistake)
     if (thrown) return this.#ending(meaningOf(thrown[0]), own)
     try {

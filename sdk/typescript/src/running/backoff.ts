@@ -1,6 +1,6 @@
 // Policies for the retries of actions and methods.
 
-import { membersOf, Retry } from '../wire/errors.js'
+import { membersOf, TimedOut } from '../wire/errors.js'
 import { seconds, type Duration, type Fields } from '../wire/messages.js'
 import { clearTimeout, setTimeout } from '../wire/timers.js'
 
@@ -12,13 +12,13 @@ export interface Policy {
   first?: Duration
   /** Default: a minute. */
   max?: Duration
-  /** Aborts the `signal()` of a try. It has then failed whatever it returns, and the next one waits for its code. */
+  /** Aborts the `signal()` of a try. The next try waits for its code. In edition 3 its late end counts, unless it has taken the signal or failed to save progress. */
   timeout?: Duration
   /** Ends a try of an action as `timeout` does, if the try has not called `saveProgress` or `commitProgress` for so long. */
   progressTimeout?: Duration
   /**
    * Tries an action until it has a value or a refusal: any other exception counts like an error of the network. Without `max`, the longest wait
-   * grows to a tenth of the trouble's age, and at most to 15 minutes. Give `attempts` to an action whose provider takes no idempotency key.
+   * grows to a tenth of the trouble's age, and at most to 15 minutes. Give `atMostOnce` to an action whose provider takes no idempotency key.
    */
   patient?: boolean
   /**
@@ -43,15 +43,15 @@ export class Backoff {
     }
   }
 
-  /** @internal Runs a try, whose signal also follows that of its action. One that is late throws Retry. */
-  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void) => unknown): Promise<unknown> {
+  /** @internal Runs a try, whose signal also follows that of its action. One that is late throws TimedOut, unless `countsLate` is true at its end. */
+  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void) => unknown, countsLate: () => boolean): Promise<unknown> {
     const { members: { timeout }, progressTimeout } = this
     if (timeout === undefined && progressTimeout === undefined) return code()
     const abort = new AbortController()
     const follow = () => abort.abort(outer.reason)
-    let late: Retry | undefined
+    let late: TimedOut | undefined
     const abortAfter = (limit: number | undefined, what: string) =>
-      limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new Retry(`the try has ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
+      limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new TimedOut(`the try has ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
     const timer = abortAfter(timeout, 'timed out after')
     let stall = abortAfter(progressTimeout, 'saved no progress for')
     if (outer.aborted) follow()
@@ -61,7 +61,7 @@ export class Backoff {
     clearTimeout(stall)
     stall = undefined
     outer.removeEventListener('abort', follow)
-    if (late && abort.signal.reason === late) throw late
+    if (late && abort.signal.reason === late && !countsLate()) throw late
     if (end.status === 'rejected') throw end.reason
     return end.value
   }

@@ -14,6 +14,7 @@ export interface Try {
   saved?: unknown // the progress with which it begins
   progressed?: () => void // restarts its progressTimeout
   signal?: AbortSignal // if it has a time-out
+  finishes?: boolean // see Message
   listens?: boolean // its code has taken the signal
   closesUnless?: string // see Message
   facts?: Partial<Description> // that a transaction or an agent adds to its ending
@@ -139,13 +140,25 @@ export function current(): Current | undefined {
 
 /**
  * Returns a signal that is aborted when the running method no longer counts. In an action, a cancel, a time-out and a
- * failure of the method abort it too.
+ * failure of the method abort it too. Of those, only the time-out reaches a try that runs to its answer: see `act`.
  */
 export function signal(): AbortSignal {
-  const { run = running('signal'), try: own, cleansUp } = context.getStore() ?? {}
+  const own = context.getStore()?.try
   if (own) own.listens = true
-  return own?.signal ?? run.signal(!!own && !cleansUp)
+  return signalForPawl()
 }
+
+/** @internal Is `signal`, but does not count as a use by the application's code. */
+export function signalForPawl(): AbortSignal {
+  const { run = running('signal'), try: own, cleansUp } = context.getStore() ?? {}
+  return own ? (own.signal ?? interruptionOf(run, own, cleansUp)) : run.signal(false)
+}
+
+/** @internal Returns the signal by which a run stops a try. */
+export const interruptionOf = (run: Run, own: Try, cleansUp: true | undefined): AbortSignal => (own.finishes ? run.finishingSignal() : run.signal(!cleansUp))
+
+/** @internal Reports whether the end of a try is whole although the try was told to stop, since its code cannot have noticed that. */
+export const countsLate = (own: Try): boolean => !own.listens && hasRule('lateEndings')
 
 /** Runs code that belongs to no method, such as a timer that a method starts. */
 export function outside<T>(code: () => T): T {

@@ -6,7 +6,7 @@ import { classOf, stateOf } from '../values/sqlstate.js'
 import { retryAfterOf, statusOf } from '../values/status.js'
 import { thrownOf } from '../values/thrown.js'
 import { hasRule } from '../wire/edition.js'
-import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, NotDone, ofParkedRun, PawlError, Retry, ServerRetry } from '../wire/errors.js'
+import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, NotDone, ofParkedRun, PawlError, Retry, ServerRetry, TimedOut } from '../wire/errors.js'
 import type { Description, Fields, Problem } from '../wire/messages.js'
 import { isPatient, type Backoff } from './backoff.js'
 import type { Run } from './run.js'
@@ -38,6 +38,7 @@ export function endingOf(run: Run, e: unknown, policy: Backoff | undefined, fact
 
 export function describe({ link, type: { errors = [] } }: Run, e: unknown, policy: Backoff | undefined): Description {
   if (e instanceof ServerRetry) return { kind: e instanceof NotDone && link.can('tries') ? 'not_done' : 'retry', retry_after: e.after ?? retryAfterOf(e.reason) }
+  if (e instanceof TimedOut) return { kind: 'retry', timed_out: link.can('tries') || undefined }
   if (e instanceof Retry) return { kind: 'retry', after: e.after, retry_after: retryAfterOf(e.reason) }
   const lost = ofNetwork(e)
   if (lost) return { kind: 'network', text: lost === e ? String(e) : `${e}: ${lost}` }

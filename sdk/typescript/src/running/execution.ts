@@ -200,7 +200,7 @@ export class Execution extends Run {
       this.link.ended(this)
     }
     if (this.tries === 0) this.afterTries()
-    else this.interrupt(new PawlError('ended', `this attempt of ${this.name} has ended`))
+    else this.stopTries(new PawlError('ended', `this attempt of ${this.name} has ended`))
   }
 
   /** Sends the changes so far: a call is about to come back to the actor. */

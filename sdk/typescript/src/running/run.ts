@@ -121,6 +121,7 @@ export abstract class Run {
   #waivers?: Waivers
   #abort?: AbortController
   #abortActions?: AbortController
+  #abortFinishing?: AbortController
 
   constructor(readonly link: Host, readonly type: Signature, readonly message: Message) {
     this.replay = message.seed === undefined ? undefined : new Replay(message)
@@ -181,6 +182,10 @@ export abstract class Run {
     return placesOfMethods.get(method)!
   }
 
+  get returned(): boolean {
+    return this.stage === 'returned'
+  }
+
   get failed(): boolean {
     return this.stage === 'failed'
   }
@@ -209,14 +214,25 @@ export abstract class Run {
     return (inAction ? (this.#abortActions ??= new AbortController()) : (this.#abort ??= new AbortController())).signal
   }
 
-  /** Aborts the signal of the actions, and no other code. */
+  /** Returns the signal of the tries that run to their answers. */
+  finishingSignal(): AbortSignal {
+    return (this.#abortFinishing ??= new AbortController()).signal
+  }
+
+  /** Aborts the signal of the other actions, and no other code. */
   interrupt(reason: Error): void {
     ;(this.#abortActions ??= new AbortController()).abort(reason)
   }
 
+  /** Aborts the signals of both kinds of tries, since the engine no longer takes their ends. */
+  stopTries(reason: Error): void {
+    this.interrupt(reason)
+    ;(this.#abortFinishing ??= new AbortController()).abort(reason)
+  }
+
   cancel(reason: Error): void {
     this.over = true
-    this.interrupt(reason)
+    this.stopTries(reason)
     ;(this.#abort ??= new AbortController()).abort(reason)
   }
 

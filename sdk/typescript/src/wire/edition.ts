@@ -20,12 +20,22 @@ const rules = {
   losersReported: 2,
   /** An action may be declared `atMostOnce`. */
   atMostOnce: 2,
+  /** A try that changes the input of the next try is logged. */
+  inputsWatched: 2,
   /** The default policy is patient. */
   patient: 3,
   /** New runs are exact, and have repeatable globals: see running/globals.ts. */
   exactRuns: 3,
   /** The slips in the code of an exact run are stopped or named: see running/slips.ts. */
   slipsNamed: 3,
+  /** Each try gets its own copy of its input. */
+  inputsCopied: 3,
+  /** The end of a try counts after its time-out too, unless its code has listened for an interruption. */
+  lateEndings: 3,
+  /** The Retry-After of a model only lengthens the backoff. */
+  serverWaits: 3,
+  /** In an exploration, a death aborts the signals of the running tries. */
+  deathsStopTries: 3,
 }
 
 /** @internal */

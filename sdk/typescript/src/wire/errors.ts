@@ -99,6 +99,9 @@ export class Retry extends Error {
 /** `throw retry(cause, '5s')` runs the method or action again. Without a time, the waits grow. */
 export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
 
+/** @internal Ends a try that has exceeded a time-out of its policy. */
+export class TimedOut extends Retry {}
+
 /** @internal Its wait is that of a server, which does not replace the backoff of an action. */
 export class ServerRetry extends Retry {}
 

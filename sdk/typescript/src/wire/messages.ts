@@ -38,6 +38,7 @@ export interface Description {
   kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'not_done' | 'signal' | 'misuse' | 'unknown'
   place?: 'transaction' | 'agent' | 'model'
   selected?: boolean
+  timed_out?: boolean
   after?: number
   retry_after?: number
   status?: number
@@ -95,6 +96,7 @@ export interface Message extends Target {
   attributes?: [name: string, value: string][]
   progress?: unknown // of the action that the run takes back
   closes_unless?: string // if a refusal closes the key of this try's transaction: the classes of SQLSTATE that are no refusals
+  finishes?: boolean // only its time-out and the end of the attempt interrupt this try
   quiet?: boolean // the value of this try needs no answer
   labels?: Labels
   can?: string[]
