@@ -83,7 +83,7 @@ func (f frameworks) test(t *testing.T) {
 	for _, name := range []string{"releases", "openai_records", "tries"} {
 		inParallel(t, name, func(t *testing.T) { f.python(t, name+".py") })
 	}
-	for _, name := range []string{"vercel_releases", "vercel_workflow"} {
+	for _, name := range []string{"vercel_releases", "vercel_tries", "vercel_workflow"} {
 		inParallel(t, name, func(t *testing.T) { run(t, f.dir, f.env(t), "node", name+".mjs") })
 	}
 	for _, edition := range []string{"2", "3"} {

@@ -14,7 +14,7 @@ export class Chat extends Actor {
 
   async send(prompt: string): Promise<number | undefined> {
     try {
-      await streamText(durable(this, { ...settings, prompt }, { preview: this.events })).text
+      await streamText(durable(this, { ...settings, prompt }, { preview: this.events, atMostOnce: ['weigh'] })).text
       await new ToolLoopAgent(durable(this, settings)).generate({ prompt })
       const result = await generateText(durable(this, { ...settings, messages: [{ role: 'user', content: prompt }], toolChoice: 'auto' }))
       return result.staticToolResults[0]?.output
