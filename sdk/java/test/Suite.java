@@ -355,6 +355,7 @@ public class Suite extends Actor {
       case "refused" -> new Refused(3);
       case "later" -> new Retry("busy", Duration.ofSeconds(5));
       case "again" -> new Retry("busy");
+      case "busy" -> new NotDone("busy", Duration.ofSeconds(5));
       case "network" -> new IllegalStateException(new ConnectException());
       default -> new IllegalStateException("boom");
     };

@@ -33,6 +33,7 @@ def error(how):
         "crash": ValueError("boom"),
         "later": pawl.Retry("busy", after=5),
         "again": pawl.Retry("busy"),
+        "busy": pawl.NotDone("busy", after=5),
         "network": ConnectionResetError(),
     }[how]
 

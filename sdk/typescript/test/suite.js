@@ -18,6 +18,7 @@ const errors = {
   crash: () => new RangeError('boom'),
   later: () => pawl.retry('busy', '5s'),
   again: () => pawl.retry('busy'),
+  busy: () => pawl.notDone('busy', '5s'),
   network: () => new TypeError('fetch failed', { cause: { code: 'ECONNRESET' } }),
 }
 
