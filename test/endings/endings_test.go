@@ -12,19 +12,20 @@ import (
 )
 
 func TestEndings(t *testing.T) {
-	eachShop(t, "PATIENT=", func(t *testing.T, s *shop) {
-		s.testList(t, list, 3)
+	eachShop(t, "RULES=", func(t *testing.T, s *shop) {
+		s.testList(t, list, Input{Attempts: 3})
+		t.Run("at most once", s.testAtMostOnce)
 		t.Run("a refused login refunds nothing", s.testRefusedLogin)
 		t.Run("an action in doubt without an undo is reported", s.testReport)
 		t.Run("a refund has a key of its own", s.testKeyOfRefund)
 	})
 }
 
-func (s *shop) testList(t *testing.T, list []ending, attempts int) {
+func (s *shop) testList(t *testing.T, list []ending, in Input) {
 	for _, row := range list {
-		for _, place := range row.placesIn(s.language) {
-			t.Run(place+"/"+row.script, func(t *testing.T) {
-				if got := s.fateOf(t, Input{Place: place, Attempts: attempts}, row.script); got != row.want {
+		for _, in.Place = range row.placesIn(s.language) {
+			t.Run(in.Place+"/"+row.script, func(t *testing.T) {
+				if got := s.fateOf(t, in, row.script); got != row.want {
 					t.Errorf("\n got %#v\nwant %#v", got, row.want)
 				}
 			})

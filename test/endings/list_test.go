@@ -15,6 +15,7 @@ const stops = "parked; resumed: parked; resumed: paid with 1 key; skipped: relea
 var (
 	recorded       = fate{1, "paid with 1 key", "paid with 1 key"}
 	refused        = fate{1, "failed: release", "refused with 1 key"}
+	refusedLater   = fate{2, refused.escapes, refused.caught}
 	refusedInDoubt = fate{2, "failed: release, refund", "in doubt with 1 key, reported"}
 	rolledBack     = fate{1, "failed: release", "failed with 1 key"}
 	unanswered     = fate{3, "failed: release, refund", "in doubt with 1 key, reported"}
@@ -36,7 +37,7 @@ var list = []ending{
 	{"action", "paid", "", recorded},
 	{"action", "declined", "", refused},
 	{"action", "network, declined", "", refusedInDoubt},
-	{"action", "network, stored", "", fate{2, refused.escapes, refused.caught}},
+	{"action", "network, stored", "", refusedLater},
 	{"action", "network", "", unanswered},
 	{"action", "time-out", "", unanswered},
 	{"action", "wait", "", unanswered},
@@ -52,6 +53,12 @@ var list = []ending{
 	{"action", "misuse", "go typescript java", fate{1, stops, "parked"}},
 	{"action", "misuse", "python", reachesTheCode},
 
+	{"action", "not-done", "", fate{3, "failed: release", "failed with 1 key"}},
+	{"action", "not-done, paid", "", fate{2, recorded.escapes, recorded.caught}},
+	{"action", "not-done, declined", "", refusedLater},
+	{"action", "network, not-done, declined", "", fate{3, refusedInDoubt.escapes, refusedInDoubt.caught}},
+	{"blocking", "slow paid", "", unanswered},
+
 	{"action", "axios 402", "typescript", refused},
 	{"action", "axios 503", "typescript", unexpected},
 	{"action", "axios hang", "typescript", unanswered},
@@ -59,6 +66,7 @@ var list = []ending{
 
 	{"future", "paid", "java", recorded},
 	{"future", "declined", "java", refused},
+	{"future", "not-done, declined", "java", refusedLater},
 	{"future", "network", "java", unanswered},
 	{"future", "unknown", "java", unexpected},
 	{"future of a lambda", "declined", "java", refused},
@@ -66,8 +74,9 @@ var list = []ending{
 
 	{"transact", "paid", "", recorded},
 	{"transact", "declined", "", refused},
-	{"transact", "network, declined", "", fate{2, refused.escapes, refused.caught}},
+	{"transact", "network, declined", "", refusedLater},
 	{"transact", "network, sql 23505", "", fate{2, rolledBack.escapes, rolledBack.caught}},
+	{"transact", "not-done, declined", "", refusedLater},
 	{"transact", "unknown", "", unexpected},
 	{"transact", "sql 55P03", "", unanswered},
 	{"transact", "sql 22003", "", rolledBack},
@@ -78,10 +87,36 @@ var list = []ending{
 
 	{"tool", "paid", "", recorded},
 	{"tool", "declined", "", fate{1, "failed: release", "failed with 2 keys"}},
+	{"tool", "not-done, declined", "", fate{2, "failed: release", "failed with 2 keys"}},
 	{"tool", "network", "", fate{3, "failed: release, reported", "failed with 1 key, reported"}},
 	{"tool", "unknown", "", fate{1, toolStops, "failed with 1 key, reported"}},
 	{"tool", "network, unknown", "", fate{2, toolStops, "failed with 1 key, reported"}},
 	{"pydantic_ai", "signal, paid", "python", fate{2, "paid with 2 keys", "paid with 2 keys"}},
+}
+
+// No resume repeats an action that is at most once.
+const awaitsSettlement = "parked; resumed: parked; resumed: parked; skipped: release, "
+
+var (
+	unconfirmed     = fate{1, awaitsSettlement + "refund", "in doubt with 1 key, reported"}
+	unconfirmedTool = fate{1, awaitsSettlement + "reported", "parked"}
+)
+
+// atMostOnceList has the fates of a charge that is at most once, without a bound on the attempts.
+var atMostOnceList = []ending{
+	{"action", "paid", "", recorded},
+	{"action", "declined", "", refused},
+	{"action", "not-done, paid", "", fate{2, recorded.escapes, recorded.caught}},
+	{"action", "not-done, unknown", "", fate{2, unconfirmed.escapes, unconfirmed.caught}},
+	{"action", "network", "", unconfirmed},
+	{"action", "wait", "", unconfirmed},
+	{"action", "selected", "", unconfirmed},
+	{"action", "unknown", "", unconfirmed},
+	{"action", "sql 23505", "", unconfirmed},
+	{"tool", "not-done, paid", "", fate{2, recorded.escapes, recorded.caught}},
+	{"tool", "declined", "", fate{1, "failed: release", "failed with 2 keys"}},
+	{"tool", "network", "", unconfirmedTool},
+	{"tool", "unknown", "", unconfirmedTool},
 }
 
 // frameworks has the places for which "tool" stands.

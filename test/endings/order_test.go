@@ -27,6 +27,7 @@ func (s *shop) start(t *testing.T, in Input, script string) order {
 	s.orders++
 	o := order{shop: s, t: t, name: fmt.Sprint("o", s.orders)}
 	s.bank.answer(o.name, strings.Split(script, ", ")...)
+	in.First = max(in.First, 1)
 	input, err := json.Marshal(in)
 	must(t, err)
 	started, err := s.app.Tell(t.Context(), client.Target{Type: "order", ID: o.name, Method: engine.WorkflowMethod}, input, "", time.Time{})
@@ -67,7 +68,7 @@ func (o order) story() string {
 			o.finds(client.Filter{Status: "scheduled,queued,running,retrying"}) == nil
 	})
 	o.t.Log(o.name, in.Status, in.LastError)
-	effects := slices.DeleteFunc([]string{"release", "refund"}, func(verb string) bool { return o.received(verb) == nil })
+	effects := slices.DeleteFunc([]string{"release", "refund", "refund of nothing"}, func(verb string) bool { return o.received(verb) == nil })
 	if slices.ContainsFunc(o.finds(client.Filter{Only: "reports"}), o.isAboutCharge) {
 		effects = append(effects, "reported")
 	}
@@ -91,6 +92,11 @@ func (o order) resume() string {
 		must(o.t, err)
 	}
 	return o.story()
+}
+
+func (o order) cancel() {
+	_, err := o.app.Cancel(o.t.Context(), o.id, v1.Cancel{})
+	must(o.t, err)
 }
 
 func (o order) skip() string {

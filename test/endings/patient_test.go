@@ -22,6 +22,7 @@ var patientList = []ending{
 	{"action", outage("sql 42P01", "paid"), "", outlasted},
 	{"action", outage("panic", "paid"), "go", outlasted},
 	{"action", outage("unknown", "stored"), "", fate{13, refused.escapes, refused.caught}},
+	{"action", outage("not-done", "declined"), "", fate{13, refused.escapes, refused.caught}},
 	{"action", "unknown, declined", "", refusedInDoubt},
 	{"action", "misuse", "", fate{1, stops, "parked"}},
 	{"transact", outage("sql 42P01", "paid"), "", outlasted},
@@ -33,9 +34,9 @@ var patientList = []ending{
 }
 
 func TestPatientEndings(t *testing.T) {
-	eachShop(t, "PATIENT=1", func(t *testing.T, s *shop) {
-		s.testList(t, patientList, 0)
-		s.testList(t, []ending{{"action", "unknown", "", unexpected}}, 3)
+	eachShop(t, "RULES=patient", func(t *testing.T, s *shop) {
+		s.testList(t, patientList, Input{})
+		s.testList(t, []ending{{"action", "unknown", "", unexpected}}, Input{Attempts: 3})
 		t.Run("an action gets the default time-out", func(t *testing.T) {
 			o := s.start(t, Input{Place: "action"}, "hang, paid")
 			o.expect(o.story(), recorded.escapes)
@@ -44,6 +45,11 @@ func TestPatientEndings(t *testing.T) {
 			t.Run(place+" is settled", func(t *testing.T) { s.testSettlements(t, place) })
 		}
 		t.Run("an old key is not sent again", s.testOldKey)
+		t.Run("a key does not age while nothing is done", func(t *testing.T) {
+			o := s.start(t, Input{Place: "action", KeyLife: 50}, "slow not-done, not-done, paid")
+			o.expect(o.story(), recorded.escapes)
+		})
+		t.Run("a cancel waits for an action that is at most once", func(t *testing.T) { s.testCancels(t, Input{Place: "action", AtMostOnce: true}) })
 		t.Run("a transaction closes its key", s.testClosedKey)
 	})
 }

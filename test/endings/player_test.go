@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,11 +22,13 @@ import (
 
 // Input is that of an order. The package comment explains it.
 type Input struct {
-	Place    string `json:"place"`
-	Catches  bool   `json:"catches"`
-	Attempts int    `json:"attempts"`
-	NoUndo   bool   `json:"no_undo"`
-	KeyLife  int    `json:"key_life"`
+	Place      string `json:"place"`
+	Catches    bool   `json:"catches"`
+	Attempts   int    `json:"attempts"`
+	NoUndo     bool   `json:"no_undo"`
+	KeyLife    int    `json:"key_life"`
+	First      int    `json:"first"`
+	AtMostOnce bool   `json:"at_most_once"`
 }
 
 const (
@@ -53,7 +56,7 @@ func post(ctx context.Context, verb, order string) (string, error) {
 
 func charge[Tx executor](ctx context.Context, tx Tx, order string) (string, error) {
 	ending, err := post(ctx, "charge", order)
-	switch kind, state, _ := strings.Cut(ending, " "); kind {
+	switch kind, detail, _ := strings.Cut(ending, " "); kind {
 	case "declined":
 		err = errDeclined
 	case "stored":
@@ -70,6 +73,9 @@ func charge[Tx executor](ctx context.Context, tx Tx, order string) (string, erro
 		return post(ctx, "hang", order)
 	case "wait":
 		err = pawl.RetryAfter(errors.New("busy"), time.Millisecond)
+	case "not-done":
+		seconds, _ := strconv.Atoi(detail)
+		err = pawl.NotDone(pawl.RetryAfter(errors.New("the bank answers 429"), time.Duration(seconds)*time.Second))
 	case "selected":
 		err = errSelected
 	case "unknown":
@@ -77,7 +83,7 @@ func charge[Tx executor](ctx context.Context, tx Tx, order string) (string, erro
 	case "misuse":
 		return pawl.Act(ctx, "inner", func(context.Context) (string, error) { return "", nil })
 	case "sql":
-		_, err = tx.ExecContext(ctx, "SELECT fail($1)", state)
+		_, err = tx.ExecContext(ctx, "SELECT fail($1)", detail)
 	}
 	return ending, err
 }
@@ -86,14 +92,26 @@ func charge[Tx executor](ctx context.Context, tx Tx, order string) (string, erro
 type pools map[string]*sql.DB
 
 func (p pools) pay(ctx context.Context, in Input) (string, error) {
-	options := []pawl.ActOption{pawl.Backoff{Attempts: in.Attempts, First: time.Millisecond, KeyLife: time.Duration(in.KeyLife) * time.Millisecond}.On(func(err error) bool { return errors.Is(err, errSelected) })}
+	policy := pawl.Backoff{Attempts: in.Attempts, First: time.Duration(in.First) * time.Millisecond, KeyLife: time.Duration(in.KeyLife) * time.Millisecond}
+	if in.Place == "blocking" {
+		policy.Timeout = 20 * time.Millisecond
+	}
+	options := []pawl.ActOption{policy.On(func(err error) bool { return errors.Is(err, errSelected) })}
 	if !in.NoUndo {
 		options = append(options, refund.Undo())
 	}
-	if in.Place != "action" {
+	if in.AtMostOnce {
+		options = append(options, pawl.AtMostOnce)
+	}
+	if in.Place != "action" && in.Place != "blocking" {
 		return database.TransactOn(ctx, database.New(p[in.Place]), "charge", charge, pawl.Self(ctx, orders).ID, options...)
 	}
-	plain := func(ctx context.Context, order string) (string, error) { return charge(ctx, p[in.Place], order) }
+	plain := func(ctx context.Context, order string) (string, error) {
+		if in.Place == "blocking" {
+			ctx = context.WithoutCancel(ctx)
+		}
+		return charge(ctx, p["action"], order)
+	}
 	return pawl.ActOn(ctx, "charge", plain, pawl.Self(ctx, orders).ID, options...)
 }
 
@@ -124,8 +142,12 @@ func play([]string) error {
 	if err = errors.Join(poolErr, lockedErr, err); err != nil {
 		return err
 	}
-	pawl.Edition(app, 2)
-	if os.Getenv("PATIENT") != "" {
+	if os.Getenv("RULES") == "3" {
+		pawl.Edition(app, 3)
+	} else {
+		pawl.Edition(app, 2)
+	}
+	if os.Getenv("RULES") != "" {
 		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Max: 2 * time.Millisecond, Timeout: 5 * time.Second})
 	}
 	pawl.RegisterError("Declined", errDeclined)

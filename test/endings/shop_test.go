@@ -65,6 +65,7 @@ func (s *shop) open(t *testing.T, postgres, variable string) {
 	s.exec(t, "CREATE ROLE "+s.language+" SUPERUSER NOLOGIN")
 	data, bank := t.TempDir(), httptest.NewServer(s.bank)
 	t.Cleanup(bank.Close)
+	t.Cleanup(func() { close(s.bank.proceed) })
 	rig.Start(t, "server", nil, rig.Pawl(t), "serve", "--data", data, "--listen=", "--durability=process", "--heartbeat-timeout=1m").Line("serving")
 	command, env := player(t, s.language)
 	env = append(env, variable, "PAWL_BIN="+rig.Pawl(t), "PAWL_APP=main", "PAWL_ENGINE=pawl:"+data, "BANK="+bank.URL, "DATABASE="+postgres,

@@ -21,7 +21,7 @@ var gate = []part{
 	// The rollouts unversioned and together are those of edition 3, embedded and on PostgreSQL. The rollout late has edition 2.
 	{name: "sdks", tests: []selection{{
 		folders: "sdk test/ordinary test/endings",
-		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestLives/go/together TestLives/go/late
+		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestEndingsOfEdition3 TestLives/go/together TestLives/go/late
 			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned`,
 	}}},
 	{name: "console", tests: []selection{{folders: "internal/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},

@@ -6,6 +6,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import javax.sql.DataSource;
@@ -18,7 +19,7 @@ import pawl.*;
 public class Player {
   static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  public record Input(String place, boolean catches, int attempts, boolean no_undo, int key_life) {}
+  public record Input(String place, boolean catches, int attempts, int first, boolean no_undo, int key_life, boolean at_most_once) {}
 
   public static class Declined extends Failure {
     Declined() {
@@ -30,6 +31,21 @@ public class Player {
   public static class Stored extends Declined {}
 
   static class Selected extends RuntimeException {}
+
+  /** The error of an HTTP client for the status 429. */
+  public static class Busy extends RuntimeException {
+    Busy(String seconds) {
+      super(seconds);
+    }
+
+    public int statusCode() {
+      return 429;
+    }
+
+    public Map<String, String> headers() {
+      return Map.of("Retry-After", getMessage());
+    }
+  }
 
   static DataSource source(String variable) {
     var source = new PGSimpleDataSource();
@@ -66,6 +82,8 @@ public class Player {
       case "network" -> post("drop", order, key);
       case "time-out" -> post("hang", order, key);
       case "wait" -> throw new Retry("busy", Duration.ofMillis(1));
+      case "busy" -> throw new Busy(ending[1]);
+      case "not-done" -> throw new NotDone(new Busy(ending.length > 1 ? ending[1] : ""));
       case "selected" -> throw new Selected();
       case "unknown" -> throw new IllegalStateException("the bank answers 503");
       case "misuse" -> act("inner", inner -> {});
@@ -97,6 +115,15 @@ public class Player {
     });
   }
 
+  /** No interrupt ends a join. */
+  static void chargeBlocking(String order, String key) throws Exception {
+    try {
+      chargeAsync(order, key).join();
+    } catch (CompletionException e) {
+      throw (Exception) e.getCause();
+    }
+  }
+
   @Name("order")
   public static class Order extends Workflow {
     public String run(Input in) throws Exception {
@@ -111,15 +138,18 @@ public class Player {
     }
 
     private void pay(Input in) throws Exception {
-      var policy = (in.attempts == 0 ? new Backoff() : new Backoff().attempts(in.attempts)).first(Duration.ofMillis(1)).on(Selected.class);
+      var policy = (in.attempts == 0 ? new Backoff() : new Backoff().attempts(in.attempts)).first(Duration.ofMillis(in.first)).on(Selected.class);
       if (in.key_life > 0) policy = policy.keyLife(Duration.ofMillis(in.key_life));
+      if (in.place.equals("blocking")) policy = policy.timeout(Duration.ofMillis(20));
+      var options = in.at_most_once ? new ActOption[] {policy, Declaration.AT_MOST_ONCE} : new ActOption[] {policy};
       var undo = in.no_undo ? null : undo(Refund.class);
       switch (in.place) {
-        case "action" -> actOn("charge", Player::charge, id(), undo, policy);
-        case "future" -> actOn("charge", Player::chargeAsync, id(), undo, policy);
-        case "future of a lambda" -> actOn("charge", (order, key) -> chargeAsync(order, key), id(), undo, policy);
-        case "future as an object" -> actOn("charge", Object.class, Player::chargeAsync, id(), undo, policy);
-        default -> new Database(source(in.place.equals("transact") ? "DATABASE" : "LOCKED_OUT")).transactOn("charge", Player::chargeIn, id(), undo, policy);
+        case "action" -> actOn("charge", Player::charge, id(), undo, options);
+        case "blocking" -> actOn("charge", Player::chargeBlocking, id(), undo, options);
+        case "future" -> actOn("charge", Player::chargeAsync, id(), undo, options);
+        case "future of a lambda" -> actOn("charge", (order, key) -> chargeAsync(order, key), id(), undo, options);
+        case "future as an object" -> actOn("charge", Object.class, Player::chargeAsync, id(), undo, options);
+        default -> new Database(source(in.place.equals("transact") ? "DATABASE" : "LOCKED_OUT")).transactOn("charge", Player::chargeIn, id(), undo, options);
       }
     }
   }
@@ -128,8 +158,24 @@ public class Player {
   @DefaultPolicy(patient = true, max = "2ms", timeout = "5s")
   public static class PatientOrder extends Order {}
 
+  @Name("order")
+  @Edition(3)
+  public static class OrderOfEdition3 extends PatientOrder {}
+
+  @Name("release")
+  @Edition(3)
+  public static class ReleaseOfEdition3 extends Release {}
+
+  @Name("refund")
+  @Edition(3)
+  public static class RefundOfEdition3 extends Refund {}
+
   public static void main(String[] args) {
-    serve(System.getenv("PATIENT").isEmpty() ? Order.class : PatientOrder.class, Release.class, Refund.class);
+    switch (System.getenv("RULES")) {
+      case "3" -> serve(OrderOfEdition3.class, ReleaseOfEdition3.class, RefundOfEdition3.class);
+      case "patient" -> serve(PatientOrder.class, Release.class, Refund.class);
+      default -> serve(Order.class, Release.class, Refund.class);
+    }
     System.out.println("the player is ready");
     await();
   }

@@ -15,7 +15,7 @@ def answer_to(results):
     return "paid" if "paid" in results else "failed" if len(results) == 2 else None
 
 
-async def with_pydantic_ai(charge, catches, policy):
+async def with_pydantic_ai(charge, catches, settings):
     def pay() -> str:
         return charge()
 
@@ -30,7 +30,7 @@ async def with_pydantic_ai(charge, catches, policy):
 
     hooks = [Hooks(tool_execute_error=tell_the_model)] if catches else []
     agent = pydantic_ai.Agent(FunctionModel(model), tools=[pay])
-    return (await agent.run("Pay", capabilities=[*hooks, Durable(tool_policy=policy)])).output
+    return (await agent.run("Pay", capabilities=[*hooks, Durable(**settings)])).output
 
 
 class Model(agents.Model):
@@ -46,13 +46,13 @@ class Model(agents.Model):
         raise NotImplementedError
 
 
-async def with_openai_agents(charge, catches, policy):
+async def with_openai_agents(charge, catches, settings):
     @agents.function_tool(**({} if catches else {"failure_error_function": None}))
     def pay() -> str:
         return charge()
 
     try:
-        result = await DurableRunner(tool_policy=policy).run(agents.Agent("payer", model=Model(), tools=[pay]), "Pay")
+        result = await DurableRunner(**settings).run(agents.Agent("payer", model=Model(), tools=[pay]), "Pay")
     except agents.UserError as wrapper:
         raise wrapper.__cause__ from None
     return result.final_output

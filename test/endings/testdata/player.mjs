@@ -7,7 +7,7 @@ import { durable, toolKey } from 'pawl/vercel-ai'
 import pg from 'pg'
 import { z } from 'zod'
 
-pawl.edition(2, process.env.PATIENT ? pawl.backoff({ patient: true, max: '2ms', timeout: '5s' }) : undefined)
+pawl.edition(process.env.RULES === '3' ? 3 : 2, process.env.RULES ? pawl.backoff({ patient: true, max: '2ms', timeout: '5s' }) : undefined)
 
 const { BANK, DATABASE, LOCKED_OUT } = process.env
 const pool = new pg.Pool({ connectionString: DATABASE })
@@ -20,16 +20,19 @@ class Stored extends Declined {
 class Selected extends Error {}
 
 const post = async (verb, order, key, signal) => (await fetch(`${BANK}/${verb}?order=${order}&key=${key}`, { method: 'POST', signal })).text()
+const busy = (seconds = '') => axios.post(`${BANK}/429?key=${seconds}`, undefined, { proxy: false }).catch(e => e)
 const [release, refund] = ['release', 'refund'].map(verb => pawl.undoFunction(verb, order => post(verb, order, pawl.actionKey())))
 
-async function charge(order, key, sql = pool) {
-  const [kind, detail] = (await post('charge', order, key)).split(' ')
+async function charge(order, key, sql = pool, signal = pawl.signal()) {
+  const [kind, detail] = (await post('charge', order, key, signal)).split(' ')
   if (kind === 'declined') throw new Declined('declined')
   if (kind === 'stored') throw new Stored('declined')
   if (kind === 'hang') await post('hang', order, key, pawl.signal())
   if (kind === 'network') await post('drop')
   if (kind === 'time-out') await post('hang', order, key, AbortSignal.timeout(10))
   if (kind === 'wait') throw pawl.retry('busy', '1ms')
+  if (kind === 'busy') throw await busy(detail)
+  if (kind === 'not-done') throw pawl.notDone(await busy(detail))
   if (kind === 'selected') throw new Selected('selected')
   if (kind === 'unknown') throw new Error('the bank answers 503')
   if (kind === 'misuse') await pawl.act('inner', () => {})
@@ -49,18 +52,20 @@ const model = new MockLanguageModelV3({
   },
 })
 
-async function agent(order, catches, toolPolicy) {
+async function agent(order, catches, options) {
   const tools = { pay: tool({ inputSchema: z.object({}), execute: () => charge(order, toolKey()) }) }
   const failure = ({ steps }) => !catches && steps.at(-1).content.find(part => part.type === 'tool-error')
-  const result = await generateText(durable({ model, tools, prompt: 'Pay', stopWhen: [stepCountIs(5), failure] }, { toolPolicy }))
+  const result = await generateText(durable({ model, tools, prompt: 'Pay', stopWhen: [stepCountIs(5), failure] }, options))
   if (failure(result)) throw failure(result).error
   return result.text
 }
 
-function pay(order, { place, catches, attempts, no_undo, key_life }) {
-  const policy = pawl.backoff({ attempts: attempts || undefined, first: '1ms', keyLife: key_life ? `${key_life}ms` : undefined, on: e => e instanceof Selected })
-  const options = no_undo ? [policy] : [policy, pawl.undo(refund)]
-  if (place === 'vercel_ai') return agent(order, catches, policy)
+function pay(order, { place, catches, attempts, first, no_undo, key_life, at_most_once }) {
+  const timeout = place === 'blocking' ? '20ms' : undefined
+  const policy = pawl.backoff({ attempts: attempts || undefined, first: `${first}ms`, timeout, keyLife: key_life ? `${key_life}ms` : undefined, on: e => e instanceof Selected })
+  const options = [policy, no_undo ? undefined : pawl.undo(refund), at_most_once ? pawl.atMostOnce : undefined]
+  if (place === 'vercel_ai') return agent(order, catches, { toolPolicy: policy, atMostOnce: at_most_once ? ['pay'] : [] })
+  if (place === 'blocking') return pawl.actOn('charge', (_, key) => charge(order, key, pool, null), order, ...options)
   return place === 'action' ? pawl.actOn('charge', charge, order, ...options) : databases[place].transactOn('charge', chargeIn, order, ...options)
 }
 

@@ -2,6 +2,7 @@
 
 import os
 import time
+import urllib.error
 import urllib.request
 
 import frameworks
@@ -10,7 +11,8 @@ import psycopg_pool
 import pydantic_ai
 from pawl.agents import tool_key
 
-pawl.edition(2, pawl.backoff(patient=True, max="2ms", timeout="5s") if os.environ["PATIENT"] else None)
+RULES = os.environ["RULES"]
+pawl.edition(3 if RULES == "3" else 2, pawl.backoff(patient=True, max="2ms", timeout="5s") if RULES else None)
 
 pool = psycopg_pool.ConnectionPool(os.environ["DATABASE"], open=True)
 locked_out = psycopg_pool.NullConnectionPool(os.environ["LOCKED_OUT"], open=True)
@@ -57,6 +59,13 @@ def charge(order, key, tx=None) -> str:
             post("hang", timeout=0.01)
         case ["wait"]:
             raise pawl.Retry("busy", after="1ms")
+        case ["busy", seconds]:
+            post("429", key=seconds)
+        case ["not-done", *seconds]:
+            try:
+                post("429", key="".join(seconds))
+            except urllib.error.HTTPError as e:
+                raise pawl.NotDone(e) from e
         case ["selected"]:
             raise Selected("selected")
         case ["unknown"]:
@@ -75,16 +84,23 @@ def charge_in(tx, order) -> str:
     return charge(order, tx.execute("SELECT key FROM pawl_transactions WHERE result = 'open'").fetchone()[0], tx)
 
 
-async def pay(place, catches, attempts, no_undo, key_life):
+async def pay(place, catches, attempts, first, no_undo, key_life, at_most_once):
     policy = pawl.backoff(
-        attempts=attempts or None, first="1ms", on=Selected, key_life=f"{key_life}ms" if key_life else None
+        attempts=attempts or None,
+        first=f"{first}ms",
+        timeout="20ms" if place == "blocking" else None,
+        on=Selected,
+        key_life=f"{key_life}ms" if key_life else None,
     )
     order, options = pawl.workflow_id(), [policy] if no_undo else [policy, pawl.undo(refund)]
-    if place == "action":
+    if at_most_once:
+        options.append(pawl.AT_MOST_ONCE)
+    if place in ("action", "blocking"):
         return await pawl.act_on("charge", charge, order, *options)
     if place in databases:
         return await databases[place].transact_on("charge", charge_in, order, *options)
-    return await getattr(frameworks, f"with_{place}")(lambda: charge(order, tool_key()), catches, policy)
+    settings = {"tool_policy": policy, "at_most_once": ["pay"] if at_most_once else []}
+    return await getattr(frameworks, f"with_{place}")(lambda: charge(order, tool_key()), catches, settings)
 
 
 @pawl.workflow
