@@ -38,6 +38,7 @@ func TestORMs(t *testing.T) {
 		"rejections": {"python", "-m", "unittest", "-v", "test_rejections"},
 		"jdbc":       {"java", "Rejections"},
 		"node":       {"node", "orms.test.mjs"},
+		"tries":      {"node", "tries.test.mjs"},
 		"types":      {"node", tsc, "--strict", "--noEmit", "--skipLibCheck", "--module", "nodenext", "types.ts"},
 	} {
 		t.Run(name, func(t *testing.T) {
