@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
-import { APICallError, generateText, jsonSchema, stepCountIs } from 'ai'
+import { APICallError, generateText, jsonSchema, stepCountIs, streamText } from 'ai'
 import { MockLanguageModelV3 } from 'ai/test'
 import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
@@ -122,6 +122,13 @@ for (const [when, isRetired] of Object.entries({ 'before the run': () => true, '
     assert.deepEqual(sent, [970])
   })
 }
+
+test('and for a stream of such a model', async () => {
+  const parts = [{ type: 'finish', finishReason: { unified: 'stop' }, usage: { inputTokens: {}, outputTokens: {} } }]
+  const streaming = (modelId, doStream) => () => streamText(durable({ model: new MockLanguageModelV3({ modelId, doStream }), prompt: 'Post', onError() {} })).text
+  await reaches(await deploy('v1', streaming('old', () => Promise.reject(answering(404)))), 'parked')
+  await reaches(await deploy('v2', streaming('new', async () => ({ stream: ReadableStream.from(parts) }))), 'done')
+})
 
 test("a model's Retry-After only lengthens the backoff", async () => {
   const times = []

@@ -106,11 +106,21 @@ test('a bug beside a charge parks the run, and the resumed run has that charge',
   assert.deepEqual([await endOf(order), partner.requests], ['done', ['charge/1']])
 })
 
+test('a post that waits for its next try beside that charge is not in doubt', async () => {
+  let isBusy = true
+  const busy = path => (isBusy ? Promise.reject(pawl.notDone('busy')) : send(path))
+  const order = await begin(() => Promise.all([failingBesideCharge(isBusy && new TypeError('a bug')), pawl.actOn('post', busy, 'post/1', pawl.atMostOnce)]))
+  assert.equal(await endOf(order), 'parked')
+  isBusy = false
+  await command('runs', 'resume', 'order/1')
+  assert.deepEqual([await endOf(order), partner.standing()], ['done', ['charge/1', 'post/1']])
+})
+
 test('a charge that has lost a race is reported', async () => {
   const release = partner.hold()
   await resultOf(() => Promise.race([charge(1), pawl.act('other', () => partner.received(1))]).finally(release))
   assert.deepEqual(partner.standing(), ['charge/1'])
-  assert.match(await command('invocations', 'ls', '--only', 'reports', '--json'), /charge/)
+  assert.match(await command('invocations', 'ls', '--only', 'reports', '--output', 'json'), /charge/)
 })
 
 const tooShort = pawl.backoff({ timeout: '5ms', attempts: 3 })
@@ -175,7 +185,7 @@ test('a method that retries itself does not post again', async () => {
   }
   partner.script = ['lost']
   await deploy(() => {}, Account)
-  await assert.rejects(Account.ref('a').post(), { code: 'parked' })
+  await assert.rejects(Account.ref('a').post(), pawl.outcomeUnknown)
   assert.deepEqual(partner.standing(), ['post/1'])
 })
 

@@ -15,7 +15,7 @@ import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
 import { hasRule } from '../wire/edition.js'
-import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry } from '../wire/errors.js'
+import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Description } from '../wire/messages.js'
 import { clearImmediate, setImmediate } from '../wire/timers.js'
 import { CallsInDoubt, type ToolCall } from './doubts.js'
@@ -74,6 +74,12 @@ function checkAtMostOnce(tools: readonly string[], plainTools: readonly string[]
     if (plainTools.includes(tool)) throw new TypeError(`the plain tool ${tool} is no action: give atMostOnce to the action in its code`)
     if (isNested) throw misuse('bad_method', `the tool ${tool} of a sub-agent is no action, and cannot be atMostOnce: give that tool to the outer agent`)
   }
+}
+
+/** Gives the exception of a step what the engine has said of its record. */
+function withMarksOf(failure: Raised | undefined, e: unknown): unknown {
+  if (failure && problems.get(failure)?.undeclared) undeclaredOfAgents.add(Object(e))
+  return inDoubt(e, outcomeUnknown(failure))
 }
 
 /** Says how the journal keeps the exception of a nested step, which is no action of its own. */
@@ -292,17 +298,17 @@ export class AgentActions {
       }
       const part = (suffix: string, oneTry: (key: string) => Promise<End>) =>
         context.run({ ...context.getStore(), ...(again && { cleansUp: true }) }, () => this.#act(name + suffix, oneTry, policy, ...limits, hint, call && ofTool))
-      let unknown = false
+      let failure: Raised | undefined
       const end = await (parent ? journal.nested(path, execute) : journal.perform(part, execute, hint === readHint ? 'model' : 'agent')).catch((e: unknown) => {
         const keyInDoubt = problems.get(e as object)?.key
         if (call && keyInDoubt) call.openKey ??= journal.keyOf('') || keyInDoubt
         if (!(e instanceof Raised)) throw e
-        unknown = outcomeUnknown(e)
+        failure = e
         return e.stepEnd()
       })
       if (call) call.openKey ??= end.openKey
       if (!ran) tracked.replay(end.changes ?? [])
-      if (end.raised) throw inDoubt(ran ? ran.error : errorIn(end.raised, errors), unknown)
+      if (end.raised) throw withMarksOf(failure, ran ? ran.error : errorIn(end.raised, errors))
       return end.again ? { value: await unrepeated(() => runningStep.run({ step: new Step(journal, path) }, again!)) } : end
     })
   }

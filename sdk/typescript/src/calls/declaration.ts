@@ -27,7 +27,7 @@ export const keepStep: Declaration = new Declaration('keep')
  * An option of an action whose partner takes no idempotency key: `actOn('post', post, text, atMostOnce)`. It implies `keepStep`, and needs edition 2 or 3.
  *
  * Only `notDone` or an operator's settlement leads to a second try. After a crash or a try without an answer, the action throws an error for
- * which `outcomeUnknown` is true. If that error escapes, the invocation is parked for a settlement.
+ * which `outcomeUnknown` is true. If that error escapes from a workflow, the run is parked for a settlement.
  */
 export const atMostOnce: Declaration = new Declaration('keep')
 

@@ -12,7 +12,7 @@ import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, countsLate, hooked, interruptionOf, unrepeated, type Try } from './context.js'
-import { abandoned, endingOf, isUnexplained, parking, recordedAs, type Ending } from './ending.js'
+import { abandoned, endingOf, isUnexplained, notBegun, parking, recordedAs, type Ending } from './ending.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
@@ -127,7 +127,8 @@ export class Action {
     return new Promise((resolve, reject) => {
       const giveUp = () => {
         const error = this.#givenUp(tried)
-        answer.then(({ key }) => (key ? this.#request({ op: 'acted', key: run.replay && key, error: problemOf(error) }) : undefined)).catch(() => {}) // frees its permit
+        const decline = ({ key, finishes }: Message) => (key ? this.#request({ op: 'acted', key: run.replay && key, error: problemOf(error), ending: finishes && notBegun }) : undefined)
+        answer.then(decline).catch(() => {}) // frees its permit
         reject(error)
       }
       const check = () => givenUp() && run.onStage.delete(check) && giveUp()

@@ -26,6 +26,9 @@ export const parking = (e: unknown): Ending => ({ members: { error: problemOf(e)
 /** Returns the end of a try for which the method no longer waits. */
 export const abandoned = (e: PawlError): Ending => ({ members: { error: problemOf(inDoubt(e, false)) }, thrown: [e] })
 
+/** Describes such a try if its code has not begun, so that it adds no doubt. */
+export const notBegun: Description = { kind: 'abandoned', idle: true }
+
 /** Returns the end of a try whose code has thrown. `facts` has what a transaction or an agent knows of the try. */
 export function endingOf(run: Run, e: unknown, policy: Backoff | undefined, facts: Partial<Description> | undefined): Ending {
   if (e instanceof ActionFault) return parking(new PawlError('bad_method', e.message))

@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util'
 import { hasRule } from '../wire/edition.js'
-import { doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, problems, rebuilt, Retry } from '../wire/errors.js'
+import { doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, problems, rebuilt, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Marked } from '../wire/marks.js'
 import type { Problem } from '../wire/messages.js'
 import { data } from './data.js'
@@ -19,8 +19,17 @@ export function problemOf(e: unknown): Problem {
   const { message, stack, ...rest } = describe(e)
   const recorded = problems.get(e as object)
   const isNoBug = recorded?.thrown && !recorded.stack && hasRule('declaredRefusals') // such as a constraint that a transaction has violated
-  const flags = { unknown: doubted.has(e as object) || undefined, undeclared: recorded?.undeclared, unconfirmed: recorded?.unconfirmed }
+  const flags = { unknown: doubted.has(e as object) || undefined, undeclared: recorded?.undeclared || (hasRule('declaredAnswers') && stemsFromUndeclared(e)) || undefined, unconfirmed: recorded?.unconfirmed }
   return { ...rest, message: message.slice(0, textLimit), stack: isNoBug ? undefined : stack?.slice(0, textLimit), ...flags }
+}
+
+/** `streamText` of the Vercel AI SDK throws this error in place of the model's, and without a cause. */
+const ofFailedStream = 'AI_NoOutputGeneratedError'
+
+/** A Failure is a declared answer, whatever its cause is. */
+function stemsFromUndeclared(e: unknown, depth = 0): boolean {
+  if (problems.get(e as object)?.undeclared || undeclaredOfAgents.has(e as object)) return true
+  return e instanceof Error && !inherits(e, Failure) && depth < 8 && (e.name === ofFailedStream || stemsFromUndeclared(e.cause, depth + 1))
 }
 
 /** An error of Drizzle names only the query, and has the answer of the database as its cause. */

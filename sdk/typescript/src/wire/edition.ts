@@ -34,6 +34,8 @@ const rules = {
   lateEndings: 3,
   /** The Retry-After of a model only lengthens the backoff. */
   serverWaits: 3,
+  /** The undeclared error of a step keeps that mark through an agent, and as the cause of a bug, so that a release tries the step again. */
+  declaredAnswers: 3,
   /** In an exploration, a death aborts the signals of the running tries. */
   deathsStopTries: 3,
 }

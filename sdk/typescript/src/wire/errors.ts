@@ -131,6 +131,9 @@ export function madeFrom<E extends object>(problem: Problem, e: E): E {
   return e
 }
 
+/** @internal The exceptions of agents' steps that the engine has recorded as undeclared. */
+export const undeclaredOfAgents = new WeakSet<object>()
+
 /** @internal The errors `parked` of the requests that the actions of workflows have made with a key. Such a request stays open. */
 export const ofParkedRun = new WeakSet<object>()
 

@@ -35,9 +35,10 @@ export interface Problem {
 
 /** How a try of an action has ended. */
 export interface Description {
-  kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'not_done' | 'signal' | 'misuse' | 'unknown'
+  kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'not_done' | 'signal' | 'misuse' | 'abandoned' | 'unknown'
   place?: 'transaction' | 'agent' | 'model'
   selected?: boolean
+  idle?: boolean
   timed_out?: boolean
   after?: number
   retry_after?: number
