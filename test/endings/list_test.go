@@ -98,7 +98,7 @@ var list = []ending{
 const awaitsSettlement = "parked; resumed: parked; resumed: parked; skipped: release, "
 
 var (
-	unconfirmed     = fate{1, awaitsSettlement + "refund", "in doubt with 1 key, reported"}
+	unconfirmed     = fate{1, awaitsSettlement + "refund, reported", "in doubt with 1 key"}
 	unconfirmedTool = fate{1, awaitsSettlement + "reported", "parked"}
 )
 

@@ -17,7 +17,9 @@ var rejected = fate{1, "parked; resumed: parked; resumed: paid with 3 keys; skip
 // edition3List has the fates in edition 3, with three attempts.
 var edition3List = []ending{
 	{"action", "declined", "", refused},
-	{"action", "network", "", unanswered},
+	{"action", "network", "", fate{3, unanswered.escapes + ", reported", unanswered.caught}},
+	{"action", "time-out", "", fate{3, unanswered.escapes + ", reported", unanswered.caught}},
+	{"action", "wait", "", unanswered},
 	{"action", "not-done, declined", "", refusedLater},
 	{"blocking", "slow paid", "", recorded},
 	{"blocking", "slow declined", "", refused},
@@ -60,7 +62,7 @@ func (s *shop) testCancels(t *testing.T, in Input) {
 	for ending, want := range map[string]string{
 		"paid":     "canceled: release, refund",
 		"declined": "canceled: release",
-		"not-done": "canceled: release",
+		"not-done": "canceled: release, refund", // the undo stays while the action waits for its next try
 		"network":  "canceled: release, refund, reported",
 	} {
 		t.Run(ending, func(t *testing.T) {
