@@ -3,7 +3,8 @@
 import * as pawl from 'pawl'
 
 const [dir, url] = process.argv.slice(2)
-pawl.edition(3, pawl.backoff({ timeout: '2s' }))
+pawl.edition(3, pawl.backoff({ timeout: '1m' }))
+process.stdin.resume().on('end', () => process.exit(1)) // the test has gone
 
 const post = async path => (await fetch(`${url}/${path}`, { method: 'POST' })).text()
 const order = pawl.workflow('order', () => pawl.actOn('post', post, 'post/1', pawl.atMostOnce))

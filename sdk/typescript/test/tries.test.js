@@ -161,7 +161,7 @@ for (const [how, options] of Object.entries({ declared: [pawl.atMostOnce], 'no l
     poster.kill('SIGKILL')
     await closed
     release()
-    assert.equal(await resultOf(() => pawl.actOn('post', send, 'post/1', pawl.backoff({ timeout: '2s' }), ...options).catch(verdict)), 'unconfirmed')
+    assert.equal(await resultOf(() => pawl.actOn('post', send, 'post/1', ...options).catch(verdict)), 'unconfirmed')
     assert.deepEqual(partner.standing(), ['post/1'])
   })
 }
