@@ -66,10 +66,10 @@ func (r *Run) Bypass(question int) { r.mark(r.steps[question], bypassed) }
 // bypassIfAbandoned is Bypass for a round that an operator has accepted, by a plan in which the code does not come to the question.
 // Only the plan of an exact run says that.
 func (r *Run) bypassIfAbandoned(added *Step) {
-	if r.covers == nil || !r.acceptsNew(added.Kind, added.Name) {
+	if r.covers == nil || !r.IsExact() {
 		return
 	}
-	if c := r.QuestionBehindRound(added); c != nil && (r.acceptsMissing(c.Step) || !r.IsExact()) {
+	if c := r.QuestionBehindRound(added); c != nil && r.acceptsMissing(c.Step) {
 		r.mark(c.Step, bypassed)
 	}
 }

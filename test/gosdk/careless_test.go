@@ -61,7 +61,8 @@ func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
 }
 
 func TestAnAcceptedRoundDoesNotGetTheOldApproval(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	const edition = 3
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		run, _ := replace(w, supportLoop(edition, o, "refund", "120", "model", "model", "model"), supportLoop(edition, o, "pay_back", "1200", "model", "model", "model"))
 		offerTo(w, "a", "approval")

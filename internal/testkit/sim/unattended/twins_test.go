@@ -80,6 +80,7 @@ func TestControls(t *testing.T) {
 	impatient, plainRefusals, eternalKeys := unattended, unattended, settled
 	impatient.edition = 2
 	plainRefusals.holdsForKey = false
+	plainRefusals.edition, plainRefusals.policy.Patient = 2, true // edition 3 also leaves a report, which counts as a stop
 	eternalKeys.policy.KeyLife = 1000 * keyMemory
 	for want, d := range map[error]days{errStopped: impatient, errOtherEnd: plainRefusals, errPaidTwice: eternalKeys} {
 		var err error
