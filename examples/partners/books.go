@@ -7,19 +7,25 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"time"
 )
 
 const creditLimit = 100_000 // cents
 
-// books holds what the partners have done. An operation runs with mu held.
-type books struct {
-	log *log.Logger
+// The time from a request to its effect. A refund can overtake its charge.
+const (
+	chargeTime = time.Second
+	usualTime  = 100 * time.Millisecond
+)
 
-	mu       sync.Mutex
-	effects  int
-	answers  map[string]answer // by idempotency key
-	charges  map[string]int    // cents that are not refunded, by the key of the charge
-	canceled map[string]bool   // the keys that a refund has named
+// books holds what the partners have done.
+type books struct {
+	log     *log.Logger
+	answers sync.Map // by idempotency key
+
+	mu      sync.Mutex
+	effects int
+	charges map[string]int // cents that are not refunded, by the key of the charge
 }
 
 // request has the members of all operations.
@@ -40,16 +46,14 @@ type answer struct {
 
 type operation func(request) answer
 
-func (b *books) handler(do operation) http.HandlerFunc {
+func handler(do operation) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		req := request{path: r.URL.Path, key: r.Header.Get("Idempotency-Key")}
 		if err := json.NewDecoder(r.Body).Decode(&req); err != nil {
 			writeJSON(w, http.StatusBadRequest, answer{Error: "read the body as JSON: " + err.Error()})
 			return
 		}
-		b.mu.Lock()
 		a := do(req)
-		b.mu.Unlock()
 		writeJSON(w, a.status, a)
 	}
 }
@@ -60,16 +64,29 @@ func writeJSON(w http.ResponseWriter, status int, body any) {
 	_ = json.NewEncoder(w).Encode(body) // fails only if the client has left
 }
 
+// after runs an operation with mu held, after a delay. It does so even if the client has left.
+func (b *books) after(delay time.Duration, do operation) operation {
+	return func(r request) answer {
+		time.Sleep(delay)
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		return do(r)
+	}
+}
+
 func (b *books) oncePerKey(do operation) operation {
 	return func(r request) answer {
-		a, known := b.answers[r.key]
-		switch {
-		case r.key == "":
+		if r.key == "" {
 			return answer{status: http.StatusBadRequest, Error: "send the header Idempotency-Key"}
+		}
+		inUse := answer{status: http.StatusConflict, Error: "a request with this Idempotency-Key is in progress", to: r}
+		stored, known := b.answers.LoadOrStore(r.key, inUse)
+		a := stored.(answer)
+		switch {
 		case !known:
 			a = do(r)
 			a.to = r
-			b.answers[r.key] = a
+			b.answers.Store(r.key, a)
 		case a.to != r:
 			return answer{status: http.StatusUnprocessableEntity, Error: "this Idempotency-Key has served another request"}
 		}
@@ -95,22 +112,26 @@ func partnerOf(path string) string {
 }
 
 func (b *books) charge(r request) answer {
-	if r.Cents > creditLimit || b.canceled[r.key] {
+	if r.Cents > creditLimit {
 		return b.decline(r, r.Cents)
 	}
 	b.charges[r.key] = r.Cents
 	return b.record(r, fmt.Sprint("charged ", r.Cents))
 }
 
-// refund also blocks the key of the charge, since that charge may still be on its way.
+// refund pays nothing for a charge that is still on its way, and does not stop it.
 func (b *books) refund(r request) answer {
 	cents := b.charges[r.Charge]
 	delete(b.charges, r.Charge)
-	b.canceled[r.Charge] = true
 	return b.record(r, fmt.Sprint("refunded ", cents))
 }
 
-func (b *books) ship(r request) answer { return b.record(r, "shipped to "+r.Label) }
+func (b *books) ship(r request) answer {
+	if r.Label == "" {
+		return answer{status: http.StatusBadRequest, Error: "the label is empty"}
+	}
+	return b.record(r, "shipped to "+r.Label)
+}
 
 func (b *books) screen(r request) answer {
 	if r.Name == "Eve Il" {

@@ -3,13 +3,16 @@
 //
 //	POST /bank/charges            {"cents": 2500}; 402 above 100,000 cents
 //	POST /bank/refunds            {"charge": the key of a charge}
-//	POST /carrier/parcels         {"label": "LEE"}
+//	POST /carrier/parcels         {"label": "LEE"}; 400 for an empty label
 //	POST /fraud/screenings        {"name": "Ann Lee"}; 402 for "Eve Il"
 //	POST /mail/messages           {"text": "Dear Ann"}
 //	POST /model/chat/completions  a scripted model with OpenAI's protocol
-//	PUT /bank/state               "down": answers 503; "silent": does the work and never answers; "up". Likewise for the others
+//	PUT /bank/state               "down": 503; "busy": 429; "locked": 401; "silent": works and never answers; "up". Likewise for the others
 //
-// The first five answer with {"id": "..."}. The first four need the header Idempotency-Key, and repeat their answer for a key.
+// The first five answer with {"id": "..."}. The first four need the header Idempotency-Key, and repeat their answer for a key;
+// until they have that answer, they send 409. The mail server ignores keys.
+//
+// A charge takes a second, and the other effects a tenth. They also happen if the client has left meanwhile.
 package main
 
 import (
@@ -36,13 +39,13 @@ func main() {
 }
 
 func newPartners(out io.Writer) http.Handler {
-	b := &books{log: log.New(out, "", 0), answers: map[string]answer{}, charges: map[string]int{}, canceled: map[string]bool{}}
+	b := &books{log: log.New(out, "", 0), charges: map[string]int{}}
 	mux := http.NewServeMux()
-	mux.Handle("POST /bank/charges", b.handler(b.oncePerKey(b.charge)))
-	mux.Handle("POST /bank/refunds", b.handler(b.oncePerKey(b.refund)))
-	mux.Handle("POST /carrier/parcels", b.handler(b.oncePerKey(b.ship)))
-	mux.Handle("POST /fraud/screenings", b.handler(b.oncePerKey(b.screen)))
-	mux.Handle("POST /mail/messages", b.handler(b.mail))
+	mux.Handle("POST /bank/charges", handler(b.oncePerKey(b.after(chargeTime, b.charge))))
+	mux.Handle("POST /bank/refunds", handler(b.oncePerKey(b.after(usualTime, b.refund))))
+	mux.Handle("POST /carrier/parcels", handler(b.oncePerKey(b.after(usualTime, b.ship))))
+	mux.Handle("POST /fraud/screenings", handler(b.oncePerKey(b.after(usualTime, b.screen))))
+	mux.Handle("POST /mail/messages", handler(b.after(usualTime, b.mail)))
 	mux.HandleFunc("POST /model/chat/completions", completeChat)
 	return withOutages(mux)
 }

@@ -20,8 +20,8 @@ func withOutages(partners http.Handler) http.Handler {
 		switch partner := r.PathValue("partner"); {
 		case !slices.Contains(partnerNames, partner):
 			http.Error(w, "the partners are "+strings.Join(partnerNames, ", "), http.StatusNotFound)
-		case err != nil || !slices.Contains([]string{"up", "down", "silent"}, string(state)):
-			http.Error(w, "send up, down or silent as the body", http.StatusBadRequest)
+		case err != nil || !slices.Contains([]string{"up", "down", "busy", "locked", "silent"}, string(state)):
+			http.Error(w, "send up, down, busy, locked or silent as the body", http.StatusBadRequest)
 		default:
 			states.Store(partner, string(state))
 		}
@@ -30,6 +30,11 @@ func withOutages(partners http.Handler) http.Handler {
 		switch state, _ := states.Load(partnerOf(r.URL.Path)); state {
 		case "down":
 			writeJSON(w, http.StatusServiceUnavailable, answer{Error: "down"})
+		case "busy":
+			w.Header().Set("Retry-After", "1")
+			writeJSON(w, http.StatusTooManyRequests, answer{Error: "busy"})
+		case "locked":
+			writeJSON(w, http.StatusUnauthorized, answer{Error: "locked"})
 		case "silent":
 			partners.ServeHTTP(httptest.NewRecorder(), r)
 			_, _ = io.Copy(io.Discard, r.Body) // the server notices a client that leaves only after the whole body is read
