@@ -12,10 +12,11 @@ const scenario = 0
 
 // party is the scenario or a method in the application.
 type party struct {
-	requests int  // unanswered
-	actions  int  // whose code runs
-	stalled  bool // it was busy for longer than patience
-	owes     bool // it has to answer an idle, or to end since it goes to disk
+	requests int     // unanswered
+	actions  int     // whose code runs
+	delays   []int64 // the requests to advance for which some of those actions wait; see delays.go
+	stalled  bool    // it was busy for longer than patience
+	owes     bool    // it has to answer an idle, or to end since it goes to disk
 
 	// outside holds the unanswered requests without a run that came while its code ran, by number.
 	// Its code may wait for them, and is known to if awaits is true.
@@ -23,7 +24,9 @@ type party struct {
 	awaits  bool
 }
 
-func (p *party) busy() bool { return p.owes || (p.requests == 0 || p.actions > 0) && !p.awaits }
+func (p *party) busy() bool {
+	return p.owes || (p.requests+len(p.delays) == 0 || p.actions > len(p.delays)) && !p.awaits
+}
 
 func (p *party) eager() bool { return p.busy() && !p.stalled && len(p.outside) == 0 }
 
@@ -61,6 +64,9 @@ func (ps parties) sent(m *lines.Message) {
 		if m.Op == "acted" || ps.ofAction[m.N] {
 			p.actions--
 		}
+		if len(p.delays) > max(p.actions, 0) { // an action was interrupted in its delay
+			p.delays = p.delays[1:]
+		}
 	}
 }
 
@@ -79,6 +85,7 @@ func (ps parties) lend(m *lines.Message) {
 // received notes a message to the application.
 func (ps parties) received(m *lines.Message) {
 	for _, p := range ps.byRun {
+		p.delays = slices.DeleteFunc(p.delays, func(n int64) bool { return n == m.N })
 		if p.outside[m.N] != nil {
 			delete(p.outside, m.N)
 			p.stalled, p.awaits = false, false

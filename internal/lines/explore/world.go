@@ -29,6 +29,7 @@ type world struct {
 
 	disk           *memdisk.Disk
 	life           *life
+	hello          *lines.Message // of the application
 	story          story
 	points, deaths int
 	cancelPoints   []int           // the points at which a cancel is possible
@@ -39,6 +40,7 @@ type world struct {
 	fromApp, toApp []*lines.Message // not passed on yet
 	parties        parties
 	alarms         map[int64]time.Time // the ends of requests to advance
+	delays         map[int64]int64     // the runs of those requests that actions have sent
 	mayHaveRows    bool                // code of the application has run since the last look at the outbox
 	passed         bool                // the scenario has ended without an error
 }
@@ -46,7 +48,7 @@ type world struct {
 // run returns the reason for which the run has failed.
 func (w *world) run() error {
 	time.Sleep(time.Until(w.start))
-	w.disk, w.alarms = memdisk.NewLarge(1), map[int64]time.Time{}
+	w.disk, w.alarms, w.delays = memdisk.NewLarge(1), map[int64]time.Time{}, map[int64]int64{}
 	w.story, w.started, w.answers = newStory(), map[string]bool{}, newAnswers()
 	defer func() {
 		if w.life != nil {
@@ -107,12 +109,18 @@ func (w *world) boot(op string) (err error) {
 	if err != nil {
 		return err
 	}
+	w.hello = hello
 	w.life.give(hello)
 	return nil
 }
 
 func (w *world) heard(m *lines.Message) {
-	w.parties.sent(m)
+	if _, ofDeadAction := w.delays[m.N]; ofDeadAction { // the application repeats it after a death
+		return
+	}
+	if !w.noteDelay(m) {
+		w.parties.sent(m)
+	}
 	w.fromApp, w.mayHaveRows = append(w.fromApp, m), w.outbox != nil
 }
 
@@ -157,7 +165,7 @@ func (w *world) pass() error {
 		if _, repeated := w.alarms[m.N]; !repeated {
 			w.alarms[m.N] = time.Now().Add(m.Within.Duration())
 		}
-		return nil
+		return w.pointInDelay(m)
 	case "end":
 		if w.story.restsForReplay(m.Run) { // that is no point, so the replays add no schedule
 			w.life.give(m)
@@ -196,6 +204,9 @@ func (w *world) point(root engine.ID, when string) (died bool, err error) {
 func (w *world) die(when string) error {
 	w.deaths++
 	w.story.died(when)
+	for n := range w.delays {
+		delete(w.alarms, n)
+	}
 	w.disk = w.disk.Kill()
 	w.life.close()
 	return w.boot("died")

@@ -117,7 +117,7 @@ var arrows = map[string][]string{
 	"internal/lines":            {"internal/errmark", "internal/sqlstate", "internal/exactjson", "internal/fate", "internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/rehearsal", "internal/topics", "internal/wording"},
 	"internal/testkit/tripwire": {},
 
-	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
+	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/edition", "internal/fate", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
 	"internal/outboxfeed":    {"engine", "internal/dispatch"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 

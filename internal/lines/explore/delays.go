@@ -1,0 +1,44 @@
+package explore
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/lines"
+)
+
+// A delay is an advance in the code of an action, by which a fake plays a request that takes time. It is a point for a death or a
+// cancel. After a death it gets no answer, so the action does not go on.
+
+// hasWholeTries reports whether the edition of a run's code lets a try run to its answer. Earlier editions keep their schedules.
+func (w *world) hasWholeTries(run int64) bool {
+	r := w.story.runs[run]
+	return r != nil && w.hello.Types[r.To[0]].Edition.Has(edition.Patient)
+}
+
+// noteDelay notes a message of the application if it is a delay, and reports whether it is. An advance names no run, so it is
+// that of the action whose code has the turn.
+func (w *world) noteDelay(m *lines.Message) bool {
+	if s := w.parties.byRun[scenario]; m.Op != "advance" || s != nil && s.busy() {
+		return false
+	}
+	for _, run := range slices.Sorted(maps.Keys(w.parties.byRun)) {
+		if p := w.parties.byRun[run]; p.actions > len(p.delays) && w.hasWholeTries(run) {
+			p.delays, w.delays[m.N] = append(p.delays, m.N), run
+			return true
+		}
+	}
+	return false
+}
+
+// pointInDelay counts the point of an advance, if that is a delay.
+func (w *world) pointInDelay(m *lines.Message) error {
+	run, isDelay := w.delays[m.N]
+	if !isDelay {
+		return nil
+	}
+	w.story.add(run, "waits in its action for "+span(m.Within.Duration()), m.Where)
+	_, err := w.point(w.cancellable(run), "during that wait")
+	return err
+}
