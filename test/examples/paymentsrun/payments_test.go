@@ -89,6 +89,11 @@ func charges() []scenario {
 		{name: "declined", args: declined, status: "done", ledger: second},
 		{name: "lost 402", args: declined, faults: confirm(lost), status: "done", ledger: second},
 		{name: "both declined", args: "pm_declined pm_declined", status: "failed", ledger: "decline, decline, cancel"},
+		{name: "removed card", args: good, faults: confirm(removed), status: "done", ledger: "charge pm_amex"},
+		{name: "removed in an outage", args: good, faults: confirm(unavailable, removed), status: "done", ledger: "charge pm_amex"},
+		{name: "removed after paying", args: good, faults: confirm(lost, removed), status: "done", ledger: paid},
+		{name: "both removed", args: good, faults: confirm(removed, removed), status: "failed", ledger: "cancel"},
+		{name: "401 outlasts the key", args: good, keyLife: "2s", faults: confirm(slices.Repeat([]fault{locked, limited}, 25)...), status: "done", ledger: paid},
 		{name: "outage", args: good, faults: confirm(outage()...), status: "done", ledger: paid},
 		{name: "kill", args: good, faults: confirm(slow), play: killIn("confirm"), status: "done", ledger: paid},
 		{name: "processing", args: good, faults: confirm(pending), play: landAfter("confirm"), status: "done", ledger: paid},
@@ -106,6 +111,7 @@ func refunds() []scenario {
 			s.saw("refunds 200", 2)
 		}},
 		refund("refund lost", nil, append([]fault{lost}, outage()...)...),
+		refund("refund by support", func(s *shop) { s.reaches("refund", "done") }, bySupport),
 		refund("refund killed", killIn("refunds"), slow),
 		refund("refund pending", landAfter("refunds"), pending),
 		refund("refund failed", func(s *shop) {

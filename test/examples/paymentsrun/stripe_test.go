@@ -17,6 +17,7 @@ type fault int
 const (
 	none        fault = iota
 	limited           // 429, which is not stored
+	locked            // 401, which is not stored
 	unavailable       // 503 of a proxy, which is not stored
 	lost              // executed and stored; the connection breaks
 	failsBefore       // a stored 500 without the effect
@@ -26,6 +27,8 @@ const (
 	overtaken         // the late request lands just before this one
 	pending           // accepted; the money moves at land
 	bounces           // a refund with the status failed
+	removed           // the customer removes the card just before this request
+	bySupport         // support refunds the charge just before this request
 )
 
 type object = map[string]any
@@ -50,6 +53,7 @@ type standIn struct {
 	keys    map[string]*stored
 	status  map[string]string // of intents and refunds, by id
 	repaid  map[string]bool   // by intent
+	removed string            // the card that is detached from its customer
 	delayed func()
 	ledger  []string
 	counts  map[string]int // by operation, and by operation and status, such as "confirm 409"
@@ -105,15 +109,26 @@ func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // receive is all that comes before the layer for idempotency.
 func (s *standIn) receive(r *http.Request, f fault) answer {
+	if f == removed {
+		s.removed = r.Form.Get("payment_method")
+	}
 	switch {
+	case f == locked:
+		return failure(401, "invalid_request_error", "api_key_expired")
 	case f == limited:
 		return failure(429, "invalid_request_error", "rate_limit")
 	case f == unavailable:
 		return failure(503, "api_error", "unavailable")
+	case path.Dir(r.URL.Path) == "/v1/payment_methods":
+		return s.showCard(path.Base(r.URL.Path))
 	case r.Method == http.MethodGet:
 		return s.show(path.Base(r.URL.Path))
 	case r.Form.Has("payment_method") && !strings.HasPrefix(r.Form.Get("payment_method"), "pm_"):
 		return invalid("resource_missing")
+	case s.removed != "" && r.Form.Get("payment_method") == s.removed: // the worst case: no code, and it hides a stored answer
+		return invalid("")
+	case f == bySupport:
+		s.refund(r.Form.Get("payment_intent"), none)
 	case f == late:
 		s.delayed = func() { s.once(r, none) }
 		return answer{}
@@ -192,6 +207,17 @@ func (s *standIn) refund(intent string, f fault) answer {
 
 func (s *standIn) book(id, status, entry string) {
 	s.status[id], s.ledger = status, append(s.ledger, entry)
+}
+
+func (s *standIn) showCard(id string) answer {
+	if !strings.HasPrefix(id, "pm_") {
+		return failure(404, "invalid_request_error", "resource_missing")
+	}
+	body := object{"id": id, "object": "payment_method", "customer": "cus_ann"}
+	if id == s.removed {
+		body["customer"] = nil
+	}
+	return answer{200, body}
 }
 
 func (s *standIn) show(id string) answer {
