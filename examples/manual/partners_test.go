@@ -66,6 +66,7 @@ func TestSnippets(t *testing.T) {
 	s.workflows()
 	s.events()
 	s.actions()
+	s.tries()
 	s.controls()
 	s.documents()
 	s.actors()

@@ -9,6 +9,8 @@ public class Manual {
     Workflows.main();
     Events.main();
     Actions.main();
+    Tries.main();
+    SlowBank.main();
     Controls.main();
     Documents.main();
     Actors.main();

@@ -5,7 +5,9 @@ import of_actors
 import of_controls
 import of_documents
 import of_events
+import of_slow_bank
+import of_tries
 import of_workflows
 
-for part in of_workflows, of_events, of_actions, of_controls, of_documents, of_actors:
+for part in of_workflows, of_events, of_actions, of_tries, of_slow_bank, of_controls, of_documents, of_actors:
     part.main()

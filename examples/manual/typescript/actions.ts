@@ -28,6 +28,8 @@ async function charge(card: string, key: string): Promise<string> {
 }
 // end of snippet
 
+export { Declined }
+
 const refund = undoFunction('refund', saying('refund'))
 
 const pay = workflow('pay', async () => {

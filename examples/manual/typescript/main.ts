@@ -3,8 +3,10 @@
 import * as workflows from './workflows.js'
 import * as events from './events.js'
 import * as actions from './actions.js'
+import * as tries from './tries.js'
+import * as slowBank from './slowbank.js'
 import * as controls from './controls.js'
 import * as documents from './documents.js'
 import * as actors from './actors.js'
 
-for (const part of [workflows, events, actions, controls, documents, actors]) await part.main()
+for (const part of [workflows, events, actions, tries, slowBank, controls, documents, actors]) await part.main()

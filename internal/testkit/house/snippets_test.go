@@ -106,3 +106,13 @@ func TestSnippets(t *testing.T) {
 		}
 	}
 }
+
+// A tutorial shows whole files, so it has a copy of the function that examples/manual tests.
+func TestTutorialsHaveTheFunctionForStatuses(t *testing.T) {
+	for _, l := range languages {
+		page := "docs/" + strings.ToLower(l.name) + ".md"
+		if code := cutSnippets(t, l.files)["statuses"][0]; !strings.Contains(read(t, page), code) {
+			t.Errorf("%s lacks\n%s", page, code)
+		}
+	}
+}
