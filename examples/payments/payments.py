@@ -2,6 +2,8 @@
 
 import argparse
 import os
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 
 import pawl
@@ -20,6 +22,16 @@ api = stripe.StripeClient(
     http_client=stripe.RequestsClient(timeout=30),
     max_network_retries=0,  # Pawl retries
 ).v1
+
+
+@contextmanager
+def not_done_if_turned_away() -> Iterator[None]:
+    try:
+        yield
+    except (stripe.AuthenticationError, stripe.PermissionError, stripe.RateLimitError) as e:  # 401, 403, 429
+        raise pawl.NotDone(e) from e
+
+
 # end of snippet
 
 
@@ -43,18 +55,26 @@ class Declined(pawl.Failure):
 
 
 def prepare(o: Order, key: str) -> str:
-    return api.payment_intents.create(
-        {"amount": o.cents, "currency": "usd", "customer": o.customer}, {"idempotency_key": key}
-    ).id
+    with not_done_if_turned_away():
+        return api.payment_intents.create(
+            {"amount": o.cents, "currency": "usd", "customer": o.customer}, {"idempotency_key": key}
+        ).id
 
 
 def charge(p: Payment, key: str) -> str:
     try:
-        intent = api.payment_intents.confirm(
-            p.intent, {"payment_method": p.card, "off_session": True}, {"idempotency_key": key}
-        )
+        with not_done_if_turned_away():
+            intent = api.payment_intents.confirm(
+                p.intent, {"payment_method": p.card, "off_session": True}, {"idempotency_key": key}
+            )
     except stripe.CardError as e:  # status 402
         raise Declined(e.user_message) from e
+    except stripe.InvalidRequestError as e:  # status 400 or 404
+        if api.payment_methods.retrieve(p.card).customer:
+            raise
+        intent = api.payment_intents.retrieve(p.intent)  # the card may have paid before its removal
+        if intent.status == "requires_payment_method":
+            raise Declined("the card was removed") from e
     if intent.status != "succeeded":
         intent = api.payment_intents.retrieve(p.intent)  # the key only repeats its first answer
     if intent.status != "succeeded":
@@ -69,12 +89,18 @@ class RefundFailed(pawl.Failure):
 
 @pawl.undo_function
 def refund(p: Payment) -> None:
-    intent = api.payment_intents.retrieve(p.intent)
-    if intent.status not in ("succeeded", "canceled"):
-        intent = api.payment_intents.cancel(p.intent)  # raises if the charge comes first
-    if intent.status == "canceled":
-        return
-    r = api.refunds.create({"payment_intent": p.intent}, {"idempotency_key": pawl.action_key()})
+    with not_done_if_turned_away():
+        intent = api.payment_intents.retrieve(p.intent)
+        if intent.status not in ("succeeded", "canceled"):
+            intent = api.payment_intents.cancel(p.intent)  # raises if the charge comes first
+        if intent.status == "canceled":
+            return
+        try:
+            r = api.refunds.create({"payment_intent": p.intent}, {"idempotency_key": pawl.action_key()})
+        except stripe.InvalidRequestError as e:
+            if e.code == "charge_already_refunded":  # by support, for example
+                return
+            raise
     status = api.refunds.retrieve(r.id).status
     if status in ("failed", "canceled"):
         raise RefundFailed(f"{r.id} has the status {status}")  # parks the undo
@@ -84,8 +110,9 @@ def refund(p: Payment) -> None:
 
 @pawl.undo_function
 def abandon(_order: Order, _key: str, intent: str | None) -> None:
-    if intent and api.payment_intents.retrieve(intent).status not in ("succeeded", "canceled"):
-        api.payment_intents.cancel(intent)
+    with not_done_if_turned_away():
+        if intent and api.payment_intents.retrieve(intent).status not in ("succeeded", "canceled"):
+            api.payment_intents.cancel(intent)
 
 
 # snippet: stripe-order
