@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/lines"
 )
 
@@ -17,11 +18,12 @@ var refused = lines.Problem{Code: dispatch.ExploredRefusal, Message: "explore re
 
 // answers is the state of the lost answers of a run.
 type answers struct {
-	points    []int             // at which an answer can be lost
-	refusable []int             // those of them that a refusal can follow
-	keys      map[action]string // the idempotency keys of the present tries, for an acted without a key
-	doomed    map[string]bool   // the keys whose next try is refused
-	refused   map[int64]bool    // the requests whose answers become refusals
+	points     []int             // at which an answer can be lost
+	refusable  []int             // those of them that a refusal can follow
+	keys       map[action]string // the idempotency keys of the present tries, for an acted without a key
+	doomed     map[string]bool   // the keys whose next try is refused
+	atMostOnce map[string]bool   // the keys that have no next try
+	refused    map[int64]bool    // the requests whose answers become refusals
 }
 
 // action is an action of a run of a method.
@@ -31,7 +33,7 @@ type action struct {
 }
 
 func newAnswers() answers {
-	return answers{keys: map[action]string{}, doomed: map[string]bool{}, refused: map[int64]bool{}}
+	return answers{keys: map[action]string{}, doomed: map[string]bool{}, atMostOnce: map[string]bool{}, refused: map[int64]bool{}}
 }
 
 // loseAtPoint returns the message that the engine gets for a message of the application, whose point
@@ -41,18 +43,20 @@ func (w *world) loseAtPoint(m *lines.Message) *lines.Message {
 		return m
 	}
 	a := &w.answers
+	key := cmp.Or(m.Key, a.keys[action{m.Run, m.Name}])
 	a.points = append(a.points, w.points)
-	if r := w.story.runs[m.Run]; r != nil && r.Key == "" && !r.Deferred { // a refused undo is parked, whatever its code does
+	if r := w.story.runs[m.Run]; r != nil && r.Key == "" && !r.Deferred && !a.atMostOnce[key] { // a refused undo is parked, whatever its code does
 		a.refusable = append(a.refusable, w.points)
 	}
 	if w.schedule.has(refusal, w.points) {
-		a.doomed[cmp.Or(m.Key, a.keys[action{m.Run, m.Name}])] = true
+		a.doomed[key] = true
 	} else if !w.schedule.has(loss, w.points) {
 		return m
 	}
-	w.story.lost(m)
+	w.story.lost(m, a.atMostOnce[key])
 	lost := *m
-	lost.Value, lost.Error, lost.Retry = nil, &lines.Problem{Message: "the try has timed out: explore has lost its answer"}, true
+	lost.Value, lost.Unused, lost.Error = nil, "", &lines.Problem{Message: "the try has timed out: explore has lost its answer"}
+	lost.Ending = &lines.Ending{Kind: fate.Retry, TimedOut: true}
 	return &lost
 }
 
@@ -78,6 +82,7 @@ func (w *world) refuseTry(m *lines.Message) *lines.Message {
 		return nil
 	case m.Key != "":
 		a.keys[action{request.Run, request.Name}] = m.Key
+		a.atMostOnce[m.Key] = a.atMostOnce[m.Key] || request.AtMostOnce
 	}
 	return m
 }

@@ -14,7 +14,7 @@ import (
 // hasWholeTries reports whether the edition of a run's code lets a try run to its answer. Earlier editions keep their schedules.
 func (w *world) hasWholeTries(run int64) bool {
 	r := w.story.runs[run]
-	return r != nil && w.hello.Types[r.To[0]].Edition.Has(edition.Patient)
+	return r != nil && w.hello.Types[r.To[0]].Edition.Has(edition.TriesFinish)
 }
 
 // noteDelay notes a message of the application if it is a delay, and reports whether it is. An advance names no run, so it is

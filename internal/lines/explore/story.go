@@ -31,7 +31,8 @@ type story struct {
 	attempts  map[int64]*attempt // of workflows, by run
 	steps     map[string]*step   // of workflows
 	replays   *replays
-	parked    error // names an invocation that was parked when the scenario failed; or nil
+	doubts    []string // see life.doubts
+	parked    error    // names an invocation that was parked when the scenario failed; or nil
 }
 
 func newStory() story {
@@ -65,10 +66,18 @@ func (s *story) died(when string) {
 }
 
 // lost notes that the answer in an acted is lost.
-func (s *story) lost(m *lines.Message) {
+func (s *story) lost(m *lines.Message, atMostOnce bool) {
 	s.event("that answer is lost, as by a time-out")
-	hint := fmt.Sprintf("%s: the action %q has happened, but its answer was lost. Pass its key to the service, so that it recognises the next try. "+
-		"If the outcome of an error is unknown, the action may have happened: give it an undo, and try nothing else in its place.", m.Where, m.Name)
+	if atMostOnce {
+		return
+	}
+	s.hint(fmt.Sprintf("%s: the action %q has happened, but its answer was lost. Pass its key to the service, so that it recognises the next try; "+
+		"if it takes no key, declare the action as at most once. "+
+		"If the outcome of an error is unknown, the action may have happened: give it an undo, and try nothing else in its place.", m.Where, m.Name))
+}
+
+// hint adds a hint, unless the story has it.
+func (s *story) hint(hint string) {
 	if !slices.Contains(s.hints, hint) {
 		s.hints = append(s.hints, hint)
 	}
@@ -114,7 +123,11 @@ func (s *story) sent(m *lines.Message) (repeated bool) {
 }
 
 func (s *story) actedTwice(m *lines.Message, use string) {
-	s.twice(m, fmt.Sprintf("runs the action %q", m.Name), use, "Pass the action's key to the service, so that it recognises the repetition.")
+	if isNotDone(m) {
+		return
+	}
+	s.twice(m, fmt.Sprintf("runs the action %q", m.Name), use,
+		"Pass the action's key to the service, so that it recognises the repetition. If it takes no key, declare the action as at most once.")
 }
 
 // twice adds a hint if an earlier attempt of the step has done the same. In a workflow, use tells the rounds of a loop apart.
@@ -138,6 +151,8 @@ func (s *story) received(m *lines.Message) {
 	case m.Op == "cancel" && m.Suspended && s.attempts[m.Run] != nil:
 		s.attempts[m.Run].resting = true
 	case request == nil:
+	case m.Error != nil && m.Error.Unconfirmed && (request.Op == "act" || request.Op == "acted"):
+		s.unconfirmed(request)
 	case s.attempts[request.Run] != nil:
 		s.answeredToWorkflow(s.attempts[request.Run], request, m)
 	case request.Op == "act" && m.Key == "":
@@ -191,6 +206,9 @@ func describe(m *lines.Message) string {
 	case "act":
 		return fmt.Sprintf("comes to the action %q", m.Name)
 	case "acted":
+		if isNotDone(m) {
+			return fmt.Sprintf("has not done the action %q: %s", m.Name, result(m))
+		}
 		return fmt.Sprintf("has run the action %q: %s", m.Name, result(m))
 	case "progress":
 		return fmt.Sprintf("saves the progress %s of the action %q", brief(m.Value), m.Name)
@@ -273,7 +291,7 @@ func (s *story) write(w io.Writer, failure error) {
 	if s.parked != nil {
 		fmt.Fprintf(w, "\nhint: %v\n", s.parked)
 	}
-	for _, hint := range s.hints {
+	for _, hint := range slices.Concat(s.doubts, s.hints) {
 		fmt.Fprintf(w, "\nhint: %s\n", hint)
 	}
 	switch {

@@ -70,6 +70,7 @@ func (w *world) run() error {
 			return errors.New(*w.mistakes.first.Load())
 		case steps == maxSteps || time.Since(w.start) >= horizon:
 			w.story.waiting(w.parties)
+			w.story.doubts = w.life.doubts()
 			return errors.New("the scenario does not end: it waits for something that never happens")
 		case w.parties.eager():
 			err = w.listen()
@@ -157,7 +158,7 @@ func (w *world) pass() error {
 	case "verdict":
 		if w.passed = m.Error == nil; !w.passed {
 			w.story.add(0, "fails", m.Where)
-			w.story.parked = w.life.parked(true)
+			w.story.parked, w.story.doubts = w.life.parked(true), w.life.doubts()
 			return errors.New(m.Error.Message)
 		}
 		return nil

@@ -81,7 +81,7 @@ var arrows = map[string][]string{
 	"spec/check":               {"engine/trace", "spec"},
 	"":                         {"engine", "engine/chain", "engine/local", "engine/remote", "engine/report", "internal/..."},
 	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/...", "database", "outbox"},
-	"pawltest":                 {"", "engine/...", "internal/edition", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testkit/sim", "queue", "spec/check", "internal/wording"}, // a test kit: it may look inside
+	"pawltest":                 {"", "engine/...", "internal/edition", "internal/errmark", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testkit/sim", "queue", "spec/check", "internal/wording"}, // a test kit: it may look inside
 	"test":                     {"", "engine", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue", "service"},
@@ -117,7 +117,7 @@ var arrows = map[string][]string{
 	"internal/lines":            {"internal/errmark", "internal/sqlstate", "internal/exactjson", "internal/fate", "internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/rehearsal", "internal/topics", "internal/wording"},
 	"internal/testkit/tripwire": {},
 
-	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/edition", "internal/fate", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
+	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/edition", "internal/errmark", "internal/fate", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
 	"internal/outboxfeed":    {"engine", "internal/dispatch"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 
