@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/probe"
 	"github.com/pawl-go/pawl/internal/structcopy"
 )
 
@@ -23,6 +24,11 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	}
 	if a.ClosesKey() {
 		ctx = dispatch.WithClosing(ctx, isDeclared)
+	}
+	if mortal, ok := a.app.probe.(probe.Mortal); ok {
+		var release context.CancelFunc
+		ctx, release = mortal.UntilDeath(ctx, a.try)
+		defer release()
 	}
 	if a.app.probe != nil {
 		f = a.probed(f)

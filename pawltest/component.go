@@ -239,7 +239,7 @@ func (w *World) killComponent(c *Component, at *place) {
 }
 
 // bereave ends a component's session as the death of its process does: its
-// goroutines never continue, and get no notice.
+// goroutines never continue, and only the contexts of its actions end.
 func (w *World) bereave(c *Component) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -248,6 +248,7 @@ func (w *World) bereave(c *Component) {
 		return
 	}
 	s.Kill()
+	s.die()
 	c.paused = false
 	w.mu.ready = without(w.mu.ready, func(r *ready) bool { return r.on == s })
 	w.mu.answers = without(w.mu.answers, func(a *answer) bool { return a.to == s })
@@ -298,6 +299,7 @@ var _ probe.Source = (*door)(nil)
 // Join implements engine.Engine.
 func (d *door) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
 	s := &session{c: d.c, handler: h}
+	s.life, s.die = context.WithCancel(background)
 	joined, err := sim.Watch(d.c.w.eng, s.at).Join(ctx, engine.Component{Name: d.c.name, Types: c.Types, Version: c.Version}, hearer{h, s})
 	if err != nil {
 		return nil, err

@@ -38,6 +38,9 @@
 // A process that dies leaves only its disk: its goroutines never continue. The next
 // life opens an engine on that disk and starts the components again. The scenario
 // is a client outside and survives: it attaches to its pending calls by their ids.
+// Go cannot stop the code of an action that is waiting at that moment. In edition 3
+// its context ends, and nothing follows its return; earlier editions leave the context
+// alive. A fake that ignores the context plays a request that lands after the death.
 //
 // # Defaults that find mistakes
 //

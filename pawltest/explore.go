@@ -198,7 +198,7 @@ func (w *World) more() []schedule {
 		}
 		if v.answer {
 			add(loss, mayLose)
-			add(refusal, mayLose && !v.cleanUp)
+			add(refusal, mayLose && v.refusable)
 			continue
 		}
 		add(cancel, mayCancel && v.cancellable)
@@ -259,7 +259,7 @@ func (w *World) report() string {
 		b.WriteString("the scenario has failed without a message\n")
 	}
 	fmt.Fprintf(&b, "timeline:\n%s", w.Timeline())
-	for _, h := range w.hints() {
+	for _, h := range append(w.hints(), w.reports...) {
 		fmt.Fprintf(&b, "hint: %s\n", h)
 	}
 	return strings.TrimSuffix(b.String(), "\n")

@@ -17,7 +17,7 @@ func (w *World) hints() []string {
 	w.mu.Lock()
 	events, lost := w.mu.events, w.mu.memory.lost()
 	w.mu.Unlock()
-	list := slices.Concat(callsMadeTwice(events), plainFields(lost), lostAnswers(events), replayHints(events))
+	list := slices.Concat(callsMadeTwice(events), plainFields(lost), lostAnswers(events), unconfirmedActions(events), replayHints(events))
 	if len(list) > 0 {
 		return list
 	}
@@ -153,7 +153,8 @@ func runAgain(events []event) []string {
 			if later.kind == begins && later.by.n > 1 && later.by.ID == e.at.run.ID && later.by.Step == e.at.run.Step {
 				if later.by.IsRun() {
 					hints = append(hints, fmt.Sprintf("%s is a workflow, which runs from its top after each wait and each death: "+
-						"do all that touches the outside in pawl.Act, and give the service pawl.StepID(ctx) as its idempotency key.", later.by.Actor))
+						"do all that touches the outside in pawl.Act, and give the service pawl.StepID(ctx) as its idempotency key. "+
+						"If it takes no key, use pawl.AtMostOnce.", later.by.Actor))
 					break
 				}
 				hints = append(hints, fmt.Sprintf("%s ran again from its beginning. Its first attempt has recorded nothing, "+

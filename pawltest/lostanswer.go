@@ -11,7 +11,8 @@ import (
 // LostAnswers sets the maximum number of lost answers in a schedule of [Explore]. Default 0. The code of
 // an action has returned a value, and its try ends as by a time-out. Each lost answer is explored twice:
 // the next try runs, or it is refused with the code "explore.refused" and does not run. So accept both a
-// result and an error for which pawl.OutcomeUnknown is true. The actions of undos and deferred methods are not refused.
+// result and an error for which pawl.OutcomeUnknown is true. The actions of undos and deferred methods are not refused,
+// and an action with pawl.AtMostOnce has no next try.
 func LostAnswers(n int) Option { return optionFunc(func(c *config) { c.lostAnswers = n }) }
 
 // beforeAnswer is the step at which an answer can be lost. Nothing else fails there, since BeforeResult follows.
@@ -22,7 +23,7 @@ var errLost = fmt.Errorf("the try has timed out: pawltest has lost its answer: %
 // Tries implements probe.Losing.
 func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error) {
 	run, s := runOf(try)
-	if s == nil || o.w.cfg.lostAnswers == 0 {
+	if code = s.mortal(try, code); s == nil || o.w.cfg.lostAnswers == 0 {
 		return code()
 	}
 	if _, doomed := o.w.doomed.LoadAndDelete(a.Key()); doomed {
@@ -34,23 +35,24 @@ func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (
 		return v, err
 	}
 	var f fault
-	o.w.hold(s, place{step: beforeAnswer, what: a.Name(), run: run, fault: &f})
+	o.w.hold(s, place{step: beforeAnswer, what: a.Name(), run: run, fault: &f, atMostOnce: a.AtMostOnce})
 	if !f.loses() {
 		return v, nil
 	}
 	if f == refusal {
 		o.w.doomed.Store(a.Key(), true)
 	}
-	o.w.note(event{kind: answerLost, by: run, text: a.Name()})
+	o.w.note(event{kind: answerLost, by: run, text: a.Name(), atMostOnce: a.AtMostOnce})
 	return nil, errLost
 }
 
-// lostAnswers returns a hint for each lost answer.
+// lostAnswers returns a hint for each lost answer that another try follows.
 func lostAnswers(events []event) (hints []string) {
 	for _, e := range events {
-		if e.kind == answerLost {
+		if e.kind == answerLost && !e.atMostOnce {
 			hints = append(hints, fmt.Sprintf("the action %q of %v has happened, but its answer was lost. Give the service pawl.StepID(ctx) as "+
-				"its idempotency key, so that it recognises the next try. If pawl.OutcomeUnknown is true for an error, the action may have "+
+				"its idempotency key, so that it recognises the next try; if it takes no key, use pawl.AtMostOnce. "+
+				"If pawl.OutcomeUnknown is true for an error, the action may have "+
 				"happened: give it a pawl.Undo, and try nothing else in its place.", e.text, e.by))
 		}
 	}

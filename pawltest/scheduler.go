@@ -16,7 +16,7 @@ type visit struct {
 	alone       bool // the component could have failed alone
 	cancellable bool
 	answer      bool // the place is at beforeAnswer
-	cleanUp     bool // it is in an undo or a deferred method, which a refusal parks whatever its code does
+	refusable   bool // a try can follow, outside of the undos and deferred methods, which a refusal parks whatever their code does
 }
 
 // ready is a goroutine that waits at a place until the scheduler selects it.
@@ -249,7 +249,7 @@ func (w *World) goOn(r *ready) {
 	if p.ordinal = w.mu.ordinals[name]; p.ordinal > 1 {
 		name = p.name()
 	}
-	w.mu.visited = append(w.mu.visited, visit{name, r.alone, w.cancellable(p) != nil, p.step == beforeAnswer, p.run.Undo != nil})
+	w.mu.visited = append(w.mu.visited, visit{name, r.alone, w.cancellable(p) != nil, p.step == beforeAnswer, p.run.Undo == nil && !p.atMostOnce})
 	f, fails := w.failsAt(p, name)
 	if !fails || f.fault.loses() {
 		w.mu.ready = slices.DeleteFunc(w.mu.ready, func(x *ready) bool { return x == r })

@@ -18,6 +18,8 @@ type session struct {
 	*sim.Session
 	c       *Component
 	handler engine.Handler
+	life    context.Context // ends when the component dies
+	die     context.CancelFunc
 	killed  atomic.Bool // the component has died
 	left    atomic.Bool // it has left, or tried to
 	polled  sync.Map    // the questions whose answers must not be overtaken by that of their engine.Progress.Poll

@@ -49,6 +49,8 @@ type place struct {
 	run     *attempt
 	ordinal int    // among the places with one name, from 1
 	fault   *fault // at beforeAnswer: the scheduler stores the planned fault here
+
+	atMostOnce bool // at beforeAnswer: the action has no next try
 }
 
 // attempt is one attempt of one step of an invocation.

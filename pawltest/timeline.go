@@ -28,16 +28,17 @@ const (
 
 // event is an event of a run.
 type event struct {
-	when     time.Duration // virtual, since the run began
-	kind     kind
-	by       *attempt // nil: the client, or the world
-	at       *place   // of a death, nil if the scenario asked for it
-	effects  engine.Effects
-	outcome  *engine.Outcome
-	text     string
-	replayed bool // the attempt is a replay after a step
-	again    bool // an earlier attempt had begun; set for the timeline
-	wakes    bool // that attempt was suspended; set for the timeline
+	when       time.Duration // virtual, since the run began
+	kind       kind
+	by         *attempt // nil: the client, or the world
+	at         *place   // of a death, nil if the scenario asked for it
+	effects    engine.Effects
+	outcome    *engine.Outcome
+	text       string
+	atMostOnce bool // of the action whose answer is lost
+	replayed   bool // the attempt is a replay after a step
+	again      bool // an earlier attempt had begun; set for the timeline
+	wakes      bool // that attempt was suspended; set for the timeline
 }
 
 // note records an event.
@@ -132,6 +133,9 @@ func (e *event) lines() []line {
 	case parked:
 		return []line{{who: who, what: "is parked: " + e.text}}
 	case acted:
+		if e.isUnconfirmed() {
+			return []line{{who: who, what: fmt.Sprintf("learns that %q is unconfirmed", e.text)}}
+		}
 		return []line{{who: who, what: fmt.Sprintf("does %q, with %s", e.text, result(e.outcome))}}
 	case answerLost:
 		return []line{{what: fmt.Sprintf("the action %q has happened, and its answer is lost, as by a time-out", e.text)}}

@@ -56,6 +56,7 @@ type World struct {
 
 	outbox    atomic.Pointer[outboxfeed.Feed]
 	keyPrefix string
+	reports   []string // see noteReports
 
 	doomed         sync.Map               // the keys of the actions whose next try is refused
 	dueReplays     sync.Map               // the ids of the runs whose next attempt is a replay after a step
@@ -106,6 +107,7 @@ func play(t *testing.T, cfg config, s schedule, scenario func(*World)) (w *World
 		}
 		go w.run(scenario)
 		w.schedule()
+		w.noteReports()
 		w.close()
 	})
 	w.checkTrace()

@@ -144,7 +144,7 @@ func TestABlockingClientThatOutlastsItsTimeOutSendsOnce(t *testing.T) {
 func TestAMailIsSentAtMostOnce(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		s := newShop(w, func(s *shop, ctx context.Context, _ int) (bool, error) {
-			confirmed, err := pawl.Act(ctx, "mail", s.mail, pawl.Backoff{Attempts: 1})
+			confirmed, err := pawl.Act(ctx, "mail", s.mail, pawl.AtMostOnce)
 			if pawl.OutcomeUnknown(err) {
 				return false, nil
 			}

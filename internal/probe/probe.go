@@ -53,6 +53,12 @@ type Losing interface {
 	Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error)
 }
 
+// Mortal is an optional interface of a Probe.
+type Mortal interface {
+	// UntilDeath returns a context for a try of an action, which also ends if the test kills the process.
+	UntilDeath(ctx context.Context, try *dispatch.Attempt) (context.Context, context.CancelFunc)
+}
+
 // Tail is an error by which a method ends with a tail call.
 type Tail interface {
 	error
