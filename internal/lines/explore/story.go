@@ -27,6 +27,8 @@ type story struct {
 	again []*lines.Target // methods and workflows that have run again after a death
 	dead  bool
 
+	unconfirmed []string // the names of such actions
+
 	hasFields bool               // a method of an actor has run
 	attempts  map[int64]*attempt // of workflows, by run
 	steps     map[string]*step   // of workflows
@@ -152,7 +154,7 @@ func (s *story) received(m *lines.Message) {
 		s.attempts[m.Run].resting = true
 	case request == nil:
 	case m.Error != nil && m.Error.Unconfirmed && (request.Op == "act" || request.Op == "acted"):
-		s.unconfirmed(request)
+		s.noteUnconfirmed(request)
 	case s.attempts[request.Run] != nil:
 		s.answeredToWorkflow(s.attempts[request.Run], request, m)
 	case request.Op == "act" && m.Key == "":
