@@ -72,7 +72,7 @@ class Notify extends Workflow {
       return "rejected";
     } catch (RuntimeException e) {
       if (!outcomeUnknown(e)) throw e;
-      return "in doubt";
+      throw new Failure("in doubt");
     }
     return Duration.between(began, now()).toHours() > 0 ? "sent after an hour or more" : "sent";
   }
@@ -82,7 +82,11 @@ class Notify extends Workflow {
 class Tries {
   static void mail(String retryAfter, String statuses) {
     Network.script = new Scanner(statuses);
-    System.out.println(statuses + ": " + ref(Notify.class, statuses).start(Notify::run, retryAfter).result());
+    try {
+      System.out.println(statuses + ": " + ref(Notify.class, statuses).start(Notify::run, retryAfter).result());
+    } catch (RuntimeException e) {
+      System.out.println(statuses + ": " + e.getMessage());
+    }
   }
 
   static String announce(String statuses) {

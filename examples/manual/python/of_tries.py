@@ -79,14 +79,17 @@ async def notify(retry_after: str) -> str:
     except Exception as e:
         if not pawl.outcome_unknown(e):
             raise
-        return "in doubt"
+        raise pawl.Failure("in doubt") from None
     return "sent after an hour or more" if pawl.now() - began >= timedelta(hours=1) else "sent"
 
 
 def answer(flow: "pawl.Workflow[[str], str]", text: str, *statuses: int) -> None:
     name = " ".join(map(str, statuses))
     network.script = list(statuses)
-    print(f"{name}:", pawl.start(flow.ref(name), text).result())
+    try:
+        print(f"{name}:", pawl.start(flow.ref(name), text).result())
+    except Exception as e:
+        print(f"{name}:", e)
 
 
 def main() -> None:

@@ -50,7 +50,7 @@ const notify = workflow('notify', async (retryAfter: string): Promise<string> =>
   try {
     await act('mail', async () => checkStatus(await network.post(''), retryAfter), backoff({ attempts: 8, first: '1m', max: '1h' }))
   } catch (e) {
-    if (outcomeUnknown(e)) return 'in doubt'
+    if (outcomeUnknown(e)) throw new Failure('in doubt')
     if (e instanceof Declined) return 'declined'
     if (e instanceof Rejected) return 'rejected'
     throw e
@@ -61,7 +61,7 @@ const notify = workflow('notify', async (retryAfter: string): Promise<string> =>
 async function answer(flow: typeof notify, input: string, ...statuses: number[]): Promise<void> {
   const name = statuses.join(' ')
   script = statuses
-  console.log(`${name}:`, await flow.ref(name)(input))
+  console.log(`${name}:`, await flow.ref(name)(input).catch((e: Error) => e.message))
 }
 
 export async function main(): Promise<void> {
