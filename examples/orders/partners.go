@@ -30,9 +30,12 @@ var ErrDeclined = errors.New("declined")
 
 func init() { pawl.RegisterError("orders.declined", ErrDeclined) }
 
-// undecided are the statuses below 500 that are no refusal. With 409 a partner says that it is
+// undecided are the statuses below 500 that leave a doubt. With 409 a partner says that it is
 // still working on an earlier request with the key.
-var undecided = []int{http.StatusRequestTimeout, http.StatusConflict, http.StatusTooManyRequests}
+var undecided = []int{http.StatusRequestTimeout, http.StatusConflict}
+
+// turnedAway are the statuses of a request that was stopped before any work, and may succeed later.
+var turnedAway = []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
 
 // Post implements Shop.Partners. It has no loop and no time-out: pawl.ActOn ends a try that takes too
 // long, and tries again after each error but ErrDeclined.
@@ -55,6 +58,8 @@ func (p Partners) Post(ctx context.Context, path, key string, body any) (string,
 	switch {
 	case resp.StatusCode >= 500, slices.Contains(undecided, resp.StatusCode): // it may have happened
 		return "", fmt.Errorf("%s: %s", path, resp.Status)
+	case slices.Contains(turnedAway, resp.StatusCode):
+		return "", pawl.NotDone(fmt.Errorf("%s: %s", path, resp.Status))
 	case resp.StatusCode == http.StatusPaymentRequired: // the bank's answer for the key: no try has charged
 		return "", pawl.HoldsForKey(fmt.Errorf("%s is %w: %s", path, ErrDeclined, bytes.TrimSpace(text)))
 	case resp.StatusCode >= 400: // this try has not; Pawl remembers whether an earlier one may have
