@@ -1,6 +1,7 @@
 """The snippets about the answers of partners."""
 
 from datetime import timedelta
+from typing import Any
 
 import pawl
 from of_actions import Declined
@@ -83,12 +84,14 @@ async def notify(retry_after: str) -> str:
     return "sent after an hour or more" if pawl.now() - began >= timedelta(hours=1) else "sent"
 
 
-def answer(flow: "pawl.Workflow[[str], str]", text: str, *statuses: int) -> None:
+def answer(flow: "pawl.Workflow[[str], Any]", text: str, *statuses: int) -> None:
     name = " ".join(map(str, statuses))
     network.script = list(statuses)
     try:
         print(f"{name}:", pawl.start(flow.ref(name), text).result())
     except Exception as e:
+        if not pawl.outcome_unknown(e):
+            raise
         print(f"{name}:", e)
 
 
