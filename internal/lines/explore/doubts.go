@@ -2,8 +2,6 @@ package explore
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/errmark"
@@ -15,17 +13,8 @@ func isNotDone(acted *lines.Message) bool {
 	return acted.Ending != nil && acted.Ending.Kind == fate.NotDone
 }
 
-// isAboutUnconfirmed reports whether f is the error of an unconfirmed action, or the report of a run that has caught the error of
-// one with these names. A report names its action only in its text.
-func isAboutUnconfirmed(f *engine.Failure, names []string) bool {
-	return errmark.Unconfirmed.IsOn(f) || f.Code == engine.CodeUnusedEffect && slices.ContainsFunc(names, func(name string) bool {
-		return strings.HasPrefix(f.Message, fmt.Sprintf("the action %q may have happened", name))
-	})
-}
-
 // noteUnconfirmed notes that the action of a request happens at most once, and has ended in doubt.
 func (s *story) noteUnconfirmed(request *lines.Message) {
-	s.unconfirmed = append(s.unconfirmed, request.Name)
 	if text := fmt.Sprintf("learns that %q is unconfirmed", request.Name); s.attempts[request.Run] != nil {
 		s.addNew(request.Run, text, "")
 	} else {

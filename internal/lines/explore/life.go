@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/memdisk"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/topics"
 	"github.com/pawl-go/pawl/internal/wording"
@@ -123,14 +124,14 @@ func rank(m *lines.Message) int64 {
 // parked returns an error if an invocation needs an operator. After a lost answer, that is the right
 // end of a tell whose outcome is unknown. An event that comes too late for its run is no fault of the code, and neither is
 // an action that a cancel or a death has left in doubt at the end of its run, or a failed run that the next run replaces.
-// The unconfirmed actions, which are given by name, are meant to reach an operator.
-func (l *life) parked(answerLost bool, unconfirmed []string) error {
+// An unconfirmed action is meant to wait for its settlement.
+func (l *life) parked(answerLost bool) error {
 	for in, err := range l.client.Session().Operator().Invocations(l.ctx, engine.Query{Status: engine.StatusParked}) {
 		if err != nil {
 			return err
 		}
 		if o := in.Outcome; o != nil && o.Failure != nil && ((answerLost || in.Request.IsReport()) && o.Failure.InDoubt() ||
-			o.Failure.Code == engine.CodeUnusedEvent || o.Failure.Code == engine.CodeReplacedRun || isAboutUnconfirmed(o.Failure, unconfirmed)) {
+			o.Failure.Code == engine.CodeUnusedEvent || o.Failure.Code == engine.CodeReplacedRun || errmark.Unconfirmed.IsOn(o.Failure)) {
 			continue
 		}
 		parked := wording.Call(in.Request.Actor.Type, in.Request.Actor.ID, in.Request.Method)

@@ -27,8 +27,6 @@ type story struct {
 	again []*lines.Target // methods and workflows that have run again after a death
 	dead  bool
 
-	unconfirmed []string // the names of such actions
-
 	hasFields bool               // a method of an actor has run
 	attempts  map[int64]*attempt // of workflows, by run
 	steps     map[string]*step   // of workflows

@@ -85,7 +85,7 @@ func (w *world) run() error {
 			err = w.relay()
 		case w.passed:
 			losses, _ := w.schedule.tally(loss, refusal)
-			return w.life.parked(losses > 0, w.story.unconfirmed)
+			return w.life.parked(losses > 0)
 		default:
 			w.sleep()
 		}
@@ -158,7 +158,7 @@ func (w *world) pass() error {
 	case "verdict":
 		if w.passed = m.Error == nil; !w.passed {
 			w.story.add(0, "fails", m.Where)
-			w.story.parked, w.story.doubts = w.life.parked(true, w.story.unconfirmed), w.life.doubts()
+			w.story.parked, w.story.doubts = w.life.parked(true), w.life.doubts()
 			return errors.New(m.Error.Message)
 		}
 		return nil
