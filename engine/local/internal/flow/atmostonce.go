@@ -37,8 +37,9 @@ func (x *keyFact) madeAtMostOnce() engine.Made {
 }
 
 // admitsAtMostOnce returns an error if r announces such an action below a plain call, whose record a crash of the caller would lose.
+// A repeated call of a workflow finds its run.
 func (p *Pending) admitsAtMostOnce(r *engine.Result) error {
-	for ; r.AtMostOnce && p != nil && p.Nested(); p = p.Parent {
+	for ; r.AtMostOnce && p != nil && p.Nested() && !p.Request.IsRun(); p = p.Parent {
 		if !p.Request.Once {
 			return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf(
 				"the action %q cannot happen at most once, since a crash would repeat the call of %v.%s: make that call with Once", r.Name, p.Request.Actor, p.Request.Method)}

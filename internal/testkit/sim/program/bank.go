@@ -26,18 +26,19 @@ type bank struct {
 
 // charge is what the bank knows of one key.
 type charge struct {
-	key      string
-	name     string        // of the action; empty if the bank has seen only a refund
-	debt     string        // the debt that the program means to pay with it
-	by       []*invocation // have sent the key
-	undo     bool          // the action has an undo
-	undoDue  bool          // an error without doubt relies on that undo
-	step     uint32        // of the invocation that has sent it last
-	final    bool          // a committed DropUndos has followed it
-	undoSent bool          // the bank has got its own undo
-	refused  bool          // the bank has refused its last request
-	paid     bool
-	refunded bool // the key is cancelled, also for later requests
+	key        string
+	name       string        // of the action; empty if the bank has seen only a refund
+	debt       string        // the debt that the program means to pay with it
+	by         []*invocation // have sent the key
+	undo       bool          // the action has an undo
+	undoDue    bool          // an error without doubt relies on that undo
+	step       uint32        // of the invocation that has sent it last
+	final      bool          // a committed DropUndos has followed it
+	undoSent   bool          // the bank has got its own undo
+	refused    bool          // the bank has refused its last request
+	atMostOnce bool          // a release has declared that
+	paid       bool
+	refunded   bool // the key is cancelled, also for later requests
 }
 
 func (c *charge) stands() bool { return c.paid && !c.refunded }

@@ -157,7 +157,7 @@ func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dis
 	}
 	action, err := r.try.NewAction(name, input, r.undo(a))
 	if err == nil {
-		action.Declared, action.Language = a.Declared, fate.Go
+		action.Declared, action.Language, action.AtMostOnce = a.Declared, fate.Go, r.isAtMostOnce(debt, a)
 		action.Backoff = dispatch.Backoff{Attempts: a.Tries, First: a.After, Patient: r.inst.c.isPatient()}
 		err = action.Begin(r.scope(a), limits...)
 	}
@@ -175,6 +175,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 		if err := r.saveProgress(action, a); err != nil {
 			return nil, err
 		}
+		r.w.checkAtMostOnce(r, action)
 		answer := r.w.charge(ctx, r.invocation, debt, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
 		r.w.tryEnded(r, action.Key(), answer)
 		if err := r.inst.c.pass(r.try); err != nil {
@@ -189,12 +190,14 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			return nil, err
 		}
 		f := &engine.Failure{Code: refusalCode, Message: answer.Error()}
-		if errors.Is(answer, errRefused) {
+		if errors.Is(answer, errRefused) && !r.isNotDone(action, debt) {
 			o := &engine.Outcome{Failure: f}
 			return o, action.End(o)
 		}
 		ending := fate.Ending{Kind: fate.Network}
-		if r.inst.c.edition().Has(edition.DeclaredRefusals) {
+		if errors.Is(answer, errRefused) {
+			ending.Kind = fate.NotDone
+		} else if r.inst.c.edition().Has(edition.DeclaredRefusals) {
 			ending = r.w.bank.endingOf(debt, action.Try(), r.try.Run() != nil)
 		}
 		if ending.SQLState != "" {

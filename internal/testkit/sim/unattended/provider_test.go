@@ -22,7 +22,7 @@ const (
 	lateBy    = time.Minute // a request that hangs arrives after this time
 )
 
-var errUnavailable, errInternal = errors.New("status 503"), errors.New("status 500")
+var errUnavailable, errInternal, errUnauthorized = errors.New("status 503"), errors.New("status 500"), errors.New("status 401")
 
 // provider answers each key once, and repeats that answer for as long as it remembers the key.
 type provider struct {
@@ -87,6 +87,9 @@ func (p *provider) draw() mishap {
 func (p *provider) request(ctx context.Context, key string, x payment) (string, error) {
 	switch m := p.draw(); m {
 	case rejected:
+		if key[0]%2 == 0 {
+			return "", errUnauthorized
+		}
 		return "", errUnavailable
 	case answerLost:
 		_ = p.process(key, x, m)

@@ -155,6 +155,9 @@ func (s *shop) send(ctx context.Context, p payment) (string, error) {
 	if s.hasBugs && p.HasBug {
 		panic("a bug behind the request")
 	}
+	if errors.Is(err, errUnauthorized) {
+		return "", pawl.NotDone(err)
+	}
 	if errors.Is(err, errDeclined) && s.holdsForKey && !p.Reads {
 		err = pawl.HoldsForKey(err)
 	}
