@@ -3,6 +3,7 @@ package dispatch
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -37,10 +38,10 @@ func (a *Action) checkKeeper() error {
 	return nil
 }
 
-// declare records what going back does with the action. Going back repeats clean-ups, so an action that happens at most once is none.
+// declare records what going back does with the action.
 func (a *Action) declare(ctx context.Context) {
 	if a.AtMostOnce = a.AtMostOnce || a.isMarked; a.AtMostOnce {
-		ctx, a.Declared = a.attempt, KeepStep
+		a.Declared = KeepStep
 	}
 	a.attempt.run.declare(ctx, a.step, a.Declared)
 }
@@ -71,4 +72,21 @@ func (attempt *Attempt) parksUnconfirmed(f *engine.Failure) bool {
 		return false
 	}
 	return attempt.e.history.hasError(errmark.Unconfirmed)
+}
+
+// retriesUnconfirmed returns the reason to park an invocation whose code asks for a retry, which may be nil, because of such an error.
+// No retry would end that error.
+func (attempt *Attempt) retriesUnconfirmed(r *Retry) *engine.Failure {
+	if r == nil || r.Cause == nil {
+		return nil
+	}
+	cause := r.Cause.Error()
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	for _, m := range attempt.e.history {
+		if !m.unreached && m.hasError(errmark.Unconfirmed) && strings.Contains(cause, m.Result.Failure.Message) {
+			return attempt.awaitingSettlement(m.Result.Failure)
+		}
+	}
+	return nil
 }

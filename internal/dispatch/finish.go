@@ -63,7 +63,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.noteUnwinding(end)
 	attempt.noteStandingCalls(&res)
 	spoils := end.how != returned || attempt.ahead(res.Failure)
-	switch fault := cmp.Or(attempt.fault(res.Failure), attempt.run.endsEarly(end)); {
+	switch fault := cmp.Or(attempt.fault(res.Failure), attempt.run.endsEarly(end), attempt.retriesUnconfirmed(res.Retry)); {
 	case err != nil:
 		attempt.close(errFenced)
 		if c.trace != nil {

@@ -32,16 +32,21 @@ func (a *Action) TryContext(ctx context.Context) (context.Context, context.Cance
 	}
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	stop := attempt.AfterFunc(func() {
-		if !attempt.Resting() {
+		if !attempt.LetsTriesFinish() {
 			cancel(attempt.Check())
 		}
 	})
 	return ctx, func(cause error) { stop(); cancel(cause) }
 }
 
-// mayRecord returns an error if the end of a try no longer counts. An attempt that is about to be parked still records a try that finishes.
+// LetsTriesFinish reports whether an attempt that has ended can still record the tries that finish: it is about to be parked, or has timed out.
+func (attempt *Attempt) LetsTriesFinish() bool {
+	return attempt.Resting() || errors.Is(attempt.Err(), context.DeadlineExceeded)
+}
+
+// mayRecord returns an error if the end of a try no longer counts.
 func (a *Action) mayRecord() error {
-	if err := a.attempt.Check(); err != nil && (!a.Finishes() || !a.attempt.Resting()) {
+	if err := a.attempt.Check(); err != nil && (!a.Finishes() || !a.attempt.LetsTriesFinish()) {
 		return err
 	}
 	return nil

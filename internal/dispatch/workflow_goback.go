@@ -78,6 +78,9 @@ func (r *Run) readDelegates() error {
 // entryOf is replay.Run.Describe. Component.mu is held, as for hasUndo.
 func (r *Run) entryOf(s *replay.Step) rewind.Entry {
 	e := s.Entry()
+	if m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req)); m != nil && m.AtMostOnce && (m.Doubt || m.Result != nil && !m.Failed) {
+		e.Chosen = rewind.Keep
+	}
 	switch e.HasUndo = e.Stands() && r.hasUndo(s); {
 	case e.CleanUp:
 	case s.Kind == replay.Delegate && e.Declared == rewind.Undeclared && !r.undecided[s.Unique]:

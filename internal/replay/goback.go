@@ -262,7 +262,11 @@ func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step, names []string) {
 		}
 	}
 	for _, s := range cleanUps {
-		r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
+		fate := dropped | replaced
+		if r.Describe(s).Chosen == rewind.Keep { // it happens at most once, so the next clean-up takes its record
+			fate = loose
+		}
+		r.write(tagRedoes, uint64(s.number), uint64(fate))
 	}
 	return nil, nil
 }

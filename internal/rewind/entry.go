@@ -43,7 +43,7 @@ type Entry struct {
 	Order int
 
 	Declared Choice // by the code
-	Chosen   Choice // by an operator
+	Chosen   Choice // by an operator; Keep also for an action that happens at most once
 	HasUndo  bool
 	// CleanUp is true for a step in a scope for clean-up, which may take back any earlier step. Unwound is true if the
 	// attempt has then ended with an error.

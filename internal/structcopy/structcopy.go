@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// Of returns a copy of v. It shares unexported fields, fields with the tag `json:"-"`, and the structs behind pointers that have no other fields.
+// Of returns a copy of v. It shares unexported fields, fields with the tag `json:"-"`, and the structs behind pointers that have no other fields, or a lock.
 func Of[T any](v T) T {
 	if !refers(reflect.TypeFor[T]()) {
 		return v
@@ -76,7 +76,7 @@ func (c copier) copyOf(v reflect.Value) reflect.Value {
 
 func (c copier) copyOfPointer(p reflect.Value) reflect.Value {
 	to := p.Type().Elem()
-	if to.Kind() == reflect.Struct && to != bigInt && encodedFields(to) == nil {
+	if to.Kind() == reflect.Struct && to != bigInt && (encodedFields(to) == nil || hasLock(to)) {
 		return p
 	}
 	own, isKnown := c[p.Interface()]
@@ -87,6 +87,16 @@ func (c copier) copyOfPointer(p reflect.Value) reflect.Value {
 		c.detach(own.Elem())
 	}
 	return own
+}
+
+// hasLock reports whether a struct has a field of package sync. A copy of that lock would not guard the shared fields.
+func hasLock(t reflect.Type) bool {
+	for f := range t.Fields() {
+		if f.Type.PkgPath() == "sync" {
+			return true
+		}
+	}
+	return false
 }
 
 // refers reports whether an assignment of the type may share memory that code can change.

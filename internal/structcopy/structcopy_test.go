@@ -4,6 +4,7 @@ import (
 	"math/big"
 	"reflect"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -42,6 +43,12 @@ func TestOf(t *testing.T) {
 	own.Cents[0], own.Fees["card"].([]any)[0], own.Fees["new"], own.Parts[0].Cents[0] = 0, 0, 0, 0
 	if own.Amount.SetInt64(9); !reflect.DeepEqual(first, aBill()) {
 		t.Errorf("a change of the copy has led to %+v", first)
+	}
+	if locked := new(struct {
+		sync.Mutex
+		Name string
+	}); Of(locked) != locked {
+		t.Error("a lock is copied")
 	}
 	if Of[any](nil) != nil {
 		t.Error("the copy of nil is a value")

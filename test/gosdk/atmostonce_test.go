@@ -48,15 +48,25 @@ func TestTheCodeLearnsThatAPostIsUnconfirmed(t *testing.T) {
 }
 
 func TestAnUnconfirmedPostWaitsForItsSettlement(t *testing.T) {
-	for _, inCall := range []bool{false, true} {
+	for _, way := range []string{"plain", "call", "retry", "mail"} {
 		for posts, finding := range map[string]*engine.Outcome{"post": {Value: []byte(`"receipt"`)}, "post post": nil} {
 			fromEdition2(t, func(w *pawltest.World, edition int) {
 				o := &outside{}
 				run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
-					if inCall {
+					if way == "call" {
 						return pawl.Call(ctx, aHerald, (*herald).Post, 0)
 					}
-					return (&herald{o}).Post(ctx, 0)
+					id, err := (&herald{o}).Post(ctx, 0)
+					switch way {
+					case "retry":
+						err = pawl.Retry(err)
+					case "mail":
+						err = errors.Join(err, new(outside).act(ctx, "mail"))
+					}
+					if err == nil {
+						err = pawl.Sleep(ctx, "nap", time.Hour)
+					}
+					return id, err
 				})
 				w.Crash()
 				for range 3 {
@@ -69,13 +79,14 @@ func TestAnUnconfirmedPostWaitsForItsSettlement(t *testing.T) {
 				in, _ := operator.Invocation(context.Background(), id)
 				if advice := report.AdviseOn(&in); advice.Act != report.Settle {
 					w.Fatalf("the advice is %+v", advice)
-				} else if inCall {
+				} else if way == "call" {
 					id, _ = engine.ParseID(advice.Callee)
 					in, _ = operator.Invocation(context.Background(), id)
 				}
 				wantNoError(w, operator.Settle(context.Background(), id, engine.Settlement{Step: "post", Seen: in.Doubts[0].Seen, Outcome: finding}))
 				wantResult(w, run, 1, "receipt")
 				o.want(w, strings.Fields(posts)...)
+				wantReports(w)
 			})
 		}
 	}
@@ -106,5 +117,66 @@ func TestAtMostOnceIsRefusedBelowAPlainCall(t *testing.T) {
 		}
 		w.Advance(time.Hour)
 		o.want(w)
+	})
+}
+
+// PostAndPanic has a bug behind its first post.
+func (h *herald) PostAndPanic(ctx context.Context, _ int) (string, error) {
+	id, err := pawl.Act(ctx, "post", h.o.slowly("post"), pawl.AtMostOnce, slowRefund.Undo())
+	if h.o.sees("check") < 3 {
+		panic("a bug")
+	}
+	return id, err
+}
+
+func TestAParkedCallIsNotRepeatedWhileItsPostStands(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+			id, err := pawl.Call(ctx, aHerald, (*herald).PostAndPanic, 0)
+			return id, pawl.RetryAfter(err, time.Hour)
+		})
+		w.Advance(150 * time.Minute)
+		o.want(w, "post", "check")
+		resumeRun(w, run)
+		wantResult(w, run, 1, "receipt")
+		o.want(w, "post", "check", "check")
+	})
+}
+
+func TestNoAcceptanceRepeatsAPost(t *testing.T) {
+	for _, name := range []string{"post", "publish"} {
+		fromEdition2(t, func(w *pawltest.World, edition int) {
+			o := &outside{}
+			posting := func(name, text string) func(*pawl.App) {
+				return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+					_, _ = pawl.ActOn(ctx, name, o.pay, text, pawl.AtMostOnce)
+					return "", pawl.Sleep(ctx, "nap", day)
+				})
+			}
+			run, _ := replace(w, posting("post", "hi"), posting(name, "hello"))
+			wantParked(w, run, "differs")
+			if err := w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew); err == nil || !strings.Contains(err.Error(), "at most once") {
+				w.Errorf("the resume gives %v", err)
+			}
+		})
+	}
+}
+
+func TestARunGoesBackOverAPostInItsCleanUp(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		o := &outside{}
+		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+			defer func() {
+				_ = pawl.CleanUp(ctx, func(ctx context.Context) error { return o.act(ctx, "post", pawl.AtMostOnce) })
+			}()
+			paid, err := pawl.Act(ctx, "pay", func(context.Context) (string, error) {
+				return "paid", map[bool]error{true: errTokenExpired}[o.sees("pay") < 4]
+			})
+			return paid, pawl.RetryAfter(err, time.Hour)
+		})
+		w.Advance(day)
+		wantEnd(w, run, pawl.StatusDone)
+		o.want(w, "pay", "post", "pay", "pay")
 	})
 }

@@ -42,9 +42,10 @@ func (o *outside) slowly(what string) func(context.Context) (string, error) {
 }
 
 // startAsTaught deploys a workflow with the tutorial's policy, and lets a run begin.
-func startAsTaught(w *pawltest.World, edition int, o *outside, code flowCode) *pawl.Future[string] {
+func startAsTaught(w *pawltest.World, edition int, o *outside, code flowCode, opts ...pawl.TypeOption) *pawl.Future[string] {
 	deploy(w, "v1", func(app *pawl.App) {
-		withCode(edition, code)(app)
+		pawl.Edition(app, edition)
+		pawl.RegisterWorkflow(app, aFlow, code, opts...)
 		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
 		pawl.RegisterFunc(app, func(string) *herald { return &herald{o} })
 		pawl.RegisterUndo(app, slowRefund, func(_ context.Context, _ pawl.None, _ string, receipt *string) error {
@@ -81,6 +82,17 @@ func TestAnUndoDoesNotOvertakeItsAction(t *testing.T) {
 			wantReports(w)
 		})
 	}
+}
+
+func TestTheTimeoutOfAnAttemptWaitsForATry(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		run := startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+			return pawl.Act(ctx, "charge", o.slowly("charge"), slowRefund.Undo())
+		}, pawl.Backoff{Attempts: 1, Timeout: time.Second / 4})
+		wantEnd(w, run, pawl.StatusFailed)
+		o.want(w, "charge", "refund")
+	})
 }
 
 func TestAfterACrashAnUndoWaitsOutTheTry(t *testing.T) {

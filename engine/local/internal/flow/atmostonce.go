@@ -48,6 +48,35 @@ func (p *Pending) admitsAtMostOnce(r *engine.Result) error {
 	return nil
 }
 
+// checkHeldUndos returns an error if the parked call p, which may be nil, holds the undo of such an action. A repetition of p would get a new key.
+func (p *Pending) checkHeldUndos() error {
+	isHeld := func(u *engine.Request) bool {
+		k := p.KeptOf(u.Undo.Of)
+		return k == nil || k.atMostOnce && k.succeeded() // nil: the step was before a tail call
+	}
+	if p == nil || !p.awaitsOperator() || !p.holdsAtMostOnce() || !slices.ContainsFunc(p.Undos(), isHeld) {
+		return nil
+	}
+	return &engine.Error{Code: engine.ErrParked, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
+		"the earlier call %v is parked behind an action that happens at most once, and is not repeated: remove its cause, and resume its run or that call", p.Request.ID)}
+}
+
+// checkAcceptNew returns an error if a resume with engine.AcceptNew may repeat such an action: with another input, or under another name.
+func (f *Flow) checkAcceptNew(p *Pending, trail *replay.Run, plan *engine.AcceptPlan) error {
+	replaced := plan.Changed
+	if plan.Runs != nil {
+		replaced = slices.Concat(replaced, plan.Abandons)
+	}
+	for _, s := range p.stepsAndLoose(f.Origin, trail) {
+		if k := s.Kept; k != nil && k.atMostOnce && k.stands() && slices.Contains(replaced, s.NameInPlan()) {
+			return &engine.Error{Code: engine.ErrBadMethod, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
+				"a new step may repeat %v, whose effect happens at most once. If its input has changed, resume with --accept recorded. "+
+					"If it is renamed or removed, declare its former name or put the change under a patch", s.Step)}
+		}
+	}
+	return nil
+}
+
 // hasAtMostOnce reports whether the present step of p has such an action on record.
 func (p *Pending) hasAtMostOnce() bool {
 	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.isAtMostOnce() })
@@ -88,7 +117,7 @@ func forComponent(m *Member, list []engine.Made) []engine.Made {
 
 // keepAtMostOnce keeps the result of such an action in a redo, unless the operator has named the action among those to repeat.
 func (x *Redo) keepAtMostOnce(s Step, e *rewind.Entry) {
-	if s.Kept.isAtMostOnce() && e.State == rewind.Stands && !e.HasUndo && !slices.Contains(x.choices.Repeat, s.Name) {
+	if s.Kept.isAtMostOnce() && (e.State == rewind.InDoubt || e.State == rewind.Stands && !e.HasUndo) && !slices.Contains(x.choices.Repeat, s.Name) {
 		e.Chosen = rewind.Keep
 	}
 }
@@ -100,7 +129,7 @@ func (x *Redo) checkNewKey(s Step, e rewind.Entry) error {
 	}
 	holds, err := x.isOrHoldsAtMostOnce(s)
 	if holds {
-		return fmt.Errorf("%v cannot happen again, since that would repeat an action that happens at most once: keep the step, or redo from a later step", s.Step)
+		return fmt.Errorf("%v cannot happen again, since that would repeat an action that happens at most once: redo from a later step, or keep this step if you have chosen to repeat it", s.Step)
 	}
 	return err
 }

@@ -125,6 +125,9 @@ func (f *Flow) MayRepeat(p *Pending, call *engine.Request) error {
 		if f.Requests[x.parked].isAwaitedByRun() && !x.rejoins {
 			return &engine.Error{Code: engine.ErrBadState, Invocation: x.parked.String(), Err: errors.New("the earlier call waits for a settlement")}
 		}
+		if err := f.Requests[x.parked].checkHeldUndos(); err != nil && !x.rejoins {
+			return err
+		}
 		if x.resumed {
 			return &engine.Error{
 				Code: engine.ErrParked, Invocation: x.parked.String(), Actor: call.Actor.String(), Method: call.Method,

@@ -76,8 +76,8 @@ func (p *Pending) finalRefusals() (stay []engine.ID) {
 func (p *Pending) entryOf(s Step) rewind.Entry {
 	e, k := s.Entry(), s.Kept
 	e.State, e.HasUndo = rewind.NoEffect, p.undoOf(s.ID) != nil
-	if k.isAtMostOnce() { // a method has no trail
-		e.Declared = rewind.Keep
+	if k.isAtMostOnce() { // also as a clean-up, and in a method, which has no trail
+		e.Declared, e.Chosen = rewind.Keep, rewind.Keep
 	}
 	switch {
 	case s.Kind == replay.Delegate:

@@ -17,7 +17,7 @@ import (
 // settlementOf returns the note of the last settlement of an action, or nil. The note's name is the key that was settled.
 func (p *Pending) settlementOf(action engine.ID) *Kept { return p.KeptOf(engine.SettlementOf(action)) }
 
-// settleable returns the actions of a parked invocation that a resume would try again with their keys, and those with an operator's value.
+// settleable returns the actions of a parked invocation that a resume would try again with their keys, the unconfirmed ones, and those with an operator's value.
 func (p *Pending) settleable() (list []*Kept) {
 	var final map[engine.ID]bool
 	if slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.doubt && k.failed() }) {
@@ -26,7 +26,7 @@ func (p *Pending) settleable() (list []*Kept) {
 	hasNotes := p.hasSettlement()
 	for i := range p.Keeps {
 		switch k := &p.Keeps[i]; {
-		case k.kind != keptAction, final[k.ID]:
+		case k.kind != keptAction, final[k.ID] && !k.isUnconfirmed():
 		case k.doubt, hasNotes && k.succeeded() && cmp.Or(p.settlementOf(k.ID), &Kept{}).name == settledKey+k.ID.String():
 			list = append(list, k)
 		}
@@ -108,6 +108,8 @@ func (f *Flow) writeSettledInput(w *record.Encoder, p *Pending, k *Kept, newKey 
 	i := slices.IndexFunc(steps, func(s Step) bool { return s.ID == k.ID })
 	switch plan := p.End.Outcome.Failure.AcceptPlan(); {
 	case i < 0:
+	case newKey && k.isUnconfirmed() && trail.Refusals()[k.ID]: // the steps behind it keep their results
+		trail.Repeat(steps[i].Step)
 	case newKey:
 		trail.Spend(steps[i].Step)
 	case plan != nil && slices.Contains(plan.InDoubt, steps[i].NameInPlan()):

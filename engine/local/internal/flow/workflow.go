@@ -245,6 +245,11 @@ func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Accepta
 	if a != "" && p.Edition().Has(edition.PlannedAcceptance) {
 		plan = cmp.Or(p.Brief(f.Now()).LastError.AcceptPlan(), &engine.AcceptPlan{})
 	}
+	if plan != nil && a == engine.AcceptNew {
+		if err := f.checkAcceptNew(p, trail, plan); err != nil {
+			return err
+		}
+	}
 	isPatient := slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return o.Patient })
 	if plan != nil && a == engine.AcceptRecorded && plan.InDoubt != nil && isPatient {
 		return &engine.Error{Code: engine.ErrBadMethod, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
