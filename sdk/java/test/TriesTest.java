@@ -8,10 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.Pipe;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.*;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
@@ -70,6 +72,21 @@ class TriesTest {
   }
 
   record Payroll(Map<String, List<Payout>> payouts) {}
+
+  /** Has a transaction open on one thread. The SDK parks a run for a step on that thread. */
+  record OpenTransaction(Thread thread) implements Database.Framework {
+    public <T> T inNewTransaction(DataSource source, Database.Statements<T> code) {
+      throw new UnsupportedOperationException();
+    }
+
+    public Optional<Connection> connection(DataSource source) {
+      return Optional.empty();
+    }
+
+    public Object current() {
+      return thread == Thread.currentThread() ? this : null;
+    }
+  }
 
   @BeforeEach
   void begin() throws IOException {
@@ -136,6 +153,48 @@ class TriesTest {
     partner.open.complete(null);
     assertEquals("[charge] receipt", REFUNDS.take());
     assertEquals("canceled", assertThrows(PawlError.class, run::result).code());
+  }
+
+  static void parkDuringRequest() {
+    act("watch", String.class, key -> {
+      partner.awaitRequest();
+      return "arrived";
+    });
+    Database.use(new OpenTransaction(Thread.currentThread()));
+    try {
+      act("book", String.class, key -> "booked");
+    } finally {
+      Database.use(null);
+      partner.open.complete(null);
+    }
+  }
+
+  /** Returns the step of a post during which the SDK has parked the run. */
+  static Runs.Step postBesideParking(Action<String> code, int status) {
+    partner.open = new CompletableFuture<>();
+    var run = start(() -> {
+      Workflow.parallel(() -> act("post", String.class, code, null, AT_MOST_ONCE, QUICK.timeout(Duration.ofHours(1))), TriesTest::parkDuringRequest);
+      return "done";
+    }, status);
+    String why = assertThrows(PawlError.class, run::result).getMessage();
+    assertTrue(why.contains("inside a transaction"), why);
+    Runs orders = runs(Order.class);
+    return orders.steps(orders.list().get(0).id()).get(0);
+  }
+
+  @Test
+  void aRunThatIsParkedMeanwhileRecordsTheValue() {
+    assertEquals("receipt", postBesideParking(key -> {
+      String receipt = post(key);
+      saveProgress(1);
+      return cancelled() ? "stopped" : receipt;
+    }, 200).value());
+  }
+
+  @Test
+  void aRunThatIsParkedMeanwhileRecordsTheRefusal() {
+    Runs.Step post = postBesideParking(TriesTest::post, 400);
+    assertTrue(String.valueOf(post.error()).contains("the token has expired"), post.toString());
   }
 
   @Test

@@ -7,6 +7,7 @@ final class ActionExchange implements AutoCloseable {
   private final Run run;
   private final Turns turns; // null in a method
   private String key; // of the try that runs without the turn, or null
+  private boolean finishes; // that try runs to its answer
 
   ActionExchange(Run run) {
     this.run = run;
@@ -16,7 +17,6 @@ final class ActionExchange implements AutoCloseable {
   /** Sends act or acted, and returns the answer: the key of the next try, or the action's end. */
   Message request(Message m) {
     if (turns == null) return Context.request(m).answer();
-    run.check();
     var done = new CompletableFuture<Message>();
     var goOn = new CompletableFuture<Void>();
     done.whenComplete((answer, error) -> {
@@ -27,14 +27,25 @@ final class ActionExchange implements AutoCloseable {
         turns.queue(goOn);
       }
     });
-    Reply reply = run.link.request(keyed(m), run, done);
+    Reply reply = send(keyed(m), done);
     if (key == null) turns.pass();
     else turns.endTry();
     key = null;
     goOn.join();
     Message answer = reply.answer();
     key = answer.get("key");
+    finishes = answer.has("finishes");
     return answer;
+  }
+
+  private Reply send(Message m, CompletableFuture<Message> done) {
+    try {
+      run.check();
+      return run.link.request(m, run, done);
+    } catch (AttemptOver unsent) {
+      if (finishes) run.link.reportWhileParking(m, run);
+      throw unsent;
+    }
   }
 
   /** Sends an acted for which the engine requires no answer. A workflow still waits for one, unless the place of this end is certain. */

@@ -43,12 +43,13 @@ final class ActionTry {
     c.own().progressedAt = System.nanoTime();
     Run run = c.run();
     boolean stops = run.type().has(Rule.PROGRESS_STOPS_TRY);
-    if (commits && !(stops && Pawl.cancelled())) {
+    if (commits && !(stops && (Pawl.cancelled() || run.over))) {
       Context.request(m, run).await();
     } else {
       synchronized (link) { // so that it cannot reach the next connection
         if (stops ? link.runs.get(run.number) == run : !run.over) link.send(m.with("run", run.number)); // it may be the id of a paid job
       }
+      if (commits && run.over) throw run.cancellation(); // no answer confirms the commit
     }
     if (!Pawl.cancelled()) return;
     if (stops) throw run.over ? run.cancellation() : new CancellationException("the try of the action \"" + c.action() + "\" is canceled or has timed out");

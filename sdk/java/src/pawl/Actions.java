@@ -78,11 +78,12 @@ final class Actions {
     Callable<Object> oneTry = () -> inside.within(() -> Hooks.around(Hook.Kind.ACTION, run.message.get("to"), name, timed));
     Object value;
     try {
-      run.check();
+      if (!own.finishes || run.isOverFor(own)) run.check();
       value = run.isWorkflow() ? oneTry.call() : run.instance.guard.watch(run, name, oneTry);
       if (strayInterrupt()) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
     } catch (Throwable thrown) {
       Throwable e = Errors.unwrapped(thrown, null);
+      if (e instanceof AttemptOver) run.check(); // it is no ending of the try
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
       return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && (own.finishes || !run.interrupted)));
     }

@@ -171,6 +171,11 @@ class Link {
     return reply;
   }
 
+  /** Sends the end of a try for which the engine waits before it parks the run. No code is left to get the answer. */
+  synchronized void reportWhileParking(Message acted, Run run) {
+    if (run.rests && runs.get(run.number) == run) send(addressed(acted.with("n", numbers.incrementAndGet()), run));
+  }
+
   /** Forgets a run, and queues its last line. */
   synchronized void end(Run run, LineWriter out, byte[] line) {
     run.over = true;

@@ -361,7 +361,7 @@ public final class Pawl {
   /** Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks. Its thread is then interrupted, too. */
   public static boolean cancelled() {
     var c = Context.get();
-    boolean stops = c.run() != null && (c.run().over || c.run().interrupted && c.takesCancels() || c.own() != null && c.own().late);
+    boolean stops = c.run() != null && (c.run().isOverFor(c.own()) || c.run().interrupted && c.takesCancels() || c.own() != null && c.own().late);
     if (stops && c.own() != null) c.own().knowsOfStop = true;
     return stops;
   }

@@ -139,6 +139,11 @@ final class Run implements Runnable {
     throw cancellation();
   }
 
+  /** Reports whether the code of a try, which may be null, no longer counts. One that finishes still counts while its run is being parked. */
+  boolean isOverFor(ActionTry own) {
+    return over && !(rests && own != null && own.finishes);
+  }
+
   /** Ends a dry pass whose code cannot go on without the real result of a new step. */
   RuntimeException endPass() {
     report(Message.of("needs_result"));
