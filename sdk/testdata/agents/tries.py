@@ -33,6 +33,11 @@ class PydanticAI(unittest.TestCase):
         agent = pydantic_ai.Agent(f"openai-chat:{model}", tools=[pydantic_ai.Tool(tool, timeout=timeout)])
         return (await agent.run("Post it.", capabilities=[Durable(**options)])).output
 
+    async def ask_with_later_tool(self, **options: Any) -> str:
+        hidden = pydantic_ai.Tool(self.post, name="later", prepare=lambda _ctx, _tool: None)
+        agent = pydantic_ai.Agent("openai-chat:a", tools=[hidden], toolsets=[pydantic_ai.FunctionToolset([self.post])])
+        return (await agent.run("Post it.", capabilities=[Durable(**options)])).output
+
     def setUp(self) -> None:
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
@@ -93,6 +98,12 @@ class PydanticAI(unittest.TestCase):
         self.assertEqual((run.result(), self.posts), ("done", [17, 17]))
         self.assertEqual(server.requests[-1]["messages"][-1]["content"], "found")
 
+    def test_a_misspelt_tool_gets_one_warning(self) -> None:
+        misspelt = f"psot_{type(self).__name__}"  # a process logs each text once
+        with self.assertLogs("pawl", "WARNING") as logs:
+            self.deploy(lambda: self.ask_with_later_tool(at_most_once=["post", "later", misspelt])).result()
+        self.assertEqual(re.findall(r"at_most_once names the tool (\w+)", str(logs.output)), [misspelt])
+
     def test_the_time_out_of_the_framework_is_no_answer(self) -> None:
         async def post(order: int) -> None:
             await asyncio.sleep(PATIENCE)
@@ -140,6 +151,11 @@ class PydanticAI(unittest.TestCase):
 class OpenAIAgents(PydanticAI):
     async def ask(self, tool: Any, model: str = "a", timeout: float | None = None, **options: Any) -> str:
         agent = agents.Agent("poster", model=model, tools=[agents.function_tool(tool, timeout=timeout)])
+        return (await DurableRunner(**options).run(agent, "Post it.")).final_output
+
+    async def ask_with_later_tool(self, **options: Any) -> str:
+        other = agents.Agent("other", tools=[agents.function_tool(self.post, name_override="later")])
+        agent = agents.Agent("poster", model="a", tools=[agents.function_tool(self.post)], handoffs=[other])
         return (await DurableRunner(**options).run(agent, "Post it.")).final_output
 
 

@@ -11,6 +11,7 @@ from agents import Agent, FunctionTool, Handoff, RunContextWrapper, Tool
 from ._openai_callbacks import ORIGINAL, callback, guardrails, hooks, original_of, running, shared_in
 from ._openai_model import durable_model
 from ._openai_tools import durable_tool
+from ._options import warn_of_unknown_tools
 
 R = TypeVar("R")
 
@@ -50,8 +51,10 @@ def with_original_agent(result: R) -> R:
 class Copies:
     """The agents that run inside a step have copies of their own, since they have no plain tools."""
 
-    def __init__(self, plain_tools: Collection[str], nested: bool = False) -> None:
+    def __init__(self, plain_tools: Collection[str], at_most_once: Collection[str] = (), nested: bool = False) -> None:
         self._plain_tools = plain_tools
+        self._at_most_once = at_most_once
+        self._tool_names: set[str] = set()  # of all copies
         self._copies: dict[int, Agent[Any]] = {}  # by the id of the original, which its copy keeps alive
         self.nested: Copies = self if nested else Copies((), nested=True)
 
@@ -65,7 +68,10 @@ class Copies:
         durable.__class__ = _equal_to_original(cls)
 
         async def get_mcp_tools(run_context: RunContextWrapper[Any]) -> list[Tool]:
-            return [self._tool(tool) for tool in await cls.get_mcp_tools(durable, run_context)]
+            """The framework calls it before each model call, also for an agent without MCP servers."""
+            tools = [self._tool(tool) for tool in await cls.get_mcp_tools(durable, run_context)]
+            warn_of_unknown_tools(self._at_most_once, self._tool_names)
+            return tools
 
         vars(durable).update(
             {ORIGINAL: agent},
@@ -82,6 +88,7 @@ class Copies:
         return durable
 
     def _tool(self, tool: Tool) -> Tool:
+        self._tool_names.add(tool.name)
         if tool.name in self._plain_tools:
             return tool
         durable = durable_tool(tool, self.nested is self)

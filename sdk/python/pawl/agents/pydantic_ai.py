@@ -34,6 +34,7 @@ from ._actions import DEFAULT_POLICY, STOPPED_TOOL, AgentActions, in_plain_code
 from ._adapter import Adapter, enclosing_step
 from ._errors import Stopped
 from ._identity import Identity
+from ._options import warn_of_unknown_tools
 from ._pydantic_callbacks import Recording, record_functions, record_methods, shared_in
 from ._pydantic_model import DurableModel
 from ._steps import Step, setting
@@ -192,6 +193,13 @@ def _arguments_in(ctx: RunContext[Any]) -> object:
 @dataclass
 class _DurableToolset(WrapperToolset[Any]):
     actions: AgentActions
+
+    async def get_tools(self, ctx: RunContext[Any]) -> dict[str, ToolsetTool[Any]]:
+        tools = await super().get_tools(ctx)
+        if names := self.actions.adapter.at_most_once:
+            agent: Any = ctx.agent
+            warn_of_unknown_tools(names, {*tools, *agent._function_toolset.tools})  # `prepare` may hide the latter
+        return tools
 
     async def call_tool(
         self, name: str, tool_args: dict[str, Any], ctx: RunContext[Any], tool: ToolsetTool[Any]
