@@ -73,6 +73,8 @@ type RedoStep struct {
 	Missing bool `json:"missing,omitempty"`
 	// Overtaken is true for a parked call that goes on although later requests to its actor have passed it.
 	Overtaken bool `json:"overtaken,omitempty"`
+	// AtMostOnce is true, with RedoSameKey, for an action that happens at most once. It keeps its key, and gets no further try.
+	AtMostOnce bool `json:"at_most_once,omitempty"`
 	// Below lists what happens again within a call or a delegate.
 	Below []RedoStep `json:"below,omitempty"`
 }

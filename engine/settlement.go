@@ -27,6 +27,8 @@ type Doubt struct {
 	Seen  string    `json:"seen"`
 	// Settled is true if an operator has given the action a value, which a further settlement can correct.
 	Settled bool `json:"settled,omitempty"`
+	// AtMostOnce is true if the action happens at most once, so that no resume tries it again.
+	AtMostOnce bool `json:"at_most_once,omitempty"`
 }
 
 // The values of Result.Unexpected after which an action has no further try, and parks its invocation. Only a resume drops them.

@@ -82,6 +82,8 @@ func repairOfProblem(p *report.Problem) string {
 		return "Remove the cause, and resume the parked work.\n  pawl invocations resume " + filter
 	case a.Act == report.Review:
 		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations ls " + filter
+	case a.Act == report.Settle && p.Method != engine.WorkflowMethod:
+		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations settle " + p.ID
 	case a.Act == report.Resume && !hasOnlyRuns(p):
 		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations resume " + filter
 	}

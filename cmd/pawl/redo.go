@@ -215,6 +215,9 @@ func describePlanSteps(steps []engine.RedoStep, indent string) string {
 	var b strings.Builder
 	for _, s := range steps {
 		fate := fateWords[s.Fate]
+		if s.AtMostOnce {
+			fate = "may have happened, and is not tried again, since it must happen at most once"
+		}
 		if s.Missing {
 			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not come to it"
 		}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +25,7 @@ func (c *commands) settleCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "settle " + target + " [STEP]", Short: "Tell Pawl what has become of an action in doubt", Args: cli.Args(1, 2),
 		Long: "Tell Pawl what has become of an action in doubt.\n\nWithout a step, the command stops further tries, and prints the idempotency key of each action in doubt. " +
-			"Look that key up at the provider, and then run one of the printed commands.",
+			"Look that key up at the provider, or the effect itself if the provider takes no keys. Then run one of the printed commands.",
 		Example: fmt.Sprintf("  %[1]s\n  %[1]s charge --seen 7c2m9xq4 --value '\"ch_4821\"'", example),
 	}
 	outcome.declare(cmd, "the action has happened, with this result as JSON, @file or -", "the action is refused, with this message")
@@ -63,8 +64,19 @@ func (c *commands) settle(cmd *cobra.Command, cl *client.Client, id string, in v
 	for _, d := range act.Doubts {
 		fmt.Fprintln(c.Out, doubtText(d, cmd.CommandPath(), id))
 	}
-	fmt.Fprintf(c.Out, "%s stays %s until you settle it. A resume tries again with the same key, unless that key is too old.\n", cli.Visible(id), act.Status)
+	fmt.Fprintf(c.Out, "%s stays %s until you settle it. %s\n", cli.Visible(id), act.Status, effectOfResume(act.Doubts))
 	return nil
+}
+
+func effectOfResume(doubts []engine.Doubt) string {
+	const noRepeat = "A resume does not repeat an action that must happen at most once."
+	switch {
+	case !slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return d.AtMostOnce }):
+		return "A resume tries again with the same key, unless that key is too old."
+	case slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return !d.AtMostOnce && !d.Settled }):
+		return noRepeat + " It tries each other action with the same key, unless that key is too old."
+	}
+	return noRepeat
 }
 
 // doubtText returns an action in doubt with the commands that settle it.
@@ -79,8 +91,12 @@ func doubtText(d engine.Doubt, name, id string) string {
 	if !d.Since.IsZero() {
 		age = fmt.Sprintf(", first sent up to %s ago", cli.Short(time.Since(d.Since)))
 	}
-	return fmt.Sprintf("%s may have happened. Ask its provider about the idempotency key %s%s.\n"+
+	inquiry := "Ask its provider about the idempotency key"
+	if d.AtMostOnce {
+		inquiry = "It must happen at most once. Look for its effect at the provider, which may not know the key"
+	}
+	return fmt.Sprintf("%s may have happened. %s %s%s.\n"+
 		"If it has happened, with the result that its function would have returned, or null:\n  %s\nIf it has not, and no request is still on its way:\n  %s\n"+
 		"If it was refused, with the exact class name or registered code of that error; this drops its undo:\n  %s\n",
-		cli.Visible(d.Step), d.Key, age, command("--value JSON"), command("--new-key"), command("--error MESSAGE --code CODE"))
+		cli.Visible(d.Step), inquiry, d.Key, age, command("--value JSON"), command("--new-key"), command("--error MESSAGE --code CODE"))
 }

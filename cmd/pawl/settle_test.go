@@ -51,3 +51,42 @@ func TestSettle(t *testing.T) {
 	s.says("settled and resumed", printed("To correct its result")+` --value "tr_4821"`)
 	s.reaches(`wire .*done .*"tr_4821" \(.* has settled`, "runs show payout/ann")
 }
+
+func postOnce(ctx context.Context, _ int) (string, error) {
+	return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errors.New("the network answers 500") }, pawl.AtMostOnce)
+}
+
+type Wall struct{}
+
+func (*Wall) Post(ctx context.Context, n int) (string, error) { return postOnce(ctx, n) }
+
+func TestNoTextPromisesToRepeatAnUnconfirmedAction(t *testing.T) {
+	const announce pawl.Workflow[int, string] = "announce"
+	t.Setenv("PAWL_APP", "orders")
+	url := freshEngine(t)
+	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
+	succeeds(t, err)
+	pawl.Edition(app, 3)
+	pawl.RegisterWorkflow(app, announce, postOnce)
+	pawl.Register[Wall](app)
+	succeeds(t, app.Start(t.Context()))
+	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console())}
+	t.Cleanup(func() { s.console.Close(); app.Close() })
+	announce.Start(app.Context(t.Context()), "ann", 1)
+	s.says("", "tell Wall/bob Post 1")
+	s.reaches(`parked +1 +announce`, "problems")
+	s.reaches(`parked +1 +Wall.Post`, "problems")
+
+	for _, c := range []struct{ command, want string }{
+		{"runs settle announce/ann", `Look for its effect at the provider`},
+		{"runs settle announce/ann", `settle it\. A resume does not repeat an action that must happen at most once\.\n`},
+		{"runs resume announce/ann --dry-run", `post may have happened, and is not tried again`},
+		{"runs redo announce/ann --dry-run", `post may have happened, and is not tried again`},
+		{"runs redo announce/ann --from post --dry-run", `post may have happened, and is not tried again`},
+		{"problems", `does not try it again\.\n  pawl invocations settle \w{13}`},
+	} {
+		if err := s.check(c.want, c.command); err != nil {
+			t.Error(err)
+		}
+	}
+}

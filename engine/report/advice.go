@@ -67,10 +67,7 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 	case differs:
 		return differing(step, f.FittingRelease(), f.AcceptPlan())
 	case errmark.Unconfirmed.IsOn(f) && f.RenewsNothing():
-		return &Advice{
-			Act: Settle, Cause: "An action that must happen at most once may have happened.",
-			Text: "Look at its provider whether it has happened, and settle the action. A resume does not try it again.",
-		}
+		return adviseUnconfirmed()
 	case f.AwaitsRelease() && errmark.Undeclared.IsOn(f):
 		return &Advice{
 			Act: Resume, Cause: "A step has failed with an error that the code neither declares nor handles.",
@@ -119,6 +116,9 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 	if x.Passed != "" {
 		return advisePassed(x.Passed)
 	}
+	if x.Status == engine.StatusParked && !x.Request.IsRun() && !x.Request.IsReport() && x.Error != nil && errmark.Unconfirmed.IsOn(x.Error) {
+		return adviseUnconfirmed()
+	}
 	a := Advise(x.Request, x.Status, x.Error)
 	if !isOutage || a != nil && a.Act != Resume {
 		return a
@@ -128,6 +128,13 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 		a.Text += fmt.Sprintf(" The key that was parked first is %s old: if the provider has forgotten a key, settle that action instead.", ageOf(key))
 	}
 	return a
+}
+
+func adviseUnconfirmed() *Advice {
+	return &Advice{
+		Act: Settle, Cause: "An action that must happen at most once may have happened.",
+		Text: "Look at its provider whether it has happened, and settle the action. A resume does not try it again.",
+	}
 }
 
 func advisePassed(how engine.Passed) *Advice {

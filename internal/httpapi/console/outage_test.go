@@ -48,6 +48,7 @@ func impatientShop(t *testing.T) *shop {
 		}
 		return pawl.Act(ctx, "charge", askProvider)
 	})
+	pawl.RegisterWorkflow(app, "announce", announce)
 	s.must(app.Start(t.Context()))
 	server := httptest.NewServer(app.Console())
 	t.Cleanup(server.Close)

@@ -34,3 +34,19 @@ func TestAStepIsSettled(t *testing.T) {
 	p.Click(".run-steps button", "wire")
 	p.Shows(".run-steps .opened", "has settled")
 }
+
+func announce(ctx context.Context, _ int) (string, error) {
+	return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errors.New("the network answers 500") }, pawl.AtMostOnce)
+}
+
+func TestNoDialogPromisesToRepeatAnUnconfirmedAction(t *testing.T) {
+	s := impatientShop(t)
+	s.do("POST", "workflows/announce/ann", "1")
+	s.until("problems", `"parked":1`)
+	p := s.open("invocations/announce%2Fann")
+	p.Click(".top button", "Resume")
+	p.Shows("dialog .plan", "may have happened, and is not tried again")
+	p.Click("dialog button", "Close")
+	p.Click(".top button", "Settle")
+	p.Shows("dialog", "Look for its effect at the provider")
+}

@@ -130,7 +130,7 @@ func (f *forecaster) steps(p *Pending) (list []engine.RedoStep) {
 		case k.again:
 			d.Fate = engine.RedoAgain
 		case k.doubt && k.Outcome == nil:
-			d.Fate = engine.RedoSameKey
+			d.Fate, d.AtMostOnce = engine.RedoSameKey, k.isAtMostOnce()
 		}
 		if d.Fate != "" && s.hasName() {
 			list = append(list, d)
@@ -190,7 +190,7 @@ func (f *forecaster) repeated(facts []keyFact) (list []engine.RedoStep) {
 		if x.call {
 			f.call(&d, x)
 		} else if x.state == keyStands {
-			d.Fate = engine.RedoSameKey
+			d.Fate, d.AtMostOnce = engine.RedoSameKey, x.atMostOnce
 		}
 		if d.Name != "" {
 			list = append(list, d)

@@ -83,6 +83,7 @@ func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
 
 func (x *Redo) show(s Step, d engine.RedoStep) {
 	if s.hasName() {
+		d.AtMostOnce = d.Fate == engine.RedoSameKey && s.Kept.isUnconfirmed()
 		x.Plan.Steps = append(x.Plan.Steps, d)
 	}
 }

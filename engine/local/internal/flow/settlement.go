@@ -56,7 +56,7 @@ func (p *Pending) Doubts() (list []engine.Doubt) {
 	}
 	actions := p.settleable()
 	for _, k := range actions[:min(len(actions), MostRelated)] {
-		list = append(list, engine.Doubt{Step: k.name, Key: k.ID.String(), Since: timeOf(k.since), Seen: p.seen(k), Settled: k.succeeded()})
+		list = append(list, engine.Doubt{Step: k.name, Key: k.ID.String(), Since: timeOf(k.since), Seen: p.seen(k), Settled: k.succeeded(), AtMostOnce: k.isAtMostOnce()})
 	}
 	return list
 }

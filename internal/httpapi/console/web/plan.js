@@ -26,7 +26,10 @@ const missingFates = {
   same_key: 'may have happened',
 }
 
-const fateOf = s => (s.missing ? `${missingFates[s.fate] ?? fates[s.fate]}; the deployed code does not come to it` : fates[s.fate])
+function fateOf(s) {
+  if (s.missing) return `${missingFates[s.fate] ?? fates[s.fate]}; the deployed code does not come to it`
+  return s.at_most_once ? 'may have happened, and is not tried again, since it must happen at most once' : fates[s.fate]
+}
 
 // An operator may overrule the fates of the steps that have happened.
 export const hasHappened = ['undo', 'report', 'repeat', 'keeps_result', 'keeps_answer']

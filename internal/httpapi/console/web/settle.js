@@ -22,6 +22,10 @@ const findings = {
   },
 }
 
+const inquiry = doubt => (doubt.at_most_once
+  ? 'It must happen at most once, so a resume does not try it again. Look for its effect at the provider, which may not know the key'
+  : 'Ask its provider about the idempotency key')
+
 const settle = async (id, body) => (await request('POST', `invocations/${id}/settle`, { body })).value
 
 function Settlement({ id, doubts }) {
@@ -34,7 +38,7 @@ function Settlement({ id, doubts }) {
       ${doubts.length > 1 && html`<label>Action<select value=${doubt.step} onChange=${event => setDoubt(doubts[event.target.selectedIndex])}>
         ${doubts.map(d => html`<option value=${d.step}>${d.step}</option>`)}</select></label>`}
       ${doubt.settled ? html`<p>The action is settled as having happened. You can correct its result.</p>` : html`
-        <p>Ask its provider about the idempotency key <code>${doubt.key}</code>${doubt.since && `, first sent up to ${duration(now() - time(doubt.since))} ago`}.</p>
+        <p>${inquiry(doubt)} <code>${doubt.key}</code>${doubt.since && `, first sent up to ${duration(now() - time(doubt.since))} ago`}.</p>
         ${Object.entries(findings).map(([name, { label }]) => html`
           <label class="check"><input type="radio" name="finding" checked=${name === chosen} onChange=${() => choose(name)} />${label}</label>`)}`}
       ${finding && html`<div key=${chosen}>${finding.fields?.()}<p class="second">${finding.effect}</p></div>`}
