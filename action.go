@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -231,7 +232,11 @@ func (a *action) failed(ctx context.Context, name string, err error) (*engine.Ou
 // giveUp ends an action without an answer. If the workflow has ended ctx itself, it may go on, and so records the error.
 func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error) {
 	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.Canceled()) == nil {
-		return a.GiveUp(a.failureOf(err))
+		f := a.failureOf(err)
+		if errors.Is(ctx.Err(), context.Canceled) {
+			f = errmark.Abandoned.Put(f)
+		}
+		return a.GiveUp(f)
 	}
 	return nil, err
 }

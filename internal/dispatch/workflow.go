@@ -341,7 +341,11 @@ func (r *Run) skippedWait(end ending) *replay.Step {
 // parksFor reports whether the error with which a run ends is a bug, and no decision of its code. The run may be nil.
 // Component.mu is held.
 func (r *Run) parksFor(f *engine.Failure) bool {
-	return r != nil && (r.tooMany || r.Checked() && isBug(f) || r.attempt.Edition().Has(edition.DeclaredAnswers) && errmark.Plain.IsOn(f) || r.replay.Last() != nil && isMistake(f))
+	if r == nil {
+		return false
+	}
+	isNoAnswer := errmark.Plain.IsOn(f) || f.Code == "" && errmark.Abandoned.IsOn(f)
+	return r.tooMany || r.Checked() && isBug(f) || isNoAnswer && r.attempt.Edition().Has(edition.DeclaredAnswers) || r.replay.Last() != nil && isMistake(f)
 }
 
 // report tells operators of a conflict, which may be nil, with which the run goes on.

@@ -323,10 +323,25 @@ func (h *Handover) abandonAgain(ctx context.Context, recorded *replay.End) error
 			<-ctx.Done()
 		}
 	}
-	if err := h.take(replay.End{How: replay.Abandoned}); err != nil || !errors.Is(ctx.Err(), first) {
+	err := h.take(replay.End{How: replay.Abandoned})
+	if err == nil && ctx.Err() == nil && !recorded.TimedOut {
+		err = h.waitAgain()
+	}
+	if err != nil || !errors.Is(ctx.Err(), first) {
 		return cmp.Or(err, first)
 	}
 	return context.Cause(ctx)
+}
+
+// waitAgain begins the replay anew if the code no longer cancels a wait, as when a release has corrected the error of another branch.
+func (h *Handover) waitAgain() error {
+	r := h.run
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if r.c.rehearsal == nil && r.replay.RenewAbandoned(&h.wait) {
+		r.halt(replay.ErrAgain)
+	}
+	return r.attempt.Check()
 }
 
 // Delivered says that the host has sent the end to its code.

@@ -145,6 +145,21 @@ func (r *Run) Renew(renewed func(refusal engine.ID) bool) {
 	r.refusals = r.openRefusals()
 }
 
+// RenewAbandoned drops the recorded end of an abandoned wait of an exact run, and those of the waits that were abandoned later. It returns
+// false, and changes nothing, if the code has gone on to another step since.
+func (r *Run) RenewAbandoned(w *Wait) bool {
+	since := r.trail[w.recorded.place:]
+	if !r.IsExact() || r.Unordered() || slices.ContainsFunc(since, func(e *event) bool { return e.end == nil }) {
+		return false
+	}
+	for _, e := range since {
+		if e.end.How == Abandoned && (e == w.recorded || !e.done) {
+			r.renew(e)
+		}
+	}
+	return true
+}
+
 // Continue is called before Open for a wait for several that has a new name, since one of its questions was renewed. If the wait with the former
 // name was refused at the frontier, no release has added the new wait, and the replay does not hold up the other branches for it.
 func (r *Run) Continue(s *Step, former string) {

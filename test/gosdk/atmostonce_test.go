@@ -74,16 +74,7 @@ func TestAnUnconfirmedPostWaitsForItsSettlement(t *testing.T) {
 					resumeRun(w, run)
 				}
 				wantEnd(w, run, pawl.StatusParked)
-				operator := probe.Component(deploy(w, "", func(*pawl.App) {}).App()).Session().Operator()
-				id, _ := engine.ParseID(run.ID())
-				in, _ := operator.Invocation(context.Background(), id)
-				if advice := report.AdviseOn(&in); advice.Act != report.Settle {
-					w.Fatalf("the advice is %+v", advice)
-				} else if way == "call" {
-					id, _ = engine.ParseID(advice.Callee)
-					in, _ = operator.Invocation(context.Background(), id)
-				}
-				wantNoError(w, operator.Settle(context.Background(), id, engine.Settlement{Step: "post", Seen: in.Doubts[0].Seen, Outcome: finding}))
+				settlePost(w, run, finding)
 				wantResult(w, run, 1, "receipt")
 				o.want(w, strings.Fields(posts)...)
 				wantReports(w)
@@ -179,4 +170,19 @@ func TestARunGoesBackOverAPostInItsCleanUp(t *testing.T) {
 		wantEnd(w, run, pawl.StatusDone)
 		o.want(w, "pay", "post", "pay", "pay")
 	})
+}
+
+// settlePost follows the advice for a run with an unconfirmed post.
+func settlePost(w *pawltest.World, run *pawl.Future[string], finding *engine.Outcome) {
+	w.Helper()
+	operator := probe.Component(deploy(w, "", func(*pawl.App) {}).App()).Session().Operator()
+	id, _ := engine.ParseID(run.ID())
+	in, _ := operator.Invocation(context.Background(), id)
+	if advice := report.AdviseOn(&in); advice.Act != report.Settle {
+		w.Fatalf("the advice is %+v", advice)
+	} else if advice.Callee != "" {
+		id, _ = engine.ParseID(advice.Callee)
+		in, _ = operator.Invocation(context.Background(), id)
+	}
+	wantNoError(w, operator.Settle(context.Background(), id, engine.Settlement{Step: "post", Seen: in.Doubts[len(in.Doubts)-1].Seen, Outcome: finding}))
 }

@@ -115,3 +115,56 @@ func TestAReleaseMendsAPlainError(t *testing.T) {
 		wantResult(w, run, 1, "done")
 	})
 }
+
+// The error that parks a run has canceled its other branches. They go on with the run.
+func TestTheSiblingsOfAParkingErrorGoOn(t *testing.T) {
+	for _, way := range []string{"plain release", "plain resume", "insert release", "insert resume", "post settle"} {
+		t.Run(way, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				o, mended := &outside{}, new(atomic.Bool)
+				cause, repair, _ := strings.Cut(way, " ")
+				code := withSiblings(o, cause, mended)
+				run := startAsTaught(w, 3, o, code)
+				wantEnd(w, run, pawl.StatusParked)
+				switch mended.Store(true); repair {
+				case "release":
+					deploy(w, "v2", withCode(3, code))
+				case "resume":
+					resumeRun(w, run)
+				default:
+					settlePost(w, run, nil)
+				}
+				wantResult(w, run, 1, "done")
+				o.want(w, "charge")
+				wantReports(w)
+			})
+		})
+	}
+}
+
+func withSiblings(o *outside, cause string, mended *atomic.Bool) flowCode {
+	failing := func(err error) func(context.Context) (string, error) {
+		return func(context.Context) (string, error) { return "", map[bool]error{false: err}[mended.Load()] }
+	}
+	return func(ctx context.Context, _ int) (string, error) {
+		g := pawl.Branches[string](ctx, 0)
+		act := func(name string, code func(context.Context) (string, error), opts ...pawl.ActOption) {
+			g.Go(func(ctx context.Context) (string, error) { return pawl.Act(ctx, name, code, opts...) })
+		}
+		act("charge", o.slowly("charge"), slowRefund.Undo())
+		act("ship", new(outside).slowly("ship"))
+		act("mail", failing(pawl.NotDone(errSlowDown)))
+		g.Go(func(ctx context.Context) (string, error) { return "", pawl.Sleep(ctx, "nap", time.Minute) })
+		g.Go(func(ctx context.Context) (string, error) {
+			switch _ = pawl.Sleep(ctx, "first", time.Second/2); cause {
+			case "insert":
+				return pawl.Act(ctx, cause, failing(&dispatch.TransactionError{Err: errors.New("no partition"), RolledBack: true}))
+			case "post":
+				return pawl.Act(ctx, cause, failing(errSlowDown), pawl.AtMostOnce)
+			}
+			return failing(errSlowDown)(ctx)
+		})
+		_, err := g.Wait()
+		return "done", err
+	}
+}

@@ -46,15 +46,18 @@ func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
 	return []*engine.Request{r}
 }
 
-// isUnanswered reports whether a step has an undeclared error, which may be the reason why p is parked.
+// isUnanswered reports whether a step has an undeclared error, which may be the reason why p is parked, or was abandoned for that reason.
 func (p *Pending) isUnanswered(k *Kept, why *engine.Failure) bool {
-	_, differs := why.DiffersAt()
-	return !differs && k.kind <= keptAction && k.failed() && errmark.ParksRun(k.Outcome.Failure) && p.EditionInForce().Has(edition.DeclaredAnswers)
+	if _, differs := why.DiffersAt(); differs || k.kind > keptAction || !k.failed() {
+		return false
+	}
+	f, applies := k.Outcome.Failure, p.EditionInForce().Has(edition.DeclaredAnswers) || errmark.Unconfirmed.IsOn(why)
+	return applies && (errmark.ParksRun(f) || errmark.ParksRun(why) && errmark.Abandoned.IsOn(f))
 }
 
 // triedOnRelease returns those of such actions that no effect has followed. A new release tries them again by itself.
 func (p *Pending) triedOnRelease(why *engine.Failure) (actions []engine.ID) {
-	if !errmark.Undeclared.IsOn(why) {
+	if !errmark.ParksRun(why) {
 		return nil
 	}
 	final := engine.SetOf(p.finalRefusals())
@@ -66,7 +69,7 @@ func (p *Pending) triedOnRelease(why *engine.Failure) (actions []engine.ID) {
 	return actions
 }
 
-// StayOnRelease returns the entries of a parked run that a new release does not renew.
+// StayOnRelease returns the entries of a parked run that neither a new release nor a settlement renews.
 func (p *Pending) StayOnRelease() []engine.ID {
 	renewed := engine.SetOf(p.triedOnRelease(p.End.Outcome.Failure))
 	return slices.DeleteFunc(p.Unrenewed(), func(id engine.ID) bool { return renewed[id] })

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -13,10 +14,10 @@ import (
 // keeps its key and its undo: its failure says so.
 func (k *Kept) mayHaveHappened() bool { return k.doubt && (!k.failed() || k.Outcome.Failure.InDoubt()) }
 
-// leftInDoubt returns the reports for a run of edition 2 that ends with o: one for each action that may have happened, and that no undo
+// leftInDoubt returns the reports for a run of edition 2 that ends with x: one for each action that may have happened, and that no undo
 // takes back. That includes the actions of its failed calls. After a success, the attempt lists the run's own actions (see unused).
-func (f *Flow) leftInDoubt(p *Pending, o *engine.Outcome) (reports []*engine.Request) {
-	fails := o.Failure != nil
+func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Request) {
+	o, fails := x.Outcome, x.Outcome.Failure != nil
 	hasDoubt := fails && o.Failure.InDoubt() || slices.ContainsFunc(p.ownKeys(), func(x keyFact) bool { return x.doubt })
 	if !hasDoubt || !p.EditionInForce().Has(edition.KeptDoubt) || !p.hasTrail() {
 		return nil
@@ -32,7 +33,7 @@ func (f *Flow) leftInDoubt(p *Pending, o *engine.Outcome) (reports []*engine.Req
 		k := &p.Keeps[i]
 		switch e := entries[k.ID]; {
 		case p.undoOf(k.ID) != nil, e.Declared == rewind.Read:
-		case e.CleanUp: // a failed clean-up has a report of its own
+		case e.CleanUp && (x.Ran != 0 || !k.atMostOnce && !p.Edition().Has(edition.TriesFinish)): // the attempt reports a failed clean-up
 		case fails && k.kind == keptAction && k.mayHaveHappened():
 			report(k.ID, k.name)
 		case k.kind == keptCall && k.failed() && !k.Outcome.Failure.Is(engine.ErrParked): // a parked callee is listed itself

@@ -86,7 +86,7 @@ func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settleme
 		return nil, err
 	}
 	outcome, finding := s.Outcome, "has happened"
-	stay = append(p.Unrenewed(), k.ID)
+	stay = append(p.StayOnRelease(), k.ID)
 	if outcome == nil {
 		outcome, finding = &engine.Outcome{Failure: &engine.Failure{Message: notHappened}}, "has not happened"
 		stay = slices.DeleteFunc(stay, func(id engine.ID) bool { return id == k.ID })

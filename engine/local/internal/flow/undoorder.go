@@ -47,10 +47,15 @@ func (f *Flow) order(p *Pending, undos []*engine.Request, ends bool) {
 		awaits = append(awaits, f.openAmong(trail.AwaitedUndos())...) // of a redo, which has taken back later steps
 	}
 	spans := spansOf(steps, trail)
-	if slices.ContainsFunc(steps, Step.WasRedone) {
+	if slices.ContainsFunc(steps, Step.showsRedo) {
 		sortByTrail(undos, spans)
 	}
 	f.chain(undos, spans, awaits)
+}
+
+// showsRedo reports whether a redo has moved the step. Going back also moves a clean-up that happens at most once.
+func (s Step) showsRedo() bool {
+	return s.WasRedone() && (!s.Kept.isAtMostOnce() || !s.Entry().CleanUp)
 }
 
 // sortByTrail puts the undo of the last step first. The age of an undo does not show that order after a redo: a kept step has an older

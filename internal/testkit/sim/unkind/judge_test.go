@@ -37,6 +37,7 @@ var (
 	errOvertaken     = errors.New("a charge is not refunded")
 	errSentTwice     = errors.New("a request that has had its answer is sent again")
 	errNeedlessDoubt = errors.New("an action is in doubt although each request has had its answer")
+	errNeedlessEnd   = errors.New("the order has failed with the cancel of a branch, whose cause is repaired")
 	errOpen          = errors.New("an invocation does not end")
 )
 
@@ -49,6 +50,9 @@ func (l *life) judge() {
 		} else {
 			p.wrong(errOpen, x.Actor+": "+x.Why)
 		}
+	}
+	if in := l.info(l.run.ID()); in.Status == engine.StatusFailed && strings.Contains(in.Outcome.Failure.Message, "context canceled") {
+		p.wrong(errNeedlessEnd, in.Why)
 	}
 	for _, e := range p.effects {
 		l.tally["effect"]++
