@@ -220,7 +220,7 @@ func TestRaiseOfFormat(t *testing.T) {
 		"edition":   {"e06e65ad", 45, func(t *testing.T, url string) { hostFerries(t, url, true).Close() }},
 		"command44": {"e06e65ad", local.Format, byCommand},
 		"command45": {"ab6a1a8b", local.Format, byCommand},
-		"once":      {"cda0bb5d", 47, postOnce},
+		"once":      {"cda0bb5d", 47, raiseByPost},
 		"limit": {"ab6a1a8b", 46, func(t *testing.T, url string) {
 			hostRafts(t, url, pawl.LimitRuns(pawl.Limit{Name: "rafts", AtOnce: 1})).Close()
 		}},
@@ -235,7 +235,7 @@ func TestRaiseOfFormat(t *testing.T) {
 	}
 }
 
-func postOnce(t *testing.T, url string) {
+func raiseByPost(t *testing.T, url string) {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders"})
 	succeeds(t, err)
 	defer app.Close()
