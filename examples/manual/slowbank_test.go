@@ -1,3 +1,4 @@
+//nolint:forbidigo // the time of an exploration is virtual
 package manual
 
 import (

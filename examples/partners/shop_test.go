@@ -129,7 +129,7 @@ func TestABlockingClientThatOutlastsItsTimeOutSendsOnce(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		s := newShop(w, func(s *shop, ctx context.Context, _ int) (bool, error) {
 			return pawl.Act(ctx, "mail", func(ctx context.Context) (bool, error) {
-				time.Sleep(11 * time.Second)
+				time.Sleep(11 * time.Second) //nolint:forbidigo // the slow library
 				return s.mail(context.WithoutCancel(ctx))
 			})
 		})

@@ -61,7 +61,7 @@ func (b *bank) charge(order, key string) (ending string) {
 	}
 	ending, isSlow := strings.CutPrefix(ending, "slow ")
 	if isHeld || isSlow {
-		time.Sleep(latency)
+		time.Sleep(latency) //nolint:forbidigo // the bank is slow
 	}
 	return ending
 }

@@ -86,7 +86,7 @@ func (s *shop) testRetryAfter(t *testing.T) {
 		for first, header := range map[time.Duration]int{time.Hour: 1, time.Millisecond: 3600} {
 			o := s.start(t, Input{Place: "action", First: int(first.Milliseconds())}, fmt.Sprint(kind, " ", header))
 			in := o.await(func(in v1.Invocation) bool { return !in.NextAttempt.IsZero() })
-			if wait := time.Until(in.NextAttempt); wait < 20*time.Minute {
+			if wait := time.Until(in.NextAttempt); wait < 20*time.Minute { //nolint:forbidigo // the wait that the engine has recorded
 				t.Errorf("%s with Retry-After %d and a backoff of %v waits %v", kind, header, first, wait)
 			}
 			o.cancel()

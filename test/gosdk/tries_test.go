@@ -137,7 +137,7 @@ func TestALateValueCounts(t *testing.T) {
 						<-time.After(11 * time.Second)
 					}
 					if looks && ctx.Err() != nil {
-						return "half", nil
+						return "half", nil //nolint:nilerr // the mistake under test
 					}
 					return fmt.Sprint("try ", n), nil
 				})

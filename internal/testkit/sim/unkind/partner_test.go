@@ -62,7 +62,7 @@ func (p *partners) with(f func()) {
 
 // note is called with mu held, as are wrong, land and draw.
 func (p *partners) note(format string, args ...any) {
-	p.log = append(p.log, time.Now().Format("15:04:05.000 ")+fmt.Sprintf(format, args...))
+	p.log = append(p.log, time.Now().Format("15:04:05.000 ")+fmt.Sprintf(format, args...)) //nolint:forbidigo // virtual time
 }
 
 func (p *partners) wrong(kind error, what any) {
