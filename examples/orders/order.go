@@ -30,6 +30,8 @@ const NeedsApproval = 1000
 // ErrRefused is the error of an order that a manager has refused.
 var ErrRefused = errors.New("refused by a manager")
 
+func init() { pawl.RegisterError("orders.refused", ErrRefused) }
+
 // bank is the load that the bank takes from all replicas together. Customers take turns.
 var bank = pawl.Limit{Name: "bank", AtOnce: 20, Share: "customer"}
 

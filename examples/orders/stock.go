@@ -11,6 +11,8 @@ import (
 // ErrSoldOut is the error for more pieces than are left.
 var ErrSoldOut = errors.New("sold out")
 
+func init() { pawl.RegisterError("orders.sold_out", ErrSoldOut) }
+
 // Stock is the actor of one product.
 type Stock struct{ left pawl.Value[int] }
 
