@@ -108,7 +108,7 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 	if o.run().LeaveIfResting(); err != nil {
 		return out, err
 	}
-	if res.Failure != nil && ctx.Err() != nil { // nobody reads the error of a branch that has lost
+	if res.Failure != nil && ctx.Err() != nil { // a group discards the errors of its canceled branches
 		a.LeaveValue(dispatch.Unawaited)
 	}
 	if out, is := placeholderFor[T](ctx, o.run(), res); is {

@@ -16,7 +16,7 @@ const (
 	markInCode       model.Mutant = "mark-in-code" // a roll-back loses the declaration at most once
 )
 
-// slowPartner models one action whose requests land at any time, with an undo that takes back only what has landed.
+// slowPartner models one action whose requests land at any time, with an undo that takes back only the requests that have landed.
 type slowPartner struct {
 	atMostOnce bool // and the partner ignores keys
 	punctual   bool // a request lands within the time-out of its try

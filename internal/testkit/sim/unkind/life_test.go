@@ -156,7 +156,7 @@ func (l *life) redo() {
 	}
 }
 
-// giveUp skips what is still parked, which sends its undos.
+// giveUp skips the invocations that are still parked. A skip sends their undos.
 func (l *life) giveUp() {
 	for range 20 {
 		l.Advance(10 * lateBy)
