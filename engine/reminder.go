@@ -53,6 +53,10 @@ type Reminder struct {
 	Labels  Labels  // of its firings
 	// Cron is an expression for the firings after Due, in the time zone Zone, in place of Every.
 	Cron, Zone string
+	// Within is the time from each firing to its deadline; 0 for none.
+	Within time.Duration `cbor:",omitempty"`
+	// Release is the version of the component that has set the input of a workflow's reminder: see Request.Release.
+	Release string `cbor:",omitempty"`
 
 	// Declared is a digest of the reminder as the application's code has set it; 0 for none. To set
 	// a reminder with the same digest again changes nothing.
@@ -104,15 +108,29 @@ func (r *Reminder) Next() time.Time {
 // Repeats reports whether the reminder fires more than once.
 func (r *Reminder) Repeats() bool { return r.Every > 0 || r.Cron != "" }
 
+// FiringAt returns the request of a firing for a due time.
+func (r *Reminder) FiringAt(id ID, due, now time.Time) Request {
+	return Request{
+		Frame: Frame{ID: id, Actor: r.Actor}, Step: 1, Kind: KindTell, Method: r.Method, Payload: r.Payload, Labels: r.Labels,
+		Created: now, NotBefore: due, Within: r.Within, Release: r.Release,
+		Reminder: r.Name, Repeats: r.Method == WorkflowMethod && r.Repeats(), Overlap: r.OverlapOfFirings(),
+	}
+}
+
 // ByMonths reports whether Cron counts calendar months from a time, which a build of format 37 cannot.
 func (r *Reminder) ByMonths() bool { return strings.HasPrefix(r.Cron, "@every ") }
 
 // Declare sets Declared, if the reminder repeats. from is the time of the first firing if the
 // code names one, and zero if Due is computed from the present time.
 func (r *Reminder) Declare(from time.Time) {
-	if r.Repeats() {
-		r.Declared = Derive("declared", r.Method, string(r.Payload), r.Cron, r.Zone, fmt.Sprint(int64(r.Every), int(r.Misfire), from.UnixMicro())+r.Overlap.Name()).Lo | 1
+	if !r.Repeats() {
+		return
 	}
+	options := fmt.Sprint(int64(r.Every), int(r.Misfire), from.UnixMicro()) + r.Overlap.Name()
+	if r.Within != 0 { // a reminder without the option has the digest that older formats have stored
+		options += " " + r.Within.String()
+	}
+	r.Declared = Derive("declared", r.Method, string(r.Payload), r.Cron, r.Zone, options).Lo | 1
 }
 
 // Replacing returns the reminder that is in force when r is set in the place of old, and whether

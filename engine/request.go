@@ -148,7 +148,8 @@ type Request struct {
 
 	// Release is the version of the component that has started a run, or has made its tail call.
 	Release string `cbor:",omitempty"`
-	// StartToken is equal in all repetitions of a client's start, and stays with the run that the start has begun. It is 0 for none.
+	// StartToken is equal in all repetitions of a start, and stays with the run that the start has begun, so it tells the runs of an id apart.
+	// It is 0 for other requests, and for some starts of format 46 or older.
 	StartToken uint64 `cbor:",omitempty"`
 
 	Labels Labels

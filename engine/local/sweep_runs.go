@@ -82,8 +82,8 @@ func (s sweeper) passIDOn(c *ledger.Chore, n uint64, last *ledger.Changes) error
 func (e *Engine) requestOfNextRun(o *ledger.Offer) *engine.Request {
 	next := o.NextRun
 	r := &engine.Request{
-		Frame: engine.Frame{ID: e.origin.RunID(o.Actor), Actor: o.Actor}, Step: 1, Kind: engine.KindTell, Keyed: true, Tracked: true,
-		Method: engine.WorkflowMethod, Payload: next.Input, Labels: next.Labels, Created: e.set.Now(), Release: next.Release, Within: next.Within,
+		Frame: engine.Frame{ID: engine.ID{Hi: uint64(o.Made.UnixNano()), Lo: o.Number}, Actor: o.Actor}, Tracked: true,
+		Payload: next.Input, Labels: next.Labels, Created: e.set.Now(), Release: next.Release, Within: next.Within,
 	}
 	if o.Kind == engine.OfferStart {
 		r.Payload, r.StartToken = o.Value, engine.StartToken(o.Key)
@@ -93,6 +93,7 @@ func (e *Engine) requestOfNextRun(o *ledger.Offer) *engine.Request {
 			r.Within = r.NotBefore.Add(r.Within).Sub(r.Created)
 		}
 	}
+	e.origin.AsStart(r)
 	return r
 }
 

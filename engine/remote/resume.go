@@ -130,7 +130,7 @@ func (a *agent) confirm(kind wire.Kind, c *wire.Call) {
 	switch {
 	case kind != wire.KindCall:
 		a.stream.post(wire.KindAnswers, nil, []byte{byte(engine.Recorded)}, a.session.Last())
-	case c.Op == wire.OpSend && c.Effects.AsksStartAnswer(): // a start that finds a run has no record
+	case c.Op == wire.OpSend && c.By.ID.IsZero() && c.Effects.AsksStartAnswer(): // a start that finds a run has no record
 		a.reply(c, &wire.Reply{Started: engine.StartBegan}, nil)
 	case !c.Op.Unanswered():
 		a.reply(c, &wire.Reply{}, nil)

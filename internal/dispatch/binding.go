@@ -246,8 +246,6 @@ type Call struct {
 	// NotBefore delays a tell. With a monotonic reading, as time.Now().Add has, it is a
 	// delay that goes back with the clock.
 	NotBefore time.Time
-	// Overlap is engine.Request.Overlap, for an operator's firing of a schedule.
-	Overlap engine.Overlap
 	// Within is the time from the request, or the end of its delay, to its deadline; 0 for none.
 	Within time.Duration
 	// AtOnce sends a tell of a method now, whatever becomes of the attempt: a retry
@@ -266,7 +264,8 @@ type Call struct {
 	Awaited bool
 	Person  string // see engine.Effects
 
-	labels     engine.Labels // of the context
-	keyID      engine.ID     // of the Key
-	startToken uint64        // see engine.Request
+	labels     engine.Labels    // of the context
+	keyID      engine.ID        // of the Key
+	startToken uint64           // see engine.Request
+	fires      *engine.Reminder // nil unless the call is a firing by hand
 }

@@ -187,7 +187,7 @@ func (attempt *Attempt) Held() []*engine.Request {
 
 // Remind sets or removes a reminder, recorded with the outcome or at Sync.
 func (attempt *Attempt) Remind(ctx context.Context, ch engine.ReminderChange) error {
-	ch.Labels = attempt.labels(ctx)
+	ch.Labels, ch.Release = attempt.labels(ctx), attempt.c.releaseOf(&ch.Reminder)
 	if err := cmp.Or(attempt.writable("set reminders"), attempt.c.checkReminder(&ch)); err != nil {
 		return err
 	}

@@ -236,20 +236,27 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 		Tracked:   call.Tracked,
 		Keyed:     call.Key != "",
 		NotBefore: call.NotBefore,
-		Overlap:   call.Overlap,
 		Relative:  call.NotBefore != call.NotBefore.Round(0), // it comes from time.Now, not from a calendar
 		Created:   time.Now(),
 		Labels:    call.labels,
 	}
 	p.req.Within = call.within(p.req.Created)
-	if call.Method == engine.WorkflowMethod {
-		p.req.Release, p.req.StartToken = c.cfg.Version, call.startToken
-	}
 	if call.Key != "" {
 		p.req.ID = call.keyID
 	} else {
 		p.req.ID = c.session.NewID()
 	}
+	if call.fires != nil {
+		p.req = call.fires.FiringAt(p.req.ID, call.NotBefore, p.req.Created)
+		p.req.Keyed = call.Key != ""
+	} else if call.Method == engine.WorkflowMethod {
+		p.req.Release = c.cfg.Version
+	}
+	if call.Method == engine.WorkflowMethod {
+		p.req.StartToken = call.startToken
+		c.session.Origin().AsStart(&p.req)
+	}
+	p.req.Reminder = "" // a firing by hand outlasts its reminder
 	p.id = p.req.ID
 }
 
@@ -275,8 +282,8 @@ func (c *Component) admitCall(ctx context.Context, call *Call) error {
 	case err != nil:
 	case call.NewRun:
 		err = errNoStart
-	case call.Method == engine.WorkflowMethod:
-		err = c.asStart(call)
+	case call.Method == engine.WorkflowMethod: // the id of the run is its key
+		call.Key, call.Once, err = "", "", c.needsWorkflows()
 	case call.Key != "":
 		call.keyID, err = c.keyID(ctx, call.To, call.Key)
 	}

@@ -23,7 +23,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 		return nil, err
 	}
 	if call.Method == engine.WorkflowMethod {
-		if err := c.asStart(&call); err != nil {
+		if err := c.needsWorkflows(); err != nil {
 			return nil, err
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // that is committed. If the incarnation ends meanwhile, the next one finds out whether
 // it is recorded, and does it again if it is not.
 func (c *Component) Remind(ctx context.Context, ch engine.ReminderChange) error {
-	ch.Labels = LabelsOf(ctx)
+	ch.Labels, ch.Release = LabelsOf(ctx), c.releaseOf(&ch.Reminder)
 	n, err := c.present(ctx)
 	if err != nil {
 		return err

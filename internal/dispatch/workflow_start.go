@@ -2,18 +2,17 @@ package dispatch
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
 
-// asStart makes a request for a workflow the start of its run, whose key is the id of the actor.
-func (c *Component) asStart(call *Call) error {
+func (c *Component) needsWorkflows() error {
 	if s, ok := c.session.(engine.WorkflowLacker); ok && s.LacksWorkflows() {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("a workflow needs a newer release of Pawl at the server: upgrade it first")}
 	}
-	call.Key, call.Once, call.keyID = engine.WorkflowMethod, "", c.session.Origin().RunID(call.To)
 	return nil
 }
 
@@ -54,17 +53,10 @@ func (attempt *Attempt) startRun() Result {
 
 // holdStart lets the attempt's outcome start a run with all that the attempt's request has.
 func (attempt *Attempt) holdStart() error {
-	r := attempt.req
-	call := Call{To: runActor(r), Method: r.Method}
-	if err := cmp.Or(engine.CheckNames(call.To, call.Method), attempt.c.asStart(&call)); err != nil {
+	start := new(*attempt.req)
+	attempt.c.session.Origin().AsStart(start)
+	if err := cmp.Or(engine.CheckNames(start.Actor, start.Method), attempt.c.needsWorkflows()); err != nil {
 		return err
-	}
-	start := &engine.Request{
-		Frame: engine.Frame{ID: call.keyID, Actor: call.To}, Step: 1, Keyed: true, Method: r.Method, Payload: r.Payload, Labels: r.Labels,
-		Created: r.Created, NotBefore: r.NotBefore, Within: r.Within, Tracked: r.Tracked, CleansUp: r.CleansUp, Fresh: r.Fresh,
-	}
-	if r.Undo != nil {
-		start.Undo = &engine.Undo{Of: r.Undo.Of, OfTransaction: r.Undo.OfTransaction, Since: r.Undo.Since, HasResult: r.Undo.HasResult, Progress: r.Undo.Progress}
 	}
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()
@@ -72,24 +64,17 @@ func (attempt *Attempt) holdStart() error {
 	return nil
 }
 
-// runActor returns the actor of the run that a request starts.
-func runActor(r *engine.Request) engine.Actor {
-	a := r.Actor
-	switch {
-	case !r.Repeats:
-	case r.Undo != nil:
-		a.ID += "@" + r.Undo.Of.String()
-	default:
-		return RunOfFiring(a, r.Reminder, r.NotBefore)
+// releaseOf returns engine.Reminder.Release for a reminder that the component sets. An operator's change is no input of this release.
+func (c *Component) releaseOf(r *engine.Reminder) string {
+	if r.Edited || r.Method != engine.WorkflowMethod {
+		return r.Release
 	}
-	return a
+	return c.cfg.Version
 }
 
-// RunOfFiring returns the actor of the run that a firing of a repeating reminder starts. Two reminders of an actor may be
-// due at the same time, so the id has the reminder's name too.
-func RunOfFiring(a engine.Actor, reminder string, due time.Time) engine.Actor {
-	a.ID += "@" + reminder + "@" + due.UTC().Format(time.RFC3339Nano)
-	return a
+// Fire makes a firing of a reminder by hand, for a due time. If the reminder is that of a workflow, the answer says whether a run has begun.
+func (c *Component) Fire(ctx context.Context, r *engine.Reminder, due time.Time) (Started, error) {
+	return c.Start(ctx, Call{To: r.Actor, Method: r.Method, Payload: r.Payload, NotBefore: due, Person: engine.PersonOf(ctx), fires: r})
 }
 
 // explainMisfit adds the remedy to the failure of a run whose input does not fit. The run and the failure may be nil.

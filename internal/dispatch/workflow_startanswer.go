@@ -47,16 +47,10 @@ func (c *Component) SendStart(ctx context.Context, call Call) (answer func(conte
 	}, nil
 }
 
-// nameStart gives a client's call its token, if the call is a start without a token.
+// nameStart gives a client's call its token, if the call is a start with a key.
 func (c *Component) nameStart(call *Call) {
-	const golden = 0x9e3779b97f4a7c15 // keeps the counts of two sessions apart
-	switch {
-	case call.Method != engine.WorkflowMethod || call.startToken != 0:
-	case call.Key != "":
+	if call.Method == engine.WorkflowMethod && call.Key != "" {
 		call.startToken = engine.StartToken(call.Key)
-	default:
-		id := c.session.NewID()
-		call.startToken = max(1, id.Hi*golden+id.Lo)
 	}
 }
 

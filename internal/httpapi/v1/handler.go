@@ -33,6 +33,7 @@ type Runtime interface {
 	// Tell returns when the request is committed.
 	Tell(ctx context.Context, c dispatch.Call) (engine.ID, error)
 	// SendStart records the start of a workflow, and returns the wait for its answer.
+	Fire(ctx context.Context, r *engine.Reminder, due time.Time) (dispatch.Started, error)
 	SendStart(ctx context.Context, c dispatch.Call) (func(context.Context) (dispatch.Started, error), error)
 	Offer(ctx context.Context, o dispatch.Offer) error
 	// SendRequest records an offer, and returns the wait for its reply.

@@ -93,16 +93,11 @@ func (h *Handler) runReminder(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	ctx := dispatch.WithLabels(r.Context(), x.Labels)
-	call := dispatch.Call{To: x.Actor, Method: x.Method, Payload: x.Payload, NotBefore: time.Now(), Person: engine.PersonOf(ctx)}
-	if x.Method == engine.WorkflowMethod && x.Repeats() {
-		call.To, call.Overlap = dispatch.RunOfFiring(x.Actor, x.Name, call.NotBefore), x.OverlapOfFirings()
-	}
-	id, err := h.rt.Tell(ctx, call)
+	fired, err := h.rt.Fire(r.Context(), x, time.Now())
 	if err != nil {
 		return err
 	}
-	return respond(w, http.StatusAccepted, Accepted{ID: id.String()})
+	return respond(w, http.StatusAccepted, Accepted{ID: fired.ID.String()})
 }
 
 // pauseReminder serves POST .../reminders/{name}/pause and unpause.

@@ -129,11 +129,7 @@ func (r *Reminder) FiringID(due time.Time, o engine.Origin) engine.ID {
 
 // Firing returns the request of the next firing.
 func (r *Reminder) Firing(now time.Time, o engine.Origin) *engine.Request {
-	return &engine.Request{
-		Frame: engine.Frame{ID: r.FiringID(r.Due, o), Actor: r.Actor},
-		Step:  1, Kind: engine.KindTell, Method: r.Method, Payload: r.Payload, Created: now, NotBefore: r.Due, Labels: r.Labels, Reminder: r.Name,
-		Repeats: r.Method == engine.WorkflowMethod && r.Repeats(), Overlap: r.OverlapOfFirings(),
-	}
+	return new(r.FiringAt(r.FiringID(r.Due, o), r.Due, now))
 }
 
 // NextFiring reports whether a due reminder fires, and when it is due again. Down says that it was due

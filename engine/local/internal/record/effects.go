@@ -109,6 +109,8 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 		w.Flag(15, c.Paused)
 		w.Time(16, c.Last)
 		w.Uint(17, uint64(c.Overlap))
+		w.Uint(18, uint64(c.Within))
+		w.Str(19, c.Release)
 		if r := c.Replaced; r != nil {
 			w.Str(20, r.By)
 			w.Uint(21, r.Session)
@@ -165,6 +167,10 @@ func DecodeReminder(b []byte) (c engine.ReminderChange, err error) {
 			c.Last = d.Time()
 		case 17:
 			c.Overlap = engine.Overlap(d.Num)
+		case 18:
+			c.Within = time.Duration(d.Num)
+		case 19:
+			c.Release = string(d.Body)
 		case 20:
 			replaced().By = string(d.Body)
 		case 21:

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // This file checks the schedules that do not overlap.
@@ -20,7 +19,7 @@ func (p *Program) firing(t *turn) (_ *engine.Reminder, due time.Time) {
 	for i := range p.Schedules {
 		s := &p.Schedules[i]
 		if text, is := strings.CutPrefix(t.actor.String(), s.Actor.String()+"@"+s.Name+"@"); is {
-			due, _ = time.Parse(time.RFC3339Nano, text) // dispatch.RunOfFiring has written it
+			due, _ = time.Parse(time.RFC3339Nano, text) // engine.RunOfFiring has written it
 			return s, due
 		}
 	}
@@ -60,7 +59,7 @@ func (c *checker) checkFiring(t *turn) {
 	case !t.skipped && !t.acted && !t.stopped:
 		c.wrong("turns: %s is neither skipped nor canceled, and has never begun", t.key)
 	}
-	previous := dispatch.RunOfFiring(schedule.Actor, schedule.Name, due.Add(-schedule.Every)).String()
+	previous := engine.RunOfFiring(schedule.Actor, schedule.Name, due.Add(-schedule.Every)).String()
 	if isProbe := t.key != t.actor.String(); schedule.Misfire == engine.FireAll && !isFirst && !isProbe && c.turns.runs[previous] == nil {
 		c.wrong("turns: the firing %s is lost", previous)
 	}
