@@ -1,0 +1,182 @@
+package gosdk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// withParcels returns a release whose workflow aChild takes as many hours as its input says.
+func withParcels(edition int, order flowCode) func(*pawl.App) {
+	return func(app *pawl.App) {
+		withCode(edition, order)(app)
+		pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, hours int) (string, error) {
+			return fmt.Sprint(hours), pawl.Sleep(ctx, "on the road", time.Duration(hours)*time.Hour)
+		})
+	}
+}
+
+func startsParcel(ctx context.Context, hours int) (string, error) {
+	return "started", aChild.Start(ctx, "c", hours).Err()
+}
+
+func wantDroppedStarts(w *pawltest.World, why ...string) {
+	w.Helper()
+	w.Advance(time.Minute)
+	reports := parkedNow(w)
+	if len(reports) != len(why) {
+		w.Fatalf("the reports are %v, want %q", reports, why)
+	}
+	for i, in := range reports {
+		if !strings.Contains(in.Why, "dropped_start") || !strings.Contains(in.Why, why[i]) {
+			w.Errorf("the report says %q, want %q", in.Why, why[i])
+		}
+	}
+}
+
+func TestAWaitForAStartOutlastsTheBugOfItsRun(t *testing.T) {
+	t.Parallel()
+	for _, edition := range []int{2, 3} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			release := func(hasBug bool) func(*pawl.App) {
+				return func(app *pawl.App) {
+					withCode(edition, func(ctx context.Context, _ int) (string, error) {
+						parcel, err := aChild.Start(ctx, "c", 0).Wait(ctx)
+						if err != nil {
+							return "", err
+						}
+						return parcel, pawl.Sleep(ctx, "replay", day)
+					})(app)
+					pawl.RegisterWorkflow(app, aChild, func(context.Context, int) (string, error) {
+						if hasBug {
+							panic("a bug")
+						}
+						return "shipped", nil
+					})
+				}
+			}
+			v1 := deploy(w, "v1", release(true))
+			order := aFlow.Start(w.Context(), "a", 0)
+			w.Advance(time.Hour)
+			v1.Drain()
+			if deploy(w, "v2", release(false)); edition == 2 {
+				resumeRun(w, aChild.Attach(w.Context(), "c"))
+				resumeRun(w, order)
+			}
+			wantResult(w, order, 2, "shipped")
+		})
+	}
+}
+
+func TestAnUnaskedStartThatIsDroppedLeavesAReport(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		edition, first, second int
+		why                    []string
+	}{
+		"an ended run":                    {3, 0, 0, []string{"has ended"}},
+		"another input":                   {3, 5, 6, []string{"another input"}},
+		"an open run with the same input": {3, 5, 5, nil},
+		"edition 2":                       {2, 0, 1, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				deploy(w, "v1", withParcels(c.edition, startsParcel))
+				aFlow.Start(w.Context(), "a", c.first)
+				wantDroppedStarts(w)
+				second := aFlow.Start(w.Context(), "a", c.second, pawl.NewRun("again"))
+				wantDroppedStarts(w, c.why...)
+				wantResult(w, second, 30, "started")
+				wantDroppedStarts(w, c.why...)
+			})
+		})
+	}
+}
+
+func TestAWorkflowLearnsWhetherItsStartHasBegunHoweverLate(t *testing.T) {
+	t.Parallel()
+	for _, asksNewRun := range []bool{false, true} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			deploy(w, "v1", withParcels(3, func(ctx context.Context, days int) (string, error) {
+				var opts []pawl.TellOption
+				if asksNewRun {
+					opts = append(opts, pawl.NewRun(fmt.Sprint(days)))
+				}
+				parcel := aChild.Start(ctx, "c", days, opts...)
+				if err := pawl.Sleep(ctx, "before", time.Duration(days)*day); err != nil {
+					return "", err
+				}
+				began, err := parcel.Began()
+				return fmt.Sprint(began), errors.Join(err, pawl.Sleep(ctx, "replay", day))
+			}))
+			first := aFlow.Start(w.Context(), "first", 30)
+			w.Advance(time.Minute)
+			prompt := aFlow.Start(w.Context(), "prompt", 0)
+			wantDroppedStarts(w)
+			late := aFlow.Start(w.Context(), "late", 31)
+			wantDroppedStarts(w, "another input")
+			wantResult(w, prompt, 2, "false")
+			aChild.Start(w.Context(), "c", 0, pawl.NewRun("a later run"))
+			wantResult(w, first, 31, "true")
+			wantResult(w, late, 0, "false")
+			wantDroppedStarts(w)
+		})
+	}
+}
+
+func TestAHandleBelongsToItsOwnRun(t *testing.T) {
+	t.Parallel()
+	for _, hoursOfLater := range []int{0, 1000} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			deploy(w, "v1", withParcels(3, startsParcel))
+			start := func(hours int, opts ...pawl.TellOption) *pawl.Future[string] {
+				return aChild.Start(w.Context(), "c", hours, opts...)
+			}
+			handles := map[string]*pawl.Future[string]{"began": start(1, pawl.NewRun("first")), "found": start(2), "found by a key": start(3, pawl.NewRun("second"))}
+			for _, h := range handles {
+				wantResult(w, h, 1, "1")
+			}
+			later := start(hoursOfLater, pawl.NewRun("later"))
+			w.Advance(time.Minute)
+			handles["repeated"], handles["found and repeated"] = start(1, pawl.NewRun("first")), start(3, pawl.NewRun("second"))
+			for name, h := range handles {
+				ctx, cancel := context.WithTimeout(w.Context(), time.Minute)
+				_, ofWait := h.Wait(ctx)
+				_, ofStatus := h.Status(ctx)
+				for _, err := range []error{ofWait, ofStatus, h.Cancel(ctx, "by mistake")} {
+					if !errors.Is(err, pawl.ErrNotFound) || !strings.Contains(err.Error(), "a later run") {
+						w.Errorf("%s: the handle gives %v", name, err)
+					}
+				}
+				cancel()
+			}
+			wantResult(w, later, hoursOfLater/24+1, fmt.Sprint(hoursOfLater))
+		})
+	}
+}
+
+func TestTheKeyOfAStartComesWithAnotherInput(t *testing.T) {
+	t.Parallel()
+	for edition, want := range map[int]error{2: nil, 3: pawl.ErrKeyReused} {
+		for _, key := range []pawl.TellOption{pawl.NewRun("k"), pawl.Key("k")} {
+			pawltest.Run(t, func(w *pawltest.World) {
+				deploy(w, "v1", withParcels(edition, startsParcel))
+				for range 2 { // the run is open, and then it has ended
+					if began, err := aChild.Start(w.Context(), "c", 1, key).Began(); !began {
+						w.Errorf("edition %d: the same input has not begun: %v", edition, err)
+					}
+					if err := aChild.Start(w.Context(), "c", 2, key).Err(); !errors.Is(err, want) {
+						w.Errorf("edition %d: another input gives %v, want %v", edition, err, want)
+					}
+					w.Advance(day)
+				}
+			})
+		}
+	}
+}
