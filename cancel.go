@@ -86,6 +86,9 @@ func (f *Future[Out]) invocation(ctx context.Context) (origin, engine.ID, error)
 		return origin{}, engine.ID{}, misuse(ErrNotFound, errors.New("the future has no invocation: it is a zero value, or its method is read-only"))
 	}
 	o, err := originOf(ctx)
+	if err == nil && f.later != nil {
+		err = o.comp.CheckHandle(ctx, f.id(), f.later.started.Token)
+	}
 	return o, f.id(), err
 }
 

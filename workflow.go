@@ -61,7 +61,8 @@ var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
 
 // Start starts the run with an id, unless there is one. Outside of methods it returns when that is committed, or with an
 // error in [Future.Err]. In a method the start is a tell, which is sent with the method's outcome. The options are
-// [NewRun], [Within], [After] and [At]. [Future.Began] says whether the start has begun a run.
+// [NewRun], [Within], [After] and [At]. [Future.Began] says whether the start has begun a run. A client's future belongs to the run
+// that the start has begun or found, and gives [ErrNotFound] once a later run has the id.
 //
 // If the function returns an error, Pawl sends the run's undos, and the run has failed. Register each error with which you end a run on
 // purpose ([RegisterError]): after any other error a run that has no undos is parked, so that an operator sees the error.
@@ -70,17 +71,19 @@ func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...
 	if r.call.Tracked = true; err == nil {
 		err = cmp.Or(r.encode(in), r.applyTell(opts))
 	}
-	var answer engine.StartAnswer
+	var started dispatch.Started
 	if err == nil {
-		answer, err = r.start(ctx)
+		started, err = r.start(ctx)
 	}
 	if err != nil {
 		return &Future[Out]{err: err}
 	}
 	f := w.Attach(ctx, id)
 	if f.later != nil {
-		f.later.answer, f.later.undecided = answer, r.call.NewRun && r.try != nil
-		f.later.start = r.run().LastStart(f.later.id)
+		f.later.started, f.later.undecided = started, r.call.NewRun && r.try != nil
+		if f.later.start = r.run().LastStart(f.later.id); f.later.start != nil {
+			f.later.ask = func() (bool, error) { return askWhetherBegan(ctx, f.app, f.later.start) }
+		}
 	}
 	return f
 }
@@ -108,10 +111,11 @@ func (w Workflow[In, Out]) Attach(ctx context.Context, id string) *Future[Out] {
 type attachment struct {
 	origin
 	id    engine.ID
-	start *dispatch.Start // nil unless a run has started the invocation
+	start *dispatch.Start      // nil unless a run has started the invocation
+	ask   func() (bool, error) // is Future.Began then
 
-	answer    engine.StartAnswer
-	undecided bool // a method has asked for a new run, and the id may still have the last run
+	started   dispatch.Started // by a client
+	undecided bool             // a method has asked for a new run, and the id may still have the last run
 }
 
 // wait returns the outcome. A run records it.
@@ -119,18 +123,15 @@ func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 	if a.undecided {
 		return nil, misuse(ErrBadMethod, errors.New("a method or a workflow cannot wait for a start with NewRun: delegate to a run with an id of its own"))
 	}
-	outcome := func(ctx context.Context) (*engine.Outcome, error) { return a.comp.Await(ctx, a.id) }
 	if a.run() == nil {
-		return outcome(ctx)
-	}
-	if a.start != nil {
-		outcome = a.start.Outcome
+		return a.comp.AwaitRun(ctx, a.id, a.started.Token)
 	}
 	step, err := a.run().Observe("attach " + a.id.String())
 	if err != nil {
 		return nil, err
 	}
-	return step.Await(outcome).Outcome(ctx)
+	step.ForgetParked()
+	return step.Await(func(ctx context.Context) (*engine.Outcome, error) { return a.run().OutcomeOf(ctx, a.id, a.start) }).Outcome(ctx)
 }
 
 // RegisterWorkflow makes the app host a workflow, whose code is f. Call it as [Register]. Besides [Keep], it takes the

@@ -64,8 +64,9 @@ type Effects struct {
 	Awaited bool
 	// Person is the name of the operator that sends from outside, for the events; or empty.
 	Person string
-	// Started is the only field that the session sets. Send does so for a client, if the effects AsksStartAnswer.
-	Started StartAnswer `cbor:"-"`
+	// Started and FoundToken are the only fields that the session sets. Send does so for a client, if the effects AsksStartAnswer.
+	Started    StartAnswer `cbor:"-"`
+	FoundToken uint64      // the Request.StartToken of the run that the start has found
 }
 
 // Empty reports whether there is nothing to record.
@@ -92,4 +93,9 @@ type Response struct {
 	// These describe a nested call made once. LeavesEffect is true if it has failed, and something below it stands. NoEffect is true
 	// if it has succeeded with Effects.NoEffect.
 	LeavesEffect, NoEffect bool
+
+	// StartToken is that of the run with the outcome. In the answer to a start it is that of the run which the start has begun or found.
+	StartToken uint64
+	// Input is the InputDigest that the key of an OfferStart has had first, or 0 if the key may come with any input.
+	Input uint64
 }

@@ -278,6 +278,8 @@ type Delivery struct {
 	UndoDigests []UndoDigest
 	// FromNewer is true for a run or an undo whose Request.Release hosts the type, and is newer than the component's.
 	FromNewer bool
+	// FromOther is the same for any other release than the component's.
+	FromOther bool
 	// NewerReleases has, for a run with undos, the releases of its workflow that are newer than the component's.
 	NewerReleases []string
 	// Edition is that of a run, or zero if the run has none above edition 1.

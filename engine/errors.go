@@ -63,6 +63,9 @@ const (
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
 const CodeUnusedEffect = "unused_effect"
 
+// CodeDroppedStart is the code of the report of a start that has begun no run, and whose Starter has not asked.
+const CodeDroppedStart = "dropped_start"
+
 // CodeFailedFiring is the code of the report of a scheduled run that has failed, and whose error nobody receives.
 const CodeFailedFiring = "failed_firing"
 

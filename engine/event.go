@@ -25,7 +25,7 @@ const (
 	// record has the Stop. If the run has ended otherwise than by a cancel, it becomes a report. Its name is CancelName.
 	OfferCancel
 	// OfferWithdrawal removes the request with this name and key, with the response ErrCanceled, unless the run has received it. Its
-	// sender waits for the response of that request.
+	// sender waits for the response of that request. With StartName it withdraws only the report of a start, and so asks for the receipt: see Starter.
 	OfferWithdrawal
 	// OfferRejection is an OfferReply that gives the response ErrBadPayload. Its value is the reason.
 	OfferRejection
@@ -48,13 +48,14 @@ const CancelName = "@cancel"
 
 // NextRun is the start that an [Offer] makes after the end of a run.
 type NextRun struct {
-	Input  []byte
-	Labels Labels
+	Input   []byte
+	Labels  Labels
+	Release string `cbor:",omitempty"`
 
 	// Only an OfferStart has these fields of a Request. Within counts from the creation of the run, or from a later NotBefore.
 	NotBefore time.Time     `cbor:",omitzero"`
 	Within    time.Duration `cbor:",omitempty"`
-	Release   string        `cbor:",omitempty"`
+	Starter   *Starter      `cbor:",omitempty"`
 }
 
 // replyMark is in the upper half of ID.Lo of each ReplyID.

@@ -1,6 +1,13 @@
 package engine
 
-import "time"
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+)
 
 // AsStart turns a new request for a workflow into the first request of a run. Every start passes this function: that of a client, a
 // method or a run, a child, an undo, a firing and an event. The run keeps all that the request has, such as its labels and its release.
@@ -34,10 +41,49 @@ type StartAnswer uint8
 
 // The answers to a start.
 const (
-	StartUnanswered StartAnswer = iota // the sender is no client, or the engine is of format 45 or older
+	StartUnanswered StartAnswer = iota // the sender has not asked, or the engine does not know
 	StartBegan                         // the start, or an earlier start with its Request.StartToken, has created the run
 	StartFound                         // the id has the run of another start
 )
+
+// Starter is the method or the run that makes a start. Its start leaves without an answer, so the engine keeps the answer as a *receipt*: the reply
+// for StartName and ReceiptKey. If the start has found an ended run or another input, the receipt becomes a report unless the starter asks for it.
+type Starter struct {
+	Actor Actor
+	Step  uint32 // of a run; 0 for a method, which cannot ask
+}
+
+// ReceiptKey returns the key of the receipt for a start with a token. An OfferStart has its own key.
+func ReceiptKey(token uint64) string { return StartName + " " + strconv.FormatUint(token, 36) }
+
+// InputDigest tells the inputs of starts apart. It is never 0.
+func InputDigest(input []byte) uint64 {
+	sum := sha256.Sum256(input)
+	return max(1, binary.BigEndian.Uint64(sum[:]))
+}
+
+// StartKeyReused returns the error for a start whose key has come with another input before.
+func StartKeyReused(run Actor) error {
+	return &Error{Code: ErrKeyReused, Actor: run.String(), Err: errors.New(
+		"the key of the start was used with another input, so this start has done nothing: give each start its own key, and repeat a start with the same input")}
+}
+
+// CheckSameRun returns ErrNotFound if the run with an id has another StartToken than a handle has. A token of 0 shows nothing.
+func CheckSameRun(id ID, ofHandle, ofRun uint64) error {
+	if ofHandle == 0 || ofRun == 0 || ofHandle == ofRun {
+		return nil
+	}
+	return &Error{Code: ErrNotFound, Invocation: id.String(), Err: errors.New(
+		"the run of this start has ended, and a later run has taken its id and the place of its result: attach to the id to get the later run")}
+}
+
+// UniqueID returns the id of a run's actor, with the number of the run behind it if that id may have had other runs.
+func (r *Request) UniqueID() string {
+	if r.Generation == 0 {
+		return r.Actor.ID
+	}
+	return fmt.Sprintf("%s@%d", r.Actor.ID, r.Generation+1)
+}
 
 // StartName is the name of an offer of the kind OfferStart.
 const StartName = "@start"

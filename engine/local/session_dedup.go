@@ -17,7 +17,6 @@ type found struct {
 	stored *flow.Pending // is set instead if the invocation is in the ledger
 	moves  uint32        // is ledger.Stored.Moves at the time of the read
 
-	startToken uint64        // of an ended run
 	generation uint64        // is that of a new run, if nothing is kept
 	cancel     *engine.Offer // waits for such a run; nil for none
 }
@@ -29,8 +28,8 @@ type known struct {
 	answers []engine.Response
 	missing []*engine.Request // to be looked up
 
-	startToken uint64 // of the last run that a request has found
-	ofParcel   bool   // a method of another shard has sent the requests
+	startAnswers
+	ofParcel bool // a method of another shard has sent the requests
 }
 
 // record is Send and Finish (with o) for requests whose id may be known already, such as
@@ -111,7 +110,7 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 		if k, err = s.check(p, &ef, looked, func() { e.mu.flow.Seen++ }); err != nil || len(k.missing) > 0 {
 			return 0, k.missing, err
 		}
-		k.answerStart(sent)
+		k.answerClient(sent)
 		ef.KeepNew(k.skip)
 		if ef.Progress != nil && o == nil {
 			e.mu.flow.SendFinallys(p, &ef)
@@ -173,13 +172,17 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 	ef.Crossing.SentBy(p)
 	for i, r := range ef.Requests {
 		between()
-		p.PassOnOverlap(r)
+		p.PassOnFiring(r)
+		k.found = nil
 		switch err := s.classify(&k, i, r, ef.Fingerprints[r], p, looked); {
 		case s.arrival != nil && errors.Is(err, engine.ErrKeyReused):
 			flow.ReportReusedKey(r, s.arrival)
 			k.skip[i] = false
 			delete(ef.Fingerprints, r)
 		case err != nil:
+			return known{}, err
+		}
+		if err := s.answerStart(&k.startAnswers, r, ef.Fingerprints[r], p == nil && !k.ofParcel); err != nil {
 			return known{}, err
 		}
 		// A delegate owns its run, so it cannot join one. It leaves as a plain request, which the workflow refuses.
@@ -211,7 +214,7 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		if p == nil && s.arrival == nil {
 			client = s.m
 		}
-		ef.Effects, err = s.e.resolveReminders(p, client, ef.Effects, between)
+		ef.Effects, err = s.e.resolveReminders(p, client, k.withReceipts(ef.Effects), between)
 	}
 	return k, err
 }
@@ -256,7 +259,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		}
 		return nil
 	}
-	k.skip[i], k.startToken = true, l.startToken
+	k.skip[i], k.found = true, &flow.FoundRun{Token: l.StartToken, Fingerprint: l.Finger, IsOver: true}
 	if !flow.SameRequest(r, finger, l.Finger) {
 		return keyReused(r)
 	}
@@ -285,7 +288,9 @@ func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger ui
 	if err := p.RefusesCorrection(finger); err != nil && sender == nil && !k.ofParcel {
 		return err
 	}
-	k.startToken = p.Request.StartToken
+	if r.IsRun() {
+		k.found = new(f.AsFound(p))
+	}
 	switch {
 	case r.Kind == engine.KindTell:
 	case p.Status == flow.Parked:
@@ -305,17 +310,6 @@ func (k *known) answer(r *engine.Request, o *engine.Outcome, at engine.Position)
 	}
 }
 
-// answerStart sets engine.Effects.Started.
-func (k *known) answerStart(sent *engine.Effects) {
-	switch {
-	case !sent.AsksStartAnswer():
-	case k.skip[0] && k.startToken != sent.Requests[0].StartToken:
-		sent.Started = engine.StartFound
-	default:
-		sent.Started = engine.StartBegan
-	}
-}
-
 // correction is the error of a check that has found a run which gives way to a start of the record.
 type correction struct {
 	run    engine.ID
@@ -326,18 +320,23 @@ func (*correction) Error() string { return "a run gives way to a corrected start
 
 // discardRun frees the id of that run, unless it has changed since. mu is not held.
 func (e *Engine) discardRun(c *correction) error {
-	_, err := operator{e: e}.locked(func(f *flow.Flow) (engine.Position, error) {
+	_, err := operator{e: e}.locked(func(*flow.Flow) (engine.Position, error) {
 		p, err := e.fetchParked(c.run)
 		if p == nil || !p.GivesWay(c.finger) {
 			return 0, err
 		}
 		e.set.Logger.Warn("a run whose input does not fit gives way to a start with another input", "actor", p.Request.Actor.String())
-		w := record.NewEncoder()
-		defer w.Free()
-		w.IDOp(record.OpSettled, c.run)
-		return e.recordOp(w, func(engine.Position) { f.Discard(p) })
+		return e.discard(p)
 	})
 	return err
+}
+
+// discard removes a parked invocation without an outcome. mu is held.
+func (e *Engine) discard(p *flow.Pending) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
+	w.IDOp(record.OpSettled, p.Request.ID)
+	return e.recordOp(w, func(engine.Position) { e.mu.flow.Discard(p) })
 }
 
 func keyReused(r *engine.Request) error {

@@ -193,7 +193,7 @@ func (s *session) attach(id engine.ID) error {
 	if l == nil || l.At == 0 {
 		return views.NotFound(id)
 	}
-	s.m.Respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.At})
+	s.m.Respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.At, StartToken: l.StartToken})
 	return nil
 }
 
@@ -210,9 +210,10 @@ func (s *session) attachPending(id engine.ID) (done bool, err error) {
 	case p == nil:
 		return false, err
 	case p.Status == flow.Parked:
-		s.m.Respond(engine.Response{ID: id, Outcome: &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}, At: p.At})
+		parked := &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}
+		s.m.Respond(engine.Response{ID: id, Outcome: parked, At: p.At, StartToken: p.Request.StartToken})
 	case p.Status == flow.Failed:
-		s.m.Respond(engine.Response{ID: id, Outcome: p.End.Outcome, At: s.e.mu.flow.RecordOf(p)})
+		s.m.Respond(engine.Response{ID: id, Outcome: p.End.Outcome, At: s.e.mu.flow.RecordOf(p), StartToken: p.Request.StartToken})
 	default:
 		s.e.mu.flow.Watch(p, s.m)
 	}

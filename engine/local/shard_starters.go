@@ -32,6 +32,15 @@ func (e *Engine) IsOpen(ctx context.Context, run engine.ID, step uint32) (bool, 
 	return false, e.wait(ctx, engine.Position(e.last.Load()))
 }
 
+// isStarterOpen reports whether the step of a starter is open in any shard. mu is held, and released meanwhile.
+func (e *Engine) isStarterOpen(s ledger.Starter) (bool, error) {
+	p, err := e.find(s.Run)
+	if p == nil {
+		return err == nil && e.isOpenElsewhere(s), err
+	}
+	return p.Request.Step == s.Step, nil
+}
+
 // isOpenElsewhere reports whether another shard may have a starter. A shard that does not answer counts as a yes, and is asked
 // again a day later. mu is held, and released meanwhile.
 func (e *Engine) isOpenElsewhere(s ledger.Starter) (open bool) {

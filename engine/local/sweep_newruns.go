@@ -44,7 +44,9 @@ func (s sweeper) admitStart(o *ledger.Offer, last *ledger.Changes) error {
 	switch {
 	case err != nil:
 	case duplicate:
-		s.remove(o, last)
+		if err = s.reportReusedKey(o); err == nil {
+			s.remove(o, last)
+		}
 	default:
 		last.LookAfterRun(o.Actor, s.movesOf(o.Actor))
 	}
@@ -53,10 +55,10 @@ func (s sweeper) admitStart(o *ledger.Offer, last *ledger.Changes) error {
 
 // answerStartsIfOpen answers the starts with numbers below end if the actor has an open run. They go on waiting if that run is canceled.
 func (s sweeper) answerStartsIfOpen(a engine.Actor, end uint64) error {
-	var open *engine.Request
+	var open *flow.FoundRun
 	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) {
 		if f := s.e.mu.flow; p.Ending == nil && f.CancelOf(p) == nil {
-			open = p.Request
+			open = new(f.AsFound(p))
 		} else {
 			f.NudgeIfParked(p)
 		}
@@ -65,13 +67,12 @@ func (s sweeper) answerStartsIfOpen(a engine.Actor, end uint64) error {
 		return err
 	}
 	return forEach(s.e.ledger.Offers(startsOf(a)), func(o *ledger.Offer) error {
-		switch {
-		case o.Kind != engine.OfferStart || o.Number >= end:
+		if o.Kind != engine.OfferStart || o.Number >= end {
 			return nil
-		case open.StartToken == engine.StartToken(o.Key): // the run has outlasted the key
-			return s.answerStart(o, startOutcome(engine.StartBegan))
 		}
-		return s.answerStart(o, startOutcome(engine.StartFound))
+		start := s.e.requestOfNextRun(o)
+		answer, receipt := flow.AnswerStart(start, flow.Fingerprint(start), open) // its own run may have outlasted the key
+		return s.answerStart(o, startOutcome(answer), receipt)
 	})
 }
 
@@ -85,11 +86,15 @@ func (s sweeper) requestOfStart(o *ledger.Offer) (*ledger.Request, error) {
 }
 
 // answerStart removes a start that creates no run.
-func (s sweeper) answerStart(o *ledger.Offer, answer *engine.Outcome) error {
+func (s sweeper) answerStart(o *ledger.Offer, answer *engine.Outcome, receipt ledger.Receipt) error {
 	q, err := s.requestOfStart(o)
 	if err != nil {
 		return err
 	}
+	if receipt.Digest, receipt.Starter = q.Receipt.Digest, q.Receipt.Starter; q.Withdrawn || receipt.Starter == nil {
+		receipt.ForgetReport()
+	}
+	q.Receipt = receipt
 	x := &ledger.Changes{}
 	s.remove(o, x)
 	return s.closeRequest(q, answer, x)
@@ -111,7 +116,7 @@ func (e *Engine) answerOfEndedRun(o *ledger.Offer, run *ledger.EndedRun) *engine
 // startNewRun is startNextRun for a start, in the chore with the number n. One record has the run and the answer.
 func (s sweeper) startNewRun(c *ledger.Chore, n uint64, o *ledger.Offer, ended *ledger.EndedRun, last *ledger.Changes) error {
 	if answer := s.e.answerOfEndedRun(o, ended); answer != nil {
-		if err := s.answerStart(o, answer); err != nil {
+		if err := s.answerStart(o, answer, ledger.Receipt{Token: ended.Request.StartToken}); err != nil {
 			return err
 		}
 		last.LookAfterRun(o.Actor, s.movesOf(o.Actor)) // the id may be overdue
@@ -127,14 +132,15 @@ func (s sweeper) startNewRun(c *ledger.Chore, n uint64, o *ledger.Offer, ended *
 	}
 	err = s.startNextRun(c, o, ended, last, func(x *ledger.Changes, ef *flow.Effects) {
 		s.remove(o, x)
-		x.CloseRequest(q, startOutcome(engine.StartBegan), s.e.set.Now().Add(s.e.set.offers))
+		q.Receipt.Token = ef.Requests[0].StartToken
+		x.CloseRequest(q, startOutcome(engine.StartBegan), s.e.nextLookAt(q))
 		ef.CancelStart(ef.Requests[0], cancel, s.e.set.Now)
 	})
 	if err != nil {
 		return err
 	}
 	if q.Outcome != nil {
-		s.sendOutcome(q.ID, q.Outcome)
+		s.sendOutcome(q, q.Outcome)
 	}
 	return s.answerStartsIfOpen(o.Actor, n)
 }

@@ -46,15 +46,19 @@ func (s sweeper) repeatOutcome(q *ledger.Request) error {
 	if q.Outcome == nil {
 		return s.look(s.e.origin.RunID(q.Actor), func(p *flow.Pending) { s.e.mu.flow.NudgeIfParked(p) })
 	}
-	s.sendOutcome(q.ID, q.Outcome)
+	s.sendOutcome(q, q.Outcome)
 	return nil
 }
 
 // sendOutcome ends the waits for a request. Its senders wait for the commit of all records so far.
-func (s sweeper) sendOutcome(request engine.ID, o *engine.Outcome) {
+func (s sweeper) sendOutcome(q *ledger.Request, o *engine.Outcome) {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	s.e.mu.flow.SendReply(engine.Response{ID: request, Outcome: o, At: engine.Position(s.e.last.Load())})
+	r := engine.Response{ID: q.ID, Outcome: o, At: engine.Position(s.e.last.Load()), StartToken: q.Receipt.Token}
+	if q.Receipt.Digest != 0 && s.e.keyHasOneInput(q.Actor) {
+		r.Input = q.Receipt.Digest
+	}
+	s.e.mu.flow.SendReply(r)
 }
 
 // claimRequest claims the key of a new request, and admits the request. It reports whether the offer is a duplicate. A step asks again
@@ -133,10 +137,10 @@ func (s sweeper) closeRequest(q *ledger.Request, o *engine.Outcome, x *ledger.Ch
 	if err := s.wakeSender(q); err != nil {
 		return err
 	}
-	x.CloseRequest(q, o, s.e.set.Now().Add(s.e.set.offers))
+	x.CloseRequest(q, o, s.e.nextLookAt(q))
 	err := s.book(x)
 	if err == nil {
-		s.sendOutcome(q.ID, o)
+		s.sendOutcome(q, o)
 	}
 	return err
 }
@@ -197,7 +201,7 @@ func (s sweeper) tellParked(a engine.Actor) error {
 	}
 	return forEach(s.e.ledger.OpenRequests(a), func(q *ledger.Request) error {
 		if canceled || q.Name != engine.StartName { // a start waits only for a canceled run
-			s.sendOutcome(q.ID, parked)
+			s.sendOutcome(q, parked)
 		}
 		return nil
 	})
@@ -214,7 +218,7 @@ func (s sweeper) dropRequests(a engine.Actor) error {
 		x.RemoveRequest(q)
 		err := s.book(x)
 		if err == nil && q.Outcome == nil {
-			s.sendOutcome(q.ID, purged)
+			s.sendOutcome(q, purged)
 		}
 		return err
 	}
@@ -231,6 +235,9 @@ func (s sweeper) lapseReply(due *ledger.DueEntry) error {
 	if x.RemoveDue(due); q == nil || q.Outcome == nil || q.Expires.After(due.When) {
 		return s.book(x)
 	}
+	if q.Receipt.Drop != ledger.NotDropped {
+		return s.reportUnasked(q, x)
+	}
 	until, err := s.neededUntil(q)
 	if err != nil {
 		return err
@@ -245,7 +252,10 @@ func (s sweeper) lapseReply(due *ledger.DueEntry) error {
 
 // neededUntil returns the time until which the outcome of a request has to stay: as long as its key, and while its sender is open.
 func (s sweeper) neededUntil(q *ledger.Request) (time.Time, error) {
-	needed, err := s.keepsKeys(q.Actor)
+	needed, err := s.mayStillAsk(q.Receipt.Starter)
+	if hasKey := q.Receipt.Starter == nil || q.Receipt.Digest != 0; hasKey && !needed && err == nil {
+		needed, err = s.keepsKeys(q.Actor)
+	}
 	if !needed && !q.Sender.IsZero() && err == nil {
 		err = s.look(q.Sender, func(*flow.Pending) { needed = true })
 	}

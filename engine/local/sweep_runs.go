@@ -83,7 +83,7 @@ func (e *Engine) requestOfNextRun(o *ledger.Offer) *engine.Request {
 	next := o.NextRun
 	r := &engine.Request{
 		Frame: engine.Frame{ID: engine.ID{Hi: uint64(o.Made.UnixNano()), Lo: o.Number}, Actor: o.Actor}, Tracked: true,
-		Payload: next.Input, Labels: next.Labels, Created: e.set.Now(), Release: next.Release, Within: next.Within,
+		Payload: next.Input, Labels: next.Labels, Created: e.set.Now(), Release: next.Release, Within: next.Within, Starter: next.Starter,
 	}
 	if o.Kind == engine.OfferStart {
 		r.Payload, r.StartToken = o.Value, engine.StartToken(o.Key)

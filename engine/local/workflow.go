@@ -89,7 +89,7 @@ func (e *Engine) lookRun(id engine.ID, l *found) (err error) {
 	}
 	ended, err := e.ledger.EndedRun(id)
 	if ended != nil {
-		l.EndedRecord, l.startToken = *e.recordOfRun(ended), ended.Request.StartToken
+		l.EndedRecord = *e.recordOfRun(ended)
 	}
 	return err
 }
@@ -114,7 +114,9 @@ func (e *Engine) recordOfRun(x *ledger.EndedRun) *views.EndedRecord {
 	if x == nil {
 		return nil
 	}
-	return &views.EndedRecord{At: engine.Position(e.last.Load()), Ending: x.Ending}
+	ended := &views.EndedRecord{At: engine.Position(e.last.Load()), Ending: x.Ending}
+	ended.StartToken = x.Request.StartToken // an ending of format 46 lacks the token
+	return ended
 }
 
 // EndedRun implements views.Source.

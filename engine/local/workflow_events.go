@@ -176,7 +176,7 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 		})
 	})
 	if reported && request != nil && err == nil {
-		s.sendOutcome(request.ID, request.Outcome)
+		s.sendOutcome(request, request.Outcome)
 	}
 	return reported, err
 }

@@ -92,11 +92,10 @@ func (e *Engine) keepForStarters(x *ledger.Changes, due *ledger.DueEntry) (await
 		return false, err
 	}
 	for _, s := range starters {
-		p, err := e.find(s.Run)
-		if err != nil {
+		if awaited, err = e.isStarterOpen(s); err != nil {
 			return false, err
 		}
-		if awaited = p != nil && p.Request.Step == s.Step || p == nil && e.isOpenElsewhere(s); awaited { // the next check examines the other starters
+		if awaited { // the next check examines the other starters
 			x.LookAtStarters(e.set.Now().Truncate(startersAgain).Add(startersAgain), due.ID)
 			return true, nil
 		}

@@ -217,7 +217,8 @@ func (a *agent) send(c *wire.Call) {
 		a.reply(c, &wire.Reply{}, err)
 		return
 	}
-	a.stream.add(message{kind: wire.KindReply, value: &wire.Recorded{N: c.N, At: at, Started: c.Effects.Started}, after: a.session.Last(), lazy: a.outcomeFollows(c)})
+	recorded := &wire.Recorded{N: c.N, At: at, Started: c.Effects.Started, FoundToken: c.Effects.FoundToken}
+	a.stream.add(message{kind: wire.KindReply, value: recorded, after: a.session.Last(), lazy: a.outcomeFollows(c)})
 }
 
 // reply queues the answer to c. It leaves when all that it may tell of counts.

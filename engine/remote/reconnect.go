@@ -142,7 +142,7 @@ func (s *session) SendWithin(ctx context.Context, e *engine.Effects) (engine.Pos
 	if err != nil {
 		return 0, err
 	}
-	e.Started = r.Started
+	e.Started, e.FoundToken = r.Started, r.FoundToken
 	return r.At, nil
 }
 

@@ -94,15 +94,7 @@ func (c *Component) Attach(id engine.ID) *Wait {
 
 // Await waits for the outcome of an invocation, and leaves nothing behind if ctx ends first.
 func (c *Component) Await(ctx context.Context, id engine.ID) (*engine.Outcome, error) {
-	return c.Attach(id).outcomeOrLeave(ctx)
-}
-
-func (p *Wait) outcomeOrLeave(ctx context.Context) (*engine.Outcome, error) {
-	o, err := p.Outcome(ctx)
-	if err != nil {
-		p.leave()
-	}
-	return o, err
+	return c.AwaitRun(ctx, id, 0)
 }
 
 // leave ends the wait of an Attach, and spares the other waits for its invocation.
@@ -214,7 +206,9 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 	}
 	e := effectsOfCall(r, &call)
 	at, err := c.sendOutside(ctx, &e.Effects)
-	p.started = e.Started
+	if p.started = e.Started; kind == engine.KindTell { // a tell gets no other response
+		p.resp.StartToken = e.FoundToken
+	}
 	e.free()
 	if err != nil && kind != engine.KindTell {
 		c.dropWait(p)

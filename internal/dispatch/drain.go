@@ -130,7 +130,7 @@ func (c *Component) halted(e *entry) bool {
 		return false
 	}
 	g := attempt.progress.Load()
-	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.held != nil || g.awaitsLost || attempt.run != nil && len(attempt.run.blocked) > 0) && c.halts(attempt)
+	return g != nil && g.acting == 0 && (len(g.waiters) > 0 || g.held != nil || g.awaitsLost || attempt.run != nil && len(attempt.run.blocked)+attempt.run.watching > 0) && c.halts(attempt)
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.

@@ -30,7 +30,7 @@ func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.
 		err = c.needsRuns("an offer that an ended run refuses")
 	}
 	if err = cmp.Or(err, c.checkEvent(o)); o.StartsNext {
-		e.Offers[0].NextRun = &engine.NextRun{Input: o.Input, Labels: labels}
+		e.Offers[0].NextRun = &engine.NextRun{Input: o.Input, Labels: labels, Release: c.cfg.Version}
 	}
 	if err != nil || !o.Starts {
 		return e, err

@@ -66,24 +66,36 @@ func (c *Component) checkEvent(o *Offer) error {
 
 // Request makes an offer from outside of methods, and waits for its reply: see engine.OfferRequest.
 func (c *Component) Request(ctx context.Context, o Offer) (*engine.Outcome, error) {
-	reply, err := c.SendRequest(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	return reply(ctx)
+	o.Kind = engine.OfferRequest
+	return outcomeIn(c.responseTo(ctx, o))
 }
 
 // SendRequest is Request up to the record. The function that it returns waits for the reply, whose commit includes that of the offer.
 // An offer without a key gets one, so that it can be made again in the next incarnation.
 func (c *Component) SendRequest(ctx context.Context, o Offer) (reply func(context.Context) (*engine.Outcome, error), err error) {
-	if o.Kind != engine.OfferStart {
-		o.Kind = engine.OfferRequest
+	o.Kind = engine.OfferRequest
+	response, err := c.sendAwaited(ctx, o)
+	if err != nil {
+		return nil, err
 	}
+	return func(ctx context.Context) (*engine.Outcome, error) { return outcomeIn(response(ctx)) }, nil
+}
+
+// responseTo is Request, and sendAwaited is SendRequest, for an offer of any kind that awaits a reply.
+func (c *Component) responseTo(ctx context.Context, o Offer) (*engine.Response, error) {
+	response, err := c.sendAwaited(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	return response(ctx)
+}
+
+func (c *Component) sendAwaited(ctx context.Context, o Offer) (func(context.Context) (*engine.Response, error), error) {
 	n, err := c.present(ctx)
 	for err == nil {
 		var p *Wait
 		if p, err = n.trySendRequest(ctx, &o); err == nil {
-			return func(ctx context.Context) (*engine.Outcome, error) { return p.awaitReply(ctx, o) }, nil
+			return func(ctx context.Context) (*engine.Response, error) { return p.awaitReply(ctx, o) }, nil
 		}
 		if !errors.Is(err, engine.ErrFenced) {
 			return nil, err
@@ -119,7 +131,7 @@ func (c *Component) trySendRequest(ctx context.Context, o *Offer) (*Wait, error)
 }
 
 // awaitReply returns the outcome of a request once it is committed. The engine forgets the wait when the request has its outcome.
-func (p *Wait) awaitReply(ctx context.Context, o Offer) (*engine.Outcome, error) {
+func (p *Wait) awaitReply(ctx context.Context, o Offer) (*engine.Response, error) {
 	c := p.c
 	defer c.dropWait(p)
 	var err error
@@ -132,12 +144,12 @@ func (p *Wait) awaitReply(ctx context.Context, o Offer) (*engine.Outcome, error)
 		err = context.Cause(ctx)
 	}
 	if err == nil {
-		return p.resp.Outcome, nil
+		return &p.resp, nil
 	}
 	if errors.Is(err, engine.ErrFenced) {
-		var reply *engine.Outcome
+		var reply *engine.Response
 		if c, err = c.after(ctx); err == nil {
-			reply, err = c.Request(ctx, o)
+			reply, err = c.responseTo(ctx, o)
 		}
 		if err == nil || engine.CodeOf(err) == engine.ErrOutcomeUnknown {
 			return reply, err

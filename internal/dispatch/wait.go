@@ -78,7 +78,22 @@ func (p *Wait) Settled() <-chan struct{} {
 
 // await waits outside of methods.
 func (p *Wait) await(ctx context.Context) (*engine.Outcome, error) {
+	return outcomeIn(p.response(ctx))
+}
+
+func outcomeIn(r *engine.Response, err error) (*engine.Outcome, error) {
+	if err != nil {
+		return nil, err
+	}
+	return r.Outcome, nil
+}
+
+// response is await with all that the engine has answered.
+func (p *Wait) response(ctx context.Context) (*engine.Response, error) {
 	c := p.c
+	if p.err != nil {
+		return nil, p.err
+	}
 	if p.unattached {
 		if err := c.resuming.AttachWithin(ctx, p.id); errors.Is(err, engine.ErrNotFound) {
 			c.dropWait(p)
@@ -103,12 +118,12 @@ func (p *Wait) await(ctx context.Context) (*engine.Outcome, error) {
 	if c.trace != nil {
 		c.traceRelease("answer", p.id, p.resp.At, p.resp.Outcome)
 	}
-	return p.resp.Outcome, nil
+	return &p.resp, nil
 }
 
 // follow waits on, outside of methods, when a wait has ended with the incarnation
 // that it was made in: in the one after it.
-func (p *Wait) follow(ctx context.Context, ended error) (*engine.Outcome, error) {
+func (p *Wait) follow(ctx context.Context, ended error) (*engine.Response, error) {
 	if !errors.Is(ended, engine.ErrFenced) {
 		return nil, ended
 	}
@@ -121,11 +136,11 @@ func (p *Wait) follow(ctx context.Context, ended error) (*engine.Outcome, error)
 	}
 	q := n.attach(ctx, p.id)
 	q.req = p.req
-	o, err := q.Outcome(ctx)
+	resp, err := q.response(ctx)
 	if err != nil {
 		q.giveUp()
 	}
-	return o, err
+	return resp, err
 }
 
 // giveUp ends the wait.

@@ -38,6 +38,7 @@ type Run struct {
 	labels    runLabels
 	lanes     map[string]*agentLanes // by the name of the adapter
 	starts    map[engine.ID]*Start   // see LastStart
+	watching  int                    // counts the waits for other runs, and for the answers to starts
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
 	undecided    map[string]bool      // the delegates that a clean-up may have taken back, by their unique names
@@ -282,7 +283,9 @@ func (r *Run) Decoded(q *Question, lost []string, partial bool) {
 	if q != nil {
 		s = q.step
 	}
+	hasOldInput := q == nil && r.hasOldInput()
 	r.c.mu.Lock()
+	r.replay.HasOldInput = hasOldInput
 	if err := r.replay.Decoded(s, lost, partial); err != nil {
 		r.halt(err)
 	}

@@ -135,6 +135,20 @@ func (r *Run) Observe(name string) (*Reading, error) {
 // Recorded reports whether the run has the result.
 func (g *Reading) Recorded() bool { return g.note.Result != nil && !mutant.Is(mutant.ReadRepeated) }
 
+// ForgetParked is for a read of another invocation's outcome. If the record says that the invocation is parked, and the code has made no step since,
+// the run reads again. Otherwise no resume would get a run of edition 2 past that error.
+func (g *Reading) ForgetParked() {
+	r := g.run
+	if o := g.note.Result; o == nil || !saysParked(o) {
+		return
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if r.c.rehearsal == nil && !r.c.lacksReceipts(r.attempt.req.Actor) && r.replay.IsLastEnd(g.note.step) {
+		g.note.Result = nil
+	}
+}
+
 // Await begins a wait for the result, which calls read unless that result is recorded.
 func (g *Reading) Await(read func(context.Context) (*engine.Outcome, error)) Pending {
 	h, stored := g.run.open(g.note.step, nil), g.Recorded()

@@ -45,24 +45,36 @@ func (c *Component) sendNewRun(ctx context.Context, call Call) (func(context.Con
 	if err != nil {
 		return nil, err
 	}
-	reply, err := n.SendRequest(ctx, o)
+	reply, err := n.sendAwaited(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	return func(ctx context.Context) (Started, error) {
 		started := Started{ID: n.session.Origin().RunID(o.Actor)}
-		out, err := reply(ctx)
+		resp, err := reply(ctx)
 		switch {
 		case err != nil:
-		case isOfParkedRun(out):
+		case isOfParkedRun(resp.Outcome):
 			err = unknownReply(&o, errors.New("the last run waits for an operator"))
-		case out.Failure != nil:
-			err = &engine.Error{Code: engine.Code(out.Failure.Code), Actor: o.Actor.String(), Err: errors.New(out.Failure.Message)}
-		case len(out.Value) == 1:
-			started.Answer = engine.StartAnswer(out.Value[0])
+		default:
+			started.Token = resp.StartToken
+			started.Answer, err = answerIn(resp, o.Actor, o.Value)
 		}
 		return started, err
 	}, nil
+}
+
+// answerIn reads the reply to the start of a run with an input.
+func answerIn(resp *engine.Response, run engine.Actor, input []byte) (engine.StartAnswer, error) {
+	switch o := resp.Outcome; {
+	case resp.Input != 0 && resp.Input != engine.InputDigest(input):
+		return engine.StartUnanswered, engine.StartKeyReused(run)
+	case o.Failure != nil:
+		return engine.StartUnanswered, &engine.Error{Code: engine.Code(o.Failure.Code), Actor: run.String(), Err: errors.New(o.Failure.Message)}
+	case len(o.Value) == 0:
+		return engine.StartUnanswered, nil
+	}
+	return engine.StartAnswer(resp.Outcome.Value[0]), nil
 }
 
 // startNewRun is Attempt.Tell with Call.NewRun. The start of a method leaves with the outcome, and so behind the method's cancels.
@@ -72,7 +84,7 @@ func (attempt *Attempt) startNewRun(ctx context.Context, call *Call) (engine.ID,
 		return engine.ID{}, err
 	}
 	id := attempt.c.session.Origin().RunID(call.To)
-	if attempt.run == nil {
+	if o.NextRun.Starter = attempt.asStarter(); attempt.run == nil {
 		return id, attempt.Offer(ctx, o)
 	}
 	call.Once = "" // the step has the name of a plain start

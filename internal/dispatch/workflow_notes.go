@@ -110,7 +110,7 @@ func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request, effects
 		if r.declare(ctx, n.step, call.Declared); n.Result == nil && r.passOver(ctx, n.step) {
 			return req.ID, nil
 		}
-		r.noteStart(n, req)
+		r.noteStart(n, call, req)
 		id, err = r.sendWith(n, []byte(req.ID.String()), effects)
 	}
 	if err != nil {

@@ -54,6 +54,9 @@ func (attempt *Attempt) startRun() Result {
 // holdStart lets the attempt's outcome start a run with all that the attempt's request has.
 func (attempt *Attempt) holdStart() error {
 	start := new(*attempt.req)
+	if !start.Repeats && start.Undo == nil { // a backfill may have made such a firing, and such an undo has its own report
+		start.Starter = attempt.asStarter()
+	}
 	attempt.c.session.Origin().AsStart(start)
 	if err := cmp.Or(engine.CheckNames(start.Actor, start.Method), attempt.c.needsWorkflows()); err != nil {
 		return err
@@ -75,6 +78,12 @@ func (c *Component) releaseOf(r *engine.Reminder) string {
 // Fire makes a firing of a reminder by hand, for a due time. If the reminder is that of a workflow, the answer says whether a run has begun.
 func (c *Component) Fire(ctx context.Context, r *engine.Reminder, due time.Time) (Started, error) {
 	return c.Start(ctx, Call{To: r.Actor, Method: r.Method, Payload: r.Payload, NotBefore: due, Person: engine.PersonOf(ctx), fires: r})
+}
+
+// hasOldInput returns replay.Run.HasOldInput. An input that has waited for a time, as that of a schedule, may be older than all known releases.
+func (r *Run) hasOldInput() bool {
+	req := r.attempt.req
+	return (r.attempt.e.d.FromOther || req.Step == 1 && !req.NotBefore.IsZero()) && r.IsExact()
 }
 
 // explainMisfit adds the remedy to the failure of a run whose input does not fit. The run and the failure may be nil.

@@ -12,6 +12,7 @@ import (
 type Started struct {
 	ID     engine.ID
 	Answer engine.StartAnswer
+	Token  uint64 // the engine.Request.StartToken of the run that the start has begun or found; 0 if it is unknown
 }
 
 // Began returns the answer for JSON: nil if there is none.
@@ -41,9 +42,12 @@ func (c *Component) SendStart(ctx context.Context, call Call) (answer func(conte
 		return nil, err
 	}
 	return func(ctx context.Context) (Started, error) {
-		answer := p.started
+		answer, token := p.started, p.resp.StartToken
+		if answer == engine.StartBegan {
+			token = p.req.StartToken
+		}
 		id, err := p.told(ctx, at)
-		return Started{id, answer}, err
+		return Started{id, answer, token}, err
 	}, nil
 }
 

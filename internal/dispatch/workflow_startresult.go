@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -19,29 +20,36 @@ import (
 type Start struct {
 	by   *Run
 	step *replay.Step
+	of   engine.Actor
 	id   engine.ID
-	sent time.Time
+	sent time.Time // zero if it is not recorded
+
+	key   string // of the receipt
+	input []byte // nil unless the start asks for a new run
 }
 
-// noteStart is called before a run sends or replays a tell.
-func (r *Run) noteStart(n note, req *engine.Request) {
-	if req.Method != engine.WorkflowMethod || !r.replay.Strict || r.c.rehearsal != nil {
+// noteStart is called before a run sends or replays a tell. It gives a start the token of its step.
+func (r *Run) noteStart(n note, call *Call, req *engine.Request) {
+	if call.Method != engine.WorkflowMethod || !r.replay.Strict {
 		return
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if n.Result == nil {
-		r.replay.SendsAt(n.step, req.Created)
+	s := &Start{by: r, step: n.step, of: req.Actor, id: req.ID, key: call.Key, input: call.Payload}
+	if !call.NewRun {
+		if n.Result == nil && r.c.rehearsal == nil {
+			r.replay.SendsAt(n.step, req.Created)
+		}
+		req.StartToken = n.ID.StartToken()
+		s.key, s.input, s.sent = engine.ReceiptKey(req.StartToken), nil, n.step.SentAt()
 	}
 	if r.starts == nil {
 		r.starts = map[engine.ID]*Start{}
 	}
-	if delete(r.starts, req.ID); !n.step.SentAt().IsZero() {
-		r.starts[req.ID] = &Start{r, n.step, req.ID, n.step.SentAt()}
-	}
+	r.starts[req.ID] = s
 }
 
-// LastStart returns the latest start of an invocation by a run, which may be nil. It returns nil if the time of that start is not recorded.
+// LastStart returns the latest start of an invocation by a run, which may be nil. It returns nil in edition 1.
 func (r *Run) LastStart(id engine.ID) *Start {
 	if r == nil {
 		return nil
@@ -51,17 +59,81 @@ func (r *Run) LastStart(id engine.ID) *Start {
 	return r.starts[id]
 }
 
-// Outcome waits for the outcome of the started run. It parks the waiting run if another run may have taken the id, or if the started run waits for its place.
-func (s *Start) Outcome(ctx context.Context) (*engine.Outcome, error) {
-	p := s.by.c.Attach(s.id) // before the check, so that no run can take the id unnoticed in between
-	if err := s.check(ctx); err != nil {
-		p.leave()
-		return nil, err
+// OutcomeOf waits for the outcome of another invocation, which the run has started with a step unless that is nil. It parks the waiting run if a
+// later run may have taken the id of that start, or if the started run waits for the place of the waiting run.
+func (r *Run) OutcomeOf(ctx context.Context, id engine.ID, start *Start) (*engine.Outcome, error) {
+	defer r.watchOtherRun()()
+	for isOver := false; ; {
+		p := r.c.Attach(id) // before the check, so that no run can take the id unnoticed in between
+		if err := start.check(ctx); err != nil {
+			p.leave()
+			return nil, err
+		}
+		o, err := outcomeIn(p.responseUnlessReplaced(ctx, 0))
+		if err != nil || isOver || !saysParked(o) || !r.Edition().Has(edition.WaitsOutlastParks) {
+			return o, err
+		}
+		if isOver, err = r.awaitResume(ctx, id); err != nil {
+			return nil, err
+		}
 	}
-	return p.outcomeOrLeave(ctx)
 }
 
+func saysParked(o *engine.Outcome) bool { return o.Failure != nil && o.Failure.Is(engine.ErrParked) }
+
+// awaitResume returns when an invocation is not parked, and reports whether it has its outcome. The engine has no event for a resume.
+func (r *Run) awaitResume(ctx context.Context, id engine.ID) (isOver bool, _ error) {
+	for looks := 0; ; looks++ {
+		switch in, err := r.c.session.Operator().Invocation(ctx, id); {
+		case errors.Is(err, engine.ErrNotFound):
+			return true, nil
+		case err == nil && (in.Status != engine.StatusParked || !in.GivenUp):
+			return in.Status.Over() || in.Status == engine.StatusParked, nil
+		}
+		if err := r.pauseBeforeLook(ctx, looks); err != nil {
+			return false, err
+		}
+	}
+}
+
+// longestBetweenLooks bounds the delay after a resume. With it, 10,000 waiting runs cost the engine 1,000 reads a second.
+const longestBetweenLooks = 10 * time.Second
+
+// pauseBeforeLook waits a second longer after each look.
+func (r *Run) pauseBeforeLook(ctx context.Context, looks int) error {
+	attempt := r.attempt
+	timer := time.NewTimer(min(time.Duration(looks+1)*time.Second, longestBetweenLooks))
+	defer timer.Stop()
+	attempt.seat.leave()
+	defer attempt.seat.retake()
+	r.c.idly(attempt.e.actor, func() {
+		select {
+		case <-timer.C:
+		case <-ctx.Done():
+		case <-attempt.Done():
+		}
+	})
+	return cmp.Or(attempt.Check(), ctx.Err())
+}
+
+// watchOtherRun lets a drain pass the run on, until the result is called.
+func (r *Run) watchOtherRun() (stop func()) {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.watching++
+	r.c.wakeDrain()
+	return func() {
+		r.c.mu.Lock()
+		defer r.c.mu.Unlock()
+		r.watching--
+	}
+}
+
+// check parks the run if it must not wait for the result of a start, which may be nil.
 func (s *Start) check(ctx context.Context) error {
+	if s == nil || s.sent.IsZero() || s.by.c.rehearsal != nil {
+		return nil
+	}
 	r := s.by
 	in, err := r.c.session.Operator().Invocation(ctx, s.id)
 	switch {
@@ -78,6 +150,11 @@ func (s *Start) check(ctx context.Context) error {
 		err = fmt.Errorf("the result of %v is unknown, since a later run has its id. Cancel this run, or deploy code that attaches to %v "+
 			"to get the later result, and resume. The result of a delegate is never lost", s.step, in.Request.Actor)
 	}
+	return r.parkFor(ctx, err)
+}
+
+// parkFor parks the run for an error of a read, unless the read has ended anyway.
+func (r *Run) parkFor(ctx context.Context, err error) error {
 	if ended := cmp.Or(r.attempt.Canceled(), ctx.Err()); ended != nil {
 		return ended
 	}

@@ -191,10 +191,7 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 	case "wait", "await":
 		return w.beginWait(ctx, m)
 	case "attach":
-		if start := w.starts[m.Start]; start != nil {
-			return w.beginRead(ctx, m, start.Outcome)
-		}
-		return w.beginRead(ctx, m, attach(c, m))
+		return w.beginRead(ctx, m, w.outcomeOf(m))
 	case "select", "count":
 		return w.beginRead(ctx, m, search(c, m))
 	case "operate":

@@ -65,7 +65,20 @@ func (w *workflowRun) beginRead(ctx context.Context, m *Message, read waiter) (l
 	if err != nil {
 		return nil, err
 	}
+	if m.Op == "attach" {
+		reading.ForgetParked()
+	}
 	return w.awaitOutcome(ctx, m, reading.Await(w.l.failingAlone(m, read))), nil
+}
+
+// outcomeOf is attach in a run.
+func (w *workflowRun) outcomeOf(m *Message) waiter {
+	id, err := engine.ParseID(m.Inv)
+	if err != nil {
+		return attach(w.try.Component(), m) // it has the error
+	}
+	start := w.starts[m.Start]
+	return func(ctx context.Context) (*engine.Outcome, error) { return w.steps.OutcomeOf(ctx, id, start) }
 }
 
 func (w *workflowRun) awaitOutcome(ctx context.Context, m *Message, p dispatch.Pending) later {

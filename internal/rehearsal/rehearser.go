@@ -78,6 +78,7 @@ func (x *Rehearser) pass(ctx context.Context, p *Pass) (*Pass, error) {
 	p.delivery, p.stallAfter = saved.Delivery(), cmp.Or(p.stallAfter, never)
 	own := slices.Index(saved.Releases, x.Version)
 	p.delivery.FromNewer = own >= 0 && slices.Index(saved.Releases, saved.Release) > own
+	p.delivery.FromOther = saved.Release != x.Version && slices.Contains(saved.Releases, saved.Release)
 	p.calls, p.delegates = map[engine.ID]*engine.Outcome{}, map[string]*engine.Outcome{}
 	for _, m := range saved.Calls {
 		p.calls[m.ID] = m.Result

@@ -13,11 +13,12 @@ type Conflict struct {
 	Reason Reason
 	Input  Input // the present input, or the present subject
 	// InDoubt is true if the step is an action without a result that may have happened. The driver sets it.
-	InDoubt bool
-	member  string // says where the two values differ, unless they differ as a whole
-	other   string // the name of the new step, for Renamed, OwnerUnknown, MayBeReplaced and Overtaken
-	isWait  bool   // the code begins the step, and lacks only the wait for it
-	parks   bool   // even if the run is not checked
+	InDoubt  bool
+	member   string // says where the two values differ, unless they differ as a whole
+	other    string // the name of the new step, for Renamed, OwnerUnknown, MayBeReplaced and Overtaken
+	isWait   bool   // the code begins the step, and lacks only the wait for it
+	isUnread bool   // no code has read the member of LosesMember
+	parks    bool   // even if the run is not checked
 }
 
 // Reason is the kind of a Conflict.

@@ -306,6 +306,11 @@ func (r *Run) MayGoBackOverDelegate() bool {
 	})
 }
 
+// IsLastEnd reports whether the code has got the end of a step, and has begun no step since.
+func (r *Run) IsLastEnd(s *Step) bool {
+	return len(s.ends) > 0 && !slices.ContainsFunc(r.trail[s.ends[0].place:], func(e *event) bool { return e.end == nil })
+}
+
 // HasGoneOnBehind reports whether the code has stopped waiting for a step, and has then begun more than clean-ups.
 func (r *Run) HasGoneOnBehind(s *Step) bool {
 	return len(s.ends) > 0 && slices.ContainsFunc(r.trail[s.ends[0].place:], func(e *event) bool { return e.end == nil && e.step.endsCleanUp() })

@@ -10,6 +10,9 @@ import (
 
 // readings is the part of a Run for that.
 type readings struct {
+	// HasOldInput is true if other code may have written the input of the run. Its first reading then looks for a renamed field too.
+	HasOldInput bool
+
 	inputReading reading
 	unread       map[uint32]bool // the digests of the members, each with the name of its question
 }
@@ -37,13 +40,14 @@ func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 			*first = readPartial
 		}
 	}
+	mayBeRenamed := isFirst && partial && s == nil && r.HasOldInput
 	for _, member := range lost {
 		digest := uint32(hash(s.NameInPlan() + "\x00" + member))
 		if r.unread[digest] {
 			continue
 		}
-		switch c := (&Conflict{Step: s, Reason: LosesMember, member: member}); {
-		case isFirst:
+		switch c := (&Conflict{Step: s, Reason: LosesMember, member: member, isUnread: isFirst}); {
+		case isFirst && !mayBeRenamed:
 		case r.acceptsChanged(s) == AsRecorded:
 			r.accepted = append(r.accepted, c)
 		case r.Strict, partial && *first == readWhole:
@@ -79,6 +83,10 @@ func (l *loader) readReading(first *reading, body string) {
 
 // lostMember is Conflict.Difference for LosesMember.
 func (c *Conflict) lostMember() string {
+	if c.isUnread {
+		return fmt.Sprintf("the run's input has the member %q, which its type lacks, and lacks a field of that type, so a field may be renamed. "+
+			"If the input is that of a schedule, set the schedule again for its later firings", c.member)
+	}
 	value := "the run's input"
 	if c.Step != nil {
 		value = fmt.Sprintf("the answer to %v", c.Step)

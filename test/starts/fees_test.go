@@ -65,6 +65,7 @@ func (b *bank) fee(ctx context.Context, f feeOfV2) (string, error) {
 func (b *bank) register(app *pawl.App, release string) {
 	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, starterOf(release), b.starter)
+	pawl.RegisterWorkflow(app, order, placeOrder)
 	limit := pawl.LimitRuns(pawl.Limit{Name: "fees", Share: "tenant", Each: 1})
 	if release == "v2" {
 		pawl.RegisterWorkflow(app, pawl.Workflow[feeOfV2, string](anyFee), b.fee, limit)

@@ -19,6 +19,8 @@ func playTable(s *site) {
 	s.startAll("v1", "label")
 	s.wantBooked("label", func(id string) string { return id })
 
+	s.placeAgain()
+
 	s.startAll("v1", "refusal")
 	s.wantRuns("refusal", pawl.StatusFailed, "declined")
 	s.wantFailedFirings("refusal")

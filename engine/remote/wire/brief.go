@@ -40,13 +40,15 @@ func (m *Responded) fields(c *coder) {
 
 // Recorded is a Reply with only N and At.
 type Recorded struct {
-	N       uint64
-	At      engine.Position
-	Started engine.StartAnswer
+	N          uint64
+	At         engine.Position
+	Started    engine.StartAnswer
+	FoundToken uint64
 }
 
 func (m *Recorded) fields(c *coder) {
 	number(c, 1, &m.N)
 	number(c, 3, &m.At)
 	number(c, 56, &m.Started)
+	number(c, 80, &m.FoundToken)
 }

@@ -73,6 +73,7 @@ func (m *Reply) fields(c *coder) {
 	number(c, 56, &m.Started)
 	c.flag(60, &m.Continues)
 	c.flag(61, &m.GoesOn)
+	number(c, 80, &m.FoundToken)
 }
 
 func (m *Event) fields(c *coder) {
@@ -168,6 +169,12 @@ func request(c *coder, m *engine.Request) {
 	c.text(50, &m.Release)
 	number(c, 55, &m.Overlap)
 	number(c, 56, &m.StartToken)
+	optional(c, 80, &m.Starter, starter)
+}
+
+func starter(c *coder, m *engine.Starter) {
+	nested(c, 1, &m.Actor, actor)
+	number(c, 2, &m.Step)
 }
 
 func delegation(c *coder, m *engine.Delegation) {
@@ -182,7 +189,7 @@ func delegation(c *coder, m *engine.Delegation) {
 	c.flag(9, &m.OfRun)
 }
 
-// effects leaves out Began, which is a time of the sender's clock: see Call.Ran. Started comes back in the Reply.
+// effects leaves out Began, which is a time of the sender's clock: see Call.Ran. Started and FoundToken come back in the Reply.
 func effects(c *coder, m *engine.Effects) {
 	repeated(c, 1, &m.Writes, write)
 	rareList(c, 2, &m.Reminders)
@@ -218,6 +225,7 @@ func nextRun(c *coder, m *engine.NextRun) {
 	c.time(3, &m.NotBefore)
 	number(c, 4, &m.Within)
 	c.text(5, &m.Release)
+	optional(c, 6, &m.Starter, starter)
 }
 
 func stop(c *coder, m *engine.Stop) {
@@ -262,6 +270,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	number(c, 52, &m.Edition)
 	c.flag(53, &m.Crowded)
 	rareList(c, 54, &m.NewerReleases)
+	c.flag(80, &m.FromOther)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }
@@ -273,6 +282,8 @@ func response(c *coder, m *engine.Response) {
 	c.time(4, &m.When)
 	c.flag(5, &m.LeavesEffect)
 	c.flag(6, &m.NoEffect)
+	number(c, 7, &m.StartToken)
+	number(c, 8, &m.Input)
 }
 
 func permit(c *coder, m *engine.Permit) {

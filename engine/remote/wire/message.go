@@ -272,7 +272,8 @@ type Reply struct {
 	Present   *engine.Present // nil if the server has waited long enough
 	IDs       []engine.ID
 
-	Started engine.StartAnswer // of OpSend, from Revision 8
+	Started    engine.StartAnswer // of OpSend, from Revision 8
+	FoundToken uint64             // of OpSend, from Revision 9
 
 	// A call of OpInvocations with a Token asks for the next page of that list. Continues is false if the server has begun the list with this
 	// page, and GoesOn is false with the last page.

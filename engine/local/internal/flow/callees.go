@@ -83,6 +83,7 @@ func (f *Flow) answer(p, parent *Pending, r engine.Response) {
 	if p.Request.Delegation != nil && f.Importing == nil { // a copy has its result already
 		f.deliverResult(p, r.Outcome)
 	}
+	r.StartToken = p.Request.StartToken
 	var told *Member
 	if parent != nil && p.Nested() {
 		told = parent.Component

@@ -21,7 +21,7 @@ type Ender struct {
 // Settle completes the ending x of p from the record, whoever makes it: an error gets the doubt of p, and x gets its flags and
 // the undos that it sends. Settle returns the undos and the reports of all that x would otherwise leave behind, and changes only x.
 func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engine.Request) {
-	x.Finger, x.Lost, x.Keep = p.Fingerprint, p.Lost, f.KeepOf(p)
+	x.Finger, x.Lost, x.Keep, x.StartToken = p.Fingerprint, p.Lost, f.KeepOf(p), p.Request.StartToken
 	standsIn := p.standsIn() && x.Outcome.Failure != nil
 	if standsIn && by.Attempt != nil && x.Outcome.Failure.Is(engine.ErrParked) {
 		leftovers = f.takeResult(p, x)

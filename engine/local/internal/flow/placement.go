@@ -163,6 +163,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		Paused:     f.still(p.Request.Actor),
 		Placed:     placed,
 	}
+	d.FromOther = f.isFromOther(p)
 	d.UndoDigests, d.FromNewer, d.Edition, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.Edition(), p.admission == admittedCrowded
 	d.NewerReleases = f.newerReleases(p)
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {

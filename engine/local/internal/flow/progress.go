@@ -204,7 +204,7 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 		}
 		old := p.KeptOf(r.ID)
 		if r.Note != 0 {
-			if old == nil || old.Outcome == nil && r.Next.IsZero() {
+			if old.givesWayTo(r) {
 				w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, r, f.Now()))
 			}
 		} else if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(old, x) {

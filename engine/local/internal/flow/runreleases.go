@@ -217,8 +217,13 @@ func (f *Flow) leaveUnsuited(p *Pending) {
 
 // isFromNewer returns engine.Delivery.FromNewer.
 func (f *Flow) isFromNewer(p *Pending) bool {
+	return f.isFromOther(p) && f.Releases.IsNewer(p.Request.Release, p.Component.Version)
+}
+
+// isFromOther returns engine.Delivery.FromOther.
+func (f *Flow) isFromOther(p *Pending) bool {
 	own, sender := p.Component.Version, p.Request.Release
-	return sender != "" && own != "" && f.Releases.IsNewer(sender, own) && slices.Contains(f.Releases.Hosting(p.Request.Actor.Type), sender)
+	return sender != "" && own != "" && sender != own && slices.Contains(f.Releases.Hosting(p.Request.Actor.Type), sender)
 }
 
 // differs reports whether a component parks p for a replay that another release might continue.

@@ -41,7 +41,7 @@ func (p *Pending) GivesWay(finger uint64) bool {
 	return p.RefusesCorrection(finger) != nil && p.End.Outcome.Failure.IsRejectedStart() && !p.cut && len(p.Undos()) == 0
 }
 
-// Discard applies the op settled to a run that gives way. Its offers wait for the next run.
+// Discard applies the op settled to a report that is taken back, or to a run that gives way, whose offers wait for the next run.
 func (f *Flow) Discard(p *Pending) {
 	f.settle(p)
 	f.endTickets(p, nil)
@@ -112,4 +112,12 @@ func (f *Flow) noteStarter(p *Pending, note *record.ProgressOp) {
 	if started, err := engine.ParseID(string(note.Out.Value)); err == nil && started.Derived() {
 		f.Ledger.Workflows.AddStarter(ledger.Starter{Of: started, Run: p.Request.ID, Step: p.Request.Step, Group: f.Shard.groupOf(p.Request.Actor)})
 	}
+}
+
+// PassOnFiring gives the start of a run the fields of the firing p, which may be nil, that a component of format 46 or older leaves out.
+func (p *Pending) PassOnFiring(start *engine.Request) {
+	if p == nil || p.Request.Reminder == "" || p.Request.Method != engine.WorkflowMethod || start.StartToken != 0 {
+		return
+	}
+	start.Overlap, start.Release = p.Request.Overlap, p.Request.Release
 }

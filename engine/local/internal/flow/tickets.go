@@ -199,13 +199,6 @@ func (f *Flow) renewTickets(p *Pending) {
 	}
 }
 
-// PassOnOverlap gives the start of a run the Overlap of the firing p, which may be nil. A component of format 45 does not know that field.
-func (p *Pending) PassOnOverlap(start *engine.Request) {
-	if p != nil && p.Request.Repeats && start.IsRun() && start.Overlap != p.Request.Overlap {
-		start.Overlap = p.Request.Overlap
-	}
-}
-
 // ExplainPlace says why p, which may be a copy of a stored run, has no place.
 func (f *Flow) ExplainPlace(p *Pending, in *engine.Info) {
 	pool, misses := f.MissingPlace(p)

@@ -48,6 +48,17 @@ func keptOfNote(x *record.ProgressOp, at engine.Position) Kept {
 	return Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], recordedAt: record.Nanos(x.When)}
 }
 
+// givesWayTo reports whether a note replaces its entry, which may be nil: the end of a sleep does, and so does a second read of a parked invocation.
+func (k *Kept) givesWayTo(note *engine.Result) bool {
+	switch {
+	case k == nil:
+		return true
+	case k.Outcome == nil:
+		return note.Next.IsZero()
+	}
+	return k.kind == keptRead && k.failed() && k.Outcome.Failure.Is(engine.ErrParked)
+}
+
 // applyWorkflow applies the op workflow. The row is touched already.
 func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Position) {
 	switch x.Workflow {

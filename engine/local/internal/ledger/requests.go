@@ -20,16 +20,22 @@ type Request struct {
 	ID      engine.ID // of engine.Origin.ReplyID
 	Offer             // the first one with the key, without its value. Expires is the time at which the outcome lapses
 	Outcome *engine.Outcome
-	// Withdrawn is true if the request is to end as soon as its offer is unused again.
+	// Withdrawn is true if the request is to end as soon as its offer is unused again. For a start, only its report is withdrawn.
 	Withdrawn bool
 	// Void is true if the outcome says that the offer was removed, so that its key may be used again.
-	Void   bool
-	stored bool
+	Void bool
+	// Receipt is zero unless the name is engine.StartName.
+	Receipt Receipt
+	stored  bool
 }
 
 // NewRequest returns the request for the key of an offer, given the number of the first offer with that key.
 func NewRequest(id engine.ID, o *engine.Offer, number uint64) *Request {
-	return &Request{ID: id, Offer: Offer{Offer: engine.Offer{Actor: o.Actor, Name: o.Name, Key: o.Key, Sender: o.Sender}, Number: number}}
+	q := &Request{ID: id, Offer: Offer{Offer: engine.Offer{Actor: o.Actor, Name: o.Name, Key: o.Key, Sender: o.Sender}, Number: number}}
+	if o.Kind == engine.OfferStart && o.NextRun != nil {
+		q.Receipt = Receipt{Digest: engine.InputDigest(o.Value), Starter: o.NextRun.Starter}
+	}
+	return q
 }
 
 // Slot returns the slot of the request's offer.
@@ -47,6 +53,9 @@ func (q *Request) encode() []byte {
 	}
 	w.Flag(5, q.Withdrawn)
 	w.Flag(6, q.Void)
+	if q.Name == engine.StartName {
+		w.Bytes(7, q.Receipt.Encode())
+	}
 	return w.Buf
 }
 
@@ -112,6 +121,8 @@ func (r Reader) Request(id engine.ID) (*Request, error) {
 			q.Withdrawn = d.Num != 0
 		case 6:
 			q.Void = d.Num != 0
+		case 7:
+			d.Err = q.Receipt.Decode(d.Body)
 		}
 	}
 	return q, d.Err

@@ -43,6 +43,7 @@ func (w *Encoder) OfferBody(o *engine.Offer) {
 		w.Time(15, next.NotBefore)
 		w.Uint(16, uint64(next.Within))
 		w.Str(17, next.Release)
+		w.Starter(80, next.Starter)
 	}
 	w.Uint(13, o.Sender.Hi)
 	w.Uint(14, o.Sender.Lo)
@@ -84,6 +85,8 @@ func DecodeOffer(b []byte) (o engine.Offer, err error) {
 			next.Within = time.Duration(d.Num)
 		case 17:
 			next.Release = string(d.Body)
+		case 80:
+			next.Starter = d.Starter()
 		}
 	}
 	return o, d.Err

@@ -37,6 +37,8 @@ type Ending struct {
 	Lost    uint32        // those of them that ended by the death of their component
 	Ran     time.Duration // how long the last attempt took; 0: not known
 	Keep    time.Duration // of a workflow's run: see engine.Type.Keep
+
+	StartToken uint64 // of a run: see engine.Request
 }
 
 // Unbegun is the flag of an outcome after so many attempts.
@@ -85,6 +87,7 @@ func (w *Encoder) Outcome(op protowire.Number, x *Ending) {
 	}
 	w.Buf = PutUint(PutUint(PutUint(w.Buf, 11, uint64(x.Earlier)), 12, uint64(x.Lost)), 13, uint64(x.Ran))
 	w.Uint(14, uint64(x.Keep))
+	w.Uint(80, x.StartToken)
 	w.Shut(at)
 }
 
@@ -180,6 +183,8 @@ func (x *OutcomeOp) Peek(b []byte) error {
 			x.Tail = d.Body
 		case 9:
 			x.Finger = d.Num
+		case 80:
+			x.StartToken = d.Num
 		case 10:
 			x.Flags = d.Num
 		case 11:

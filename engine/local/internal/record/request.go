@@ -150,6 +150,7 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Uint(34, r.KeyScope)
 	w.Uint(55, uint64(r.Overlap))
 	w.Uint(56, r.StartToken)
+	w.Starter(80, r.Starter)
 	if r.Undo != nil {
 		w.undo(r.Undo)
 	}
@@ -231,6 +232,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.Overlap = engine.Overlap(d.Num)
 		case 56:
 			r.StartToken = d.Num
+		case 80:
+			r.Starter = d.Starter()
 		case 34:
 			r.KeyScope = d.Num
 		case 22, 23, 24, 25, 26:

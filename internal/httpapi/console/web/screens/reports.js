@@ -11,6 +11,7 @@ const titles = {
   unused_effect: 'an effect that was not used', unused_event: 'an event that no run has received',
   not_cleaned_up: 'something that was not cleaned up', input_differs: 'a step whose input differs',
   replaced_run: 'a failed run that the next run has replaced', failed_firing: 'a scheduled run that has failed',
+  dropped_start: 'a start that has begun no run',
 }
 
 /** Returns the message of a report without its code, its key, and its advice for the command line. The buttons replace that advice. */

@@ -1,0 +1,73 @@
+package flow
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+)
+
+// This file has the rules for the answer to a start, and for its receipt (engine.Starter). See decision 222.
+
+// FoundRun describes the run that has the id of a start.
+type FoundRun struct {
+	Token, Fingerprint uint64 // of the start that has begun the run
+	IsOver             bool   // the run has ended, has failed or is canceled
+}
+
+// AsFound describes p, which may be a copy of a stored run.
+func (f *Flow) AsFound(p *Pending) FoundRun {
+	return FoundRun{p.Request.StartToken, p.Fingerprint, p.Status == Failed || p.Ending != nil || f.CancelOf(p) != nil}
+}
+
+// AnswerStart returns the answer to a start with a fingerprint, and its receipt. Found is nil if the id is free.
+func AnswerStart(start *engine.Request, finger uint64, found *FoundRun) (engine.StartAnswer, ledger.Receipt) {
+	if found == nil || found.Token == start.StartToken {
+		return engine.StartBegan, ledger.Receipt{Token: start.StartToken, Starter: start.Starter}
+	}
+	r := ledger.Receipt{Token: found.Token, Starter: start.Starter, Input: start.Payload, Labels: start.Labels}
+	switch {
+	case start.Starter == nil: // a client gets the answer
+		r.ForgetReport()
+	case found.IsOver:
+		r.Drop = ledger.RunHasEnded
+	case found.Fingerprint != finger:
+		r.Drop = ledger.OtherInput
+	default:
+		r.ForgetReport()
+	}
+	return engine.StartFound, r
+}
+
+// OfferOfReceipt returns the offer that takes a receipt to the sweep. Its value is the answer, and then the receipt.
+func OfferOfReceipt(start *engine.Request, answer engine.StartAnswer, r *ledger.Receipt, now time.Time) engine.Offer {
+	return engine.Offer{
+		Kind: engine.OfferReply, Actor: start.Actor, Name: engine.StartName, Key: engine.ReceiptKey(start.StartToken),
+		Value: append([]byte{byte(answer)}, r.Encode()...), Made: now, Expires: now.Add(engine.DefaultKeep),
+	}
+}
+
+// DroppedStartID returns the id of the report of a start.
+func DroppedStartID(q *ledger.Request) engine.ID {
+	return engine.Derive("dropped start", q.ID.String(), fmt.Sprint(q.Receipt.Digest))
+}
+
+// DroppedStartReport returns the report of a receipt with a Drop.
+func (f *Flow) DroppedStartReport(q *ledger.Request) *engine.Request {
+	id, r := DroppedStartID(q), &q.Receipt
+	why := "the run with this id has ended, or is canceled"
+	if r.Drop == ledger.OtherInput {
+		why = "an earlier start with another input has this id"
+	}
+	return &engine.Request{
+		Frame: engine.Frame{ID: id, Actor: q.Actor}, Step: 1, Method: engine.WorkflowMethod, Payload: r.Input, Labels: r.Labels, Created: f.Now(),
+		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
+		After: &engine.After{Failure: &engine.Failure{
+			Code: engine.CodeDroppedStart, Invocation: f.Origin.RunID(q.Actor).String(), Actor: q.Actor.String(), Method: engine.WorkflowMethod,
+			Message: fmt.Sprintf("a start by %v has begun no run, since %s. Its input is the input of this report. If its work is wanted, "+
+				"start the run by hand with another id. Then skip this report. In the code, give each start its own id, or ask whether the start has begun a run",
+				r.Starter.Actor, why),
+		}},
+	}
+}

@@ -1,0 +1,35 @@
+package record
+
+import (
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// Starter writes the maker of a start, which may be nil. It needs no guard: a build of format 46 keeps no receipt.
+func (w *Encoder) Starter(field protowire.Number, s *engine.Starter) {
+	if s == nil {
+		return
+	}
+	at := w.Open(field)
+	w.Actor(1, s.Actor)
+	w.Uint(3, uint64(s.Step))
+	w.Shut(at)
+}
+
+// Starter reads the current field, which Encoder.Starter has written.
+func (d *Decoder) Starter() *engine.Starter {
+	s, in := &engine.Starter{}, Decoder{Rest: d.Body}
+	for in.Next() {
+		switch in.Field {
+		case 1:
+			s.Actor.Type = string(in.Body)
+		case 2:
+			s.Actor.ID = string(in.Body)
+		case 3:
+			s.Step = uint32(in.Num)
+		}
+	}
+	d.Err = in.Err
+	return s
+}

@@ -1,0 +1,60 @@
+package local
+
+import (
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/edition"
+)
+
+// startAnswers has the answers to the starts of one record. A client gets its answer with the acknowledgement, and other starters get a receipt.
+type startAnswers struct {
+	found    *flow.FoundRun     // by the request that was classified last; nil for none
+	last     engine.StartAnswer // to the last start
+	receipts []engine.Offer
+}
+
+// answerStart decides on a request that was just classified, if that is a start. mu is held.
+func (s *session) answerStart(a *startAnswers, r *engine.Request, finger uint64, ofClient bool) error {
+	if !r.IsRun() || r.StartToken == 0 {
+		return nil
+	}
+	answer, receipt := flow.AnswerStart(r, finger, a.found)
+	a.last = answer
+	reusesKey := a.found != nil && answer == engine.StartBegan && a.found.Fingerprint != finger
+	if reusesKey && ofClient && s.e.keyHasOneInput(r.Actor) {
+		return engine.StartKeyReused(r.Actor)
+	}
+	if by := r.Starter; by != nil && (by.Step != 0 || receipt.Drop != ledger.NotDropped) {
+		a.receipts = append(a.receipts, flow.OfferOfReceipt(r, answer, &receipt, s.e.set.Now()))
+	}
+	return nil
+}
+
+// keyHasOneInput reports whether edition.OwnRuns holds for the starts of a workflow. Clients have no edition, so that of the hosts counts. mu is held.
+func (e *Engine) keyHasOneInput(run engine.Actor) bool {
+	ofHosts, _ := e.mu.flow.EditionOfHosts(run.Type)
+	return ofHosts.Has(edition.OwnRuns)
+}
+
+// withReceipts returns the effects with the offers of the receipts.
+func (a *startAnswers) withReceipts(ef *engine.Effects) *engine.Effects {
+	if a.receipts == nil {
+		return ef
+	}
+	with := *ef
+	with.Offers = slices.Concat(ef.Offers, a.receipts)
+	return &with
+}
+
+// answerClient sets engine.Effects.Started.
+func (a *startAnswers) answerClient(sent *engine.Effects) {
+	if !sent.AsksStartAnswer() {
+		return
+	}
+	if sent.Started = a.last; a.last == engine.StartFound {
+		sent.FoundToken = a.found.Token
+	}
+}

@@ -1,0 +1,129 @@
+package local
+
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+)
+
+// This file keeps the receipts of starts (engine.Starter) as the replies to requests, and reports the dropped starts. See decision 222.
+
+// timeToAsk is the time after which a dropped start is reported. A starter that asks later takes the report back.
+const timeToAsk = 5 * time.Second
+
+// keepReceipt does the work for a new offer of flow.OfferOfReceipt, and removes it.
+func (s sweeper) keepReceipt(o *ledger.Offer) error {
+	q, x := ledger.NewRequest(s.e.origin.ReplyID(&o.Offer), &o.Offer, o.Number), &ledger.Changes{}
+	if len(o.Value) == 0 || q.Receipt.Decode(o.Value[1:]) != nil || q.Receipt.Starter == nil { // a run has replied to an event with this name
+		return s.keepReply(o)
+	}
+	first, err := s.e.ledger.Request(q.ID)
+	if err != nil {
+		return err
+	}
+	if s.remove(o, x); first != nil && first.Receipt.Token == q.Receipt.Token { // a retry or a redo has repeated the start
+		return s.book(x)
+	}
+	return s.closeRequest(q, startOutcome(engine.StartAnswer(o.Value[0])), x)
+}
+
+// nextLookAt returns the time at which the sweep looks at a request that has its outcome now.
+func (e *Engine) nextLookAt(q *ledger.Request) time.Time {
+	if q.Receipt.Drop != ledger.NotDropped {
+		return e.set.Now().Add(timeToAsk)
+	}
+	return e.set.Now().Add(e.set.offers)
+}
+
+// askForReceipt does the work for a new withdrawal with engine.StartName, and removes it.
+func (s sweeper) askForReceipt(o *ledger.Offer, last *ledger.Changes) error {
+	id := s.e.origin.ReplyID(&o.Offer)
+	q, err := s.e.ledger.Request(id)
+	if err != nil {
+		return err
+	}
+	if s.remove(o, last); q == nil {
+		s.sendOutcome(&ledger.Request{ID: id}, startOutcome(engine.StartUnanswered))
+		return nil
+	}
+	q.Withdrawn = true
+	if q.Receipt.ForgetReport(); q.Outcome == nil {
+		last.UpdateRequest(q)
+		return nil
+	}
+	last.RenewRequest(q, s.e.nextLookAt(q))
+	if err := s.takeReportBack(flow.DroppedStartID(q)); err != nil {
+		return err
+	}
+	return s.repeatOutcome(q)
+}
+
+func (s sweeper) takeReportBack(id engine.ID) error {
+	_, err := s.locked(func(*flow.Flow) (engine.Position, error) {
+		p, err := s.e.fetchParked(id)
+		if p == nil {
+			return 0, err
+		}
+		return s.e.discard(p)
+	})
+	return err
+}
+
+// reportUnasked records the report of a receipt whose timeToAsk is over, together with x.
+func (s sweeper) reportUnasked(q *ledger.Request, x *ledger.Changes) error {
+	kept := *q
+	kept.Receipt.ForgetReport()
+	x.RenewRequest(&kept, s.e.nextLookAt(&kept))
+	return s.reportDroppedStart(q, x)
+}
+
+// reportReusedKey reports an engine.OfferStart of a method or a run whose key has come with another input before.
+func (s sweeper) reportReusedKey(o *ledger.Offer) error {
+	q := ledger.NewRequest(s.e.origin.ReplyID(&o.Offer), &o.Offer, o.Number)
+	if q.Receipt.Starter == nil {
+		return nil
+	}
+	first, err := s.e.ledger.Request(q.ID)
+	if first == nil || first.Receipt.Digest == 0 || first.Receipt.Digest == q.Receipt.Digest {
+		return err
+	}
+	q.Receipt.Drop, q.Receipt.Input, q.Receipt.Labels = ledger.OtherInput, o.Value, o.NextRun.Labels
+	return s.reportDroppedStart(q, &ledger.Changes{})
+}
+
+// reportDroppedStart records the report of a receipt, unless that report is open, together with x.
+func (s sweeper) reportDroppedStart(q *ledger.Request, x *ledger.Changes) error {
+	s.e.awaitRoom(len(q.Receipt.Input))
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+		report := f.DroppedStartReport(q)
+		switch open, err := s.e.find(report.ID); {
+		case err != nil:
+			return 0, err
+		case open != nil:
+			return s.e.recordBooked(x)
+		}
+		s.e.again.Warn("a start has begun no run, and its starter has not asked", "actor", q.Actor.String(), "report", report.ID.String())
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Booked(&x.BookedOp)
+		w.Request(report, engine.ID{}, false)
+		return s.e.recordOp(w, func(at engine.Position) {
+			f.ApplyBooked(&x.BookedOp)
+			f.ApplyRequest(report, 0, engine.ID{}, false, at)
+		})
+	})
+	return err
+}
+
+// mayStillAsk reports whether a starter, which may be nil, is a run at the step that has made its start.
+func (s sweeper) mayStillAsk(by *engine.Starter) (bool, error) {
+	if by == nil || by.Step == 0 {
+		return false, nil
+	}
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	return s.e.isStarterOpen(ledger.Starter{Run: s.e.origin.RunID(by.Actor), Step: by.Step, Group: by.Actor.Group() + ":"})
+}
