@@ -4,6 +4,7 @@ package starts
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
@@ -55,7 +56,7 @@ func siteAt(t *testing.T, url string) *site {
 		}
 		t.Cleanup(func() { _ = app.Close() }) // the table has judged all work
 		return func() {
-			if err := app.Drain(t.Context()); err != nil {
+			if err := errors.Join(app.Drain(t.Context()), app.Close()); err != nil {
 				t.Error(err)
 			}
 		}

@@ -2,6 +2,7 @@ package starts
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -101,21 +102,22 @@ func (s *site) freeLimit(event string) {
 // await asks until the answer is nil. The engines have no common signal for a change of a run.
 func (s *site) await(ask func() error) {
 	s.Helper()
-	const pause, patience = 50 * time.Millisecond, time.Minute
+	const pause, patience = 100 * time.Millisecond, time.Minute
 	err := ask()
 	for waited := pause; err != nil && waited < patience; waited += pause {
 		time.Sleep(pause) //nolint:forbidigo // between two polls
 		err = ask()
 	}
-	if err != nil {
-		s.Error(err)
-	}
+	s.must(err)
 }
 
 func (s *site) awaitAll(event string, ask func(k kind, id string) error) {
-	for _, k := range kinds {
-		s.await(func() error { return ask(k, idOf(k, event)) })
-	}
+	s.await(func() (err error) {
+		for _, k := range kinds {
+			err = errors.Join(err, ask(k, idOf(k, event)))
+		}
+		return err
+	})
 }
 
 func (s *site) hasRun(id string, status pawl.Status, why string) error {

@@ -17,7 +17,7 @@ var release = []part{
 	{name: "examples", tests: append(in("examples internal/slips"), modules("examples/uploads")...), make: "evaluation"},
 	{name: "console", tests: in("internal/httpapi/console internal/testkit/browser")},
 	{name: "sidecar", tests: in("conformance sidecar")},
-	{name: "database", tests: in("database test/endings")},
+	{name: "database", tests: in("database test/endings test/starts")},
 
 	{name: "ordinary", tests: in("test/ordinary")},
 	{name: "lives", tests: named("test/ordinary", "TestLives")},
@@ -34,7 +34,7 @@ var release = []part{
 
 	{name: "sim", tests: in("internal/testkit/sim")},
 	{name: "sim-programs", make: "sim TESTS=Programs|Requests|NextRuns"},
-	{name: "sim-turns", make: "sim TESTS=Turns"},
+	{name: "sim-turns", make: "sim TESTS=Turns|Starts"},
 	{name: "sim-reads", make: "sim TESTS=Reads"},
 	{name: "sim-lapses", make: "sim TESTS=Lapses"},
 	{name: "sim-books-1", make: "sim TESTS=Books PROGRAMS=5000"},

@@ -56,6 +56,8 @@ func (a *asking) ask() bool {
 		return a.sendNotes()
 	case Subscribe:
 		return a.subscribe()
+	case ChargeFees:
+		return a.chargeFees()
 	case Attend:
 		return a.attend()
 	}

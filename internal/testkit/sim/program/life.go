@@ -71,6 +71,9 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 		}
 	} else {
 		c.name = fmt.Sprintf("client%d-%d", slot-len(w.p.Components)+1, number)
+		if w.p.ClientsHaveVersion {
+			version = w.versionOf(0)
+		}
 	}
 	cfg := dispatch.Config{Name: c.name, Version: version, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger}
 	if w.p.Rests {

@@ -56,6 +56,8 @@
 // With [WithTurns] and [WithLimitedRuns] runs wait for places, under limits on open runs and in schedules that do not overlap. The world never
 // sees more open runs than a limit allows, and at the end new runs can fill all places.
 //
+// With [WithFees] each kind of start begins runs, whose inputs meet other builds in [WithQuickReleases]. No start and no field is dropped in silence.
+//
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in all editions,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // [WithEdition] gives any program edition 2, in which the bank also answers with plain errors. [WithNewestEdition] gives most programs edition 3.
@@ -120,6 +122,8 @@ type Program struct {
 	Editions   [builds]engine.Edition // of each build; see WithEdition
 	SideBySide bool                   // the second release runs beside the first
 	RollsBack  bool                   // an operator makes each release current that comes back, and a host of the former release stays
+
+	ClientsHaveVersion bool // that of the first build
 
 	Replies      bool // its runs reply to their events: see WithReplies
 	DeskOperator bool // an operator resumes its desks

@@ -85,6 +85,9 @@ func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) d
 	if isOfClaims(i.id.Type) {
 		return i.real.runClaim(try, nil, i.build)
 	}
+	if isOfFees(i.id.Type) {
+		return i.real.runFee(try, i.build)
+	}
 	if isOfDesks(i.id.Type) {
 		return i.real.runDesk(try, i.build)
 	}

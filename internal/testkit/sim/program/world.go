@@ -58,6 +58,7 @@ type Result struct {
 	Met           map[Change]int // counts the runs that have come to a build with each edit from another build
 	Stops         int            // counts the runs that a deployment has found parked for a difference
 	Returns       int            // counts the runs that have gone to the older of two releases
+	FeeCases      []string       // has the StartKind of each fee that has met a build without its field, and the ends of dropped starts
 	AfterRollBack int            // counts the runs that were started after a roll-back
 
 	Restores int // counts the backups that were restored into new servers, or after a loss
@@ -82,6 +83,7 @@ type world struct {
 	journals journals
 	events   events
 	digests  *digestWorld
+	fees     feeWorld
 	progress map[string]*progress // by the invocation and the key of an action
 
 	p        *Program
