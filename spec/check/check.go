@@ -105,7 +105,8 @@ type Checker struct {
 	reopened   map[spec.ID]bool         // those that were reopened
 	reopenable map[spec.ID]failedTell   // the tells that have ended with an error, and may be reopened
 	redone     map[spec.ID]bool         // the runs that an operator has redone
-	resumed    map[spec.ID][]outcome    // the answers that parked invocations have had before, which may still be on their way
+	replaced   map[spec.ID]replacedOutcome
+	resumed    map[spec.ID][]outcome // the answers that parked invocations have had before, which may still be on their way
 
 	atOnce         bool   // a record is committed when it is made
 	newest, commit uint64 // positions of records
@@ -142,6 +143,7 @@ func New(o Options) *Checker {
 		reopened:   map[spec.ID]bool{},
 		reopenable: map[spec.ID]failedTell{},
 		redone:     map[spec.ID]bool{},
+		replaced:   map[spec.ID]replacedOutcome{},
 		resumed:    map[spec.ID][]outcome{},
 		outcomes:   map[spec.ID]outcome{},
 	}

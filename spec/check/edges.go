@@ -139,7 +139,8 @@ func (c *Checker) release(e *trace.Event) error {
 		return nil
 	}
 	o, known := c.outcomes[spec.ID(e.ID)]
-	switch {
+	switch earlier := c.replaced[spec.ID(e.ID)]; {
+	case e.At < earlier.at && earlier.value == valueOf(e):
 	case slices.Contains(c.resumed[spec.ID(e.ID)], outcome{valueOf(e)}):
 	case !known:
 		return broken(12, "a client gets an answer of %s, which has no outcome", e.ID)

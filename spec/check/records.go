@@ -126,6 +126,9 @@ func (c *Checker) send(e *trace.Event) error {
 		Actor: spec.Actor(e.Actor), Method: e.Method, Arg: spec.Value(e.Hash),
 	}
 	if e.Keyed && e.Method == workflowMethod { // the id of an ended run becomes free, by its time, by a purge or for the next run
+		if last, has := c.outcomes[m.ID]; has {
+			put(c, c.replaced, m.ID, replacedOutcome{last, e.At})
+		}
 		take(c, c.outcomes, m.ID)
 		c.s.E = slices.DeleteFunc(slices.Clone(c.s.E), func(p spec.Process) bool { return p.Zombie && p.ID == m.ID }) // the new attempts have their numbers
 	}
@@ -145,6 +148,12 @@ func (c *Checker) send(e *trace.Event) error {
 		return c.outside(m)
 	}
 	return c.acting(m.Sender, func() error { return c.s.Tell(m.Sender, m, spec.AtOnce) })
+}
+
+// replacedOutcome is the outcome of a run whose id a later run has taken at a position. An answer from an earlier record may still be on its way.
+type replacedOutcome struct {
+	outcome
+	at uint64
 }
 
 // workflowMethod is engine.WorkflowMethod.

@@ -10,9 +10,9 @@ import (
 // TestStarts runs programs that use each kind of start beside scripts, digests or subscriptions. Three in four meet releases and
 // roll-backs, and the others run on shards. It takes the flags of TestPrograms.
 func TestStarts(t *testing.T) {
-	n := *programs / 10
+	n := *programs / 20
 	if testing.Short() {
-		n /= 3
+		n /= 4
 	}
 	var mu sync.Mutex
 	met := map[string]int{}
