@@ -49,8 +49,11 @@ const (
 // Starter is the method or the run that makes a start. Its start leaves without an answer, so the engine keeps the answer as a *receipt*: the reply
 // for StartName and ReceiptKey. If the start has found an ended run or another input, the receipt becomes a report unless the starter asks for it.
 type Starter struct {
-	Actor Actor
-	Step  uint32 // of a run; 0 for a method, which cannot ask
+	// The id of its actor is left out, since an erasure of that actor would not reach this copy.
+	Invocation ID
+	Type       string
+	Group      string // with a colon behind it; empty without shards
+	Step       uint32 // of a run; 0 for a method, which cannot ask
 }
 
 // ReceiptKey returns the key of the receipt for a start with a token. An OfferStart has its own key.

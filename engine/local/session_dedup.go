@@ -182,6 +182,7 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		case err != nil:
 			return known{}, err
 		}
+		k.skip[i] = k.findsRunOfRecord(r, ef.Fingerprints[r]) || k.skip[i]
 		if err := s.answerStart(&k.startAnswers, r, ef.Fingerprints[r], p == nil && !k.ofParcel); err != nil {
 			return known{}, err
 		}

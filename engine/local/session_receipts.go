@@ -14,6 +14,22 @@ type startAnswers struct {
 	found    *flow.FoundRun     // by the request that was classified last; nil for none
 	last     engine.StartAnswer // to the last start
 	receipts []engine.Offer
+	begun    map[engine.ID]*flow.FoundRun // by the earlier starts of the record that have a starter
+}
+
+// findsRunOfRecord reports whether an earlier start of the same record has taken the free id of a start.
+func (a *startAnswers) findsRunOfRecord(r *engine.Request, finger uint64) bool {
+	if r.Starter == nil || a.found != nil {
+		return false
+	}
+	if a.found = a.begun[r.ID]; a.found != nil {
+		return true
+	}
+	if a.begun == nil {
+		a.begun = map[engine.ID]*flow.FoundRun{}
+	}
+	a.begun[r.ID] = &flow.FoundRun{Token: r.StartToken, Fingerprint: finger}
+	return false
 }
 
 // answerStart decides on a request that was just classified, if that is a start. mu is held.

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -49,13 +50,17 @@ func (s sweeper) askForReceipt(o *ledger.Offer, last *ledger.Changes) error {
 		s.sendOutcome(&ledger.Request{ID: id}, startOutcome(engine.StartUnanswered))
 		return nil
 	}
-	q.Withdrawn = true
-	if q.Receipt.ForgetReport(); q.Outcome == nil {
+	digest, _ := strconv.ParseUint(string(o.Value), 10, 64) // a plain start has none
+	switch {
+	case digest != q.Receipt.Digest: // another start has had the key first
+	case q.Outcome == nil:
+		q.Withdrawn = true
 		last.UpdateRequest(q)
-		return nil
+	case q.Receipt.Drop != ledger.NotDropped:
+		q.Receipt.ForgetReport()
+		last.PostponeRequest(q, s.e.nextLookAt(q))
 	}
-	last.RenewRequest(q, s.e.nextLookAt(q))
-	if err := s.takeReportBack(flow.DroppedStartID(q)); err != nil {
+	if err := s.takeReportBack(flow.DroppedStartID(id, digest)); err != nil || q.Outcome == nil {
 		return err
 	}
 	return s.repeatOutcome(q)
@@ -73,7 +78,17 @@ func (s sweeper) takeReportBack(id engine.ID) error {
 }
 
 // reportUnasked records the report of a receipt whose timeToAsk is over, together with x.
-func (s sweeper) reportUnasked(q *ledger.Request, x *ledger.Changes) error {
+func (s sweeper) reportUnasked(id engine.ID, x *ledger.Changes) error {
+	if err := s.e.doChores(); err != nil { // the question of the starter, or a purge, may be among them
+		return err
+	}
+	q, err := s.e.ledger.Request(id)
+	if err != nil {
+		return err
+	}
+	if q == nil || q.Receipt.Drop == ledger.NotDropped {
+		return s.book(x)
+	}
 	kept := *q
 	kept.Receipt.ForgetReport()
 	x.RenewRequest(&kept, s.e.nextLookAt(&kept))
@@ -125,5 +140,5 @@ func (s sweeper) mayStillAsk(by *engine.Starter) (bool, error) {
 	}
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	return s.e.isStarterOpen(ledger.Starter{Run: s.e.origin.RunID(by.Actor), Step: by.Step, Group: by.Actor.Group() + ":"})
+	return s.e.isStarterOpen(ledger.Starter{Run: by.Invocation, Step: by.Step, Group: by.Group})
 }

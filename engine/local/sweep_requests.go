@@ -236,7 +236,7 @@ func (s sweeper) lapseReply(due *ledger.DueEntry) error {
 		return s.book(x)
 	}
 	if q.Receipt.Drop != ledger.NotDropped {
-		return s.reportUnasked(q, x)
+		return s.reportUnasked(q.ID, x)
 	}
 	until, err := s.neededUntil(q)
 	if err != nil {

@@ -34,7 +34,9 @@ func (a *Action) inheritDoubt() {
 	case req.KeyScope != 0 && h.find(engine.FirstUse) != nil:
 		a.since = h.find(engine.FirstUse).When
 	case !a.followsResult || isRecorded && attempt.run == nil:
-		a.since = cmp.Or(req.NotBefore, req.Created)
+		if a.since = req.Created; req.NotBefore.After(req.Created) { // a missed or backfilled firing was due long before it was made
+			a.since = req.NotBefore
+		}
 	case isRecorded:
 		a.since = a.runClock
 	default: // only the first actions of a step begin without a record

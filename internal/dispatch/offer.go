@@ -128,6 +128,7 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 type extras struct {
 	offers    []engine.Offer
 	delegates []*engine.Request // they are among the held tells too
+	starts    map[engine.ID]int // counts the starts of each run
 }
 
 func (attempt *Attempt) extras() *extras {

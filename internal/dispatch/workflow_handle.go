@@ -20,7 +20,14 @@ func (c *Component) CheckHandle(ctx context.Context, id engine.ID, token uint64)
 	if token == 0 {
 		return nil
 	}
-	in, err := c.Session().Operator().Invocation(ctx, id)
+	var in engine.Info
+	n, err := c.present(ctx)
+	for err == nil {
+		if in, err = n.session.Operator().Invocation(ctx, id); !errors.Is(err, engine.ErrFenced) {
+			break
+		}
+		n, err = n.after(ctx)
+	}
 	switch {
 	case errors.Is(err, engine.ErrNotFound): // no run has the id
 		return nil

@@ -1,10 +1,11 @@
 package dispatch
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
@@ -12,9 +13,9 @@ import (
 
 // The start of a method or a run leaves without an answer. The engine keeps a receipt, for which a run may ask. See decision 222.
 
-// ErrNoAnswer is the error for a question about a start whose answer nobody has kept.
+// ErrNoAnswer is the error for a question about a start that its maker cannot ask.
 var ErrNoAnswer error = &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(
-	"it is unknown whether a run has begun: a client learns that about its start from a server newer than 0.7, and a workflow about a start that it has made in edition 3")}
+	"it is unknown whether a run has begun: a client learns that about its start from a server newer than 0.7, and a workflow in edition 3")}
 
 // lacksReceipts reports whether the engine of an actor is of format 46 or older.
 func (c *Component) lacksReceipts(a engine.Actor) bool {
@@ -24,20 +25,33 @@ func (c *Component) lacksReceipts(a engine.Actor) bool {
 
 // asStarter returns engine.Request.Starter for the starts of the attempt.
 func (attempt *Attempt) asStarter() *engine.Starter {
-	switch {
-	case !attempt.Edition().Has(edition.StartReceipts):
+	if !attempt.Edition().Has(edition.StartReceipts) {
 		return nil
-	case attempt.run == nil:
-		return &engine.Starter{Actor: attempt.req.Actor}
 	}
-	return &engine.Starter{Actor: attempt.req.Actor, Step: attempt.req.Step}
+	req := attempt.req
+	s := &engine.Starter{Invocation: req.ID, Type: req.Actor.Type}
+	if attempt.run == nil {
+		return s
+	}
+	if s.Step = req.Step; attempt.c.shards != nil {
+		s.Group = req.Actor.Group() + ":"
+	}
+	return s
 }
 
 // askForReceipt names the attempt in a start. Each attempt of a method gives the same start the same token, so a retry finds its own run.
 func (attempt *Attempt) askForReceipt(start *engine.Request) {
-	if start.Starter = attempt.asStarter(); start.Starter != nil && attempt.run == nil {
-		start.StartToken = engine.OnceID(attempt.req.Keys(), attempt.req.Step, engine.StartName+start.ID.String()).StartToken()
+	if start.Starter = attempt.asStarter(); start.Starter == nil || attempt.run != nil {
+		return
 	}
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	x := attempt.extras()
+	if x.starts == nil {
+		x.starts = map[engine.ID]int{}
+	}
+	x.starts[start.ID]++
+	start.StartToken = engine.OnceID(attempt.req.Keys(), attempt.req.Step, fmt.Sprint(engine.StartName, start.ID, x.starts[start.ID])).StartToken()
 }
 
 // Began begins the step with which a run asks whether a start, which may be nil, has begun a run. The value is true or false in JSON.
@@ -55,30 +69,65 @@ func (s *Start) Began() (Pending, error) {
 func (s *Start) readReceipt(ctx context.Context) (*engine.Outcome, error) {
 	r := s.by
 	defer r.watchOtherRun()()
-	if r.c.lacksReceipts(s.of) {
-		return nil, r.parkFor(ctx, errors.New("to ask whether a start has begun a run, a workflow needs a newer release of Pawl at the server: upgrade it, and resume"))
-	}
 	if err := r.c.commit(ctx, r.attempt.Session().Last()); err != nil { // the start has then arrived in its shard
 		return nil, err
 	}
+	if r.c.lacksReceipts(s.of) {
+		return s.lookAtRun(ctx)
+	}
+	resp, err := s.awaitReceipt(ctx)
+	if err != nil {
+		return nil, err
+	}
+	switch answer, err := answerIn(resp, s.of, s.input); {
+	case err != nil:
+		return &engine.Outcome{Failure: failureOf(err)}, nil
+	case answer == engine.StartUnanswered:
+		return s.lookAtRun(ctx)
+	default:
+		return beganOutcome(answer == engine.StartBegan), nil
+	}
+}
+
+// askAgainAfter ends a wait for a receipt. The engine does not keep the answer that there is none, so a failover may lose that answer.
+const askAgainAfter = time.Minute
+
+func (s *Start) awaitReceipt(ctx context.Context) (*engine.Response, error) {
 	ask := Offer{Offer: engine.Offer{Kind: engine.OfferWithdrawal, Actor: s.of, Name: engine.StartName, Key: s.key}}
+	if s.isNewRun {
+		ask.Value = strconv.AppendUint(nil, engine.InputDigest(s.input), 10)
+	}
 	for asked := 0; ; asked++ {
-		resp, err := r.c.responseTo(ctx, ask)
-		if err == nil && !isOfParkedRun(resp.Outcome) {
-			return beganOutcome(answerIn(resp, s.of, s.input)), nil
+		once, stop := context.WithTimeout(ctx, askAgainAfter)
+		var resp *engine.Response
+		var err error
+		s.by.whileIdle(func() { resp, err = s.by.c.responseTo(once, ask) })
+		if stop(); err == nil && !isOfParkedRun(resp.Outcome) || err != nil && !engine.CodeOf(err).Retryable() {
+			return resp, err
 		}
-		if err != nil && !engine.CodeOf(err).Retryable() {
-			return nil, err
-		}
-		if err := r.pauseBeforeLook(ctx, asked); err != nil {
+		if err := s.by.pauseBeforeLook(ctx, asked); err != nil {
 			return nil, err
 		}
 	}
 }
 
-func beganOutcome(answer engine.StartAnswer, err error) *engine.Outcome {
-	if answer == engine.StartUnanswered {
-		return &engine.Outcome{Failure: failureOf(cmp.Or(err, ErrNoAnswer))}
+// lookAtRun answers for a start without a receipt, as after a start of edition 2 or with an engine of format 46. It parks the asking run unless the
+// run with the id is that of the start, or older.
+func (s *Start) lookAtRun(ctx context.Context) (*engine.Outcome, error) {
+	in, err := s.by.c.session.Operator().Invocation(ctx, s.id)
+	switch {
+	case err != nil:
+	case in.Request.StartToken == s.token, in.Request.StartToken == 0 && in.Request.Created.Equal(s.sent):
+		return beganOutcome(true), nil
+	case !s.sent.IsZero() && s.hasMet(in.Request):
+		return beganOutcome(false), nil
+	default:
+		err = errors.New("a later run may have the id")
 	}
-	return &engine.Outcome{Value: strconv.AppendBool(nil, answer == engine.StartBegan)}
+	return nil, s.by.parkFor(ctx, fmt.Errorf("it is unknown whether %v has begun a run, since the engine has not kept the answer (%w). "+
+		"Cancel this run, or deploy code that does not ask, and resume with --accept recorded", s.step, err))
+}
+
+func beganOutcome(began bool) *engine.Outcome {
+	return &engine.Outcome{Value: strconv.AppendBool(nil, began)}
 }

@@ -83,7 +83,8 @@ func (c *Component) Fire(ctx context.Context, r *engine.Reminder, due time.Time)
 // hasOldInput returns replay.Run.HasOldInput. An input that has waited for a time, as that of a schedule, may be older than all known releases.
 func (r *Run) hasOldInput() bool {
 	req := r.attempt.req
-	return (r.attempt.e.d.FromOther || req.Step == 1 && !req.NotBefore.IsZero()) && r.IsExact()
+	hasWaited, isOwn := req.Step == 1 && !req.NotBefore.IsZero(), req.Release != "" && req.Release == r.c.cfg.Version
+	return (r.attempt.e.d.FromOther || hasWaited && !isOwn) && r.IsExact()
 }
 
 // explainMisfit adds the remedy to the failure of a run whose input does not fit. The run and the failure may be nil.

@@ -24,8 +24,10 @@ type Start struct {
 	id   engine.ID
 	sent time.Time // zero if it is not recorded
 
-	key   string // of the receipt
-	input []byte // nil unless the start asks for a new run
+	isNewRun bool
+	token    uint64
+	key      string // of the receipt
+	input    []byte // nil unless the start asks for a new run
 }
 
 // noteStart is called before a run sends or replays a tell. It gives a start the token of its step.
@@ -35,13 +37,15 @@ func (r *Run) noteStart(n note, call *Call, req *engine.Request) {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	s := &Start{by: r, step: n.step, of: req.Actor, id: req.ID, key: call.Key, input: call.Payload}
-	if !call.NewRun {
+	s := &Start{by: r, step: n.step, of: req.Actor, id: req.ID, isNewRun: call.NewRun}
+	if call.NewRun {
+		s.token, s.key, s.input = engine.StartToken(call.Key), call.Key, call.Payload
+	} else {
 		if n.Result == nil && r.c.rehearsal == nil {
 			r.replay.SendsAt(n.step, req.Created)
 		}
 		req.StartToken = n.ID.StartToken()
-		s.key, s.input, s.sent = engine.ReceiptKey(req.StartToken), nil, n.step.SentAt()
+		s.token, s.key, s.sent = req.StartToken, engine.ReceiptKey(req.StartToken), n.step.SentAt()
 	}
 	if r.starts == nil {
 		r.starts = map[engine.ID]*Start{}
@@ -104,9 +108,7 @@ func (r *Run) pauseBeforeLook(ctx context.Context, looks int) error {
 	attempt := r.attempt
 	timer := time.NewTimer(min(time.Duration(looks+1)*time.Second, longestBetweenLooks))
 	defer timer.Stop()
-	attempt.seat.leave()
-	defer attempt.seat.retake()
-	r.c.idly(attempt.e.actor, func() {
+	r.whileIdle(func() {
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
@@ -114,6 +116,13 @@ func (r *Run) pauseBeforeLook(ctx context.Context, looks int) error {
 		}
 	})
 	return cmp.Or(attempt.Check(), ctx.Err())
+}
+
+// whileIdle calls wait, during which the run holds neither a permit nor a slot of its component.
+func (r *Run) whileIdle(wait func()) {
+	r.attempt.seat.leave()
+	defer r.attempt.seat.retake()
+	r.c.idly(r.attempt.e.actor, wait)
 }
 
 // watchOtherRun lets a drain pass the run on, until the result is called.
@@ -144,13 +153,18 @@ func (s *Start) check(ctx context.Context) error {
 	case r.attempt.e.actor.typ.OpenRuns != nil && in.Limit != "" && slices.Contains(in.WaitsFor, r.attempt.req.ID):
 		err = fmt.Errorf("the run would wait for %v, which waits for the place of this run (limit %s). Give that run a workflow with another limit, "+
 			"or raise the limit, and resume", in.Request.Actor, in.Limit)
-	case in.Request.Generation == 0 || in.Request.Created.UnixNano() <= s.sent.UnixNano():
+	case s.hasMet(in.Request):
 		return nil
 	default:
 		err = fmt.Errorf("the result of %v is unknown, since a later run has its id. Cancel this run, or deploy code that attaches to %v "+
 			"to get the later result, and resume. The result of a delegate is never lost", s.step, in.Request.Actor)
 	}
 	return r.parkFor(ctx, err)
+}
+
+// hasMet reports whether a run with the id of the start is the run that the start has begun or found.
+func (s *Start) hasMet(run *engine.Request) bool {
+	return run.Generation == 0 || run.Created.UnixNano() <= s.sent.UnixNano()
 }
 
 // parkFor parks the run for an error of a read, unless the read has ended anyway.

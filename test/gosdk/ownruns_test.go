@@ -180,3 +180,73 @@ func TestTheKeyOfAStartComesWithAnotherInput(t *testing.T) {
 		}
 	}
 }
+
+type packer struct{}
+
+// Pack starts one id for each line of an order.
+func (*packer) Pack(ctx context.Context, immediately bool) (pawl.None, error) {
+	var opts []pawl.TellOption
+	if immediately {
+		opts = append(opts, pawl.Immediately())
+	}
+	return pawl.None{}, errors.Join(aChild.Start(ctx, "c", 5, opts...).Err(), aChild.Start(ctx, "c", 6, opts...).Err())
+}
+
+func TestAMethodStartsOneIDTwice(t *testing.T) {
+	t.Parallel()
+	for _, immediately := range []bool{false, true} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			deploy(w, "v1", func(app *pawl.App) {
+				withParcels(3, startsParcel)(app)
+				pawl.Register[packer](app)
+			})
+			wantNoError(w, pawl.Tell(w.Context(), pawl.Actor[*packer]("p"), (*packer).Pack, immediately))
+			wantDroppedStarts(w, "another input")
+			wantResult(w, aChild.Attach(w.Context(), "c"), 1, "5")
+		})
+	}
+}
+
+func TestAQuestionTakesBackOnlyTheReportOfItsOwnStart(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		deploy(w, "v1", withParcels(3, func(ctx context.Context, hours int) (string, error) {
+			parcel := aChild.Start(ctx, "c", hours, pawl.NewRun("shared"))
+			if hours == 6 {
+				return "", nil
+			}
+			_, err := parcel.Began()
+			return fmt.Sprint(errors.Is(err, pawl.ErrKeyReused)), nil
+		}))
+		aChild.Start(w.Context(), "c", 5)
+		careless := aFlow.Start(w.Context(), "careless", 6)
+		wantDroppedStarts(w, careless.ID())
+		wantResult(w, aFlow.Start(w.Context(), "asks", 7), 1, "true")
+		wantDroppedStarts(w, careless.ID())
+	})
+}
+
+func TestAQuestionAboutAStartOfEdition2(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		order := func(ctx context.Context, days int) (string, error) {
+			parcel := aChild.Start(ctx, "c", 0)
+			if err := pawl.Sleep(ctx, "before", time.Duration(days)*day); err != nil {
+				return "", err
+			}
+			began, err := parcel.Began()
+			return fmt.Sprint(began), err
+		}
+		v1 := deploy(w, "v1", withParcels(2, order))
+		first := aFlow.Start(w.Context(), "first", 1)
+		w.Advance(time.Minute)
+		second, late := aFlow.Start(w.Context(), "second", 1), aFlow.Start(w.Context(), "late", 5)
+		w.Advance(time.Hour)
+		v1.Drain()
+		deploy(w, "v2", withParcels(3, order))
+		wantResult(w, first, 2, "true")
+		wantResult(w, second, 0, "false")
+		aChild.Start(w.Context(), "c", 0, pawl.NewRun("later"))
+		wantParked(w, late, "it is unknown whether")
+	})
+}

@@ -173,8 +173,10 @@ func request(c *coder, m *engine.Request) {
 }
 
 func starter(c *coder, m *engine.Starter) {
-	nested(c, 1, &m.Actor, actor)
+	nested(c, 1, &m.Invocation, id)
 	number(c, 2, &m.Step)
+	c.text(3, &m.Type)
+	c.text(4, &m.Group)
 }
 
 func delegation(c *coder, m *engine.Delegation) {

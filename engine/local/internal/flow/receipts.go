@@ -48,14 +48,14 @@ func OfferOfReceipt(start *engine.Request, answer engine.StartAnswer, r *ledger.
 	}
 }
 
-// DroppedStartID returns the id of the report of a start.
-func DroppedStartID(q *ledger.Request) engine.ID {
-	return engine.Derive("dropped start", q.ID.String(), fmt.Sprint(q.Receipt.Digest))
+// DroppedStartID returns the id of the report of a start. The starts with one key and different inputs have different reports.
+func DroppedStartID(reply engine.ID, digest uint64) engine.ID {
+	return engine.Derive("dropped start", reply.String(), fmt.Sprint(digest))
 }
 
 // DroppedStartReport returns the report of a receipt with a Drop.
 func (f *Flow) DroppedStartReport(q *ledger.Request) *engine.Request {
-	id, r := DroppedStartID(q), &q.Receipt
+	id, r := DroppedStartID(q.ID, q.Receipt.Digest), &q.Receipt
 	why := "the run with this id has ended, or is canceled"
 	if r.Drop == ledger.OtherInput {
 		why = "an earlier start with another input has this id"
@@ -65,9 +65,9 @@ func (f *Flow) DroppedStartReport(q *ledger.Request) *engine.Request {
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
 		After: &engine.After{Failure: &engine.Failure{
 			Code: engine.CodeDroppedStart, Invocation: f.Origin.RunID(q.Actor).String(), Actor: q.Actor.String(), Method: engine.WorkflowMethod,
-			Message: fmt.Sprintf("a start by %v has begun no run, since %s. Its input is the input of this report. If its work is wanted, "+
-				"start the run by hand with another id. Then skip this report. In the code, give each start its own id, or ask whether the start has begun a run",
-				r.Starter.Actor, why),
+			Message: fmt.Sprintf("a start by %s has begun no run, since %s. The starter is the invocation %v. The dropped input is the input of this report. "+
+				"If its work is wanted, start the run by hand with another id. Then skip this report. In the code, give each start its own id, or ask whether the start has begun a run",
+				r.Starter.Type, why, r.Starter.Invocation),
 		}},
 	}
 }

@@ -75,6 +75,12 @@ func (x *Changes) RenewRequest(q *Request, until time.Time) {
 	x.Set(mapDue, dueKey(until, q.ID), []byte(mapRequests))
 }
 
+// PostponeRequest is RenewRequest for a request whose entry of Due has not come.
+func (x *Changes) PostponeRequest(q *Request, until time.Time) {
+	x.Set(mapDue, dueKey(q.Expires, q.ID), nil)
+	x.RenewRequest(q, until)
+}
+
 // LookAtLeftRequests adds the chore RequestsLeft.
 func (x *Changes) LookAtLeftRequests(run engine.Actor, requests []engine.ID) {
 	x.Chore, x.NeedsEditions = (&Chore{Kind: RequestsLeft, Slot: Slot{Actor: run}, Awaits: requests}).Encode(), true

@@ -12,8 +12,10 @@ func (w *Encoder) Starter(field protowire.Number, s *engine.Starter) {
 		return
 	}
 	at := w.Open(field)
-	w.Actor(1, s.Actor)
+	w.ID(s.Invocation)
 	w.Uint(3, uint64(s.Step))
+	w.Str(4, s.Type)
+	w.Str(5, s.Group)
 	w.Shut(at)
 }
 
@@ -22,12 +24,14 @@ func (d *Decoder) Starter() *engine.Starter {
 	s, in := &engine.Starter{}, Decoder{Rest: d.Body}
 	for in.Next() {
 		switch in.Field {
-		case 1:
-			s.Actor.Type = string(in.Body)
-		case 2:
-			s.Actor.ID = string(in.Body)
+		case 1, 2:
+			in.ID(&s.Invocation, in.Field-1)
 		case 3:
 			s.Step = uint32(in.Num)
+		case 4:
+			s.Type = string(in.Body)
+		case 5:
+			s.Group = string(in.Body)
 		}
 	}
 	d.Err = in.Err
