@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/cron"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
@@ -48,6 +47,7 @@ type Periodic struct {
 	from             time.Time
 	misfire          Misfire
 	overlap          Overlap
+	within           time.Duration
 }
 
 // Every returns a schedule with the period d, which must be positive. The first firing is after
@@ -89,8 +89,13 @@ func (p Periodic) Misfire(m Misfire) Periodic { p.misfire = m; return p }
 // Overlap sets what happens to a firing of a workflow while an earlier run of the schedule is open. The default is [OverlapAllow].
 func (p Periodic) Overlap(o Overlap) Periodic { p.overlap = o; return p }
 
+// Within gives each firing a deadline, at which it is cancelled as with [Within]. The time counts from the moment at which the firing is
+// made, however late that is, and includes the wait for an earlier run or for a limit. The default is 0, for no deadline.
+func (p Periodic) Within(d time.Duration) Periodic { p.within = d; return p }
+
 func (p Periodic) schedule(r *engine.Reminder) (err error) {
 	r.Every, r.Cron, r.Zone, r.Misfire, r.Overlap = p.every, p.cron, p.zone, engine.Misfire(p.misfire), engine.Overlap(p.overlap)
+	r.Within = p.within
 	r.Declare(p.from)
 	switch {
 	case p.byMonths:
@@ -117,6 +122,11 @@ type Reminder struct {
 	Paused       bool
 	Edited       bool // an operator has set it
 	Overlap      Overlap
+	Within       time.Duration // from each firing to its deadline; 0 for none
+}
+
+func reminderOf(r *engine.Reminder) Reminder {
+	return Reminder{r.Actor.Type, r.Actor.ID, r.Name, r.Method, r.Next(), r.Last, r.Every, r.Cron, r.Zone, r.Paused, r.Edited, Overlap(r.Overlap), r.Within}
 }
 
 // Schedule sets a reminder of an actor, which sends a tell to method m at the times given by w.
@@ -179,9 +189,9 @@ func changeReminder(ctx context.Context, o origin, ch engine.ReminderChange) err
 }
 
 // Schedules returns the reminders of an actor, sorted by name. In a method, they include the
-// method's own changes.
+// method's own changes. A workflow reads them in an action.
 func Schedules[A any](ctx context.Context, of Ref[A]) ([]Reminder, error) {
-	o, err := originOf(ctx)
+	o, err := originOfSchedules(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -196,34 +206,7 @@ func Schedules[A any](ctx context.Context, of Ref[A]) ([]Reminder, error) {
 	}
 	out := make([]Reminder, len(rs))
 	for i, r := range rs {
-		out[i] = Reminder{r.Actor.Type, r.Actor.ID, r.Name, r.Method, r.Next(), r.Last, r.Every, r.Cron, r.Zone, r.Paused, r.Edited, Overlap(r.Overlap)}
+		out[i] = reminderOf(&r)
 	}
 	return out, nil
-}
-
-// Schedules returns up to limit reminders of all actors of a type, or of any type for "". The next
-// to fire is first, and the paused are last.
-func (a *Admin) Schedules(ctx context.Context, typ string, limit int) (list []Reminder, err error) {
-	op, err := a.operator()
-	if err != nil || limit <= 0 {
-		return nil, err
-	}
-	all, err := engine.Inquire[report.Schedules](ctx, op, engine.Inquiry{Subject: engine.SubjectSchedules, Query: engine.Query{Type: typ, Limit: limit}, Reminders: true})
-	for _, s := range all.Items {
-		every, _ := time.ParseDuration(s.Every)      // 0 for none
-		overlap, _ := engine.ParseOverlap(s.Overlap) // the engine has written the name
-		list = append(list, Reminder{s.Type, s.Actor, s.Reminder, s.Method, s.Due, s.Last, every, s.Cron, s.Zone, s.Paused, s.Edited, Overlap(overlap)})
-	}
-	return list, err
-}
-
-// PauseSchedule stops the firings of a reminder until [Admin.UnpauseSchedule], also if it is set
-// again meanwhile.
-func (a *Admin) PauseSchedule(ctx context.Context, typ, id, name string) error {
-	return a.onActor(typ, id, "pause a reminder of", func(op engine.Operator, a engine.Actor) error { return op.PauseReminder(ctx, a, name, true) })
-}
-
-// UnpauseSchedule ends the pause of a reminder. One that repeats goes on with its next time.
-func (a *Admin) UnpauseSchedule(ctx context.Context, typ, id, name string) error {
-	return a.onActor(typ, id, "unpause a reminder of", func(op engine.Operator, a engine.Actor) error { return op.PauseReminder(ctx, a, name, false) })
 }

@@ -29,6 +29,7 @@ const (
 	SubjectIndexed   Subject = "indexed"   // [][]Indexed of each of Actors, which are of Query.Type
 	SubjectActor     Subject = "actor"     // ActorHistory of Query.Type and Query.ID
 	SubjectSchedules Subject = "schedules" // Schedules of Query.Type and Query.Prefix, up to Query.Limit
+	SubjectReminders Subject = "reminders" // up to Query.Limit of [ListedReminder] for Query.Type, behind the cursor From
 	SubjectLimits    Subject = "limits"    // Limits
 	SubjectReleases  Subject = "releases"  // Releases
 	SubjectWorkflows Subject = "workflows" // Workflows, with rates over Window; with Query.Type that workflow, and its steps

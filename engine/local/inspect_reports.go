@@ -64,6 +64,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.views.ActorHistory(ctx, engine.Actor{Type: q.Query.Type, ID: q.Query.ID}, q.All)
 	case engine.SubjectSchedules:
 		return e.schedules(&q.Query, q.Reminders)
+	case engine.SubjectReminders:
+		return e.pageOfReminders(ctx, q.Query.Type, q.From, max(1, q.Query.Limit))
 	case engine.SubjectLimits:
 		return e.limits(), nil
 	case engine.SubjectReleases:

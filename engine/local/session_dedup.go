@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
@@ -17,6 +18,7 @@ type found struct {
 	stored *flow.Pending // is set instead if the invocation is in the ledger
 	moves  uint32        // is ledger.Stored.Moves at the time of the read
 
+	due        time.Time     // of an ended run
 	generation uint64        // is that of a new run, if nothing is kept
 	cancel     *engine.Offer // waits for such a run; nil for none
 }
@@ -66,7 +68,7 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 			return at, err
 		}
 		for _, r := range missing {
-			if looked[r.ID], err = s.e.lookKeyed(r); err != nil {
+			if looked[r.ID], err = s.lookForSender(by, r); err != nil {
 				return 0, err
 			}
 		}

@@ -205,7 +205,7 @@ func (u usher) issue(p *flow.Pending, t ledger.Ticket, ancestors []engine.ID) (e
 	} else if t.Limit != "" {
 		refusal = u.refuseChild(p, t.Pool, ancestors)
 	} else {
-		refusal, flags = u.skipFiring(p, t.Pool), record.FlagStopped
+		refusal, flags = u.skipFiring(p, t.Pool), record.FlagStopped|record.FlagSkipped
 	}
 	if refusal == nil {
 		if err = u.record(p, t); err == nil {

@@ -89,7 +89,7 @@ func (e *Engine) lookRun(id engine.ID, l *found) (err error) {
 	}
 	ended, err := e.ledger.EndedRun(id)
 	if ended != nil {
-		l.EndedRecord = *e.recordOfRun(ended)
+		l.EndedRecord, l.due = *e.recordOfRun(ended), ended.Request.NotBefore
 	}
 	return err
 }

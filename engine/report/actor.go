@@ -119,7 +119,8 @@ type Schedule struct {
 	Zone     string          `json:"zone,omitempty"`
 	Misfire  string          `json:"misfire,omitempty"`
 	Overlap  string          `json:"overlap,omitempty"`
-	Last     time.Time       `json:"last,omitzero"` // when the last firing was due
+	Within   string          `json:"within,omitempty"` // from each firing to its deadline
+	Last     time.Time       `json:"last,omitzero"`    // when the last firing was due
 	Paused   bool            `json:"paused,omitempty"`
 	Edited   bool            `json:"edited,omitempty"` // by an operator
 	Input    json.RawMessage `json:"input,omitempty"`

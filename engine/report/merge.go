@@ -39,6 +39,7 @@ var mergers = map[engine.Subject]merger{
 	engine.SubjectSearch:    decoding(mergeMatches),
 	engine.SubjectRetention: decoding(mergeRetention),
 	engine.SubjectIndexes:   decoding(mergeIndexes),
+	engine.SubjectReminders: decoding(mergeReminders),
 	engine.SubjectSchedules: decoding(mergeSchedules),
 	engine.SubjectLimits:    decoding(mergeLimits),
 	engine.SubjectReleases:  decoding(mergeReleases),
@@ -219,6 +220,10 @@ func mergeSchedules(q *engine.Inquiry, parts []Schedules) Schedules {
 	})
 	sum.Items = sum.Items[:min(len(sum.Items), max(1, q.Query.Limit))]
 	return sum
+}
+
+func mergeReminders(q *engine.Inquiry, parts [][]engine.ListedReminder) []engine.ListedReminder {
+	return engine.FirstReminders(slices.Concat(parts...), q.Query.Limit)
 }
 
 // mergeUses chooses among the samples of the shards as a shard chooses among its values, and within the same bounds.

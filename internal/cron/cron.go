@@ -37,6 +37,32 @@ func Next(expression, zone string, after time.Time) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
+	if t := nextIn(place, times, after); !t.IsZero() {
+		return t, nil
+	}
+	return time.Time{}, fmt.Errorf("the cron expression %q has no next time", expression)
+}
+
+// Between returns the first times of an expression in the range from one time up to, but not including, another. Calendar months
+// also count back from their beginning.
+func Between(expression, zone string, from, until time.Time, limit int) (list []time.Time, _ error) {
+	place, badZone := load(zone)
+	times, err := parse(expression)
+	if err = cmp.Or(badZone, err); err != nil {
+		return nil, err
+	}
+	if m, ok := times.(months); ok {
+		m.countsBack = true
+		times = m
+	}
+	for t := nextIn(place, times, from.Add(-1)); !t.IsZero() && t.Before(until) && len(list) < limit; t = nextIn(place, times, t) {
+		list = append(list, t)
+	}
+	return list, nil
+}
+
+// nextIn returns the zero time if there is no next time.
+func nextIn(place *zone, times parser.Schedule, after time.Time) time.Time {
 	hourly := everyHour(times)
 	// Each round searches one period in which the zone has the same offset.
 	for from := place.in(after.Truncate(time.Second).Add(time.Second)); ; {
@@ -46,10 +72,10 @@ func Next(expression, zone string, after time.Time) (time.Time, error) {
 			clock = shown // where the clock of the period before has stopped
 		}
 		if clock = times.Next(clock.Add(-time.Second)); clock.IsZero() {
-			return time.Time{}, fmt.Errorf("the cron expression %q has no next time", expression)
+			return time.Time{}
 		}
 		if t := from.Add(max(0, clock.Sub(wall(from)))); end.IsZero() || t.Before(end) {
-			return t, nil
+			return t
 		}
 		from = place.in(end)
 	}

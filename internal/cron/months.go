@@ -24,11 +24,19 @@ func Months(n int, zone string, from time.Time) (string, error) {
 	return expression, err
 }
 
+// BeginsAt reports whether an expression counts calendar months from the second that the clocks of a zone show at t.
+func BeginsAt(expression, zone string, t time.Time) bool {
+	m, malformed := parseMonths(expression)
+	place, err := load(zone)
+	return malformed == nil && err == nil && place.in(t).Format(wallForm) == m.first.Format(wallForm)
+}
+
 // months is a schedule on a wall clock. Each time is computed from the first, so a short month
 // does not shift the later ones.
 type months struct {
-	n     int
-	first time.Time
+	n          int
+	first      time.Time
+	countsBack bool // there are times before first too
 }
 
 func byMonths(expression string) bool { return strings.HasPrefix(expression, "@every ") }
@@ -50,7 +58,10 @@ func parseMonths(expression string) (m months, err error) {
 // Next returns the first time after t.
 func (m months) Next(t time.Time) time.Time {
 	year, month, day := m.first.Date()
-	passed := max(0, 12*(t.Year()-year)+int(t.Month()-month))
+	passed := 12*(t.Year()-year) + int(t.Month()-month)
+	if !m.countsBack {
+		passed = max(0, passed)
+	}
 	for k := passed / m.n * m.n; ; k += m.n {
 		start := time.Date(year, month+time.Month(k), 1, m.first.Hour(), m.first.Minute(), m.first.Second(), 0, time.UTC)
 		if next := start.AddDate(0, 0, min(day, start.AddDate(0, 1, -1).Day())-1); next.After(t) {

@@ -250,6 +250,9 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 		p.req.StartToken = call.startToken
 		c.session.Origin().AsStart(&p.req)
 	}
+	if call.isNamedFiring() {
+		p.req.Actor, p.req.ID = call.To, c.session.Origin().RunID(call.To)
+	}
 	p.req.Reminder = "" // a firing by hand outlasts its reminder
 	p.id = p.req.ID
 }

@@ -74,7 +74,7 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 	if ch.Remove {
 		return nil
 	}
-	if err := c.checkOverlap(&ch.Reminder); err != nil {
+	if err := cmp.Or(c.checkOverlap(&ch.Reminder), c.checkFiringDeadline(&ch.Reminder)); err != nil {
 		return err
 	}
 	if ch.Repeats() && ch.Due.Year() < earliestYear {
@@ -147,7 +147,7 @@ func comesFrom(r, set *engine.Reminder) bool {
 	}
 	late := r.Due.Sub(set.Due)
 	return r.Method == set.Method && r.Every == set.Every && r.Cron == set.Cron && r.Zone == set.Zone &&
-		r.Misfire == set.Misfire && r.Overlap == set.Overlap && bytes.Equal(r.Payload, set.Payload) &&
+		r.Misfire == set.Misfire && r.Overlap == set.Overlap && r.Within == set.Within && bytes.Equal(r.Payload, set.Payload) &&
 		(late == 0 || set.Cron != "" || late > 0 && set.Every > 0 && late%set.Every == 0)
 }
 

@@ -2,9 +2,7 @@ package dispatch
 
 import (
 	"cmp"
-	"context"
 	"errors"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -73,11 +71,6 @@ func (c *Component) releaseOf(r *engine.Reminder) string {
 		return r.Release
 	}
 	return c.cfg.Version
-}
-
-// Fire makes a firing of a reminder by hand, for a due time. If the reminder is that of a workflow, the answer says whether a run has begun.
-func (c *Component) Fire(ctx context.Context, r *engine.Reminder, due time.Time) (Started, error) {
-	return c.Start(ctx, Call{To: r.Actor, Method: r.Method, Payload: r.Payload, NotBefore: due, Person: engine.PersonOf(ctx), fires: r})
 }
 
 // hasOldInput returns replay.Run.HasOldInput. An input that has waited for a time, as that of a schedule, may be older than all known releases.

@@ -32,6 +32,7 @@ const (
 	TriesFinish                   // an undo does not overtake its action, and a value that the code has not got is undone or reported
 	LateEndings                   // the ending of a try counts after its time-out, if the code has not noticed that time-out
 	LongerWaits                   // the wait that a server names only lengthens the wait of the policy
+	SchedulesInActs               // the code of a workflow cannot list or pause schedules without a record
 	OwnInputs                     // each try gets its own copy of the input
 	StatedKeyLife                 // the stated life of a key also holds for an action that has saved progress
 	DeclaredAnswers               // a declared error fails a run, any other error parks the run, and a release then tries its step again
@@ -65,6 +66,7 @@ var since = [rules]Number{
 	TriesFinish:       3,
 	LateEndings:       3,
 	LongerWaits:       3,
+	SchedulesInActs:   3,
 	OwnInputs:         3,
 	StatedKeyLife:     3,
 	DeclaredAnswers:   3,

@@ -104,6 +104,22 @@ func (f *fake) Call(_ context.Context, c dispatch.Call) (*engine.Outcome, error)
 
 func (f *fake) Remind(context.Context, engine.ReminderChange) error { return f.refuse }
 
+func (f *fake) Reminder(_ context.Context, a engine.Actor, name string) (*engine.Reminder, error) {
+	return nil, engine.NoReminder(a, name)
+}
+
+func (f *fake) PageOfReminders(context.Context, string, string, int) ([]engine.Reminder, string, error) {
+	return nil, "", f.refuse
+}
+
+func (f *fake) Trigger(context.Context, engine.Actor, string, string) (dispatch.Triggered, error) {
+	return dispatch.Triggered{}, f.refuse
+}
+
+func (f *fake) Backfill(context.Context, dispatch.Backfill) (dispatch.Backfilled, error) {
+	return dispatch.Backfilled{}, f.refuse
+}
+
 func (f *fake) Holders(context.Context, engine.Actor) ([]engine.ID, error) { return nil, f.refuse }
 
 func (f *fake) Stop(context.Context, []engine.ID, string) error { return f.refuse }

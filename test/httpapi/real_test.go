@@ -187,6 +187,12 @@ func TestRemindersOverREST(t *testing.T) {
 	do(404, "PUT", a+"/reminders/tick", `{"method": "Ad"}`)
 	do(400, "PUT", a+"/reminders/tick", `{"method": "Add", "every": "soon"}`)
 	do(400, "PUT", a+"/reminders/tick", `{"method": "Add", "misfire": "maybe"}`)
+	do(400, "POST", a+"/reminders/tick/backfill", `{"from": "1d"}`)
+	do(400, "GET", "/v1/reminders?cursor=x", "")
+	first, _ := do(202, "POST", a+"/reminders/tick/run", "", "Idempotency-Key: k")
+	if again, _ := do(202, "POST", a+"/reminders/tick/run", "", "Idempotency-Key: k"); again != first {
+		t.Errorf("one key fires %s and %s", first, again)
+	}
 	do(204, "DELETE", a+"/reminders/tick", "")
 	do(404, "GET", a+"/reminders/tick", "")
 	if got, _ := do(200, "GET", a+"/reminders", ""); got != `{"items":[]}` {

@@ -31,6 +31,7 @@ var rules = map[engine.Subject]rule{
 	engine.SubjectUses:      operator.merged,
 	engine.SubjectCounts:    operator.view,
 	engine.SubjectActors:    operator.view,
+	engine.SubjectReminders: operator.merged,
 	engine.SubjectSchedules: operator.view,
 	engine.SubjectHistory:   operator.ofInvocation,
 	engine.SubjectSteps:     operator.ofInvocation,

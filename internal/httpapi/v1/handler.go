@@ -33,7 +33,6 @@ type Runtime interface {
 	// Tell returns when the request is committed.
 	Tell(ctx context.Context, c dispatch.Call) (engine.ID, error)
 	// SendStart records the start of a workflow, and returns the wait for its answer.
-	Fire(ctx context.Context, r *engine.Reminder, due time.Time) (dispatch.Started, error)
 	SendStart(ctx context.Context, c dispatch.Call) (func(context.Context) (dispatch.Started, error), error)
 	Offer(ctx context.Context, o dispatch.Offer) error
 	// SendRequest records an offer, and returns the wait for its reply.
@@ -44,6 +43,14 @@ type Runtime interface {
 	Call(ctx context.Context, c dispatch.Call) (*engine.Outcome, error)
 	// Remind sets or removes a reminder, and returns when that is committed.
 	Remind(ctx context.Context, ch engine.ReminderChange) error
+	// Reminder returns one reminder, or ErrNotFound.
+	Reminder(ctx context.Context, a engine.Actor, name string) (*engine.Reminder, error)
+	// PageOfReminders returns reminders of a type, and the cursor of the next page.
+	PageOfReminders(ctx context.Context, typ, cursor string, limit int) ([]engine.Reminder, string, error)
+	// Trigger fires a reminder now.
+	Trigger(ctx context.Context, a engine.Actor, name, key string) (dispatch.Triggered, error)
+	// Backfill starts the firings of a range that have no run.
+	Backfill(ctx context.Context, b dispatch.Backfill) (dispatch.Backfilled, error)
 	// Read runs a read-only method on recorded state.
 	Read(ctx context.Context, c dispatch.Call) (*engine.Outcome, error)
 	// Holders returns the invocations that a cancel of an actor is for.

@@ -25,6 +25,7 @@ type Reminder struct {
 	Zone    string          `json:"zone,omitempty"` // of cron; empty: UTC
 	Misfire string          `json:"misfire,omitempty"`
 	Overlap string          `json:"overlap,omitempty"`
+	Within  string          `json:"within,omitempty"` // from each firing to its deadline
 	Paused  bool            `json:"paused,omitempty"`
 	Edited  bool            `json:"edited,omitempty"` // it was set over this API
 }
@@ -41,12 +42,16 @@ type SetReminder struct {
 	Zone    string          `json:"zone,omitempty"`    // of cron; empty: UTC
 	Misfire string          `json:"misfire,omitempty"` // once (the default), all, none
 	Overlap string          `json:"overlap,omitempty"` // allow, skip or wait; empty: as before, also with a method
+	Within  string          `json:"within,omitempty"`  // from each firing to its deadline; 0: none; empty: as before
 }
 
 func reminderOf(r *engine.Reminder) Reminder {
 	out := Reminder{
 		Name: r.Name, Method: r.Method, Input: view.JSON(r.Payload), Next: r.Next(), Last: r.Last,
 		Cron: r.Cron, Zone: r.Zone, Misfire: r.Misfire.Name(), Overlap: r.Overlap.Name(), Paused: r.Paused, Edited: r.Edited,
+	}
+	if r.Within > 0 {
+		out.Within = r.Within.String()
 	}
 	if r.Every > 0 {
 		out.Every = r.Every.String()
@@ -69,13 +74,7 @@ func (h *Handler) reminders(w http.ResponseWriter, r *http.Request) error {
 
 // namedReminder returns the reminder of the request's path.
 func (h *Handler) namedReminder(r *http.Request) (*engine.Reminder, error) {
-	rs, err := h.rt.Session().Reminders(r.Context(), actorOf(r))
-	for i := range rs {
-		if rs[i].Name == r.PathValue("name") {
-			return &rs[i], nil
-		}
-	}
-	return nil, cmp.Or(err, engine.NoReminder(actorOf(r), r.PathValue("name")))
+	return h.rt.Reminder(r.Context(), actorOf(r), r.PathValue("name"))
 }
 
 // reminder serves GET .../reminders/{name}.
@@ -85,19 +84,6 @@ func (h *Handler) reminder(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return respond(w, http.StatusOK, reminderOf(x))
-}
-
-// runReminder serves POST .../reminders/{name}/run.
-func (h *Handler) runReminder(w http.ResponseWriter, r *http.Request) error {
-	x, err := h.namedReminder(r)
-	if err != nil {
-		return err
-	}
-	fired, err := h.rt.Fire(r.Context(), x, time.Now())
-	if err != nil {
-		return err
-	}
-	return respond(w, http.StatusAccepted, Accepted{ID: fired.ID.String()})
 }
 
 // pauseReminder serves POST .../reminders/{name}/pause and unpause.
@@ -118,11 +104,15 @@ func (h *Handler) remind(w http.ResponseWriter, r *http.Request) error {
 	if err = cmp.Or(body(r, &in), err); err != nil {
 		return err
 	}
-	ctx := r.Context()
+	ctx, release := r.Context(), ""
 	switch old, err := h.namedReminder(r); {
 	case err == nil:
 		in.complete(old)
 		in.keepOverlap(old)
+		in.Within = cmp.Or(in.Within, reminderOf(old).Within)
+		if in.Method == old.Method { // an operator who edits an input starts from the fields of that release
+			release = old.Release
+		}
 		ctx = dispatch.WithLabels(ctx, cmp.Or(dispatch.LabelsOf(ctx), old.Labels))
 	case !errors.Is(err, engine.ErrNotFound):
 		return err
@@ -132,7 +122,10 @@ func (h *Handler) remind(w http.ResponseWriter, r *http.Request) error {
 	if _, err := h.methodOf(a.Type, in.Method); err != nil {
 		return err
 	}
-	ch := engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: r.PathValue("name"), Method: in.Method, Payload: in.Input, Edited: true}}
+	ch := engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: r.PathValue("name"), Method: in.Method, Payload: in.Input, Release: release, Edited: true}}
+	if ch.Within, err = duration(cmp.Or(in.Within, "0")); err != nil {
+		return problem(CodeBadRequest, "within=%s: use a duration such as 90s or 1h, or 0 for no deadline", in.Within)
+	}
 	if err := in.setTimes(&ch.Reminder); err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ var sights = map[string]sight{
 	"/v1/workflows": document, "/v1/releases": document, "/v1/offers": document, "/v1/history": document, "/v1/indexes": document, "/v1/actors:count": rawPayload,
 	"/v1/actors": document, "/v1/actors/{type}/{id}": document, "/v1/actors/{type}/{id}/history": document,
 	"/v1/actors/{type}/{id}/state": document, "/v1/actors/{type}/{id}/subscriptions": document,
-	"/v1/actors/{type}/{id}/reminders": document, "/v1/actors/{type}/{id}/reminders/{name}": document,
+	"/v1/reminders": document, "/v1/actors/{type}/{id}/reminders": document, "/v1/actors/{type}/{id}/reminders/{name}": document,
 
 	"/v1/actors/{type}/{id}/follow/{log}": rawPayload,
 	"/v1/invocations/{inv}/outcome":       rawPayload,

@@ -117,6 +117,7 @@ const (
 
 	// Faults of the places of runs. The programs whose runs take turns refute them.
 	FreedBeforeUndos   // a run gives its places up while its undos or children are open
+	BackfillRepeats    // a backfill replaces each ended firing, not only a skipped one
 	RedoneWithoutPlace // a run that has ended goes on after a redo without a place
 	TakenUnloaded      // after an opening, the places that were taken are free
 	NeverFreed         // a run whose undos have been open keeps its places for good
@@ -144,7 +145,7 @@ var names = [end]string{
 	"shown-unconfirmed", "shown-uncleared", "opens-visible", "parcel-before-commit", "confirmed-before-commit", "parcel-tells-again",
 	"loss-unnoticed", "copied-unpaused",
 
-	"freed-before-undos", "redone-without-place", "taken-unloaded", "never-freed",
+	"freed-before-undos", "backfill-repeats", "redone-without-place", "taken-unloaded", "never-freed",
 }
 
 // String gives the mutant's name: the words of the semantics, shortened.

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"container/heap"
+	"slices"
 	"strconv"
 	"time"
 
@@ -13,8 +14,9 @@ import (
 
 // Reminders are the durable timers of all actors.
 type Reminders struct {
-	ByActor map[engine.Actor]map[string]*Reminder
-	firings map[ReminderKey][]*Pending // those that are in the flow at their first step, the oldest first
+	ByActor  map[engine.Actor]map[string]*Reminder
+	firings  map[ReminderKey][]*Pending // those that are in the flow at their first step, the oldest first
+	watchers []*func(*Reminder)
 }
 
 // Get returns a reminder, or nil.
@@ -25,6 +27,17 @@ func (rs *Reminders) add(r *Reminder) {
 		rs.ByActor[r.Actor] = map[string]*Reminder{}
 	}
 	rs.ByActor[r.Actor][r.Name] = r
+	for _, see := range rs.watchers {
+		(*see)(r)
+	}
+}
+
+// Watch calls see for each reminder that is set or comes into memory, until stop is called. All three need the engine's mutex.
+func (rs *Reminders) Watch(see func(*Reminder)) (stop func()) {
+	rs.watchers = append(rs.watchers, &see)
+	return func() {
+		rs.watchers = slices.DeleteFunc(rs.watchers, func(w *func(*Reminder)) bool { return w == &see })
+	}
 }
 
 func (rs *Reminders) remove(r *Reminder) {
@@ -282,6 +295,9 @@ func (it DueItem) Schedule() report.Schedule {
 	s := report.Schedule{Name: report.Name{Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method}, Reminder: r.Name, Due: it.When, Input: r.Payload}
 	s.Misfire, s.Last, s.Paused, s.Edited = r.Misfire.Name(), r.Last, r.Paused, r.Edited
 	s.Cron, s.Zone, s.Overlap = r.Cron, r.Zone, r.Overlap.Name()
+	if r.Within > 0 {
+		s.Within = r.Within.String()
+	}
 	if r.Every > 0 {
 		s.Every = r.Every.String()
 	}

@@ -58,7 +58,12 @@ type Reminder struct {
 
 // Reminders is Delayed for reminders.
 func (r Reader) Reminders(ctx context.Context, a engine.Actor) iter.Seq2[Reminder, error] {
-	return each(ctx, r, mapReminders, partsKey(a.Type, a.ID), "", largePage, func(c engine.Cell) (Reminder, error) {
+	return r.RemindersFrom(ctx, a, "")
+}
+
+// RemindersFrom is Reminders from a key on, in the order of the keys.
+func (r Reader) RemindersFrom(ctx context.Context, a engine.Actor, from ReminderKey) iter.Seq2[Reminder, error] {
+	return each(ctx, r, mapReminders, partsKey(a.Type, a.ID), string(from), largePage, func(c engine.Cell) (Reminder, error) {
 		return Reminder{ReminderKey(c.Entry), c.Value}, nil
 	})
 }

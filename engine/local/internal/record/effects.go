@@ -90,6 +90,9 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 	if c.Overlap != engine.OverlapAllow {
 		w.GuardPlaces()
 	}
+	if c.Within != 0 {
+		w.GuardAtMostOnce()
+	}
 	at := w.Open(OpReminder)
 	w.Actor(1, c.Actor)
 	w.Str(3, c.Name)

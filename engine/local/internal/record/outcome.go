@@ -20,7 +20,11 @@ const (
 	FlagStopped              // an error of an invocation for which a cancel holds
 	FlagEvents               // the step of a run leaves events behind: see flow.Flow.LeavesEvents
 	FlagNoEffect             // see engine.Effects.NoEffect
+	FlagSkipped              // a firing that its schedule has skipped for overlap
 )
+
+// patchedFlags are the flags that fit the byte of Patch. The others have their own field, which a build of format 46 skips.
+const patchedFlags = 1<<7 - 1
 
 // Ending is an outcome as it is recorded.
 type Ending struct {
@@ -78,7 +82,7 @@ func (w *Encoder) Outcome(op protowire.Number, x *Ending) {
 	at := w.Open(op)
 	b := putFixed(putID(w.Buf, 1, x.ID), 4, 0)
 	w.Asked = len(b) - 8
-	b = append(b, 10<<3|byte(protowire.VarintType), byte(x.Flags)) // one byte, see patch
+	b = append(b, 10<<3|byte(protowire.VarintType), byte(x.Flags&patchedFlags)) // one byte, see patch
 	b = PutUint(b, 3, uint64(x.Step))
 	w.Buf = putTime(b, 5, x.Ended)
 	w.OutcomeBody(x.Outcome)
@@ -88,6 +92,7 @@ func (w *Encoder) Outcome(op protowire.Number, x *Ending) {
 	w.Buf = PutUint(PutUint(PutUint(w.Buf, 11, uint64(x.Earlier)), 12, uint64(x.Lost)), 13, uint64(x.Ran))
 	w.Uint(14, uint64(x.Keep))
 	w.Uint(80, x.StartToken)
+	w.Uint(95, x.Flags&^patchedFlags)
 	w.Shut(at)
 }
 
@@ -111,7 +116,7 @@ func (w *Encoder) OutcomeBody(o *engine.Outcome) {
 func (w *Encoder) Patch(asked engine.Position, flags uint64) {
 	if w.Asked != 0 {
 		binary.LittleEndian.PutUint64(w.Buf[w.Asked:], uint64(asked))
-		w.Buf[w.Asked+9] = byte(flags)
+		w.Buf[w.Asked+9] = byte(flags & patchedFlags)
 	}
 }
 
@@ -187,6 +192,8 @@ func (x *OutcomeOp) Peek(b []byte) error {
 			x.StartToken = d.Num
 		case 10:
 			x.Flags = d.Num
+		case 95:
+			x.Flags |= d.Num
 		case 11:
 			x.Earlier = uint32(d.Num)
 		case 12:

@@ -53,6 +53,18 @@ func (c *Client) OnReminder(ctx context.Context, a engine.Actor, name, verb stri
 	return err
 }
 
+// Backfill starts the firings of a range that have no run.
+func (c *Client) Backfill(ctx context.Context, a engine.Actor, name string, in v1.Backfill) (done v1.Backfilled, _ error) {
+	b, err := json.Marshal(in)
+	if err != nil {
+		return done, fmt.Errorf("encode backfill: %w", err)
+	}
+	if _, b, err = c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/reminders/"+v1.Segment(name)+"/backfill", nil, nil, b); err == nil {
+		err = decode(b, &done)
+	}
+	return done, err
+}
+
 // Unremind removes a reminder.
 func (c *Client) Unremind(ctx context.Context, a engine.Actor, name string) error {
 	_, _, err := c.do(ctx, http.MethodDelete, v1.ActorPath(a)+"/reminders/"+v1.Segment(name), nil, nil, nil)

@@ -55,6 +55,7 @@ func (c *Client) Tell(ctx context.Context, t Target, input []byte, key string, a
 	if !at.IsZero() {
 		query.Set("at", at.UTC().Format(time.RFC3339Nano))
 	}
+	t.Labels.SetHeader(header)
 	path := t.path("tell")
 	if t.NewRun {
 		path = "/v1/workflows/" + v1.Segment(t.Type) + "/" + v1.Segment(t.ID) + "/runs"

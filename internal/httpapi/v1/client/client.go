@@ -206,6 +206,7 @@ type Target struct {
 	Type, ID, Method string
 	Within           time.Duration // until the deadline of the invocation; zero for none
 	NewRun           bool          // a Tell to a workflow begins a new run if the last run has ended
+	Labels           engine.Labels // of a Tell
 }
 
 func (t *Target) query() url.Values {

@@ -37,7 +37,7 @@ export function Schedules() {
             <td class="wide second">${clock(s.due)}</td>
             <td><${ActorLink} of=${s} row /></td>
             <td class="medium">${methodName(s.method)}</td>
-            <td class="second">${s.id ? html`<a href=${invocationLink(s.id)}>a delayed tell</a>` : html`<span class="name">reminder ${s.reminder}</span>, ${period(s)}${s.overlap && ', overlap: ' + s.overlap}
+            <td class="second">${s.id ? html`<a href=${invocationLink(s.id)}>a delayed tell</a>` : html`<span class="name">reminder ${s.reminder}</span>, ${period(s)}${s.overlap && ', overlap: ' + s.overlap}${s.within && ', within ' + s.within}
               <p class="third">${[s.last && 'last at ' + clock(s.last), s.edited && 'set by an operator'].filter(Boolean).join(', ')}</p>
               ${s.overlap && html`<${Skipped} of=${s} />`}`}</td>
             <td class="grow wide second"><${Short} of=${s.input} /></td>

@@ -1,0 +1,122 @@
+package pawl
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
+)
+
+// Schedules returns up to limit reminders of all actors of a type, or of any type for "". The next
+// to fire is first, and the paused are last. For a complete list, use [Admin.AllSchedules].
+func (a *Admin) Schedules(ctx context.Context, typ string, limit int) (list []Reminder, err error) {
+	op, err := a.operator()
+	if err = cmp.Or(err, refuseSchedulesInRun(ctx)); err != nil || limit <= 0 {
+		return nil, err
+	}
+	all, err := engine.Inquire[report.Schedules](ctx, op, engine.Inquiry{Subject: engine.SubjectSchedules, Query: engine.Query{Type: typ, Limit: limit}, Reminders: true})
+	for _, s := range all.Items {
+		every, _ := time.ParseDuration(s.Every)      // 0 for none
+		within, _ := time.ParseDuration(s.Within)    // likewise
+		overlap, _ := engine.ParseOverlap(s.Overlap) // the engine has written the name
+		list = append(list, Reminder{s.Type, s.Actor, s.Reminder, s.Method, s.Due, s.Last, every, s.Cron, s.Zone, s.Paused, s.Edited, Overlap(overlap), within})
+	}
+	return list, err
+}
+
+// AllSchedules iterates over the reminders of a workflow or an actor type, or of any type for "", sorted by type, id and name. A
+// reminder that exists throughout comes exactly once, even if it fires or changes meanwhile. An error ends the iteration.
+func (a *Admin) AllSchedules(ctx context.Context, typ string) iter.Seq2[Reminder, error] {
+	return func(yield func(Reminder, error) bool) {
+		comp, err := a.componentForSchedules(ctx)
+		for cursor, more := "", true; more && err == nil; more = cursor != "" {
+			var page []engine.Reminder
+			page, cursor, err = comp.PageOfReminders(ctx, typ, cursor, dispatch.RemindersPerPage)
+			for i := 0; i < len(page) && err == nil; i++ {
+				if !yield(reminderOf(&page[i]), nil) {
+					return
+				}
+			}
+		}
+		if err != nil {
+			yield(Reminder{}, fmt.Errorf("list reminders: %w", err))
+		}
+	}
+}
+
+// PauseSchedule stops the firings of a reminder until [Admin.UnpauseSchedule], also if it is set
+// again meanwhile. A workflow calls the methods of Admin for schedules in an action.
+func (a *Admin) PauseSchedule(ctx context.Context, typ, id, name string) error {
+	if err := refuseSchedulesInRun(ctx); err != nil {
+		return err
+	}
+	return a.onActor(typ, id, "pause a reminder of", func(op engine.Operator, a engine.Actor) error { return op.PauseReminder(ctx, a, name, true) })
+}
+
+// UnpauseSchedule ends the pause of a reminder. One that repeats goes on with its next time.
+func (a *Admin) UnpauseSchedule(ctx context.Context, typ, id, name string) error {
+	if err := refuseSchedulesInRun(ctx); err != nil {
+		return err
+	}
+	return a.onActor(typ, id, "unpause a reminder of", func(op engine.Operator, a engine.Actor) error { return op.PauseReminder(ctx, a, name, false) })
+}
+
+// TriggerSchedule fires a reminder now, besides its times and also during a pause. The firing obeys [Overlap] and limits. For a
+// workflow, TriggerSchedule returns the id of the run. Triggers with the same key fire once, for as long as that run keeps its id.
+// With the key "", each call fires, so pass a key in code that can run again, such as [StepID] in an action.
+func (a *Admin) TriggerSchedule(ctx context.Context, typ, id, name, key string) (run string, _ error) {
+	comp, err := a.componentForSchedules(ctx)
+	if err != nil {
+		return "", err
+	}
+	fired, err := comp.Trigger(ctx, engine.Actor{Type: typ, ID: id}, name, cmp.Or(key, comp.Session().NewID().String()))
+	return fired.Run, err
+}
+
+// BackfillSchedule starts a run for each time of a workflow's schedule from one time up to, but not including, another. It returns the ids
+// of the runs that it has started, and of those that it has found. After an error, repeat the call to start the rest.
+//
+// A firing that was skipped for overlap gets a new run, and so does a firing whose run has lost its id after [Keep]. Unless the schedule
+// has [OverlapAllow], the runs take turns in the order of their times. The error is [ErrBadPayload] for a range with a firing in the future
+// or with over 1,000 firings, and for a reminder that fires once or tells an actor.
+func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from, until time.Time) (started, found []string, _ error) {
+	comp, err := a.componentForSchedules(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	done, err := comp.Backfill(ctx, dispatch.Backfill{Actor: engine.Actor{Type: typ, ID: id}, Name: name, From: from, Until: until})
+	return done.Started, done.Found, err
+}
+
+// componentForSchedules is component for a call that the code of a workflow must not make in any edition.
+func (a *Admin) componentForSchedules(ctx context.Context) (*dispatch.Component, error) {
+	if runOf(ctx) != nil {
+		return nil, misuse(ErrBadMethod, dispatch.ErrScheduleInWorkflow)
+	}
+	return a.component()
+}
+
+// refuseSchedulesInRun is the check for the calls that older editions allow in the code of a workflow.
+func refuseSchedulesInRun(ctx context.Context) error {
+	if runOf(ctx) != nil && dispatch.From(ctx).Edition().Has(edition.SchedulesInActs) {
+		return misuse(ErrBadMethod, dispatch.ErrScheduleInWorkflow)
+	}
+	return nil
+}
+
+// originOfSchedules is originOf for [Schedules]. An action reads as a client does.
+func originOfSchedules(ctx context.Context) (origin, error) {
+	if actionOf(ctx) != nil {
+		return originOfView(ctx)
+	}
+	if err := refuseSchedulesInRun(ctx); err != nil {
+		return origin{}, err
+	}
+	return originOf(ctx)
+}
