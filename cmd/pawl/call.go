@@ -80,6 +80,7 @@ func (c *commands) startCommand() *cobra.Command {
 		Use:   "start WORKFLOW/ID [JSON|@file|-]",
 		Short: "Start the run of a workflow, unless there is one",
 		Example: `  pawl start trial/ann '"ann@example.org"'
+  pawl start claim/17 2500 --label tenant=acme
   pawl start subscription/ann '"pro"' --new-run checkout-17
   pawl invocations show trial/ann`,
 		Args: cli.Args(1, 2),
@@ -115,6 +116,7 @@ type told struct {
 func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []string) []string) {
 	var delay, wait, within time.Duration
 	var idOnly, anyway bool
+	labels := labelFlag(cmd)
 	cmd.Flags().DurationVar(&delay, "delay", 0, "begin only after this time")
 	cmd.Flags().DurationVar(&within, "within", 0, "deadline: cancel the invocation this long after its delay")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait this long for the method to end")
@@ -125,7 +127,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 		if err != nil {
 			return err
 		}
-		t.Within, t.NewRun = within, cmd.Flags().Changed("new-run")
+		t.Within, t.Labels, t.NewRun = within, *labels, cmd.Flags().Changed("new-run")
 		if delay < 0 {
 			return cli.Usagef("--delay %s is negative", delay)
 		}

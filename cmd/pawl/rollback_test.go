@@ -224,6 +224,11 @@ func TestRaiseOfFormat(t *testing.T) {
 		"limit": {"ab6a1a8b", 46, func(t *testing.T, url string) {
 			hostRafts(t, url, pawl.LimitRuns(pawl.Limit{Name: "rafts", AtOnce: 1})).Close()
 		}},
+		"within": {"cda0bb5d", 47, func(t *testing.T, url string) {
+			app := hostRafts(t, url)
+			defer app.Close()
+			succeeds(t, pawl.Schedule(app.Context(t.Context()), raft.Ref("ferry"), "hourly", raft.Run, 1, pawl.Every(time.Hour).Within(time.Minute)))
+		}},
 		"overlap": {"ab6a1a8b", 46, func(t *testing.T, url string) {
 			app := hostRafts(t, url)
 			defer app.Close()
@@ -232,6 +237,25 @@ func TestRaiseOfFormat(t *testing.T) {
 	} {
 		t.Run(name+"/directory", r.inDirectory)
 		t.Run(name+"/postgres", func(t *testing.T) { r.onShared(t, pg.URL()+"?schema=by_"+name+"&") })
+	}
+}
+
+// TestSchedulesOnAnOlderServer expects 0.8 to take a backfill, and a refusal of the deadline that 0.8 would ignore.
+func TestSchedulesOnAnOlderServer(t *testing.T) {
+	t.Parallel()
+	_, url := serveWith(t, rig.Released(t, "cda0bb5d"), "--data", t.TempDir()+"/data")
+	app := hostRafts(t, url)
+	defer app.Close()
+	ctx, hourly := app.Context(t.Context()), pawl.Every(time.Hour).Overlap(pawl.OverlapSkip)
+	if err := pawl.Schedule(ctx, raft.Ref("ferry"), "hourly", raft.Run, 1, hourly.Within(time.Minute)); err == nil || !strings.Contains(err.Error(), "upgrade it first") {
+		t.Errorf("a deadline gives %v", err)
+	}
+	succeeds(t, pawl.Schedule(ctx, raft.Ref("ferry"), "hourly", raft.Run, 1, hourly))
+	for _, want := range []int{2, 0} {
+		started, _, err := app.Admin().BackfillSchedule(ctx, string(raft), "ferry", "hourly", time.Unix(0, 0), time.Unix(7200, 0))
+		if len(started) != want || err != nil {
+			t.Errorf("a backfill starts %v, want %d runs: %v", started, want, err)
+		}
 	}
 }
 
