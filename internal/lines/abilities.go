@@ -19,6 +19,7 @@ var Abilities = []string{
 	abilityRetries,
 	abilityLimitRuns,
 	abilityOverlap,
+	abilitySchedules,
 	"live",
 	abilityCancel,
 	"console",

@@ -56,6 +56,9 @@ func (m *Message) reminder() (engine.ReminderChange, error) {
 		return change, err
 	}
 	change.Method, change.Payload, change.Due, change.Every = m.Method, m.Input, m.due(), m.Every.Duration()
+	if change.Within = m.EachWithin.Duration(); m.EachWithin < 0 {
+		return change, errorf(engine.ErrBadMethod, "the option within of the schedule %q is negative", m.Name)
+	}
 	var err error
 	if change.Misfire, err = engine.ParseMisfire(m.Misfire); err != nil {
 		return change, errorf(engine.ErrBadMethod, "the schedule %q: %w", m.Name, err)

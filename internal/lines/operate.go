@@ -24,6 +24,11 @@ var operations = map[string]operation{
 	"steps": withInput(stepsOfRun),
 	"redo":  withInput(redoRun),
 	"undos": withInput(waitForUndos),
+
+	"schedules":         withInput(listSchedules),
+	"pause_schedule":    withInput(pauseSchedule),
+	"trigger_schedule":  withInput(triggerSchedule),
+	"backfill_schedule": withInput(backfillSchedule),
 }
 
 func operate(c *dispatch.Component, m *Message) waiter {

@@ -184,6 +184,9 @@ type ScheduleOp struct {
 	Zone    string  `json:"zone,omitempty"`
 	Misfire string  `json:"misfire,omitempty"`
 	Overlap string  `json:"overlap,omitempty"`
+
+	// EachWithin has its own name, since the SDK for Java up to 0.8 may send a member within that has no effect.
+	EachWithin Seconds `json:"each_within,omitempty"`
 }
 
 // IdleOp has the members of idle, from either side.

@@ -195,6 +195,9 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 	case "select", "count":
 		return w.beginRead(ctx, m, search(c, m))
 	case "operate":
+		if m.actsOnSchedule() {
+			return nil, errorf(engine.ErrBadMethod, "%w", dispatch.ErrScheduleInWorkflow)
+		}
 		return w.beginRead(ctx, m, operate(c, m))
 	case "status":
 		return w.beginRead(ctx, m, status(c, m))

@@ -68,6 +68,24 @@ class PlacesTest {
     assertEquals(List.of(), List.copyOf(EFFECTS));
   }
 
+  static class Office extends Workflow {
+    public String run() {
+      var acme = ref(Claim.class, "acme");
+      assertEquals(Duration.ofSeconds(90), acme.schedules().get(0).within());
+      assertTrue(assertThrows(PawlError.class, () -> acme.triggerSchedule("s")).getMessage().contains("in an action"));
+      return act("fire", String.class, key -> acme.triggerSchedule("s", "k"));
+    }
+  }
+
+  @Test
+  void aWorkflowTriggersAScheduleOnlyInAnAction() {
+    serve(Office.class);
+    var acme = ref(Claim.class, "acme");
+    acme.target(Claim::run, "s").schedule("s", When.every(Duration.ofHours(1)).within(Duration.ofSeconds(90)));
+    assertEquals(ref(Office.class, "1").start(Office::run).result(), acme.triggerSchedule("s", "k"));
+    assertEquals(1, runs(Claim.class).list().size());
+  }
+
   @Test
   void theAnnotationNeedsItsField() {
     assertTrue(assertThrows(PawlError.class, () -> serve(Mistaken.class)).getMessage().contains("needs the field static final Limit MISSING"));

@@ -235,6 +235,15 @@ public class Suite extends Actor {
     nap.schedule("together", alone.overlap(When.Overlap.ALLOW));
   }
 
+  public String tend() {
+    var of = ref(Flow.class, schedules(Flow.class).get(1).id());
+    of.pauseSchedule("s");
+    String run = of.triggerSchedule("s");
+    var done = of.backfillSchedule("s", Instant.EPOCH, Instant.ofEpochSecond(86_400));
+    of.target(Flow::run, "nap").schedule("s", When.cron("@hourly").within(Duration.ofMinutes(1)));
+    return run + done.started().get(0);
+  }
+
   public void nightly() {
     ref(this).target(Suite::limited).schedule("nightly", When.cron("@daily", "Europe/Vienna").misfire(When.Misfire.NONE));
   }

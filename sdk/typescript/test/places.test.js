@@ -50,6 +50,20 @@ test('firings are skipped while a run is open', async t => {
   await assert.rejects(pawl.schedule('once', { after: '1h', overlap: 'skip' }, claim.ref('s')), /a repeating schedule of a workflow/)
 })
 
+test('a workflow lists schedules, and triggers one only in an action', async t => {
+  const { claim } = await serving(t)
+  const office = pawl.workflow('office', async () => {
+    const [{ every, within, next }] = await pawl.schedules(claim)
+    assert.deepEqual([every, within, next instanceof Date], [3_600_000, 90_000, true])
+    await assert.rejects(pawl.triggerSchedule('s', claim.ref('a')), /in an action/)
+    return await pawl.act('fire', () => pawl.triggerSchedule('s', claim.ref('a'), { key: 'k' }))
+  })
+  await pawl.serve(office)
+  await pawl.schedule('s', { every: '1h', within: '90s' }, claim.ref('a'))
+  assert.equal(await office.ref('1')(), await pawl.triggerSchedule('s', claim.ref('a'), { key: 'k' }))
+  assert.equal((await claim.runs()).length, 1)
+})
+
 test('a number is no limit', () => {
   assert.throws(() => pawl.workflow('claim', () => {}, { limitRuns: 3 }), /needs a limit as its option limitRuns/)
 })

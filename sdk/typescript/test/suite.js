@@ -227,6 +227,14 @@ class Suite extends pawl.Actor {
     pawl.schedule('alone', { cron: '@hourly', overlap: 'skip' }, flow.ref('a'), 'nap')
     pawl.schedule('together', { cron: '@hourly', overlap: 'allow' }, flow.ref('a'), 'nap')
   }
+  async tend() {
+    const of = flow.ref((await pawl.schedules(flow))[1].id)
+    await pawl.pauseSchedule('s', of)
+    const run = await pawl.triggerSchedule('s', of)
+    const { started } = await pawl.backfillSchedule('s', of, new Date(0), new Date(86_400_000))
+    pawl.schedule('s', { cron: '@hourly', within: '1m' }, of, 'nap')
+    return run + started[0]
+  }
   nightly() {
     pawl.schedule('nightly', { cron: '@daily', zone: 'Europe/Vienna', misfire: 'none' }, this.limited)
   }

@@ -142,6 +142,11 @@ public final class Pawl {
     return new Runs(workflow);
   }
 
+  /** Lists all schedules of a workflow, by id and name. See also {@link Ref#schedules}. */
+  public static List<ScheduleInfo> schedules(Class<? extends Workflow> workflow) {
+    return Schedules.list(Shape.nameOf(workflow), null);
+  }
+
   /**
    * Sets a label of the present run of a {@link Workflow}, by which lists find the run. Null or "" removes the label. A label is no step, so a
    * release may add it for open runs. It is not passed on. A run may use 32 keys, and a key or a value has at most 256 bytes.

@@ -2,6 +2,7 @@ package pawl;
 
 import java.io.Serializable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
@@ -260,6 +261,39 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   /** Removes a schedule of this actor. */
   public void unschedule(String name) {
     Context.change(Message.of("unschedule").with("name", name).with("to", to()));
+  }
+
+  /** Lists the schedules of this reference by name. A workflow records the list, and makes the other calls on schedules in an action. */
+  public List<ScheduleInfo> schedules() {
+    return Schedules.list(actorType().name, id);
+  }
+
+  /** Stops the firings of a schedule until {@link #unpauseSchedule}, also if it is set again meanwhile. It throws not_found if there is no such schedule. */
+  public void pauseSchedule(String name) {
+    Schedules.pause(this, name, true);
+  }
+
+  /** Lets a paused schedule go on with its next time. */
+  public void unpauseSchedule(String name) {
+    Schedules.pause(this, name, false);
+  }
+
+  /** Fires a schedule now, also during a pause, and returns the id of the run, or "" for an actor's method. The firing obeys overlap and limits. */
+  public String triggerSchedule(String name) {
+    return Schedules.trigger(this, name, Schedules.newKey());
+  }
+
+  /** Triggers with the same key fire once, so pass a key in code that can run again, such as an action. */
+  public String triggerSchedule(String name, String key) {
+    return Schedules.trigger(this, name, key);
+  }
+
+  /**
+   * Starts a run for each time of a workflow's schedule from one time up to, but not including, another. A firing that has a run is left out,
+   * unless it was skipped or its {@link Keep} is over. It throws bad_payload for a range with a firing in the future, or with over 1,000 firings.
+   */
+  public Backfilled backfillSchedule(String name, Instant from, Instant until) {
+    return Schedules.backfill(this, name, from, until);
   }
 
   ActorType actorType() {

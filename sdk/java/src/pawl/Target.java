@@ -33,7 +33,7 @@ public final class Target<O, X extends Exception> {
 
   /**
    * Returns this target with a deadline for a call, a start or a tell, counted from the end of its delay. The invocation is
-   * then cancelled: see {@link Invocation#cancel}.
+   * then cancelled: see {@link Invocation#cancel}. A schedule takes its deadline from {@link When#within}.
    */
   public Target<O, X> within(Duration deadline) {
     var shortest = Duration.ofMillis(1); // zero is no deadline
@@ -212,6 +212,7 @@ public final class Target<O, X extends Exception> {
   public void schedule(String name, When when) {
     if (when.members.has("months")) Context.need("retries");
     if (when.members.has("overlap")) Context.need("overlap");
+    if (when.members.has("each_within")) Context.need("schedules");
     Context.change(message("schedule").with("name", name).with(when.members));
   }
 

@@ -58,6 +58,11 @@ public final class When {
     return new When(new Message().with(members).with("misfire", misfire.name().toLowerCase(Locale.ROOT)));
   }
 
+  /** Gives each firing a deadline. It counts from the moment at which the firing is made, and includes the wait for an earlier run or a limit. */
+  public When within(Duration deadline) {
+    return new When(new Message().with(members).with("each_within", deadline));
+  }
+
   /** The default is ALLOW. */
   public When overlap(Overlap overlap) {
     var changed = new Message().with(members).with("overlap", overlap.name().toLowerCase(Locale.ROOT));

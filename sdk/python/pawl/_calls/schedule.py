@@ -61,14 +61,17 @@ Overlap = Literal["allow", "skip", "wait"]
 
 @overload
 def schedule(
-    name: str, when: When, method: Callable[[], object], /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow"
+    name: str, when: When, method: Callable[[], object], /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow",
+    within: Duration | None = None,
 ) -> Done: ...
 @overload
 def schedule(
-    name: str, when: When, method: Callable[[I], object], input: I, /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow"
+    name: str, when: When, method: Callable[[I], object], input: I, /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow",
+    within: Duration | None = None,
 ) -> Done: ...
 def schedule(
-    name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow"
+    name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow",
+    within: Duration | None = None,
 ) -> Done:
     """Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing.
 
@@ -77,6 +80,9 @@ def schedule(
 
     Overlap says what a firing of a workflow does while an earlier run of the schedule, or its undo, is open. A skipped firing is a run
     that ends as canceled. While one firing waits, further firings are skipped, except with misfire="all".
+
+    Within is a deadline for each firing. It counts from the moment at which the firing is made, and includes the wait
+    for an earlier run or a limit.
     """
     m = {"op": "schedule", "name": text("the name of a schedule", name), **target_of(method).members(input)}
     if zone:
@@ -86,6 +92,9 @@ def schedule(
     if overlap != "allow":
         _need("overlap")
         m["overlap"] = str(overlap)
+    if within is not None:
+        _need("schedules")
+        m["each_within"] = seconds(within)
     if isinstance(when, Months):
         _need("retries")
         return _change(m | {"months": when.n} | moment(when.start))

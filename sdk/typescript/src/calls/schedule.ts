@@ -26,13 +26,16 @@ type Missed = { misfire?: 'once' | 'all' | 'none' }
  */
 type Overlapping = { overlap?: 'allow' | 'skip' | 'wait' }
 
+/** A deadline for each firing. It counts from the moment at which the firing is made, and includes the wait for an earlier run or a limit. */
+type Deadline = { within?: Duration }
+
 /** A cron expression in UTC, one in a time zone, a period, or one time. Calendar months keep the day and the time of `from`, which is the first firing, or else of now. */
-export type When = string | (Missed & Overlapping & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Date } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
+export type When = string | (Missed & Overlapping & Deadline & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Date } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
 
 /** Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing. */
 export function schedule<I extends unknown[]>(name: string, when: When, method: Method<I>, ...input: Args<I>): Promise<void>
 export function schedule(name: string, when: When, method: Fn, input?: unknown): Promise<void> {
-  const w: Missed & Overlapping & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date; months?: number; from?: Date } = typeof when === 'string' ? { cron: when } : when
+  const w: Missed & Overlapping & Deadline & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date; months?: number; from?: Date } = typeof when === 'string' ? { cron: when } : when
   if (w.months !== undefined) {
     if (!Number.isInteger(w.months) || w.months < 1 || w.months > 1200) throw new TypeError(`the number of months must be an integer from 1 to 1200, not ${w.months}`)
     if (w.from !== undefined && !(w.from instanceof Date)) throw new TypeError(`from of the schedule "${name}" must be a Date`)
@@ -40,8 +43,10 @@ export function schedule(name: string, when: When, method: Fn, input?: unknown):
   }
   const overlap = w.overlap === 'allow' ? undefined : w.overlap?.toString()
   if (overlap) need('overlap')
+  const within = w.within === undefined ? undefined : seconds(w.within)
+  if (within) need('schedules')
   const times = { months: w.months, cron: w.cron?.toString(), zone: w.zone?.toString(), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.months ? w.from : w.after) }
-  return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString(), overlap })
+  return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString(), overlap, each_within: within })
 }
 
 /** Removes a schedule of an actor, by default of the running one. */

@@ -1,0 +1,142 @@
+"""Lists, pauses, triggers and backfills schedules. A workflow records a list, and does the rest in an action."""
+
+import os
+from dataclasses import dataclass, fields
+from datetime import datetime, timedelta
+from typing import Any
+
+from .._running.waiting import Done, Work, block, tracked
+from .._values.data import codec
+from .._wire.messages import Message, stamp, text
+from .actor import Actor
+from .calls import WorkflowRef
+from .process import link
+from .runs import read
+from .schedule import Overlap
+from .workflow import Workflow
+
+
+@dataclass(frozen=True)
+class ScheduleInfo:
+    """A schedule that `schedules` has found."""
+
+    id: str
+    """The id in the reference for which it was set."""
+    name: str
+    paused: bool
+    overlap: Overlap
+    next: datetime | None = None
+    """When the next firing is due; None during a pause."""
+    last: datetime | None = None
+    every: timedelta | None = None
+    cron: str = ""
+    """For calendar months it has the form "@every 1 months from 2027-01-31T09:00:00"."""
+    zone: str = ""
+    within: timedelta | None = None
+
+
+@dataclass(frozen=True)
+class Backfilled:
+    """The ids of the runs that a backfill has started, and of those that it has found, the earliest first."""
+
+    started: list[str]
+    found: list[str]
+
+
+async def _operate(operation: str, arguments: Message) -> Any:
+    link().need("schedules")
+    return await read(operation, arguments)
+
+
+def _address(actor: Actor | WorkflowRef[..., Any]) -> list[str]:
+    if not isinstance(getattr(actor, "id", None), str):
+        raise TypeError(f"a schedule belongs to a reference such as report.ref(id), not to {actor!r}")
+    return [actor.__pawl_type__, actor.id]
+
+
+def _named(name: str, actor: Actor | WorkflowRef[..., Any]) -> Message:
+    return {"to": _address(actor), "name": text("the name of a schedule", name)}
+
+
+def _info_of(item: Message) -> ScheduleInfo:
+    known = {f.name: item[f.name] for f in fields(ScheduleInfo) if f.name in item}
+    known |= {name: codec(datetime).decode(item[name]) for name in ("next", "last") if name in item}
+    known |= {name: timedelta(seconds=float(item[name])) for name in ("every", "within") if name in item}
+    return ScheduleInfo(**known)
+
+
+async def _list(selection: Message) -> list[ScheduleInfo]:
+    found: list[ScheduleInfo] = []
+    while True:
+        page = await _operate("schedules", selection)
+        found += map(_info_of, page["schedules"])
+        if "next" not in page:
+            return found
+        selection = selection | {"cursor": page["next"]}
+
+
+def schedules(of: Actor | WorkflowRef[..., Any] | Workflow[..., Any]) -> list[ScheduleInfo]:
+    """Lists the schedules of a reference, or all those of a workflow, by id and name."""
+    return block(aschedules(of), "await pawl.aschedules(...)")
+
+
+def aschedules(of: Actor | WorkflowRef[..., Any] | Workflow[..., Any]) -> Work[list[ScheduleInfo]]:
+    """Is `schedules` for an event loop."""
+    if isinstance(of, Workflow):
+        return tracked("aschedules", _list({"type": of.name}))
+    type_name, id = _address(of)
+    return tracked("aschedules", _list({"type": type_name, "id": id}))
+
+
+def pause_schedule(name: str, actor: Actor | WorkflowRef[..., Any]) -> Done:
+    """Stops the firings of a schedule until `unpause_schedule`, also if it is set again meanwhile.
+
+    It raises `not_found` if there is no such schedule. On an event loop, await it.
+    """
+    return Done("pause_schedule", _operate("pause_schedule", _named(name, actor) | {"paused": True}))
+
+
+def unpause_schedule(name: str, actor: Actor | WorkflowRef[..., Any]) -> Done:
+    """Lets a paused schedule go on with its next time. On an event loop, await it."""
+    return Done("unpause_schedule", _operate("pause_schedule", _named(name, actor) | {"paused": False}))
+
+
+def trigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: str | None = None) -> str:
+    """Fires a schedule now, also during a pause, and returns the id of the run, or "" for an actor's method.
+
+    The firing obeys overlap and limits. Triggers with the same key fire once, so pass a key in code that can run
+    again, such as an action.
+    """
+    return block(atrigger_schedule(name, actor, key=key), "await pawl.atrigger_schedule(...)")
+
+
+def atrigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: str | None = None) -> Work[str]:
+    """Is `trigger_schedule` for an event loop."""
+    key = os.urandom(16).hex() if key is None else text("the key of a trigger", key)
+    return tracked("atrigger_schedule", _operate("trigger_schedule", _named(name, actor) | {"key": key}))
+
+
+def backfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime) -> Backfilled:
+    """Starts a run for each time of a workflow's schedule from `start` up to, but not including, `until`.
+
+    A firing that has a run is left out, unless it was skipped or its `keep` is over. It raises `bad_payload` for a
+    range with a firing in the future, or with over 1,000 firings.
+    """
+    return block(abackfill_schedule(name, actor, start, until), "await pawl.abackfill_schedule(...)")
+
+
+def abackfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime) -> Work[Backfilled]:
+    """Is `backfill_schedule` for an event loop."""
+    times = {"from": _end_of_range(start), "until": _end_of_range(until)}
+    return tracked("abackfill_schedule", _backfill(_named(name, actor) | times | {"key": os.urandom(16).hex()}))
+
+
+def _end_of_range(time: object) -> str:
+    if not isinstance(time, datetime):
+        raise TypeError(f"the range of a backfill needs two datetimes with a time zone; it has {time!r}")
+    return stamp(time)
+
+
+async def _backfill(arguments: Message) -> Backfilled:
+    done = await _operate("backfill_schedule", arguments)
+    return Backfilled(done["started"], done["found"])
