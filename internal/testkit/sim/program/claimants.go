@@ -45,6 +45,7 @@ func (a *asking) fileClaims() bool {
 		}
 		a.w.delay(someSeconds(o.Rand, 8))
 		o.attendClaims()
+		o.tendSchedule(round)
 	}
 	for _, s := range a.w.p.Schedules {
 		a.remind(engine.ReminderChange{Reminder: s, Remove: true})

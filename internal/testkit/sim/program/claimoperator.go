@@ -28,11 +28,8 @@ func (o *claimOperator) override(to engine.Override) {
 	}
 	o.w.turns.notePause(false)
 	defer o.w.turns.notePause(to.Paused)
-	o.insist(func(ctx context.Context, c *dispatch.Component) error {
+	o.insistOnShards(func(ctx context.Context, c *dispatch.Component) error {
 		err := c.Session().Operator().SetLimit(ctx, l.Name, to)
-		for tries := 0; tries < 30 && o.w.p.Shards > 0 && engine.CodeOf(err) == engine.ErrUnavailable && o.w.delay(time.Second); tries++ { // a shard is away
-			err = c.Session().Operator().SetLimit(ctx, l.Name, to)
-		}
 		o.w.note("an operator sets the limit to %+v: %v", to, err)
 		return err
 	})
@@ -48,6 +45,7 @@ func (o *claimOperator) attendClaims() (busy bool) {
 		o.firings = 0
 		for i := range all {
 			in := &all[i]
+			o.noteDeadline(in)
 			if in.Request.Actor.Type == claimTickType && in.Request.IsRun() {
 				o.firings++
 				o.noteFiring(ctx, c.Session().Operator(), in)

@@ -134,9 +134,11 @@ type Program struct {
 	RehearsesLess bool // it has so many open runs that the usual rehearsals would take most of its time
 	BriefKeep     bool // its digests keep their ids for less time than their undos take: see WithDigests
 
-	OpenRuns   map[string]*engine.Limit // by workflow; workflows that share their places have the same pointer. See WithTurns
-	Schedules  []engine.Reminder        // that do not overlap
-	LateLimits bool                     // the first build has none of OpenRuns
+	OpenRuns  map[string]*engine.Limit // by workflow; workflows that share their places have the same pointer. See WithTurns
+	Schedules []engine.Reminder        // that do not overlap
+	// TendsSchedules lets the client pause, trigger and backfill the Schedules.
+	TendsSchedules bool
+	LateLimits     bool // the first build has none of OpenRuns
 
 	Linger time.Duration // the time for which a run of a workflow waits in memory; 0 for the default
 }

@@ -30,6 +30,7 @@ func WithTurns(p *Program) *Program {
 			Misfire: []engine.Misfire{engine.FireOnce, engine.FireOnce, engine.FireAll, engine.FireAll, engine.FireNone}[r.IntN(5)],
 		})
 	}
+	p.withTending()
 	p.Clients, p.RehearsesLess = append(p.Clients, []Request{{Verb: FileClaims}}), true
 	longer := 2 + r.IntN(8) // the claims make the schedule longer
 	for i := range p.Failures {
@@ -87,7 +88,7 @@ func (p *Program) turnsText() string {
 		fmt.Fprintf(&b, "the open runs of %s have the limit %+v\n", workflow, *p.OpenRuns[workflow])
 	}
 	for _, s := range p.Schedules {
-		fmt.Fprintf(&b, "%v has the schedule %s: every %v, overlap %q, misfire %q\n", s.Actor, s.Name, s.Every, s.Overlap.Name(), s.Misfire.Name())
+		fmt.Fprintf(&b, "%v has the schedule %s: every %v, overlap %q, misfire %q, within %v\n", s.Actor, s.Name, s.Every, s.Overlap.Name(), s.Misfire.Name(), s.Within)
 	}
 	return b.String() + when(p.LateLimits, "the first build has no limits on open runs\n")
 }

@@ -25,7 +25,7 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 		{"TestLives", randomLives, program.Record, []uint64{117, 1255, 2289, 2562, 2621, 2876, 2882, 4016, 4020, 4930}},
 		{"TestLapses", randomLapses, program.Record, []uint64{52, 489, 598}},
 		{"TestRequests", randomOrders, program.Record, []uint64{404}},
-		{"TestTurns", randomTurns, program.Record, []uint64{23, 277, 435, 553, 555, 637}},
+		{"TestTurns", untendedTurns, program.Record, []uint64{23, 277, 435, 553, 555, 637}},
 		{"TestTwins", randomTwins, program.RunTwins, []uint64{896, 3760, 3886, 3970, 4226}},
 	} {
 		for _, seed := range c.seeds {

@@ -1,7 +1,7 @@
 package program
 
 import (
-	"slices"
+	"cmp"
 	"strings"
 	"time"
 
@@ -13,8 +13,10 @@ import (
 //   - The runs of a schedule are open one at a time, and begin in the order of their times.
 //   - A skipped firing runs no code, and has a cause: an open run, and with OverlapWait also a waiting one.
 //   - With FireAll each time of the schedule has a run, and with OverlapWait none of those is skipped.
+//   - A paused schedule fires only by hand, and a trigger fires once.
+//   - The runs of one backfill begin in the order of their times, and none of them is skipped.
 
-// firing returns the schedule of a run and the time at which the run was due. The schedule is nil for other runs.
+// firing returns the schedule of a run and the time at which the run was due. The schedule is nil for other runs. The time is zero for a trigger.
 func (p *Program) firing(t *turn) (_ *engine.Reminder, due time.Time) {
 	for i := range p.Schedules {
 		s := &p.Schedules[i]
@@ -34,7 +36,7 @@ func (c *checker) checkFiringBegins(s *stay, earlier []*stay) {
 		case schedule == nil || other != schedule:
 		case o.last > s.first:
 			c.wrong("turns: two firings overlap: %s begins at sign %d beside %s", s.key, s.first, o.key)
-		case otherDue.After(due) && !s.isAgain:
+		case otherDue.After(due) && !s.isAgain && c.turns.byHand[s.actor] == c.turns.byHand[o.actor]:
 			c.wrong("turns: a firing begins after a later one: %s at sign %d after %s", s.key, s.first, o.key)
 		}
 	}
@@ -42,12 +44,14 @@ func (c *checker) checkFiringBegins(s *stay, earlier []*stay) {
 
 // checkFiring checks how a run has ended, if it is a firing.
 func (c *checker) checkFiring(t *turn) {
-	schedule, due := c.p.firing(t)
+	schedule, _ := c.p.firing(t)
 	if schedule == nil {
 		return
 	}
-	open, isFirst := c.firingsBefore(t)
-	overlap := schedule.OverlapOfFirings()
+	open, overlap := c.firingsBefore(t), schedule.OverlapOfFirings()
+	if c.turns.byHand[t.actor].backfill != "" {
+		overlap = engine.OverlapQueue
+	}
 	c.meets("a skipped firing", t.skipped && overlap == engine.OverlapSkip)
 	c.meets("a firing that is skipped behind a waiting one", t.skipped && overlap == engine.OverlapWait)
 	c.meets("firings that pile up", overlap == engine.OverlapQueue && open > 2)
@@ -56,28 +60,67 @@ func (c *checker) checkFiring(t *turn) {
 		c.wrong("turns: %s is skipped, and has run", t.key)
 	case t.skipped && (overlap == engine.OverlapQueue || open == 0 || overlap == engine.OverlapWait && open == 1):
 		c.wrong("turns: a firing is skipped without cause: %s, behind %d open runs", t.key, open)
-	case !t.skipped && !t.acted && !t.stopped:
+	case !t.skipped && !t.acted && !t.stopped && !t.expired:
 		c.wrong("turns: %s is neither skipped nor canceled, and has never begun", t.key)
 	}
-	previous := engine.RunOfFiring(schedule.Actor, schedule.Name, due.Add(-schedule.Every)).String()
-	if isProbe := t.key != t.actor.String(); schedule.Misfire == engine.FireAll && !isFirst && !isProbe && c.turns.runs[previous] == nil {
+	c.checkFiringTime(t)
+}
+
+// checkFiringTime checks that a firing has a reason, and with FireAll that the firing before it is not lost.
+func (c *checker) checkFiringTime(t *turn) {
+	schedule, due := c.p.firing(t)
+	c.meets("a trigger", due.IsZero() && t.acted)
+	c.meets("a backfill of a skipped firing", t.wasSkipped && t.acted)
+	c.meets("an expired firing", t.expired)
+	if isProbe := t.key != t.actor.String(); isProbe || c.isByHand(t) {
+		return
+	}
+	before, followsPause := due.Add(-schedule.Every), false
+	for _, p := range c.turns.pauses {
+		if p.schedule != schedule {
+			continue
+		}
+		if due.After(p.since) && due.Before(p.until) {
+			c.wrong("turns: %s fires during a pause", t.key)
+		}
+		followsPause = followsPause || !due.Before(p.asked) && !before.After(p.ended)
+	}
+	c.meets("a firing after a pause", followsPause)
+	switch previous := engine.RunOfFiring(schedule.Actor, schedule.Name, before).String(); {
+	case due.IsZero():
+		c.wrong("turns: a trigger has the second run %s", t.key)
+	case schedule.Misfire == engine.FireAll && !followsPause && c.turns.runs[previous] == nil && !c.isFirstFiring(t):
 		c.wrong("turns: the firing %s is lost", previous)
 	}
 }
 
-// firingsBefore counts the runs of its schedule that a firing may have found open: no client had seen their ends when it was due. No client
-// can see the undos of a purged run.
-func (c *checker) firingsBefore(t *turn) (open int, isFirst bool) {
+func (c *checker) isByHand(t *turn) bool { return c.turns.byHand[t.actor] != handFiring{} }
+
+// isFirstFiring reports whether the schedule of a run has not fired by itself before.
+func (c *checker) isFirstFiring(t *turn) bool {
 	schedule, due := c.p.firing(t)
-	var times []time.Time
+	for _, o := range c.turns.runs {
+		if other, otherDue := c.p.firing(o); other == schedule && otherDue.Before(due) && !c.isByHand(o) {
+			return false
+		}
+	}
+	return true
+}
+
+// firingsBefore counts the runs of its schedule that a firing may have found open: no client had seen their ends when it was due. No client
+// can see the undos of a purged run. A firing by hand has no order with the other firings.
+func (c *checker) firingsBefore(t *turn) (open int) {
+	schedule, due := c.p.firing(t)
+	due = cmp.Or(c.turns.byHand[t.actor].made, due)
 	for _, o := range c.turns.runs {
 		other, otherDue := c.p.firing(o)
-		if other != schedule || o == t {
+		if other != schedule || o == t || o.skipped {
 			continue
 		}
-		if times = append(times, otherDue); !o.skipped && (otherDue.Before(due) || o.redone) && (o.purged || o.closedAt.IsZero() || !o.closedAt.Before(due)) {
+		mayBeEarlier := otherDue.Before(due) || o.redone || c.isByHand(o) || c.isByHand(t)
+		if mayBeEarlier && (o.purged || o.closedAt.IsZero() || !o.closedAt.Before(due)) {
 			open++
 		}
 	}
-	return open, !slices.ContainsFunc(times, due.After)
+	return open
 }

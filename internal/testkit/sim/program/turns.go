@@ -23,6 +23,7 @@ const (
 // turnWorld is the outside of the runs that take turns. Its zero value is ready. Its holder does not wait for world.mu.
 type turnWorld struct {
 	sync.Mutex
+	tending
 	runs     map[string]*turn // by key
 	stays    []*stay          // in the order of their beginnings
 	signs    int              // counts the signs, and is the clock of the stays
@@ -52,8 +53,10 @@ type turn struct {
 	redone  bool // an operator has tried to let its tree go back
 	redoing bool // and that try has not returned
 
-	skipped  bool      // a client has seen that it is a skipped firing
-	closedAt time.Time // since when a client sees that the run and its undos have ended; zero for never
+	skipped    bool      // a client has seen that it is a skipped firing
+	wasSkipped bool      // before a backfill has started it
+	expired    bool      // the deadline of its schedule has cancelled it
+	closedAt   time.Time // since when a client sees that the run and its undos have ended; zero for never
 }
 
 // stay is a time for which a run must have had a place.

@@ -44,6 +44,7 @@ func runTurns(t *testing.T, n int, random func(uint64) *program.Program) *tally 
 	for _, thing := range []string{
 		"a run that takes a place again", "an event for a waiting run", "a cancel of a waiting run", "a purge of an open run", "a deadlock",
 		"a skipped firing", "a firing that is skipped behind a waiting one", "firings that pile up",
+		"a trigger", "a backfill of a skipped firing", "a firing after a pause", "an expired firing",
 	} {
 		c.require(t, thing, met[thing])
 	}
@@ -76,4 +77,14 @@ func randomTurnsOfKeepers(seed uint64) *program.Program {
 		p = program.WithGrowth(p)
 	}
 	return with(p)
+}
+
+// untendedTurns is randomTurns without deadlines and acts on schedules, which would change the course of the rare seeds.
+func untendedTurns(seed uint64) *program.Program {
+	p := randomTurns(seed)
+	p.TendsSchedules = false
+	for i := range p.Schedules {
+		p.Schedules[i].Within = 0
+	}
+	return p
 }
