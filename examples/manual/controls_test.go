@@ -131,6 +131,36 @@ func (s stage) controls() {
 		w.Advance(day)
 		check(pawl.Unschedule(ctx, Report.Ref("sales"), "nightly"))
 	})
+	s.play("schedules of tenants", hosting(Report, report), tendSchedules)
+}
+
+func tendSchedules(ctx context.Context, w *pawltest.World) {
+	admin := w.Admin()
+	// snippet: tenant-schedules
+	acme := Report.Ref("acme")
+	check(pawl.Schedule(ctx, acme, "nightly", Report.Run, "USD", pawl.Cron("0 2 * * *", "").Within(time.Hour)))
+
+	check(admin.PauseSchedule(ctx, "report", "acme", "nightly")) // admin is app.Admin()
+	list, err := pawl.Schedules(ctx, acme)                       // of all tenants: admin.AllSchedules(ctx, "report")
+	check(err)
+	for _, s := range list {
+		if s.Paused {
+			say(s.Name, "is paused")
+		}
+	}
+	check(admin.UnpauseSchedule(ctx, "report", "acme", "nightly"))
+	run, err := admin.TriggerSchedule(ctx, "report", "acme", "nightly", "click-17")
+	// end of snippet
+	must(Report.Steps(ctx, must(run, err)))
+	monday := time.Date(1999, 5, 3, 0, 0, 0, 0, time.UTC)
+	friday := monday.Add(-3 * day)
+	// snippet: backfill
+	started, found, err := admin.BackfillSchedule(ctx, "report", "acme", "nightly", friday, monday)
+	// end of snippet
+	check(err)
+	w.Settle()
+	say(len(started), "started,", len(found), "found")
+	check(pawl.Unschedule(ctx, acme, "nightly"))
 }
 
 const Render pawl.Workflow[string, string] = "render"

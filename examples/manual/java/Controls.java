@@ -5,6 +5,7 @@ import static pawl.Exploration.advance;
 import static pawl.Pawl.*;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
 import pawl.*;
@@ -137,6 +138,29 @@ class Controls {
       advance(Duration.ofDays(1));
       ref(Report.class, "sales").unschedule("nightly");
     }, Report.class);
+    play("schedules of tenants", Controls::tendSchedules, Report.class);
     new SubscribeTest().chargedOnce();
+  }
+
+  static void tendSchedules() {
+    // snippet: tenant-schedules
+    var acme = ref(Report.class, "acme");
+    acme.target(Report::run, "USD").schedule("nightly", When.cron("0 2 * * *").within(Duration.ofHours(1)));
+
+    acme.pauseSchedule("nightly");
+    for (var s : acme.schedules()) { // of all tenants: schedules(Report.class)
+      if (s.paused()) System.out.println(s.name() + " is paused");
+    }
+    acme.unpauseSchedule("nightly");
+    String run = acme.triggerSchedule("nightly", "click-17");
+    // end of snippet
+    runs(Report.class).steps(run);
+    Instant friday = Instant.parse("1999-04-30T00:00:00Z"), monday = Instant.parse("1999-05-03T00:00:00Z");
+    // snippet: backfill
+    Backfilled done = acme.backfillSchedule("nightly", friday, monday); // has started() and found()
+    // end of snippet
+    advance(Duration.ZERO);
+    System.out.println(done.started().size() + " started, " + done.found().size() + " found");
+    acme.unschedule("nightly");
   }
 }

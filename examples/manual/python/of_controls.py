@@ -1,5 +1,7 @@
 """The snippets of the guides to cancels, limits, schedules and testing."""
 
+from datetime import datetime, timezone
+
 import pawl
 from pawl.testing import advance, explore
 from stand_ins import charge_card, complete, play, say_if_canceled, send_report
@@ -137,4 +139,27 @@ def main() -> None:
         advance("1d")
         pawl.unschedule("nightly", report.ref("sales"))
 
+    play("schedules of tenants", report)(tend_schedules)
     test_charged_once()
+
+
+def tend_schedules() -> None:
+    # snippet: tenant-schedules
+    acme = report.ref("acme")
+    pawl.schedule("nightly", "0 2 * * *", acme, "USD", within="1h")
+
+    pawl.pause_schedule("nightly", acme)
+    for s in pawl.schedules(acme):  # of all tenants: pawl.schedules(report)
+        if s.paused:
+            print(s.name, "is paused")
+    pawl.unpause_schedule("nightly", acme)
+    run = pawl.trigger_schedule("nightly", acme, key="click-17")
+    # end of snippet
+    report.steps(run)
+    friday, monday = datetime(1999, 4, 30, tzinfo=timezone.utc), datetime(1999, 5, 3, tzinfo=timezone.utc)
+    # snippet: backfill
+    done = pawl.backfill_schedule("nightly", acme, friday, monday)  # has started and found
+    # end of snippet
+    advance(0)
+    print(len(done.started), "started,", len(done.found), "found")
+    pawl.unschedule("nightly", acme)

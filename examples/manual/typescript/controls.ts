@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { actOn, backoff, cancelRun, limit, receive, schedule, sleep, start, undo, undoFunction, unschedule, withLabel, workflow } from 'pawl'
+import { backfillSchedule, pauseSchedule, schedules, triggerSchedule, unpauseSchedule } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { chargeCard, complete, play, sayIfCanceled, saying, sendReport } from './partners.js'
 
@@ -104,5 +105,28 @@ export async function main(): Promise<void> {
     await advance('1d')
     await unschedule('nightly', report.ref('sales'))
   })
+  await play('schedules of tenants', [report], tendSchedules)
   await testChargedOnce()
+}
+
+async function tendSchedules() {
+  // snippet: tenant-schedules
+  const acme = report.ref('acme')
+  await schedule('nightly', { cron: '0 2 * * *', within: '1h' }, acme, 'USD')
+
+  await pauseSchedule('nightly', acme)
+  for (const s of await schedules(acme)) { // of all tenants: schedules(report)
+    if (s.paused) console.log(s.name, 'is paused')
+  }
+  await unpauseSchedule('nightly', acme)
+  const run = await triggerSchedule('nightly', acme, { key: 'click-17' })
+  // end of snippet
+  await report.steps(run)
+  const [friday, monday] = [new Date('1999-04-30'), new Date('1999-05-03')]
+  // snippet: backfill
+  const { started, found } = await backfillSchedule('nightly', acme, friday, monday)
+  // end of snippet
+  await advance()
+  console.log(`${started.length} started, ${found.length} found`)
+  await unschedule('nightly', acme)
 }
