@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
@@ -73,4 +74,57 @@ func TestReleasesShowWhatRunsNeed(t *testing.T) {
 	}
 	prints(t, v1.ExitDone, "unbarred", "releases", "unbar", "v2")
 	comesToPrint("v2 down", "releases")
+}
+
+// The input of a run that has not begun, or of a schedule, may have a field that only its release knows.
+func TestAReleaseStaysForTheInputsThatItHasWritten(t *testing.T) {
+	const fee pawl.Workflow[int, int] = "fee"
+	dir := t.TempDir()
+	t.Setenv("PAWL_ENGINE", dir)
+	deploy := func(version string) (*pawl.App, context.Context) {
+		app, err := pawl.Open(t.Context(), "local:"+dir+"?in_memory=1", pawl.Config{App: "main", Version: version, Logger: slog.New(slog.DiscardHandler)})
+		succeeds(t, err)
+		t.Cleanup(func() { _ = app.Close() })
+		pawl.RegisterWorkflow(app, fee, func(ctx context.Context, _ int) (int, error) { return pawl.Receive[int](ctx, "paid") },
+			pawl.LimitRuns(pawl.Limit{Name: "fees", AtOnce: 1}))
+		succeeds(t, app.Start(t.Context()))
+		return app, app.Context(t.Context())
+	}
+	wantOfV2 := func(text string) {
+		t.Helper()
+		eventually(t, func() error {
+			if out, _ := command(t, "releases", "--json"); !strings.Contains(strings.Join(strings.Fields(out), ""), text) {
+				return fmt.Errorf("no %s in\n%s", text, out)
+			}
+			return nil
+		})
+	}
+	tenants := []string{"ann", "bo", "cher"}
+	schedule := func(ctx context.Context) {
+		for _, id := range tenants {
+			succeeds(t, pawl.Schedule(ctx, fee.Ref(id), "monthly", fee.Run, 5, pawl.Months(1, "")))
+		}
+	}
+	app, _ := deploy("v1")
+	_ = app.Close()
+	app, ctx := deploy("v2")
+	schedule(ctx)
+	for _, id := range tenants {
+		fee.Start(ctx, id, 5)
+		fee.Start(ctx, id+" later", 5, pawl.After(time.Hour))
+	}
+	wantOfV2(`"runs":6`)
+	_ = app.Close()
+
+	_, ctx = deploy("v1")
+	prints(t, v1.ExitDone, "using v1", "releases", "use", "v1")
+	for _, id := range tenants {
+		for _, run := range []string{id, id + " later"} {
+			_, err := fee.Cancel(ctx, run, "waived")
+			succeeds(t, err)
+		}
+	}
+	wantOfV2(`"schedules":3,"example_schedule":"fee/annmonthly","can_go":false`)
+	schedule(ctx)
+	wantOfV2(`"can_go":true`)
 }

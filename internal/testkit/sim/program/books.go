@@ -98,6 +98,7 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 		s.sure = true
 	}
 	r.show(signAction)
+	r.hasRecordedSuccess = r.hasSuccess
 	w.checkHolds(r)
 	for _, key := range r.final {
 		w.bank.of(key).final = true
@@ -135,6 +136,7 @@ func (w *world) tryEnded(r *run, key string, answer error) {
 	case !r.counts(): // the answer is not recorded
 		v.doubted = true
 	case answer == nil:
+		r.hasSuccess = true
 		for _, x := range w.invocations {
 			x.open = slices.DeleteFunc(x.open, func(k string) bool { return k == key })
 		}

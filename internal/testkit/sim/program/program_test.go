@@ -39,7 +39,7 @@ type tally struct {
 	programs, failures, points, lives int
 	finallys, relocks                 int
 	renewals, redos, rehearsed        int
-	afterRollBack                     int
+	afterRollBack, moves              int
 	returns, stops, resumptions       int
 	restores, newKeys, sameKeys       int
 	met                               map[program.Change]int
@@ -65,6 +65,7 @@ func (c *tally) add(r *program.Result) {
 	c.finallys += r.Holds
 	c.relocks += r.Relocks
 	c.renewals += r.Renewals
+	c.moves += r.Moves
 	c.afterRollBack += r.AfterRollBack
 	c.returns, c.stops = c.returns+r.Returns, c.stops+r.Stops
 	c.resumptions += r.Resumptions
@@ -154,6 +155,7 @@ func TestReleases(t *testing.T) {
 	c.requireRepairs(t)
 	c.require(t, "a run that goes to the older of two releases", c.returns)
 	c.require(t, "a run that is started after a roll-back", c.afterRollBack)
+	c.require(t, "a run in the memory of a release that is rolled back", c.moves)
 	c.require(t, "a run that is stopped", c.stops)
 	for _, edit := range program.Changes {
 		c.require(t, fmt.Sprintf("a run that meets the edit %q", edit), c.met[edit])

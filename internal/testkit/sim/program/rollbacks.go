@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -13,7 +14,22 @@ import (
 // WithRollBacks sets RollsBack in two of three programs whose builds keep their versions, and returns the program.
 func WithRollBacks(p *Program) *Program {
 	p.RollsBack = p.Versions == ByBuild && p.Seed%3 != 0
+	if p.RollsBack && p.Seed%3 == 1 {
+		p.rollBackEarly()
+	}
 	return p
+}
+
+// rollBackEarly lets the second release be a canary that is rolled back while runs wait in its memory.
+func (p *Program) rollBackEarly() {
+	p.Linger, p.Walk[2] = 0, p.Walk[0] // 0 is the default
+	times := []time.Duration{0, time.Duration(2+p.Seed%20) * time.Second}
+	for i := range p.Moments {
+		if m := &p.Moments[i]; m.Trouble == Deploy && len(times) > 0 {
+			m.At, times = times[0], times[1:]
+		}
+	}
+	p.SideBySide = false
 }
 
 // rollBack is the operator's last choice of a release.
@@ -40,7 +56,13 @@ func (w *world) useRelease() error {
 		w.note("an operator makes %s current", version)
 		w.mu.Lock()
 		w.rollBack = rollBack{at: time.Now(), from: all.Items[:i]}
+		w.hostsChangedAt = time.Now()
+		stays := slices.DeleteFunc(slices.Clone(w.begun), func(r *run) bool { return !w.mustMove(r) })
+		w.res.Moves += len(stays)
 		w.mu.Unlock()
+		if rollout := w.rollout; len(stays) > 0 {
+			w.schedules(Moment{At: time.Since(w.began) + movesWithin, do: func() error { return w.checkMoved(stays, rollout) }})
+		}
 	}
 	if err := op.UseRelease(ctx, version); !errors.Is(err, engine.ErrNotFound) {
 		return err
@@ -57,4 +79,26 @@ func (w *world) checkRollBack(r *run) {
 	if slices.ContainsFunc(w.rollBack.from, func(x report.Release) bool { return x.Version == w.versionOf(r.inst.c.build) }) {
 		w.failLocked("a release: %s begins a run on a release that is rolled back", r.text())
 	}
+}
+
+// movesWithin is the time within which a run that waits has left a retiring release.
+const movesWithin = 3 * time.Second
+
+// mustMove reports whether r is an attempt of a run on a host that stays up and is rolled back. The run has met no other build, so it has
+// shown no need for that host. mu is held.
+func (w *world) mustMove(r *run) bool {
+	c, v := r.inst.c, r.invocation
+	isRolledBack := slices.ContainsFunc(w.rollBack.from, func(x report.Release) bool { return x.Version == w.versionOf(c.build) })
+	return isRolledBack && c.build == w.buildOf(c.slot) && r.endedAt.IsZero() && r.counts() && v.isRun && !v.hasSeveralBuilds()
+}
+
+// checkMoved checks that none of these attempts still waits in memory, unless another rollout has begun.
+func (w *world) checkMoved(attempts []*run, rollout int) error {
+	for _, r := range attempts {
+		in, err := w.life.checker.Operator().Invocation(context.Background(), r.try.ID())
+		if err == nil && in.Status == engine.StatusWaiting && w.rollout == rollout && r.counts() {
+			return fmt.Errorf("a release: %s waits on a release that is rolled back", r.text())
+		}
+	}
+	return nil
 }

@@ -30,6 +30,9 @@ type run struct {
 	actedLate  bool                 // it has begun a try after its cancel
 	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
 
+	// hasSuccess is true once a try has succeeded. The announcement of the next try records that at the latest.
+	hasSuccess, hasRecordedSuccess bool
+
 	// The rest is for the runs of workflows.
 	retryFor *engine.Failure // the error for which it asks for a retry when its branches have ended
 	isBranch bool            // see branch

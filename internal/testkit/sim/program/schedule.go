@@ -54,7 +54,7 @@ func (w *world) schedule() error {
 		case did:
 			continue
 		case idle:
-			if err := w.checkViews(); err != nil {
+			if err := cmp.Or(w.checkViews(), w.checkDeaths()); err != nil {
 				return err
 			}
 			if done, err := w.drained(); done && !slices.ContainsFunc(w.moments, func(m Moment) bool { return m.do != nil }) || err != nil {

@@ -59,6 +59,7 @@ type Result struct {
 	Stops         int            // counts the runs that a deployment has found parked for a difference
 	Returns       int            // counts the runs that have gone to the older of two releases
 	FeeCases      []string       // has the StartKind of each fee that has met a build without its field, and the ends of dropped starts
+	Moves         int            // counts the runs that a roll-back has found in memory
 	AfterRollBack int            // counts the runs that were started after a roll-back
 
 	Restores int // counts the backups that were restored into new servers, or after a loss
