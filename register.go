@@ -73,7 +73,7 @@ func MaxLive(n int) TypeOption {
 	})
 }
 
-// MaxAttempts parks an invocation after n attempts during which the process has died. The
+// MaxAttempts parks an invocation after n attempts during which the process has died, with no progress in between. The
 // default is 16. From half of that on, such invocations run one at a time in a component, so that one
 // which kills the process does not take others with it.
 func MaxAttempts(n int) TypeOption {

@@ -143,6 +143,7 @@ func reminderOf(r *engine.Reminder) Reminder {
 // reminder has a digest of its declaration for that. A reminder that fires once has none, so setting it again puts it off.
 //
 // If a newer release has replaced that declaration before this process started, Schedule takes effect only when no such release is up.
+// A reminder that the process sets in its first ten seconds comes back when a release that has declared it otherwise is rolled back.
 //
 // In a method the reminder is recorded together with the method's outcome.
 // Outside of methods, Schedule returns once the reminder is committed.

@@ -412,6 +412,7 @@ func (idleHandler) Cancel(*engine.Request, *engine.Outcome, bool) {}
 func (idleHandler) Revoke(*engine.Request)                        {}
 func (idleHandler) Interrupt(*engine.Request, engine.Mark)        {}
 func (idleHandler) TryNow(*engine.Request, []engine.ID)           {}
+func (idleHandler) Move(engine.Actor)                             {}
 func (idleHandler) CallerGone(*engine.Request)                    {}
 func (idleHandler) Pause(engine.Actor, bool)                      {}
 func (idleHandler) Forget(engine.Actor)                           {}

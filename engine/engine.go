@@ -181,7 +181,7 @@ type Session interface {
 	Release(as ...Actor)
 
 	// GiveBack ends the placement of an actor here, although requests wait for it: the
-	// component lacks the method of the next one. The actor must have no running code
+	// component lacks the method of the next one, or follows Handler.Move. The actor must have no running code
 	// and no instance here. The engine places it again, under a higher token, and
 	// delivers all its requests there, also those that were delivered here. Deliveries
 	// under the old token are void.
@@ -258,7 +258,7 @@ type Delivery struct {
 	// Attempts is the number of attempts that have begun before, as recorded or
 	// presumed. The next one is Attempts+1.
 	Attempts uint32
-	// Lost is the number of those attempts that ended by the death of their component.
+	// Lost is the number of those attempts that ended by the death of their component, since the step has last made progress.
 	Lost uint32
 	// Await holds the callees of earlier attempts that are still in the flow: the next
 	// attempt begins when Respond was called for each.
@@ -287,6 +287,9 @@ type Delivery struct {
 	// Crowded is true for a new run if many others have recorded nothing yet. The run then announces its first action too
 	// (Effects.Announces), since the engine cannot otherwise tell a slow action from a component that lags.
 	Crowded bool
+	// RecordsBegin is true if a component has promised to record the first attempt (Effects.Announces), and has given the actor back.
+	// Crowded is then true too, so that a component of release 0.8 records at least its first action in advance.
+	RecordsBegin bool
 	// Paused is true if an operator has paused the actor: begin no request until
 	// Pause(false).
 	Paused bool
@@ -395,6 +398,10 @@ type Handler interface {
 
 	// Pause prevents, or allows again, that requests begin on the actor.
 	Pause(a Actor, on bool)
+
+	// Move asks the component to give the actor back (Session.GiveBack) as soon as that cuts off no code, since
+	// another release is to get its requests. It may be repeated, and holds until the actor has no requests.
+	Move(a Actor)
 
 	// Forget drops the actor's instance as soon as none of its methods runs: its state
 	// was changed from outside.

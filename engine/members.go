@@ -43,7 +43,7 @@ func (m *Members) Hosting(typ string) []*Type {
 	return m.hosting[typ]
 }
 
-// Changed returns a channel that is closed when a component joins or ends.
+// Changed returns a channel that is closed when a component joins or ends, and when an operator chooses or bars a release.
 func (m *Members) Changed() <-chan struct{} { return m.changed }
 
 // Since returns the members that are not in before, and the sessions of before that

@@ -74,6 +74,19 @@ type Replacement struct {
 	By       string   // the version of the component that has made the last change
 	Session  uint64   // the newest session at that time
 	Declared []uint64 // the last few values of Reminder.Declared
+	// Restorable is the number of the last of those since which only the starts of releases have changed the reminder.
+	Restorable int `cbor:",omitempty"`
+}
+
+// MayReturnTo reports whether only the starts of releases have changed r since it had the declaration of another reminder.
+func (r *Reminder) MayReturnTo(other *Reminder) bool {
+	x := r.Replaced
+	return x != nil && slices.Contains(x.Declared[len(x.Declared)-min(max(x.Restorable, 0), len(x.Declared)):], other.Declared)
+}
+
+// DiffersOnlyInRelease reports whether two releases have set the same reminder of a workflow.
+func (r *Reminder) DiffersOnlyInRelease(other *Reminder) bool {
+	return r.Declared != 0 && r.Declared == other.Declared && r.Release != other.Release && r.Release != "" && other.Release != ""
 }
 
 // Overrules reports whether r has replaced the declaration of another reminder before a session began.
@@ -90,6 +103,11 @@ func (r *Reminder) Overrules(other *Reminder, session uint64) bool {
 type ReminderChange struct {
 	Reminder
 	Remove bool // only Actor and Name count
+
+	// AtStart is true for a reminder that a process sets as it starts. Such a declaration belongs to its release; any other change is data.
+	AtStart bool `cbor:",omitempty"`
+	// Again is true if the process repeats that declaration by itself. The engine then replaces only the declaration of another release.
+	Again bool `cbor:",omitempty"`
 }
 
 // NoReminder returns the error for a reminder that does not exist.

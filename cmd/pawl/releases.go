@@ -26,7 +26,7 @@ func (c *commands) releasesCommand() *cobra.Command {
 	}
 	cmd.AddCommand(
 		c.useReleaseCommand(),
-		c.barCommand("bar", "barred", "Give no more work to a release; the runs in its memory and its busy actors go on there", true),
+		c.barCommand("bar", "barred", "Give no more work to a release; its runs and actors leave it at their next wait", true),
 		c.barCommand("unbar", "unbarred", "Let a barred release get work again", false))
 	return c.Watchable(cmd)
 }
@@ -77,6 +77,8 @@ func noteRetirement(l *cli.List, r report.Release) {
 		l.Say("%s can go: no open run needs it", r.Version)
 	case r.Runs > 0:
 		l.Say("keep %s: %d open run(s) may need it", r.Version, r.Runs)
+	case r.Schedules > 0:
+		l.Say("keep %s: it has set the input of %d schedule(s), such as %s; set them again from the current release, or remove them", r.Version, r.Schedules, cli.Visible(r.ExampleSchedule))
 	default:
 		l.Say("keep %s until its requests and undos have ended, and a release is up that takes its work", r.Version)
 	}

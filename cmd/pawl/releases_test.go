@@ -93,7 +93,7 @@ func TestAReleaseStaysForTheInputsThatItHasWritten(t *testing.T) {
 	wantOfV2 := func(text string) {
 		t.Helper()
 		eventually(t, func() error {
-			if out, _ := command(t, "releases", "--json"); !strings.Contains(strings.Join(strings.Fields(out), ""), text) {
+			if out, _ := command(t, "releases", "-o", "json"); !strings.Contains(strings.Join(strings.Fields(out), ""), text) {
 				return fmt.Errorf("no %s in\n%s", text, out)
 			}
 			return nil

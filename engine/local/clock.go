@@ -75,7 +75,7 @@ func (e *Engine) doDue(now time.Time) (time.Duration, error) {
 		return 0, err
 	}
 	next := never
-	for _, do := range []func(time.Time) (time.Duration, error){e.fireDue, e.expireLone, e.tellCallers, e.logMissing, e.storeFailed, e.putBackSurplus, e.retryDiffering, e.reviewRunLimits, e.sweepIfDue} {
+	for _, do := range []func(time.Time) (time.Duration, error){e.fireDue, e.expireLone, e.tellCallers, e.logMissing, e.storeFailed, e.putBackSurplus, e.retryDiffering, e.askToMove, e.reviewRunLimits, e.sweepIfDue} {
 		wait, err := do(now)
 		if err != nil {
 			return 0, err

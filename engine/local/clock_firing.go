@@ -52,11 +52,15 @@ func (e *Engine) resolveReminders(by *flow.Pending, client *flow.Member, ef *eng
 			if !earlier[key].Remove {
 				c.Reminder, changed = c.Replacing(&earlier[key].Reminder)
 			}
-		case old != nil && e.mu.flow.SetsBack(client, &c.Reminder, &old.Reminder):
+		case e.mu.flow.IgnoresReminder(client, &c, old):
 			continue
+		case old != nil && e.mu.flow.TakesOver(&c.Reminder, &old.Reminder):
+			release := c.Release
+			c.Reminder = old.Reminder
+			c.Release = release
 		case old != nil:
 			c.Reminder, changed = c.Replacing(&old.Reminder)
-			c.Replaced = e.mu.flow.Replacement(client, &c.Reminder, &old.Reminder)
+			c.Replaced = e.mu.flow.Replacement(client, &c, &old.Reminder)
 			if !changed || flow.RemovesFirings(&c, old, by) {
 				break
 			}

@@ -13,6 +13,7 @@ func (e *Engine) placeWaiting(m *flow.Member) {
 	f := e.mu.flow
 	f.Pages.Rouse()
 	f.Placement.HostsChanged = true
+	f.Placement.MovesDue = f.Placement.MovesDue || len(m.Types) > 0
 	f.Alarm() // there is room for more woken runs
 	var waiting flow.Batches[turn]
 	for _, a := range f.Placement.Found(m) {
@@ -26,6 +27,25 @@ func (e *Engine) placeWaiting(m *flow.Member) {
 			f.DeliverLine(a)
 		}
 	})
+}
+
+// askToMove calls flow.Flow.AskToMove for the busy actors, after a change of the hosts or the releases. mu is held.
+func (e *Engine) askToMove(time.Time) (time.Duration, error) {
+	f := e.mu.flow
+	mayYield := func(m *flow.Member) bool { return m.Live > 0 && f.Releases.MayYield(m.Version) }
+	isDue := f.Placement.MovesDue && slices.ContainsFunc(e.mu.members, mayYield)
+	if f.Placement.MovesDue = false; !isDue {
+		return never, nil
+	}
+	var busy flow.Batches[turn]
+	for a := range f.Actors.All {
+		if p, isBusy := a.Line.Root(); isBusy && a.Component != nil && mayYield(a.Component) {
+			busy.Add(turn{a, p.Place})
+		}
+		e.shareMutex()
+	}
+	e.inTurn(busy, f.AskToMove)
+	return never, nil
 }
 
 // turn is an actor, and the place of its next request in the flow.

@@ -60,6 +60,8 @@ func (p *probe) Revoke(*engine.Request) {}
 
 func (p *probe) TryNow(*engine.Request, []engine.ID) {}
 
+func (p *probe) Move(engine.Actor) {}
+
 func (p *probe) CallerGone(r *engine.Request) {
 	p.note(func() { p.callerGone = append(p.callerGone, r.ID) })
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
 )
@@ -34,7 +35,7 @@ func (o operator) changeReleases(ctx context.Context, version string, change fun
 		if known == nil {
 			return 0, unknownRelease(f.Releases, version)
 		}
-		w := record.NewEncoder()
+		w, types := record.NewEncoder(), known.Types
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		w.GuardLives()
@@ -47,6 +48,10 @@ func (o operator) changeReleases(ctx context.Context, version string, change fun
 				o.e.placeWaiting(m)
 				o.e.wakeReaders()
 			}
+		}
+		if err == nil {
+			o.e.tryOnReleaseOf(types)
+			o.e.roster.Change(nil) // the components look at their schedules again
 		}
 		return at, err
 	})
@@ -138,7 +143,40 @@ func (e *Engine) releases(ctx context.Context, part bool) (*report.Releases, err
 		}
 		return err
 	})
+	if err == nil && slices.ContainsFunc(c.known, func(r flow.Release) bool { return c.known.IsRolledBack(r.Version) }) {
+		err = e.countSchedules(ctx, &c)
+	}
 	return c.report(part), err
+}
+
+// countSchedules counts the reminders whose input is from a release that is rolled back. Other releases are followed by newer code, which
+// has to read old inputs anyway.
+func (e *Engine) countSchedules(ctx context.Context, c *releaseCensus) error {
+	e.countSchedulesInMemory(c)
+	return forEach(e.ledger.Reminders(ctx, engine.Actor{}), func(stored ledger.Reminder) error {
+		timer, err := flow.DecodeTimer(stored.Row)
+		if err == nil {
+			c.countSchedule(timer.Reminder)
+		}
+		return err
+	})
+}
+
+func (e *Engine) countSchedulesInMemory(c *releaseCensus) {
+	e.mu.Lock()
+	defer e.mu.endRead()
+	for _, of := range e.mu.flow.Reminders.ByActor {
+		for _, r := range of {
+			c.countSchedule(r)
+			e.shareMutex()
+		}
+	}
+}
+
+func (c *releaseCensus) countSchedule(r *flow.Reminder) {
+	if c.known.IsRolledBack(r.Release) {
+		c.item(r.Release).AddSchedules(1, r.Actor.String()+" "+r.Name)
+	}
 }
 
 func (e *Engine) countReleasesInMemory(c *releaseCensus) {
@@ -169,7 +207,13 @@ func (c *releaseCensus) item(version string) *report.Release {
 // count adds a run. An older release that is down, and on which the run differs, is no reason to keep another.
 func (c *releaseCensus) count(p *flow.Pending) {
 	c.occupied[p.OccupiedRelease()] = true
-	if !p.Request.IsRun() || p.Request.IsReport() || p.Status == flow.Failed || len(p.Keeps) == 0 && p.TriedReleases() == nil {
+	if !p.Request.IsRun() || p.Request.IsReport() || p.Status == flow.Failed {
+		return
+	}
+	if len(p.Keeps) == 0 && p.TriedReleases() == nil { // the input may need the release that has written it
+		if sender := c.known.Find(p.Request.Release); sender != nil && slices.Contains(sender.Types, p.Request.Actor.Type) {
+			c.item(sender.Version).Runs++
+		}
 		return
 	}
 	fitting := p.FittingRelease()
@@ -207,7 +251,7 @@ func (c *releaseCensus) report(part bool) *report.Releases {
 	}
 	all := &report.Releases{}
 	for _, r := range c.items {
-		r.CanGo = r.Retiring && r.Runs == 0 && !c.occupied[r.Version] && c.hasSuccessor(r.Version)
+		r.CanGo = r.Retiring && r.Runs+r.Schedules == 0 && !c.occupied[r.Version] && c.hasSuccessor(r.Version)
 		r.Complete(part)
 		all.Items = append(all.Items, *r)
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// A release may correct the bug for which patient actions wait for up to 15 minutes. So those are tried soon after a release joins.
+// A release may correct the bug for which patient actions wait for up to 15 minutes. So those are tried soon after a release joins, or an
+// operator has chosen or barred a release.
 // They are also tried after a release has left, since in a rolling deployment the first try may have gone to the old code.
 // Such a deployment also replaces the keeper, so a new keeper takes each release that it finds for a new one.
 
@@ -26,12 +27,23 @@ type releaseTries struct {
 
 // noteReleaseChange is called when a component has joined, resumed or ended. Each one without a version counts as a release. mu is held.
 func (e *Engine) noteReleaseChange(m *flow.Member) {
-	r := &e.mu.releaseTries
+	var types []string
 	for _, t := range m.Types {
 		hosts := e.mu.flow.Placement.Hosts[t.Name]
 		staysUp := slices.ContainsFunc(hosts, func(o flow.Hosting) bool { return o.Member != m && o.Member.Version == m.Version })
-		if t.Patient && len(hosts) > 0 && (m.Version == "" || !staysUp) && !slices.Contains(r.types, t.Name) {
-			r.types = append(r.types, t.Name)
+		if t.Patient && len(hosts) > 0 && (m.Version == "" || !staysUp) {
+			types = append(types, t.Name)
+		}
+	}
+	e.tryOnReleaseOf(types)
+}
+
+// tryOnReleaseOf has the patient actions of some types tried soon. mu is held.
+func (e *Engine) tryOnReleaseOf(types []string) {
+	r := &e.mu.releaseTries
+	for _, typ := range types {
+		if !slices.Contains(r.types, typ) {
+			r.types = append(r.types, typ)
 		}
 	}
 	if r.types != nil && !r.running && e.usable() == nil {

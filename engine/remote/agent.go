@@ -281,6 +281,13 @@ func (a *agent) Pause(id engine.Actor, on bool) {
 	a.event(wire.Event{Op: wire.EventPause, Actor: id, On: on}, a.last())
 }
 
+// Move implements engine.Handler. An older component keeps the actor until its queue is empty.
+func (a *agent) Move(id engine.Actor) {
+	if a.revision >= 9 {
+		a.event(wire.Event{Op: wire.EventMove, Actor: id}, a.last())
+	}
+}
+
 // Forget implements engine.Handler.
 func (a *agent) Forget(id engine.Actor) {
 	a.preloads.changes.Add(1)

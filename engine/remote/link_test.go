@@ -34,6 +34,7 @@ func (s *sink) Respond(r engine.Response)                   { s.responses <- r }
 func (*sink) Cancel(*engine.Request, *engine.Outcome, bool) {}
 func (*sink) Interrupt(*engine.Request, engine.Mark)        {}
 func (*sink) TryNow(*engine.Request, []engine.ID)           {}
+func (*sink) Move(engine.Actor)                             {}
 func (*sink) CallerGone(*engine.Request)                    {}
 func (*sink) Revoke(*engine.Request)                        {}
 func (*sink) Pause(engine.Actor, bool)                      {}

@@ -196,6 +196,8 @@ func (s *session) event(e *wire.Event) error {
 		s.granted(e.N, e.Grant)
 	case e.Op == wire.EventPause:
 		s.handler.Pause(e.Actor, e.On)
+	case e.Op == wire.EventMove:
+		s.handler.Move(e.Actor)
 	case e.Op == wire.EventForget:
 		s.handler.Forget(e.Actor)
 	case e.Op == wire.EventRead && e.Request != nil:

@@ -17,15 +17,26 @@ type Release struct {
 	Version    string `json:"version"`    // empty for the components that state none
 	Components int    `json:"components"` // that are up
 	Barred     bool   `json:"barred"`     // it gets no work
-	Runs       int    `json:"runs"`       // the open and parked runs that it has continued last
+	Runs       int    `json:"runs"`       // the open and parked runs that it has continued last, or has started if they have not begun
 	NeededBy   []Need `json:"needed_by"`  // those of them that another release cannot continue, the most frequent first
 	// Summary says that in a sentence; empty if no run needs the release.
 	Summary string `json:"summary"`
 
 	Current  bool `json:"current"`  // an operator has chosen the release for all work that it can do
 	Retiring bool `json:"retiring"` // an operator has chosen another release
-	// CanGo is true for a retiring release without open runs, open undos and requests in progress, while a release is up that takes its work.
+	// Schedules counts, for a release that is rolled back, the schedules of workflows whose input it has set. ExampleSchedule has the
+	// target and the name of the first.
+	Schedules       int    `json:"schedules"`
+	ExampleSchedule string `json:"example_schedule,omitempty"`
+	// CanGo is true for a retiring release without open runs, such schedules, open undos and requests in progress, while a release is up that takes its work.
 	CanGo bool `json:"can_go"`
+}
+
+// AddSchedules adds to Schedules. The example is empty if n is 0.
+func (r *Release) AddSchedules(n int, example string) {
+	if n > 0 {
+		r.Schedules, r.ExampleSchedule = r.Schedules+n, min(example, cmp.Or(r.ExampleSchedule, example))
+	}
 }
 
 // Need counts the runs of a workflow whose replay differs at one step.

@@ -289,6 +289,10 @@ func (a *Action) release() bool {
 		g.live--
 		a.share.leave()
 		g.unfinished = g.unfinished || !a.ended
+		if a.ended && c.mu.suspects.running == a.attempt.e {
+			c.endSuspect(a.attempt.e)
+		}
+		a.attempt.leaveIfMisplaced()
 	}
 	c.mu.Unlock()
 	if a.permit != nil && !again {

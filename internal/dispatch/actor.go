@@ -24,8 +24,8 @@ type actor struct {
 	stale  atomic.Bool
 	idle   bool // it is in that list
 	paused bool // by an operator
-	// misplaced: this component lacks the method that is next. Nothing begins, and
-	// the actor is given back.
+	// misplaced: this component lacks the method that is next, or the engine wants the actor elsewhere (move.go). No
+	// further request begins, and the actor is given back.
 	misplaced bool
 	// leaving: it is being let go, since it is misplaced or its component has ended.
 	leaving bool

@@ -132,6 +132,7 @@ func (c *Component) Join(ctx context.Context, eng engine.Engine) error {
 		c.poster = p
 		c.mu.Unlock()
 	}
+	c.declared.noteJoin()
 	close(c.joined)
 	c.adviseEditionAtStart()
 	c.wg.Go(c.watch)

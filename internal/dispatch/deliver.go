@@ -76,7 +76,7 @@ func (c *Component) place(d *engine.Delivery) *actor {
 	moved := a.token != d.Token
 	if moved {
 		// The actor was placed again: the instance may be older than the recorded state.
-		a.token = d.Token
+		a.token, a.misplaced = d.Token, false
 		a.stale.Store(true)
 	}
 	if d.Paused {
@@ -136,13 +136,16 @@ func (c *Component) next(a *actor) (e *entry, resumed bool) {
 	if a.box == nil {
 		return nil, false
 	}
+	if a.misplaced {
+		c.giveBackIfQuiet(a)
+	}
 	return a.box.next(c.mayBegin)
 }
 
 // mayBegin checks the conditions for a begin that are not rules of the semantics.
 func (c *Component) mayBegin(e *entry) bool {
 	a := e.actor
-	return !a.paused && !a.misplaced && !e.astray() && !c.mu.stopped && (e.seat == nil || e.seat.granted) &&
+	return !a.paused && !e.beginsElsewhere() && !e.astray() && !c.mu.stopped && (e.seat == nil || e.seat.granted) &&
 		(!c.mu.draining || e.d.Request.Nested() && !c.isDrained()) && !c.mu.before.occupies(a.Actor()) &&
 		(len(c.mu.releasing) == 0 || !c.mu.releasing[a.Actor()]) &&
 		(len(a.box.posts.unanswered) == 0 || e.goesAhead())

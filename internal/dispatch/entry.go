@@ -99,7 +99,7 @@ const (
 )
 
 func newEntry(a *actor, d *engine.Delivery) *entry {
-	e := &entry{actor: a, d: *d, history: historyOf(d.Made), await: len(d.Await)}
+	e := &entry{actor: a, d: *d, history: historyOf(d.Made), await: len(d.Await), recordsBegin: d.RecordsBegin}
 	e.d.Made, e.d.State = nil, nil
 	if e.noteSteps(); d.Retrying {
 		e.last = failed

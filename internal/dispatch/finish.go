@@ -375,9 +375,6 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 // or to this goroutine, by returning the entry. mu is held; the goroutine counted as
 // running.
 func (c *Component) take(a *actor) *entry {
-	if a.misplaced && !a.box.busy() {
-		c.wg.Go(func() { c.vacate(a) })
-	}
 	extra := c.endExtra(a)
 	e, resumed := c.next(a)
 	switch {

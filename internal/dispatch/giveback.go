@@ -19,25 +19,59 @@ func (c *Component) giveBack(e *entry) *entry {
 	return c.take(e.actor)
 }
 
-// vacate lets go of an actor if no code runs on it any more: its instance is
-// deactivated, and then it may begin elsewhere, or in the incarnation that follows c.
-func (c *Component) vacate(a *actor) {
-	c.mu.Lock()
-	misplaced := a.misplaced
-	held := a.leaving || c.mu.actors.Get(a.Actor()) != a || a.box != nil && (!a.box.quiet() || misplaced && a.box.busy())
-	if !held {
-		a.leaving = true
-		a.typ.removeIdle(a)
-		if l, ok := a.inst.(Leaver); ok {
-			l.Leave()
-		}
-	}
-	c.mu.Unlock()
-	if held {
+// beginsElsewhere reports whether an entry waits for its actor to be given back. A running attempt may need a call back into its actor, and
+// an outcome that the engine has refused must be recorded here.
+func (e *entry) beginsElsewhere() bool { return e.actor.misplaced && e.under == nil && e.again == nil }
+
+// giveBackIfQuiet gives a misplaced actor back once the engine has all that its attempts have done. mu is held.
+func (c *Component) giveBackIfQuiet(a *actor) {
+	if c.mu.stopped || a.leaving || a.box.posts.away() {
 		return
 	}
+	for e := range a.box.line.All {
+		if e.claimed() || e.phase == postponing || e.again != nil {
+			return
+		}
+	}
+	if c.beginLeaving(a) {
+		c.wg.Go(func() {
+			select {
+			case <-c.joined: // an engine may deliver before
+				c.endLeaving(a, true)
+			case <-c.ended:
+				c.endLeaving(a, false)
+			}
+		})
+	}
+}
+
+// vacate lets go of an actor of a component that has ended, if no code runs on the actor any more.
+func (c *Component) vacate(a *actor) {
+	c.mu.Lock()
+	leaves := c.beginLeaving(a)
+	c.mu.Unlock()
+	if leaves {
+		c.endLeaving(a, false)
+	}
+}
+
+// beginLeaving returns false if code runs on the actor, or the actor has left. Otherwise the caller must call endLeaving. mu is held.
+func (c *Component) beginLeaving(a *actor) bool {
+	if a.leaving || c.mu.actors.Get(a.Actor()) != a || a.box != nil && !a.box.quiet() {
+		return false
+	}
+	a.leaving = true
+	a.typ.removeIdle(a)
+	if l, ok := a.inst.(Leaver); ok {
+		l.Leave()
+	}
+	return true
+}
+
+// endLeaving deactivates the instance. Then the actor may begin elsewhere, or in the incarnation that follows c.
+func (c *Component) endLeaving(a *actor, givesBack bool) {
 	c.deactivate(a.Actor(), a.inst)
-	if misplaced {
+	if givesBack {
 		c.sweepLeft() // an instance of the actor may be among them
 		c.mu.Lock()
 		a.box.givenBack = true
@@ -64,6 +98,13 @@ func (c *Component) dropActor(a *actor) {
 	for e := range a.box.line.All {
 		e.phase = left
 		c.undelay(e)
+		if e.d.Lost >= leastSuspect {
+			c.endSuspect(e)
+		}
+		if s := e.seat; s != nil && !c.mu.stopped { // permits end with their session
+			e.seat = nil
+			c.wg.Go(s.close)
+		}
 		for _, id := range e.d.Await {
 			for p := c.mu.waits[id]; p != nil; p = p.also {
 				if p.retry == e {

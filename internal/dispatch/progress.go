@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
@@ -45,6 +46,7 @@ type progress struct {
 	telling   bool         // a goroutine sends stay
 	slowTries []*Action    // see slowtries.go
 
+	holdsUntil time.Time               // see awaitMove
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
 	awaitsLost bool                    // see awaitLostTries
 	stays      bool                    // see Stay

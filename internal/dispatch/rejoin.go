@@ -43,8 +43,8 @@ type life struct {
 	mu     sync.Mutex // orders last and the change of newest
 	crowd  Crowd      // shows the run queue
 
-	untraced  atomic.Bool // see EndWithLostAttempts
-	overruled sync.Map    // its keys are the declarations of insistIfOverruled
+	untraced atomic.Bool // see EndWithLostAttempts
+	declared declarations
 }
 
 func newLife() *life {

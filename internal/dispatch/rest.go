@@ -31,6 +31,9 @@ func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool
 	if err := a.pauseAsWaiter(ctx, until, announce); err != nil {
 		return err
 	}
+	if err := a.attempt.Check(); err != nil { // the attempt may have left memory just as the wait has ended
+		return err
+	}
 	return a.abandon()
 }
 
@@ -94,7 +97,7 @@ func (attempt *Attempt) settle(announce bool) {
 }
 
 // quiet reports whether the attempt waits for no callee and no answer. Component.mu is held, as for
-// the three functions that follow.
+// the four functions that follow.
 func (attempt *Attempt) quiet() bool {
 	return attempt.out.Load() == 0 && !attempt.waiting && attempt.progress.Load().asking == 0
 }
@@ -102,13 +105,19 @@ func (attempt *Attempt) quiet() bool {
 // mayRest reports whether the attempt of a method may leave memory now. A run decides that later (workflow_suspend.go).
 func (attempt *Attempt) mayRest() bool {
 	c, g := attempt.c, attempt.progress.Load()
-	if attempt.run != nil || c.mu.sleepers <= c.cfg.Sleepers || attempt.repeats.Load() || g.unfinished || g.stays || attempt.e.under != nil {
+	makesRoom := c.mu.sleepers > c.cfg.Sleepers && !g.stays
+	if attempt.run != nil || !makesRoom && !attempt.moves() || !attempt.isRepeatable() {
 		return false
 	}
 	s, waits := attempt.idleness()
 	s.Crowded = true
 	where, _ := s.Where()
 	return waits && where == replay.Rest
+}
+
+// isRepeatable reports whether the next attempt of a method would find all that this attempt has done.
+func (attempt *Attempt) isRepeatable() bool {
+	return !attempt.repeats.Load() && !attempt.progress.Load().unfinished && attempt.e.under == nil
 }
 
 // idleness describes the waiting actions of an attempt, and reports whether it has no other action and no call.
@@ -118,10 +127,13 @@ func (attempt *Attempt) idleness() (s replay.Idleness, waits bool) {
 		return s, false
 	}
 	s.Now, s.Repeatable = time.Now(), e.actor.typ.ActionsOnly || attempt.c.cfg.Sleepers < 0
+	s.Moves = attempt.moves()
 	for _, a := range g.waiters {
 		switch {
 		case a.awaits != nil:
 			s.Pauses = append(s.Pauses, a.awaits.asPause())
+		case s.Moves: // a timer of the code starts again, as after a drain
+			s.Pauses = append(s.Pauses, replay.Pause{})
 		case a.timer == nil:
 			s.Pauses = append(s.Pauses, replay.Pause{Permit: true, Stays: a.stays || !a.mayRestForPermit()})
 		default:
@@ -136,6 +148,9 @@ func (attempt *Attempt) beginRest() {
 	c, e, g := attempt.c, attempt.e, attempt.progress.Load()
 	g.rests = true
 	attempt.close(errRests)
+	if attempt.moves() { // the next component waits
+		return
+	}
 	if a := g.waiters[0]; a.timer == nil {
 		c.delayUntilGrant(e, a.claim)
 		return

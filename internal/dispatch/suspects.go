@@ -7,7 +7,7 @@ import (
 
 // suspects are the requests during which their process has died so often that they are half-way to
 // being parked. One of them may be the cause, and the others have only run beside it. They run one
-// at a time, so that the next death counts for that one alone.
+// at a time, so that the next death counts for that one alone. A turn ends when the suspect completes an action.
 type suspects struct {
 	running *entry
 	waiting []suspect

@@ -155,9 +155,19 @@ func (a *Action) tryAgain(ctx context.Context, f fate.Fate, cause *engine.Failur
 
 // sleep waits until the next try is due. With announce it tells the engine that the attempt sleeps.
 func (a *Action) sleep(ctx context.Context, announce bool) error {
+	a.attempt.c.mu.Lock()
+	next := a.attempt.e.history.find(a.id).Next
+	a.attempt.c.mu.Unlock()
+	if err := a.sleepUntil(ctx, next, announce); err != nil {
+		return err
+	}
+	return a.awaitMove(ctx)
+}
+
+func (a *Action) sleepUntil(ctx context.Context, end time.Time, announce bool) error {
 	c, due := a.attempt.c, make(chan struct{})
 	c.mu.Lock()
-	timer := time.AfterFunc(time.Until(a.attempt.e.history.find(a.id).Next), func() { close(due) })
+	timer := time.AfterFunc(time.Until(end), func() { close(due) })
 	a.timer = timer
 	c.mu.Unlock()
 	defer func() {
@@ -171,7 +181,7 @@ func (a *Action) sleep(ctx context.Context, announce bool) error {
 
 // wakeIfDue ends the sleep of an action whose next try an operator has made due. Component.mu is held.
 func (a *Action) wakeIfDue() {
-	if a.timer != nil && a.attempt.e.history.find(a.id).Next.IsZero() && a.timer.Stop() {
+	if a.timer != nil && !a.attempt.holdsRetries() && a.attempt.e.history.find(a.id).Next.IsZero() && a.timer.Stop() {
 		a.timer.Reset(0)
 	}
 }

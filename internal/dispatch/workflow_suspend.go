@@ -46,6 +46,9 @@ func (r *Run) watchIdleness() {
 	r.attempt.setStay(nil)
 	r.watchForStall()
 	after := replay.Grace(r.suspendAfter())
+	if r.attempt.moves() {
+		after = min(after, restAfter)
+	}
 	switch {
 	case r.replay.Expects():
 		after = replay.Patience
@@ -139,7 +142,7 @@ func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
 		s.Pauses = append(s.Pauses, replay.Pause{Until: w.until, Answer: w.questions != nil, Stays: w.ended})
 	}
 	where, again := s.Where()
-	if where != replay.Stay && (r.foreignWaits > 0 || r.sawForeign && !s.Crowded && !s.Paused) {
+	if where != replay.Stay && (r.foreignWaits > 0 || r.sawForeign && !s.Crowded && !s.Paused && !s.Moves) {
 		r.warnOfGoroutines()
 		return replay.Stay, 0
 	}
@@ -187,6 +190,9 @@ func (r *Run) warnOfGoroutines() {
 func (r *Run) beginSuspension() {
 	r.suspendedFor, r.attempt.progress.Load().rests = r.awaited(), true
 	r.suspendedShielded, r.suspendedUntil = r.onlyCleansUp(), r.nextLookAtRequests()
+	if r.attempt.moves() {
+		r.suspendedUntil = time.Now()
+	}
 	r.attempt.close(errRests)
 }
 

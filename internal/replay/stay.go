@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/fate"
@@ -22,6 +23,8 @@ type Idleness struct {
 	Crowded bool
 	// Paused is true if an operator has paused or is purging the actor of a run, which then stays for no wait.
 	Paused bool
+	// Moves is true if the attempt is to go on in another release, so that it leaves for the shortest wait.
+	Moves bool
 	// Repeatable is true if the type has declared that its methods may run again at any time.
 	Repeatable bool
 	// SuspendAfter is the longest wait for which a workflow's run stays in memory; 0 for a method.
@@ -55,6 +58,8 @@ func (s *Idleness) Where() (Whereabouts, time.Duration) {
 	switch {
 	case len(s.Pauses) == 0, !isRun && !s.Crowded:
 		return Stay, 0
+	case s.Moves:
+		return s.whereToMove(), 0
 	case !isRun:
 		short = fate.LongestWait
 	case s.Paused:
@@ -77,4 +82,14 @@ func (s *Idleness) Where() (Whereabouts, time.Duration) {
 		return Suspend, 0
 	}
 	return Rest, 0
+}
+
+func (s *Idleness) whereToMove() Whereabouts {
+	switch {
+	case slices.ContainsFunc(s.Pauses, func(p Pause) bool { return p.Stays }):
+		return Stay
+	case s.SuspendAfter > 0:
+		return Suspend
+	}
+	return Rest
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -56,6 +57,24 @@ func failOnV2(t *testing.T, name string, takes, wait time.Duration, opts ...pawl
 	}
 }
 
+// inParallelWork uses branches in a run, and goroutines in a method.
+func inParallelWork(first, second releaseWork) releaseWork {
+	return func(ctx context.Context, version string) (string, error) {
+		if dispatch.From(ctx).Run() == nil {
+			other := make(chan error)
+			go func() { _, err := first(ctx, version); other <- err }()
+			_, err := second(ctx, version)
+			return version, errors.Join(err, <-other)
+		}
+		branches := pawl.Branches[string](ctx, 2)
+		for _, work := range []releaseWork{first, second} {
+			branches.Go(func(ctx context.Context) (string, error) { return work(ctx, version) })
+		}
+		_, err := branches.Wait()
+		return version, err
+	}
+}
+
 func TestWaitingWorkFollowsTheCurrentRelease(t *testing.T) {
 	t.Setenv("PAWL_SUSPEND_AFTER", "2m")
 	works := map[string]releaseWork{
@@ -67,16 +86,7 @@ func TestWaitingWorkFollowsTheCurrentRelease(t *testing.T) {
 			defer cancel()
 			return failOnV2(t, "pay", 0, time.Second)(ctx, version)
 		},
-		"tries that overlap": func(ctx context.Context, version string) (string, error) {
-			branches := pawl.Branches[string](ctx, 2)
-			for _, takes := range []time.Duration{7001 * time.Millisecond, 11 * time.Second} {
-				branches.Go(func(ctx context.Context) (string, error) {
-					return failOnV2(t, fmt.Sprint("pay ", takes), takes, time.Millisecond)(ctx, version)
-				})
-			}
-			_, err := branches.Wait()
-			return version, err
-		},
+		"tries that overlap": inParallelWork(failOnV2(t, "pay", 7001*time.Millisecond, 0), failOnV2(t, "ship", 11*time.Second, 0)),
 		"attempts": func(_ context.Context, version string) (string, error) {
 			if version == "v2" {
 				return "", pawl.RetryAfter(errBadRelease, 7*time.Second)

@@ -273,6 +273,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(53, &m.Crowded)
 	rareList(c, 54, &m.NewerReleases)
 	c.flag(80, &m.FromOther)
+	c.flag(85, &m.RecordsBegin)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }

@@ -300,6 +300,7 @@ const (
 	EventGrant     // of the permit N
 	EventInterrupt // with the mark in What and On; from Revision 1
 	EventTryNow    // from Revision 1
+	EventMove      // from Revision 9
 )
 
 // Event is a message of the engine to a component.

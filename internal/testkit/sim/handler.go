@@ -57,6 +57,12 @@ func (h *handler) Revoke(r *engine.Request) {
 	}
 }
 
+func (h *handler) Move(a engine.Actor) {
+	if !h.s.dead.Load() {
+		h.Handler.Move(a)
+	}
+}
+
 func (h *handler) CallerGone(r *engine.Request) {
 	if !h.s.dead.Load() {
 		h.Handler.CallerGone(r)

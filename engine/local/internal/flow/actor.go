@@ -69,6 +69,7 @@ func (f *Flow) Entry(id engine.Actor) *ActorEntry {
 // Tidy drops the entry of an actor of which nothing is known (F6).
 func (f *Flow) Tidy(a *ActorEntry) {
 	f.tendLine(a)
+	f.AskToMove(a) // the request that has needed its release may have left
 	if a.Component == nil && a.Line.Len() == 0 && a.Changes == nil {
 		f.Actors.Remove(a)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // An operator makes a release current. The other releases of its service then retire: they get only the work that needs them. A release
@@ -80,8 +81,21 @@ func (rs Releases) Preferred(hosts []Hosting, method string, has func(Hosting, s
 	return hosts
 }
 
-// mayYield reports whether the actors on a release may have to move to another release.
-func (rs Releases) mayYield(version string) bool {
+// AskToMove asks the component of a busy actor to give the actor back, if its requests would now be placed on another release. Placement
+// follows the same rule, so an actor that needs its release is not asked again.
+func (f *Flow) AskToMove(a *ActorEntry) {
+	m := a.Component
+	if m == nil || m.Gone || a.holder != nil || a.Line.Len() == 0 || !f.Releases.MayYield(m.Version) {
+		return
+	}
+	root, _ := a.Line.Root()
+	if !f.mayGet(m, root) && !f.mayGet(m, a.Next()) && f.MayWrite(record.OpEditions) { // a run moves with engine.Progress.WakeAt
+		m.Handler.Move(a.Actor())
+	}
+}
+
+// MayYield reports whether the actors on a release may have to move to another release.
+func (rs Releases) MayYield(version string) bool {
 	return slices.ContainsFunc(rs, func(r Release) bool {
 		return (r.Barred || r.Standing == Retiring) && r.Version == version || r.Standing == Current && version == ""
 	})
@@ -91,6 +105,14 @@ func (rs Releases) mayYield(version string) bool {
 func (rs Releases) isRolledBack(o Hosting) bool {
 	return rs.standing(o.Member.Version) == Retiring && slices.ContainsFunc(rs[:rs.Position(o.Member.Version)], func(r Release) bool {
 		return r.Standing != Retiring && !r.Barred && r.hosts(o.Name)
+	})
+}
+
+// IsRolledBack is isRolledBack for any type of a release.
+func (rs Releases) IsRolledBack(version string) bool {
+	i := rs.Position(version)
+	return i >= 0 && rs[i].Standing == Retiring && slices.ContainsFunc(rs[:i], func(r Release) bool {
+		return r.Standing != Retiring && !r.Barred && r.CompetesWith(rs[i])
 	})
 }
 

@@ -8,14 +8,58 @@ import (
 
 // A program declares its repeating reminders at each start. During a deployment, an old replica that restarts would so bring back the
 // schedule that the new release has just replaced. The reminder therefore remembers its former declarations (engine.Replacement).
+//
+// After a roll-back the old replicas may not restart at all. So they repeat their declarations, and the engine takes those of the release
+// that leads. A change that no start has made is data, and no repeated declaration replaces it. See decision 207.
 
 // mostReplaced bounds engine.Replacement.Declared.
 const mostReplaced = 4
 
-// SetsBack reports whether a component, which may be nil, would bring back a declaration that a newer release has replaced before the
+// IgnoresReminder reports whether a change of a reminder has no effect. By is nil if a method sets the reminder, and old if there is none.
+func (f *Flow) IgnoresReminder(by *Member, c *engine.ReminderChange, old *Reminder) bool {
+	switch {
+	case by == nil || old == nil:
+		return c.Again
+	case c.Declared == old.Declared:
+		return false
+	case c.AtStart && old.MayReturnTo(&c.Reminder) && f.Releases.compete(by.Version, old.Replaced.By):
+		return !f.leads(by.Version)
+	}
+	return c.Again || f.setsBack(by, &c.Reminder, &old.Reminder)
+}
+
+func (rs Releases) compete(version, other string) bool {
+	x, y := rs.Find(version), rs.Find(other)
+	return x != nil && y != nil && x.CompetesWith(*y)
+}
+
+// leads reports whether the declarations of a release hold: it is neither barred nor rolled back, and no release that supersedes it is up.
+func (f *Flow) leads(version string) bool {
+	rs := f.Releases
+	own := rs.Find(version)
+	return own == nil || !own.Barred && !rs.IsRolledBack(version) && !slices.ContainsFunc(rs, func(r Release) bool {
+		return !r.Barred && r.CompetesWith(*own) && rs.supersedes(r.Version, version) && f.isUp(r.Version)
+	})
+}
+
+func (f *Flow) isUp(version string) bool {
+	for _, s := range f.Sessions {
+		if s.Version == version {
+			return true
+		}
+	}
+	return false
+}
+
+// TakesOver reports whether a release sets the same reminder as a release that is rolled back, which the input so no longer needs.
+func (f *Flow) TakesOver(set, old *engine.Reminder) bool {
+	return old.DiffersOnlyInRelease(set) && f.Releases.IsRolledBack(old.Release) && f.leads(set.Release)
+}
+
+// setsBack reports whether a component would bring back a declaration that a newer release has replaced before the
 // component joined. That holds only while such a release is up and not barred, so a roll-back takes effect. A retiring release counts as older.
-func (f *Flow) SetsBack(by *Member, set, old *engine.Reminder) bool {
-	if by == nil || !old.Overrules(set, by.Number) || f.Releases.Find(by.Version) == nil || !f.Releases.supersedes(old.Replaced.By, by.Version) {
+func (f *Flow) setsBack(by *Member, set, old *engine.Reminder) bool {
+	if !old.Overrules(set, by.Number) || f.Releases.Find(by.Version) == nil || !f.Releases.supersedes(old.Replaced.By, by.Version) {
 		return false
 	}
 	for _, s := range f.Sessions {
@@ -27,7 +71,7 @@ func (f *Flow) SetsBack(by *Member, set, old *engine.Reminder) bool {
 }
 
 // Replacement returns engine.Reminder.Replaced for a reminder that takes the place of another. By is nil if a method sets the reminder.
-func (f *Flow) Replacement(by *Member, set, old *engine.Reminder) *engine.Replacement {
+func (f *Flow) Replacement(by *Member, set *engine.ReminderChange, old *engine.Reminder) *engine.Replacement {
 	if set.Declared == old.Declared { // an operator has changed it
 		return old.Replaced
 	}
@@ -38,5 +82,22 @@ func (f *Flow) Replacement(by *Member, set, old *engine.Reminder) *engine.Replac
 	if old.Replaced != nil {
 		earlier = slices.DeleteFunc(slices.Clone(old.Replaced.Declared), func(digest uint64) bool { return digest == set.Declared })
 	}
-	return &engine.Replacement{By: by.Version, Session: f.LastSession, Declared: append(earlier[max(0, len(earlier)-mostReplaced+1):], old.Declared)}
+	x := &engine.Replacement{By: by.Version, Session: f.LastSession, Declared: append(earlier[max(0, len(earlier)-mostReplaced+1):], old.Declared)}
+	x.Restorable = min(f.restorable(by, set, old), len(x.Declared))
+	return x
+}
+
+// restorable returns engine.Replacement.Restorable. The code of a release has one declaration, so its second change in a row is data.
+func (f *Flow) restorable(by *Member, set *engine.ReminderChange, old *engine.Reminder) int {
+	switch {
+	case !set.AtStart || !f.leads(by.Version):
+		return 0
+	case old.Replaced == nil:
+		return 1
+	case old.Replaced.By == by.Version:
+		return 0
+	case old.MayReturnTo(&set.Reminder):
+		return old.Replaced.Restorable
+	}
+	return old.Replaced.Restorable + 1
 }

@@ -29,7 +29,7 @@ func Lose(l *record.Losses, p *Pending, lost func(*Pending) bool, behind bool, l
 	case p.Announced == beginAnnounced: // the next component has to say that again
 		l.Counted = append(l.Counted, record.Count{ID: p.Request.ID})
 	default:
-		c := record.Count{ID: p.Request.ID, Attempts: max(1, p.Attempts), Lost: p.Lost}
+		c := record.Count{ID: p.Request.ID, Attempts: max(1, p.Attempts), Lost: p.deathsWithoutProgress()}
 		if !l.Left && (p.Attempts == 0 || p.Begun) && !p.sleeps(l.When) && limits.Awaited(p.Request.ID) == "" {
 			c.Lost++
 		}
@@ -72,7 +72,7 @@ func (f *Flow) ApplyLosses(l *record.Losses, at engine.Position) {
 	for _, c := range l.Counted {
 		if p := f.Requests[c.ID]; p != nil && p.Status == InFlow {
 			f.Rows.touch(p)
-			if c.Lost > p.Lost {
+			if c.Lost > p.deathsWithoutProgress() {
 				p.Setback = &setback{cause: ComponentLost}
 			} else if p.idle == engine.Sleeps || p.WaitsInMemory(l.When) {
 				p.rests++
@@ -81,6 +81,7 @@ func (f *Flow) ApplyLosses(l *record.Losses, at engine.Position) {
 				p.cutOff()
 			}
 			p.Attempts, p.Lost, p.Begun, p.idle, p.Announced = c.Attempts, c.Lost, false, 0, 0
+			p.noteSavedAtDeath()
 			f.release(p, true)
 		}
 	}

@@ -130,6 +130,9 @@ const usualKeeps = 8
 // keep keeps the newest try of an entry. The entries stay in the order of their first tries.
 func (f *Flow) keep(p *Pending, k Kept) {
 	f.Rows.touch(p)
+	if p.Lost > 0 && k.isProgress(p.keptAs(k.ID)) {
+		p.Lost = 0
+	}
 	i := p.positionOf(k.ID)
 	if i >= 0 {
 		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback

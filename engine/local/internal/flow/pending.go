@@ -53,7 +53,8 @@ type Pending struct {
 	// called is true if the invocation has had callees. Their frames point to its request, so a replay must not reuse that
 	// request.
 	called bool
-	// Attempts counts the attempts of the step that are on record, and Lost those that have ended with their component.
+	// Attempts counts the attempts of the step that are on record, and Lost those that have ended with their component since
+	// the last progress (deaths.go).
 	Attempts, Lost uint32
 	// rests counts the attempts that have ended in order to wait outside of memory.
 	rests uint32

@@ -21,6 +21,8 @@ type Placement struct {
 	releases *Releases
 	// HostsChanged is true until the engine has looked for parked runs that a new host may continue.
 	HostsChanged bool
+	// MovesDue is true until the engine has looked for busy actors that belong on another release.
+	MovesDue bool
 	// Missing has the stranded actors, by the type or method that no living component has.
 	Missing map[Need]*Absence
 	// Freed lists the stranded actors whose next request has left the line, so that they may find a component now.
@@ -165,7 +167,8 @@ func (f *Flow) deliverNow(p *Pending) {
 	}
 	d.FromOther = f.isFromOther(p)
 	d.UndoDigests, d.FromNewer, d.Edition, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.Edition(), p.admission == admittedCrowded
-	d.NewerReleases = f.newerReleases(p)
+	d.NewerReleases, d.RecordsBegin = f.newerReleases(p), p.Announced == beginAnnounced
+	d.Crowded = d.Crowded || d.RecordsBegin
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
 			d.Await = append(d.Await, c.Request.ID)
@@ -178,6 +181,7 @@ func (f *Flow) deliverNow(p *Pending) {
 	if p.Ending != nil {
 		p.Component.Handler.Cancel(p.Request, p.Ending, true)
 	}
+	f.AskToMove(a)
 }
 
 // Hosted reports whether p is at a living component, which is to end it.

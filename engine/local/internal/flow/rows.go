@@ -219,6 +219,7 @@ func (p *Taken) Encode() []byte {
 	labels, release := p.labelsAndRelease()
 	w.Str(fieldLabels, string(labels))
 	w.Str(fieldRelease, release)
+	w.Uint(fieldSavedAtDeath, uint64(p.savedAtDeath()))
 	w.Uint(fieldEdition, uint64(p.Edition()))
 	for _, name := range p.refusedNames() {
 		w.Str(fieldRefused, name)
@@ -344,6 +345,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().labels = engine.Labels(d.Body)
 		case fieldRelease:
 			p.owing().release = string(d.Body)
+		case fieldSavedAtDeath:
+			p.owing().savedAtDeath = uint32(d.Num)
 		case fieldRefused:
 			p.addRefused(string(d.Body))
 		case fieldTicket:

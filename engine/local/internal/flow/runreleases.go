@@ -209,7 +209,7 @@ func (f *Flow) leaveUnsuited(p *Pending) {
 		if !f.mayGet(m, p) {
 			f.Unplace(a)
 		}
-	case f.Releases.mayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace && !f.mayGet(m, p):
+	case f.Releases.MayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace && !f.mayGet(m, p):
 		a.Forget()
 		f.Unplace(a)
 	}

@@ -117,6 +117,7 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 		if r := c.Replaced; r != nil {
 			w.Str(20, r.By)
 			w.Uint(21, r.Session)
+			w.Uint(85, uint64(r.Restorable))
 			for _, digest := range r.Declared {
 				w.Uint(22, digest)
 			}
@@ -178,6 +179,8 @@ func DecodeReminder(b []byte) (c engine.ReminderChange, err error) {
 			replaced().By = string(d.Body)
 		case 21:
 			replaced().Session = d.Num
+		case 85:
+			replaced().Restorable = int(d.Num)
 		case 22:
 			replaced().Declared = append(replaced().Declared, d.Num)
 		}

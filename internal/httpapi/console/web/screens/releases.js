@@ -10,7 +10,7 @@ function bar({ version, barred, summary }) {
   const submit = () => request('POST', `releases/${segment(version)}/${verb.toLowerCase()}`).then(() => `${version} ${barred ? 'gets work again' : 'is barred'}.`)
   open(html`<${Dialog} title="${verb} ${version}?" verb=${verb} submit=${submit}>
     ${barred ? html`<p>Its components get work again, also the parked runs that they may continue.</p>` : html`
-      <p>Its components get no more runs, undos or requests to actors. The runs in their memory and their busy actors go on there: drain the components to end that at once.</p>
+      <p>Its components get no more runs, undos or requests to actors. The runs and methods in their memory leave at their next wait: drain the components to end that at once.</p>
       ${summary && html`<p class="red">${summary}. They will be parked until a release fits.</p>`}`}
   <//>`)
 }
@@ -48,7 +48,7 @@ export function Releases() {
           <td class="strong">${r.version || 'without a version'}</td>
           <td><${ReleaseState} of=${r} /></td>
           <td class="right">${number(r.runs)}</td>
-          <td class="grow">${r.can_go && `${r.version} can go: no open run needs it`}${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>`}${r.needed_by.length > 0 && html`, such as${' '}
+          <td class="grow">${r.can_go && `${r.version} can go: no open run needs it`}${r.schedules > 0 && `${r.version} has set the input of ${number(r.schedules)} schedule(s), such as ${r.example_schedule}. `}${r.summary && html`<span class=${r.components && !r.barred ? '' : 'red'}>${r.summary}</span>`}${r.needed_by.length > 0 && html`, such as${' '}
             ${commas(r.needed_by.slice(0, 3).map(n => html`<${ActorLink} of=${{ type: n.workflow, actor: n.example, method: '@workflow' }} />`))}`}</td>
           <td>${r.version && html`${!r.current && html`<${Act} look="row" onClick=${() => makeCurrent(r)}>Make current…<//>`} <${BarButton} of=${r} />`}</td>
         </tr>`)}
