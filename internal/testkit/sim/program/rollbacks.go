@@ -92,11 +92,11 @@ func (w *world) mustMove(r *run) bool {
 	return isRolledBack && c.build == w.buildOf(c.slot) && r.endedAt.IsZero() && r.counts() && v.isRun && !v.hasSeveralBuilds()
 }
 
-// checkMoved checks that none of these attempts still waits in memory, unless another rollout has begun.
+// checkMoved checks that none of these attempts still waits in memory for a time or an answer, unless another rollout has begun.
 func (w *world) checkMoved(attempts []*run, rollout int) error {
 	for _, r := range attempts {
 		in, err := w.life.checker.Operator().Invocation(context.Background(), r.try.ID())
-		if err == nil && in.Status == engine.StatusWaiting && w.rollout == rollout && r.counts() {
+		if err == nil && len(in.Waits) > 0 && w.rollout == rollout && r.counts() {
 			return fmt.Errorf("a release: %s waits on a release that is rolled back", r.text())
 		}
 	}
