@@ -151,7 +151,7 @@ func TestReleases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runAll(t, *programs/3, randomRollBacks, program.Record)
+	c := runAll(t, *programs/3, func(seed uint64) *program.Program { return program.WithCanaries(randomRollBacks(seed)) }, program.Record)
 	c.requireRepairs(t)
 	c.require(t, "a run that goes to the older of two releases", c.returns)
 	c.require(t, "a run that is started after a roll-back", c.afterRollBack)

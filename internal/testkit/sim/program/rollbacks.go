@@ -14,14 +14,14 @@ import (
 // WithRollBacks sets RollsBack in two of three programs whose builds keep their versions, and returns the program.
 func WithRollBacks(p *Program) *Program {
 	p.RollsBack = p.Versions == ByBuild && p.Seed%3 != 0
-	if p.RollsBack && p.Seed%3 == 1 {
-		p.rollBackEarly()
-	}
 	return p
 }
 
-// rollBackEarly lets the second release be a canary that is rolled back while runs wait in its memory.
-func (p *Program) rollBackEarly() {
+// WithCanaries returns the program. In half of those with RollsBack, the second release is rolled back while runs wait in its memory.
+func WithCanaries(p *Program) *Program {
+	if !p.RollsBack || p.Seed%3 != 1 {
+		return p
+	}
 	p.Linger, p.Walk[2] = 0, p.Walk[0] // 0 is the default
 	times := []time.Duration{0, time.Duration(2+p.Seed%20) * time.Second}
 	for i := range p.Moments {
@@ -30,6 +30,7 @@ func (p *Program) rollBackEarly() {
 		}
 	}
 	p.SideBySide = false
+	return p
 }
 
 // rollBack is the operator's last choice of a release.
