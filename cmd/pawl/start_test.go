@@ -9,7 +9,8 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-func TestStartOfANewRun(t *testing.T) {
+// hostPlan hosts a workflow that returns its input. For the input "long" it makes a tail call first.
+func hostPlan(t *testing.T, edition int) {
 	const plan pawl.Workflow[string, string] = "plan"
 	dir := t.TempDir()
 	app, err := pawl.Open(t.Context(), "local:"+dir, pawl.Config{App: "main", Logger: slog.New(slog.DiscardHandler)})
@@ -17,11 +18,33 @@ func TestStartOfANewRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = app.Close() })
-	pawl.RegisterWorkflow(app, plan, func(_ context.Context, name string) (string, error) { return name, nil })
+	pawl.Edition(app, edition)
+	pawl.RegisterWorkflow(app, plan, func(ctx context.Context, name string) (string, error) {
+		if name == "long" {
+			return pawl.TailSelf(ctx, plan.Run, "longer")
+		}
+		return name, nil
+	})
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PAWL_ENGINE", dir)
+}
+
+func TestAStartWaitsForItsOwnRun(t *testing.T) {
+	hostPlan(t, 3)
+	first := []string{"start", "plan/ann", `"basic"`, "--new-run=first", "--wait=1m"}
+	prints(t, v1.ExitDone, "basic", first...)
+	for _, name := range []string{"pro", "long"} {
+		prints(t, v1.ExitDone, name, "start", "plan/ann", `"`+name+`"`, "--new-run="+name, "--wait=1m")
+		prints(t, v1.ExitDone, name, "start", "plan/ann", `"dropped"`, "--wait=1m")
+		prints(t, v1.ExitNotFound, "a later run", first...)
+	}
+	prints(t, v1.ExitRefused, "another input", "start", "plan/ann", `"max"`, "--new-run=first")
+}
+
+func TestStartOfANewRun(t *testing.T) {
+	hostPlan(t, 1)
 	prints(t, v1.ExitDone, "basic", "start", "plan/ann", `"basic"`, "--wait=1m")
 	prints(t, v1.ExitDone, "no run has begun", "start", "plan/ann", `"pro"`)
 	prints(t, v1.ExitDone, `"began":false`, "start", "plan/ann", `"pro"`, "-o", "jsonl")
