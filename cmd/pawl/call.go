@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -151,7 +152,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 			fmt.Fprintf(c.Errs, "no run has begun: %s has a run already. Only --new-run KEY replaces a run, and only after its end\n", cli.Visible(t.Type+"/"+t.ID))
 		}
 		if wait > 0 {
-			if r, err = cl.Wait(cmd.Context(), r.ID, wait); err != nil {
+			if r, err = cl.WaitForRun(cmd.Context(), r.ID, r.RunToken, wait); err != nil {
 				return cli.Interrupted(r.ID, err)
 			}
 			return c.result(r)
@@ -164,7 +165,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 			return c.JSON(told{r.ID, r.Status, r.Began}, "")
 		}
 		if t.Method == engine.WorkflowMethod {
-			fmt.Fprintf(c.Out, "the run of %s is %s, and is %s\n", cli.Visible(t.Type+"/"+t.ID), r.ID, r.Status)
+			fmt.Fprintf(c.Out, "the run of %s is %s, and is %s\n", cli.Visible(t.Type+"/"+t.ID), r.ID, cmp.Or(r.Status, "no longer kept"))
 			return nil
 		}
 		fmt.Fprintf(c.Out, "told %s as %s\n", cli.Visible(t.Type+"/"+t.ID+" "+t.Method), r.ID)

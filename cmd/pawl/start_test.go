@@ -40,7 +40,7 @@ func TestAStartWaitsForItsOwnRun(t *testing.T) {
 		prints(t, v1.ExitDone, name, "start", "plan/ann", `"dropped"`, "--wait=1m")
 		prints(t, v1.ExitNotFound, "a later run", first...)
 	}
-	prints(t, v1.ExitRefused, "another input", "start", "plan/ann", `"max"`, "--new-run=first")
+	prints(t, v1.ExitUsage, "another input", "start", "plan/ann", `"max"`, "--new-run=first")
 }
 
 func TestStartOfANewRun(t *testing.T) {

@@ -211,6 +211,8 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "POST", "/v1/workflows/{type}/{id}/requests/{name}", "/v1/workflows/sum/b/requests/more", `{"input":1,"value":2}`},
 		{404, "POST", actor + "/requests/{name}", "/v1/actors/sum/b/requests/more", "2"},
 		{200, "GET", inv + "/outcome", "/v1/invocations/echo%2Fa/outcome?wait=1m", ""},
+		{404, "GET", inv + "/outcome", "/v1/invocations/echo%2Fa/outcome?run_token=1", ""}, // that of another run
+		{400, "GET", inv + "/outcome", "/v1/invocations/echo%2Fa/outcome?run_token=x", ""},
 		{200, "GET", inv + "/steps", "/v1/invocations/echo%2Fa/steps", ""},
 		{200, "POST", "/v1/invocations:redo", "/v1/invocations:redo", `{"ids": ["echo/a"], "dry_run": true}`},
 		{200, "POST", "/v1/invocations", "/v1/invocations", `{"type": "Box", "id": "a", "method": "Add", "input": 1}`},

@@ -161,7 +161,10 @@ func (h *Handler) accepted(w http.ResponseWriter, r *http.Request, id engine.ID)
 // started is accepted with the answer to a start.
 func (h *Handler) started(w http.ResponseWriter, r *http.Request, s dispatch.Started) error {
 	out := Accepted{ID: s.ID.String(), Began: s.Began()}
-	if in, err := h.rt.Session().Operator().Invocation(r.Context(), s.ID); err == nil {
+	if s.Token != 0 {
+		out.RunToken = strconv.FormatUint(s.Token, 10)
+	}
+	if in, err := h.rt.Session().Operator().Invocation(r.Context(), s.ID); err == nil && engine.CheckSameRun(s.ID, s.Token, in.Request.StartToken) == nil {
 		out.Status = in.Status
 	}
 	w.Header().Set(HeaderInvocation, out.ID)

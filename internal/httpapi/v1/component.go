@@ -21,7 +21,19 @@ func (c component) Go(ctx context.Context, call dispatch.Call) (Wait, error) {
 	return p, nil
 }
 
-func (c component) Attach(id engine.ID) Wait { return c.Component.Attach(id) }
+func (c component) Attach(id engine.ID, token uint64) Wait { return attached{c.Component, id, token} }
+
+type attached struct {
+	c     *dispatch.Component
+	id    engine.ID
+	token uint64
+}
+
+func (a attached) ID() engine.ID { return a.id }
+
+func (a attached) Outcome(ctx context.Context) (*engine.Outcome, error) {
+	return a.c.AwaitRun(ctx, a.id, a.token)
+}
 
 func (c component) Tell(ctx context.Context, call dispatch.Call) (engine.ID, error) {
 	call.Person = engine.PersonOf(ctx)

@@ -3,6 +3,7 @@ package v1
 import (
 	"context"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
@@ -37,9 +38,16 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 			return problem(CodeBadRequest, "wait=%s: use a duration such as 30s", text)
 		}
 	}
+	token, err := runTokenOf(r)
+	if err != nil {
+		return err
+	}
 	in, err := h.rt.Session().Operator().Invocation(r.Context(), id)
 	if err != nil {
 		return h.gone(r.PathValue("inv"), id, err)
+	}
+	if err := engine.CheckSameRun(id, token, in.Request.StartToken); err != nil {
+		return err
 	}
 	w.Header().Set(HeaderInvocation, id.String())
 	if in.Status.Over() || in.Status == engine.StatusParked {
@@ -54,10 +62,23 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 	patient(w)
 	ctx, cancel := context.WithTimeout(r.Context(), min(wait, h.cfg.MaxWait))
 	defer cancel()
-	if err := h.await(ctx, w, r, h.rt.Attach(id)); err != nil {
+	if err := h.await(ctx, w, r, h.rt.Attach(id, token)); err != nil {
 		return h.gone(r.PathValue("inv"), id, err)
 	}
 	return nil
+}
+
+// runTokenOf reads the parameter run_token. Without it the result is 0, which stands for any run.
+func runTokenOf(r *http.Request) (uint64, error) {
+	text := r.URL.Query().Get("run_token")
+	if text == "" {
+		return 0, nil
+	}
+	token, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		return 0, problem(CodeBadRequest, "run_token=%s: use the member run_token of the answer to a start", text)
+	}
+	return token, nil
 }
 
 // endedAs answers with the outcome that is kept with an invocation.

@@ -55,7 +55,7 @@ func (h *Handler) table() []described {
 		{"GET", inv, h.getInvocation, "One invocation", "", nil, Invocation{}, 0},
 		{"GET", inv + "/tree", h.tree, "Who waits for whom, from the outermost caller", "", nil, Tree{}, 0},
 		{"GET", inv + "/steps", h.report(engine.SubjectSteps), "The steps of a workflow's run, with their inputs, results, tries and times", "", nil, report.Timeline{}, 0},
-		{"GET", inv + "/outcome", h.outcome, "The outcome; a long poll", "wait", nil, result{}, 0},
+		{"GET", inv + "/outcome", h.outcome, "The outcome; a long poll", "wait run_token", nil, result{}, 0},
 		{"POST", inv + "/cancel", h.cancel, "End an invocation with the error canceled", "", Cancel{}, acted{}, 0},
 		{"GET", inv + "/saved", h.savedRun, "An open or parked run of a workflow, as a file for a replay in a test", "", nil, map[string]any{}, 0},
 		{"POST", inv + "/answer", h.answer, "End an invocation with an outcome of one's own", "", Answer{}, acted{}, 0},

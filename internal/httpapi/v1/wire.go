@@ -168,6 +168,8 @@ type Accepted struct {
 	Status engine.Status `json:"status,omitempty"`
 	// Began says whether the start of a workflow has begun a run. It is absent if that is unknown.
 	Began *bool `json:"began,omitempty"`
+	// RunToken names the run that a start has begun or found, among the runs with its id. It is absent if that is unknown.
+	RunToken string `json:"run_token,omitempty"`
 }
 
 // Cancel is the body of POST /v1/invocations/{inv}/cancel.

@@ -17,8 +17,9 @@ type Result struct {
 	Ended bool
 	Value []byte // of an ended one; nil for none
 	// Status is where one stands that has not ended.
-	Status engine.Status
-	Began  *bool // see v1.Accepted
+	Status   engine.Status
+	Began    *bool  // see v1.Accepted
+	RunToken string // likewise
 }
 
 // Call calls a method and waits for its outcome, at most for wait; negative:
@@ -66,12 +67,20 @@ func (c *Client) Tell(ctx context.Context, t Target, input []byte, key string, a
 // Wait waits for the outcome of an invocation, at most for wait; negative: as
 // long as ctx lives.
 func (c *Client) Wait(ctx context.Context, id string, wait time.Duration) (Result, error) {
+	return c.WaitForRun(ctx, id, "", wait)
+}
+
+// WaitForRun is Wait for the run with a Result.RunToken. The empty token stands for any run.
+func (c *Client) WaitForRun(ctx context.Context, id, token string, wait time.Duration) (Result, error) {
 	for end := time.Now().Add(wait); ; {
 		once := poll
 		if wait >= 0 {
 			once = max(0, min(poll, time.Until(end)))
 		}
 		query := url.Values{}
+		if token != "" {
+			query.Set("run_token", token)
+		}
 		if once > 0 {
 			query.Set("wait", once.String())
 		}
@@ -101,7 +110,7 @@ func (c *Client) result(resp *http.Response, b []byte, err error) (Result, error
 		if a.ID == "" {
 			return r, errors.New("decode answer: an accepted request without an id")
 		}
-		r.ID, r.Status, r.Began = a.ID, a.Status, a.Began
+		r.ID, r.Status, r.Began, r.RunToken = a.ID, a.Status, a.Began, a.RunToken
 		return r, nil
 	}
 	r.Ended = true
