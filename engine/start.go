@@ -56,6 +56,9 @@ type Starter struct {
 	Step       uint32 // of a run; 0 for a method, which cannot ask
 }
 
+// TimeToAsk is the time after which a dropped start is reported. A Starter that asks later takes the report back.
+const TimeToAsk = 5 * time.Second
+
 // ReceiptKey returns the key of the receipt for a start with a token. An OfferStart has its own key.
 func ReceiptKey(token uint64) string { return StartName + " " + strconv.FormatUint(token, 36) }
 

@@ -2,6 +2,8 @@ package pawltest
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/errmark"
@@ -22,16 +24,33 @@ func unconfirmedActions(events []event) (hints []string) {
 	return hints
 }
 
-// noteReports keeps, as hints of a failed run, the reports of effects that may stand.
+// noteReports keeps, as hints of a failed run, the reports of effects that may stand, and of dropped starts.
 func (w *World) noteReports() {
 	if !w.Failed() {
 		return
 	}
+	w.noteReportsWith(engine.CodeNotCleanedUp)
+	w.mu.Lock()
+	w.mu.ending = true // the time until the reports is no part of the timeline
+	mayHaveDropped := slices.ContainsFunc(w.mu.events, func(e event) bool { return e.hasStartWithReceipt() })
+	w.mu.Unlock()
+	if mayHaveDropped {
+		time.Sleep(engine.TimeToAsk + time.Second)
+		w.noteReportsWith(engine.CodeDroppedStart)
+	}
+}
+
+func (e *event) hasStartWithReceipt() bool {
+	return slices.ContainsFunc(e.effects.Requests, func(r *engine.Request) bool { return r.Starter != nil }) ||
+		slices.ContainsFunc(e.effects.Offers, func(o engine.Offer) bool { return o.NextRun != nil && o.NextRun.Starter != nil })
+}
+
+func (w *World) noteReportsWith(code string) {
 	for in, err := range w.client.operator().Invocations(background, engine.Query{Status: engine.StatusParked}) {
 		if err != nil {
 			return // the run has its own failure
 		}
-		if o := in.Outcome; o != nil && o.Failure != nil && o.Failure.Code == engine.CodeNotCleanedUp {
+		if o := in.Outcome; o != nil && o.Failure != nil && o.Failure.Code == code {
 			w.reports = append(w.reports, "Pawl has left a report: "+o.Failure.Message)
 		}
 	}

@@ -24,7 +24,7 @@ func TestADroppedStartExplainsAFailureAtOnce(t *testing.T) {
 	}
 	for _, asks := range []bool{false, true} {
 		text, _ := pawltest.Summary(t, func(w *pawltest.World) {
-			w.Component(register)
+			w.Host(register)
 			for _, id := range []string{"first", "second"} {
 				order.Start(w.Context(), id, asks)
 				w.Settle()

@@ -12,9 +12,6 @@ import (
 
 // This file keeps the receipts of starts (engine.Starter) as the replies to requests, and reports the dropped starts. See decision 222.
 
-// timeToAsk is the time after which a dropped start is reported. A starter that asks later takes the report back.
-const timeToAsk = 5 * time.Second
-
 // keepReceipt does the work for a new offer of flow.OfferOfReceipt, and removes it.
 func (s sweeper) keepReceipt(o *ledger.Offer) error {
 	q, x := ledger.NewRequest(s.e.origin.ReplyID(&o.Offer), &o.Offer, o.Number), &ledger.Changes{}
@@ -34,7 +31,7 @@ func (s sweeper) keepReceipt(o *ledger.Offer) error {
 // nextLookAt returns the time at which the sweep looks at a request that has its outcome now.
 func (e *Engine) nextLookAt(q *ledger.Request) time.Time {
 	if q.Receipt.Drop != ledger.NotDropped {
-		return e.set.Now().Add(timeToAsk)
+		return e.set.Now().Add(engine.TimeToAsk)
 	}
 	return e.set.Now().Add(e.set.offers)
 }
@@ -77,7 +74,7 @@ func (s sweeper) takeReportBack(id engine.ID) error {
 	return err
 }
 
-// reportUnasked records the report of a receipt whose timeToAsk is over, together with x.
+// reportUnasked records the report of a receipt whose engine.TimeToAsk is over, together with x.
 func (s sweeper) reportUnasked(id engine.ID, x *ledger.Changes) error {
 	if err := s.e.doChores(); err != nil { // the question of the starter, or a purge, may be among them
 		return err

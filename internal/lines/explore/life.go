@@ -134,13 +134,17 @@ func (l *life) parked(answerLost bool) error {
 			o.Failure.Code == engine.CodeUnusedEvent || o.Failure.Code == engine.CodeReplacedRun || errmark.Unconfirmed.IsOn(o.Failure)) {
 			continue
 		}
-		parked := wording.Call(in.Request.Actor.Type, in.Request.Actor.ID, in.Request.Method)
-		if in.Request.Method == engine.UndoMethod {
-			parked = "the undo " + parked
-		}
-		return fmt.Errorf("%s is parked, and needs an operator: %s", parked, in.Why)
+		return needsOperator(&in)
 	}
 	return nil
+}
+
+func needsOperator(in *engine.Info) error {
+	parked := wording.Call(in.Request.Actor.Type, in.Request.Actor.ID, in.Request.Method)
+	if in.Request.Method == engine.UndoMethod {
+		parked = "the undo " + parked
+	}
+	return fmt.Errorf("%s is parked, and needs an operator: %s", parked, in.Why)
 }
 
 func (l *life) close() {

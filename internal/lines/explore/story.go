@@ -197,6 +197,8 @@ func describe(m *lines.Message) string {
 			text += ", once"
 		}
 		return text
+	case "began":
+		return "asks whether its start has begun a run"
 	case "publish":
 		return fmt.Sprintf("publishes %s to %s", brief(m.Input), m.Topic)
 	case "put":

@@ -98,7 +98,7 @@ func (s *story) answeredToWorkflow(a *attempt, request, m *lines.Message) {
 		a.keys[request.Name] = m.Key
 	case m.Error == nil && (request.Op == "sleep" || request.Op == "ask"):
 		a.names[string(m.Value)], a.sleeps[string(m.Value)] = request.Name, request.Op == "sleep"
-	case request.Op == "await", m.Error != nil && (request.Op == "wait" || request.Op == "sleep" || request.Op == "ask"):
+	case request.Op == "await", request.Op == "began", m.Error != nil && (request.Op == "wait" || request.Op == "sleep" || request.Op == "ask"):
 		s.addNew(request.Run, "gets "+result(m), "")
 	case request.Op == "wait":
 		s.addNew(request.Run, a.describeAnswers(request, m), "")

@@ -85,7 +85,7 @@ func (w *world) run() error {
 			err = w.relay()
 		case w.passed:
 			losses, _ := w.schedule.tally(loss, refusal)
-			return w.life.parked(losses > 0)
+			return w.parkedAtEnd(losses > 0)
 		default:
 			w.sleep()
 		}
@@ -158,7 +158,7 @@ func (w *world) pass() error {
 	case "verdict":
 		if w.passed = m.Error == nil; !w.passed {
 			w.story.add(0, "fails", m.Where)
-			w.story.parked, w.story.doubts = w.life.parked(true), w.life.doubts()
+			w.story.doubts, w.story.parked = w.life.doubts(), w.parkedAtEnd(true)
 			return errors.New(m.Error.Message)
 		}
 		return nil
@@ -191,7 +191,7 @@ func (w *world) pass() error {
 var recordedOps = []string{"end", "call", "start", "act", "acted", "progress", "ask", "answer", "defer", "stop", "request"}
 
 // recordedInWorkflows are the further ops that the engine records at once for a workflow's run.
-var recordedInWorkflows = []string{"sleep", "wait", "close", "reply", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe"}
+var recordedInWorkflows = []string{"sleep", "wait", "began", "close", "reply", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe"}
 
 // point counts a point of an invocation, and does what the schedule has for it.
 func (w *world) point(root engine.ID, when string) (died bool, err error) {
