@@ -43,6 +43,7 @@ var Abilities = []string{
 	abilityReplies,
 	abilityRequests,
 	abilityNewRun,
+	abilityOwnRuns,
 	abilityEdition,
 	abilityEndings,
 	abilityPatience,

@@ -48,7 +48,7 @@ type Body struct {
 	Stay      bool                       `json:"stay,omitempty"`      // of an act or an idle: the method must not rest
 	Answers   []Answered                 `json:"answers,omitzero"`    // of a run, or the done of a wait
 	Of        int64                      `json:"of,omitempty"`        // the request that is abandoned, or has taken an answer
-	Start     int64                      `json:"start,omitempty"`     // the request of a run that has started the invocation of an attach
+	Start     int64                      `json:"start,omitempty"`     // the request of a run that has started the invocation of an attach or a began
 	Topic     string                     `json:"topic,omitempty"`     // of a publish, a subscribe or an unsubscribe
 	Map       string                     `json:"map,omitempty"`       // the name of a map or a log
 	Limit     int                        `json:"limit,omitempty"`     // of the entries of a map, a log or an index
@@ -57,6 +57,8 @@ type Body struct {
 	Used      bool                       `json:"used,omitempty"`      // of a uses_placeholder or an event
 	Cursor    string                     `json:"cursor,omitempty"`    // of a select, a count, a follow or a watch
 	Types     map[string]*Type           `json:"types,omitempty"`     // of a hello, a check or a rehearse
+
+	RunToken uint64 `json:"run_token,omitempty,string"` // see abilityOwnRuns
 }
 
 // HelloOp has the members of hello, which each side sends first.
@@ -97,6 +99,7 @@ type RunOp struct {
 	Describes bool            `json:"describes,omitempty"` // the steps are to have Defaults
 	Edition   engine.Edition  `json:"edition,omitempty"`   // see abilityEdition
 	Exact     bool            `json:"exact,omitempty"`     // likewise
+	UniqueID  string          `json:"unique_id,omitempty"` // see abilityOwnRuns
 }
 
 // EndOp has the member of end, with which the application ends an attempt.

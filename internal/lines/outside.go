@@ -75,7 +75,7 @@ func (l *link) answer(lane engine.Actor, m outsideRequest, alone bool) {
 	}
 	answer := done(m.N, o, err)
 	if err == nil {
-		answer.Began = m.started.Began()
+		answer.Began, answer.RunToken = m.started.Began(), m.started.Token
 	}
 	l.send(answer)
 }
@@ -95,7 +95,7 @@ func (l *link) record(request *outsideRequest, alone bool) (waiter, error) {
 	case "select", "count":
 		return search(c, m), nil
 	case "holders", "stop":
-		return cancelRequest(c, m), nil
+		return cancelRequest(c, c, m), nil
 	case "operate":
 		return operate(c, m), nil
 	case "status":
@@ -170,7 +170,7 @@ func attach(c *dispatch.Component, m *Message) waiter {
 		if err != nil {
 			return nil, &engine.Error{Code: engine.ErrNotFound, Err: err}
 		}
-		return c.Attach(id).Outcome(ctx)
+		return c.AwaitRun(ctx, id, m.RunToken)
 	}
 }
 

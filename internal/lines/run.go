@@ -157,7 +157,7 @@ func (r *run) take(m *Message) error {
 	case "select", "count":
 		r.answer(m, search(r.try.Component(), m))
 	case "holders", "stop":
-		r.answer(m, cancelRequest(r.try, m))
+		r.answer(m, cancelRequest(r.try.Component(), r.try, m))
 	case "operate":
 		r.answer(m, operate(r.try.Component(), m))
 	case "status":
@@ -166,7 +166,7 @@ func (r *run) take(m *Message) error {
 		r.deferMethod(m)
 	case "find":
 		r.answer(m, findQuestion(r.try.Component(), m))
-	case "close", "reply", "wait", "sleep", "patched", "drop_undos", "request", "refuse":
+	case "close", "reply", "wait", "sleep", "patched", "drop_undos", "request", "refuse", "began":
 		_, err := r.try.RunFor("use "+m.Op, "continue in another method")
 		r.l.send(done(m.N, nil, err))
 	case "act", "acted", "ask", "await", "answer":

@@ -19,7 +19,7 @@ type canceller interface {
 
 // cancelRequest returns the waiter for a holders or a stop. An SDK cancels by ids, so that a line
 // which is sent again cannot meet a later invocation of the actor.
-func cancelRequest(by canceller, m *Message) waiter {
+func cancelRequest(c *dispatch.Component, by canceller, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		if m.Op == "holders" {
 			ids, err := by.Holders(ctx, m.actor())
@@ -32,8 +32,8 @@ func cancelRequest(by canceller, m *Message) waiter {
 		ids := make([]engine.ID, len(m.Invs))
 		for i, text := range m.Invs {
 			var err error
-			if ids[i], err = engine.ParseID(text); err != nil {
-				return nil, &engine.Error{Code: engine.ErrNotFound, Err: err}
+			if ids[i], err = idOfHandle(ctx, c, text, m.RunToken); err != nil {
+				return nil, err
 			}
 		}
 		return nil, by.Stop(ctx, ids, m.Reason)
@@ -44,9 +44,9 @@ func cancelRequest(by canceller, m *Message) waiter {
 // result, which only attach decodes.
 func status(c *dispatch.Component, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
-		id, err := engine.ParseID(m.Inv)
+		id, err := idOfHandle(ctx, c, m.Inv, m.RunToken)
 		if err != nil {
-			return nil, &engine.Error{Code: engine.ErrNotFound, Err: err}
+			return nil, err
 		}
 		info, err := c.Session().Operator().Invocation(ctx, id)
 		if err != nil {

@@ -57,6 +57,7 @@ func newWorkflowRun(r *run, first *Message) *workflowRun {
 	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: w.askIdle, HasDefaults: r.l.can(abilityDefaults)})
 	w.describeReplay(first)
 	w.describeEdition(first)
+	first.UniqueID = r.try.Request().UniqueID()
 	if w.stamp(first); w.ordered {
 		first.Seed = w.steps.Seed()
 		first.Waived, first.Accepts = w.steps.Waivers()
@@ -83,7 +84,7 @@ func (w *workflowRun) take(m *Message) bool {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
 		}
 		return false
-	case "call", "start", "attach", "wait", "await", "drop_undos", "request":
+	case "call", "start", "attach", "began", "wait", "await", "drop_undos", "request":
 		w.release()
 	case "progress":
 		if m.N == 0 { // the code of an action sends it, so it is no step
@@ -192,6 +193,8 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 		return w.beginWait(ctx, m)
 	case "attach":
 		return w.beginRead(ctx, m, w.outcomeOf(m))
+	case "began":
+		return w.beginBegan(ctx, m)
 	case "select", "count":
 		return w.beginRead(ctx, m, search(c, m))
 	case "operate":
@@ -233,7 +236,7 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	case "find":
 		o, err = w.l.failingAlone(m, findQuestion(w.try.Component(), m))(ctx)
 	case "holders", "stop":
-		o, err = w.l.failingAlone(m, cancelRequest(w.try, m))(ctx)
+		o, err = w.l.failingAlone(m, cancelRequest(w.try.Component(), w.try, m))(ctx)
 	default:
 		err = w.takeUnanswered(m)
 	}

@@ -75,7 +75,7 @@ class OwnRunsTest {
 
   @Test
   void aWorkflowAsksWhetherItsStartHasBegun() {
-    Exploration.of(Asking.class, Parcel.class).failures(1).explore(() -> {
+    Exploration.of(Asking.class, Parcel.class).failures(0).explore(() -> {
       assertTrue(ref(Asking.class, "a").call(Asking::run, ""));
       assertFalse(ref(Asking.class, "b").call(Asking::run, "early"));
       advance(ofHours(2));
@@ -114,7 +114,7 @@ class OwnRunsTest {
   }
 
   static void orderTwice(boolean isUnique, String... parcels) {
-    Exploration.of(Order.class, Parcel.class).failures(1).explore(() -> {
+    Exploration.of(Order.class, Parcel.class).failures(0).explore(() -> {
       for (String key : List.of("first", "second")) ref(Order.class, "a").target(Order::run, isUnique).startNewRun(key).result();
       assertEquals(List.of(parcels), runs(Parcel.class).list().stream().map(Runs.Info::id).sorted().toList());
     });
@@ -134,7 +134,7 @@ class OwnRunsTest {
 
   @Test
   void aHandleBelongsToItsOwnRun() {
-    Exploration.of(Parcel.class).failures(1).explore(() -> {
+    Exploration.of(Parcel.class).failures(0).explore(() -> {
       var began = startParcel(1, "first");
       var found = startParcel(2, "");
       assertEquals(List.of(1, 1), List.of(began.result(), found.result()));

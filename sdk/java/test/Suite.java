@@ -64,6 +64,7 @@ public class Suite extends Actor {
         }
         case "charge" -> List.of(actOn("charge", String.class, (order, key) -> order + " " + key, "order"), now().toEpochMilli(), replaying());
         case "claim" -> receive("claim", Claim.class).amount();
+        case "deliver" -> ref(Flow.class, uniqueId()).start(Flow::run, "nap").began();
         case "draw" -> List.of(random(), uuid("order").toString(), uuid("order").toString());
         case "clean" -> {
           cleanUp(() -> act("delete", Boolean.class, key -> cancelled() || Thread.interrupted()));

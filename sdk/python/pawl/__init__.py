@@ -39,7 +39,7 @@ from ._calls.schedules import (
 from ._calls.target import Undo
 from ._calls.undo import UndoFunction, finally_, undo, undo_function
 from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
-from ._calls.workflow import Workflow, workflow, workflow_id
+from ._calls.workflow import Workflow, unique_id, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
 from ._running.edition import edition
@@ -181,6 +181,7 @@ __all__ = [
     "undo_function",
     "undone_id",
     "undone_progress",
+    "unique_id",
     "unpause_schedule",
     "unschedule",
     "wait",

@@ -450,6 +450,8 @@ def flow(how: str):
             return [receipt, round(pawl.now().timestamp() * 1000), pawl.replaying()]
         case "claim":
             return pawl.receive("claim", Claim).amount
+        case "deliver":
+            return pawl.start(flow.ref(pawl.unique_id()), "nap").began
         case "draw":
             return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
         case "patch":
@@ -513,6 +515,8 @@ async def async_flow(how: str):
             return [receipt, round(pawl.now().timestamp() * 1000), pawl.replaying()]
         case "claim":
             return (await pawl.receive("claim", Claim)).amount
+        case "deliver":
+            return await (await pawl.start(flow.ref(pawl.unique_id()), "nap")).has_begun()
         case "draw":
             return [pawl.random(), pawl.uuid("order"), pawl.uuid("order")]
         case "patch":

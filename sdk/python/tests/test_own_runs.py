@@ -51,13 +51,13 @@ class OwnRuns(Program):
         for order in plain, awaiting:
 
             def scenario(order: Any = order) -> None:
-                self.assertIs(order.ref("a")(None), True)
-                self.assertIs(order.ref("b")("early"), False)
+                self.assertIs(pawl.start(order.ref("a"), None).result(), True)
+                self.assertIs(pawl.start(order.ref("b"), "early").result(), False)
                 advance("2h")
-                self.assertIs(order.ref("c")(None), False)
-                self.assertIs(order.ref("d")("late"), True)
+                self.assertIs(pawl.start(order.ref("c"), None).result(), False)
+                self.assertIs(pawl.start(order.ref("d"), "late").result(), True)
 
-            explore([order, self.parcel], scenario, failures=1)
+            explore([order, self.parcel], scenario, failures=0)
 
     def test_the_property_names_the_awaitable(self) -> None:
         @pawl.workflow
@@ -85,6 +85,25 @@ class OwnRuns(Program):
         self.deploy(order, self.parcel)
         pawl.offer(order.ref("a"), "go", True)
         self.assertEqual((run.result(), len(self.effects)), ([True, False], 4))
+
+    def test_a_dry_pass_tries_both_answers_and_starts_nothing(self) -> None:
+        answers = set()
+
+        def before() -> None:
+            pawl.act_on("pack", self.do, "pack")
+            pawl.receive("go", bool)
+
+        def after() -> None:
+            answers.add(pawl.start(self.parcel.ref(pawl.unique_id()), 0).began)
+            before()
+
+        order = self.release("v1", before, self.parcel, edition=3)
+        pawl.start(order.ref("a"))
+        self.eventually(lambda: order.runs(at="go"))
+        order = self.release("v2", after, self.parcel, edition=3)
+        pawl.offer(order.ref("a"), "go", True)
+        self.assertEqual((self.settled(order).status, answers), ("parked", {False, True}))
+        self.assertEqual((self.effects, self.parcel.runs()), (["pack"], []))
 
     def order_twice(self, id_of_parcel: Any) -> None:
         @pawl.workflow
@@ -122,7 +141,7 @@ class OwnRuns(Program):
                 pawl.start(parcel, 4, new_run="later")
             self.assertEqual((raised.exception.code, later.result()), ("key_reused", 3))
 
-        explore([self.parcel], scenario, failures=1)
+        explore([self.parcel], scenario, failures=0)
 
     def test_a_wait_outlasts_the_bug_of_the_started_run(self) -> None:
         has_bug = True

@@ -24,7 +24,7 @@ export { commitProgress, savedProgress, saveProgress, undoneProgress } from './c
 export { receiveBatch, RejectedEvents, type BatchOptions } from './calls/batch.js'
 export { refuseRequests, request, type RequestOptions } from './calls/reply.js'
 export { cleanUp, dropUndos } from './calls/cleanup.js'
-export { patched, random, replaying, uuid } from './calls/replay.js'
+export { patched, random, replaying, uniqueId, uuid } from './calls/replay.js'
 export type { RedoChoices, RedoPlan } from './calls/redo.js'
 export { type ListedRun, type RunPage, type RunPageFilter } from './calls/runpages.js'
 export { setLabel, type RunFilter, type RunInfo, type StepInfo } from './calls/runs.js'

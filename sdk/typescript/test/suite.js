@@ -294,6 +294,8 @@ const flow = pawl.workflow('flow', async (how, id) => {
       return [await pawl.actOn('charge', (order, key) => `${order} ${key}`, 'order'), Number(pawl.now()), pawl.replaying()]
     case 'claim':
       return (await pawl.receive('claim', { schema: z.object({ amount: z.number().default(0) }) })).amount
+    case 'deliver':
+      return (await pawl.start(flow.ref(pawl.uniqueId()), 'nap')).hasBegun()
     case 'draw':
       return [pawl.random(), pawl.uuid('order'), pawl.uuid('order')]
     case 'clean':

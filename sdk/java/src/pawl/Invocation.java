@@ -3,7 +3,10 @@ package pawl;
 import java.time.Instant;
 import java.util.List;
 
-/** An invocation that is recorded. Any process can wait for it by its id: {@link Pawl#attach}. */
+/**
+ * An invocation that is recorded. Any process can wait for it by its id: {@link Pawl#attach}. The result of a client's start belongs to
+ * the run that the start has begun or found, and throws the error {@code not_found} once a later run has the id.
+ */
 public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   /**
    * An invocation as it is now. The status is one of scheduled, queued, running, waiting, retrying, parked, failed, done
@@ -22,18 +25,20 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   private final ActorMethod method; // or null
   private final Long start; // the number of the request with which a workflow has started the invocation, or null
   private final Boolean began; // or null
+  private final String runToken; // names the run that the start has begun or found, or is null
   private final boolean undecided; // a method has asked for a new run, and the id may still have the last run
 
   Invocation(String id, Codec result, ActorMethod method) {
-    this(id, result, method, null, null, false);
+    this(id, result, method, null, new Message(), false);
   }
 
-  Invocation(String id, Codec result, ActorMethod method, Long start, Boolean began, boolean undecided) {
+  Invocation(String id, Codec result, ActorMethod method, Long start, Message answer, boolean undecided) {
     this.id = id;
     this.result = result;
     this.method = method;
     this.start = start;
-    this.began = began;
+    this.began = answer.get("began");
+    this.runToken = answer.get("run_token");
     this.undecided = undecided;
   }
 
@@ -43,23 +48,31 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
 
   /**
    * Returns whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
-   * It throws the error {@code bad_method} if that is unknown, as in a method or a workflow.
+   * It throws the error {@code bad_method} if that is unknown, as in a method.
+   *
+   * <p>In a workflow of edition 3 each call is a step. If such a workflow does not ask, and its start finds an ended run or a run with
+   * another input, operators get a report with the code {@code dropped_start}.
    */
   public boolean began() {
     if (began != null) return began;
-    throw new PawlError("bad_method", "it is unknown whether a run has begun: only the start of a workflow outside of methods and workflows learns that, from an engine newer than 0.7");
+    Run run = start == null ? null : Context.maybeRunning("began");
+    if (run == null || !run.has(Rule.START_RECEIPTS)) {
+      throw new PawlError("bad_method", "it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3");
+    }
+    run.link.need("own_runs");
+    return Context.request(Message.of("began").with("start", start), run).<Boolean>value(Codec.of(boolean.class), null);
   }
 
   @Override
   public O result() throws X {
     if (undecided) throw new PawlError("bad_method", "a method or a workflow cannot wait for startNewRun: delegate to a run with an id of its own");
-    return Context.request(Message.of("attach").with("inv", id).with("start", start)).value(result, method);
+    return Context.request(Message.of("attach").with("inv", id).with("start", start).with("run_token", runToken)).value(result, method);
   }
 
   /** Describes the invocation, without waiting for its end. */
   public Status status() {
     Context.need("cancel");
-    Described d = Context.request(Message.of("status").with("inv", id)).value(Codec.of(Described.class), null);
+    Described d = Context.request(Message.of("status").with("inv", id).with("run_token", runToken)).value(Codec.of(Described.class), null);
     return new Status(d.status, d.why == null ? "" : d.why, d.type + "/" + d.actor, d.method, d.step, d.attempts, d.deadline, d.progress);
   }
 
@@ -69,11 +82,11 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
    * end, and does nothing after it. In a method it is recorded with the outcome. The reason may be null.
    */
   public void cancel(String reason) {
-    stop(List.of(id), reason);
+    stop(List.of(id), runToken, reason);
   }
 
-  static void stop(List<String> ids, String reason) {
+  static void stop(List<String> ids, String runToken, String reason) {
     Context.need("cancel");
-    if (!ids.isEmpty()) Context.request(Message.of("stop").with("invs", ids).with("reason", reason)).await();
+    if (!ids.isEmpty()) Context.request(Message.of("stop").with("invs", ids).with("run_token", runToken).with("reason", reason)).await();
   }
 }

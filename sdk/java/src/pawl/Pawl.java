@@ -401,6 +401,18 @@ public final class Pawl {
   }
 
   /**
+   * Returns an id that no other run of the calling {@link Workflow} has, not even an earlier or a later run with the same id. Use it for the
+   * runs and children that a run starts. It is the id of the run, such as {@code o-17}, and has a number behind it if that id may have had
+   * a run before: {@code o-17@2}. It stays the same in a redo and after a tail call.
+   */
+  public static String uniqueId() {
+    Run run = Context.get().run();
+    if (run == null || !run.isWorkflow()) throw Context.stray("uniqueId works only in a workflow: in a method, count the starts in the actor's state");
+    if (!run.message.has("unique_id")) throw new PawlError("bad_method", "the engine has no unique ids: use an engine that is as new as the SDK");
+    return run.message.text("unique_id");
+  }
+
+  /**
    * Lets a release change a {@link Workflow} only for the future of its open runs. It is false where the run has already passed
    * without the change, and true from the run's present place on. Each replay gets the same answers. Outside of workflows it is true.
    * If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it.

@@ -219,7 +219,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   public boolean cancelRun(String reason) {
     Context.need("cancel");
     String[] ids = Context.request(Message.of("holders").with("to", to())).value(Codec.of(String[].class), null);
-    Invocation.stop(List.of(ids), reason);
+    Invocation.stop(List.of(ids), null, reason);
     return ids.length > 0;
   }
 

@@ -31,7 +31,9 @@ enum Rule {
   /** A warning names a try that has changed the input of the next one. */
   CHANGED_INPUTS_ARE_NAMED(2),
   /** Each try gets a copy instead. */
-  OWN_INPUTS(3);
+  OWN_INPUTS(3),
+  /** A workflow can ask whether its start has begun a run. */
+  START_RECEIPTS(3);
 
   private final int since;
 

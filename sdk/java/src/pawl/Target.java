@@ -271,7 +271,6 @@ public final class Target<O, X extends Exception> {
     Run run = Context.maybeRunning("start");
     Reply reply = Context.request(m, run);
     String id = reply.id();
-    Boolean began = reply.done().join().get("began");
-    return new Invocation<>(id, method.result(), method, run != null && run.isWorkflow() ? m.number("n") : null, began, run != null && m.has("new_run"));
+    return new Invocation<>(id, method.result(), method, run != null && run.isWorkflow() ? m.number("n") : null, reply.done().join(), run != null && m.has("new_run"));
   }
 }

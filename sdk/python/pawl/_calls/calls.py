@@ -3,6 +3,7 @@ from datetime import datetime
 from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
 
 from .._running.context import hooked, maybe_running, replay_here, running
+from .._running.edition import Rules
 from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
 from .._running.waiting import Done, Work, block, tracked
@@ -85,8 +86,8 @@ def deadline_members(within: Duration | None) -> Message:
     return {"within": max(seconds(within), 1e-6)}  # 0 is no deadline
 
 
-async def stop(ids: list[str], reason: str) -> None:
-    await request({"op": "stop", "invs": ids} | ({} if reason == "" else {"reason": text("a reason", reason)}))
+async def stop(ids: list[str], reason: str, **members: str) -> None:
+    await request({"op": "stop", "invs": ids, **members} | ({} if reason == "" else {"reason": text("a reason", reason)}))
 
 
 def _once(name: str | None, target: Target, m: Message, undo: Undo | None, declared: Declaration | None) -> Message:
@@ -181,15 +182,19 @@ class Status(NamedTuple):
     total: int = 0
 
 
-async def _status(id: str) -> Status:
-    m = await request({"op": "status", "inv": id})
+async def _status(id: str, **members: str) -> Status:
+    m = await request({"op": "status", "inv": id, **members})
     deadline = codec(datetime).decode(m["deadline"]) if "deadline" in m else None
     progress = m.get("progress", {})
     return Status(m["status"], m.get("why", ""), f"{m['type']}/{m['actor']}", m["method"], m["step"], m["attempts"], deadline, progress.get("answered", 0), progress.get("total", 0))
 
 
 class Invocation(Done, Generic[R]):
-    """An invocation that is recorded. Any process can wait for it by its id."""
+    """An invocation that is recorded. Any process can wait for it by its id.
+
+    The result of a client's `start` belongs to the run that the start has begun or found, and raises the error `not_found` once
+    a later run has the id.
+    """
 
     def __init__(self, id: Work[str] | str, result: Codec, what: str = "start") -> None:
         super().__init__(what, None if isinstance(id, str) else id)
@@ -206,12 +211,37 @@ class Invocation(Done, Generic[R]):
     def began(self) -> bool:
         """Whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
 
-        It raises the error `bad_method` if that is unknown, as in a method or a workflow.
+        In a workflow of edition 3 each reading is a step, and async code awaits `has_begun()` instead. If such a workflow does not
+        ask, and its start finds an ended run or a run with another input, operators get a report with the code `dropped_start`.
+
+        It raises the error `bad_method` if the answer is unknown, as in a method.
         """
+        self._require_answer()
+        return bool(self._answer["began"]) if "began" in self._answer else block(self._began(), "await invocation.has_begun()")
+
+    def has_begun(self) -> Work[bool]:
+        """Is `began` for async code."""
+        self._require_answer()
+        return tracked("has_begun", self._began())
+
+    def _require_answer(self) -> None:
+        """Raises unless the start has its answer, or the calling workflow can ask for that answer."""
         self._id()
-        if "began" not in self._answer:
-            raise PawlError("bad_method", "it is unknown whether a run has begun: only the start of a workflow outside of methods and workflows learns that, from an engine newer than 0.7")
+        if "began" in self._answer:
+            return
+        run = maybe_running("began") if self._start else None
+        if not run or not Rules.START_RECEIPTS.holds(run.message.get("edition")):
+            raise PawlError("bad_method", "it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3")
+        run.link.need("own_runs")
+
+    async def _began(self) -> bool:
+        if self._start:
+            return bool(await request({"op": "began", "start": self._start["n"]}, codec(bool)))  # a placeholder may be None
         return bool(self._answer["began"])
+
+    def _own_run(self) -> dict[str, str]:
+        """Returns the members that keep a request away from later runs with the same id."""
+        return {"run_token": self._answer["run_token"]} if "run_token" in self._answer else {}
 
     def result(self) -> R:
         """Waits for the outcome."""
@@ -220,7 +250,7 @@ class Invocation(Done, Generic[R]):
     def aresult(self) -> Work[R]:
         if self._undecided:
             raise PawlError("bad_method", "a method or a workflow cannot wait for a start with new_run: delegate to a run with an id of its own")
-        m: Message = {"op": "attach", "inv": self.id}
+        m: Message = {"op": "attach", "inv": self.id, **self._own_run()}
         if self._start:
             m["start"] = self._start["n"]
         return tracked("aresult", request(m, self._result))
@@ -231,7 +261,7 @@ class Invocation(Done, Generic[R]):
 
     def astatus(self) -> Work[Status]:
         link().need("cancel")
-        return tracked("astatus", _status(self.id))
+        return tracked("astatus", _status(self.id, **self._own_run()))
 
     def cancel(self, reason: str = "") -> Done:
         """Ends the waits and actions of the invocation and of its callees, with the error `canceled`, which they may catch.
@@ -239,7 +269,7 @@ class Invocation(Done, Generic[R]):
         It does not wait for the end, and does nothing after it. In a method it is recorded with the outcome.
         """
         link().need("cancel")
-        return Done("cancel", stop([self.id], reason))
+        return Done("cancel", stop([self.id], reason, **self._own_run()))
 
 
 After = Duration | datetime | None

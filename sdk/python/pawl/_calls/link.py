@@ -35,7 +35,7 @@ _DEACTIVATE_SECONDS = 10
 _LOG_SECONDS = 2
 _ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults", "edition", "log", "undone_progress", "endings", "tries"]  # the newer ops that this package understands
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
-_UNTRACKED = ("await", "wait", "attach")  # a step does not wait for answers
+_UNTRACKED = ("await", "wait", "attach", "began")  # a step does not wait for answers
 
 
 class Link:

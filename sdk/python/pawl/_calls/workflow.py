@@ -184,3 +184,18 @@ def workflow_id() -> str:
     if run is None or not run.is_workflow:
         raise misuse("not_in_method", "workflow_id works only in a workflow: a method of an actor has self.id")
     return str(run.message["to"][1])
+
+
+def unique_id() -> str:
+    """Returns an id that no other run of the calling workflow has, not even an earlier or a later run with the same id.
+
+    Use it for the runs and children that a run starts: `start(delivery.ref(unique_id()), address)`. It is the id of the run,
+    such as "o-17", and has a number behind it if that id may have had a run before: "o-17@2". It stays the same in a redo and
+    after a tail call.
+    """
+    run = context.get().run
+    if run is None or not run.is_workflow:
+        raise misuse("not_in_method", "unique_id works only in a workflow: in a method, count the starts in the actor's state")
+    if "unique_id" not in run.message:
+        raise misuse("bad_method", "the engine has no unique ids: use an engine that is as new as the SDK")
+    return str(run.message["unique_id"])

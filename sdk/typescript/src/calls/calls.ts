@@ -1,5 +1,5 @@
 import { objectOf, targetOf } from './actor.js'
-import { callingWorkflow, context, running } from '../running/context.js'
+import { callingWorkflow, context, maybeRunning, running } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import { data } from '../values/data.js'
@@ -9,7 +9,7 @@ import { link } from './process.js'
 import { call, request } from './request.js'
 import { UndoFunction } from './undofunction.js'
 import { PawlError } from '../wire/errors.js'
-import { moment, seconds, text, undoMethod, type Duration, type Fields, type Fn, type Target } from '../wire/messages.js'
+import { moment, seconds, text, undoMethod, type Duration, type Fields, type Fn, type Message, type Target } from '../wire/messages.js'
 
 /** A method of a reference or of `this`, which is named and not called. */
 export type Method<I extends unknown[], O = unknown> = (...input: I) => O
@@ -119,14 +119,22 @@ export interface StartOptions {
   newRun?: string
 }
 
-/** An invocation that is recorded. Any process can wait for it by its id. */
+/**
+ * An invocation that is recorded. Any process can wait for it by its id. The result of a client's `start` belongs to the run that
+ * the start has begun or found, and gives the error `not_found` once a later run has the id.
+ */
 export interface Invocation<O> {
   readonly id: string
   /**
    * Whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
-   * Reading it throws the error `bad_method` if that is unknown, as in a method or a workflow.
+   * Reading it throws the error `bad_method` if that is unknown, as in a method. A workflow uses `hasBegun`.
    */
   readonly began: boolean
+  /**
+   * Is `began` for clients and for workflows of edition 3, where each call is a step. If such a workflow does not ask, and its start finds
+   * an ended run or a run with another input, operators get a report with the code `dropped_start`.
+   */
+  hasBegun(): Promise<boolean>
   result(): Promise<O>
   /** Describes the invocation, without waiting for its end. */
   status(): Promise<Status>
@@ -149,12 +157,12 @@ export function start(method: Fn, input?: unknown, { key, after, within, newRun 
     Object.assign(m, { key: text('the key in newRun', newRun), new_run: true })
   }
   const inWorkflow = !!callingWorkflow()
-  let began: boolean | undefined
+  let answer: Message | undefined
   return request(m, id => {
-    const started = invocation(id as string, inWorkflow ? m['n'] : undefined, began)
+    const started = invocation(id as string, inWorkflow ? m['n'] : undefined, answer)
     if (m['new_run'] && m['run'] !== undefined) started.result = refuseResult // the id may still have the last run
     return started
-  }, answer => { began = answer.began })
+  }, done => { answer = done })
 }
 
 function refuseResult(): never {
@@ -162,17 +170,25 @@ function refuseResult(): never {
 }
 
 function refuseBegan(): never {
-  throw new PawlError('bad_method', 'it is unknown whether a run has begun: only the start of a workflow outside of methods and workflows learns that, from an engine newer than 0.7')
+  throw new PawlError('bad_method', 'it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3 with await invocation.hasBegun()')
+}
+
+function askWhetherBegan(startedBy: unknown): Promise<boolean> {
+  const run = maybeRunning('hasBegun')
+  if (startedBy === undefined || !run?.hasRule('startReceipts')) refuseBegan()
+  run.link.need('own_runs')
+  return request({ op: 'began', start: startedBy }, Boolean) // a placeholder becomes a boolean too
 }
 
 /** Refers to an invocation by its id. */
 export const attach = <O = unknown>(id: string): Invocation<O> => invocation(id)
 
-/** `startedBy` is the number of the request with which a workflow has started the invocation. */
-const invocation = <O>(id: string, startedBy?: unknown, began?: boolean): Invocation<O> => Object.defineProperty<Invocation<O>>({
+/** `startedBy` is the number of the request with which a workflow has started the invocation. The message is the answer to a start. */
+const invocation = <O>(id: string, startedBy?: unknown, { began, run_token }: Partial<Message> = {}): Invocation<O> => Object.defineProperty<Invocation<O>>({
   id,
   get began() { return began ?? refuseBegan() },
-  result: () => request({ op: 'attach', inv: text('an id', id), start: startedBy }),
-  status: () => statusOf(id),
-  cancel: reason => stop(id, reason),
+  hasBegun: () => (began === undefined ? askWhetherBegan(startedBy) : Promise.resolve(began)),
+  result: () => request({ op: 'attach', inv: text('an id', id), start: startedBy, run_token }),
+  status: () => statusOf(id, run_token),
+  cancel: reason => stop(id, run_token, reason),
 }, 'began', { enumerable: false }) // a copy or JSON must not throw

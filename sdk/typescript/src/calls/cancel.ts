@@ -25,15 +25,15 @@ export interface Status {
 const reasonOf = (reason?: string): string | undefined => (reason === undefined || reason === '' ? undefined : text('a reason', reason))
 
 /** @internal */
-export function stop(id: string, reason?: string): Promise<void> {
+export function stop(id: string, token?: string, reason?: string): Promise<void> {
   link().need('cancel')
-  return request({ op: 'stop', invs: [text('an id', id)], reason: reasonOf(reason) }, () => {})
+  return request({ op: 'stop', invs: [text('an id', id)], run_token: token, reason: reasonOf(reason) }, () => {})
 }
 
 /** @internal */
-export function statusOf(id: string): Promise<Status> {
+export function statusOf(id: string, token?: string): Promise<Status> {
   link().need('cancel')
-  return request({ op: 'status', inv: text('an id', id) }, value => {
+  return request({ op: 'status', inv: text('an id', id), run_token: token }, value => {
     const { status, why = '', type, actor, method, step, attempts, deadline, progress } = value as Fields
     return { status, why, actor: `${type}/${actor}`, method, step, attempts, deadline: deadline && new Date(deadline as string), ...(progress ? { progress } : {}) } as Status
   })

@@ -3,8 +3,10 @@
 import { randomBytes } from 'node:crypto'
 import { callingWorkflow, context, leaveAction } from '../running/context.js'
 import { fractionOf, uuidOf } from '../running/draws.js'
+import { misuse } from '../running/misuse.js'
 import type { Replay } from '../running/replay.js'
 import { stackOf } from '../running/stack.js'
+import { PawlError } from '../wire/errors.js'
 import { text, type Fn } from '../wire/messages.js'
 import { request } from './request.js'
 
@@ -27,6 +29,20 @@ export const random = (name = ''): number => fractionOf(draw(name))
 /** Is `random` for a UUID of version 4. */
 export function uuid(name = ''): string {
   return uuidOf(draw(name))
+}
+
+/**
+ * Returns an id that no other run of the calling workflow has, not even an earlier or a later run with the same id. Use it for the runs and
+ * children that a run starts: `await start(delivery.ref(uniqueId()), address)`.
+ *
+ * It is the id of the run, such as `o-17`, and has a number behind it if that id may have had a run before: `o-17@2`. It stays the same
+ * in a redo and after a tail call.
+ */
+export function uniqueId(): string {
+  const run = context.getStore()?.run
+  if (!run?.inWorkflow) throw misuse('not_in_method', "uniqueId works only in a workflow: in a method, count the starts in the actor's state")
+  if (run.message.unique_id === undefined) throw new PawlError('bad_method', 'the engine has no unique ids: use an engine that is as new as the SDK')
+  return run.message.unique_id
 }
 
 /**

@@ -131,7 +131,7 @@ export class Execution extends Run {
       for (const work of this.open ?? []) if (!work.awaited) throw this.#notAwaited(work)
       this.reach('returned')
       // The code that awaits an action or a request is a part of the method. A wait for an answer may be given up.
-      if (this.#waitsFor(({ what }) => what !== 'await' && what !== 'attach', () => this.#end(value))) return
+      if (this.#waitsFor(({ what }) => what !== 'await' && what !== 'attach' && what !== 'began', () => this.#end(value))) return
       Copies.check(this)
       if (this.mistake) throw this.mistake
       this.#reportUnread()

@@ -38,6 +38,8 @@ const rules = {
   declaredAnswers: 3,
   /** In an exploration, a death aborts the signals of the running tries. */
   deathsStopTries: 3,
+  /** A workflow can ask whether its start has begun a run. */
+  startReceipts: 3,
 }
 
 /** @internal */

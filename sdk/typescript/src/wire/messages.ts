@@ -86,6 +86,8 @@ export interface Message extends Target {
   key?: string
   turn?: number
   began?: boolean // the start has begun a run
+  run_token?: string // names the run that the start has begun or found
+  unique_id?: string // of a run
   guess?: boolean // a dry pass has no result for this new step
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker

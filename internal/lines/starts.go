@@ -1,0 +1,29 @@
+package lines
+
+import (
+	"context"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/dispatch"
+)
+
+// abilityOwnRuns has the op began, unique_id in the run of a workflow, and run_token in the answer to a client's start, in attach, status and stop.
+const abilityOwnRuns = "own_runs"
+
+// beginBegan begins the step with which a run asks whether its start has begun a run.
+func (w *workflowRun) beginBegan(ctx context.Context, m *Message) (later, error) {
+	step, err := w.starts[m.Start].Began()
+	if err != nil {
+		return nil, err
+	}
+	return w.awaitOutcome(ctx, m, step), nil
+}
+
+// idOfHandle parses the id in a status or a stop, and returns ErrNotFound if a later run than that of the token has this id.
+func idOfHandle(ctx context.Context, c *dispatch.Component, text string, token uint64) (engine.ID, error) {
+	id, err := engine.ParseID(text)
+	if err != nil {
+		return id, &engine.Error{Code: engine.ErrNotFound, Err: err}
+	}
+	return id, c.CheckHandle(ctx, id, token)
+}
