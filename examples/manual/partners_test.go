@@ -77,6 +77,7 @@ func TestSnippets(t *testing.T) {
 
 var (
 	remind       = saying[string]("remind")
+	sendCoupon   = saying[string]("coupon for")
 	lock         = saying[string]("lock")
 	migrate      = saying[string]("migrate")
 	createServer = saying[string]("create")

@@ -70,6 +70,20 @@ func auction(ctx context.Context, best int) (int, error) {
 	}
 }
 
+// snippet: start-in-workflow
+
+func fulfill(ctx context.Context, customer string) (string, error) {
+	parcel := Ship.Start(ctx, pawl.UniqueID(ctx), "express")
+	isNew, err := Welcome.Start(ctx, customer, pawl.None{}).Began()
+	if isNew {
+		_, err = pawl.ActOn(ctx, "coupon", sendCoupon, customer)
+	}
+	if err != nil {
+		return "", err
+	}
+	return parcel.Wait(ctx)
+}
+
 // snippet: children
 
 func shipAll(ctx context.Context, parcels []string) ([]string, error) {
@@ -133,15 +147,17 @@ func order(ctx context.Context, cents int) (string, error) {
 // end of snippet
 
 const (
-	Cheapest pawl.Workflow[[]string, int]      = "cheapest"
-	Auction  pawl.Workflow[int, int]           = "auction"
-	ShipAll  pawl.Workflow[[]string, []string] = "ship_all"
-	Ship     pawl.Workflow[string, string]     = "ship"
-	Maintain pawl.Workflow[string, string]     = "maintain"
-	Preview  pawl.Workflow[string, pawl.None]  = "preview"
-	Monthly  pawl.Workflow[int, pawl.None]     = "monthly"
-	Purchase pawl.Workflow[int, string]        = "order"
-	Credit   pawl.UndoFunc[int, string]        = "credit"
+	Cheapest pawl.Workflow[[]string, int]        = "cheapest"
+	Auction  pawl.Workflow[int, int]             = "auction"
+	ShipAll  pawl.Workflow[[]string, []string]   = "ship_all"
+	Ship     pawl.Workflow[string, string]       = "ship"
+	Fulfill  pawl.Workflow[string, string]       = "fulfill"
+	Welcome  pawl.Workflow[pawl.None, pawl.None] = "welcome"
+	Maintain pawl.Workflow[string, string]       = "maintain"
+	Preview  pawl.Workflow[string, pawl.None]    = "preview"
+	Monthly  pawl.Workflow[int, pawl.None]       = "monthly"
+	Purchase pawl.Workflow[int, string]          = "order"
+	Credit   pawl.UndoFunc[int, string]          = "credit"
 )
 
 func undoing[In any](verb string) func(context.Context, In, string, *string) error {
@@ -176,11 +192,18 @@ func (s stage) workflows() {
 	})
 	s.play("children", func(app *pawl.App) {
 		pawl.RegisterWorkflow(app, ShipAll, shipAll)
-		pawl.RegisterWorkflow(app, Ship, func(ctx context.Context, mode string) (string, error) {
-			return pawl.Self(ctx, Ship).ID + " " + mode, nil
-		})
+		pawl.RegisterWorkflow(app, Ship, shipByMode)
 	}, func(ctx context.Context, _ *pawltest.World) {
 		say(strings.Join(must(ShipAll.Start(ctx, "1", []string{"p1", "p2"}).Wait(ctx)), ", "))
+	})
+	s.play("start-in-workflow", func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, Fulfill, fulfill)
+		pawl.RegisterWorkflow(app, Ship, shipByMode)
+		pawl.RegisterWorkflow(app, Welcome, func(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil })
+	}, func(ctx context.Context, _ *pawltest.World) {
+		for _, key := range []string{"first", "second"} {
+			say(must(Fulfill.Start(ctx, "17", "ann", pawl.NewRun(key)).Wait(ctx)))
+		}
 	})
 	s.play("finally", func(app *pawl.App) {
 		pawl.RegisterWorkflow(app, Maintain, maintain)
@@ -204,4 +227,8 @@ func (s stage) workflows() {
 	s.play("patched", hosting(Purchase, order), func(ctx context.Context, _ *pawltest.World) {
 		Purchase.Start(ctx, "1", 2500)
 	})
+}
+
+func shipByMode(ctx context.Context, mode string) (string, error) {
+	return pawl.Self(ctx, Ship).ID + " " + mode, nil
 }

@@ -12,6 +12,7 @@ class Partners {
   }
 
   static void remind(String email, String key) { say("remind", email); }
+  static void sendCoupon(String customer, String key) { say("coupon for", customer); }
   static void pick(String shelf, String key) { say("pick", shelf); }
   static void lock(String table, String key) { say("lock", table); }
   static void migrate(String table, String key) { say("migrate", table); }

@@ -44,6 +44,15 @@ class Auction extends Workflow {
   }
 }
 
+// snippet: start-in-workflow
+class Fulfill extends Workflow {
+  public String run(String customer) {
+    var parcel = ref(Ship.class, uniqueId()).start(Ship::run, "express");
+    if (ref(Welcome.class, customer).start(Welcome::run).began()) actOn("coupon", Partners::sendCoupon, customer);
+    return parcel.result();
+  }
+}
+
 // snippet: children
 class ShipAll extends Workflow {
   public List<String> run(List<String> parcels) {
@@ -93,6 +102,10 @@ class Order extends Workflow {
 }
 // end of snippet
 
+class Welcome extends Workflow {
+  public void run() {}
+}
+
 class Ship extends Workflow {
   public String run(String mode) { return id() + " " + mode; }
 }
@@ -130,6 +143,9 @@ class Workflows {
     play("children", () -> {
       System.out.println(String.join(", ", ref(ShipAll.class, "1").start(ShipAll::run, List.of("p1", "p2")).result()));
     }, ShipAll.class, Ship.class);
+    play("start-in-workflow", () -> {
+      for (String key : List.of("first", "second")) System.out.println(ref(Fulfill.class, "17").target(Fulfill::run, "ann").startNewRun(key).result());
+    }, Fulfill.class, Ship.class, Welcome.class);
     play("finally", () -> ref(Maintain.class, "1").start(Maintain::run, "users"), Maintain.class, Unlock.class);
     play("clean-up", () -> {
       var run = ref(Preview.class, "1").start(Preview::run, "pr-7");

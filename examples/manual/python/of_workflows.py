@@ -50,6 +50,16 @@ async def auction(best: int) -> int:
         best = max(best, await bid.aresult())
 
 
+# snippet: start-in-workflow
+@pawl.workflow
+async def fulfill(customer: str) -> str:
+    parcel = await pawl.start(ship.ref(pawl.unique_id()), "express")
+    greeting = await pawl.start(welcome.ref(customer))
+    if await greeting.has_begun():  # without async: greeting.began
+        await pawl.act_on("coupon", send_coupon, customer)
+    return await parcel.aresult()
+
+
 # snippet: children
 @pawl.workflow
 async def ship_all(parcels: list[str]) -> list[str]:
@@ -100,6 +110,15 @@ async def ship(mode: str) -> str:
     return f"{pawl.workflow_id()} {mode}"
 
 
+@pawl.workflow
+async def welcome() -> None:
+    return None
+
+
+def send_coupon(customer: str, key: str) -> None:
+    print("coupon for", customer)
+
+
 @pawl.undo_function
 async def unlock(table: str, key: str) -> None:
     print("unlock", table)
@@ -138,6 +157,11 @@ def main() -> None:
     @play("children", ship_all, ship)
     def ships() -> None:
         print(", ".join(pawl.start(ship_all.ref("1"), ["p1", "p2"]).result()))
+
+    @play("start-in-workflow", fulfill, ship, welcome)
+    def orders_twice() -> None:
+        for key in "first", "second":
+            print(pawl.start(fulfill.ref("17"), "ann", new_run=key).result())
 
     @play("finally", maintain, unlock)
     def migrates() -> None:

@@ -1,10 +1,12 @@
 // The snippets of docs/guides/workflows.md.
 
-import { actOn, any, backoff, cleanUp, delegate, dropUndos, Expired, offer, patched, receive, repeatStep, sleep, start, tail, undo, undoFinally, undoFunction, workflow } from 'pawl'
+import { actOn, any, backoff, cleanUp, delegate, dropUndos, Expired, offer, patched, receive, repeatStep, sleep, start, tail, undo, undoFinally, undoFunction, uniqueId, workflow } from 'pawl'
 import { advance } from 'pawl/testing'
 import { chargeCard, chargeMonth, createServer, deleteServer, lock, migrate, play, quote, remind, saying, screen } from './partners.js'
 
 const ship = workflow('ship', async (mode: string, id) => `${id} ${mode}`)
+const welcome = workflow('welcome', async () => {})
+const sendCoupon = saying('coupon for')
 const unlock = undoFunction('unlock', saying('unlock'))
 const credit = undoFunction('credit', saying('credit month'))
 
@@ -36,6 +38,14 @@ const auction = workflow('auction', async (best: number) => {
     if (first.name === 'closes') return best
     best = Math.max(best, first.value ?? 0)
   }
+})
+
+// snippet: start-in-workflow
+const fulfill = workflow('fulfill', async (customer: string) => {
+  const parcel = await start(ship.ref(uniqueId()), 'express')
+  const greeting = await start(welcome.ref(customer))
+  if (await greeting.hasBegun()) await actOn('coupon', sendCoupon, customer)
+  return await parcel.result()
 })
 
 // snippet: children
@@ -98,6 +108,9 @@ export async function main(): Promise<void> {
     console.log(await run.result())
   })
   await play('children', [shipAll, ship], async () => console.log((await shipAll.ref('1')(['p1', 'p2'])).join(', ')))
+  await play('start-in-workflow', [fulfill, ship, welcome], async () => {
+    for (const newRun of ['first', 'second']) console.log(await (await start(fulfill.ref('17'), 'ann', { newRun })).result())
+  })
   await play('finally', [maintain, unlock], () => start(maintain.ref('1'), 'users'))
   await play('clean-up', [preview], async () => {
     const run = await start(preview.ref('1'), 'pr-7')
