@@ -86,24 +86,28 @@ class OwnRuns(Program):
         pawl.offer(order.ref("a"), "go", True)
         self.assertEqual((run.result(), len(self.effects)), ([True, False], 4))
 
-    def test_a_dry_pass_tries_both_answers_and_starts_nothing(self) -> None:
+    def test_a_dry_pass_has_only_recorded_answers_and_starts_nothing(self) -> None:
         answers = set()
 
+        def ship(id: str) -> None:
+            answers.add((id, pawl.start(self.parcel.ref(id), 0).began))
+
         def before() -> None:
+            ship("old")
             pawl.act_on("pack", self.do, "pack")
             pawl.receive("go", bool)
 
         def after() -> None:
-            answers.add(pawl.start(self.parcel.ref(pawl.unique_id()), 0).began)
-            before()
+            ship("old")
+            ship("new")
 
         order = self.release("v1", before, self.parcel, edition=3)
         pawl.start(order.ref("a"))
         self.eventually(lambda: order.runs(at="go"))
         order = self.release("v2", after, self.parcel, edition=3)
         pawl.offer(order.ref("a"), "go", True)
-        self.assertEqual((self.settled(order).status, answers), ("parked", {False, True}))
-        self.assertEqual((self.effects, self.parcel.runs()), (["pack"], []))
+        self.assertEqual((self.settled(order).status, answers), ("parked", {("old", True)}))
+        self.assertEqual((self.effects, [run.id for run in self.parcel.runs()]), (["pack"], ["old"]))
 
     def order_twice(self, id_of_parcel: Any) -> None:
         @pawl.workflow
