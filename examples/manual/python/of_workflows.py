@@ -115,7 +115,7 @@ async def welcome() -> None:
     return None
 
 
-def send_coupon(customer: str, key: str) -> None:
+async def send_coupon(customer: str, key: str) -> None:
     print("coupon for", customer)
 
 
