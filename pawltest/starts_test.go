@@ -31,7 +31,7 @@ func TestADroppedStartExplainsAFailureAtOnce(t *testing.T) {
 			}
 			w.Error("a parcel is missing")
 		})
-		isReported := strings.Contains(text, "hint: Pawl has left a report: a start by order/second")
+		isReported := strings.Contains(text, "hint: Pawl has left a report: a start by")
 		if isReported == asks || strings.Contains(text, "@start") {
 			t.Errorf("asks: %v\n%s", asks, text)
 		}
