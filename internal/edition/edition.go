@@ -28,6 +28,7 @@ const (
 	WordedErrors                  // the SDKs get Pawl's errors in the words of their language
 	ExactReplay                   // a run that begins under this edition takes no step late, and passes over no record
 	Patient                       // the default policy is patient
+	LentPlaces                    // a run lends its place under a limit on open runs to one descendant at a time
 	AtMostOnce                    // an action can be declared to happen at most once
 	TriesFinish                   // an undo does not overtake its action, and a value that the code has not got is undone or reported
 	LateEndings                   // the ending of a try counts after its time-out, if the code has not noticed that time-out
@@ -62,6 +63,7 @@ var since = [rules]Number{
 	WordedErrors:      2,
 	ExactReplay:       3,
 	Patient:           3,
+	LentPlaces:        3,
 	AtMostOnce:        2,
 	TriesFinish:       3,
 	LateEndings:       3,

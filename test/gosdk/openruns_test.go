@@ -27,6 +27,7 @@ type desk struct {
 	open   []string
 	most   int // that have been open at once
 	mended bool
+	lends  bool // the code has edition 3
 }
 
 func (d *desk) set(id string, open bool) (pawl.None, error) {
@@ -70,6 +71,10 @@ func (d *desk) handle(ctx context.Context, id string) (string, error) {
 		panic("a bug")
 	case verdict == "delegate":
 		return aCase.Delegate(ctx, id+":child", id+":child").Wait(ctx)
+	case strings.HasPrefix(verdict, "split "):
+		if err := splitCase(ctx, strings.Fields(verdict)[1:]); err != nil {
+			return "", err
+		}
 	case verdict == "start and wait":
 		return aCase.Start(ctx, id+":other", id+":other").Wait(ctx)
 	}
@@ -79,7 +84,11 @@ func (d *desk) handle(ctx context.Context, id string) (string, error) {
 
 func (d *desk) host(opts ...pawl.TypeOption) *pawltest.Component {
 	return d.Host(func(app *pawl.App) {
-		pawl.Edition(app, 2)
+		if d.lends {
+			pawl.Edition(app, 3)
+		} else {
+			pawl.Edition(app, 2)
+		}
 		pawl.RegisterWorkflow(app, aCase, d.handle, opts...)
 		pawl.RegisterWorkflow(app, closeCase, func(ctx context.Context, id string) (pawl.None, error) {
 			if err := pawl.Sleep(ctx, "wait", time.Hour); err != nil {
@@ -190,7 +199,7 @@ var storiesOfPlaces = map[string]func(d *desk){
 		d.Advance(time.Hour)
 		d.has("a3")
 	},
-	"a child does not wait for its ancestor": func(d *desk) {
+	"in edition 2 a child does not wait for its ancestor": func(d *desk) {
 		d.host(places(0, 2))
 		d.start("a1")
 		d.decide("a1", "delegate")

@@ -120,6 +120,8 @@ const (
 	BackfillRepeats    // a backfill replaces each ended firing, not only a skipped one
 	RedoneWithoutPlace // a run that has ended goes on after a redo without a place
 	TakenUnloaded      // after an opening, the places that were taken are free
+	LentToAll          // all children of a run share its place
+	LentOnce           // a place that comes back from a child is not lent to the next child
 	NeverFreed         // a run whose undos have been open keeps its places for good
 
 	end
@@ -145,7 +147,7 @@ var names = [end]string{
 	"shown-unconfirmed", "shown-uncleared", "opens-visible", "parcel-before-commit", "confirmed-before-commit", "parcel-tells-again",
 	"loss-unnoticed", "copied-unpaused",
 
-	"freed-before-undos", "backfill-repeats", "redone-without-place", "taken-unloaded", "never-freed",
+	"freed-before-undos", "backfill-repeats", "redone-without-place", "taken-unloaded", "lent-to-all", "lent-once", "never-freed",
 }
 
 // String gives the mutant's name: the words of the semantics, shortened.

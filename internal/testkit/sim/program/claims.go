@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // A claim is a workflow whose runs take turns, under a limit on open runs or as the firings of a schedule. This file has its code,
@@ -211,7 +212,7 @@ func (c *claim) meetBug() error {
 	return nil
 }
 
-// delegate starts one or two children, and waits for all or any of them. Only the root of a tree has children of claimType.
+// delegate starts one or two children, and waits for all or any of them. A tree has up to three levels of claimType.
 func (c *claim) delegate() error {
 	if c.try.Self().Type == claimPartType {
 		return nil
@@ -219,7 +220,7 @@ func (c *claim) delegate() error {
 	join, children := &dispatch.Join{All: c.IntN(3) > 0}, map[string]*turn{}
 	for n := range 1 + c.IntN(2) {
 		child, in := c.relative(claimPartType, stepChild), claimInput{Above: c.run.key, Tenant: []string{c.Tenant, childTenant}[c.IntN(3)/2]}
-		if c.IntN(2) == 0 && c.Above == "" {
+		if c.IntN(2) == 0 && c.mayNest() {
 			child.Type = claimType
 		}
 		q, err := c.try.Delegate(dispatch.WithLabels(c.try, in.labels()), fmt.Sprint(stepChild, n), in.start(child))
@@ -239,6 +240,11 @@ func (c *claim) delegate() error {
 		}
 	}
 	return err
+}
+
+// mayNest reports whether the run may have children of claimType. Without loans, most grandchildren would fail.
+func (c *claim) mayNest() bool {
+	return c.Above == "" || c.w.p.Editions[1].Has(edition.LentPlaces) && c.run.parent == c.run.root()
 }
 
 // undo takes some seconds. Some undos are refused once, and some runs leave the work to a child of the limited workflow.

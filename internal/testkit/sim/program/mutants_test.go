@@ -37,7 +37,7 @@ func TestMutantsOfWorkflows(t *testing.T) {
 
 // TestMutantsOfPlaces: the programs whose runs take turns catch each fault of places.
 func TestMutantsOfPlaces(t *testing.T) {
-	catch(t, mutant.OfPlaces(), program.RandomTurns, program.Run)
+	catch(t, mutant.OfPlaces(), func(seed uint64) *program.Program { return program.WithNewestEdition(program.RandomTurns(seed)) }, program.Run)
 }
 
 // TestMutantsOfSessions: the programs with keepers catch the faults that need no rare moment.

@@ -5,13 +5,15 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file checks the limits on open runs. Each violation begins with "turns:".
 //
 //   - When a run begins, fewer runs than its limit allows are open in its shard, in all and for its tenant. A pause allows none.
+//     A run that lends its place does not count while a descendant is open, so siblings count one each.
 //   - Each acknowledged start begins, unless it is canceled or has a deadline, and receives the event that has come during its wait.
-//   - A child fails with a deadlock only below a run of its own limit.
+//   - A child fails with a deadlock only below a run of its own limit, in an edition that lends no places.
 //   - The rules of schedules are in turnfirings.go, and turnprobes.go checks that no place stays taken.
 
 // meets notes that the program has had a case, so that a test can require it. The lock of the turns is held.
@@ -35,7 +37,7 @@ func (w *world) checkEvidence(t *turn, f *engine.Failure) {
 // checkDeadlock is called for a child that has failed with a deadlock.
 func (w *world) checkDeadlock(child *turn) {
 	l := w.p.OpenRuns[child.actor.Type]
-	for t := child.parent; t != nil; t = t.parent {
+	for t := child.parent; t != nil && !w.p.Editions[0].Has(edition.LentPlaces); t = t.parent {
 		if w.p.OpenRuns[t.actor.Type] == l && (l.AtOnce > 0 || t.tenant == child.tenant) {
 			w.turns.Lock()
 			defer w.turns.Unlock()
@@ -43,7 +45,7 @@ func (w *world) checkDeadlock(child *turn) {
 			return
 		}
 	}
-	w.fail("turns: %s fails with a deadlock, and no ancestor has a place that it needs", child.key)
+	w.fail("turns: %s fails with a deadlock, and no ancestor withholds a place that it needs", child.key)
 }
 
 // checkTurns is called when all runs have ended.
@@ -73,22 +75,63 @@ func (c *checker) checkLimit(s *stay, open []*stay) {
 	if l == nil || !s.isBound {
 		return
 	}
-	var all, ofTenant []string
+	var all, ofTenant []*stay
 	for _, o := range open {
 		if c.p.OpenRuns[o.actor.Type] != l || o.actor.Shard(s.shards) != s.actor.Shard(s.shards) {
 			continue
 		}
 		c.meets("an open run from before its limit", !o.isBound)
-		if all = append(all, o.key); o.tenant == s.tenant {
-			ofTenant = append(ofTenant, o.key)
+		if all = append(all, o); o.tenant == s.tenant {
+			ofTenant = append(ofTenant, o)
 		}
 	}
 	switch {
 	case s.inPause:
 		c.wrong("turns: a run begins although its limit is paused: %s at sign %d", s.key, s.first)
-	case l.AtOnce > 0 && len(all) >= l.AtOnce:
-		c.wrong("turns: more runs are open than the limit of %d allows: %s begins at sign %d beside %s", l.AtOnce, s.key, s.first, strings.Join(all, " "))
-	case l.Each > 0 && len(ofTenant) >= l.Each:
-		c.wrong("turns: a tenant has more than its %d open runs: %s begins at sign %d beside %s", l.Each, s.key, s.first, strings.Join(ofTenant, " "))
+	case c.exceeds(s, all, l.AtOnce):
+		c.wrong("turns: more runs are open than the limit of %d allows: %s begins at sign %d beside %s", l.AtOnce, s.key, s.first, keysOfStays(all))
+	case c.exceeds(s, ofTenant, l.Each):
+		c.wrong("turns: a tenant has more than its %d open runs: %s begins at sign %d beside %s", l.Each, s.key, s.first, keysOfStays(ofTenant))
 	}
+}
+
+// exceeds reports whether a stay that begins beside some open stays breaks a bound. Zero is no bound.
+func (c *checker) exceeds(s *stay, open []*stay, bound int) bool {
+	if bound == 0 || len(open) < bound {
+		return false
+	}
+	c.meets("a lent place", true)
+	c.meets("a place that is lent to a grandchild", len(open) > bound && s.parent != nil && s.parent.parent != nil)
+	used := usedPlaces(append(slices.Clip(open), s))
+	if !c.p.LateLimits || used <= bound {
+		return used > bound
+	}
+	for above := s.parent; above != nil; above = above.parent { // the runs from before a limit may exceed that limit, and lend their places too
+		if above.lends && c.p.OpenRuns[above.actor.Type] == c.p.OpenRuns[s.actor.Type] {
+			return hasLent(above, open)
+		}
+	}
+	return true
+}
+
+// usedPlaces counts the stays whose runs have not lent their places.
+func usedPlaces(open []*stay) (n int) {
+	for _, s := range open {
+		if !hasLent(s.turn, open) {
+			n++
+		}
+	}
+	return n
+}
+
+func hasLent(t *turn, open []*stay) bool {
+	return t.lends && slices.ContainsFunc(open, func(s *stay) bool { return s.isBelow(t) })
+}
+
+func keysOfStays(stays []*stay) string {
+	var keys []string
+	for _, s := range stays {
+		keys = append(keys, s.key)
+	}
+	return strings.Join(keys, " ")
 }
