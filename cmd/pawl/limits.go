@@ -93,12 +93,15 @@ func addPlaces(l *cli.List, x *report.Limit, rows int, status func(report.Place)
 		l.Add(p, "", "", x.Name, p.Type+"/"+p.Actor, share, cli.Short(time.Since(p.Since)), status(p))
 	}
 	if len(shown) < len(x.Places) {
-		l.Say("%d of %d places; %s shows more", len(shown), x.Running, shell.Command("pawl limits ls", "", x.Name))
+		l.Say("%d of %d places; %s shows more", len(shown), max(x.Running, len(x.Places)), shell.Command("pawl limits ls", "", x.Name))
 	}
 }
 
 // statusOfPlace returns the status of the run that has a place.
 func statusOfPlace(ctx context.Context, cl *client.Client, p report.Place) string {
+	if p.Lent {
+		return "has lent its place to a child"
+	}
 	if p.Ended {
 		return "has ended; its undos or children are open"
 	}

@@ -13,7 +13,7 @@ import (
 // recountOpenRuns does the next step of a recount.
 func (u usher) recountOpenRuns(r *flow.Recount) error {
 	for n := 0; n < decidedApplicants && len(r.Found) > 0; n++ {
-		if err := u.seatOpenRun(r.Found[0]); err != nil {
+		if err := u.seatWithAncestors(r.Found[0]); err != nil {
 			return err
 		}
 		r.Found = r.Found[1:]
@@ -56,8 +56,28 @@ func (u usher) findOpenRuns(r *flow.Recount) error {
 	return nil
 }
 
+// seatWithAncestors seats the ancestors of a run first, so that the run can borrow from them.
+func (u usher) seatWithAncestors(id engine.ID) error {
+	p, err := u.e.find(id)
+	if p == nil || !u.f.IsUncounted(p) {
+		return err
+	}
+	ancestors, err := u.ancestorsOf(p)
+	for i := len(ancestors) - 1; i >= 0 && err == nil; i-- {
+		if a := &ancestors[i]; a.open != nil && u.f.IsUncounted(a.open) {
+			if err = u.seatOpenRun(a.id, ancestors[i+1:]); err == nil {
+				a.open, err = u.e.find(a.id) // with its ticket
+			}
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return u.seatOpenRun(id, ancestors)
+}
+
 // seatOpenRun gives a run a place, if the run still needs that.
-func (u usher) seatOpenRun(id engine.ID) error {
+func (u usher) seatOpenRun(id engine.ID, ancestors []ancestor) error {
 	p, err := u.e.find(id)
 	if p == nil || !u.f.IsUncounted(p) {
 		return err
@@ -67,7 +87,7 @@ func (u usher) seatOpenRun(id engine.ID) error {
 		return err
 	}
 	pool, _ := u.f.MissingPlace(p)
-	t := u.f.NewTicket(p, pool)
+	t := u.newTicket(p, pool, ancestors)
 	t.State = ledger.TicketTaken
 	if err := u.record(p, t); err != nil || !wasStored || p.Status != flow.Asleep {
 		return err

@@ -1,7 +1,6 @@
 package local
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -193,11 +192,11 @@ func (u usher) answer(x flow.Applicant) error {
 		t.State = ledger.TicketTaken
 		return u.record(p, t)
 	}
-	return u.issue(p, u.f.NewTicket(p, pool), ancestors)
+	return u.issue(p, u.newTicket(p, pool, ancestors), ancestors)
 }
 
 // issue records a new ticket, unless the run would have to wait and must not.
-func (u usher) issue(p *flow.Pending, t ledger.Ticket, ancestors []engine.ID) (err error) {
+func (u usher) issue(p *flow.Pending, t ledger.Ticket, ancestors []ancestor) (err error) {
 	var refusal *engine.Failure
 	var flags uint64
 	if u.table.Add(t) {
@@ -237,34 +236,6 @@ func (u usher) skipFiring(p *flow.Pending, pool ledger.Pool) *engine.Failure {
 	return flow.FailureOf(p, engine.ErrCanceled, "skipped: "+why)
 }
 
-// refuseChild returns the failure of a run that would wait for the place of an ancestor, or nil.
-func (u usher) refuseChild(p *flow.Pending, pool ledger.Pool, ancestors []engine.ID) *engine.Failure {
-	for _, id := range ancestors {
-		if u.table.Competes(id, pool) && u.table.Blockers(pool, 1) != nil {
-			return flow.FailureOf(p, engine.ErrDeadlock, fmt.Sprintf(
-				"the run would wait for a place of the limit %q that its own ancestor has (%s): give the children a workflow with another limit", pool.Limit, u.table.Why(pool)))
-		}
-	}
-	return nil
-}
-
-// ancestorsOf returns the invocations that wait for p through calls and delegations.
-func (u usher) ancestorsOf(p *flow.Pending) (ids []engine.ID, err error) {
-	for seen := map[engine.ID]bool{}; p != nil && err == nil && !seen[p.Request.ID]; {
-		seen[p.Request.ID] = true // a later run may have the id of an ancestor
-		switch g := p.Request.Delegation; {
-		case p.Parent != nil:
-			ids, p = append(ids, p.Parent.Request.ID), p.Parent
-		case g != nil:
-			ids = append(ids, g.For)
-			p, err = u.e.find(g.For)
-		default:
-			p = nil
-		}
-	}
-	return ids, err
-}
-
 // record records the change of a ticket. Run is its open run, or nil.
 func (u usher) record(run *flow.Pending, t ledger.Ticket) error {
 	if err := u.e.usable(); err != nil {
@@ -273,6 +244,9 @@ func (u usher) record(run *flow.Pending, t ledger.Ticket) error {
 	w := record.NewEncoder()
 	defer w.Free()
 	w.GuardPlaces()
+	if t.State == ledger.TicketWaits && t.Lenders != nil { // a build of format 46 makes no loan, so the run could wait for ever
+		w.GuardAtMostOnce()
+	}
 	w.Progress(record.OpWorkflow, u.f.TicketOp(run, t))
 	_, err := u.e.recordOp(w, func(at engine.Position) { u.f.ApplyProgress(w, at) })
 	return err

@@ -163,6 +163,14 @@ func (l *Line) Remove(t *Ticket) {
 	l.tidy(s)
 }
 
+// Count changes the number of permits as which a granted ticket counts, in all and in its share. The changes must add up to zero before Remove,
+// and another ticket must count in the share while this ticket does not.
+func (l *Line) Count(t *Ticket, inAll, inShare int) {
+	l.running += inAll
+	t.share.running += inShare
+	l.enlist(t.share)
+}
+
 // Next grants the next ticket that may run, or returns nil.
 func (l *Line) Next(now time.Time) *Ticket {
 	for l.ring(now); below(l.running, l.limit.AtOnce); {

@@ -34,6 +34,14 @@ func (l *Line) Why(t *Ticket) string {
 // Limit returns the limit that is in force.
 func (l *Line) Limit() engine.Limit { return l.limit }
 
+// Running returns the number of granted permits: in all, and with one value of the limit's label.
+func (l *Line) Running(value string) (inAll, inShare int) {
+	return l.running, cmp.Or(l.shares[value], &share{}).running
+}
+
+// IsPaused reports whether the line grants nothing to new work.
+func (l *Line) IsPaused() bool { return l.override.Paused }
+
 // WaitingFor returns the number of tickets that wait with one value of the limit's label.
 func (l *Line) WaitingFor(value string) int { return cmp.Or(l.shares[value], &share{}).waiting }
 

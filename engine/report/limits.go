@@ -36,6 +36,7 @@ type Place struct {
 	Since time.Time `json:"since"`
 	Share string    `json:"share,omitempty"`
 	Ended bool      `json:"ended,omitempty"` // only its undos or its children are still open
+	Lent  bool      `json:"lent,omitempty"`  // a descendant has the place, so this run does not count
 }
 
 // Share is the use of a limit with one value of its label.

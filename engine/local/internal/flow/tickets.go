@@ -43,6 +43,14 @@ func (p *Pending) WaitingTicket() *ledger.Ticket {
 	return nil
 }
 
+// PlaceUnder returns the ticket with which p has a place under the limit of a pool, or nil.
+func (p *Pending) PlaceUnder(pool ledger.Pool) *ledger.Ticket {
+	if t := p.ticketLike(pool); t != nil && t.Limit == pool.Limit && t.State == ledger.TicketTaken {
+		return t
+	}
+	return nil
+}
+
 // IsReopened reports whether p is a run that has ended before, and has not got its places again.
 func (p *Pending) IsReopened() bool { return p.owed != nil && p.owed.reopened }
 

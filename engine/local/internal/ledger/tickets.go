@@ -20,6 +20,8 @@ type Ticket struct {
 	Since    time.Time // is the beginning of the wait, and then the time at which the run has taken the place
 	// Aftermath lists the undos and the children that the run may have left open at its end.
 	Aftermath []engine.ID
+	// Lenders has the numbers of the tickets whose places the run may borrow. They belong to its ancestors, the nearest first.
+	Lenders []uint64
 }
 
 // Pool names the places for which a ticket competes.
@@ -55,6 +57,9 @@ func (t *Ticket) Encode() []byte {
 	if len(t.Aftermath) > 0 {
 		w.Bytes(12, record.PackIDs(t.Aftermath))
 	}
+	for _, number := range t.Lenders {
+		w.Uint(90, number)
+	}
 	return w.Value()
 }
 
@@ -85,6 +90,8 @@ func DecodeTicket(b []byte, names *record.Names) (t Ticket, _ error) {
 			t.Since = d.Time()
 		case 12:
 			t.Aftermath = record.UnpackIDs(d.Body)
+		case 90:
+			t.Lenders = append(t.Lenders, d.Num)
 		}
 	}
 	return t, d.Err

@@ -21,13 +21,15 @@ const (
 // Why returns the reason for which a ticket of a pool waits, such as "1 of 1 places for tenant=acme are taken, by refund/17".
 func (t *Table) Why(p ledger.Pool) string {
 	l := t.line(p.Limit)
-	full, bound := l.full(p.Share)
+	full, taken, bound := l.full(p.Share)
 	var names []string
 	for _, e := range first(full, mostNamed) {
 		if names = append(names, e.Actor.String()); e.State == ledger.TicketEnded {
 			names[len(names)-1] += " (its undos or children)"
 		} else if t.flow.IsParked(e.Run) {
 			names[len(names)-1] += " (parked)"
+		} else if e.hasLent() {
+			names[len(names)-1] += " (lent to a child)"
 		}
 	}
 	switch _, override := t.flow.RunLimit(p.Limit); {
@@ -44,7 +46,7 @@ func (t *Table) Why(p ledger.Pool) string {
 	if full != &l.taken {
 		whose = " for " + p.Label + "=" + p.Share
 	}
-	return fmt.Sprintf("%d of %d places%s are taken, by %s", full.Len(), bound, whose, strings.Join(names, ", "))
+	return fmt.Sprintf("%d of %d places%s are taken, by %s", taken, bound, whose, strings.Join(names, ", "))
 }
 
 // Use describes a limit. The table may change in each call of between.
@@ -60,7 +62,7 @@ func (t *Table) Use(name string, now time.Time, between func()) report.Limit {
 	seen := map[*Entry]bool{}
 	for _, e := range append(listed, first(&l.taken, mostListed)...) {
 		if !seen[e] && len(seen) < mostListed {
-			seen[e], u.Places = true, append(u.Places, report.Place{Name: e.name(), Since: e.Since, Share: e.Share, Ended: e.State == ledger.TicketEnded})
+			seen[e], u.Places = true, append(u.Places, report.Place{Name: e.name(), Since: e.Since, Share: e.Share, Ended: e.State == ledger.TicketEnded, Lent: e.hasLent()})
 		}
 	}
 	_, u.Override = t.flow.RunLimit(name)

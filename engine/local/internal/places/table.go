@@ -2,7 +2,7 @@
 //
 // The ledger has a ticket for each run that has a place or waits for a place. A [Table] is the index of these tickets in memory. Each limit
 // is a line of package permits, so places follow the same priorities and shares as permits, and freeing a place costs constant time. The
-// schedules are the shares of one further line, with one place each. See decision 210.
+// schedules are the shares of one further line, with one place each. A run can lend its place to a descendant (loans.go). See decision 210.
 //
 // The package is pure, and not safe for concurrent use.
 package places
@@ -53,6 +53,7 @@ type Entry struct {
 	permit         engine.Permit
 	inLine         permits.Ticket
 	inAll, inShare *list.Element // nil unless the entry has a place
+	loans          *loans        // nil unless the entry has had a lender or a borrower
 }
 
 // line is a limit, with the entries that have its places.
@@ -61,6 +62,7 @@ type line struct {
 	taken   list.List
 	byShare map[string]*list.List
 	waiting map[*permits.Ticket]*Entry
+	offers  list.List // of the entries that could lend their places to waiting descendants
 }
 
 // New returns a table that has to be loaded.
@@ -110,8 +112,11 @@ func (t *Table) configure(l *line) {
 		code, override = t.flow.RunLimit(l.Name())
 	}
 	override.Rate, override.Per, override.Paused = 0, 0, override.Paused || !t.IsLoaded()
+	before := l.Limit()
 	l.Declare(code)
-	l.Override(override)
+	if l.Override(override); l.Limit() != before {
+		l.reviewOffers()
+	}
 }
 
 // line finds or makes the line of a limit.
@@ -128,12 +133,14 @@ func (t *Table) line(name string) *line {
 // Add adds a ticket, and reports whether the ticket has a place. A ticket that does not wait gets a place even if none is free.
 func (t *Table) Add(x ledger.Ticket) (hasPlace bool) {
 	e, l := &Entry{Ticket: x}, t.line(x.Limit)
-	e.permit = engine.Permit{For: x.Run, Share: x.Share, Priority: x.Priority, Held: x.State != ledger.TicketWaits}
+	t.findLenders(e)
+	e.permit = engine.Permit{For: x.Run, Share: x.Share, Priority: x.Priority, Held: x.State != ledger.TicketWaits || l.mayBorrow(e)}
 	if e.inLine.Permit, t.entries[x.Number] = &e.permit, e; !e.permit.Held && x.Since.After(t.newest) {
 		t.newest = x.Since
 	}
 	if l.Add(&e.inLine, t.newest) == engine.GrantLater {
 		l.waiting[&e.inLine] = e
+		l.askLenders(e)
 		return false
 	}
 	if t.take(l, e); x.State == ledger.TicketEnded {
@@ -149,6 +156,8 @@ func (t *Table) take(l *line, e *Entry) {
 	delete(l.waiting, &e.inLine)
 	e.inAll, e.inShare = l.taken.PushBack(e), l.byShare[e.Share].PushBack(e)
 	t.holders[e.Run] = append(t.holders[e.Run], e)
+	l.stopAsking(e)
+	l.countBorrower(e, 1)
 }
 
 // Change follows a recorded change of a ticket. The table may be nil.
@@ -176,6 +185,7 @@ func (t *Table) remove(e *Entry) {
 		return
 	}
 	l := t.line(e.Limit)
+	l.endLoans(e)
 	l.Remove(&e.inLine)
 	if delete(l.waiting, &e.inLine); e.inAll == nil {
 		return
@@ -193,7 +203,7 @@ func (t *Table) remove(e *Entry) {
 func (t *Table) HasNext() bool {
 	return len(t.due) > 0 || slices.ContainsFunc(t.lines, func(l *line) bool {
 		_, mayGrant := l.Due(t.newest)
-		return mayGrant
+		return mayGrant || l.nextBorrower() != nil
 	})
 }
 
@@ -205,7 +215,7 @@ func (t *Table) Next() (e *Entry) {
 		return e
 	}
 	for i, l := range t.lines {
-		if granted := l.Next(t.newest); granted != nil {
+		if granted := l.grantNext(t.newest); granted != nil {
 			e, t.lines = l.waiting[granted], append(slices.Delete(t.lines, i, i+1), l)
 			t.take(l, e)
 			return e
@@ -246,6 +256,19 @@ func (t *Table) EndedTicket(run engine.ID, p ledger.Pool) (_ ledger.Ticket, foun
 	return ledger.Ticket{}, false
 }
 
+// PlaceOf returns the newest ticket with which a run, which may have ended, has a place under a limit; or nil. The table may be nil.
+func (t *Table) PlaceOf(run engine.ID, limit string) *ledger.Ticket {
+	if t == nil {
+		return nil
+	}
+	for _, e := range slices.Backward(t.holders[run]) {
+		if e.Limit == limit {
+			return &e.Ticket
+		}
+	}
+	return nil
+}
+
 // Competes reports whether a run has one of the places for which a ticket of a pool may have to wait.
 func (t *Table) Competes(run engine.ID, p ledger.Pool) bool {
 	limit := t.line(p.Limit).Limit()
@@ -267,20 +290,23 @@ func (t *Table) AllWaiting() (n int) {
 
 // Blockers returns the first few of the entries whose places fill a pool, or else its whole limit. It returns nil if a place is free.
 func (t *Table) Blockers(p ledger.Pool, most int) []*Entry {
-	full, _ := t.line(p.Limit).full(p.Share)
+	full, _, _ := t.line(p.Limit).full(p.Share)
 	return first(full, most)
 }
 
-// full returns the places that leave no room for a share, or nil, and their bound.
-func (l *line) full(share string) (*list.List, int) {
-	switch limit, ofShare := l.Limit(), l.byShare[share]; {
-	case limit.Each > 0 && ofShare != nil && ofShare.Len() >= limit.Each:
-		return ofShare, limit.Each
-	case limit.AtOnce > 0 && l.taken.Len() >= limit.AtOnce:
-		return &l.taken, limit.AtOnce
+// full returns the entries that leave no room for a share, or nil, with the number of their places and its bound.
+func (l *line) full(share string) (_ *list.List, taken, bound int) {
+	inAll, inShare := l.Running(share)
+	switch limit := l.Limit(); {
+	case !hasRoom(inShare, limit.Each):
+		return l.byShare[share], inShare, limit.Each
+	case !hasRoom(inAll, limit.AtOnce):
+		return &l.taken, inAll, limit.AtOnce
 	}
-	return nil, 0
+	return nil, 0, 0
 }
+
+func hasRoom(taken, bound int) bool { return bound == 0 || taken < bound }
 
 // first returns up to n entries of a list, which may be nil.
 func first(of *list.List, n int) (entries []*Entry) {

@@ -74,7 +74,7 @@ const Places = ({ of: l }) => html`
       <td><a class="row name" href=${invocationLink(p.id)}>${p.type}/${p.actor}</a></td>
       <td class="second">${p.share}</td>
       <td class="right">${duration(now() - time(p.since))}</td>
-      <td class="grow second">${p.ended ? 'has ended; its undos or children are open' : html`<${StatusOfRun} id=${p.id} />`}</td>
+      <td class="grow second">${p.lent ? 'has lent its place to a child' : p.ended ? 'has ended; its undos or children are open' : html`<${StatusOfRun} id=${p.id} />`}</td>
     </tr>`)}
   <//>`
 
