@@ -95,7 +95,7 @@ func (h *Handler) named(ctx context.Context, in *Many, b *bulk) (list []ActedOn,
 
 // selects describes an invocation before the command.
 func (m *Many) selects(info *engine.Info, b *bulk, c engine.Condition) ActedOn {
-	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status, actor: info.Request.Actor, condition: c, place: info.Place, parkedAs: c.Shown}
+	one := ActedOn{ID: info.Request.ID.String(), Status: info.Status, actor: info.Request.Actor, condition: c, place: info.Place, parkedAs: c.Shown, stage: b.stageOf(info)}
 	if c.Shown == "" && info.Status == engine.StatusParked {
 		one.parkedAs = info.State()
 	}

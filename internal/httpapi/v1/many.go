@@ -93,6 +93,7 @@ type ActedOn struct {
 
 	actor     engine.Actor // of an invocation; it selects the shard
 	condition engine.Condition
+	stage     stage
 	place     uint64 // see engine.Info.Place
 	parkedAs  string // engine.Info.State at the selection, which may be that of a dry run
 }
@@ -110,6 +111,8 @@ type bulk struct {
 	anyStep bool
 	// resumes is true for the command resume: see resumemany.go.
 	resumes bool
+	// inStages is true if the command ends both waiting and running invocations: see stage.
+	inStages bool
 }
 
 func notOver(s engine.Status) bool { return !s.Over() }
@@ -119,7 +122,7 @@ func isParked(s engine.Status) bool { return s == engine.StatusParked }
 func isRetrying(s engine.Status) bool { return s == engine.StatusRetrying }
 
 var bulks = map[string]bulk{
-	"cancel": {on: notOver, anyStep: true, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+	"cancel": {on: notOver, anyStep: true, inStages: true, atOnce: 64, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
 		err := in.Cancel.apply(ctx, op, id)
 		if errors.Is(err, engine.ErrNotFound) {
 			if info, _ := op.Invocation(ctx, id); info.Status == engine.StatusCanceled || info.Canceled != "" { // with its caller
@@ -137,7 +140,7 @@ var bulks = map[string]bulk{
 	"skip": {on: isParked, do: func(ctx context.Context, op engine.Operator, id engine.ID, _ *Many) error {
 		return op.Skip(ctx, id)
 	}},
-	"answer": {on: notOver, anyStep: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
+	"answer": {on: notOver, anyStep: true, inStages: true, do: func(ctx context.Context, op engine.Operator, id engine.ID, in *Many) error {
 		o, err := in.outcome()
 		if err != nil {
 			return err
@@ -176,12 +179,15 @@ func (h *Handler) many(verb string) serve {
 		}
 		refusals := make([]error, len(chosen))
 		if !in.DryRun {
-			h.actOnAll(r.Context(), chosen, refusals, &in, &b)
+			for s := range stages {
+				h.actOnStage(r.Context(), s, chosen, refusals, &in, &b)
+			}
 		} else if b.resumes {
 			if out.Plans, err = h.plansOfResume(r.Context(), chosen); err != nil {
 				return err
 			}
 		} else if verb == "cancel" || verb == "skip" || verb == "answer" {
+			sortByStage(chosen)
 			if out.Undos, out.Reach, err = h.undosOf(r.Context(), chosen); err != nil {
 				return err
 			}
@@ -200,13 +206,16 @@ func (h *Handler) many(verb string) serve {
 	}
 }
 
-// actOnAll applies the command to each invocation of list, and records its new status, or the reason why the command was
+// actOnStage applies the command to each invocation of list that has a stage, and records its new status, or the reason why the command was
 // refused.
-func (h *Handler) actOnAll(ctx context.Context, list []ActedOn, refusals []error, in *Many, b *bulk) {
+func (h *Handler) actOnStage(ctx context.Context, s stage, list []ActedOn, refusals []error, in *Many, b *bulk) {
 	shards := shardsOf(h.rt.Session())
 	turns := make(chan struct{}, max(b.atOnce, 1))
 	var acts sync.WaitGroup
 	for i := range list {
+		if list[i].stage != s {
+			continue
+		}
 		turns <- struct{}{}
 		acts.Go(func() {
 			op := shards[list[i].actor.Shard(len(shards))].Operator() // no other shard holds the act up

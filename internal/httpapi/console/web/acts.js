@@ -94,7 +94,8 @@ function Confirm({ verb, words, selected, counted = selected.length, filter, owe
   const noun = ['run', 'report'].find(sort => selected.every(x => x.invocation[sort])) ?? 'invocation'
   const names = new Map(found.map(x => [x.id, nameOf(x)]))
   async function submit(values) {
-    const ids = [...names.keys()].reverse() // the oldest first, so that resumed ones keep their order
+    const ids = [...names.keys()] // the dry run of a cancel or an answer lists the waiting ones first, so that none of them begins
+    if (!['cancel', 'answer'].includes(route)) ids.reverse() // the oldest first, so that resumed ones keep their order
     const states = new Map(found.map(x => [x.id, x.shown]))
     const refused = []
     for (let i = 0; i < ids.length; i += 1000) {
