@@ -47,7 +47,7 @@ func showReportWith[T any](c *commands, cmd *cobra.Command, path string, p param
 }
 
 func (c *commands) problemsCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing, are parked or may end their process, by their cause", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing, are parked or blocked, or may end their process, by their cause", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/problems", nil, listProblems)
 	}
@@ -65,6 +65,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	for _, p := range all.Suspects {
 		add(p, "suspect", fmt.Sprint(p.Deaths), "-")
 	}
+	for _, p := range all.Blocked {
+		add(p, "blocked", "-", "-")
+	}
 	for _, p := range all.Stalls {
 		add(p, "stalled", "-", "-")
 	}
@@ -81,6 +84,14 @@ func listProblems(l *cli.List, all *report.Problems) {
 		} else {
 			add(p, engine.StatusParked, "-", "-")
 		}
+	}
+	adviseOnProblems(l, all)
+}
+
+// adviseOnProblems adds the notes below the table of the problems.
+func adviseOnProblems(l *cli.List, all *report.Problems) {
+	for _, p := range all.Blocked {
+		l.Say("%s: %s\n  %s", p.Cause, cli.Visible(p.Advice.Cause+" "+p.Advice.Text), strings.Join(p.Advice.Commands, "\n  "))
 	}
 	for _, p := range all.Stalls[:min(len(all.Stalls), 3)] {
 		l.Say("%s/%s (%s): %s", p.Type, p.Actor, p.ID, p.Error)

@@ -217,7 +217,9 @@ func (u usher) issue(p *flow.Pending, t ledger.Ticket, ancestors []ancestor) (er
 		t.State = ledger.TicketTaken
 		return u.issue(p, t, nil)
 	default:
-		_, err = u.e.conclude(p, &engine.Outcome{Failure: refusal}, flags)
+		if _, err = u.e.conclude(p, &engine.Outcome{Failure: refusal}, flags); err == nil && t.Limit == "" {
+			err = u.countSkip(t.Pool)
+		}
 	}
 	return err
 }
@@ -234,6 +236,17 @@ func (u usher) skipFiring(p *flow.Pending, pool ledger.Pool) *engine.Failure {
 	}
 	u.e.again.Warn("a firing of a schedule is skipped", "actor", p.Request.Actor.String(), "reason", why)
 	return flow.FailureOf(p, engine.ErrCanceled, "skipped: "+why)
+}
+
+// countSkip records a skipped firing with the ticket that has the place of its schedule, so that the count outlasts a restart.
+func (u usher) countSkip(schedule ledger.Pool) error {
+	holder := u.table.Blockers(schedule, 1)
+	if holder == nil || holder[0].State == ledger.TicketWaits || !u.isCurrent() {
+		return nil
+	}
+	t := holder[0].Ticket
+	t.Skipped++
+	return u.record(nil, t)
 }
 
 // record records the change of a ticket. Run is its open run, or nil.

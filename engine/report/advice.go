@@ -21,6 +21,8 @@ type Advice struct {
 	Steps  []string `json:"steps,omitempty"`
 	Callee string   `json:"callee,omitempty"` // with Settle: the invocation to settle, if that is not the run
 	Undos  []string `json:"undos,omitempty"`  // with AwaitUndos: the ids of the ten open undos that run first
+	// Commands has the command lines for blocked work, in the order in which Text mentions their acts.
+	Commands []string `json:"commands,omitempty"`
 }
 
 // Act is the kind of an operator's act that an Advice recommends.
@@ -38,6 +40,7 @@ const (
 	None       Act = "none"        // the run has ended with an error that the application has declared
 	AwaitUndos Act = "await_undos" // the run has ended, and its undos have not
 	Review     Act = "review"      // skip or resume each request by its id: see engine.Passed
+	Inspect    Act = "inspect"     // find out what a run waits for
 )
 
 // Advise returns nil unless a request is a run that is parked or has failed with f.

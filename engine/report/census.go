@@ -50,6 +50,8 @@ type Stop struct {
 	Streak      uint32    `json:"streak,omitempty"`  // see engine.Result.Streak
 	Paused      bool      `json:"paused,omitempty"`  // of a limit: by an operator
 	Stalled     string    `json:"stalled,omitempty"` // why a run of a workflow makes no step
+	InARow      uint32    `json:"-"`                 // see Problem
+	Lack        Lack      `json:"-"`                 // with Missing
 }
 
 // The states of a Stop that are not statuses.
@@ -74,6 +76,7 @@ type Census struct {
 	OnDisk                int      // counts all invocations on disk. Calls has the retrying runs among them
 	Runs                  RunCounts
 	Queues                []Queue
+	Overruns              []Overrun
 }
 
 // Queue sums up the runs that wait on disk for one cause.

@@ -128,7 +128,7 @@ func joinSpells(list, more []Spell) []Spell {
 
 func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 	sum := &Problems{}
-	parked, failing, suspects, stalls := causes{}, causes{}, causes{}, causes{}
+	parked, failing, suspects, stalls, blocked := causes{}, causes{}, causes{}, causes{}, causes{}
 	for _, p := range parts {
 		sum.Parked, sum.Reports, sum.Runs, sum.OnDisk = sum.Parked+p.Parked, sum.Reports+p.Reports, sum.Runs+p.Runs, sum.OnDisk+p.OnDisk
 		sum.Retrying, sum.Stalled, sum.Overdue = sum.Retrying+p.Retrying, sum.Stalled+p.Stalled, sum.Overdue+p.Overdue
@@ -139,7 +139,9 @@ func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 		failing.add(p.Failing)
 		suspects.add(p.Suspects)
 		stalls.add(p.Stalls)
+		blocked.add(p.Blocked)
 	}
+	sum.Blocked = largest(blocked)
 	sum.Causes = max(sum.Causes, len(parked)) // a lower bound if a shard has not listed all its causes
 	sum.Items, sum.Failing, sum.Suspects, sum.Stalls = largest(parked), largest(failing), largest(suspects), largest(stalls)
 	return sum
@@ -168,7 +170,7 @@ func (all causes) add(problems []*Problem) {
 			g.countMethod(m)
 		}
 		g.Count, g.Held = g.Count+x.Count, g.Held+x.Held
-		g.InTrouble += x.InTrouble
+		g.InTrouble, g.InARow = g.InTrouble+x.InTrouble, max(g.InARow, x.InARow)
 		g.Actors = g.Actors[:min(len(g.Actors), mostActors)]
 		g.Action, g.Tries, g.Deaths, g.Next = cmp.Or(g.Action, x.Action), max(g.Tries, x.Tries), max(g.Deaths, x.Deaths), earlier(g.Next, x.Next)
 	}

@@ -30,6 +30,9 @@ type Problems struct {
 	Stalls  []*Problem `json:"stalls,omitempty"`  // the 100 largest causes of those
 	Overdue int        `json:"overdue,omitempty"` // see RunCounts
 
+	// Blocked has the 100 largest groups of work that has no error and cannot go on: see blocked.go. No filter takes their causes.
+	Blocked []*Problem `json:"blocked,omitempty"`
+
 	HeldStarts int           `json:"held_starts,omitempty"` // runs that have not begun, and wait on disk until workers and engine keep up
 	HeldFor    time.Duration `json:"held_for_ns,omitempty"` // the wait of the oldest of those
 }
@@ -45,7 +48,7 @@ type Problem struct {
 	Actors  []string  `json:"actors"`           // at most five, of the type in Name
 	Held    int       `json:"held,omitempty"`   // other calls that wait for them
 	Report  *Report   `json:"report,omitempty"` // of the oldest, if they are reports
-	Advice  *Advice   `json:"advice,omitempty"` // for the oldest, if they are parked runs, an outage, or were passed
+	Advice  *Advice   `json:"advice,omitempty"` // for the oldest, if they are parked runs, an outage, blocked, or were passed
 
 	// Only parked ones have these.
 	Passed engine.Passed `json:"passed,omitempty"`
@@ -58,6 +61,8 @@ type Problem struct {
 	Next   time.Time `json:"next,omitzero"`    // the earliest next try
 	// InTrouble counts those whose action has failed ten times in a row, without progress or a requested wait in between.
 	InTrouble int `json:"in_trouble,omitempty"`
+	// InARow is Tries without those before an action's last progress or requested wait, so it is 0 for polling. Edition 1 counts all tries.
+	InARow uint32 `json:"in_a_row,omitempty"`
 
 	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during
 }
@@ -137,12 +142,12 @@ func (c *Census) Problems() *Problems {
 			if x.Stop.Streak >= fate.TroubleAfter {
 				g.InTrouble++
 			}
-			of[i], g.Action, g.Tries = g, x.Stop.Action, max(g.Tries, x.Stop.Tries)
+			of[i], g.Action, g.Tries, g.InARow = g, x.Stop.Action, max(g.Tries, x.Stop.Tries), max(g.InARow, x.Stop.InARow)
 		}
 	}
 	c.countHeld(of)
 	c.countDeaths(out)
-	out.Stalls = largest(stalls)
+	out.Stalls, out.Blocked = largest(stalls), c.blocked()
 	out.Causes, out.Items, out.Failing = len(parked), largest(parked), largest(failing)
 	return out
 }

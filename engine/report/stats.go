@@ -179,7 +179,7 @@ type Totals struct {
 	Methods    []MethodStats // since the engine was opened
 	Waiting    int
 	Retrying   int
-	Tries      uint32 // the most that have failed for one of those
+	Tries      uint32 // the largest Problem.InARow
 	InTrouble  int    // see Problem
 	Dying      bool   // see Problems
 	Limits     []Limit
@@ -192,7 +192,7 @@ type Totals struct {
 func (r *Reading) Totals(w *Waits, p *Problems) *Totals {
 	t := &Totals{Waiting: w.Waiting, Longest: w.Longest, Retrying: p.Retrying, Dying: p.Dying}
 	for _, g := range p.Failing {
-		t.Tries, t.InTrouble = max(t.Tries, g.Tries), t.InTrouble+g.InTrouble
+		t.Tries, t.InTrouble = max(t.Tries, g.InARow), t.InTrouble+g.InTrouble
 	}
 	for _, h := range w.Holders {
 		if h.State == NoHost {

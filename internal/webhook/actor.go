@@ -33,9 +33,12 @@ const remembered = 10 * time.Minute
 type cause struct {
 	Notice string    `json:"notice"` // the id
 	Sent   bool      `json:"sent,omitempty"`
+	Began  time.Time `json:"began,omitzero"`
 	Gone   time.Time `json:"gone,omitzero"`
 	// Trouble is the notice that has announced a trouble, or the unsent notice of its end.
 	Trouble *Notice `json:"trouble,omitempty"`
+	Action  action  `json:"action,omitzero"` // of a trouble
+	Told    extent  `json:"told,omitzero"`
 
 	// Each notice has its own retries, so that one which the receiver refuses holds no other back.
 	Pause time.Duration `json:"pause_ns,omitempty"` // after the last try
@@ -63,31 +66,32 @@ func (a *announcer) advance(causes map[string]*cause, now time.Time) (next strin
 	if err != nil {
 		return "", err
 	}
-	if note(causes, &problems, now) || a.noteEnds(causes, now) {
-		return atOnce, nil
+	present, added := subjects(&problems), a.note(causes, &problems, now)
+	renewed, spreads := noteSpread(causes, present, now)
+	if ended, err := a.noteEnds(causes, now); added || renewed || ended || err != nil {
+		return atOnce, err
 	}
-	present := subjects(&problems)
 	unsent := slices.DeleteFunc(slices.Sorted(maps.Keys(causes)), func(name string) bool {
 		return causes[name].Sent || present[name] == nil && !causes[name].isEnd()
 	})
-	if len(unsent) == 0 && slices.ContainsFunc(slices.Collect(maps.Values(causes)), (*cause).awaitsEnd) {
+	if len(unsent) == 0 && (spreads || slices.ContainsFunc(slices.Collect(maps.Values(causes)), (*cause).awaitsEnd)) {
 		return later, nil
 	} else if len(unsent) == 0 {
 		return never, nil
 	}
 	name := slices.MinFunc(unsent, func(x, y string) int { return causes[x].Retry.Compare(causes[y].Retry) }) // a new one first
-	if wait := causes[name].Retry.Sub(now); wait > 0 && wait <= longestPause {                                // else a clock was ahead
+	if wait := causes[name].Retry.Sub(now); wait > 0 && wait <= max(longestPause, a.calm()) {                 // else a clock was ahead
 		return later, nil
 	}
-	return atOnce, a.send(causes[name], present[name])
+	return atOnce, a.send(name, causes[name], &problems, now)
 }
 
-// send tries to send a notice, and notes the result in its cause. The problem is nil for the end of a trouble. It returns an error only
-// if the webhook is being stopped.
-func (a *announcer) send(c *cause, p *report.Problem) error {
+// send tries to send a notice, and notes the result in its cause. It returns an error only if the webhook is being stopped.
+func (a *announcer) send(name string, c *cause, problems *report.Problems, now time.Time) error {
+	p, told := a.news(name, c.Told, problems, now) // p is nil for the end of a trouble
 	n, r := c.Trouble, usualRoom
 	if p != nil {
-		n = a.noticeOf(c.Notice, p)
+		n = a.noticeOf(c.Notice, name, p)
 	}
 	if c.Short {
 		r = leastRoom
@@ -95,8 +99,8 @@ func (a *announcer) send(c *cause, p *report.Problem) error {
 	n.fit(r)
 	err := a.post(n)
 	if err == nil {
-		if *c = (cause{Notice: c.Notice, Sent: true}); n.Event == eventFailing {
-			c.Trouble = n
+		if *c = (cause{Notice: c.Notice, Sent: true, Began: c.Began, Told: told}); n.Event == eventFailing {
+			c.Trouble, c.Action = n, actionOf(p)
 		}
 		return nil
 	}
@@ -110,7 +114,7 @@ func (a *announcer) send(c *cause, p *report.Problem) error {
 }
 
 // note updates the causes, and reports whether one is new.
-func note(causes map[string]*cause, problems *report.Problems, now time.Time) (added bool) {
+func (a *announcer) note(causes map[string]*cause, problems *report.Problems, now time.Time) (added bool) {
 	present := subjects(problems)
 	for name, c := range causes {
 		switch {
@@ -118,13 +122,18 @@ func note(causes map[string]*cause, problems *report.Problems, now time.Time) (a
 			delete(causes, name)
 		case present[name] != nil:
 			c.Gone = time.Time{}
+		case isBlocked(name) && !c.Sent: // it has not lasted
+			delete(causes, name)
 		case c.Gone.IsZero() && isComplete(problems, name):
 			c.Gone = now
 		}
 	}
 	for name := range present {
-		if causes[name] == nil {
-			causes[name], added = &cause{Notice: rand.Text()}, true
+		if causes[name] != nil {
+			continue
+		}
+		if causes[name], added = (&cause{Notice: rand.Text(), Began: now}), true; isBlocked(name) {
+			causes[name].Retry = now.Add(a.calm())
 		}
 	}
 	return added

@@ -20,8 +20,8 @@ type Notice struct {
 	ID    string    `json:"id"`   // is the same if the notice is sent again
 	Text  string    `json:"text"` // one message for a chat
 	App   string    `json:"app"`
-	Event string    `json:"event"` // parked, report, failing or over
-	Cause string    `json:"cause"` // selects the invocations in a filter
+	Event string    `json:"event"` // parked, report, failing, over, given_up or blocked
+	Cause string    `json:"cause"` // selects the invocations in a filter, unless they are blocked
 	Count int       `json:"count"`
 	Held  int       `json:"held,omitempty"` // other requests that wait for these
 	Since time.Time `json:"since"`
@@ -33,13 +33,14 @@ type Notice struct {
 	Step     string `json:"step,omitempty"`   // at which a run is parked, or the action that keeps failing
 	Error    string `json:"error"`
 
-	mixed bool // the invocations have several methods
+	mixed  bool           // the invocations have several methods
+	advice *report.Advice // for blocked work
 }
 
 // postTimeout bounds one POST.
 const postTimeout = 10 * time.Second
 
-func (a *announcer) noticeOf(id string, p *report.Problem) *Notice {
+func (a *announcer) noticeOf(id, name string, p *report.Problem) *Notice {
 	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Held: p.Held, Since: p.Since, Error: p.Error, mixed: len(p.Methods) > 1}, p.Name
 	if p.Report != nil {
 		n.Event, of = "report", p.Report.Of
@@ -48,6 +49,9 @@ func (a *announcer) noticeOf(id string, p *report.Problem) *Notice {
 		n.Workflow = of.Type
 	} else {
 		n.Method = strings.TrimSuffix(of.Type+"."+of.Method, "."+engine.UndoMethod)
+	}
+	if isBlocked(name) {
+		n.Event, n.advice = eventBlocked, p.Advice
 	}
 	if p.InTrouble > 0 {
 		n.Event, n.Step = eventFailing, p.Action
@@ -65,13 +69,16 @@ func (n *Notice) fit(r room) {
 		*name = shortened(*name, r.name)
 	}
 	n.Error = shortened(n.Error, r.error)
-	n.Text = n.sentence()
+	n.Text = n.sentence(r)
 }
 
 // sentence returns "shop: 12 runs of order are parked at ship, such as order/ann: the error", and the command that lists them.
-func (n *Notice) sentence() string {
-	if n.Event == eventFailing || n.Event == eventOver {
+func (n *Notice) sentence(r room) string {
+	switch n.Event {
+	case eventFailing, eventOver, eventGivenUp:
 		return n.troubleSentence()
+	case eventBlocked:
+		return n.blockedSentence(r)
 	}
 	noun, state, list := "call", "parked", "invocations"
 	if n.Event == "report" {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,22 +19,28 @@ type patientShop struct {
 	*receiver
 	ctx     context.Context
 	answers sync.Map
+
+	attempts int32 // 0 for no bound
+	tries    atomic.Int32
+	lastTry  chan struct{} // lets the last of the attempts end
 }
 
-func (s *patientShop) ship(_ context.Context, id string) (string, error) {
-	switch text, _ := s.answers.Load(id); text {
-	case nil:
-		return "", nil
-	case "bug":
-		panic("a bug")
-	default:
+func (s *patientShop) ship(ctx context.Context, id string) (string, error) {
+	if s.tries.Add(1) == s.attempts {
+		select {
+		case <-s.lastTry:
+		case <-ctx.Done():
+		}
+	}
+	if text, fails := s.answers.Load(id); fails {
 		return "", errors.New(text.(string))
 	}
+	return "", nil
 }
 
-func openPatientShop(t *testing.T) *patientShop {
+func openPatientShop(t *testing.T, attempts int32) *patientShop {
 	t.Parallel()
-	s := &patientShop{receiver: newReceiver(t)}
+	s := &patientShop{receiver: newReceiver(t), attempts: attempts, lastTry: make(chan struct{})}
 	eng, err := engine.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", engine.Options{App: "shop", Logger: quiet})
 	must(t, err)
 	made, err := probe.NewApp(eng, pawl.Config{App: "shop", Logger: quiet})
@@ -41,7 +48,7 @@ func openPatientShop(t *testing.T) *patientShop {
 	app := made.(*pawl.App)
 	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, id string) (string, error) {
-		if _, err := pawl.ActOn(ctx, "ship", s.ship, id, pawl.Backoff{First: time.Millisecond, Max: 5 * time.Millisecond}); err != nil {
+		if _, err := pawl.ActOn(ctx, "ship", s.ship, id, pawl.Backoff{First: time.Millisecond, Max: 5 * time.Millisecond, Attempts: int(attempts)}); err != nil {
 			return "", err
 		}
 		return pawl.Receive[string](ctx, "delivered")
@@ -59,7 +66,7 @@ func (s *patientShop) fail(t *testing.T, id, text string) {
 }
 
 func TestOneBadOrderHidesNoOutage(t *testing.T) {
-	s := openPatientShop(t)
+	s := openPatientShop(t, 0)
 	s.fail(t, "ann", "no address")
 	first := s.next(t, "keeps failing in order/ann")
 	s.fail(t, "bob", "on strike")
@@ -71,17 +78,17 @@ func TestOneBadOrderHidesNoOutage(t *testing.T) {
 }
 
 func TestATroubleThatParksItsRunsIsNotOver(t *testing.T) {
-	s := openPatientShop(t)
+	s := openPatientShop(t, 15)
 	s.fail(t, "ann", "no address")
 	s.next(t, "keeps failing")
-	s.answers.Store("ann", "bug")
+	close(s.lastTry)
 	if a, b := s.next(t, "parked"), s.next(t, "parked"); a.Event != "given_up" && b.Event != "given_up" {
 		t.Errorf("the notices are %+v and %+v", a, b)
 	}
 }
 
 func TestASkippingScheduleIsAnnounced(t *testing.T) {
-	s := openPatientShop(t)
+	s := openPatientShop(t, 0)
 	must(t, pawl.Schedule(s.ctx, order.Ref("ann"), "often", order.Run, "", pawl.Every(20*time.Millisecond).Overlap(pawl.OverlapSkip)))
 	if n := s.next(t, "pawl runs show order/ann@often@"); n.Event != "blocked" {
 		t.Errorf("the notice is %+v", n)
@@ -90,7 +97,7 @@ func TestASkippingScheduleIsAnnounced(t *testing.T) {
 
 func TestWorkWithoutAWorkerIsAnnounced(t *testing.T) {
 	const refund pawl.Workflow[string, string] = "refund"
-	s := openPatientShop(t)
+	s := openPatientShop(t, 0)
 	must(t, refund.Start(s.ctx, "ann", "").Err())
 	s.next(t, "no worker has refund")
 }

@@ -1,4 +1,4 @@
-// Package webhook tells a team that invocations are parked, that reports wait or that an action keeps failing, by a POST to a URL, once for each cause.
+// Package webhook tells a team that invocations are parked or blocked, that reports wait or that an action keeps failing, by a POST to a URL, once for each cause.
 //
 // Each process with a URL joins the application with a component of its own, and watches the problems. If their causes have changed,
 // it calls one actor, of which these components host the type. The actor's state has the causes that were announced, so neither a
@@ -16,7 +16,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -114,13 +113,16 @@ func (cfg *Config) watch(ctx context.Context, eng engine.Engine) error {
 	return nil
 }
 
-// settle calls the actor until it has nothing to do, unless the causes are the given ones. It returns the causes, or nil if work is left.
+// settle calls the actor until it has nothing to do, unless the causes and their reach are the given ones. It returns the causes, or nil if work is left.
 func (a *announcer) settle(ctx context.Context, settled []string) ([]string, error) {
 	problems, err := a.problems(ctx)
 	if err != nil {
 		return nil, err
 	}
-	causes := slices.AppendSeq([]string{}, maps.Keys(subjects(&problems)))
+	causes := []string{}
+	for name, p := range subjects(&problems) {
+		causes = append(causes, fmt.Sprint(name, " ", reachOf(name, p)))
+	}
 	if slices.Sort(causes); settled != nil && slices.Equal(causes, settled) {
 		return settled, nil
 	}

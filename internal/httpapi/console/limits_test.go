@@ -104,4 +104,13 @@ func TestPlacesAndSkippedFiringsAreShown(t *testing.T) {
 	if all, err := app.Admin().Schedules(s.ctx, "claim", 1); err != nil || all[0].Overlap != pawl.OverlapSkip {
 		t.Errorf("the schedules are %+v, %v", all, err)
 	}
+
+	for range 2 {
+		s.do("POST", "actors/claim/all/reminders/leap/run", "")
+	}
+	p.Click("nav a", "Problems")
+	p.Shows(".say", "Work is blocked.")
+	picture(p, "problems-blocked")
+	p.Click(".cause a.button", "Show")
+	p.Shows("main", "verdict")
 }

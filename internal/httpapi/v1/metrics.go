@@ -71,7 +71,7 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		gauge{"pawl_waiting_calls", "Calls that wait for their turn or for an answer.", float64(t.Waiting)},
 		gauge{"pawl_longest_wait_seconds", "Age of the oldest of those calls.", t.Longest.Seconds()},
 		gauge{"pawl_retrying", "Invocations of which an attempt or a try of an action has failed, and another follows.", float64(t.Retrying)},
-		gauge{"pawl_retrying_tries", "The most tries that have failed for one of those.", float64(t.Tries)},
+		gauge{"pawl_retrying_tries", "The most tries that have failed in a row for one of those. Polling and progress end a row.", float64(t.Tries)},
 		gauge{"pawl_retrying_in_trouble", "Those whose action has failed ten times in a row, without progress or a requested wait.", float64(t.InTrouble)},
 		gauge{"pawl_runs_sleeping", "Runs of workflows that only wait for a time.", float64(t.Runs.Sleeping)},
 		gauge{"pawl_runs_waiting", "Runs of workflows that wait for an answer or a delegate.", float64(t.Runs.Waiting)},

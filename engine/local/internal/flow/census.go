@@ -19,6 +19,7 @@ func (f *Flow) TakeCensus(census *report.Census, between func()) {
 	defer walk.End()
 	f.StoredRuns.addTo(census, between)
 	f.addQueues(census)
+	f.addOverruns(census, between)
 	for p, _ := walk.Next(); p != nil; p, _ = walk.Next() {
 		switch {
 		case p.Status == Ended:
@@ -41,6 +42,15 @@ func (f *Flow) addQueues(c *report.Census) {
 		since := time.Unix(0, cmp.Or(f.Intake.OldestHeld[typ], c.At.UnixNano()))
 		c.Runs.HeldFor = max(c.Runs.HeldFor, c.At.Sub(since))
 		c.AddUnwoken(typ, held, since)
+	}
+}
+
+// addOverruns adds the runs that hold up their schedules. A run whose code is at work is only slow.
+func (f *Flow) addOverruns(c *report.Census, between func()) {
+	for run, o := range f.Limits.OpenRuns.Overruns(between) {
+		if p := f.Requests[run]; p == nil || f.Brief(p, c.At).Status != engine.StatusRunning {
+			c.Overruns = append(c.Overruns, o)
+		}
 	}
 }
 
@@ -146,16 +156,14 @@ func (c *counter) end(x *report.Call, p *Pending) {
 	case f.Paused[p.Request.Actor]:
 		x.InLine, s = true, report.Stop{State: report.Paused}
 	default:
-		if missing := f.lacks(p); missing != "" {
-			x.InLine, s = true, report.Stop{State: report.NoHost, Missing: missing}
+		if missing, why := f.lacks(p); missing != "" {
+			x.InLine, s = true, report.Stop{State: report.NoHost, Missing: missing, Lack: why}
 		}
 	}
 	if x.Status == engine.StatusRetrying && p.Request.IsRun() { // it counts as failing as it does on disk, also without a host
 		s.Action, s.Tries = in.Action, failedTries(&in)
 	}
-	if s.Action != "" {
-		s.Streak = p.longestStreak()
-	}
+	p.addStreak(&s)
 	if c.stop == nil || *c.stop != s {
 		c.stop = new(s)
 	}

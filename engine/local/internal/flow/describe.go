@@ -163,7 +163,7 @@ func (f *Flow) hindrance(p *Pending, in *engine.Info) {
 		return // it runs, or waits for a callee
 	}
 	in.Paused = f.Paused[p.Request.Actor]
-	in.Missing = f.lacks(p)
+	in.Missing, _ = f.lacks(p)
 	if p.Actor.Next() == p {
 		if in.Limit == "" && in.Status == engine.StatusQueued && p.Hosted() {
 			in.Limit = f.Limits.Limiter.ExplainMethod(&p.Component.Permits, p.Request)

@@ -291,21 +291,3 @@ func (p *Pending) Unrenewed() (stay []engine.ID) {
 	}
 	return stay
 }
-
-// lacks is Placement.lacks, and also explains a run that none of its hosts may get.
-func (f *Flow) lacks(p *Pending) string {
-	typ := p.Request.Actor.Type
-	if p.Component == nil && len(f.Placement.Hosts[typ]) > 0 && len(f.hostsFor(p)) == 0 {
-		if len(f.fittingHosts(p)) > 0 {
-			return typ + " in a release that is not rolled back"
-		}
-		if slices.ContainsFunc(f.Placement.Hosts[typ], func(o Hosting) bool { return !f.Releases.bars(o.Member.Version) }) {
-			if p.hasAtMostOnce() {
-				return typ + " in a build of Pawl that knows actions that happen at most once"
-			}
-			return typ + " in a build of Pawl that knows edition 2"
-		}
-		return typ + " in a release that is not barred"
-	}
-	return f.Placement.lacks(p)
-}

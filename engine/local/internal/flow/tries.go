@@ -10,6 +10,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // setback is an attempt, or a try of an action, that has failed: why, and when the next one is due.
@@ -166,12 +168,17 @@ func (p *Pending) WaitsPatientlyUntil(t time.Time) bool {
 	return (p.Status == InFlow || p.Suspended()) && s != nil && s.onRelease && s.next.After(t)
 }
 
-// longestStreak returns report.Stop.Streak.
-func (p *Pending) longestStreak() (most uint32) {
-	for k := range p.failingActions {
-		most = max(most, k.failing.streak)
+// addStreak sets Streak and InARow of a stop that has its Action and its Tries.
+func (p *Pending) addStreak(s *report.Stop) {
+	if s.InARow = s.Tries; s.Action == "" {
+		return
 	}
-	return most
+	for k := range p.failingActions {
+		s.Streak = max(s.Streak, k.failing.streak)
+	}
+	if p.EditionInForce().Has(edition.Policies) { // edition 1 records no streak
+		s.InARow = s.Streak
+	}
 }
 
 // sharedCause returns an equal cause in place of a new one, if it can: in an outage most are the same.

@@ -22,6 +22,8 @@ type Ticket struct {
 	Aftermath []engine.ID
 	// Lenders has the numbers of the tickets whose places the run may borrow. They belong to its ancestors, the nearest first.
 	Lenders []uint64
+	// Skipped counts the firings that were skipped for this place of a schedule. The row of the run lacks the count, so the end of the run resets it.
+	Skipped int
 }
 
 // Pool names the places for which a ticket competes.
@@ -60,6 +62,7 @@ func (t *Ticket) Encode() []byte {
 	for _, number := range t.Lenders {
 		w.Uint(90, number)
 	}
+	w.Uint(91, uint64(t.Skipped))
 	return w.Value()
 }
 
@@ -92,6 +95,8 @@ func DecodeTicket(b []byte, names *record.Names) (t Ticket, _ error) {
 			t.Aftermath = record.UnpackIDs(d.Body)
 		case 90:
 			t.Lenders = append(t.Lenders, d.Num)
+		case 91:
+			t.Skipped = int(d.Num)
 		}
 	}
 	return t, d.Err

@@ -3,6 +3,7 @@ package places
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -89,4 +90,26 @@ func (t *Table) Queues() (queues []report.Queue) {
 	}
 	slices.SortFunc(queues, func(x, y report.Queue) int { return cmp.Compare(x.Stop.Limit, y.Stop.Limit) })
 	return queues
+}
+
+// Overruns yields the runs for which firings were skipped, or wait. The table may be nil, and may change in each call of between.
+func (t *Table) Overruns(between func()) iter.Seq2[engine.ID, report.Overrun] {
+	return func(yield func(engine.ID, report.Overrun) bool) {
+		if !t.IsLoaded() {
+			return
+		}
+		i := slices.IndexFunc(t.lines, func(l *line) bool { return l.Name() == "" }) // a new line would change the order of the turns
+		if i < 0 {
+			return
+		}
+		l := t.lines[i]
+		for schedule, taken := range l.byShare {
+			e := taken.Front().Value.(*Entry)
+			firings := e.Skipped + l.WaitingFor(schedule) - e.behind
+			if firings > 0 && !yield(e.Run, report.Overrun{Name: e.name(), Since: e.Since, Firings: firings, Ended: e.State == ledger.TicketEnded}) {
+				return
+			}
+			between()
+		}
+	}
 }

@@ -53,6 +53,7 @@ type Entry struct {
 	permit         engine.Permit
 	inLine         permits.Ticket
 	inAll, inShare *list.Element // nil unless the entry has a place
+	behind         int           // the tickets that waited in its share when the entry got its place, as when a schedule catches up
 	loans          *loans        // nil unless the entry has had a lender or a borrower
 }
 
@@ -156,6 +157,7 @@ func (t *Table) take(l *line, e *Entry) {
 	delete(l.waiting, &e.inLine)
 	e.inAll, e.inShare = l.taken.PushBack(e), l.byShare[e.Share].PushBack(e)
 	t.holders[e.Run] = append(t.holders[e.Run], e)
+	e.behind = l.WaitingFor(e.Share)
 	l.stopAsking(e)
 	l.countBorrower(e, 1)
 }
@@ -170,6 +172,10 @@ func (t *Table) Change(x ledger.Ticket) {
 		if !t.IsLoaded() {
 			t.changed[x.Number] = x
 		}
+		return
+	}
+	countsSkip := x.Skipped > e.Skipped
+	if e.Skipped = x.Skipped; countsSkip {
 		return
 	}
 	switch e.State, e.Since, e.Aftermath = x.State, x.Since, x.Aftermath; x.State {
