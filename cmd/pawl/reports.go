@@ -49,7 +49,12 @@ func showReportWith[T any](c *commands, cmd *cobra.Command, path string, p param
 func (c *commands) problemsCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing, are parked or blocked, or may end their process, by their cause", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return showReport(c, cmd, "/v1/problems", nil, listProblems)
+		return showReport(c, cmd, "/v1/problems", nil, func(l *cli.List, all *report.Problems) {
+			if c.Format == "id" { // scripts give these ids to --cause, which selects no blocked work
+				all.Blocked = nil
+			}
+			listProblems(l, all)
+		})
 	}
 	return c.Watchable(cmd)
 }
