@@ -64,8 +64,9 @@ func Limited[A, In, Out any](m func(A, context.Context, In) (Out, error), l Limi
 //	pawl.RegisterWorkflow(app, Refund, refund, pawl.LimitRuns(pawl.Limit{Name: "refunds", Share: "tenant", Each: 3}))
 //
 // A run has its place until the run and its undos have ended, also while it sleeps or is parked. Further runs wait on disk, where they
-// take events and cancels. Workflows whose limits have the same name share the places. A child that would wait for the place of its own
-// ancestor fails with [ErrDeadlock]. A run that is an undo, or a child of a clean-up, takes no place. With shards, each shard has that many places.
+// take events and cancels. Workflows whose limits have the same name share the places. A run lends its place to one descendant at a time.
+// Before edition 3, a child that would wait for the place of its ancestor fails with [ErrDeadlock].
+// A run that is an undo, or a child of a clean-up, takes no place. With shards, each shard has that many places.
 func LimitRuns(l Limit) TypeOption {
 	return typeFunc(func(r *registration) {
 		if err := r.t.rt.LimitRuns(engine.Limit(l)); err != nil {
