@@ -55,9 +55,6 @@ func askWhetherBegan(ctx context.Context, app *App, start *dispatch.Start) (bool
 	if runOf(ctx).LeaveIfResting(); err != nil {
 		return false, err
 	}
-	if began, is := placeholderFor[bool](ctx, runOf(ctx), o); is {
-		return began, nil
-	}
 	if o.Failure != nil {
 		return resultOf[bool](app, o)
 	}

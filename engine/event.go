@@ -25,7 +25,7 @@ const (
 	// record has the Stop. If the run has ended otherwise than by a cancel, it becomes a report. Its name is CancelName.
 	OfferCancel
 	// OfferWithdrawal removes the request with this name and key, with the response ErrCanceled, unless the run has received it. Its
-	// sender waits for the response of that request. With StartName it withdraws only the report of a start, and so asks for the receipt (see Starter).
+	// sender waits for the response of that request. With StartName it withdraws only the report of a start, and so asks for the start reply (see Starter).
 	// Its value is then the InputDigest of an OfferStart, in decimal digits.
 	OfferWithdrawal
 	// OfferRejection is an OfferReply that gives the response ErrBadPayload. Its value is the reason.

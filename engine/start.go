@@ -46,8 +46,8 @@ const (
 	StartFound                         // the id has the run of another start
 )
 
-// Starter is the method or the run that makes a start. Its start leaves without an answer, so the engine keeps the answer as a *receipt*: the reply
-// for StartName and ReceiptKey. If the start has found an ended run or another input, the receipt becomes a report unless the starter asks for it.
+// Starter is the method or the run that makes a start. Its start leaves without an answer, so the engine keeps the answer as a *start reply*: the reply
+// for StartName and StartReplyKey. If the start has found an ended run or another input, the start reply becomes a report unless the starter asks for it.
 type Starter struct {
 	// The id of its actor is left out, since an erasure of that actor would not reach this copy.
 	Invocation ID
@@ -59,8 +59,8 @@ type Starter struct {
 // TimeToAsk is the time after which a dropped start is reported. A Starter that asks later takes the report back.
 const TimeToAsk = 5 * time.Second
 
-// ReceiptKey returns the key of the receipt for a start with a token. An OfferStart has its own key.
-func ReceiptKey(token uint64) string { return StartName + " " + strconv.FormatUint(token, 36) }
+// StartReplyKey returns the key of the reply to a start with a token. An OfferStart has its own key.
+func StartReplyKey(token uint64) string { return StartName + " " + strconv.FormatUint(token, 36) }
 
 // InputDigest tells the inputs of starts apart. It is never 0.
 func InputDigest(input []byte) uint64 {

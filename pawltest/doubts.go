@@ -32,7 +32,7 @@ func (w *World) noteReports() {
 	w.noteReportsWith(engine.CodeNotCleanedUp)
 	w.mu.Lock()
 	w.mu.ending = true // the time until the reports is no part of the timeline
-	mayHaveDropped := slices.ContainsFunc(w.mu.events, func(e event) bool { return e.hasStartWithReceipt() })
+	mayHaveDropped := slices.ContainsFunc(w.mu.events, func(e event) bool { return e.hasStartWithReply() })
 	w.mu.Unlock()
 	if mayHaveDropped {
 		time.Sleep(engine.TimeToAsk + time.Second)
@@ -40,7 +40,7 @@ func (w *World) noteReports() {
 	}
 }
 
-func (e *event) hasStartWithReceipt() bool {
+func (e *event) hasStartWithReply() bool {
 	return slices.ContainsFunc(e.effects.Requests, func(r *engine.Request) bool { return r.Starter != nil }) ||
 		slices.ContainsFunc(e.effects.Offers, func(o engine.Offer) bool { return o.NextRun != nil && o.NextRun.Starter != nil })
 }

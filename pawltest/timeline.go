@@ -262,7 +262,7 @@ func offers(who string, all []engine.Offer) (lines []line) {
 		case engine.OfferCancel:
 			what = fmt.Sprintf("leaves a cancel for %v", o.Actor)
 		case engine.OfferWithdrawal:
-			if o.Name == engine.StartName { // it only reads the receipt of a start
+			if o.Name == engine.StartName { // it only reads the reply to a start
 				continue
 			}
 			what = fmt.Sprintf("withdraws the request %q from %v", o.Name, o.Actor)

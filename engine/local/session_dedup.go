@@ -217,7 +217,7 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		if p == nil && s.arrival == nil {
 			client = s.m
 		}
-		ef.Effects, err = s.e.resolveReminders(p, client, k.withReceipts(ef.Effects), between)
+		ef.Effects, err = s.e.resolveReminders(p, client, k.withStartReplies(ef.Effects), between)
 	}
 	return k, err
 }

@@ -71,8 +71,8 @@ func (s sweeper) answerStartsIfOpen(a engine.Actor, end uint64) error {
 			return nil
 		}
 		start := s.e.requestOfNextRun(o)
-		answer, receipt := flow.AnswerStart(start, flow.Fingerprint(start), open) // its own run may have outlasted the key
-		return s.answerStart(o, startOutcome(answer), receipt)
+		answer, reply := flow.AnswerStart(start, flow.Fingerprint(start), open) // its own run may have outlasted the key
+		return s.answerStart(o, startOutcome(answer), reply)
 	})
 }
 
@@ -86,15 +86,15 @@ func (s sweeper) requestOfStart(o *ledger.Offer) (*ledger.Request, error) {
 }
 
 // answerStart removes a start that creates no run.
-func (s sweeper) answerStart(o *ledger.Offer, answer *engine.Outcome, receipt ledger.Receipt) error {
+func (s sweeper) answerStart(o *ledger.Offer, answer *engine.Outcome, reply ledger.StartReply) error {
 	q, err := s.requestOfStart(o)
 	if err != nil {
 		return err
 	}
-	if receipt.Digest, receipt.Starter = q.Receipt.Digest, q.Receipt.Starter; q.Withdrawn || receipt.Starter == nil {
-		receipt.ForgetReport()
+	if reply.Digest, reply.Starter = q.StartReply.Digest, q.StartReply.Starter; q.Withdrawn || reply.Starter == nil {
+		reply.ForgetReport()
 	}
-	q.Receipt = receipt
+	q.StartReply = reply
 	x := &ledger.Changes{}
 	s.remove(o, x)
 	return s.closeRequest(q, answer, x)
@@ -116,7 +116,7 @@ func (e *Engine) answerOfEndedRun(o *ledger.Offer, run *ledger.EndedRun) *engine
 // startNewRun is startNextRun for a start, in the chore with the number n. One record has the run and the answer.
 func (s sweeper) startNewRun(c *ledger.Chore, n uint64, o *ledger.Offer, ended *ledger.EndedRun, last *ledger.Changes) error {
 	if answer := s.e.answerOfEndedRun(o, ended); answer != nil {
-		if err := s.answerStart(o, answer, ledger.Receipt{Token: ended.Request.StartToken}); err != nil {
+		if err := s.answerStart(o, answer, ledger.StartReply{Token: ended.Request.StartToken}); err != nil {
 			return err
 		}
 		last.LookAfterRun(o.Actor, s.movesOf(o.Actor)) // the id may be overdue
@@ -132,7 +132,7 @@ func (s sweeper) startNewRun(c *ledger.Chore, n uint64, o *ledger.Offer, ended *
 	}
 	err = s.startNextRun(c, o, ended, last, func(x *ledger.Changes, ef *flow.Effects) {
 		s.remove(o, x)
-		q.Receipt.Token = ef.Requests[0].StartToken
+		q.StartReply.Token = ef.Requests[0].StartToken
 		x.CloseRequest(q, startOutcome(engine.StartBegan), s.e.nextLookAt(q))
 		ef.CancelStart(ef.Requests[0], cancel, s.e.set.Now)
 	})

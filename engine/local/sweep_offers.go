@@ -27,9 +27,9 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint
 	var duplicate, refused bool
 	switch s.e.offerBytes.add(b); {
 	case b.Name == engine.StartName && b.Kind == engine.OfferReply:
-		return n, s.keepReceipt(b)
+		return n, s.keepStartReply(b)
 	case b.Name == engine.StartName && b.Kind == engine.OfferWithdrawal:
-		return n, s.askForReceipt(b, last)
+		return n, s.askForStartReply(b, last)
 	case b.Kind.IsReply():
 		return n, s.keepReply(b)
 	case b.Kind == engine.OfferWithdrawal:

@@ -54,9 +54,9 @@ func (s sweeper) repeatOutcome(q *ledger.Request) error {
 func (s sweeper) sendOutcome(q *ledger.Request, o *engine.Outcome) {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	r := engine.Response{ID: q.ID, Outcome: o, At: engine.Position(s.e.last.Load()), StartToken: q.Receipt.Token}
-	if q.Receipt.Digest != 0 && s.e.keyHasOneInput(q.Actor) {
-		r.Input = q.Receipt.Digest
+	r := engine.Response{ID: q.ID, Outcome: o, At: engine.Position(s.e.last.Load()), StartToken: q.StartReply.Token}
+	if q.StartReply.Digest != 0 && s.e.keyHasOneInput(q.Actor) {
+		r.Input = q.StartReply.Digest
 	}
 	s.e.mu.flow.SendReply(r)
 }
@@ -235,7 +235,7 @@ func (s sweeper) lapseReply(due *ledger.DueEntry) error {
 	if x.RemoveDue(due); q == nil || q.Outcome == nil || q.Expires.After(due.When) {
 		return s.book(x)
 	}
-	if q.Receipt.Drop != ledger.NotDropped {
+	if q.StartReply.Drop != ledger.NotDropped {
 		return s.reportUnasked(q.ID, x)
 	}
 	until, err := s.neededUntil(q)
@@ -252,8 +252,8 @@ func (s sweeper) lapseReply(due *ledger.DueEntry) error {
 
 // neededUntil returns the time until which the outcome of a request has to stay: as long as its key, and while its sender is open.
 func (s sweeper) neededUntil(q *ledger.Request) (time.Time, error) {
-	needed, err := s.mayStillAsk(q.Receipt.Starter)
-	if hasKey := q.Receipt.Starter == nil || q.Receipt.Digest != 0; hasKey && !needed && err == nil {
+	needed, err := s.mayStillAsk(q.StartReply.Starter)
+	if hasKey := q.StartReply.Starter == nil || q.StartReply.Digest != 0; hasKey && !needed && err == nil {
 		needed, err = s.keepsKeys(q.Actor)
 	}
 	if !needed && !q.Sender.IsZero() && err == nil {

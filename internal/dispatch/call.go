@@ -150,7 +150,7 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	p := &Wait{c: attempt.c}
 	attempt.c.request(p, &call, engine.KindTell)
 	if p.req.Fresh = attempt.req.Fresh; p.req.IsRun() {
-		attempt.askForReceipt(&p.req)
+		attempt.askForStartReply(&p.req)
 	}
 	if attempt.run != nil {
 		return attempt.run.tell(ctx, &call, &p.req, engine.Effects{Requests: []*engine.Request{&p.req}})

@@ -144,7 +144,7 @@ func (g *Reading) ForgetParked() {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.c.rehearsal == nil && !r.c.lacksReceipts(r.attempt.req.Actor) && r.replay.IsLastEnd(g.note.step) {
+	if r.c.rehearsal == nil && !r.c.lacksStartReplies(r.attempt.req.Actor) && r.replay.IsLastEnd(g.note.step) {
 		g.note.Result = nil
 	}
 }

@@ -107,10 +107,10 @@ func (r *Run) tell(ctx context.Context, call *Call, req *engine.Request, effects
 	n, err := r.beginNote(replay.Tell, call.stepName(), inputOf(call))
 	var id []byte
 	if err == nil {
-		if r.declare(ctx, n.step, call.Declared); n.Result == nil && r.passOver(ctx, n.step) {
+		r.declare(ctx, n.step, call.Declared)
+		if r.noteStart(n, call, req); n.Result == nil && r.passOver(ctx, n.step) {
 			return req.ID, nil
 		}
-		r.noteStart(n, call, req)
 		id, err = r.sendWith(n, []byte(req.ID.String()), effects)
 	}
 	if err != nil {

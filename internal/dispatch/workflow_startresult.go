@@ -26,7 +26,7 @@ type Start struct {
 
 	isNewRun bool
 	token    uint64
-	key      string // of the receipt
+	key      string // of the start reply
 	input    []byte // nil unless the start asks for a new run
 }
 
@@ -45,7 +45,7 @@ func (r *Run) noteStart(n note, call *Call, req *engine.Request) {
 			r.replay.SendsAt(n.step, req.Created)
 		}
 		req.StartToken = n.ID.StartToken()
-		s.token, s.key, s.sent = req.StartToken, engine.ReceiptKey(req.StartToken), n.step.SentAt()
+		s.token, s.key, s.sent = req.StartToken, engine.StartReplyKey(req.StartToken), n.step.SentAt()
 	}
 	if r.starts == nil {
 		r.starts = map[engine.ID]*Start{}

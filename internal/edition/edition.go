@@ -37,7 +37,7 @@ const (
 	OwnInputs                     // each try gets its own copy of the input
 	StatedKeyLife                 // the stated life of a key also holds for an action that has saved progress
 	DeclaredAnswers               // a declared error fails a run, any other error parks the run, and a release then tries its step again
-	StartReceipts                 // a run can ask whether its start has begun a run, and a dropped start about which nobody asks leaves a report
+	StartReplies                  // a run can ask whether its start has begun a run, and a dropped start about which nobody asks leaves a report
 	OwnRuns                       // the key of a start has one input, and a handle neither describes nor cancels a later run
 	WaitsOutlastParks             // a run that waits for another run goes on waiting while that run is parked
 	rules
@@ -72,7 +72,7 @@ var since = [rules]Number{
 	OwnInputs:         3,
 	StatedKeyLife:     3,
 	DeclaredAnswers:   3,
-	StartReceipts:     3,
+	StartReplies:      3,
 	OwnRuns:           3,
 	WaitsOutlastParks: 3,
 }

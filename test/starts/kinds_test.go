@@ -13,6 +13,7 @@ type start struct {
 	Release, ID string
 	Input       map[string]string
 	How         string // for a starter
+	admin       *pawl.Admin
 }
 
 type kind struct {
@@ -40,6 +41,14 @@ var kinds = []kind{
 	{name: "firing", scheduled: true, send: func(ctx context.Context, s start) error {
 		rarely := pawl.Months(1200, "").From(time.Unix(1, 0)).Overlap(pawl.OverlapSkip) // the missed firing is the only one in the test
 		return pawl.Schedule(ctx, anyFee.Ref(s.ID), "rarely", anyFee.Run, s.Input, rarely)
+	}},
+	{name: "firing of a backfill", scheduled: true, send: func(ctx context.Context, s start) error {
+		rarely := pawl.Months(1200, "").From(time.Unix(1, 0).UTC().AddDate(100, 0, 0))
+		if err := pawl.Schedule(ctx, anyFee.Ref(s.ID), "rarely", anyFee.Run, s.Input, rarely); err != nil {
+			return err
+		}
+		_, _, err := s.admin.BackfillSchedule(ctx, string(anyFee), s.ID, "rarely", time.Unix(1, 0), time.Unix(2, 0))
+		return err
 	}},
 	{name: "single firing", scheduled: true, send: func(ctx context.Context, s start) error {
 		return pawl.Schedule(ctx, anyFee.Ref(s.ID), "once", anyFee.Run, s.Input, pawl.After(time.Millisecond))

@@ -10,7 +10,7 @@ import (
 // parkedAtEnd is life.parked at the end of the scenario. It also waits for the reports of dropped starts, which come after engine.TimeToAsk.
 // The application does not run meanwhile, so nothing else of that time counts.
 func (w *world) parkedAtEnd(answerLost bool) error {
-	if err := w.life.parked(answerLost); err != nil || !w.hasReceipts() {
+	if err := w.life.parked(answerLost); err != nil || !w.hasStartReplies() {
 		return err
 	}
 	time.Sleep(engine.TimeToAsk + time.Second)
@@ -25,9 +25,9 @@ func (w *world) parkedAtEnd(answerLost bool) error {
 	return nil
 }
 
-func (w *world) hasReceipts() bool {
+func (w *world) hasStartReplies() bool {
 	for _, t := range w.hello.Types {
-		if t.Edition.Has(edition.StartReceipts) {
+		if t.Edition.Has(edition.StartReplies) {
 			return true
 		}
 	}

@@ -99,6 +99,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	f.countRun(p, false)
 	f.forgetWoken(p)
 	f.leaveIntake(p)
+	f.carryAftermath(p)
 	if t.Generation != p.Request.Generation || t.Within != p.Request.Within { // a component of format 37 has made it
 		t.Generation, t.Within = p.Request.Generation, p.Request.Within
 	}

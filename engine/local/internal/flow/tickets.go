@@ -197,6 +197,22 @@ func (f *Flow) endTickets(p *Pending, o *engine.Outcome) {
 	}
 }
 
+// mostCarried bounds the aftermath that a ticket keeps from the steps before the last tail call, since a loop may be endless.
+const mostCarried = 256
+
+// carryAftermath is called before a tail call, after which p no longer knows its delegates. Their undos may outlast p, so its tickets
+// remember them. The row is touched already.
+func (f *Flow) carryAftermath(p *Pending) {
+	if len(p.tickets()) == 0 || !slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptDelegates }) {
+		return
+	}
+	below, tickets := f.openBelow(p, p.Steps(f.Origin, p.Trail()), true), slices.Clone(p.tickets())
+	for i, t := range tickets {
+		tickets[i].Aftermath = slices.Concat(below, t.Aftermath[:min(len(t.Aftermath), mostCarried)])
+	}
+	p.owed.tickets = tickets
+}
+
 // renewTickets lets a run whose last row is reopened wait for its places again.
 func (f *Flow) renewTickets(p *Pending) {
 	if p.tickets() != nil && !mutant.Is(mutant.RedoneWithoutPlace) {

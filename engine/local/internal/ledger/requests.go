@@ -24,16 +24,16 @@ type Request struct {
 	Withdrawn bool
 	// Void is true if the outcome says that the offer was removed, so that its key may be used again.
 	Void bool
-	// Receipt is zero unless the name is engine.StartName.
-	Receipt Receipt
-	stored  bool
+	// StartReply is zero unless the name is engine.StartName.
+	StartReply StartReply
+	stored     bool
 }
 
 // NewRequest returns the request for the key of an offer, given the number of the first offer with that key.
 func NewRequest(id engine.ID, o *engine.Offer, number uint64) *Request {
 	q := &Request{ID: id, Offer: Offer{Offer: engine.Offer{Actor: o.Actor, Name: o.Name, Key: o.Key, Sender: o.Sender}, Number: number}}
 	if o.Kind == engine.OfferStart && o.NextRun != nil {
-		q.Receipt = Receipt{Digest: engine.InputDigest(o.Value), Starter: o.NextRun.Starter}
+		q.StartReply = StartReply{Digest: engine.InputDigest(o.Value), Starter: o.NextRun.Starter}
 	}
 	return q
 }
@@ -54,7 +54,7 @@ func (q *Request) encode() []byte {
 	w.Flag(5, q.Withdrawn)
 	w.Flag(6, q.Void)
 	if q.Name == engine.StartName {
-		w.Bytes(7, q.Receipt.Encode())
+		w.Bytes(7, q.StartReply.Encode())
 	}
 	return w.Buf
 }
@@ -128,7 +128,7 @@ func (r Reader) Request(id engine.ID) (*Request, error) {
 		case 6:
 			q.Void = d.Num != 0
 		case 7:
-			d.Err = q.Receipt.Decode(d.Body)
+			d.Err = q.StartReply.Decode(d.Body)
 		}
 	}
 	return q, d.Err

@@ -56,7 +56,7 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   public boolean began() {
     if (began != null) return began;
     Run run = start == null ? null : Context.maybeRunning("began");
-    if (run == null || !run.has(Rule.START_RECEIPTS)) {
+    if (run == null || !run.has(Rule.START_REPLIES)) {
       throw new PawlError("bad_method", "it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3");
     }
     run.link.need("own_runs");

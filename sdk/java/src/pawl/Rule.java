@@ -33,7 +33,7 @@ enum Rule {
   /** Each try gets a copy instead. */
   OWN_INPUTS(3),
   /** A workflow can ask whether its start has begun a run. */
-  START_RECEIPTS(3);
+  START_REPLIES(3);
 
   private final int since;
 

@@ -230,7 +230,7 @@ class Invocation(Done, Generic[R]):
         if "began" in self._answer:
             return
         run = maybe_running("began") if self._start else None
-        if not run or not Rules.START_RECEIPTS.holds(run.message.get("edition")):
+        if not run or not Rules.START_REPLIES.holds(run.message.get("edition")):
             raise PawlError("bad_method", "it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3")
         run.link.need("own_runs")
 

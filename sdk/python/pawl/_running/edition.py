@@ -37,7 +37,7 @@ class Rules:
     LATE_ENDINGS_COUNT = Rule(since=3)  # unless the code has learnt of its time-out
     CHANGED_INPUTS_ARE_NAMED = Rule(since=2)  # a warning names a try that has changed the input of the next one
     OWN_INPUTS = Rule(since=3)  # each try gets a copy instead
-    START_RECEIPTS = Rule(since=3)  # a workflow can ask whether its start has begun a run
+    START_REPLIES = Rule(since=3)  # a workflow can ask whether its start has begun a run
     SERVERS_ONLY_LENGTHEN = Rule(since=3)  # the wait that a model's provider names does not shorten the backoff
 
 

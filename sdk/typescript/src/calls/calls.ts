@@ -175,7 +175,7 @@ function refuseBegan(): never {
 
 function askWhetherBegan(startedBy: unknown): Promise<boolean> {
   const run = maybeRunning('hasBegun')
-  if (startedBy === undefined || !run?.hasRule('startReceipts')) refuseBegan()
+  if (startedBy === undefined || !run?.hasRule('startReplies')) refuseBegan()
   run.link.need('own_runs')
   return request({ op: 'began', start: startedBy }, Boolean) // a placeholder becomes a boolean too
 }

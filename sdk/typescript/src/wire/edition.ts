@@ -39,7 +39,7 @@ const rules = {
   /** In an exploration, a death aborts the signals of the running tries. */
   deathsStopTries: 3,
   /** A workflow can ask whether its start has begun a run. */
-  startReceipts: 3,
+  startReplies: 3,
 }
 
 /** @internal */

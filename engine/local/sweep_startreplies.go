@@ -10,19 +10,19 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// This file keeps the receipts of starts (engine.Starter) as the replies to requests, and reports the dropped starts. See decision 222.
+// This file keeps the start replies (engine.Starter) among the replies to requests, and reports the dropped starts. See decision 222.
 
-// keepReceipt does the work for a new offer of flow.OfferOfReceipt, and removes it.
-func (s sweeper) keepReceipt(o *ledger.Offer) error {
+// keepStartReply does the work for a new offer of flow.OfferOfStartReply, and removes it.
+func (s sweeper) keepStartReply(o *ledger.Offer) error {
 	q, x := ledger.NewRequest(s.e.origin.ReplyID(&o.Offer), &o.Offer, o.Number), &ledger.Changes{}
-	if len(o.Value) == 0 || q.Receipt.Decode(o.Value[1:]) != nil || q.Receipt.Starter == nil { // a run has replied to an event with this name
+	if len(o.Value) == 0 || q.StartReply.Decode(o.Value[1:]) != nil || q.StartReply.Starter == nil { // a run has replied to an event with this name
 		return s.keepReply(o)
 	}
 	first, err := s.e.ledger.Request(q.ID)
 	if err != nil {
 		return err
 	}
-	if s.remove(o, x); first != nil && first.Receipt.Token == q.Receipt.Token { // a retry or a redo has repeated the start
+	if s.remove(o, x); first != nil && first.StartReply.Token == q.StartReply.Token { // a retry or a redo has repeated the start
 		return s.book(x)
 	}
 	return s.closeRequest(q, startOutcome(engine.StartAnswer(o.Value[0])), x)
@@ -30,14 +30,14 @@ func (s sweeper) keepReceipt(o *ledger.Offer) error {
 
 // nextLookAt returns the time at which the sweep looks at a request that has its outcome now.
 func (e *Engine) nextLookAt(q *ledger.Request) time.Time {
-	if q.Receipt.Drop != ledger.NotDropped {
+	if q.StartReply.Drop != ledger.NotDropped {
 		return e.set.Now().Add(engine.TimeToAsk)
 	}
 	return e.set.Now().Add(e.set.offers)
 }
 
-// askForReceipt does the work for a new withdrawal with engine.StartName, and removes it.
-func (s sweeper) askForReceipt(o *ledger.Offer, last *ledger.Changes) error {
+// askForStartReply does the work for a new withdrawal with engine.StartName, and removes it.
+func (s sweeper) askForStartReply(o *ledger.Offer, last *ledger.Changes) error {
 	id := s.e.origin.ReplyID(&o.Offer)
 	q, err := s.e.ledger.Request(id)
 	if err != nil {
@@ -49,12 +49,12 @@ func (s sweeper) askForReceipt(o *ledger.Offer, last *ledger.Changes) error {
 	}
 	digest, _ := strconv.ParseUint(string(o.Value), 10, 64) // a plain start has none
 	switch {
-	case digest != q.Receipt.Digest: // another start has had the key first
+	case digest != q.StartReply.Digest: // another start has had the key first
 	case q.Outcome == nil:
 		q.Withdrawn = true
 		last.UpdateRequest(q)
-	case q.Receipt.Drop != ledger.NotDropped:
-		q.Receipt.ForgetReport()
+	case q.StartReply.Drop != ledger.NotDropped:
+		q.StartReply.ForgetReport()
 		last.PostponeRequest(q, s.e.nextLookAt(q))
 	}
 	if err := s.takeReportBack(flow.DroppedStartID(id, digest)); err != nil || q.Outcome == nil {
@@ -74,7 +74,7 @@ func (s sweeper) takeReportBack(id engine.ID) error {
 	return err
 }
 
-// reportUnasked records the report of a receipt whose engine.TimeToAsk is over, together with x.
+// reportUnasked records the report of a start reply whose engine.TimeToAsk is over, together with x.
 func (s sweeper) reportUnasked(id engine.ID, x *ledger.Changes) error {
 	if err := s.e.doChores(); err != nil { // the question of the starter, or a purge, may be among them
 		return err
@@ -83,11 +83,11 @@ func (s sweeper) reportUnasked(id engine.ID, x *ledger.Changes) error {
 	if err != nil {
 		return err
 	}
-	if q == nil || q.Receipt.Drop == ledger.NotDropped {
+	if q == nil || q.StartReply.Drop == ledger.NotDropped {
 		return s.book(x)
 	}
 	kept := *q
-	kept.Receipt.ForgetReport()
+	kept.StartReply.ForgetReport()
 	x.RenewRequest(&kept, s.e.nextLookAt(&kept))
 	return s.reportDroppedStart(q, x)
 }
@@ -95,20 +95,20 @@ func (s sweeper) reportUnasked(id engine.ID, x *ledger.Changes) error {
 // reportReusedKey reports an engine.OfferStart of a method or a run whose key has come with another input before.
 func (s sweeper) reportReusedKey(o *ledger.Offer) error {
 	q := ledger.NewRequest(s.e.origin.ReplyID(&o.Offer), &o.Offer, o.Number)
-	if q.Receipt.Starter == nil {
+	if q.StartReply.Starter == nil {
 		return nil
 	}
 	first, err := s.e.ledger.Request(q.ID)
-	if first == nil || first.Receipt.Digest == 0 || first.Receipt.Digest == q.Receipt.Digest {
+	if first == nil || first.StartReply.Digest == 0 || first.StartReply.Digest == q.StartReply.Digest {
 		return err
 	}
-	q.Receipt.Drop, q.Receipt.Input, q.Receipt.Labels = ledger.OtherInput, o.Value, o.NextRun.Labels
+	q.StartReply.Drop, q.StartReply.Input, q.StartReply.Labels = ledger.OtherInput, o.Value, o.NextRun.Labels
 	return s.reportDroppedStart(q, &ledger.Changes{})
 }
 
-// reportDroppedStart records the report of a receipt, unless that report is open, together with x.
+// reportDroppedStart records the report of a start reply, unless that report is open, together with x.
 func (s sweeper) reportDroppedStart(q *ledger.Request, x *ledger.Changes) error {
-	s.e.awaitRoom(len(q.Receipt.Input))
+	s.e.awaitRoom(len(q.StartReply.Input))
 	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
 		report := f.DroppedStartReport(q)
 		switch open, err := s.e.find(report.ID); {

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
 
-// This file has the rules for the answer to a start, and for its receipt (engine.Starter). See decision 222.
+// This file has the rules for the answer to a start, and for its start reply (engine.Starter). See decision 222.
 
 // FoundRun describes the run that has the id of a start.
 type FoundRun struct {
@@ -21,12 +21,12 @@ func (f *Flow) AsFound(p *Pending) FoundRun {
 	return FoundRun{p.Request.StartToken, p.Fingerprint, p.Status == Failed || p.Ending != nil || f.CancelOf(p) != nil}
 }
 
-// AnswerStart returns the answer to a start with a fingerprint, and its receipt. Found is nil if the id is free.
-func AnswerStart(start *engine.Request, finger uint64, found *FoundRun) (engine.StartAnswer, ledger.Receipt) {
+// AnswerStart returns the answer to a start with a fingerprint, and its start reply. Found is nil if the id is free.
+func AnswerStart(start *engine.Request, finger uint64, found *FoundRun) (engine.StartAnswer, ledger.StartReply) {
 	if found == nil || found.Token == start.StartToken {
-		return engine.StartBegan, ledger.Receipt{Token: start.StartToken, Starter: start.Starter}
+		return engine.StartBegan, ledger.StartReply{Token: start.StartToken, Starter: start.Starter}
 	}
-	r := ledger.Receipt{Token: found.Token, Starter: start.Starter, Input: start.Payload, Labels: start.Labels}
+	r := ledger.StartReply{Token: found.Token, Starter: start.Starter, Input: start.Payload, Labels: start.Labels}
 	switch {
 	case start.Starter == nil: // a client gets the answer
 		r.ForgetReport()
@@ -40,10 +40,10 @@ func AnswerStart(start *engine.Request, finger uint64, found *FoundRun) (engine.
 	return engine.StartFound, r
 }
 
-// OfferOfReceipt returns the offer that takes a receipt to the sweep. Its value is the answer, and then the receipt.
-func OfferOfReceipt(start *engine.Request, answer engine.StartAnswer, r *ledger.Receipt, now time.Time) engine.Offer {
+// OfferOfStartReply returns the offer that takes a start reply to the sweep. Its value is the answer, and then the start reply.
+func OfferOfStartReply(start *engine.Request, answer engine.StartAnswer, r *ledger.StartReply, now time.Time) engine.Offer {
 	return engine.Offer{
-		Kind: engine.OfferReply, Actor: start.Actor, Name: engine.StartName, Key: engine.ReceiptKey(start.StartToken),
+		Kind: engine.OfferReply, Actor: start.Actor, Name: engine.StartName, Key: engine.StartReplyKey(start.StartToken),
 		Value: append([]byte{byte(answer)}, r.Encode()...), Made: now, Expires: now.Add(engine.DefaultKeep),
 	}
 }
@@ -53,9 +53,9 @@ func DroppedStartID(reply engine.ID, digest uint64) engine.ID {
 	return engine.Derive("dropped start", reply.String(), fmt.Sprint(digest))
 }
 
-// DroppedStartReport returns the report of a receipt with a Drop.
+// DroppedStartReport returns the report of a start reply with a Drop.
 func (f *Flow) DroppedStartReport(q *ledger.Request) *engine.Request {
-	id, r := DroppedStartID(q.ID, q.Receipt.Digest), &q.Receipt
+	id, r := DroppedStartID(q.ID, q.StartReply.Digest), &q.StartReply
 	why := "the run with this id has ended, or is canceled"
 	if r.Drop == ledger.OtherInput {
 		why = "an earlier start with another input has this id"

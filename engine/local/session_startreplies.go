@@ -9,11 +9,11 @@ import (
 	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// startAnswers has the answers to the starts of one record. A client gets its answer with the acknowledgement, and other starters get a receipt.
+// startAnswers has the answers to the starts of one record. A client gets its answer with the acknowledgement, and other starters get a start reply.
 type startAnswers struct {
 	found    *flow.FoundRun     // by the request that was classified last; nil for none
 	last     engine.StartAnswer // to the last start
-	receipts []engine.Offer
+	replies []engine.Offer
 	begun    map[engine.ID]*flow.FoundRun // by the earlier starts of the record that have a starter
 }
 
@@ -37,14 +37,14 @@ func (s *session) answerStart(a *startAnswers, r *engine.Request, finger uint64,
 	if !r.IsRun() || r.StartToken == 0 {
 		return nil
 	}
-	answer, receipt := flow.AnswerStart(r, finger, a.found)
+	answer, reply := flow.AnswerStart(r, finger, a.found)
 	a.last = answer
 	reusesKey := a.found != nil && answer == engine.StartBegan && a.found.Fingerprint != finger
 	if reusesKey && ofClient && s.e.keyHasOneInput(r.Actor) {
 		return engine.StartKeyReused(r.Actor)
 	}
-	if by := r.Starter; by != nil && (by.Step != 0 || receipt.Drop != ledger.NotDropped) {
-		a.receipts = append(a.receipts, flow.OfferOfReceipt(r, answer, &receipt, s.e.set.Now()))
+	if by := r.Starter; by != nil && (by.Step != 0 || reply.Drop != ledger.NotDropped) {
+		a.replies = append(a.replies, flow.OfferOfStartReply(r, answer, &reply, s.e.set.Now()))
 	}
 	return nil
 }
@@ -55,13 +55,13 @@ func (e *Engine) keyHasOneInput(run engine.Actor) bool {
 	return ofHosts.Has(edition.OwnRuns)
 }
 
-// withReceipts returns the effects with the offers of the receipts.
-func (a *startAnswers) withReceipts(ef *engine.Effects) *engine.Effects {
-	if a.receipts == nil {
+// withStartReplies returns the effects with the offers of the start replies.
+func (a *startAnswers) withStartReplies(ef *engine.Effects) *engine.Effects {
+	if a.replies == nil {
 		return ef
 	}
 	with := *ef
-	with.Offers = slices.Concat(ef.Offers, a.receipts)
+	with.Offers = slices.Concat(ef.Offers, a.replies)
 	return &with
 }
 

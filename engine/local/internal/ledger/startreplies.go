@@ -15,8 +15,8 @@ const (
 	OtherInput
 )
 
-// Receipt is what a Request keeps about a start, besides its answer. A build of format 46 skips it.
-type Receipt struct {
+// StartReply is what a Request keeps about a start, besides its answer. A build of format 46 skips it.
+type StartReply struct {
 	Token   uint64          // of the run that the start has begun or found
 	Digest  uint64          // engine.InputDigest of an engine.OfferStart; 0 for other starts
 	Starter *engine.Starter // nil for a client
@@ -28,10 +28,10 @@ type Receipt struct {
 }
 
 // ForgetReport removes the parts for the report.
-func (r *Receipt) ForgetReport() { r.Drop, r.Input, r.Labels = NotDropped, nil, "" }
+func (r *StartReply) ForgetReport() { r.Drop, r.Input, r.Labels = NotDropped, nil, "" }
 
 // Encode returns the stored form.
-func (r *Receipt) Encode() []byte {
+func (r *StartReply) Encode() []byte {
 	w := record.NewValue()
 	w.Uint(1, r.Token)
 	w.Uint(2, r.Digest)
@@ -43,7 +43,7 @@ func (r *Receipt) Encode() []byte {
 }
 
 // Decode undoes Encode.
-func (r *Receipt) Decode(b []byte) error {
+func (r *StartReply) Decode(b []byte) error {
 	d := record.Decoder{Rest: b}
 	for d.Next() {
 		switch d.Field {

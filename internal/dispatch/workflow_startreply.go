@@ -11,21 +11,21 @@ import (
 	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// The start of a method or a run leaves without an answer. The engine keeps a receipt, for which a run may ask. See decision 222.
+// The start of a method or a run leaves without an answer. The engine keeps a start reply, for which a run may ask. See decision 222.
 
 // ErrNoAnswer is the error for a question about a start that its maker cannot ask.
 var ErrNoAnswer error = &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(
 	"it is unknown whether a run has begun: a client learns that about its start from a server newer than 0.7, and a workflow in edition 3")}
 
-// lacksReceipts reports whether the engine of an actor is of format 46 or older.
-func (c *Component) lacksReceipts(a engine.Actor) bool {
+// lacksStartReplies reports whether the engine of an actor is of format 46 or older.
+func (c *Component) lacksStartReplies(a engine.Actor) bool {
 	s, ok := c.sessionOf(a).(engine.AtMostOnceLacker)
 	return ok && s.LacksAtMostOnce()
 }
 
 // asStarter returns engine.Request.Starter for the starts of the attempt.
 func (attempt *Attempt) asStarter() *engine.Starter {
-	if !attempt.Edition().Has(edition.StartReceipts) {
+	if !attempt.Edition().Has(edition.StartReplies) {
 		return nil
 	}
 	req := attempt.req
@@ -39,8 +39,8 @@ func (attempt *Attempt) asStarter() *engine.Starter {
 	return s
 }
 
-// askForReceipt names the attempt in a start. Each attempt of a method gives the same start the same token, so a retry finds its own run.
-func (attempt *Attempt) askForReceipt(start *engine.Request) {
+// askForStartReply names the attempt in a start. Each attempt of a method gives the same start the same token, so a retry finds its own run.
+func (attempt *Attempt) askForStartReply(start *engine.Request) {
 	if start.Starter = attempt.asStarter(); start.Starter == nil || attempt.run != nil {
 		return
 	}
@@ -56,26 +56,26 @@ func (attempt *Attempt) askForReceipt(start *engine.Request) {
 
 // Began begins the step with which a run asks whether a start, which may be nil, has begun a run. The value is true or false in JSON.
 func (s *Start) Began() (Pending, error) {
-	if s == nil || !s.by.Edition().Has(edition.StartReceipts) {
+	if s == nil || !s.by.Edition().Has(edition.StartReplies) {
 		return Pending{}, ErrNoAnswer
 	}
 	step, err := s.by.Observe("began " + s.of.String())
 	if err != nil {
 		return Pending{}, err
 	}
-	return step.Await(s.readReceipt), nil
+	return step.Await(s.readStartReply), nil
 }
 
-func (s *Start) readReceipt(ctx context.Context) (*engine.Outcome, error) {
+func (s *Start) readStartReply(ctx context.Context) (*engine.Outcome, error) {
 	r := s.by
 	defer r.watchOtherRun()()
 	if err := r.c.commit(ctx, r.attempt.Session().Last()); err != nil { // the start has then arrived in its shard
 		return nil, err
 	}
-	if r.c.lacksReceipts(s.of) {
+	if r.c.lacksStartReplies(s.of) {
 		return s.lookAtRun(ctx)
 	}
-	resp, err := s.awaitReceipt(ctx)
+	resp, err := s.awaitStartReply(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -89,10 +89,10 @@ func (s *Start) readReceipt(ctx context.Context) (*engine.Outcome, error) {
 	}
 }
 
-// askAgainAfter ends a wait for a receipt. The engine does not keep the answer that there is none, so a failover may lose that answer.
+// askAgainAfter ends a wait for a start reply. The engine does not keep the answer that there is none, so a failover may lose that answer.
 const askAgainAfter = time.Minute
 
-func (s *Start) awaitReceipt(ctx context.Context) (*engine.Response, error) {
+func (s *Start) awaitStartReply(ctx context.Context) (*engine.Response, error) {
 	ask := Offer{Offer: engine.Offer{Kind: engine.OfferWithdrawal, Actor: s.of, Name: engine.StartName, Key: s.key}}
 	if s.isNewRun {
 		ask.Value = strconv.AppendUint(nil, engine.InputDigest(s.input), 10)
@@ -111,7 +111,7 @@ func (s *Start) awaitReceipt(ctx context.Context) (*engine.Response, error) {
 	}
 }
 
-// lookAtRun answers for a start without a receipt, as after a start of edition 2 or with an engine of format 46. It parks the asking run unless the
+// lookAtRun answers for a start without a start reply, as after a start of edition 2 or with an engine of format 46. It parks the asking run unless the
 // run with the id is that of the start, or older.
 func (s *Start) lookAtRun(ctx context.Context) (*engine.Outcome, error) {
 	in, err := s.by.c.session.Operator().Invocation(ctx, s.id)
