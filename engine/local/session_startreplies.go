@@ -11,10 +11,10 @@ import (
 
 // startAnswers has the answers to the starts of one record. A client gets its answer with the acknowledgement, and other starters get a start reply.
 type startAnswers struct {
-	found    *flow.FoundRun     // by the request that was classified last; nil for none
-	last     engine.StartAnswer // to the last start
+	found   *flow.FoundRun     // by the request that was classified last; nil for none
+	last    engine.StartAnswer // to the last start
 	replies []engine.Offer
-	begun    map[engine.ID]*flow.FoundRun // by the earlier starts of the record that have a starter
+	begun   map[engine.ID]*flow.FoundRun // by the earlier starts of the record that have a starter
 }
 
 // findsRunOfRecord reports whether an earlier start of the same record has taken the free id of a start.

@@ -12,8 +12,8 @@ import (
 type start struct {
 	Release, ID string
 	Input       map[string]string
-	How         string // for a starter
-	admin       *pawl.Admin
+	How         string      // for a starter
+	Admin       *pawl.Admin `json:"-"`
 }
 
 type kind struct {
@@ -47,7 +47,7 @@ var kinds = []kind{
 		if err := pawl.Schedule(ctx, anyFee.Ref(s.ID), "rarely", anyFee.Run, s.Input, rarely); err != nil {
 			return err
 		}
-		_, _, err := s.admin.BackfillSchedule(ctx, string(anyFee), s.ID, "rarely", time.Unix(1, 0), time.Unix(2, 0))
+		_, _, err := s.Admin.BackfillSchedule(ctx, string(anyFee), s.ID, "rarely", time.Unix(1, 0), time.Unix(2, 0))
 		return err
 	}},
 	{name: "single firing", scheduled: true, send: func(ctx context.Context, s start) error {

@@ -68,7 +68,7 @@ func (s *site) startAll(release, event string, member ...string) {
 		if member != nil {
 			in[member[0]] = member[1]
 		}
-		s.must(k.send(s.clientOf(release, id), start{Release: release, ID: id, Input: in, admin: s.apps["v1"].Admin()}))
+		s.must(k.send(s.clientOf(release, id), start{Release: release, ID: id, Input: in, Admin: s.apps["v1"].Admin()}))
 	}
 }
 
