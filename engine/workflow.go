@@ -103,7 +103,7 @@ type DropUndos struct {
 // Stay says why an attempt is in memory and makes no step. A method says only that it is stalled. The zero Stay says that the attempt has gone on.
 type Stay struct {
 	Awaits  []ID   // the questions, joins, sleeps and actions, if the run only waits
-	Stalled string // otherwise the explanation for operators
+	Stalled string // the explanation for operators; beside Awaits only in a wait for another run
 }
 
 // Wait is one of the things for which a run waits, apart from the next try of an action.

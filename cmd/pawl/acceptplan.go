@@ -11,13 +11,18 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
+// inputInPlan stands for the input of a run among the steps of a plan.
+const inputInPlan = "@input"
+
 // acceptNote returns the plan of a resume with --accept: for each step what happens to it, and in how many of the runs.
 func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 	changed := "has changed, and keeps its recorded result"
 	inDoubt := "may have happened with the recorded input, and its key is SENT AGAIN with the new input: settle it instead"
 	cause := "does not fit the code, and the run goes on as the code is"
+	lossy := "has members that its type lacks, and the run goes on WITHOUT them"
 	if accept == engine.AcceptNew {
 		cause = "does not fit the code, and parks the run again"
+		lossy = cause
 		changed = "has changed, and RUNS AGAIN without an undo of the recorded step"
 		inDoubt = "may have happened with the recorded input, and RUNS AGAIN with a new key: settle it instead"
 	}
@@ -31,7 +36,12 @@ func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 		if run.Invocation != nil && run.Invocation.Accept != nil {
 			plan := run.Invocation.Accept
 			count(plan.Runs, "is new, and RUNS")
-			count(slices.DeleteFunc(slices.Clone(plan.Changed), func(name string) bool { return slices.Contains(plan.InDoubt, name) }), changed)
+			steps := slices.DeleteFunc(slices.Clone(plan.Changed), func(name string) bool { return slices.Contains(plan.InDoubt, name) })
+			if i := slices.Index(steps, inputInPlan); i >= 0 {
+				count(steps[i:i+1], lossy)
+				steps = slices.Delete(steps, i, i+1)
+			}
+			count(steps, changed)
 			count(plan.InDoubt, inDoubt)
 			count(plan.Causes, cause)
 			count(plan.Abandons, "has happened, and is abandoned with a report")

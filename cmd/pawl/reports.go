@@ -130,7 +130,7 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 	}
 	if slices.ContainsFunc(all.Items, isReport) {
 		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +
-			"to take an effect back with its undo: pawl invocations resume ID\nto keep the effect, or when you have dealt with a report: pawl invocations skip ID")
+			"to take an effect back, if its report has an undo: pawl invocations resume ID\nto keep the effect, or when you have dealt with a report: pawl invocations skip ID")
 	}
 }
 

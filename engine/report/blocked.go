@@ -50,17 +50,21 @@ type Overrun struct {
 	Name
 	Since   time.Time // when the run has begun
 	Firings int
+	Skipped int  // of those
 	Ended   bool // only its undos or its children are open
 }
 
 // An overrun blocks its schedule from blockingFirings on. After blockingAge one firing suffices, or a monthly schedule would be silent for a quarter.
+// Firings that wait count only after queueingAge, since those of a backfill wait behind a healthy run.
 const (
 	blockingFirings = 3
+	queueingAge     = time.Hour
 	blockingAge     = 24 * time.Hour
 )
 
 func (o *Overrun) blocks(now time.Time) bool {
-	return o.Firings >= blockingFirings || now.Sub(o.Since) >= blockingAge
+	age := now.Sub(o.Since)
+	return age >= blockingAge || o.Firings >= blockingFirings && (age >= queueingAge || o.Skipped >= blockingFirings-1) // OverlapWait lets one firing wait
 }
 
 func (o *Overrun) advice() *Advice {
@@ -69,7 +73,7 @@ func (o *Overrun) advice() *Advice {
 	if o.Ended {
 		a.Text = "That run has ended. Look at its open undos and children, and repair them."
 	} else {
-		a.Text = "Look at what that run waits for. Send the missing event or repair the run, or else cancel the run, which sends its undos."
+		a.Text = "Look at what that run waits for. Send the missing event or repair the run, or else cancel the run, which sends its undos. A backfill makes up for skipped firings."
 		a.Commands = append(a.Commands, shell.Command("pawl runs cancel", "", run))
 	}
 	return a

@@ -142,6 +142,9 @@ func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 		blocked.add(p.Blocked)
 	}
 	sum.Blocked = largest(blocked)
+	for _, p := range sum.Blocked { // each names only its oldest invocation
+		p.Actors = []string{p.Actor}
+	}
 	sum.Causes = max(sum.Causes, len(parked)) // a lower bound if a shard has not listed all its causes
 	sum.Items, sum.Failing, sum.Suspects, sum.Stalls = largest(parked), largest(failing), largest(suspects), largest(stalls)
 	return sum

@@ -133,16 +133,6 @@ func (m *mailbox) awaits(list []*engine.Frame, halted func(*entry) bool) bool {
 	return m.turn == nil || halted(m.turn)
 }
 
-// busy reports whether any entry is claimed: to run, or to be ended.
-func (m *mailbox) busy() bool {
-	for e := range m.line.All {
-		if e.claimed() {
-			return true
-		}
-	}
-	return false
-}
-
 // find returns the newest entry of a step of an invocation; nil if it is not here.
 // One that has ended by a tail call may not have left yet, and the step it called
 // in place stands behind it, outside of the line.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // After a roll-back or a bar, the engine asks for the busy actors that belong on another release. Such an actor is misplaced, and its attempt
@@ -33,7 +34,11 @@ func (c *Component) Move(id engine.Actor) {
 
 // moves reports whether the attempt is to leave memory at its next wait. A drain moves the attempt in its own way. Component.mu is held, as
 // for leaveIfMisplaced.
-func (attempt *Attempt) moves() bool { return attempt.e.actor.misplaced && !attempt.c.mu.draining }
+func (attempt *Attempt) moves() bool {
+	a := attempt.e.actor
+	mayRunAgain := attempt.run != nil || a.typ.ActionsOnly || a.typ.Edition.Has(edition.MethodsMove) || attempt.req.Method == engine.UndoMethod
+	return a.misplaced && mayRunAgain && !attempt.c.mu.draining
+}
 
 // leaveIfMisplaced looks soon whether an attempt that has to move only waits.
 func (attempt *Attempt) leaveIfMisplaced() {

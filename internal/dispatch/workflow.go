@@ -283,9 +283,9 @@ func (r *Run) Decoded(q *Question, lost []string, partial bool) {
 	if q != nil {
 		s = q.step
 	}
-	hasOldInput := q == nil && r.hasOldInput()
+	writer := r.writerOfInput()
 	r.c.mu.Lock()
-	r.replay.HasOldInput = hasOldInput
+	r.replay.Writer = writer
 	if err := r.replay.Decoded(s, lost, partial); err != nil {
 		r.halt(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 func (c *Component) needsWorkflows() error {
@@ -73,11 +74,20 @@ func (c *Component) releaseOf(r *engine.Reminder) string {
 	return c.cfg.Version
 }
 
-// hasOldInput returns replay.Run.HasOldInput. An input that has waited for a time, as that of a schedule, may be older than all known releases.
-func (r *Run) hasOldInput() bool {
-	req := r.attempt.req
-	hasWaited, isOwn := req.Step == 1 && !req.NotBefore.IsZero(), req.Release != "" && req.Release == r.c.cfg.Version
-	return (r.attempt.e.d.FromOther || hasWaited && !isOwn) && r.IsExact()
+// writerOfInput returns replay.Run.Writer. Only an exact run checks its first reading.
+func (r *Run) writerOfInput() replay.InputWriter {
+	req, own := r.attempt.req, r.c.cfg.Version
+	hasVersions, hasWaited := req.Release != "" && own != "", req.Step == 1 && !req.NotBefore.IsZero()
+	switch {
+	case hasVersions && req.Release == own, !r.IsExact():
+	case r.attempt.e.d.FromOther:
+		return replay.OtherRelease
+	case hasVersions && !r.c.lacksStartReplies(req.Actor): // an older engine does not say which releases host the workflow
+		return replay.UnknownRelease
+	case hasWaited: // the input of a schedule outlasts its code, also without versions
+		return replay.OtherRelease
+	}
+	return replay.TrustedWriter
 }
 
 // explainMisfit adds the remedy to the failure of a run whose input does not fit. The run and the failure may be nil.

@@ -87,16 +87,30 @@ func saysParked(o *engine.Outcome) bool { return o.Failure != nil && o.Failure.I
 
 // awaitResume returns when an invocation is not parked, and reports whether it has its outcome. The engine has no event for a resume.
 func (r *Run) awaitResume(ctx context.Context, id engine.ID) (isOver bool, _ error) {
+	var shown *engine.Stay
+	defer func() { r.replaceStay(shown, nil) }()
 	for looks := 0; ; looks++ {
 		switch in, err := r.c.session.Operator().Invocation(ctx, id); {
 		case errors.Is(err, engine.ErrNotFound):
 			return true, nil
 		case err == nil && (in.Status != engine.StatusParked || !in.GivenUp):
 			return in.Status.Over() || in.Status == engine.StatusParked, nil
+		case err == nil && !r.c.lacksStartReplies(r.attempt.req.Actor): // an older engine would show the run as retrying
+			shown = cmp.Or(shown, &engine.Stay{Awaits: []engine.ID{id}, Stalled: fmt.Sprintf("waits for %v, which is parked", in.Request.Actor)})
+			r.replaceStay(nil, shown)
 		}
 		if err := r.pauseBeforeLook(ctx, looks); err != nil {
 			return false, err
 		}
+	}
+}
+
+// replaceStay changes what operators see of a run whose only open step is a wait for another run.
+func (r *Run) replaceStay(old, next *engine.Stay) {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if !r.attempt.over.Load() && r.attempt.progress.Load().stay == old && r.replay.Count(replay.Working) == 1 {
+		r.attempt.setStay(next)
 	}
 }
 

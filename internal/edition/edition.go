@@ -40,6 +40,7 @@ const (
 	StartReplies                  // a run can ask whether its start has begun a run, and a dropped start about which nobody asks leaves a report
 	OwnRuns                       // the key of a start has one input, and a handle neither describes nor cancels a later run
 	WaitsOutlastParks             // a run that waits for another run goes on waiting while that run is parked
+	MethodsMove                   // a method that waits for a retry runs again on the current release, also without ActionsOnly
 	rules
 )
 
@@ -73,6 +74,7 @@ var since = [rules]Number{
 	StatedKeyLife:     3,
 	DeclaredAnswers:   3,
 	StartReplies:      3,
+	MethodsMove:       3,
 	OwnRuns:           3,
 	WaitsOutlastParks: 3,
 }

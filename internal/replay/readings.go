@@ -8,10 +8,19 @@ import (
 // The input of a run and its events come from outside, and may have members that no release has ever read. So the first reading of such
 // a value records the digests of the members that it loses. A later reading that loses a further member shows a changed type.
 
+// InputWriter says which code has written the input of a run, and so what the first reading of that input may lose.
+type InputWriter uint8
+
+// The writers of an input.
+const (
+	TrustedWriter  InputWriter = iota // the type may lack any member
+	OtherRelease                      // the present release may have removed a field, but must not have renamed a field
+	UnknownRelease                    // it may be newer, as a web tier that is deployed before its workers, so no member may be lost
+)
+
 // readings is the part of a Run for that.
 type readings struct {
-	// HasOldInput is true if other code may have written the input of the run. Its first reading then looks for a renamed field too.
-	HasOldInput bool
+	Writer InputWriter
 
 	inputReading reading
 	unread       map[uint32]bool // the digests of the members, each with the name of its question
@@ -40,14 +49,14 @@ func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 			*first = readPartial
 		}
 	}
-	mayBeRenamed := isFirst && partial && s == nil && r.HasOldInput
+	mayLose := s != nil || r.Writer == TrustedWriter || r.Writer == OtherRelease && !partial
 	for _, member := range lost {
 		digest := uint32(hash(s.NameInPlan() + "\x00" + member))
 		if r.unread[digest] {
 			continue
 		}
 		switch c := (&Conflict{Step: s, Reason: LosesMember, member: member, isUnread: isFirst}); {
-		case isFirst && !mayBeRenamed:
+		case isFirst && mayLose:
 		case r.acceptsChanged(s) == AsRecorded:
 			r.accepted = append(r.accepted, c)
 		case r.Strict, partial && *first == readWhole:
@@ -84,7 +93,7 @@ func (l *loader) readReading(first *reading, body string) {
 // lostMember is Conflict.Difference for LosesMember.
 func (c *Conflict) lostMember() string {
 	if c.isUnread {
-		return fmt.Sprintf("the run's input has the member %q, which its type lacks, and lacks a field of that type, so a field may be renamed. "+
+		return fmt.Sprintf("the run's input has the member %q, which its type lacks, and which other code has written, so a field may be new or renamed. "+
 			"If the input is that of a schedule, set the schedule again for its later firings", c.member)
 	}
 	value := "the run's input"

@@ -121,7 +121,10 @@ func (a *announcer) settle(ctx context.Context, settled []string) ([]string, err
 	}
 	causes := []string{}
 	for name, p := range subjects(&problems) {
-		causes = append(causes, fmt.Sprint(name, " ", reachOf(name, p)))
+		if reach := reachOf(name, p); reach > 0 { // the actor also follows a count that sinks
+			name = fmt.Sprint(name, " ", reach, " ", p.Count)
+		}
+		causes = append(causes, name)
 	}
 	if slices.Sort(causes); settled != nil && slices.Equal(causes, settled) {
 		return settled, nil

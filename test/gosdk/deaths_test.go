@@ -88,3 +88,23 @@ func TestProgressClearsTheCountOfDeaths(t *testing.T) {
 		})
 	}
 }
+
+func TestANewUploadInEachTryDoesNotExcuseDeathsForEver(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		deploy(w, "v1", withCode(3, func(ctx context.Context, _ int) (string, error) {
+			return pawl.Act(ctx, "upload", func(ctx context.Context) (string, error) {
+				upload, _ := pawl.SavedProgress[int](ctx)
+				_ = pawl.SaveProgress(ctx, upload+1) // the try ends with its process anyway
+				<-ctx.Done()
+				return "", ctx.Err()
+			})
+		}))
+		run := aFlow.Start(w.Context(), "a", 0)
+		for range 50 {
+			w.Advance(10 * time.Minute)
+			w.Crash()
+		}
+		wantEnd(w, run, pawl.StatusParked)
+	})
+}

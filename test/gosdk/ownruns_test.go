@@ -64,6 +64,9 @@ func TestAWaitForAStartOutlastsTheBugOfItsRun(t *testing.T) {
 			v1 := deploy(w, "v1", release(true))
 			order := aFlow.Start(w.Context(), "a", 0)
 			w.Advance(time.Hour)
+			if in, _ := order.Status(w.Context()); edition == 3 && (in.Status != pawl.StatusWaiting || in.Why != "waits for child/c, which is parked") {
+				w.Errorf("the order is %s: %q", in.Status, in.Why)
+			}
 			v1.Drain()
 			if deploy(w, "v2", release(false)); edition == 2 {
 				resumeRun(w, aChild.Attach(w.Context(), "c"))
@@ -187,7 +190,7 @@ type packer struct{}
 func (*packer) Pack(ctx context.Context, immediately bool) (pawl.None, error) {
 	var opts []pawl.TellOption
 	if immediately {
-		opts = append(opts, pawl.Immediately())
+		opts = append(opts, pawl.Immediately()) //nolint:staticcheck // released programs use it
 	}
 	return pawl.None{}, errors.Join(aChild.Start(ctx, "c", 5, opts...).Err(), aChild.Start(ctx, "c", 6, opts...).Err())
 }
@@ -248,5 +251,17 @@ func TestAQuestionAboutAStartOfEdition2(t *testing.T) {
 		wantResult(w, second, 0, "false")
 		aChild.Start(w.Context(), "c", 0, pawl.NewRun("later"))
 		wantParked(w, late, "it is unknown whether")
+	})
+}
+
+func TestAFiringThatMissesItsDeadlineIsReported(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		deploy(w, "v1", withParcels(3, startsParcel))
+		wantNoError(w, pawl.Schedule(w.Context(), aChild.Ref("c"), "daily", aChild.Run, 5, pawl.Every(day).Within(time.Hour)))
+		w.Advance(3 * day)
+		if all := parkedNow(w); len(all) != 1 || !strings.Contains(all[0].Why, "failed_firing") || !strings.Contains(all[0].Why, "deadline") {
+			w.Errorf("the reports are %v", all)
+		}
 	})
 }

@@ -15,8 +15,8 @@ type canaryStory struct {
 	w      *pawltest.World
 	v1, v2 *pawltest.Component
 
-	isUp, isBarred, isRolledBack bool                     // of v2
-	want                         map[string]time.Duration // the period of each schedule
+	isUp, isBarred, isRolledBack, isCurrent bool                     // of v2
+	want                                    map[string]time.Duration // the period of each schedule
 }
 
 func (s *canaryStory) set(by *pawltest.Component, name string, every time.Duration) {
@@ -43,7 +43,7 @@ func (s *canaryStory) step(r *rand.Rand) string {
 		return "start v2"
 	case n == 1:
 		wantNoError(s.w, admin.UseRelease(ctx, "v2"))
-		s.isRolledBack, s.isBarred = false, false
+		s.isRolledBack, s.isBarred, s.isCurrent = false, false, true
 		return "use v2"
 	case n == 2:
 		wantNoError(s.w, admin.Bar(ctx, "v2"))
@@ -81,7 +81,7 @@ func TestDeclaredSchedulesFollowRandomRollBacks(t *testing.T) {
 }
 
 func (s *canaryStory) check(story []string) {
-	if s.want["report"] = day; !s.isBarred && !s.isRolledBack && s.isUp {
+	if s.want["report"] = day; !s.isBarred && !s.isRolledBack && (s.isUp || s.isCurrent) {
 		s.want["report"] = 2 * day
 	}
 	list, err := pawl.Schedules(s.w.Context(), pawl.Actor[*releaseClerk]("a"))

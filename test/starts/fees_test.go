@@ -65,6 +65,10 @@ func (b *bank) fee(ctx context.Context, f feeOfV2) (string, error) {
 func (b *bank) register(app *pawl.App, release string) {
 	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, starterOf(release), b.starter)
+	if release == "v3" { // a web tier without its workers
+		pawl.Register[clerkOfV3](app)
+		return
+	}
 	pawl.RegisterWorkflow(app, order, placeOrder)
 	limit := pawl.LimitRuns(pawl.Limit{Name: "fees", Share: "tenant", Each: 1})
 	if release == "v2" {

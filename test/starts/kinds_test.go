@@ -94,6 +94,7 @@ func (b *bank) starter(ctx context.Context, s start) (result string, err error) 
 type (
 	clerkOfV1 struct{}
 	clerkOfV2 struct{ clerkOfV1 }
+	clerkOfV3 struct{ clerkOfV1 }
 )
 
 func (*clerkOfV1) Start(ctx context.Context, s start) (pawl.None, error) {

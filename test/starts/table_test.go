@@ -32,10 +32,14 @@ func playTable(s *site) {
 
 	s.startAll("v1", "bug")
 	s.wantRuns("bug", pawl.StatusParked, "a bug")
+	s.deploy("v3")
+	s.startAll("v3", "early field", "Currency", "JPY")
+	s.wantRuns("early field", pawl.StatusParked, "Currency")
 	s.fillLimit("renamed field")
 	s.startAll("v1", "renamed field", "Exclude", "tax")
 	stopV2 := s.deploy("v2")
 	s.wantCharged("bug", "USD")
+	s.wantCharged("early field", "JPY")
 
 	s.use("v2")
 	s.freeLimit("renamed field")

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 // In edition 3 only a declared error is an answer. Such an error fails its run, with or without undos, and however the run was started. The
@@ -29,21 +30,33 @@ func isDeclared(f *engine.Failure) bool {
 	return f.Is(engine.ErrExpired) || f.Kind == engine.FailureApp && (f.Code != "" || !slices.ContainsFunc(f.Causes, isOther))
 }
 
-// leftByFiring returns the report of a scheduled run that ends with such an error. All runs of a schedule share one open report.
+// leftByFiring returns the report of a scheduled run that ends with such an error, or at its deadline. All runs of a schedule share one open report.
 func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
 	run, fail := p.Request, x.Outcome.Failure
-	if fail == nil || run.Tracked || run.NotBefore.IsZero() || !p.Unheard(x) || !p.isAnswer(fail) {
+	if fail == nil || run.Tracked || run.NotBefore.IsZero() {
 		return nil
 	}
-	r := newReport(run, nil, run.ID, "", "")
-	schedule := strings.TrimSuffix(run.Actor.String(), run.NotBefore.UTC().Format(time.RFC3339Nano))
-	if r.ID = engine.Derive("failed firing", schedule); f.Requests[r.ID] != nil {
+	if isRefused := p.Unheard(x) && p.isAnswer(fail); !isRefused && !f.hasMissedDeadline(p, x) {
+		return nil
+	}
+	r, prefix := newReport(run, nil, run.ID, "", ""), strings.TrimSuffix(run.Actor.ID, run.NotBefore.UTC().Format(time.RFC3339Nano))
+	if r.ID = engine.Derive("failed firing", run.Actor.Type+"/"+prefix); f.Requests[r.ID] != nil {
 		return nil
 	}
 	r.After.Failure.Code = engine.CodeFailedFiring
-	r.After.Failure.Message = fmt.Sprintf("a scheduled run has failed: %s. Redo the run if its work is still wanted. "+
-		"Then skip this report, which also stands for later failures of its schedule", CauseOf(fail).Text())
+	r.After.Failure.Message = fmt.Sprintf("a scheduled run has failed: %s. This report also stands for later failures of its schedule, so list the runs: "+
+		"`pawl runs ls --workflow %s --prefix %s`. Redo each run whose work is still wanted, and then skip this report", CauseOf(fail).Text(), shell.Word(run.Actor.Type), shell.Word(prefix))
 	return []*engine.Request{r}
+}
+
+// hasMissedDeadline reports whether x ends a run of edition 3 behind its deadline, and no parent or caller learns of that.
+func (f *Flow) hasMissedDeadline(p *Pending, x *record.Ending) bool {
+	run := p.Request
+	if run.Within == 0 || x.Ended.Before(run.Deadline()) || run.Kind != engine.KindTell || run.Delegation != nil {
+		return false
+	}
+	ofHosts, _ := f.EditionOfHosts(run.Actor.Type)
+	return max(ofHosts, p.Edition()).Has(edition.DeclaredAnswers)
 }
 
 // isUnanswered reports whether a step has an undeclared error, which may be the reason why p is parked, or was abandoned for that reason.

@@ -139,7 +139,10 @@ func (c *counter) oldestCallee(p *Pending) (oldest *Pending) {
 func (c *counter) end(x *report.Call, p *Pending) {
 	f, in := c.f, c.f.Brief(p, c.At)
 	x.Status, x.Error, x.GivenUp, x.Passed = in.Status, in.LastError, in.GivenUp, in.Passed
-	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt, Stalled: in.Stalled}
+	s := report.Stop{State: string(in.Status), Began: in.Began, Attempts: in.Attempts, NextAttempt: in.NextAttempt}
+	if in.Status != engine.StatusWaiting { // a run that waits for a parked run is no problem of its own
+		s.Stalled = in.Stalled
+	}
 	if x.Status == engine.StatusRetrying {
 		s.Action, s.Tries = in.Action, failedTries(&in)
 	}

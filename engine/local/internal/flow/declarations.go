@@ -33,12 +33,13 @@ func (rs Releases) compete(version, other string) bool {
 	return x != nil && y != nil && x.CompetesWith(*y)
 }
 
-// leads reports whether the declarations of a release hold: it is neither barred nor rolled back, and no release that supersedes it is up.
+// leads reports whether the declarations of a release hold: it is not barred, does not retire in favour of another release, and no release that supersedes it is up.
 func (f *Flow) leads(version string) bool {
 	rs := f.Releases
 	own := rs.Find(version)
-	return own == nil || !own.Barred && !rs.IsRolledBack(version) && !slices.ContainsFunc(rs, func(r Release) bool {
-		return !r.Barred && r.CompetesWith(*own) && rs.supersedes(r.Version, version) && f.isUp(r.Version)
+	return own == nil || !own.Barred && !slices.ContainsFunc(rs, func(r Release) bool {
+		isPreferred := own.Standing == Retiring && r.Standing != Retiring // also while it restarts
+		return !r.Barred && r.CompetesWith(*own) && (isPreferred || rs.supersedes(r.Version, version) && f.isUp(r.Version))
 	})
 }
 
@@ -72,8 +73,13 @@ func (f *Flow) setsBack(by *Member, set, old *engine.Reminder) bool {
 
 // Replacement returns engine.Reminder.Replaced for a reminder that takes the place of another. By is nil if a method sets the reminder.
 func (f *Flow) Replacement(by *Member, set *engine.ReminderChange, old *engine.Reminder) *engine.Replacement {
-	if set.Declared == old.Declared { // an operator has changed it
-		return old.Replaced
+	if set.Declared == old.Declared { // an operator has changed it, and that change is data
+		if old.Replaced == nil {
+			return nil
+		}
+		kept := *old.Replaced
+		kept.Restorable = 0
+		return &kept
 	}
 	if by == nil || by.Version == "" || set.Declared == 0 || old.Declared == 0 {
 		return nil

@@ -130,8 +130,8 @@ const usualKeeps = 8
 // keep keeps the newest try of an entry. The entries stay in the order of their first tries.
 func (f *Flow) keep(p *Pending, k Kept) {
 	f.Rows.touch(p)
-	if p.Lost > 0 && k.isProgress(p.keptAs(k.ID)) {
-		p.Lost = 0
+	if p.Lost+p.excused() > 0 && k.isProgress(p.keptAs(k.ID)) {
+		p.forgetDeaths()
 	}
 	i := p.positionOf(k.ID)
 	if i >= 0 {

@@ -35,7 +35,7 @@ type owed struct {
 	edition engine.Edition // see edition.go
 	refused []string       // see requests.go
 
-	savedAtDeath uint32 // see deaths.go
+	savedAtDeath, excused uint32 // see deaths.go
 
 	tickets  []ledger.Ticket // see tickets.go, as for reopened
 	reopened bool

@@ -220,6 +220,7 @@ func (p *Taken) Encode() []byte {
 	w.Str(fieldLabels, string(labels))
 	w.Str(fieldRelease, release)
 	w.Uint(fieldSavedAtDeath, uint64(p.savedAtDeath()))
+	w.Uint(fieldExcused, uint64(p.excused()))
 	w.Uint(fieldEdition, uint64(p.Edition()))
 	for _, name := range p.refusedNames() {
 		w.Str(fieldRefused, name)
@@ -345,6 +346,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().labels = engine.Labels(d.Body)
 		case fieldRelease:
 			p.owing().release = string(d.Body)
+		case fieldExcused:
+			p.owing().excused = uint32(d.Num)
 		case fieldSavedAtDeath:
 			p.owing().savedAtDeath = uint32(d.Num)
 		case fieldRefused:

@@ -70,6 +70,8 @@ func (p *Pending) firstDue(awaits []engine.ID) (due time.Time) {
 // describeStay is the part of Brief for a run in the flow.
 func (p *Pending) describeStay(in *engine.Info, now time.Time) {
 	switch s := p.stay(); {
+	case p.WaitsInMemory(now) && s.Stalled != "":
+		in.Status, in.Stalled, in.Began, in.Ran = engine.StatusWaiting, s.Stalled, time.Time{}, 0
 	case p.WaitsInMemory(now):
 		in.Began, in.Ran = time.Time{}, 0
 		p.describeWaits(in, s.Awaits)

@@ -105,8 +105,8 @@ func (t *Table) Overruns(between func()) iter.Seq2[engine.ID, report.Overrun] {
 		l := t.lines[i]
 		for schedule, taken := range l.byShare {
 			e := taken.Front().Value.(*Entry)
-			firings := e.Skipped + l.WaitingFor(schedule) - e.behind
-			if firings > 0 && !yield(e.Run, report.Overrun{Name: e.name(), Since: e.Since, Firings: firings, Ended: e.State == ledger.TicketEnded}) {
+			firings := e.Skipped + l.WaitingFor(schedule)
+			if firings > 0 && !yield(e.Run, report.Overrun{Name: e.name(), Since: e.Since, Firings: firings, Skipped: e.Skipped, Ended: e.State == ledger.TicketEnded}) {
 				return
 			}
 			between()

@@ -53,7 +53,6 @@ type Entry struct {
 	permit         engine.Permit
 	inLine         permits.Ticket
 	inAll, inShare *list.Element // nil unless the entry has a place
-	behind         int           // the tickets that waited in its share when the entry got its place, as when a schedule catches up
 	loans          *loans        // nil unless the entry has had a lender or a borrower
 }
 
@@ -157,7 +156,6 @@ func (t *Table) take(l *line, e *Entry) {
 	delete(l.waiting, &e.inLine)
 	e.inAll, e.inShare = l.taken.PushBack(e), l.byShare[e.Share].PushBack(e)
 	t.holders[e.Run] = append(t.holders[e.Run], e)
-	e.behind = l.WaitingFor(e.Share)
 	l.stopAsking(e)
 	l.countBorrower(e, 1)
 }
