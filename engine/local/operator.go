@@ -286,18 +286,17 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(
 				"it reports an event, or an effect that has no undo: deal with that by hand, and skip the report")}
 		}
-		stay := p.StayAtResume()
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Call = o.as(ctx).call
 		if _, err := flow.WriteClearProgress(w, p, engine.ClearProgressOf(ctx)); err != nil {
 			return 0, err
 		}
-		if err := f.WriteResumedTrail(w, p, a); err != nil {
+		plan, err := f.WriteResume(w, p, a)
+		if err != nil {
 			return 0, err
 		}
-		f.WriteResumeNotes(w, p, stay)
-		return o.e.resumeWithCalls(w, p, stay)
+		return o.e.resumeWithCalls(w, p, plan.Record, plan.Stay)
 	})
 }
 

@@ -12,10 +12,11 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// The rules of a redo are in internal/flow/redoplan.go. This file reads the rows, takes the runs from their components, and records.
+// The rules of a redo are in package repair. This file reads the rows, takes the runs from their components, and records.
 
 var (
 	errRunChanged = errors.New("the run has changed since its redo was planned: look at the plan again")
@@ -46,7 +47,7 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 		return nil, errors.New("it is not the run of a workflow")
 	case engine.RedoOptionsOf(ctx).Resume && !run.Ended:
 	case (in.Status == engine.StatusCanceled || run.Canceled) && !run.MissedDeadline:
-		return nil, flow.ErrCanceledRun
+		return nil, repair.ErrCanceledRun
 	case run.Status == flow.Scheduled:
 		return nil, errors.New("it has not begun")
 	case run.Ended && run.Request.Delegation != nil:
@@ -268,7 +269,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 			return 0, err
 		}
 	}
-	for _, id := range x.Skips {
+	for _, id := range x.Decided.Skips {
 		if err := e.skipCalls([]*flow.Pending{f.Requests[id]}, "an operator has chosen to make the call anew"); err != nil {
 			return 0, err
 		}
@@ -278,7 +279,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 	defer w.Free()
 	w.Call = call
 	x.Write(w, now)
-	sent, resumes, stay := e.sendable(x.Requests, now), p != nil && x.Stopped(), x.Stay()
+	sent, resumes, stay := e.sendable(x.Requests, now), p != nil && x.Stopped(), x.Decided.Stay
 	f.OrderRedo(x, sent)
 	for _, r := range sent {
 		w.Request(r, engine.ID{}, false)

@@ -28,7 +28,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 		if err != nil {
 			return 0, err
 		}
-		return o.e.resumeWithCalls(w, p, stay)
+		return o.e.resumeWithCalls(w, p, p.Facts(), stay)
 	})
 }
 

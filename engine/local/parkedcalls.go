@@ -6,6 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/repair"
 )
 
 // This file makes the records by which a run and its parked callees go on or end together. The rules are in internal/flow/rejoin.go and
@@ -47,15 +48,14 @@ func (e *Engine) rejoinCall(caller, call *flow.Pending, r *engine.Request) error
 }
 
 // resumeWithCalls records the ops in w and an operator's resume of p. A parked call goes on with its caller, so that caller is resumed instead.
-func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engine.ID) (engine.Position, error) {
+func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, facts *repair.Record, stay []engine.ID) (engine.Position, error) {
 	f := e.mu.flow
 	switch caller := f.GoesOnWith(p); {
 	case caller == nil:
 	case caller.Status == flow.Parked:
 		e.mu.resumed.add(caller.Request.ID, e.set.Now())
-		stay = caller.StayAtResume()
-		f.WriteResumeNotes(w, caller, stay)
-		return e.resumeWithCalls(w, caller, stay)
+		plan := f.WriteResumeOfCaller(w, caller)
+		return e.resumeWithCalls(w, caller, plan.Record, plan.Stay)
 	case !w.Empty():
 		return e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
 	case caller.Status == flow.InFlow:
@@ -63,9 +63,9 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engi
 	default:
 		return 0, fmt.Errorf("the call goes on when %v comes to it again, and that run is waiting: look at the run, or skip the call", caller.Request.Actor)
 	}
-	for _, call := range f.StalledCalls(p) {
+	for _, call := range f.StalledCalls(facts) {
 		if call.BlocksCaller() && call.Status == flow.Parked {
-			if err := e.resumeAhead(call, p); err != nil {
+			if err := e.resumeAhead(call, facts); err != nil {
 				return 0, err
 			}
 		}
@@ -74,7 +74,7 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, stay []engi
 }
 
 // resumeAhead lets a call go on alone that keeps its run from coming to it again.
-func (e *Engine) resumeAhead(call, run *flow.Pending) error {
+func (e *Engine) resumeAhead(call *flow.Pending, run *repair.Record) error {
 	if run.HasCleanedUpSinceStall() {
 		return fmt.Errorf("its parked callee %v holds the actor of a caller, and would have to go on behind the run's clean-up. "+
 			"Resume the callee first if it needs nothing that the clean-up has taken back, or cancel the run", call.Request.ID)

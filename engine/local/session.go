@@ -473,7 +473,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			if cleansUp && p.Nested() && p.CancelMark == nil { // a parked call inherits nothing, and would go on as if it were not canceled
 				w.Progress(record.OpStop, flow.CancelOp(engine.Stop{ID: by.ID, Reason: m.Reason}, when))
 			}
-			fail = p.WarningOfRenewals(p.AskingAboutCalls(f.NamingFit(p, fail)))
+			fail = p.Facts().Advise(f.NamingFit(p, fail))
 			flow.WriteEdition(w, p)
 			f.WriteDiffers(w, p, fail)
 			reports = s.e.sendable(p.LeftAtPark(fail), when)

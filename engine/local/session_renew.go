@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // renew is Send for a join with an engine.Renewal. The rules are in internal/flow/reopen.go.
@@ -127,7 +128,7 @@ func (e *Engine) openUndos(ended *flow.Pending) (open []engine.ID, _ error) {
 	}
 	for _, u := range ended.Undos() {
 		found := ended.Request.IsRun() && u.Method == engine.WorkflowMethod
-		for _, id := range flow.UndoInvocations(u, e.origin) {
+		for _, id := range replay.UndoInvocations(u, e.origin) {
 			if err := (sweeper{operator{e: e}}).look(id, func(p *flow.Pending) { found = found || p.Request.Undo != nil }); err != nil {
 				return nil, err
 			}

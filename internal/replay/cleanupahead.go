@@ -121,23 +121,21 @@ func (r *Run) LacksOnlyUnwinding() bool {
 // AskedCleanUp returns the clean-up at which a resume with choices begins, or nil.
 func (r *Run) AskedCleanUp() *Step {
 	for _, s := range r.liveSteps() {
-		if s.traits&(asked|unwound) == asked {
+		if s.IsAskedAhead() {
 			return s
 		}
 	}
 	return r.FirstUnwound()
 }
 
-// GoOnBefore lets new steps run before a clean-up of checkCleanUpAhead, and reports whether the step is one. An operator has found that it
-// takes nothing back that they need.
-func (r *Run) GoOnBefore(cleanUp *Step) bool {
-	if cleanUp == nil || cleanUp.traits&(asked|unwound) != asked {
-		return false
-	}
+// IsAskedAhead reports whether a step, which may be nil, is the clean-up about which checkCleanUpAhead has asked.
+func (s *Step) IsAskedAhead() bool { return s != nil && s.traits&(asked|unwound) == asked }
+
+// GoOnBefore lets new steps run before such a clean-up. An operator has found that it takes nothing back that they need.
+func (r *Run) GoOnBefore(cleanUp *Step) {
 	for _, s := range r.liveSteps() {
 		r.setTraits(s, s.traits&^precedesError)
 	}
 	r.setTraits(cleanUp, cleanUp.traits&^asked)
 	r.mark(cleanUp, waived)
-	return true
 }

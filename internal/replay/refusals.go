@@ -71,14 +71,16 @@ func (r *Run) lastPassed() []int {
 	return passed
 }
 
-// NoteEffectsBelow lets the failed calls count as effects below which something stands. A release of format 43 has not recorded that.
-// It changes no page.
-func (r *Run) NoteEffectsBelow(stands func(call engine.ID) bool) {
+// RefusalsWithEffectsBelow is Refusals, where the failed calls below which something stands count as effects. A release of format 43 has
+// not recorded that.
+func (r *Run) RefusalsWithEffectsBelow(stands func(call engine.ID) bool) map[engine.ID]bool {
 	for _, e := range r.trail {
-		if e.step.Kind == Call && e.end != nil && e.end.How == Refused && stands(e.end.Refusal) {
+		if isRefusedCall := e.step.Kind == Call && e.end != nil && e.end.How == Refused; isRefusedCall && stands(e.end.Refusal) {
 			e.end.How = RefusedInDoubt
+			defer func() { e.end.How = Refused }()
 		}
 	}
+	return r.Refusals()
 }
 
 // LacksDeclaration reports whether f, which may be nil, is the error of a repeated method that is parked before an undeclared call, or

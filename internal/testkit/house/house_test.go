@@ -28,7 +28,7 @@ var arrows = map[string][]string{
 	"internal/httpapi/console": {},
 	"engine/trace":             {},
 	"engine/enginetest":        {"internal/fate", "internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
-	"engine/local":             {"internal/errmark", "engine/internal/bug", "engine/internal/times", "internal/testkit/tripwire", "internal/shell", "internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording"},
+	"engine/local":             {"internal/repair", "internal/errmark", "engine/internal/bug", "engine/internal/times", "internal/testkit/tripwire", "internal/shell", "internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording"},
 	"engine/tape":              {"engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":             {"engine", "engine/shelf"},
 	"engine/keeper":            {"engine", "engine/internal/shards", "internal/backup", "engine/keeper/internal/duty", "engine/local", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue"},
@@ -51,6 +51,7 @@ var arrows = map[string][]string{
 	"internal/testkit/spawn":   {"internal/sys/system"}, // it sees the program from outside, as processes
 	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system", "internal/sys/ports"},
 	"conformance":              {"spec/check", "internal/testkit/rig"},
+	"internal/repair":          {"engine", "internal/errmark", "internal/human", "internal/replay", "internal/rewind", "internal/shell", "internal/testkit/mutant"},
 	"internal/replay":          {"internal/fate", "engine", "internal/args", "internal/rewind"},
 	"internal/rehearsal":       {"engine", "internal/replay"},
 	"internal/rewind":          {},
@@ -188,8 +189,8 @@ func TestNoCodeComparesEditions(t *testing.T) {
 // Each further caller of rewind.Rewind is a further translation of the record, with blind spots of its own. docs/internals/books.md says why
 // the component has four.
 func TestWhoDecidesOnGoingBack(t *testing.T) {
-	want := strings.Fields(`engine/local/internal/flow/redofates.go engine/local/internal/flow/reopensteps.go engine/local/internal/flow/rewind.go
-		internal/dispatch/refusals.go internal/dispatch/repetition.go internal/replay/goback.go internal/replay/refusals.go`)
+	want := strings.Fields(`engine/local/internal/flow/reopensteps.go internal/dispatch/refusals.go internal/dispatch/repetition.go
+		internal/repair/fates.go internal/repair/refusals.go internal/replay/goback.go internal/replay/refusals.go`)
 	var got []string
 	sources(t, func(file string, text []byte) {
 		if strings.Contains(string(text), "rewind.Rewind(") {

@@ -58,32 +58,3 @@ func (f *Flow) hasMissedDeadline(p *Pending, x *record.Ending) bool {
 	ofHosts, _ := f.EditionOfHosts(run.Actor.Type)
 	return max(ofHosts, p.Edition()).Has(edition.DeclaredAnswers)
 }
-
-// isUnanswered reports whether a step has an undeclared error, which may be the reason why p is parked, or was abandoned for that reason.
-func (p *Pending) isUnanswered(k *Kept, why *engine.Failure) bool {
-	if _, differs := why.DiffersAt(); differs || k.kind > keptAction || !k.failed() {
-		return false
-	}
-	f, applies := k.Outcome.Failure, p.EditionInForce().Has(edition.DeclaredAnswers) || errmark.Unconfirmed.IsOn(why)
-	return applies && (errmark.ParksRun(f) || errmark.ParksRun(why) && errmark.Abandoned.IsOn(f))
-}
-
-// triedOnRelease returns those of such actions that no effect has followed. A new release tries them again by itself.
-func (p *Pending) triedOnRelease(why *engine.Failure) (actions []engine.ID) {
-	if !errmark.ParksRun(why) {
-		return nil
-	}
-	final := engine.SetOf(p.finalRefusals())
-	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.kind == keptAction && !final[k.ID] && p.isUnanswered(k, why) {
-			actions = append(actions, k.ID)
-		}
-	}
-	return actions
-}
-
-// StayOnRelease returns the entries of a parked run that neither a new release nor a settlement renews.
-func (p *Pending) StayOnRelease() []engine.ID {
-	renewed := engine.SetOf(p.triedOnRelease(p.End.Outcome.Failure))
-	return slices.DeleteFunc(p.Unrenewed(), func(id engine.ID) bool { return renewed[id] })
-}

@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/replay"
-	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // The dispatcher never sends the key of an action that happens at most once while that key may have an effect. So the engine only has to
@@ -61,22 +59,6 @@ func (p *Pending) checkHeldUndos() error {
 		"the earlier call %v is parked behind an action that happens at most once, and is not repeated: remove its cause, and resume its run or that call", p.Request.ID)}
 }
 
-// checkAcceptNew returns an error if a resume with engine.AcceptNew may repeat such an action: with another input, or under another name.
-func (f *Flow) checkAcceptNew(p *Pending, trail *replay.Run, plan *engine.AcceptPlan) error {
-	replaced := plan.Changed
-	if plan.Runs != nil {
-		replaced = slices.Concat(replaced, plan.Abandons)
-	}
-	for _, s := range p.stepsAndLoose(f.Origin, trail) {
-		if k := s.Kept; k != nil && k.atMostOnce && k.stands() && slices.Contains(replaced, s.NameInPlan()) {
-			return &engine.Error{Code: engine.ErrBadMethod, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
-				"a new step may repeat %v, whose effect happens at most once. If its input has changed, resume with --accept recorded. "+
-					"If it is renamed or removed, declare its former name or put the change under a patch", s.Step)}
-		}
-	}
-	return nil
-}
-
 // hasAtMostOnce reports whether the present step of p has such an action on record.
 func (p *Pending) hasAtMostOnce() bool {
 	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.isAtMostOnce() })
@@ -113,39 +95,4 @@ func forComponent(m *Member, list []engine.Made) []engine.Made {
 		}
 	}
 	return list
-}
-
-// keepAtMostOnce keeps the result of such an action in a redo, unless the operator has named the action among those to repeat.
-func (x *Redo) keepAtMostOnce(s Step, e *rewind.Entry) {
-	if s.Kept.isAtMostOnce() && (e.State == rewind.InDoubt || e.State == rewind.Stands && !e.HasUndo) && !slices.Contains(x.choices.Repeat, s.Name) {
-		e.Chosen = rewind.Keep
-	}
-}
-
-// checkNewKey returns an error if a step that a redo would repeat without an undo is such an action, or has one below it.
-func (x *Redo) checkNewKey(s Step, e rewind.Entry) error {
-	if e.State == rewind.Undone || e.Declared == rewind.Repeat && !s.isAction() {
-		return nil
-	}
-	holds, err := x.isOrHoldsAtMostOnce(s)
-	if holds {
-		return fmt.Errorf("%v cannot happen again, since that would repeat an action that happens at most once: redo from a later step, or keep this step if you have chosen to repeat it", s.Step)
-	}
-	return err
-}
-
-func (o *redoOrder) isOrHoldsAtMostOnce(s Step) (bool, error) {
-	if s.Kind != replay.Delegate {
-		return s.Kept != nil && s.Kept.atMostOnce && s.Kept.stands(), nil
-	}
-	child, err := o.Read(s.ID)
-	if child == nil || child.holdsAtMostOnce() {
-		return child != nil, err
-	}
-	for _, below := range child.Steps(o.origin, child.Trail()) {
-		if holds, err := o.isOrHoldsAtMostOnce(below); holds || err != nil {
-			return holds, err
-		}
-	}
-	return false, nil
 }

@@ -50,6 +50,14 @@
 //
 // Five further rules hold where actions, retries and cancels meet (docs/internals/books.md).
 //
+// # Repairs
+//
+// The flow does not decide what a resume, an acceptance or a redo does. It describes the invocation, and carries out the plan:
+//
+//	Pending --facts.go--> repair.Record --repair.Decide--> repair.Plan --resume.go, redo.go--> ops
+//
+// forecast.go then reads from the changed rows what the run will repeat by itself, for the plan that an operator sees.
+//
 // # The files
 //
 //	flow, pending, actor, state      the data
@@ -61,6 +69,7 @@
 //	undowatches                      the runs and the results of children that wait for the end of an undo
 //	questions, offers, joins, asleep waits for answers; chores, the work that they leave to the sweep
 //	workflow                         the notes, suspensions and outcomes of runs
+//	facts, resume, redo, forecast    repairs; settlement, actions in doubt; stalls, rejoin and reopen, parked callees and failed delegates
 //	reminders, firings, beside       timers, and the requests beside the flow; purge
 //	backlog, backlog_gates           which tells wait on disk, and how their order is kept
 //	shard, parcels                   which shard the data are, and the messages to and from the others

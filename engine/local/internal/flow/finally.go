@@ -46,7 +46,7 @@ func (f *Flow) carryUndos(p *Pending, tail *engine.Request) []Kept {
 	}
 	for _, u := range p.UndosAt(&engine.Outcome{Tail: tail}) {
 		sent[u.Undo.Of] = true
-		for _, id := range UndoInvocations(u, f.Origin) {
+		for _, id := range replay.UndoInvocations(u, f.Origin) {
 			trail.AwaitUndo(id)
 		}
 	}
@@ -61,19 +61,4 @@ func (f *Flow) carryUndos(p *Pending, tail *engine.Request) []Kept {
 		return []Kept{{ID: page.ID, Outcome: &page.Outcome, kind: keptRead}}
 	}
 	return nil
-}
-
-// firstFreedInRound returns the position of the first step behind the last DropUndos of some steps whose Finally a later DropUndos
-// has sent, or -1. The code behind that step relies on its effect, so a redo cannot begin there.
-func firstFreedInRound(steps []Step) int {
-	first := -1
-	for i, s := range slices.Backward(steps) {
-		if s.Kind == replay.DropUndos {
-			break
-		}
-		if s.Freed() {
-			first = i
-		}
-	}
-	return first
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -15,20 +16,20 @@ import (
 
 // forecaster keeps the first error of its reads.
 type forecaster struct {
-	*redoOrder
+	*rowReader
 	redone  map[engine.ID]*Redo // the children whose rows the redo changes
 	rejoins bool                // see rejoin.go
 	err     error
 }
 
-// planResume returns the plan of a resume. For a run that has not stopped, that is what the run is about to repeat.
-func (o *redoOrder) planResume(run *Copy) (*Redo, error) {
+// forecastResume returns the plan of a resume. For a run that has not stopped, that is what the run is about to repeat.
+func forecastResume(run *Copy, reader *rowReader) (*Redo, error) {
 	if run.indexKeeps(); run.Stopped() {
-		stay := run.StayAtResume()
-		run.addNotes(run.resumeNotes(stay))
-		run.renewAllBut(stay)
+		plan := run.planFor(repair.Resume)
+		run.addNotes(plan.Notes)
+		run.renewAllBut(plan.Stay)
 	}
-	f := &forecaster{redoOrder: o, rejoins: run.Edition().Has(edition.StopIsPause)}
+	f := &forecaster{rowReader: reader, rejoins: run.Edition().Has(edition.StopIsPause)}
 	plan := engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Steps: f.steps(run.Pending)}
 	return &Redo{Copy: run, Plan: plan}, f.err
 }
@@ -48,29 +49,29 @@ func (p *Pending) renewAllBut(stay []engine.ID) {
 }
 
 // completePlan adds the forecast to the plan of a redo and to those of its children.
-func (x *Redo) completePlan() error {
-	f := &forecaster{redoOrder: x.redoOrder, redone: map[engine.ID]*Redo{}, rejoins: x.Edition().Has(edition.StopIsPause) || !x.Request.IsRun()}
+func (x *Redo) completePlan(reader *rowReader) error {
+	f := &forecaster{rowReader: reader, redone: map[engine.ID]*Redo{}, rejoins: x.Edition().Has(edition.StopIsPause) || !x.Request.IsRun()}
 	for i, child := range x.Children {
-		f.redone[child.Request.ID], f.err = child, cmp.Or(f.err, child.completePlan())
+		f.redone[child.Request.ID], f.err = child, cmp.Or(f.err, child.completePlan(reader))
 		x.Plan.Children[i] = child.Plan
 	}
-	if !x.strict {
+	if !x.Decided.Strict {
 		return f.err
 	}
 	listed := map[[2]string]int{}
 	for i, s := range x.Plan.Steps {
 		listed[[2]string{s.Kind, s.Name}] = i
 	}
-	for _, s := range x.steps {
+	for _, s := range x.Decided.Record.Steps() {
 		i, has := listed[[2]string{s.Kind.String(), s.Unique}]
 		if !has {
 			continue
 		}
 		d := &x.Plan.Steps[i]
-		if x.dropped[s.ID] || d.Fate == engine.RedoRepeat {
+		if x.Decided.Dropped[s.ID] || d.Fate == engine.RedoRepeat {
 			d.Below = f.anew(x.Pending, s)
 		}
-		for _, id := range x.lost[s.ID] {
+		for _, id := range x.Decided.LostCalls[s.ID] {
 			d.Below = append(d.Below, f.allStepsOf(id)...)
 		}
 	}
@@ -99,7 +100,7 @@ func (x *Redo) completePlan() error {
 }
 
 func (f *forecaster) read(id engine.ID) *Copy {
-	c, err := f.Read(id)
+	c, err := f.source.Read(id)
 	if f.err = cmp.Or(f.err, err); c != nil {
 		c.indexKeeps()
 	}
@@ -108,17 +109,17 @@ func (f *forecaster) read(id engine.ID) *Copy {
 
 // steps returns the forecast for a row whose entries are renewed already.
 func (f *forecaster) steps(p *Pending) (list []engine.RedoStep) {
-	trail := p.Trail()
-	steps := p.renewedSteps(f.origin, trail)
-	goingBack, delegates := f.overCleanUps(p, steps, trail), p.delegatesByName()
-	for _, s := range append(steps, p.looseSteps(f.origin, trail)...) {
+	p.indexKeeps()
+	facts := p.factsIn(f.origin)
+	goingBack := f.overCleanUps(facts)
+	for _, s := range facts.StepsAndLoose() {
 		d := engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: goingBack[s.Step]}
-		switch k := s.Kept; {
+		switch k := p.KeptOf(s.ID); {
 		case d.Fate == engine.RedoAsks:
 			d.Choose = s.NameInQuestion()
 		case d.Fate != "":
 			d.Below = f.anew(p, s)
-		case s.Kind == replay.Delegate && p.renews(delegates[s.Unique], s.Unique) && f.redone[s.ID] == nil:
+		case s.Kind == replay.Delegate && p.renews(s) && f.redone[s.ID] == nil:
 			if child := f.read(s.ID); child != nil && child.Ended && !child.Succeeded {
 				d.Fate, d.Below = f.renewal(child.Pending)
 			}
@@ -132,28 +133,28 @@ func (f *forecaster) steps(p *Pending) (list []engine.RedoStep) {
 		case k.doubt && k.Outcome == nil:
 			d.Fate, d.AtMostOnce = engine.RedoSameKey, k.isAtMostOnce()
 		}
-		if d.Fate != "" && s.hasName() {
+		if d.Fate != "" && s.HasName() {
 			list = append(list, d)
 		}
 	}
 	return list
 }
 
-// renews reports whether p resumes a delegate, whose entry of delegatesByName may be nil.
-func (p *Pending) renews(delegate *Kept, name string) bool {
-	return delegate != nil && delegate.failed() && p.keptAs(delegate.ID).renewed && !p.KeepsError(delegate.ID, name)
+// renews reports whether p resumes a delegate.
+func (p *Pending) renews(delegate repair.Step) bool {
+	failure, join := delegate.Failure()
+	return failure != nil && join.Renewed && !p.KeepsError(join.ID, delegate.Unique)
 }
 
 // renewal returns the forecast for the last row of a failed delegate, which it changes.
 func (f *forecaster) renewal(p *Pending) (engine.RedoFate, []engine.RedoStep) {
-	f.err = cmp.Or(f.err, f.LearnCalls(p))
+	f.err = cmp.Or(f.err, f.source.LearnCalls(p))
 	undone, err := p.spendUndone()
 	if err != nil { // the delegate keeps its error
 		return engine.RedoKeepsResult, nil
 	}
-	trail := p.Trail()
-	p.goBack(p.renewedSteps(f.origin, trail), trail, undone)
-	p.renewAllBut(slices.DeleteFunc(p.finalRefusals(), func(id engine.ID) bool { return undone[id] }))
+	p.goBack(p.factsIn(f.origin), undone)
+	p.renewAllBut(slices.DeleteFunc(p.Facts().FinalRefusals(), func(id engine.ID) bool { return undone[id] }))
 	return engine.RedoGoesOn, f.steps(p)
 }
 
@@ -171,7 +172,7 @@ func (f *forecaster) call(d *engine.RedoStep, x *keyFact) {
 	case x.state == keySpent:
 		d.Fate, d.Below = engine.RedoWasUndone, withNewKeys(x.below)
 	case parked != nil && parked.mayRejoin() && f.rejoins:
-		parked.renewAllBut(parked.stayAtRejoin())
+		parked.renewAllBut(parked.planFor(repair.Rejoin).Stay)
 		ahead := slices.DeleteFunc(slices.Clone(parked.ownKeys()), func(x keyFact) bool { return !x.inherited || parked.keptAs(x.key) != nil })
 		d.Fate, d.Below = engine.RedoGoesOn, append(f.steps(parked.Pending), f.repeated(ahead)...)
 		d.Overtaken = parked.passedOnRecord() == engine.Overtaken
@@ -207,7 +208,7 @@ func (x *keyFact) inPlan(fate engine.RedoFate) engine.RedoStep {
 }
 
 // anew lists the recorded steps of a call or a delegate that will run again from its start, with new keys.
-func (f *forecaster) anew(p *Pending, s Step) []engine.RedoStep {
+func (f *forecaster) anew(p *Pending, s repair.Step) []engine.RedoStep {
 	if x := p.callFact(s.ID); s.Kind == replay.Call && x != nil {
 		return withNewKeys(x.below)
 	}
@@ -222,7 +223,7 @@ func (f *forecaster) allStepsOf(id engine.ID) (list []engine.RedoStep) {
 	if child == nil {
 		return nil
 	}
-	for _, s := range child.renewedSteps(f.origin, child.Trail()) {
+	for _, s := range child.factsIn(f.origin).Steps() {
 		if s.Kind <= replay.Delegate {
 			list = append(list, engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: engine.RedoRepeat, Below: f.anew(child.Pending, s)})
 		}
@@ -241,17 +242,16 @@ func withNewKeys(facts []keyFact) (list []engine.RedoStep) {
 }
 
 // overCleanUps returns the fates of the steps over which a run goes back if its code goes on before its last clean-ups (replay.Run.GoBack).
-func (f *forecaster) overCleanUps(p *Pending, steps []Step, trail *replay.Run) map[*replay.Step]engine.RedoFate {
-	entries := map[*replay.Step]rewind.Entry{}
-	if trail.Strict = p.Edition().Has(edition.ProvenReplay); !trail.HasCleanedUp() {
+func (f *forecaster) overCleanUps(facts *repair.Record) map[*replay.Step]engine.RedoFate {
+	trail, entries := facts.Trail(), map[*replay.Step]rewind.Entry{}
+	if trail.Strict = facts.Edition.Has(edition.ProvenReplay); !trail.HasCleanedUp() {
 		return nil
 	}
-	delegates := p.delegatesByName()
-	for _, s := range steps {
-		e := p.entryOf(s)
-		if k := delegates[s.Unique]; s.Kind == replay.Delegate && k != nil && k.succeeded() {
+	for _, s := range facts.Steps() {
+		e := facts.EntryOf(s)
+		if s.IsDoneDelegate() {
 			var err error
-			e.Below, err = f.stepsBelow(s.ID)
+			e.Below, err = repair.EntriesBelow(s, f)
 			f.err = cmp.Or(f.err, err)
 		} else if s.Kind == replay.Delegate && !e.CleanUp || s.Freed() {
 			e.State = rewind.NoEffect

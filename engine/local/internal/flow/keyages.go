@@ -36,7 +36,7 @@ func (p *Pending) inheritedUse(x *keyFact) time.Time { return cmp.Or(timeOf(x.si
 
 // pinFirstUses gives the keys of unknown age the times of their steps, which the redo takes from the trail.
 func (x *Redo) pinFirstUses() {
-	for _, s := range x.steps {
+	for _, s := range x.Decided.Record.Steps() {
 		if k := x.KeptOf(s.ID); k != nil && k.doubt && k.since == 0 {
 			k.since = record.Nanos(cmp.Or(s.Began, x.Request.Created))
 		}

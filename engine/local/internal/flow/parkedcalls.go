@@ -188,10 +188,11 @@ func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 // leadsTo returns the name under which an operator decides on a parked call of the failed delegate p. It is empty if the code has gone on
 // without that call.
 func (p *Pending) leadsTo(call engine.ID) string {
-	final := engine.SetOf(p.finalRefusals())
-	for _, s := range append(p.renewedSteps(0, p.Trail()), p.looseSteps(0, p.Trail())...) { // only questions depend on the origin
+	facts := p.Facts()
+	final := engine.SetOf(facts.FinalRefusals())
+	for _, s := range facts.StepsAndLoose() {
 		switch x := p.callFact(s.ID); {
-		case x == nil || s.Kept == nil || !s.Kept.failed() || final[s.ID] || amended([]keyFact{*x}, call, func(*keyFact) {}) == nil:
+		case x == nil || s.Result.Failure() == nil || final[s.ID] || amended([]keyFact{*x}, call, func(*keyFact) {}) == nil:
 		case p.Request.IsRun():
 			return s.CommonName()
 		default:

@@ -9,137 +9,117 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// This file changes the copy of a run as redoplan.go has decided, and has the op that puts the copy in place.
+// This file carries out the plan of a redo (package repair) on a copy of the run's row, without the engine's mutex. It also has the op
+// that puts the copy in place.
 
-// redoEffects is what a redo does besides changing the trail.
-type redoEffects struct {
+// Redo is a redo of one run that is not recorded yet.
+type Redo struct {
+	*Copy
+	Plan     engine.RedoPlan
+	Children []*Redo
 	// Requests has the undos and the reports of the dropped effects, the last effect first.
 	Requests []*engine.Request
-	// Skips has the parked callees that are made anew.
-	Skips []engine.ID
+	// Decided is what package repair has decided. It is nil for the forecast of a resume.
+	Decided *repair.Plan
 
-	dropped, renewed map[engine.ID]bool        // entries, questions and undos
-	lost             map[engine.ID][]engine.ID // the callees of each step that cannot go on
-	freed            []engine.ID               // the ended children that start anew
-	answers          map[engine.ID]map[string]*engine.Failure
+	spans map[engine.ID]replay.Span // of the steps before the redo
 }
 
-// change drops the steps from the position first on. With resumes, it also renews the earlier refusals that a resume would renew.
-func (x *Redo) change(first int, decisions []engine.RedoStep, resumes bool) {
-	x.dropped, x.renewed = map[engine.ID]bool{}, map[engine.ID]bool{}
+// PlanRedo plans the redo of a run from a step, which may be empty. Clears has the names of engine.WithClearProgress.
+func PlanRedo(run *Copy, from string, o engine.RedoOptions, clears []string, origin engine.Origin, now time.Time, source Source) (*Redo, error) {
+	reader := &rowReader{source, origin, map[*repair.Record]*Copy{}}
+	if o.Resume {
+		return forecastResume(run, reader)
+	}
+	facts, err := reader.open(run)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := repair.Decide(facts, repair.Act{Verb: repair.Redo, From: from, Choices: o.RedoChoices, ForMany: o.Once, Others: reader})
+	if err != nil {
+		return nil, err
+	}
+	if !plan.Shown.Redone.IsZero() {
+		return &Redo{Copy: run, Plan: plan.Shown, Decided: plan}, nil
+	}
+	clearing := newClearing(clears)
+	x := carryOut(plan, reader.rows, clearing, now)
+	x.remember(from, now)
+	return x, cmp.Or(clearing.check(), x.completePlan(reader))
+}
+
+// carryOut changes the rows of a plan and of its children.
+func carryOut(plan *repair.Plan, rows map[*repair.Record]*Copy, clearing *clearing, now time.Time) *Redo {
+	x := &Redo{Copy: rows[plan.Record], Plan: plan.Shown, Decided: plan}
+	for _, child := range plan.Children {
+		x.Children = append(x.Children, carryOut(child, rows, clearing, now))
+	}
+	if x.forgetCalls(plan.ForgottenCalls); !x.Request.IsRun() {
+		return x
+	}
+	x.spans = spansOf(x.Steps(plan.Record.Origin, plan.Record.Trail()), plan.Record.Trail())
+	for _, effect := range slices.Backward(plan.Leftovers) {
+		x.Requests = append(x.Requests, x.requestFor(effect))
+	}
+	var cleared []engine.ID
+	cleared, x.Plan.Cleared = clearing.actionsOf(x.Pending)
+	x.clearProgress(cleared)
 	x.pinFirstUses()
-	stay := x.finalRefusals()
-	if x.Status == Parked && x.End != nil && (x.asksForChoices() || x.End.Outcome.Failure.RenewsNothing()) {
-		stay = x.StayAtResume()
-		x.addNotes(x.resumeNotes(stay))
-	}
-	final := engine.SetOf(stay)
-	for _, k := range x.Keeps {
-		x.renewed[k.ID] = !final[k.ID] && (resumes || k.kind == keptJoin && k.failed() && first < len(x.steps))
-	}
-	var repeated []*replay.Step
-	for i, s := range x.steps[:first] {
-		d := decisions[i]
-		switch {
-		case s.PassedOver() && s.Kept == nil: // see replay.Run.Reopen
-			x.trail.Drop(s.Step)
-			continue
-		case d.Fate == engine.RedoAsks:
-		case d.Fate == engine.RedoRepeat && x.strict:
-			repeated = append(repeated, s.Step)
-		case x.renewed[s.ID] && !s.Kept.succeeded() && s.Kept.kind < keptJoin:
-			if d.Fate, d.Choose = engine.RedoAgain, ""; x.entryOf(s).Stands() {
-				d.Fate = engine.RedoSameKey
-			}
-		case d.Fate == engine.RedoRepeat:
-			repeated = append(repeated, s.Step)
-		case d.Choose == "":
-			continue
-		}
-		x.show(s, d)
-	}
-	for _, s := range x.looseSteps(x.origin, x.trail) {
-		if x.wasUndone(s) {
-			x.trail.Release(s.Step)
-			x.drop(s, engine.RedoWasUndone)
-		}
-	}
-	for _, id := range x.retired() {
-		x.dropped[id] = x.dropped[id] || x.wasSent(x.undos[id])
-	}
-	if first < len(x.steps) {
-		x.cutTrail(first, decisions)
-	}
-	for _, s := range repeated {
-		x.trail.Repeat(s)
-	}
-	x.addChildren()
-	x.forgetDelegates()
-	x.changeRow()
+	x.changeRow(now)
+	return x
 }
 
-func (x *Redo) show(s Step, d engine.RedoStep) {
-	if s.hasName() {
-		d.AtMostOnce = d.Fate == engine.RedoSameKey && s.Kept.isUnconfirmed()
-		x.Plan.Steps = append(x.Plan.Steps, d)
+// requestFor returns the undo or the report of an effect.
+func (x *Redo) requestFor(e repair.Leftover) *engine.Request {
+	switch e.Fate {
+	case engine.RedoUndo:
+		return SentAs(x.WithResult(e.Undo), engine.UndoUnused)
+	case engine.RedoReport:
+		effect := fmt.Sprintf("%v may have happened", e.Step)
+		if k := x.KeptOf(e.ID); k != nil && !k.doubt {
+			effect = k.describe()
+		}
+		return newReport(x.Request, nil, e.ID, effect, "an operator has redone the run from an earlier place")
+	case engine.RedoGoesOn:
+		return unknownEffect(x.Request, e.ID, fmt.Sprintf("%v goes on behind its tail calls, but an operator has "+
+			"redone an earlier step, on which the work before those tail calls may depend", e.Step))
+	}
+	return unknownEffect(x.Request, e.ID, fmt.Sprintf("%v keeps its answer, but an operator has redone an earlier step, to which the answer may belong", e.Step))
+}
+
+// forgetCalls lets p make some parked calls anew.
+func (p *Pending) forgetCalls(calls []engine.ID) {
+	for _, id := range calls {
+		if keys := amended(p.ownKeys(), id, func(x *keyFact) { x.parked, x.resumed, x.rejoins = engine.ID{}, false, false }); keys != nil {
+			p.owing().keys = keys
+		}
 	}
 }
 
-func (x *Redo) cutTrail(first int, decisions []engine.RedoStep) {
-	from, loose := x.steps[first].Step, map[*replay.Step]bool{}
-	for i, s := range x.steps[first:] {
-		d := decisions[first+i]
-		switch x.show(s, d); {
-		case d.Fate == engine.RedoGoesOn:
-			joins := x.delegates[s.Unique].joins
-			if loose[s.Step], x.renewed[joins[len(joins)-1]] = true, true; d.Choose != "" {
-				x.Requests = append(x.Requests, unknownEffect(x.Request, s.ID, fmt.Sprintf("%v goes on behind its tail calls, but an operator has "+
-					"redone an earlier step, on which the work before those tail calls may depend", s.Step)))
-			}
-		case d.Fate == engine.RedoKeepsResult:
-			loose[s.Step] = true
-		case d.Fate == engine.RedoSameKey, d.Fate == engine.RedoKeepsAnswer:
-			if loose[s.Step], x.renewed[s.ID] = true, true; d.Choose != "" {
-				x.Requests = append(x.Requests, unknownEffect(x.Request, s.ID, fmt.Sprintf(
-					"%v keeps its answer, but an operator has redone an earlier step, to which the answer may belong", s.Step)))
-			}
-		case s.Kind == replay.Question && s.Kept == nil: // it is asked again under its id, which somebody may hold as a link
-			loose[s.Step], x.dropped[s.ID] = true, true
-		default:
-			x.drop(s, d.Fate)
-		}
+func (x *Redo) changeRow(now time.Time) {
+	plan := x.Decided
+	for id, value := range plan.Rewritten {
+		x.KeptOf(id).Outcome = &engine.Outcome{Value: value}
 	}
-	for i, s := range x.steps { // the replay says again which answers the code gets, and which questions it closes
-		if !x.staysServed(i, decisions) {
-			x.trail.SetReceived(s.ID, false)
-		}
-		if s.Kind == replay.Question && s.Kept != nil && s.Kept.kind == keptJoin {
-			x.dropped[s.ID] = true
-		}
+	if x.addNotes(plan.Notes); plan.GoesBack() {
+		x.clearLabels()
 	}
-	x.clearLabels()
-	keeps := func(s *replay.Step) bool { return loose[s] }
-	x.trail.Redo(from, keeps)
-	for _, s := range x.steps[first:] {
-		if loose[s.Step] && x.hasParkedCall(s) && !x.leavesEffect(s.ID) { // a release may correct its input
-			x.trail.Spend(s.Step)
-		}
+	if plan.DropsDoubt {
+		x.learn(doubtBelow)
 	}
-	x.trail.RedoneAt(x.now, from, keeps)
-	slices.Reverse(x.Requests)
-}
-
-// staysServed reports whether a step keeps its answer, and the first effect behind it keeps its result. If the run does not come to these steps
-// again, that effect is reported. The event must not be offered again as well, since the next run or an operator would serve it twice.
-func (x *Redo) staysServed(i int, decisions []engine.RedoStep) bool {
-	if decisions[i].Fate != engine.RedoKeepsAnswer {
-		return false
+	entries := slices.DeleteFunc(slices.Clone(x.Keeps), func(k Kept) bool { return plan.Dropped[k.ID] })
+	if page, ok := plan.CutPage(now); ok {
+		entries = append(entries, Kept{ID: page.ID, Outcome: &page.Outcome, kind: keptRead})
 	}
-	next := slices.IndexFunc(x.steps[i:], func(s Step) bool { return x.entryOf(s).Stands() })
-	return next >= 0 && decisions[i+next].Fate == engine.RedoKeepsResult
+	x.replaceKeeps(entries)
+	x.replaceUndos(slices.DeleteFunc(x.Undos(), func(u *engine.Request) bool { return plan.Dropped[u.Undo.Of] }))
+	asks := slices.DeleteFunc(x.Asks(), func(a engine.Ask) bool { return plan.Dropped[a.ID] })
+	x.owing().asks = asks
+	x.renew(func(k *Kept) bool { return plan.Renewed[k.ID] })
 }
 
 // clearLabels removes the labels that the run has set since its last tail call. The replay sets those again to which its code still comes.
@@ -161,76 +141,12 @@ func (x *Redo) clearLabels() {
 	o.labels = o.labels.WithAll(cleared)
 }
 
-// lastRedo is the id of the note with which a run remembers its newest redo from a step, which the note names.
-var lastRedo = engine.Derive("last redo")
-
-func (x *Redo) remember(from string) {
+// remember replaces the note repair.LastRedo.
+func (x *Redo) remember(from string, now time.Time) {
 	if from != "" {
-		entries := slices.DeleteFunc(slices.Clone(x.Keeps), func(k Kept) bool { return k.ID == lastRedo })
-		x.replaceKeeps(append(entries, Kept{ID: lastRedo, name: from, Outcome: &engine.Outcome{}, kind: keptRead, when: record.Nanos(x.now)}))
+		entries := slices.DeleteFunc(slices.Clone(x.Keeps), func(k Kept) bool { return k.ID == repair.LastRedo })
+		x.replaceKeeps(append(entries, Kept{ID: repair.LastRedo, name: from, Outcome: &engine.Outcome{}, kind: keptRead, when: record.Nanos(now)}))
 	}
-}
-
-// redoneFrom returns the time of the newest redo if that has named a step, and otherwise the zero time.
-func (c *Copy) redoneFrom(from string) time.Time {
-	if k := c.KeptOf(lastRedo); k != nil && k.name == from {
-		return k.answeredAt().UTC()
-	}
-	return time.Time{}
-}
-
-// drop settles the effect of a step that gets a successor.
-func (x *Redo) drop(s Step, fate engine.RedoFate) {
-	x.dropped[s.ID] = true
-	undo := cmp.Or(x.undos[s.ID], x.adopted[s.ID])
-	effect := fmt.Sprintf("%v may have happened", s.Step)
-	if s.Kept != nil && s.Kept.doubt {
-		x.learn(doubtBelow)
-	} else if s.Kept != nil {
-		effect = s.Kept.describe()
-	}
-	switch fate {
-	case engine.RedoUndo:
-		x.Requests = append(x.Requests, SentAs(undo, engine.UndoUnused))
-	case engine.RedoReport:
-		x.Requests = append(x.Requests, newReport(x.Request, nil, s.ID, effect, "an operator has redone the run from an earlier place"))
-	}
-	if undo != nil && fate != engine.RedoAgain {
-		for _, id := range UndoInvocations(undo, x.origin) {
-			x.trail.AwaitUndo(id)
-		}
-	}
-	if s.Kind == replay.Delegate && x.delegates[s.Unique] != nil {
-		if x.undos[s.ID] == nil { // the sweep sends the undo of a success that comes too late
-			x.trail.AwaitUndo(replay.UndoID(s.ID))
-		}
-		if x.delegates[s.Unique].child != nil || !x.hasFailed(s.Unique) { // else the id may be that of a stranger's run
-			x.freed = append(x.freed, s.ID)
-		}
-		delete(x.delegates, s.Unique)
-	}
-}
-
-func (x *Redo) changeRow() {
-	entries := slices.DeleteFunc(slices.Clone(x.Keeps), func(k Kept) bool { return x.dropped[k.ID] })
-	if page, ok := x.trail.CutPage(); ok {
-		entries = append(entries, Kept{ID: page.ID, Outcome: &page.Outcome, kind: keptRead})
-	}
-	x.replaceKeeps(entries)
-	x.replaceUndos(slices.DeleteFunc(x.Undos(), func(u *engine.Request) bool { return x.dropped[u.Undo.Of] }))
-	asks := slices.DeleteFunc(x.Asks(), func(a engine.Ask) bool { return x.dropped[a.ID] })
-	x.owing().asks = asks
-	x.renew(func(k *Kept) bool { return x.renewed[k.ID] })
-}
-
-// Stay returns the entries that the resume of a stopped run must not renew.
-func (x *Redo) Stay() (ids []engine.ID) {
-	for _, k := range x.Keeps {
-		if !x.renewed[k.ID] && (k.failed() || k.kind == keptJoin) {
-			ids = append(ids, k.ID)
-		}
-	}
-	return ids
 }
 
 // Reopens reports whether the redo opens an ended run. A failed child stays ended until its parent renews it.
@@ -247,11 +163,11 @@ func (x *Redo) Write(w *record.Encoder, now time.Time) {
 	}
 	op := &record.ProgressOp{
 		Invocation: id, Actor: x.Request.Actor, Method: x.Request.Method, Name: x.Plan.From, When: now,
-		Out: engine.Outcome{Value: record.PackIDs(x.freed)}, Workflow: record.Redoes,
+		Out: engine.Outcome{Value: record.PackIDs(x.Decided.FreedChildren)}, Workflow: record.Redoes,
 	}
 	if x.Reopens() {
 		x.Request.Within = 0 // its deadline has ended with it
-		reopens := x.ReopenOp(x.Stay())
+		reopens := x.ReopenOp(x.Decided.Stay)
 		reopens.When = now
 		w.Progress(record.OpLoaded, reopens)
 	} else {

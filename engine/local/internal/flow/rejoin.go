@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/repair"
 )
 
 // A resume, a redo or a renewal in edition 2 never repeats a parked call (spec/books/shipment.go). It marks the call's fact, so that the
@@ -81,7 +82,7 @@ func (f *Flow) Rejoining(p *Pending, r *engine.Request) (*Pending, error) {
 // RejoinOp returns the op with which the parked call p answers the request r of a caller, and a report if p cannot take the input of r.
 // A run has compared that input itself.
 func (p *Pending) RejoinOp(caller *Pending, r *engine.Request) (op *record.SmallOp, reports []*engine.Request) {
-	op = &record.SmallOp{ID: r.ID, Stay: p.stayAtRejoin(), Caller: caller.Request.ID}
+	op = &record.SmallOp{ID: r.ID, Stay: p.planFor(repair.Rejoin).Stay, Caller: caller.Request.ID}
 	hasEffect := p.cut || p.Keeps != nil || p.ownKeys() != nil
 	switch input := inputDigest(p.Request); {
 	case input == 0 || input == inputDigest(r):

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -46,7 +47,7 @@ func (p *Pending) lastRow(x *record.Ending) []byte {
 }
 
 // RenewalOp returns the op that resumes a failed delegate as the request r, and the reports that go with it. p is its decoded last row, or nil. OpenUndos has those
-// of its UndoInvocations that have not ended: a late refund must not take back a new charge. An error says why the delegate cannot be resumed.
+// of its replay.UndoInvocations that have not ended: a late refund must not take back a new charge. An error says why the delegate cannot be resumed.
 func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins, openUndos []engine.ID) (*record.ProgressOp, []*engine.Request, error) {
 	if p == nil || !slices.ContainsFunc(earlierJoins, p.DelegateOf) {
 		return nil, nil, errors.New("it has not ended with an error, an operator has ended it, or its record is no longer kept")
@@ -74,24 +75,15 @@ func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins
 	if err != nil {
 		return nil, nil, err
 	}
-	trail := p.Trail()
-	steps := p.renewedSteps(origin, trail)
-	reports, undeclared := p.goBack(steps, trail, undone)
+	facts := p.factsIn(origin)
+	reports, undeclared := p.goBack(facts, undone)
 	if undeclared != nil && p.Edition().Has(edition.RepairsAsk) {
 		return nil, nil, &Undeclared{child: old.Actor, names: undeclared}
 	}
-	if err := p.reopenTrail(steps, trail, undone, openUndos); err != nil {
+	if err := p.reopenTrail(facts, undone, openUndos); err != nil {
 		return nil, nil, err
 	}
-	return p.ReopenOp(slices.DeleteFunc(p.finalRefusals(), func(id engine.ID) bool { return undone[id] })), reports, nil
-}
-
-// UndoInvocations returns the invocations that do the work of an undo, in their order. An undo for a workflow only starts a run.
-func UndoInvocations(u *engine.Request, origin engine.Origin) []engine.ID {
-	if u.Method == engine.WorkflowMethod {
-		return []engine.ID{u.ID, origin.RunID(u.Actor)}
-	}
-	return []engine.ID{u.ID}
+	return p.ReopenOp(slices.DeleteFunc(p.Facts().FinalRefusals(), func(id engine.ID) bool { return undone[id] })), reports, nil
 }
 
 // spendUndone turns the actions and calls of a last row whose undos were sent into refusals, and returns their ids.
@@ -116,12 +108,12 @@ func (p *Pending) spendUndone() (map[engine.ID]bool, error) {
 }
 
 // reopenTrail adds the page of replay.Run.Reopen to a last row.
-func (p *Pending) reopenTrail(steps []Step, trail *replay.Run, undone map[engine.ID]bool, openUndos []engine.ID) error {
-	if p.Request.IsRun() && trail.Fresh() && p.hasResults() {
+func (p *Pending) reopenTrail(facts *repair.Record, undone map[engine.ID]bool, openUndos []engine.ID) error {
+	if facts.LacksOrder() {
 		return errors.New("an older release has run it, which has not recorded the order of its steps")
 	}
-	states := map[*replay.Step]rewind.State{}
-	for _, s := range steps {
+	trail, states := facts.Trail(), map[*replay.Step]rewind.State{}
+	for _, s := range facts.Steps() {
 		switch k := p.keptAs(s.ID); {
 		case undone[s.ID]:
 			states[s.Step] = rewind.Undone

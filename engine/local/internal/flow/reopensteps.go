@@ -6,40 +6,27 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // A renewed delegate repeats its undone steps. This file decides on the steps behind those, which may depend on them.
 
-// renewedSteps returns the steps of a last row. A method has no trail, so its steps are its actions and calls.
-func (p *Pending) renewedSteps(origin engine.Origin, trail *replay.Run) (steps []Step) {
-	if p.Request.IsRun() {
-		return p.Steps(origin, trail)
-	}
-	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.name != "" && k.kind <= keptAction {
-			kind := map[keptKind]replay.Kind{keptAction: replay.Action, keptCall: replay.Call}[k.kind]
-			steps = append(steps, Step{Recorded: replay.Recorded{Step: &replay.Step{Kind: kind, Name: k.name, Unique: k.name}}, ID: k.ID, Kept: k})
-		}
-	}
-	return steps
-}
-
 // goBack adds the steps that run again to undone, and spends their keys. It returns the reports and the names of the steps that keep their
 // results without a declaration. The run itself decides on its unwound clean-ups (replay.Run.GoBack).
-func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]bool) (reports []*engine.Request, undeclared []string) {
-	cleanUp := trail.FirstUnwound()
-	if i := slices.IndexFunc(steps, func(s Step) bool { return s.Step == cleanUp }); i >= 0 {
+func (p *Pending) goBack(facts *repair.Record, undone map[engine.ID]bool) (reports []*engine.Request, undeclared []string) {
+	steps, cleanUp := facts.Steps(), facts.Trail().FirstUnwound()
+	if i := slices.IndexFunc(steps, func(s repair.Step) bool { return s.Step == cleanUp }); i >= 0 {
 		steps = steps[:i]
 	}
 	for _, s := range freedLocks(steps, undone) {
 		p.spend(s.ID)
-		s.Kept.Outcome, undone[s.ID] = undoneOutcome, true
+		p.KeptOf(s.ID).Outcome, undone[s.ID] = undoneOutcome, true
 	}
 	entries := make([]rewind.Entry, len(steps))
 	for i, s := range steps {
-		if entries[i] = p.entryOf(s); undone[s.ID] {
+		if entries[i] = facts.EntryOf(s); undone[s.ID] {
 			entries[i].State = rewind.Undone
 		} else if s.Kind == replay.Delegate && !s.MayStand() {
 			entries[i].State = rewind.NoEffect
@@ -50,7 +37,7 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 	for i, s := range steps {
 		switch d := plan.Steps[i]; {
 		case undone[s.ID] || d.Fate == rewind.Stay && (!d.Unknown || i < plan.Begin && !strict):
-		case d.Fate == rewind.Stay || d.Unknown || s.Kept == nil: // a delegate cannot run again in its place
+		case d.Fate == rewind.Stay || d.Unknown || s.Result == nil: // a delegate cannot run again in its place
 			reports = append(reports, unknownEffect(p.Request, s.ID, fmt.Sprintf(
 				"%v keeps its result, but the parent's retry repeats %v, which the failure has undone. In a workflow, RepeatStep or KeepStep "+
 					"declares whether a step has to follow", s.Step, steps[plan.Begin].Step)))
@@ -59,7 +46,7 @@ func (p *Pending) goBack(steps []Step, trail *replay.Run, undone map[engine.ID]b
 			}
 		default:
 			p.spend(s.ID)
-			s.Kept.Outcome, undone[s.ID] = undoneOutcome, true
+			p.KeptOf(s.ID).Outcome, undone[s.ID] = undoneOutcome, true
 		}
 	}
 	p.replaceKeeps(slices.DeleteFunc(slices.Clone(p.Keeps), func(k Kept) bool { return k.kind == keptSent && undone[k.ID] }))
@@ -94,13 +81,13 @@ func (u *Undeclared) Answer(ofChild *engine.Failure) *engine.Failure {
 
 // freedLocks returns the steps whose Finallys a DropUndos behind the first undone step has sent. The renewal repeats that DropUndos,
 // and the steps before it need those effects again.
-func freedLocks(steps []Step, undone map[engine.ID]bool) []Step {
-	begin := slices.IndexFunc(steps, func(s Step) bool { return undone[s.ID] })
+func freedLocks(steps []repair.Step, undone map[engine.ID]bool) []repair.Step {
+	begin := slices.IndexFunc(steps, func(s repair.Step) bool { return undone[s.ID] })
 	if begin < 0 {
 		return nil
 	}
-	if first := firstFreedInRound(steps[:begin]); first >= 0 {
+	if first := repair.FirstFreedInRound(steps[:begin]); first >= 0 {
 		begin = first
 	}
-	return slices.DeleteFunc(slices.Clone(steps[begin:]), func(s Step) bool { return !s.Freed() || s.Kept == nil })
+	return slices.DeleteFunc(slices.Clone(steps[begin:]), func(s repair.Step) bool { return !s.Freed() || s.Result == nil })
 }

@@ -253,7 +253,7 @@ func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
 // WriteHandOver writes the record that gives such a run to another release in place of parking it. It returns false, and writes nothing,
 // unless a release is up that has not tried the run.
 func (f *Flow) WriteHandOver(w *record.Encoder, p *Pending, by engine.Attempt, why *engine.Failure) bool {
-	if !f.differs(p, why) || !p.Request.IsRun() || p.Child != nil || !f.hasUntriedRelease(p) || p.triedOnRelease(why) != nil {
+	if !f.differs(p, why) || !p.Request.IsRun() || p.Child != nil || !f.hasUntriedRelease(p) || p.Facts().TriedOnRelease(why) != nil {
 		return false
 	}
 	WriteEdition(w, p)
@@ -280,14 +280,4 @@ func (f *Flow) MayFitNow(p *Pending) bool {
 		_, isDifference := why.DiffersAt()
 		return f.suits(o, p) || isDifference && f.fitsWithBug(o, p)
 	})
-}
-
-// Unrenewed returns the entries that a resume has to keep in order to renew nothing.
-func (p *Pending) Unrenewed() (stay []engine.ID) {
-	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.failed() || k.doubt || k.isNotDone() || k.kind == keptJoin {
-			stay = append(stay, k.ID)
-		}
-	}
-	return stay
 }

@@ -25,14 +25,6 @@ func (p *Pending) Steps(origin engine.Origin, trail *replay.Run) []Step {
 	return list
 }
 
-// answerIn returns Kept, or for a delegate its entry in the result of Pending.delegatesByName.
-func (s Step) answerIn(delegates map[string]*Kept) *Kept {
-	if s.Kind == replay.Delegate {
-		return delegates[s.Unique]
-	}
-	return s.Kept
-}
-
 // looseSteps returns the steps that keep their records after a redo, and to which the code has not come again.
 func (p *Pending) looseSteps(origin engine.Origin, trail *replay.Run) (list []Step) {
 	for _, s := range trail.Loose() {

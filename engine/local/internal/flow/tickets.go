@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -182,7 +183,7 @@ func (f *Flow) endTickets(p *Pending, o *engine.Outcome) {
 		listed := engine.SetOf(aftermath)
 		for _, u := range p.Undos() {
 			if f.Requests[u.ID] != nil && !listed[u.ID] { // the run has not used the effect
-				aftermath = append(aftermath, UndoInvocations(u, f.Origin)...)
+				aftermath = append(aftermath, replay.UndoInvocations(u, f.Origin)...)
 			}
 		}
 	}

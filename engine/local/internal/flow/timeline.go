@@ -2,6 +2,7 @@ package flow
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -282,3 +283,10 @@ func carries(run, step *engine.Failure) bool {
 
 // IsSentAt reports whether the outcome of its invocation sends an undo.
 func IsSentAt(undo *engine.Request, o *engine.Outcome) bool { return sentAt(undo, o) }
+
+func (k *Kept) delegateNames() (names []string) {
+	if k.kind == keptDelegates {
+		_ = json.Unmarshal(k.Outcome.Value, &names) // the dispatcher has encoded them
+	}
+	return names
+}

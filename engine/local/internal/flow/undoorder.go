@@ -125,7 +125,7 @@ func (f *Flow) chain(undos []*engine.Request, spanOf map[engine.ID]replay.Span, 
 // invocationsOf returns the invocations that do the work of some undos, those of the last undo first.
 func (f *Flow) invocationsOf(undos []*engine.Request) (ids []engine.ID) {
 	for _, u := range slices.Backward(undos) {
-		ids = append(ids, UndoInvocations(u, f.Origin)...)
+		ids = append(ids, replay.UndoInvocations(u, f.Origin)...)
 	}
 	return ids
 }

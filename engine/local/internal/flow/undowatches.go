@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // A run goes on only when the undos have ended that could take back its next effect: its own undos, and the Finallys of a child
@@ -79,7 +80,7 @@ func (f *Flow) finallysOf(p *Pending, o *engine.Outcome) (ids []engine.ID) {
 	}
 	for _, u := range p.UndosAt(o) {
 		if u.Undo.Finally {
-			ids = append(ids, UndoInvocations(u, f.Origin)...)
+			ids = append(ids, replay.UndoInvocations(u, f.Origin)...)
 		}
 	}
 	return ids

@@ -2,14 +2,12 @@ package flow
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -238,59 +236,6 @@ func (p *Pending) Trail() *replay.Run {
 		return nil
 	})
 	return trail
-}
-
-// hasResults reports whether a run has recorded more than its trail and its labels.
-func (p *Pending) hasResults() bool {
-	return slices.ContainsFunc(p.Keeps, func(k Kept) bool { return !replay.IsPage(k.ID) && !engine.IsLabelNote(k.ID) })
-}
-
-// WriteResumedTrail adds an operator's decision, which may be empty, to the trail of a run that is resumed. In edition 2,
-// AcceptRecorded lets no new step run that may replace an effect, as a renamed step does.
-func (f *Flow) WriteResumedTrail(w *record.Encoder, p *Pending, a engine.Acceptance) error {
-	if !p.hasTrail() && (a == "" || !f.differsAtInput(p)) {
-		return nil
-	}
-	trail := p.Trail()
-	var plan *engine.AcceptPlan // nil covers all steps
-	if a != "" && p.Edition().Has(edition.PlannedAcceptance) {
-		plan = cmp.Or(p.Brief(f.Now()).LastError.AcceptPlan(), &engine.AcceptPlan{})
-	}
-	if plan != nil && a == engine.AcceptNew {
-		if err := f.checkAcceptNew(p, trail, plan); err != nil {
-			return err
-		}
-	}
-	isPatient := slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return o.Patient })
-	if plan != nil && a == engine.AcceptRecorded && plan.InDoubt != nil && isPatient {
-		return &engine.Error{Code: engine.ErrBadMethod, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
-			"the actions %q have no recorded result, and one idempotency key has one input: ask the provider, and settle them", plan.InDoubt)}
-	}
-	if plan != nil && a == engine.AcceptRecorded && plan.Runs != nil && len(plan.Abandons)+len(plan.Unproven) > 0 {
-		if len(trail.KeptAhead()) == 0 { // else the decision also turns the patches off that may lead to the new steps
-			return mayRepeat(p, plan)
-		}
-		plan.Runs = nil
-	}
-	if tried := p.TriedReleases(); plan != nil && len(tried) > 1 { // the plan is that of the last release, which must get the run again
-		w.Progress(record.OpWorkflow, TriedRelease{Version: tried[len(tried)-1].Version}.op(p.Request.ID))
-	}
-	trail.Accept(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a], plan)
-	if page, ok := trail.CutPage(); ok {
-		w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, &page, f.Now()))
-	}
-	return nil
-}
-
-// differsAtInput reports whether a run without a trail is parked because its input does not fit the code.
-func (f *Flow) differsAtInput(p *Pending) bool {
-	return p.Request.IsRun() && !p.hasResults() && p.Brief(f.Now()).LastError.AcceptPlan() != nil
-}
-
-func mayRepeat(p *Pending, plan *engine.AcceptPlan) error {
-	return &engine.Error{Code: engine.ErrBadMethod, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
-		"the new steps %q have no recorded result, and may repeat the work of %q. If a step is only renamed, declare its former name and deploy that. "+
-			"To run the new steps anyway, resume with --accept new", plan.Runs, slices.Concat(plan.Abandons, plan.Unproven))}
 }
 
 // waitsOn reports whether the reason for a suspension still holds. An answer or a cancel may have crossed it.

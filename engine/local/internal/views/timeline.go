@@ -76,7 +76,7 @@ func (v *Views) undosOf(row *flow.Pending, run *engine.Info, steps []report.RunS
 		}
 		u := report.StepUndo{Name: report.NameOf(s.Undo), Step: i, Finally: s.Undo.Undo.Finally}
 		if u.ID = ""; hasEnded && run.Outcome != nil && flow.IsSentAt(s.Undo, run.Outcome) {
-			err = cmp.Or(err, v.describeSentUndo(&u, flow.UndoInvocations(s.Undo, v.src.Origin()), len(list) < mostUndosRead))
+			err = cmp.Or(err, v.describeSentUndo(&u, replay.UndoInvocations(s.Undo, v.src.Origin()), len(list) < mostUndosRead))
 		}
 		list = append(list, u)
 	}

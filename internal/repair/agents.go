@@ -1,4 +1,4 @@
-package flow
+package repair
 
 import (
 	"cmp"
@@ -25,27 +25,27 @@ type conversation struct {
 
 // keepAnswers makes the choice Keep for the entries on which a kept tool depends. It returns an error if the operator has chosen to
 // repeat such an answer. Fates has the decisions without these choices.
-func (x *Redo) keepAnswers(entries []rewind.Entry, fates []rewind.Step, first int) error {
+func (x *redo) keepAnswers(entries []rewind.Entry, fates []rewind.Step) error {
 	conversations := x.conversations()
-	if !x.strict || len(conversations) == 0 {
+	if !x.plan.Strict || len(conversations) == 0 {
 		return nil
 	}
-	for i := len(entries) - 1; i >= first; i-- {
+	for i := len(entries) - 1; i >= x.first; i-- {
 		s, e := x.steps[i], &entries[i]
 		c := conversations[s.Step]
 		if c == nil {
 			continue
 		}
-		role, _ := x.trail.RoleOf(s.Step)
+		role, _ := x.Trail().RoleOf(s.Step)
 		if role == replay.AgentTool && (fates[i].Fate == rewind.Stay || fates[i].Fate == rewind.SameKey) {
 			c.keepTool(s.Step)
 		}
 		switch {
-		case c.keptTool == nil || s.Kept == nil || s.Kept.Outcome == nil:
+		case c.keptTool == nil || !s.Result.hasEnded():
 		case role == replay.AgentModel && e.Chosen == rewind.Repeat:
 			return fmt.Errorf("%v cannot run again, since its answer has led to %v, which keeps its result or its key: "+
 				"repeat both or neither, and first settle a tool that is in doubt", s.Step, c.keptTool)
-		case role == replay.AgentModel, role == replay.AgentBegin, c.keepsAnswer && s.Kept.failed():
+		case role == replay.AgentModel, role == replay.AgentBegin, c.keepsAnswer && s.Result.failed():
 			e.State, e.Chosen = rewind.Stands, rewind.Keep
 			c.keepsAnswer = c.keepsAnswer || role == replay.AgentModel
 		}
@@ -61,21 +61,21 @@ func (c *conversation) keepTool(tool *replay.Step) {
 }
 
 // conversations returns the conversation of each step of an agent.
-func (x *Redo) conversations() map[*replay.Step]*conversation {
+func (x *redo) conversations() map[*replay.Step]*conversation {
 	type key struct {
 		adapter, lane string
 		prompt        uint64
 	}
 	ofStep, known, ofAdapter := map[*replay.Step]*conversation{}, map[key]*conversation{}, map[string][]*conversation{}
 	for _, s := range x.steps {
-		role, adapter := x.trail.RoleOf(s.Step)
-		if role == replay.AgentBegin && s.Kept != nil && s.Kept.succeeded() {
+		role, adapter := x.Trail().RoleOf(s.Step)
+		if role == replay.AgentBegin && s.Result.succeeded() {
 			prompt := key{adapter: adapter, prompt: s.Input.Prompt()}
 			if known[prompt] == nil {
 				known[prompt] = &conversation{}
 				ofAdapter[adapter] = append(ofAdapter[adapter], known[prompt])
 			}
-			ofStep[s.Step], known[key{adapter: adapter, lane: string(s.Kept.Outcome.Value)}] = known[prompt], known[prompt]
+			ofStep[s.Step], known[key{adapter: adapter, lane: string(s.Result.Outcome.Value)}] = known[prompt], known[prompt]
 		} else if c := known[key{adapter: adapter, lane: s.Input.Excerpt}]; c != nil && role != replay.NoAgent {
 			ofStep[s.Step], c.hasAnswer = c, c.hasAnswer || role == replay.AgentModel
 			if role == replay.AgentTool && !c.hasAnswer {

@@ -1,0 +1,56 @@
+package repair
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// accept adds an operator's decision to the plan of a resume. An empty decision ends an earlier acceptance.
+func (p *Plan) accept(a engine.Acceptance) error {
+	r := p.Record
+	if acceptsInput := a != "" && r.differsAtInput(); !r.hasTrail() && !acceptsInput {
+		return nil
+	}
+	p.edits.accepts = new(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a])
+	if a == "" || !r.Edition.Has(edition.PlannedAcceptance) {
+		return nil
+	}
+	p.Accepted = cmp.Or(r.Why.AcceptPlan(), &engine.AcceptPlan{})
+	var refusal error
+	if a == engine.AcceptNew {
+		refusal = r.checkAcceptNew(p.Accepted)
+	} else {
+		refusal = p.acceptRecorded()
+	}
+	if refusal != nil {
+		return &engine.Error{Code: engine.ErrBadMethod, Invocation: r.Request.ID.String(), Err: refusal}
+	}
+	return nil
+}
+
+// differsAtInput reports whether a run without steps is parked because its input does not fit the code.
+func (r *Record) differsAtInput() bool {
+	return r.Request.IsRun() && !r.hasResults() && r.Why.AcceptPlan() != nil
+}
+
+// acceptRecorded lets no new step run that may replace an effect, as a renamed step does.
+func (p *Plan) acceptRecorded() error {
+	differences := p.Accepted
+	unreached := slices.Concat(differences.Abandons, differences.Unproven)
+	switch {
+	case differences.InDoubt != nil && p.Record.HasPatientHost:
+		return fmt.Errorf("the actions %q have no recorded result, and one idempotency key has one input: ask the provider, and settle them", differences.InDoubt)
+	case differences.Runs == nil || len(unreached) == 0:
+	case len(p.Record.Trail().KeptAhead()) > 0: // the decision also turns the patches off that may lead to the new steps
+		differences.Runs = nil
+	default:
+		return fmt.Errorf("the new steps %q have no recorded result, and may repeat the work of %q. If a step is only renamed, declare its former name and deploy that. "+
+			"To run the new steps anyway, resume with --accept new", differences.Runs, unreached)
+	}
+	return nil
+}

@@ -1,0 +1,150 @@
+package repair
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rewind"
+)
+
+// A redo starts a delegate anew only if that has succeeded. An open delegate goes on, and the run renews a failed one.
+// If these are runs, the redo applies to them too.
+
+// child is a delegate that is open, or has failed and left its record.
+type child struct {
+	record *Record
+	plan   *Plan // nil if the redo leaves it alone
+	// isDropped is true, without a record, for any delegate that starts anew.
+	isDropped bool
+}
+
+// childOf returns the record of such a delegate, and nil for any other step.
+func (x *redo) childOf(s Step) *Record { return x.children[s.delegate].record }
+
+func (x *redo) readChildren() error {
+	for _, s := range x.steps {
+		if s.delegate == nil {
+			continue
+		}
+		switch r, err := x.Others.Read(s.ID); {
+		case err != nil:
+			return err
+		case !s.delegate.owns(r):
+		case s.delegate.join != nil && !r.Ended:
+			return fmt.Errorf("%v is being canceled: try again when it has ended", s.Step)
+		default:
+			x.children[s.delegate] = child{record: r}
+		}
+	}
+	return nil
+}
+
+// owns reports whether a record, which may be nil, is that of the delegate. A stranger's run may have the same id.
+func (d *delegate) owns(r *Record) bool {
+	return r != nil && r.Request.Delegation != nil && slices.Contains(d.joins, r.Request.Delegation.Join)
+}
+
+// planChild plans the redo of a delegate that has a step, or that has stopped. It reports whether the delegate has that step.
+func (x *redo) planChild(s Step, from string) (hasStep bool, _ error) {
+	r := x.childOf(s)
+	if r == nil || !r.Request.IsRun() {
+		return false, nil
+	}
+	plan, err := x.planRun(r, from)
+	if hasStep = from != "" && err == nil; errors.Is(err, errNoStep) {
+		plan, err = x.planRun(r, "")
+	}
+	switch {
+	case errors.Is(err, ErrCanceledRun): // a renewal has its own rules for that
+	case err != nil:
+		return false, fmt.Errorf("its child %v: %w", r.Request.Actor, err)
+	case hasStep && r.Ended && s.delegate.join == nil:
+		return false, fmt.Errorf("its child %v has failed, and the run still waits for other children: try again when these have ended", r.Request.Actor)
+	case hasStep || r.hasStopped() || plan.Children != nil:
+		x.children[s.delegate] = child{record: r, plan: plan}
+	}
+	return hasStep, nil
+}
+
+// addChildren adds the redos of the children that will run: those that are open, and those whose joins are renewed.
+func (x *redo) addChildren() {
+	for _, s := range x.steps {
+		if c := x.children[s.delegate]; c.plan != nil && (!c.record.Ended || x.renewsJoinOf(s)) {
+			x.plan.addChild(c.plan)
+		}
+	}
+}
+
+func (x *redo) renewsJoinOf(s Step) bool {
+	return s.delegate.join != nil && x.plan.Renewed[s.delegate.join.ID]
+}
+
+func (p *Plan) addChild(c *Plan) {
+	p.Children, p.Shown.Children = append(p.Children, c), append(p.Shown.Children, c.Shown)
+}
+
+// describeDelegate completes the entry of a delegate. A child that has succeeded has its steps below it, while these are kept.
+func (x *redo) describeDelegate(s Step, e *rewind.Entry) (err error) {
+	switch r := x.childOf(s); {
+	case s.delegate == nil:
+		e.State = rewind.NoEffect
+	case s.delegate.join == nil || r != nil:
+		e.State, e.Hidden = rewind.InDoubt, r != nil && r.hasMadeTailCall()
+		e.Ended = e.Hidden && r.Ended
+	case !s.IsDoneDelegate():
+		e.Declared, e.Chosen, e.Beside = unlessKeep(e.Declared), unlessKeep(e.Chosen), false
+	default:
+		e.Below, err = EntriesBelow(s, x.Others)
+	}
+	return err
+}
+
+// EntriesBelow returns the entries of a child that has succeeded, or nil if they are not all known.
+func EntriesBelow(step Step, source Source) ([]rewind.Entry, error) {
+	r, err := source.Read(step.ID)
+	if r == nil || r.Status != Succeeded {
+		return nil, err
+	}
+	if r.hasMadeTailCall() || !r.hasTrail() {
+		return nil, nil
+	}
+	entries := []rewind.Entry{}
+	for _, s := range r.Steps() {
+		e := r.EntryOf(s)
+		if s.Kind == replay.Delegate {
+			if e.Below, err = EntriesBelow(s, source); err != nil {
+				return nil, err
+			}
+		}
+		entries = append(entries, e)
+	}
+	return entries, nil
+}
+
+// besideFailures returns the delegates of each batch in which one has failed. A batch ends with an effect that follows a wait for
+// its delegates.
+func (x *redo) besideFailures() map[*replay.Step]bool {
+	beside, batch := map[*replay.Step]bool{}, []Step{}
+	closeBatch := func() {
+		failed := slices.ContainsFunc(batch, func(s Step) bool { return x.childOf(s) != nil && x.childOf(s).hasStopped() })
+		for _, s := range batch {
+			beside[s.Step] = failed
+		}
+		batch = nil
+	}
+	waited := false
+	for _, s := range x.steps {
+		switch {
+		case s.Kind == replay.Delegate:
+			batch, waited = append(batch, s), false
+		case s.Kind == replay.All, s.Kind == replay.AllDelegates, s.Kind == replay.Any:
+			waited = true
+		case waited && s.MayStand():
+			closeBatch()
+		}
+	}
+	closeBatch()
+	return beside
+}

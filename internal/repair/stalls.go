@@ -1,0 +1,122 @@
+package repair
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// A run of edition 2 that passes on the error parked stops with its callee, and an operator's act on either holds for both.
+
+// stall is a call or a delegate of a run whose answer passes on the error parked.
+type stall struct {
+	Step
+	failure *engine.Failure
+	holder  *Result // see Step.Failure
+}
+
+func (s stall) hasPlainLink() bool {
+	_, has := s.failure.ParkedCalls()
+	return has
+}
+
+// mayHaveStalls saves most runs the decoding of their trails.
+func (r *Record) mayHaveStalls() bool {
+	mayStall := func(k Result) bool {
+		return k.Failure().PassesParked() || k.hasAnswers() && bytes.Contains(k.Outcome.Value, []byte(engine.ErrParked))
+	}
+	return r.EditionInForce.Has(edition.StopIsPause) && r.Request.IsRun() && slices.ContainsFunc(r.Results, mayStall)
+}
+
+// stalls returns them in the order of their steps.
+func (r *Record) stalls() (list []stall) {
+	if !r.mayHaveStalls() {
+		return nil
+	}
+	for _, s := range r.StepsAndLoose() {
+		if f, holder := s.Failure(); f.PassesParked() && !s.isAction() && s.Kind != replay.Question {
+			list = append(list, stall{s, f, holder})
+		}
+	}
+	return list
+}
+
+// stalledAt returns the stalls at which a run stops for a reason. If steps have followed all of them, it returns the one whose error the run
+// has passed on all the same.
+func (r *Record) stalledAt(why *engine.Failure) (_ []stall, isFollowed bool) {
+	all := slices.DeleteFunc(r.stalls(), func(s stall) bool { return s.holder.Renewed })
+	open := slices.DeleteFunc(slices.Clone(all), func(s stall) bool { return r.isFinal(s.holder) })
+	if len(open) > 0 || !why.PassesParked() {
+		return open, false
+	}
+	for _, s := range slices.Backward(all) {
+		if carries(why, s.failure) {
+			return []stall{s}, true
+		}
+	}
+	return nil, false
+}
+
+// askAboutStalls adds a question to the reason for which a run is parked, if a resume could not let its parked callee go on.
+func (r *Record) askAboutStalls(why *engine.Failure) *engine.Failure {
+	if why.Undeclared() != nil || why.AwaitsRelease() {
+		return why
+	}
+	stalls, isFollowed := r.stalledAt(why)
+	for _, s := range stalls {
+		obstacle := "Later steps may have acted on the error of %v, so the run has to go back to it"
+		if s.hasPlainLink() {
+			obstacle = "A call without Once leads from %v to the parked callee, which therefore has to be skipped and made anew, with new keys"
+		} else if !isFollowed {
+			continue
+		}
+		why = why.Asking([]string{s.CommonName()})
+		why.Message += fmt.Sprintf(". "+obstacle+". Resume the run with --repeat for %q, or cancel it", s.Step, s.CommonName())
+		break
+	}
+	return why
+}
+
+// askedStall returns the step about which askAboutStalls has asked, or nil.
+func (r *Record) askedStall() *replay.Step {
+	if !r.asksForChoices() {
+		return nil
+	}
+	stalls, _ := r.stalledAt(r.Why)
+	for _, s := range stalls {
+		if slices.Equal(r.Why.Undeclared(), []string{s.CommonName()}) {
+			return s.Step.Step
+		}
+	}
+	return nil
+}
+
+// StalledCalls returns the parked callees with which a run stops for a reason.
+func (r *Record) StalledCalls(why *engine.Failure) []engine.ID {
+	stalls, _ := r.stalledAt(why)
+	return calleesOf(stalls)
+}
+
+// CallsOfRenewedDelegates returns the parked callees that will rejoin the delegates of a run.
+func (r *Record) CallsOfRenewedDelegates() []engine.ID {
+	return calleesOf(slices.DeleteFunc(r.stalls(), func(s stall) bool { return s.Kind != replay.Delegate || !s.holder.Renewed }))
+}
+
+func calleesOf(stalls []stall) (callees []engine.ID) {
+	for _, s := range stalls {
+		ids, _ := s.failure.ParkedCalls()
+		callees = append(callees, ids...)
+	}
+	return callees
+}
+
+// HasCleanedUpSinceStall reports whether a clean-up follows a step that has passed on the error parked.
+func (r *Record) HasCleanedUpSinceStall() bool {
+	steps, stalls := r.Steps(), r.stalls()
+	first := slices.IndexFunc(steps, func(s Step) bool { return len(stalls) > 0 && s.ID == stalls[0].ID })
+	return slices.ContainsFunc(steps[first+1:], Step.takesBack)
+}
