@@ -2,10 +2,14 @@ package gosdk
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/probe"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -53,4 +57,39 @@ func TestAnOldReleaseThatDiffersDoesNotHideABug(t *testing.T) {
 		deploy(w, "v3", inEdition(3, o, "a:x ?go"))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
 	})
+}
+
+func TestAdviceNamesNoReleaseOfAFrontEnd(t *testing.T) {
+	t.Parallel()
+	for _, beginsOnV1 := range []bool{false, true} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			o := &outside{}
+			web := deploy(w, "web7", func(*pawl.App) {})
+			old := deploy(w, "v1", inEdition(3, o, "?go"))
+			if !beginsOnV1 {
+				old.Drain()
+			}
+			run := aFlow.Start(web.App().Context(w.Context()), "a", 0)
+			if w.Advance(time.Hour); beginsOnV1 {
+				old.Drain()
+			}
+			faulty := deploy(w, "v2", withCode(3, func(ctx context.Context, _ int) (string, error) {
+				_, _ = releasedFlow(o, "?go a:x")(ctx, 0)
+				panic("a typo")
+			}))
+			offerTo(w, "a", "go")
+			wantParked(w, run, "a typo")
+			faulty.Drain()
+			old.Restart()
+			w.Advance(time.Hour)
+			id, _ := engine.ParseID(run.ID())
+			in, err := probe.Component(old.App()).Session().Operator().Invocation(w.Context(), id)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if advice := report.Advise(in.Request, in.Status, in.LastError).Text; !strings.Contains(advice, "a correction of the release v2") {
+				t.Errorf("the advice is %q", advice)
+			}
+		})
+	}
 }

@@ -20,6 +20,8 @@ type days struct {
 	declarations
 	trouble     time.Duration
 	hasOperator bool
+	// losesPatience lets the trouble end with a roll-back to a release that states no life for its keys.
+	losesPatience bool
 }
 
 // end is what the world sees after those days.
@@ -111,7 +113,11 @@ func (l *life) passTrouble() {
 		}
 		l.operate()
 	}
-	l.Advance(time.Until(l.provider.troubleEnds))
+	if l.Advance(time.Until(l.provider.troubleEnds)); l.losesPatience {
+		l.host.Kill()
+		l.policy.Patient = false
+		l.host = host(l.World, "0", (&shop{l.declarations, l.provider, false}).register)
+	}
 }
 
 func (l *life) release(way int, overlap time.Duration) {

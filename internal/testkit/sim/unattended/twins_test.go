@@ -62,6 +62,15 @@ func (d days) test(t *testing.T) {
 func TestUnattended(t *testing.T) { unattended.test(t) }
 func TestSettled(t *testing.T)    { settled.test(t) }
 
+func TestRolledBack(t *testing.T) {
+	d := settled
+	d.edition, d.policy.Patient, d.losesPatience = 2, true, true
+	d.test(t)
+	if _, err := d.judge(t, 20); err != nil {
+		t.Error("a resume after the roll-back sends a forgotten key:", err)
+	}
+}
+
 func TestRareSeeds(t *testing.T) {
 	for seed, fault := range map[uint64]string{
 		125: "a restart loses the error of a resumed call",
