@@ -345,8 +345,9 @@ type Made struct {
 	Streak uint32    `cbor:",omitempty" json:",omitempty"` // see Result.Streak
 	Since  time.Time `cbor:",omitzero" json:",omitzero"`   // see Result.Since; zero if that is unknown
 
-	AtMostOnce bool      `cbor:",omitempty" json:",omitempty"` // see Result.AtMostOnce
-	Unreplied  time.Time `cbor:",omitzero" json:",omitzero"`   // see Result.Unreplied
+	AtMostOnce bool          `cbor:",omitempty" json:",omitempty"` // see Result.AtMostOnce
+	Unreplied  time.Time     `cbor:",omitzero" json:",omitzero"`   // see Result.Unreplied
+	KeyLife    time.Duration `cbor:",omitempty" json:",omitempty"` // see Result.KeyLife
 	// Happened is true, with AtMostOnce, if an earlier repetition of the call has got the value of the action. Saved has that value.
 	Happened bool `cbor:",omitempty" json:",omitempty"`
 }

@@ -106,6 +106,8 @@ type Result struct {
 	// Unreplied is set while a try of an action in doubt has got no reply, if its undo could overtake that request. It is the end of that
 	// try, or of its time-out. The engine reports such an action when it sends the undo.
 	Unreplied time.Time `cbor:",omitzero"`
+	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.
+	KeyLife time.Duration `cbor:",omitempty"`
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`
 }

@@ -216,7 +216,7 @@ func (c *releaseCensus) count(p *flow.Pending) {
 		}
 		return
 	}
-	fitting := p.FittingRelease()
+	fitting := p.FittingRelease(c.known)
 	c.item(fitting).Runs++
 	for _, t := range slices.Backward(p.TriedReleases()) {
 		t.Version = t.Stated()

@@ -68,7 +68,7 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 			Text: "Settle the call " + f.UnsettledCall() + ", or resume the run if that call has ended.",
 		}
 	case differs:
-		return differing(step, f.FittingRelease(), f.AcceptPlan())
+		return differing(step, f)
 	case errmark.Unconfirmed.IsOn(f) && f.RenewsNothing():
 		return adviseUnconfirmed()
 	case f.AwaitsRelease() && errmark.Undeclared.IsOn(f):
@@ -167,12 +167,15 @@ func adviseOnUndos(open []engine.ID) *Advice {
 
 func ageOf(k *engine.AgingKey) string { return max(time.Since(k.Since), 0).Round(time.Second).String() }
 
-func differing(step, fitting string, plan *engine.AcceptPlan) *Advice {
+func differing(step string, f *engine.Failure) *Advice {
+	fitting, plan := f.FittingRelease(), f.AcceptPlan()
 	a := &Advice{Act: Deploy, Cause: "The deployed code does not fit the steps that the run has recorded", Text: "Deploy code that fits these steps."}
 	if step != "" {
 		a.Cause += fmt.Sprintf(", first at %q", step)
 	}
-	if fitting != "" {
+	if errmark.FitsWithBug.IsOn(f) {
+		a.Text = fmt.Sprintf("Deploy a correction of the release %s, which has run these steps, and has then met a bug.", fitting)
+	} else if fitting != "" {
 		a.Text = fmt.Sprintf("Deploy a correction that fits these steps, or run the release %s beside the present one until the run has ended.", fitting)
 	}
 	a.Cause, a.Text = a.Cause+".", a.Text+" The run then goes on by itself."

@@ -53,9 +53,10 @@ type Action struct {
 	isTransaction bool
 	announced     bool // the record shows all that the next try could add
 
-	unreplied time.Time       // engine.Result.Unreplied of the tries that have ended
-	earlier   *engine.Outcome // see engine.Made.Happened
-	isMarked  bool            // see engine.Made.AtMostOnce
+	recordedLife time.Duration   // engine.Made.KeyLife
+	unreplied    time.Time       // engine.Result.Unreplied of the tries that have ended
+	earlier      *engine.Outcome // see engine.Made.Happened
+	isMarked     bool            // see engine.Made.AtMostOnce
 
 	// Guarded by Component.mu.
 	claim      *claim      // of the present try
@@ -103,7 +104,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	a := &Action{
 		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
 		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
-		since: m.Since, announced: m.Tries > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
+		since: m.Since, recordedLife: m.KeyLife, announced: m.Tries > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
 	}
 	if m.Happened {
 		a.earlier = &engine.Outcome{Value: m.Saved}

@@ -37,7 +37,7 @@ func (a *Action) policy() fate.Policy {
 }
 
 func (a *Action) past() fate.Past {
-	past := fate.Past{Counts: a.failed, Doubt: a.doubt, OpenRequest: a.hasOpenRequest()}
+	past := fate.Past{Counts: a.failed, Doubt: a.doubt, OpenRequest: a.hasOpenRequest(), KeyLife: fate.Life(a.recordedLife)}
 	if !a.since.IsZero() {
 		past.KeyAge = time.Since(a.since)
 	}
@@ -180,7 +180,9 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 			r.Doubt, r.Next, r.Unreplied = true, time.Now(), a.unreplied
 		}
 	}
-	r.Outcome = *o
+	if r.Outcome = *o; r.Doubt || attempt.run == nil { // the repetition of a method also sends the key of a success again
+		r.KeyLife = a.keyLife()
+	}
 	results = append(results, r)
 	lazy := c.poster != nil && o.Failure == nil && !a.AtMostOnce
 	if lazy {
@@ -196,7 +198,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries, Since: a.since, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce})
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries, Since: a.since, KeyLife: r.KeyLife, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce})
 	a.ended, a.outcome = r.Tries == 0, o
 	return nil
 }

@@ -30,7 +30,8 @@ const (
 type openAction struct {
 	name       string
 	recorded   bool
-	since      time.Time // see engine.Result, as for the next two
+	since      time.Time // see engine.Result, as for the next three
+	keyLife    time.Duration
 	unreplied  time.Time
 	atMostOnce bool
 }
@@ -81,7 +82,7 @@ func (attempt *Attempt) unrecorded(sends bool) (due []engine.Result, lazy int) {
 	}
 	for id, a := range g.open {
 		if !a.recorded {
-			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since, Unreplied: a.unreplied, AtMostOnce: a.atMostOnce})
+			due = append(due, engine.Result{ID: id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since, KeyLife: a.keyLife, Unreplied: a.unreplied, AtMostOnce: a.atMostOnce})
 		}
 	}
 	if sends && len(due) > lazy {
@@ -193,7 +194,7 @@ func (attempt *Attempt) noteProgress() {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	for id, a := range g.open {
-		attempt.e.history.note(engine.Made{ID: id, Doubt: true, AtMostOnce: a.atMostOnce, Unreplied: a.unreplied})
+		attempt.e.history.note(engine.Made{ID: id, Doubt: true, KeyLife: a.keyLife, AtMostOnce: a.atMostOnce, Unreplied: a.unreplied})
 	}
 	clear(g.open)
 }

@@ -175,7 +175,7 @@ func (a *Action) abandon() error {
 	if !a.doubt {
 		return err
 	}
-	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since} // the try of a lost attempt may not be on record
+	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since, KeyLife: a.keyLife()} // the try of a lost attempt may not be on record
 	inDoubt.Unreplied, inDoubt.AtMostOnce = a.unreplied, a.isMarked
 	a.closeAnnouncement()
 	if refused := a.attempt.note(engine.Progress{Results: []engine.Result{inDoubt}, Abandoned: a.id}); refused != nil {

@@ -143,7 +143,8 @@ func (attempt *Attempt) unusedValues() (all, unwanted []engine.ID) {
 
 // announcement returns the entry of progress.open for a try that begins.
 func (a *Action) announcement() openAction {
-	open := openAction{name: a.name, recorded: a.announced, since: a.since, atMostOnce: a.AtMostOnce, unreplied: a.unreplied}
+	open := openAction{name: a.name, since: a.since, keyLife: a.keyLife(), atMostOnce: a.AtMostOnce, unreplied: a.unreplied}
+	open.recorded = a.announced && open.keyLife == a.recordedLife
 	if p := a.policy(); fate.GuardsUndo(p) {
 		if open.recorded, open.unreplied = false, time.Now(); fate.Finishes(p) {
 			open.unreplied = open.unreplied.Add(p.Timeout)

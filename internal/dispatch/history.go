@@ -55,6 +55,7 @@ func (h *history) note(m engine.Made) {
 	if old := h.find(m.ID); old != nil {
 		order, m.AtMostOnce = old.order, m.AtMostOnce || old.AtMostOnce
 		if m.Doubt && old.ID == m.ID {
+			m.KeyLife = cmp.Or(m.KeyLife, old.KeyLife)
 			if m.Since, held = cmp.Or(m.Since, old.Since), old.held; m.Saved == nil {
 				m.Saved = old.Saved
 			}
@@ -100,7 +101,7 @@ func (h history) renew(s *engine.Setback) {
 		case m.Join:
 			m.Renewed = true
 		case m.Doubt, m.Tries > 0 && m.Result == nil:
-			m.Made = engine.Made{ID: m.ID, Doubt: m.Doubt, Saved: m.Saved, Since: m.Since, Unreplied: m.Unreplied, AtMostOnce: m.AtMostOnce, Happened: m.Happened}
+			m.Made = engine.Made{ID: m.ID, Doubt: m.Doubt, Saved: m.Saved, Since: m.Since, KeyLife: m.KeyLife, Unreplied: m.Unreplied, AtMostOnce: m.AtMostOnce, Happened: m.Happened}
 		case m.Failed:
 			m.Made = engine.Made{ID: m.ID.Again(), AtMostOnce: m.AtMostOnce}
 		}

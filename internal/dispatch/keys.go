@@ -74,6 +74,11 @@ func (a *Action) firstUse() time.Time {
 	return a.since
 }
 
+// keyLife returns engine.Result.KeyLife.
+func (a *Action) keyLife() time.Duration {
+	return time.Duration(fate.LifeOf(a.policy(), fate.Life(a.recordedLife)))
+}
+
 // noteAging remembers, for the advice after a park, whether the action now relies on its key.
 func (a *Action) noteAging(doubt bool) {
 	policy, past := a.policy(), a.past()
@@ -87,7 +92,7 @@ func (a *Action) noteAging(doubt bool) {
 	if g.aging == nil {
 		g.aging = map[engine.ID]engine.AgingKey{}
 	}
-	g.aging[a.id] = engine.AgingKey{Step: a.name, Since: a.firstUse(), Until: a.since.Add(cmp.Or(policy.KeyLife, fate.UsualKeyLife))}
+	g.aging[a.id] = engine.AgingKey{Step: a.name, Since: a.firstUse(), Until: a.since.Add(fate.Life(a.keyLife()).OrUsual())}
 }
 
 // markAging adds the key that is the first to grow too old to the failure that parks an attempt.

@@ -98,14 +98,16 @@ func (a *Action) recordTry(f fate.Fate, cause *engine.Failure) error {
 		Streak: uint32(a.failed.Streak), OnRelease: f.OnRelease, NotDone: !f.Doubt,
 	}
 	if f.Doubt {
-		r.Since, r.Unreplied = a.firstUse(), a.unreplied
+		a.recordedLife = a.keyLife()
+		r.Since, r.KeyLife, r.Unreplied = a.firstUse(), a.recordedLife, a.unreplied
 	}
 	progress := engine.Progress{Results: append(a.repeatSaved(), r)}
 	c.mu.Lock()
 	a.setActing(false)
 	a.progressed = false
 	attempt.e.history.note(engine.Made{
-		ID: a.id, Doubt: f.Doubt, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Streak: r.Streak, Next: r.Next, Since: r.Since, Unreplied: r.Unreplied,
+		ID: a.id, Doubt: f.Doubt, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Streak: r.Streak, Next: r.Next,
+		Since: r.Since, KeyLife: r.KeyLife, Unreplied: r.Unreplied,
 	})
 	if sleeps && g.live == len(g.waiters)+1 && attempt.quiet() {
 		progress.Idle = engine.Sleeps

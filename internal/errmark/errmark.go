@@ -19,6 +19,8 @@ const (
 	Unconfirmed Mark = "an action that happens at most once is unconfirmed"
 	// Plain is on an error that Go code of edition 3 has returned without declaring it. It parks only runs.
 	Plain Mark = "an error that is neither registered nor final"
+	// FitsWithBug is on the reason of a replay that differs, if the release that fits the run has parked it for a bug.
+	FitsWithBug Mark = "the release that fits the run has a bug"
 	// Abandoned is on the error of an action whose branch has stopped waiting, mostly for the error of another branch. It parks a run of edition 3.
 	Abandoned Mark = "the code has stopped waiting for the action"
 	// Spent is on the last error of an action or an invocation whose attempts are used up.

@@ -17,8 +17,9 @@ type Counts struct {
 // Past is what an action has done before the end of its present try.
 type Past struct {
 	Counts
-	Doubt  bool          // an earlier try has had no answer
-	KeyAge time.Duration // with Doubt: the time since the key's earliest possible use
+	Doubt   bool          // an earlier try has had no answer
+	KeyAge  time.Duration // with Doubt: the time since the key's earliest possible use
+	KeyLife Life          // as it is recorded
 
 	HasProgress bool // the action has saved progress, so a part of it has happened
 	Progressed  bool // the present try has changed that progress

@@ -9,18 +9,55 @@ import (
 // UsualKeyLife is the life of a key under a patient policy. Stripe may forget a key after 24 hours, and the last try needs some time too.
 const UsualKeyLife = 23 * time.Hour
 
-// ReliesOnKey reports whether a further try is safe only while the provider remembers the action's idempotency key. A transaction keeps
-// its key in the application's database, and an action with progress goes on from there, unless its policy states the life of a key.
+// Life is the life of a key as the record of its action has it: a stated duration, Unstated, or zero for no limit. The provider forgets the
+// key whatever a later release says, so the record outlasts the policy.
+type Life time.Duration
+
+// Unstated stands for UsualKeyLife.
+const Unstated Life = -1
+
+// OrUsual returns the stated duration, or else UsualKeyLife.
+func (l Life) OrUsual() time.Duration {
+	if l > 0 {
+		return time.Duration(l)
+	}
+	return UsualKeyLife
+}
+
+// IsOver reports whether a key of some age may be forgotten.
+func (l Life) IsOver(age time.Duration) bool { return l != 0 && age >= l.OrUsual() }
+
+// LifeOf returns the life of an action's key. Only a policy that states a life can make it longer than the recorded one.
+func LifeOf(p Policy, recorded Life) Life {
+	isShorterThanUsual := recorded > 0 && recorded.OrUsual() <= UsualKeyLife
+	switch {
+	case p.needsNoMemory():
+		return 0
+	case p.KeyLife > 0:
+		return Life(p.KeyLife)
+	case p.Patient && !isShorterThanUsual:
+		return Unstated
+	}
+	return recorded
+}
+
+// needsNoMemory is true if the provider need not remember the key. A transaction keeps its key in the application's database.
+func (p Policy) needsNoMemory() bool {
+	isSafeToRepeat := p.Reads || p.Repeats
+	return isSafeToRepeat || p.Transaction || p.AtMostOnce
+}
+
+// ReliesOnKey reports whether a further try is safe only while the provider remembers the action's idempotency key. An action with
+// progress goes on from there, unless the life of its key is stated.
 func ReliesOnKey(p Policy, past Past) bool {
-	goesOn := past.HasProgress && (p.KeyLife == 0 || !p.Edition.Has(edition.StatedKeyLife))
-	return p.Edition.Has(edition.Policies) && past.Doubt && !p.Reads && !p.Repeats && !p.Transaction && !p.AtMostOnce && !goesOn
+	if !p.Edition.Has(edition.Policies) && past.KeyLife == 0 {
+		return false
+	}
+	goesOn := past.HasProgress && (LifeOf(p, past.KeyLife) <= 0 || !p.Edition.Has(edition.StatedKeyLife))
+	return past.Doubt && !p.needsNoMemory() && !goesOn
 }
 
 // MayTry reports whether a try may begin now. If not, the invocation is parked until an operator settles the action.
 func MayTry(p Policy, past Past) bool {
-	life := p.KeyLife
-	if life == 0 && p.Patient {
-		life = UsualKeyLife
-	}
-	return life == 0 || past.KeyAge < life || !ReliesOnKey(p, past)
+	return !LifeOf(p, past.KeyLife).IsOver(past.KeyAge) || !ReliesOnKey(p, past)
 }

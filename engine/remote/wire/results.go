@@ -29,16 +29,18 @@ const (
 
 // The fixed parts of the direct form. A name begins with cborText plus its length.
 const (
-	progressBegin = cborOpenMap + "\x67Results" + cborOpenArray
-	progressLazy  = "\x64Lazy" + cborTrue
-	resultHi      = cborOpenMap + "\x62ID\xa2\x62Hi"
-	resultLo      = "\x62Lo"
-	resultName    = "\x64Name"
-	resultValue   = "\x67Outcome\xa1\x65Value"
-	resultRan     = "\x63Ran"
-	resultNext    = "\x64Next"
-	resultNote    = "\x64Note"
-	resultDoubt   = "\x65Doubt" + cborTrue
+	progressBegin   = cborOpenMap + "\x67Results" + cborOpenArray
+	progressLazy    = "\x64Lazy" + cborTrue
+	resultHi        = cborOpenMap + "\x62ID\xa2\x62Hi"
+	resultLo        = "\x62Lo"
+	resultName      = "\x64Name"
+	resultValue     = "\x67Outcome\xa1\x65Value"
+	resultRan       = "\x63Ran"
+	resultNext      = "\x64Next"
+	resultNote      = "\x64Note"
+	resultDoubt     = "\x65Doubt" + cborTrue
+	resultKeyLife   = "\x67KeyLife"
+	resultUsualLife = resultKeyLife + "\x20" // -1
 )
 
 // progress is rare for an engine.Progress.
@@ -65,7 +67,7 @@ func (c *coder) progress(n protowire.Number, p **engine.Progress) {
 func isPlainProgress(g *engine.Progress) bool {
 	for i := range g.Results {
 		r := &g.Results[i]
-		if r.Ran < 0 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Tries != 0 || r.NamedWaits != 0 || r.Unexpected != 0 || r.Withdrawn ||
+		if r.Ran < 0 || r.KeyLife < -1 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Tries != 0 || r.NamedWaits != 0 || r.Unexpected != 0 || r.Withdrawn ||
 			r.Streak != 0 || r.OnRelease || !r.Since.IsZero() || r.NotDone || r.AtMostOnce || !r.Unreplied.IsZero() {
 			return false
 		}
@@ -90,6 +92,11 @@ func appendPlainProgress(b []byte, g *engine.Progress) []byte {
 		b = appendTime(b, resultNext, r.Next)
 		if r.Doubt {
 			b = append(b, resultDoubt...)
+		}
+		if r.KeyLife > 0 {
+			b = appendHead(b, resultKeyLife, cborNumber, uint64(r.KeyLife))
+		} else if r.KeyLife < 0 {
+			b = append(b, resultUsualLife...)
 		}
 		if r.Note != 0 {
 			b = appendHead(b, resultNote, cborNumber, uint64(r.Note))
@@ -160,9 +167,13 @@ func (in *plainReader) result() (r engine.Result, ok bool) {
 		return r, false
 	}
 	r.Doubt = in.skip(resultDoubt)
+	life, isStated := in.head(resultKeyLife, cborNumber)
+	if r.KeyLife = time.Duration(life); !isStated && in.skip(resultUsualLife) {
+		r.KeyLife = -1
+	}
 	note, _ := in.head(resultNote, cborNumber)
 	r.Note = engine.Note(note)
-	return r, note <= math.MaxUint8 && ran <= math.MaxInt64 && in.skip(cborClose)
+	return r, note <= math.MaxUint8 && max(ran, life) <= math.MaxInt64 && in.skip(cborClose)
 }
 
 func (in *plainReader) skip(part string) (ok bool) {

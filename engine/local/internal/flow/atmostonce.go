@@ -3,6 +3,7 @@ package flow
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -78,8 +79,9 @@ func (f *Flow) leftUnseen(p *Pending, o *engine.Outcome) (reports []*engine.Requ
 }
 
 // forComponent rewrites the list of Pending.made if the component is of format 46 or older. Such a component gets no run with the
-// mark, but an actor may live there. Its method is then parked at the action. It also announces only the tries that it takes for first tries.
-func forComponent(m *Member, list []engine.Made) []engine.Made {
+// mark, but an actor may live there. Its method is then parked at the action. It also announces only the tries that it takes for first tries,
+// and does not read the life of a key.
+func forComponent(m *Member, list []engine.Made, now func() time.Time) []engine.Made {
 	if len(m.Types) == 0 || m.Types[0].KnowsAtMostOnce {
 		return list
 	}
@@ -90,6 +92,8 @@ func forComponent(m *Member, list []engine.Made) []engine.Made {
 			if x.Result == nil && m.Types[0].Edition == 0 { // format 44 does not know NoTryLeft
 				list[i].Result = &engine.Outcome{Failure: engine.Fail(engine.ErrBadState, "the action happens at most once, which needs a newer Pawl")}
 			}
+		case hasOldKey(x, now()):
+			list[i].Unexpected = engine.HeldForSettle
 		case !x.Doubt && x.Result == nil:
 			list[i].Tries = 0
 		}

@@ -3,6 +3,7 @@ package flow
 import (
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -20,7 +21,7 @@ func TestAnOlderComponentGetsNoTryOfAMarkedStep(t *testing.T) {
 		if knows {
 			want = []engine.Made{{ID: engine.ID{Hi: 1}, Doubt: true, AtMostOnce: true}, {ID: engine.ID{Hi: 2}, Tries: 3}}
 		}
-		if got := forComponent(m, p.made()); !reflect.DeepEqual(got, want) {
+		if got := forComponent(m, p.made(), atDay2); !reflect.DeepEqual(got, want) {
 			t.Errorf("the component gets %+v, want %+v", got, want)
 		}
 		if got := new(Flow).admits(m.hosting(&m.Types[0]), p); got != knows {
@@ -29,8 +30,21 @@ func TestAnOlderComponentGetsNoTryOfAMarkedStep(t *testing.T) {
 	}
 }
 
+func atDay2() time.Time { return time.Unix(0, 0).Add(24 * time.Hour) }
+
+func TestAnOlderComponentGetsNoTryWithAnOldKey(t *testing.T) {
+	m := &Member{}
+	m.Types = []engine.Type{{Edition: engine.Edition2}}
+	for life, want := range map[time.Duration]uint32{0: 0, -1: engine.HeldForSettle, time.Hour: engine.HeldForSettle, 25 * time.Hour: 0} {
+		p := &Pending{Request: &engine.Request{}, Keeps: []Kept{{kind: keptAction, doubt: true, since: 1, keyLife: life}}}
+		if got := forComponent(m, p.made(), atDay2)[0]; got.Unexpected != want {
+			t.Errorf("with a life of %v the component gets %+v", life, got)
+		}
+	}
+}
+
 func TestARowKeepsTheFactsOfATry(t *testing.T) {
-	for _, want := range []Kept{{kind: keptAction, doubt: true, atMostOnce: true, unreplied: 7}, {kind: keptAction, failing: &setback{tries: 3}}} {
+	for _, want := range []Kept{{kind: keptAction, doubt: true, atMostOnce: true, unreplied: 7, keyLife: -1}, {kind: keptAction, failing: &setback{tries: 3}}} {
 		var w record.Encoder
 		want.encode(&w)
 		d := record.Decoder{Rest: w.Buf}

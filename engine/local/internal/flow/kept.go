@@ -34,10 +34,11 @@ type Kept struct {
 	// atMostOnce is true for such an action, and for a call that has begun one: see atmostonce.go.
 	atMostOnce bool
 
-	failing   *setback // the last failed try of an action that has no other outcome; of a sleep, only its end
-	saved     []byte   // see engine.Made.Saved
-	since     int64    // see keyages.go
-	unreplied int64    // engine.Result.Unreplied, in Unix nanoseconds
+	failing   *setback      // the last failed try of an action that has no other outcome; of a sleep, only its end
+	saved     []byte        // see engine.Made.Saved
+	since     int64         // see keyages.go
+	keyLife   time.Duration // likewise
+	unreplied int64         // engine.Result.Unreplied, in Unix nanoseconds
 
 	// The remaining fields only serve the timeline of a run.
 
@@ -228,7 +229,7 @@ func (p *Pending) made() (list []engine.Made) {
 			case !x.call && x.atMostOnce:
 				list = append(list, x.madeAtMostOnce())
 			case !x.call:
-				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress(), Since: p.inheritedUse(&x)})
+				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress(), Since: p.inheritedUse(&x), KeyLife: x.keyLife})
 			case x.state == keyStands && !x.noEffect && x.result == nil: // else the call only takes that result
 				effects = binary.LittleEndian.AppendUint64(effects, x.key.Hi)
 			}
@@ -283,7 +284,7 @@ func (k *Kept) made(ofRun bool) engine.Made {
 		m.Result = k.Outcome
 	}
 	if m.AtMostOnce = k.isAtMostOnce(); k.doubt {
-		m.Saved, m.Since, m.Unreplied = k.saved, timeOf(k.since), timeOf(k.unreplied)
+		m.Saved, m.Since, m.KeyLife, m.Unreplied = k.saved, timeOf(k.since), k.keyLife, timeOf(k.unreplied)
 	}
 	if k.kind == keptJoin {
 		m.Join, m.Renewed, m.Failed = true, k.renewed, false
@@ -322,6 +323,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Flag(62, k.atMostOnce)
 	w.Uint(63, uint64(k.unreplied))
 	w.Flag(64, k.isNotDone())
+	w.Uint(100, uint64(k.keyLife))
 	w.OutcomeBody(k.Outcome)
 	w.Shut(at)
 }
@@ -373,6 +375,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.unreplied = int64(d.Num)
 		case 64:
 			k.doubt = false
+		case 100:
+			k.keyLife = time.Duration(d.Num)
 		case 6:
 			o.Value = d.Bytes()
 		case 7:

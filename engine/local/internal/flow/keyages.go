@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // A provider forgets an idempotency key some time after its first use. So the engine keeps the earliest possible use of each key
 // that may be sent again: engine.Made.Since. Zero says that it is unknown, as in the rows of 0.7, and the dispatcher then assumes the worst.
+// The engine also keeps the life of the key (fate.Life), which holds after a roll-back to a release that states none.
 
 // firstUse returns Kept.since for the action of an op result.
 func (p *Pending) firstUse(x *record.ProgressOp) int64 {
@@ -21,6 +24,23 @@ func (p *Pending) firstUse(x *record.ProgressOp) int64 {
 		return 0
 	}
 	return since
+}
+
+// keyLifeAfter returns Kept.keyLife for the action of an op result, whose entry k may be nil.
+func (k *Kept) keyLifeAfter(x *record.ProgressOp) time.Duration {
+	if k == nil {
+		return x.KeyLife
+	}
+	return cmp.Or(x.KeyLife, k.keyLife)
+}
+
+// hasOldKey reports whether the next try of an action would come after the recorded life of its key.
+func hasOldKey(m engine.Made, now time.Time) bool {
+	if m.Next.After(now) {
+		now = m.Next
+	}
+	reliesOnKey := m.Doubt && m.Result == nil && m.Saved == nil
+	return reliesOnKey && fate.Life(m.KeyLife).IsOver(now.Sub(m.Since))
 }
 
 // earliestUse returns a time before which no repetition of p has begun an action.

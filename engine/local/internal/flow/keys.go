@@ -2,12 +2,12 @@ package flow
 
 import (
 	"slices"
-
-	"google.golang.org/protobuf/encoding/protowire"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
+	"google.golang.org/protobuf/encoding/protowire"
 )
 
 // One name has at most one standing effect (docs/internals/books.md, rule 1). So when a caller makes a failed call
@@ -26,12 +26,13 @@ import (
 
 // keyFact is what is known of the key of one action, or of the keys below one call made once. It is never changed.
 type keyFact struct {
-	key   engine.ID // the action's last key, or Request.Keys of the call; all keys of one name are SameCall
-	name  string    // the name of the action, or the method of the call
-	state keyState
-	doubt bool   // a try of the action, or of one below the call, has had no answer
-	saved []byte // the progress of the action: see engine.Made.Saved
-	since int64  // see keyages.go
+	key     engine.ID // the action's last key, or Request.Keys of the call; all keys of one name are SameCall
+	name    string    // the name of the action, or the method of the call
+	state   keyState
+	doubt   bool          // a try of the action, or of one below the call, has had no answer
+	saved   []byte        // the progress of the action: see engine.Made.Saved
+	since   int64         // see keyages.go
+	keyLife time.Duration // likewise
 	// atMostOnce is true for such an action. Saved then has its value.
 	atMostOnce bool
 
@@ -76,7 +77,7 @@ func (x *keyFact) next() engine.ID {
 }
 
 func (k *Kept) fact() keyFact {
-	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved, since: k.since, atMostOnce: k.atMostOnce}
+	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved, since: k.since, keyLife: k.keyLife, atMostOnce: k.atMostOnce}
 	if k.atMostOnce && k.succeeded() {
 		x.saved = k.Outcome.Value
 	}
@@ -360,6 +361,7 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		w.Uint(16, x.input)
 		w.Bytes(19, x.saved)
 		w.Uint(30, uint64(x.since))
+		w.Uint(100, uint64(x.keyLife))
 		w.Flag(32, x.rejoins)
 		w.Flag(33, x.atMostOnce)
 		if x.link != nil {
@@ -441,6 +443,8 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.saved = d.Bytes()
 		case 30:
 			x.since = int64(d.Num)
+		case 100:
+			x.keyLife = time.Duration(d.Num)
 		case 31:
 			x.result = &engine.Outcome{}
 			x.result.Failure, d.Err = record.DecodeFailure(d.Body, 0)

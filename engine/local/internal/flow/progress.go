@@ -175,7 +175,8 @@ func needsRecord(old *Kept, x *record.ProgressOp) bool {
 	case x.SavesProgress():
 		return old.Outcome == nil && !bytes.Equal(old.saved, x.Out.Value)
 	case x.Kind == record.Unanswered:
-		return old.Outcome == nil && (!old.doubt || old.unreplied != nanosOf(x.Unreplied))
+		hasNews := !old.doubt || old.unreplied != nanosOf(x.Unreplied) || old.keyLife != old.keyLifeAfter(x)
+		return old.Outcome == nil && hasNews
 	}
 	return old.doubt || old.Outcome == nil
 }

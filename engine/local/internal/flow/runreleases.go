@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
@@ -39,17 +41,32 @@ func (p *Pending) TriedReleases() []TriedRelease {
 	return p.owed.tried
 }
 
-// FittingRelease returns the release that has continued a run last, or else the one that has sent it.
-func (p *Pending) FittingRelease() string {
-	for _, t := range slices.Backward(p.TriedReleases()) {
+// FittingRelease returns the release that has continued a run last. If each such release has stopped the run since, it returns one that has
+// only met a bug, or else the sender's release if that has hosted the workflow, or else the release that has begun the run.
+func (p *Pending) FittingRelease(known Releases) string {
+	return p.fittingAmong(p.TriedReleases(), known).Stated()
+}
+
+func (p *Pending) fittingAmong(tried []TriedRelease, known Releases) TriedRelease {
+	_, begunBy := p.labelsAndRelease()
+	first, withBug := TriedRelease{Version: begunBy}, TriedRelease{}
+	for _, t := range slices.Backward(tried) {
 		if !t.Differs {
-			return t.Stated()
+			return t
 		}
+		if t.HasBug {
+			withBug = cmp.Or(withBug, t)
+		}
+		first.Differs = first.Differs || t.Version == begunBy
 	}
-	if _, begunBy := p.labelsAndRelease(); len(p.Keeps) > 0 && !p.differsOn(begunBy) || p.Request.Release == "" {
-		return begunBy
+	switch sender := p.Request.Release; {
+	case len(p.Keeps) > 0 && !first.Differs:
+	case withBug.HasBug:
+		return withBug
+	case slices.Contains(known.Hosting(p.Request.Actor.Type), sender):
+		return TriedRelease{Version: sender, Differs: slices.ContainsFunc(tried, func(t TriedRelease) bool { return t.Version == sender })}
 	}
-	return p.Request.Release
+	return first
 }
 
 // sessionMark begins the name of a session that counts as a release. Such names sort by the numbers of their sessions.
@@ -116,9 +133,14 @@ func (t TriedRelease) op(run engine.ID) *record.ProgressOp {
 
 // noteTried applies that op. The row is touched already.
 func (p *Pending) noteTried(x *record.ProgressOp) {
-	others := slices.DeleteFunc(slices.Clone(p.TriedReleases()), func(t TriedRelease) bool { return t.Version == x.Name })
-	others = others[max(0, len(others)-mostReleases):]
-	p.owing().tried = append(others, TriedRelease{Version: x.Name, Differs: x.Workflow == record.DiffersOn, Step: x.Method, HasBug: x.Attempt == bugMark})
+	tried := p.triedWith(TriedRelease{Version: x.Name, Differs: x.Workflow == record.DiffersOn, Step: x.Method, HasBug: x.Attempt == bugMark})
+	p.owing().tried = tried
+}
+
+// triedWith returns a copy of TriedReleases with a new verdict on one release.
+func (p *Pending) triedWith(latest TriedRelease) []TriedRelease {
+	others := slices.DeleteFunc(slices.Clone(p.TriedReleases()), func(t TriedRelease) bool { return t.Version == latest.Version })
+	return append(others[max(0, len(others)-mostReleases):], latest)
 }
 
 // forgetTried is called at a tail call, which begins a new record. The row is touched already.
@@ -244,8 +266,13 @@ func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
 	if _, differs := why.DiffersAt(); !differs || !f.differs(p, why) || !p.Request.IsRun() {
 		return why
 	}
-	if fitting := p.FittingRelease(); fitting != "" && fitting != p.Component.Version && !p.differsOn(fitting) && !f.Releases.bars(fitting) {
-		return why.Fitting(fitting)
+	present := TriedRelease{Version: p.releaseOf(p.Component), Differs: true}
+	switch fitting := p.fittingAmong(p.triedWith(present), f.Releases); {
+	case fitting.Stated() == "":
+	case fitting.HasBug:
+		return errmark.FitsWithBug.Put(why.Fitting(fitting.Version))
+	case !fitting.Differs && !f.Releases.bars(fitting.Version):
+		return why.Fitting(fitting.Version)
 	}
 	return why
 }

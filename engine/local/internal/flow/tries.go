@@ -101,7 +101,7 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 		return
 	}
 	if p.idle = 0; x.Kind != record.Answered || p.passesKeysOn() {
-		k.since = p.firstUse(x)
+		k.since, k.keyLife = p.firstUse(x), p.KeptOf(x.ID).keyLifeAfter(x)
 	}
 	switch x.Kind {
 	case record.Sleeps:

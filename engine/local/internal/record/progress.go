@@ -36,6 +36,7 @@ type ProgressOp struct {
 	NotDone    bool
 	AtMostOnce bool
 	Unreplied  time.Time
+	KeyLife    time.Duration
 	Attempt    uint32 // the attempt that sleeps, rests or announces
 }
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 )
 
@@ -45,7 +47,7 @@ func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x
 // ResultOp returns the op for a result of an invocation.
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
-	x.Streak, x.OnRelease, x.Since = r.Streak, r.OnRelease, r.Since
+	x.Streak, x.OnRelease, x.Since, x.KeyLife = r.Streak, r.OnRelease, r.Since, r.KeyLife
 	x.NotDone, x.AtMostOnce, x.Unreplied = r.NotDone, r.AtMostOnce, r.Unreplied
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
@@ -108,6 +110,7 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Flag(26, x.NotDone)
 	w.Flag(27, x.AtMostOnce)
 	w.Time(28, x.Unreplied)
+	w.Uint(29, protowire.EncodeZigZag(int64(x.KeyLife)))
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -139,5 +142,7 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 		x.AtMostOnce = d.Num != 0
 	case 28:
 		x.Unreplied = d.Time()
+	case 29:
+		x.KeyLife = time.Duration(protowire.DecodeZigZag(d.Num))
 	}
 }

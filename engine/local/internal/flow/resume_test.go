@@ -1,0 +1,42 @@
+package flow
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// parkedRun returns a run that a bug has parked behind some actions, of which the first was refused.
+func parkedRun(steps int) *Pending {
+	p := &Pending{Request: &engine.Request{Method: engine.WorkflowMethod, Keyed: true, Step: 1}, Status: Parked}
+	p.owing().edition, p.End = 2, &record.Ending{Outcome: &engine.Outcome{Failure: &engine.Failure{Kind: engine.FailurePanic}}}
+	trail := p.Trail()
+	for i := range steps {
+		s, _ := trail.Begin(replay.ActionWithInput, "charge", replay.Input{}.With(fmt.Append(nil, i)))
+		k, wait, end := Kept{ID: s.FirstID(0, p.Request), name: s.Unique, kind: keptAction, Outcome: &engine.Outcome{}}, &replay.Wait{}, replay.End{}
+		if i == 0 {
+			k.Outcome.Failure, end = &engine.Failure{Code: "declined"}, replay.End{How: replay.Refused, Refusal: k.ID}
+		}
+		trail.Open(wait, s)
+		trail.End(wait, end)
+		_, _ = trail.Next(replay.Idle, atDay2)
+		page, _ := trail.CutPage()
+		p.Keeps = append(p.Keeps, k, Kept{ID: page.ID, Outcome: &page.Outcome, kind: keptRead})
+	}
+	p.indexKeeps()
+	return p
+}
+
+// BenchmarkResume measures the planning that holds the engine's mutex.
+func BenchmarkResume(b *testing.B) {
+	p, f := parkedRun(9000), &Flow{}
+	f.Now = atDay2
+	for b.Loop() {
+		if plan, err := f.WriteResume(&record.Encoder{}, p, ""); err != nil || len(plan.Stay) != 1 {
+			b.Fatal("the refusal does not stay:", err)
+		}
+	}
+}
