@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/local/internal/views"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/repair"
 )
 
 // operator gives the abilities of an operator. Its methods wait for commits without the
@@ -269,6 +270,10 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 	if a != "" {
 		o.e.awaitVerdict(ctx, id)
 	}
+	var decoded *repair.Record
+	if o.e.mu.read(func() { decoded = o.e.mu.flow.FactsOfLongRun(id) }); decoded != nil {
+		decoded.Decode()
+	}
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchWithCallers(id)
 		if byRelease := o.e.mu.resumed.take(id, o.e.set.Now()); byRelease && p == nil && err == nil {
@@ -292,7 +297,7 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		if _, err := flow.WriteClearProgress(w, p, engine.ClearProgressOf(ctx)); err != nil {
 			return 0, err
 		}
-		plan, err := f.WriteResume(w, p, a)
+		plan, err := f.WriteResume(w, p, a, decoded)
 		if err != nil {
 			return 0, err
 		}

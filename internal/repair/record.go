@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -201,6 +202,20 @@ func (r *Record) Trail() *replay.Run {
 		})
 	}
 	return r.trail
+}
+
+// Decode does the longer part of planning a resume, for a caller that holds no lock yet.
+func (r *Record) Decode() { r.final = r.findFinalRefusals() }
+
+// Reuse takes over what an earlier record has decoded, if the facts are still the same. The earlier record may be nil.
+func (r *Record) Reuse(earlier *Record) {
+	if earlier == nil || !slices.Equal(r.Results, earlier.Results) {
+		return
+	}
+	present := *r
+	if present.Results, present.derived = earlier.Results, earlier.derived; reflect.DeepEqual(&present, earlier) {
+		*r = present
+	}
 }
 
 // hasTrail is false for a method, and for a run of format 42.

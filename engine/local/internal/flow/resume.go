@@ -23,9 +23,22 @@ func (p *Pending) StayAtResume() []engine.ID { return p.planFor(repair.Resume).S
 // StayOnRelease returns the entries of a parked run that neither a new release nor a settlement renews.
 func (p *Pending) StayOnRelease() []engine.ID { return p.planFor(repair.Release).Stay }
 
+// longRun is the number of entries from which the trail of a run is decoded without the engine's mutex.
+const longRun = 256
+
+// FactsOfLongRun returns the record of such a run if it is stopped and in memory, and otherwise nil.
+func (f *Flow) FactsOfLongRun(id engine.ID) *repair.Record {
+	if p := f.Requests[id]; p != nil && p.awaitsOperator() && len(p.Keeps) >= longRun {
+		return p.Facts()
+	}
+	return nil
+}
+
 // WriteResume plans an operator's resume with a decision, which may be empty, and adds the plan's notes to the record of that resume.
-func (f *Flow) WriteResume(w *record.Encoder, p *Pending, a engine.Acceptance) (*repair.Plan, error) {
+// Decoded is an earlier result of FactsOfLongRun.
+func (f *Flow) WriteResume(w *record.Encoder, p *Pending, a engine.Acceptance, decoded *repair.Record) (*repair.Plan, error) {
 	facts := p.Facts()
+	facts.Reuse(decoded)
 	facts.HasPatientHost = slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return o.Patient })
 	plan, err := repair.Decide(facts, repair.Act{Verb: repair.Resume, Accept: a})
 	if err != nil {

@@ -30,12 +30,33 @@ func parkedRun(steps int) *Pending {
 	return p
 }
 
+func TestADecodedRecordServesOnlyForTheSameFacts(t *testing.T) {
+	for name, change := range map[string]func(*Pending){
+		"nothing":  func(*Pending) {},
+		"a result": func(p *Pending) { p.Keeps[0].again = true },
+		"a callee": func(p *Pending) { p.learn(doubtBelow) },
+	} {
+		p := parkedRun(3)
+		decoded := p.Facts()
+		decoded.Decode()
+		change(p)
+		facts := p.Facts()
+		if facts.Reuse(decoded); (facts.Trail() == decoded.Trail()) != (name == "nothing") {
+			t.Errorf("after a change of %s, the reuse is wrong", name)
+		}
+	}
+}
+
 // BenchmarkResume measures the planning that holds the engine's mutex.
 func BenchmarkResume(b *testing.B) {
 	p, f := parkedRun(9000), &Flow{}
 	f.Now = atDay2
 	for b.Loop() {
-		if plan, err := f.WriteResume(&record.Encoder{}, p, ""); err != nil || len(plan.Stay) != 1 {
+		decoded := p.Facts()
+		b.StopTimer()
+		decoded.Decode()
+		b.StartTimer()
+		if plan, err := f.WriteResume(&record.Encoder{}, p, "", decoded); err != nil || len(plan.Stay) != 1 {
 			b.Fatal("the refusal does not stay:", err)
 		}
 	}
