@@ -50,7 +50,7 @@ func (a *action) failureOf(err error) *engine.Failure {
 func errorTypeName(t reflect.Type) string { return t.String() }
 
 func (e *AppError) returned() (list []returnedError) {
-	if e.Message == returnedErrors {
+	if e.Code == "" && e.Message == returnedErrors {
 		_ = json.Unmarshal(e.Detail, &list) // a shortened failure has lost the list
 	}
 	return list

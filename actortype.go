@@ -71,10 +71,10 @@ func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
 			return dispatch.Result{Retry: r}
 		}
 	}
+	f := failureOf(err).From(errcodec.StepsOf(err)...)
 	if isFinal(err) {
-		return dispatch.Result{Failure: errmark.Declared(failureOf(err))}
+		return dispatch.Result{Failure: errmark.Declared(f)}
 	}
-	f := failureOf(err)
 	isOwn := !errors.As(err, new(*AppError)) && f.Causes == nil
 	return dispatch.Result{Failure: f, IsPlain: isOwn && f.Kind == engine.FailureApp && f.Code == ""}
 }

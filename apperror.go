@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/errcodec"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
@@ -84,8 +85,21 @@ func RegisterErrorType[E error](code string) {
 	}})
 }
 
-func failureOf(err error) *engine.Failure { return errorCodec.FailureOf(err) }
-func errorOf(f *engine.Failure) error     { return errorCodec.ErrorOf(f) }
+func failureOf(err error) *engine.Failure { return errmark.Escaped(errorCodec.FailureOf(err)) }
+
+// errorOf returns a new error, for which errcodec.StepsOf returns the steps of f.
+func errorOf(f *engine.Failure) error {
+	err := errorCodec.ErrorOf(f)
+	switch e := err.(type) { //nolint:errorlint // the code gets the outermost error
+	case *AppError:
+		errcodec.NoteSteps(e, f.Steps())
+	case *PanicError:
+		errcodec.NoteSteps(e, f.Steps())
+	case *Error:
+		errcodec.NoteSteps(e, f.Steps())
+	}
+	return err
+}
 
 var errorCodec = errcodec.Codec{
 	Encode: func(err error) (*engine.Failure, []error) {

@@ -28,6 +28,8 @@ type Failure struct {
 	Invocation, Actor, Method string
 	// Causes are the registered errors that this one wraps or joins.
 	Causes []*Failure
+	// Source is nil if it is unknown, as in all that release 0.8 has recorded or passed on. Users do not see it.
+	Source *Source `cbor:",omitempty" json:"-"`
 }
 
 // Fail returns a failure with one of Pawl's codes.
@@ -37,6 +39,13 @@ func Fail(code Code, message string) *Failure {
 
 // Is reports whether f is an error of Pawl with a code.
 func (f *Failure) Is(code Code) bool { return f.Kind == FailurePawl && f.Code == string(code) }
+
+// IsConstant reports whether f, which may be nil, is a constant failure of Pawl. An error of the application with the same text has
+// another kind, and a cancel with that text as its reason names its invocation.
+func (f *Failure) IsConstant(constant *Failure) bool {
+	isOfPawl := f != nil && f.Is(Code(constant.Code))
+	return isOfPawl && f.Invocation == "" && f.Message == constant.Message
+}
 
 // Temporary reports whether f is an error of Pawl that the request itself has not caused.
 func (f *Failure) Temporary() bool { return f.Kind == FailurePawl && Code(f.Code).Retryable() }

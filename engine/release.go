@@ -19,6 +19,16 @@ func (f *Failure) Differing(step string) *Failure {
 	return &marked
 }
 
+// DifferingAt is Differing for a known step. The description tells that step from the others with its name.
+func (f *Failure) DifferingAt(step, description string) *Failure {
+	return f.Because(Fail(CodeReplayDiffers, beginning(step, NameLimit)).From(Derive(CodeReplayDiffers, description)))
+}
+
+// DiffersExactlyAt reports whether DifferingAt has got a description.
+func (f *Failure) DiffersExactlyAt(description string) bool {
+	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.IsFrom(Derive(CodeReplayDiffers, description)) })
+}
+
 // DiffersAt reports whether f is the reason to park a run that another release might continue.
 func (f *Failure) DiffersAt() (step string, differs bool) {
 	for _, c := range f.Causes {

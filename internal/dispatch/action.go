@@ -102,7 +102,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 		return nil, err
 	}
 	a := &Action{
-		Kept: m.Result, attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
+		Kept: ofStep(m.ID, m.Result), attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
 		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
 		since: m.Since, recordedLife: m.KeyLife, announced: m.Tries > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
 	}

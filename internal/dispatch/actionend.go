@@ -183,6 +183,9 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	if r.Outcome = *o; r.Doubt || attempt.run == nil { // the repetition of a method also sends the key of a success again
 		r.KeyLife = a.keyLife()
 	}
+	if o.Failure != nil {
+		o.Failure = o.Failure.From(a.id) // see ofStep
+	}
 	results = append(results, r)
 	lazy := c.poster != nil && o.Failure == nil && !a.AtMostOnce
 	if lazy {

@@ -13,7 +13,7 @@ const keyInDoubt = "the key of the step in doubt"
 // KeyInDoubt returns the idempotency key of an agent's step that has failed in doubt, or "". If the model repeats the call of that tool,
 // its adapter sends this key again.
 func KeyInDoubt(f *engine.Failure) string {
-	if i := slices.IndexFunc(f.Causes, func(c *engine.Failure) bool { return c.Message == keyInDoubt }); i >= 0 {
+	if i := slices.IndexFunc(f.Causes, func(c *engine.Failure) bool { return c.Code == "" && c.Message == keyInDoubt }); i >= 0 {
 		return string(bytes.Trim(f.Causes[i].Detail, `"`))
 	}
 	return ""

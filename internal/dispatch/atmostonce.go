@@ -3,7 +3,6 @@ package dispatch
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -80,12 +79,12 @@ func (attempt *Attempt) retriesUnconfirmed(r *Retry) *engine.Failure {
 	if r == nil || r.Cause == nil {
 		return nil
 	}
-	cause := r.Cause.Error()
+	steps := stepsOf(r.Cause)
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
-	for _, m := range attempt.e.history {
-		if !m.unreached && m.hasError(errmark.Unconfirmed) && strings.Contains(cause, m.Result.Failure.Message) {
-			return attempt.awaitingSettlement(m.Result.Failure)
+	for _, id := range steps {
+		if m := attempt.e.history.find(id); m != nil && m.hasError(errmark.Unconfirmed) {
+			return attempt.awaitingSettlement(m.Result.Failure.From(id))
 		}
 	}
 	return nil

@@ -74,7 +74,7 @@ func (q *Question) Close() error {
 	q.step.Close()
 	r.setLost(q, false)
 	answer, _ := q.outcome()
-	recorded := answer != nil && answer.Failure != nil && answer.Failure.Message == engine.ClosedQuestion.Failure.Message
+	recorded := answer != nil && answer.Failure.IsConstant(engine.ClosedQuestion.Failure)
 	if !recorded { // before the record, so that no wait takes an answer that crosses it
 		attempt.e.history.note(engine.Made{ID: q.ID(), Result: &engine.ClosedQuestion, Failed: true, When: time.Now()})
 	}

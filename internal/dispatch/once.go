@@ -73,7 +73,7 @@ func (attempt *Attempt) releasedKeys() map[string]engine.ID {
 	if m := attempt.e.history.find(attempt.req.ID); m != nil && m.Result != nil && m.Result.Failure != nil {
 		for _, cause := range m.Result.Failure.Causes {
 			var listed map[string]engine.ID
-			if cause.Message == releasedKeysMessage && json.Unmarshal(cause.Detail, &listed) == nil { // a failure that was shortened has none
+			if cause.Is(engine.ErrOutcomeUnknown) && cause.Message == releasedKeysMessage && json.Unmarshal(cause.Detail, &listed) == nil { // a failure that was shortened has none
 				maps.Copy(keys, listed)
 			}
 		}

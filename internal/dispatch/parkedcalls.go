@@ -51,5 +51,5 @@ func stoppedWithCallee(f *engine.Failure) *engine.Failure {
 	if !f.Is(engine.ErrParked) {
 		return f
 	}
-	return &engine.Failure{Message: f.Text(), Causes: []*engine.Failure{f}}
+	return &engine.Failure{Message: f.Text(), Causes: []*engine.Failure{f}, Source: f.Source}
 }

@@ -147,7 +147,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 		g := attempt.progress.Load()
 		g.sawErrors = append(g.sawErrors, p.id)
 	}
-	return p.resp.Outcome, nil
+	return ofStep(p.id, p.resp.Outcome), nil
 }
 
 // unrenewed returns engine.Setback.Unseen.

@@ -265,7 +265,7 @@ func (attempt *Attempt) panicked(v any) Result {
 	}
 	log.Error(text, "actor", attempt.req.Actor, "method", attempt.req.Method,
 		"invocation", attempt.req.ID, "panic", f.Message, "stack", string(f.Detail))
-	return Result{Failure: f}
+	return Result{Failure: f.From(stepsOfPanic(p.Value)...)}
 }
 
 // exited deals with a method that called runtime.Goexit: its goroutine cannot

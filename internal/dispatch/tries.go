@@ -73,7 +73,7 @@ func (a *Action) park(cause *engine.Failure) error {
 func (a *Action) stop(why *engine.Failure) error {
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
-	a.attempt.stopToPark(why.Doubted())
+	a.attempt.stopToPark(why.From(a.id).Doubted())
 	return a.attempt.Check()
 }
 

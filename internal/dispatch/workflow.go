@@ -47,6 +47,7 @@ type Run struct {
 	unprovenStep string               // the name of that step
 	keptDoubt    *rehearsal.KeptDoubt // or at this patch or step: see rehearsal.KeptDoubt
 	differsAt    *string              // the step at which the replay differs, or nil
+	differing    *replay.Step         // that step, if more than its name is known
 	conflict     *replay.Conflict     // nil unless one is the reason
 	plan         *engine.AcceptPlan   // see workflow_proof.go
 	asksOperator bool                 // the run is parked for a decision that no other release would make
@@ -299,7 +300,7 @@ func (r *Run) Park(why error) {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	if s := r.replay.Last(); !r.attempt.over.Load() && (s == nil && r.attempt.e.d.FromNewer || s != nil && !s.IsNew()) {
-		r.differsAt = new(s.CommonName()) // a recorded value does not fit
+		r.differsAt, r.differing = new(s.CommonName()), s // a recorded value does not fit
 	}
 	r.halt(why)
 }
@@ -318,10 +319,13 @@ func (r *Run) conclude(end ending) {
 		fault := replay.FailedBefore(s, end.Failure)
 		if refused := r.replay.RefusedAfterGoingBack(); refused != nil && g.fault == nil && !isBug(end.Failure) {
 			fault, r.asksOperator = fault.Asking([]string{refused.CommonName()}), true
+			if len(fault.Steps()) == 0 { // the refusal may have led to an error of the code's own, and the operator is asked anyway
+				fault.Source = nil
+			}
 		}
 		g.fault = cmp.Or(g.fault, fault)
 	} else if s := r.skippedWait(end); s != nil {
-		g.fault, r.differsAt = replay.FailedBefore(s, end.Failure), new(s.CommonName())
+		g.fault, r.differsAt, r.differing = replay.FailedBefore(s, end.Failure), new(s.CommonName()), s
 	} else if err := r.replay.Finish(); err != nil {
 		r.noteDifference(err)
 		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, err.Error()))

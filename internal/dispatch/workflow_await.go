@@ -245,7 +245,7 @@ func (w *Awaiting) leave(got bool) {
 		case won:
 			q.taken, _ = q.outcome()
 			q.noteReceipt(true)
-			w.answers = append(w.answers, engine.Answered{Name: q.Name(), Outcome: *q.taken})
+			w.answers = append(w.answers, engine.Answered{Name: q.Name(), Outcome: *q.forCode(q.taken)})
 		case !got && !w.known && w.answers != nil: // the end has crossed the abandonment
 			q.noteReceipt(false)
 			q.taken = nil

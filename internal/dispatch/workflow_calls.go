@@ -77,7 +77,7 @@ func (r *Run) AwaitCall(p *Wait) Pending {
 			switch {
 			case err != nil, o.Failure == nil, p.step.HasRecordedEnd(), r.attempt.e.canceled() != nil:
 			case replay.LacksDeclaration(o.Failure): // each retry would park a further call
-				o, err = nil, r.attempt.parkAtCall(engine.Fail(engine.ErrBadState, o.Failure.Message))
+				o, err = nil, r.attempt.parkAtCall(engine.Fail(engine.ErrBadState, o.Failure.Message).From(p.id))
 			case o.Failure.UnsettledCall() != "":
 				o, err = nil, r.attempt.parkAtCall(engine.WaitsForSettlement(o.Failure.UnsettledCall()))
 			}
@@ -105,7 +105,7 @@ func (r *Run) awaitCall(ctx context.Context, p *Wait) (*engine.Outcome, error) {
 		select {
 		case r.callTurn <- struct{}{}:
 		case <-p.Settled():
-			return p.resp.Outcome, r.attempt.awaitCommitted()
+			return ofStep(p.id, p.resp.Outcome), r.attempt.awaitCommitted()
 		case <-ctx.Done():
 			return nil, p.unknown(context.Cause(ctx))
 		}
@@ -163,7 +163,7 @@ func (g *Reading) Await(read func(context.Context) (*engine.Outcome, error)) Pen
 			}
 			return end, err
 		})
-		return g.note.Result, err
+		return ofStep(g.note.ID, g.note.Result), err
 	}}
 }
 

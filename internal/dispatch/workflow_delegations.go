@@ -144,7 +144,7 @@ func (r *Run) parkForChoices(join engine.ID) {
 		return
 	}
 	r.asksOperator = true
-	r.attempt.stopToPark(engine.Fail(engine.ErrBadState, m.Result.Failure.Message).Asking(m.Result.Failure.Undeclared()))
+	r.attempt.stopToPark(engine.Fail(engine.ErrBadState, m.Result.Failure.Message).From(join).Asking(m.Result.Failure.Undeclared()))
 }
 
 // unheardJoins returns the joins whose answers the attempt does not have. The engine may have them.

@@ -181,12 +181,18 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	if s := r.replay.Unreached(); s != nil && r.differsAt == nil {
-		r.differsAt = new(s.CommonName())
+		r.differsAt, r.differing = new(s.CommonName()), s
 	}
 	if r.differsAt == nil || r.asksOperator {
 		return f
 	}
-	if f = f.Shortened(briefFailure / 2).Differing(*r.differsAt); r.plan != nil {
+	description := ""
+	if r.conflict != nil && r.conflict.Step != nil {
+		description = r.conflict.Step.String()
+	} else if r.differing != nil {
+		description = r.differing.String()
+	}
+	if f = f.Shortened(briefFailure/2).DifferingAt(*r.differsAt, description); r.plan != nil {
 		f = f.Planned(r.plan)
 	}
 	return f

@@ -65,7 +65,7 @@ func (r *Run) withResult(next replay.Upcoming) (u Upcoming, known bool) {
 		return u, next.Begins
 	}
 	if u.ID = m.ID; !next.Begins {
-		u.Result = m.Result
+		u.Result = ofStep(m.ID, m.Result)
 	}
 	return u, next.Begins || u.Result != nil
 }

@@ -27,6 +27,23 @@ const (
 	Spent Mark = "the attempts are used up"
 )
 
+var all = []Mark{Undeclared, Unconfirmed, Plain, Abandoned, Spent}
+
+func (m Mark) is(cause *engine.Failure) bool {
+	return cause.Message == string(m) && cause.Code == "" && len(cause.Detail) == 0
+}
+
+// Escaped returns an error of the application in a form that is no mark, also as the cause of another error. An error with the very
+// text of a mark gets the detail null.
+func Escaped(f *engine.Failure) *engine.Failure {
+	if !slices.ContainsFunc(all, func(m Mark) bool { return m.is(f) }) {
+		return f
+	}
+	escaped := *f
+	escaped.Detail = []byte("null")
+	return &escaped
+}
+
 // Put returns a copy of f with the mark.
 func (m Mark) Put(f *engine.Failure) *engine.Failure {
 	return f.Because(&engine.Failure{Message: string(m)})
@@ -34,7 +51,7 @@ func (m Mark) Put(f *engine.Failure) *engine.Failure {
 
 // IsOn reports whether f has the mark, or wraps such an error without declaring a code of its own.
 func (m Mark) IsOn(f *engine.Failure) bool {
-	return slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return c.Message == string(m) || f.Code == "" && m.IsOn(c) })
+	return slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return m.is(c) || f.Code == "" && m.IsOn(c) })
 }
 
 // Strip returns f, or a copy of it, for which IsOn is false.
@@ -45,7 +62,7 @@ func (m Mark) Strip(f *engine.Failure) *engine.Failure {
 	stripped := *f
 	stripped.Causes = nil
 	for _, c := range f.Causes {
-		if c.Message != string(m) {
+		if !m.is(c) {
 			stripped.Causes = append(stripped.Causes, m.Strip(c))
 		}
 	}

@@ -28,6 +28,8 @@ type Problem struct {
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Key         string `json:"key,omitempty"` // see dispatch.KeyInDoubt
 
+	Steps []string `json:"steps,omitempty"` // see abilitySources
+
 	verbatim string // of a refusal: Message with the reserved method of a workflow
 }
 
@@ -40,7 +42,7 @@ func errorf(code engine.Code, format string, args ...any) error {
 
 // failure returns p as it is recorded. An unexpected exception corresponds to a panic in Go.
 func (p *Problem) failure() *engine.Failure {
-	f := &engine.Failure{Code: p.Code, Message: p.Message, Detail: p.Detail}
+	f := errmark.Escaped(&engine.Failure{Code: p.Code, Message: p.Message, Detail: p.Detail})
 	switch {
 	case p.Pawl:
 		f = engine.Fail(engine.Code(p.Code), p.Message)
@@ -69,12 +71,33 @@ func (p *Problem) setback() *engine.Failure {
 	return cause.failure()
 }
 
+// abilitySources is an ability of the application. The error in its end has the member steps of all errors that it passes on (engine.Source).
+const abilitySources = "sources"
+
+// withSource returns the failure f of an end with the error p.
+func (l *link) withSource(f *engine.Failure, p *Problem) *engine.Failure {
+	if !l.can(abilitySources) {
+		return f
+	}
+	steps := make([]engine.ID, len(p.Steps))
+	for i, text := range p.Steps {
+		var err error
+		if steps[i], err = engine.ParseID(text); err != nil {
+			return f
+		}
+	}
+	return f.From(steps...)
+}
+
 // problemOf returns a failure for the application. An error that Go code has wrapped has the
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {
 	p := &Problem{Code: f.Code, Message: cmp.Or(f.Message, f.Code), Pawl: f.Kind == engine.FailurePawl, Unknown: f.InDoubt()}
 	p.Undeclared, p.Unconfirmed, p.Key = errmark.Undeclared.IsOn(f), errmark.Unconfirmed.IsOn(f), dispatch.KeyInDoubt(f)
-	if len(f.Causes) > 0 && f.Causes[0].Message == asThrown {
+	for _, id := range f.Steps() {
+		p.Steps = append(p.Steps, id.String())
+	}
+	if len(f.Causes) > 0 && f.Causes[0].Code == "" && f.Causes[0].Message == asThrown {
 		p.Thrown, _ = inline("", f.Causes[0].Detail) // as for Detail below
 	}
 	switch {

@@ -53,11 +53,11 @@ func (m *Message) limits() (uses []dispatch.Use) {
 func (r *run) failed(m *Message) dispatch.Result {
 	p := m.Error
 	if temporary := p.Pawl && engine.Code(p.Code).Retryable(); m.Retry || temporary {
-		if again := r.try.Retry(&dispatch.FailureError{Failure: p.setback()}, m.wait(), !temporary); again != nil {
+		if again := r.try.Retry(&dispatch.FailureError{Failure: r.l.withSource(p.setback(), p)}, m.wait(), !temporary); again != nil {
 			return dispatch.Result{Retry: again}
 		}
 	}
-	return dispatch.Result{Failure: p.failure()}
+	return dispatch.Result{Failure: r.l.withSource(p.failure(), p)}
 }
 
 // wait returns the time before the retry that m asks for; negative for that of the policy.

@@ -194,6 +194,6 @@ func FailedBefore(s *Step, cause *engine.Failure) *engine.Failure {
 	}
 	f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay has failed before %s, which an earlier attempt has reached: %s. "+
 		"Correct the code and resume the run, or skip the run to send its undos", step, cause.Text()))
-	f.Causes = []*engine.Failure{cause}
+	f.Causes, f.Source = []*engine.Failure{cause}, cause.Source
 	return f
 }

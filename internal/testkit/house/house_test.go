@@ -59,7 +59,7 @@ var arrows = map[string][]string{
 	"internal/structcopy":      {},
 	"internal/edition":         {},
 	"spec/workflow":            {"engine", "internal/replay", "spec/..."}, // it explores the real code
-	"internal/dispatch":        {"internal/errmark", "internal/fate", "internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
+	"internal/dispatch":        {"internal/errcodec", "internal/errmark", "internal/fate", "internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},

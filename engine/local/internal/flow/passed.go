@@ -2,7 +2,6 @@ package flow
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -79,7 +78,7 @@ func (f *Flow) hasLaterInLine(p *Pending) bool {
 // resumed and has not come to the call yet.
 func (f *Flow) callerStoppedAt(p *Pending) *Pending {
 	for _, id := range p.FormerCallers() {
-		c, call := f.Requests[id], p.Request.ID.String()
+		c, call := f.Requests[id], p.Request.ID
 		switch {
 		case c == nil:
 		case c.Status != Failed && f.awaitsCall(c, p):
@@ -95,8 +94,8 @@ func (f *Flow) callerStoppedAt(p *Pending) *Pending {
 	return nil
 }
 
-// namesCall reports whether a failure, which may be nil, or one of its causes has the id of a call.
-func namesCall(f *engine.Failure, call string) bool {
-	return f != nil && (f.Invocation == call || strings.Contains(f.Message, call) ||
+// namesCall reports whether a failure, which may be nil, or one of its causes comes from a call.
+func namesCall(f *engine.Failure, call engine.ID) bool {
+	return f != nil && (f.Invocation == call.String() || f.IsFrom(call) ||
 		slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return namesCall(c, call) }))
 }

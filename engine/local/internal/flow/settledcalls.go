@@ -28,7 +28,12 @@ func (f *Flow) awaitingRun(call *Pending) *Pending {
 
 // forgetTakenError lets the next repetition run again, after the stand-in p has given its caller the error of a settled call.
 func (f *Flow) forgetTakenError(p *Pending, x *record.Ending) {
-	if fact := p.earlier(); fact != nil && fact.result != nil && fact.result.Failure != nil && x.Outcome.Failure.Message == fact.result.Failure.Message {
+	fact := p.earlier()
+	if fact == nil || fact.result == nil || fact.result.Failure == nil {
+		return
+	}
+	// A stand-in runs no code, so any other error of it is one of Pawl, such as a cancel.
+	if given, kept := x.Outcome.Failure, fact.result.Failure; given.Kind == kept.Kind && given.Code == kept.Code {
 		taken := *fact
 		taken.result = nil
 		f.Rows.touch(p.Parent)

@@ -262,7 +262,7 @@ func differingStep(steps []TimedStep, failure *engine.Failure) (first *TimedStep
 		if name == "" || s.Name != name && s.step.CommonName() != name {
 			continue
 		}
-		if strings.Contains(failure.Message, s.step.String()) { // the cause has the name without its count
+		if failure.DiffersExactlyAt(s.step.String()) {
 			return s
 		}
 		if first == nil {

@@ -142,6 +142,11 @@ func (w *Encoder) Failure(n protowire.Number, f *engine.Failure) {
 	for _, c := range f.Causes {
 		w.Failure(8, c)
 	}
+	if steps := f.Steps(); len(steps) > 0 {
+		w.Bytes(105, PackIDs(steps))
+	} else if f.Source != nil {
+		w.Uint(106, 1)
+	}
 	w.Shut(at)
 }
 
@@ -237,6 +242,10 @@ func DecodeFailure(b []byte, depth int) (*engine.Failure, error) {
 				return nil, err
 			}
 			f.Causes = append(f.Causes, c)
+		case 105:
+			f.Source = &engine.Source{Steps: UnpackIDs(d.Body)}
+		case 106:
+			f.Source = &engine.Source{}
 		}
 	}
 	return f, d.Err

@@ -17,7 +17,7 @@ import (
 )
 
 func isErased(f *engine.Failure) bool {
-	return f != nil && f.Kind == flow.ErasedFailure.Kind && f.Message == flow.ErasedFailure.Message && f.Invocation == ""
+	return f.IsConstant(flow.ErasedFailure)
 }
 
 // Erased has the marks of the ledger in memory. It is safe for concurrent use.

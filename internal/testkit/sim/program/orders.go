@@ -64,7 +64,7 @@ func (t *trader) resultOf(f *engine.Failure, err error) dispatch.Result {
 		res.Retry.Unasked = true
 		return res
 	case f != nil:
-		return dispatch.Result{Failure: &engine.Failure{Code: refusalCode, Message: f.Text()}}
+		return dispatch.Result{Failure: &engine.Failure{Code: refusalCode, Message: f.Text(), Source: f.Source}}
 	}
 	return dispatch.Result{}
 }

@@ -52,8 +52,8 @@ type beside struct {
 	script int
 }
 
-func failed(message string) dispatch.Result {
-	return dispatch.Result{Failure: &engine.Failure{Message: message}}
+func failed(message string, steps ...engine.ID) dispatch.Result {
+	return dispatch.Result{Failure: (&engine.Failure{Message: message}).From(steps...)}
 }
 
 // again is how an attempt ends that cannot go on: its component has failed, or

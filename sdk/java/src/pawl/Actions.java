@@ -132,7 +132,7 @@ final class Actions {
     if (problem.has("unconfirmed")) throw new InDoubt(problem);
     // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
     if (problem.has("unknown") && !problem.has("pawl") && run.type().has(Rule.DECLARED_REFUSALS) && !answer.has("replays")) throw new InDoubt(problem);
-    Throwable e = exception(problem);
+    Throwable e = Sources.note(exception(problem), problem);
     if (problem.has("undeclared")) Errors.UNDECLARED.add(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);
     throw Unchecked.rethrow(Errors.inDoubt(e, problem.has("unknown")));
   }
@@ -148,6 +148,7 @@ final class Actions {
       return plain;
     }
     Throwable restored = thrown.restore(loader).orElse(null);
+    if (restored != null) Sources.note(restored, problem); // the code may take it out of its wrapper
     if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
     if (run.replay == null || input == null && !run.type().isChecked) return restored == null ? plain : new Failure(problem, restored);
     if (restored != null && !problem.has("stack") && run.type().has(Rule.DECLARED_REFUSALS)) Errors.REJECTIONS.add(restored);

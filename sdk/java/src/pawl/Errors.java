@@ -120,12 +120,12 @@ final class Errors {
 
   /** Returns the exception for an error. Its class is the recorded one, or one that the callee, which may be null, or the running actor knows. */
   static Exception exception(Message problem, ActorMethod callee) {
-    return inDoubt(make(problem, callee), problem.has("unknown"));
+    return inDoubt(Sources.note(make(problem, callee), problem), problem.has("unknown"));
   }
 
   /** Returns the error of an answer. A checked exception of the callee, which may be null, becomes a Failure with its code. */
   static Failure failure(Message problem, ActorMethod callee) {
-    return exception(problem, callee) instanceof Failure known ? known : inDoubt(new Failure(problem), problem.has("unknown"));
+    return exception(problem, callee) instanceof Failure known ? known : inDoubt(Sources.note(new Failure(problem), problem), problem.has("unknown"));
   }
 
   /** Returns the exception that the code gets for an error: since edition 2, one in doubt is no Failure. The callee may be null. */

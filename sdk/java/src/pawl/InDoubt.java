@@ -11,5 +11,6 @@ final class InDoubt extends RuntimeException {
     undeclared = problem.has("undeclared");
     unconfirmed = problem.has("unconfirmed");
     Errors.inDoubt(this, true);
+    Sources.note(this, problem);
   }
 }

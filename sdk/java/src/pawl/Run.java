@@ -208,7 +208,7 @@ final class Run implements Runnable {
       return success(value);
     } catch (Throwable e) {
       instance.rollBack();
-      return failure(Errors.unwrapped(e, method));
+      return failure(Errors.unwrapped(e, method), Sources.stepsOf(e));
     } finally {
       instance.guard.leave();
     }
@@ -243,9 +243,10 @@ final class Run implements Runnable {
     return m.line();
   }
 
-  private byte[] failure(Throwable e) {
+  private byte[] failure(Throwable e, List<Object> steps) {
     boolean noOutcome = over || e instanceof InterruptedException || e instanceof OutOfMemoryError;
     Message ending = noOutcome ? Errors.again(e) : Errors.ending(e, method);
+    ending.with("error", new Message().with(ending.<Message>get("error")).with("steps", steps));
     Backoff policy = method == null ? null : Layout.policy(method.reflected());
     if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own tries
     String where = link.where(e);

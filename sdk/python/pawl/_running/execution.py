@@ -12,6 +12,7 @@ from .._values.data import at
 from .._values.ending import ending
 from .._wire.errors import Failure, InDoubt, PawlError, Retry, meaning_of, outcome_unknown
 from .._wire.messages import Message
+from .._wire.sources import steps_of
 from .._wire.transport import Writer
 from .backoff import policy_of
 from .context import Context, context, hooked
@@ -109,7 +110,7 @@ class Execution(Run):
                 self._close_unawaited()
             elif isinstance(e, Exception) and not isinstance(e, Retry):
                 report_unread(self)
-            self._end(self._failure(meaning_of(e)), at_once=True)  # the loop may be about to stop
+            self._end(self._failure(meaning_of(e), steps_of(e)), at_once=True)  # the loop may be about to stop
             if not isinstance(e, Exception) and self.loop:
                 raise
         else:
@@ -193,7 +194,7 @@ class Execution(Run):
             return line_of(m)
         return self._state().commit(m, line_of)
 
-    def _failure(self, e: BaseException) -> bytes:
+    def _failure(self, e: BaseException, steps: list[str]) -> bytes:
         if self.instance.state:
             self.instance.state.roll_back()
         where = self.link.where(e)
@@ -203,7 +204,10 @@ class Execution(Run):
             where = where | {"retry": True}
         elif not (self.over or where or "dry" in self.message or isinstance(e, (Failure, InDoubt, Retry))):
             log_exception(self, e)
-        return line_of({"op": "end", "run": self.message["run"], **ending(e), **where})
+        end = ending(e)
+        if steps:
+            end["error"]["steps"] = steps
+        return line_of({"op": "end", "run": self.message["run"], **end, **where})
 
     def _selects(self, e: BaseException) -> bool:
         """Reports whether the method's policy tries an exception again. An action in doubt has had its own tries."""

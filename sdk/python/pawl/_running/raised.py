@@ -16,6 +16,7 @@ from .._wire.errors import (
     set_doubt,
 )
 from .._wire.messages import Message
+from .._wire.sources import STEPS
 from .edition import Rules
 from .misuse import log_once
 
@@ -37,6 +38,8 @@ def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exce
         vars(error)[UNCONFIRMED] = True
     if "key" in problem:
         vars(error)[KEY_IN_DOUBT] = problem["key"]
+    if "steps" in problem:
+        vars(error)[STEPS] = problem["steps"]
     return error
 
 

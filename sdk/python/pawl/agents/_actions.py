@@ -32,6 +32,7 @@ from .._wire.errors import (
     set_doubt,
 )
 from .._wire.messages import Message
+from .._wire.sources import STEPS, steps_of
 from ._errors import Raised, Stopped, error_in, form_of
 from ._identity import Identity, text_of_arguments
 from ._journal import Code, End, Journal
@@ -42,7 +43,7 @@ from ._steps import Callback, Shared, Step, running_step
 DEFAULT_POLICY = Backoff(attempts=8, first="500ms")
 STOPPED_TOOL = "The user stopped the turn before this tool had finished. It may or may not have taken effect."
 NO_FINISH_REASON = "the model's stream has ended without a finish reason"
-_MARKS = DOUBT, KEY_IN_DOUBT, UNDECLARED  # pass from the recorded Failure of a step to its exception
+_MARKS = DOUBT, KEY_IN_DOUBT, STEPS, UNDECLARED  # pass from the recorded Failure of a step to its exception
 
 Show = Callable[[str], None]
 Work = Callable[[], Awaitable[Any]]
@@ -186,6 +187,7 @@ class AgentActions:
         except Raised as recorded:
             if form := recorded.step_end().get("raised"):
                 set_doubt(error := error_in(form, exact=Rules.DECLARED_REFUSALS.holds()), outcome_unknown(given_up))
+                vars(error)[STEPS] = steps_of(given_up)
                 return error
         except InDoubt:  # a crash has cut the step off
             pass

@@ -17,6 +17,7 @@ import { isData } from '../values/data.js'
 import { hasRule } from '../wire/edition.js'
 import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Description } from '../wire/messages.js'
+import { fromSteps, stepsOf } from '../wire/sources.js'
 import { clearImmediate, setImmediate } from '../wire/timers.js'
 import { CallsInDoubt, type ToolCall } from './doubts.js'
 import { inputOf, type Identity } from './identity.js'
@@ -79,7 +80,7 @@ function checkAtMostOnce(tools: readonly string[], plainTools: readonly string[]
 /** Gives the exception of a step what the engine has said of its record. */
 function withMarksOf(failure: Raised | undefined, e: unknown): unknown {
   if (failure && problems.get(failure)?.undeclared) undeclaredOfAgents.add(Object(e))
-  return inDoubt(e, outcomeUnknown(failure))
+  return inDoubt(fromSteps(stepsOf(failure), e), outcomeUnknown(failure))
 }
 
 /** Says how the journal keeps the exception of a nested step, which is no action of its own. */

@@ -20,6 +20,7 @@ import type { State } from './state.js'
 import { logLine } from '../wire/logging.js'
 import { restored } from '../wire/marks.js'
 import { undoMethod, type Fields, type Fn, type Message } from '../wire/messages.js'
+import { stepsOf } from '../wire/sources.js'
 import { setImmediate } from '../wire/timers.js'
 
 /** An actor in memory. */
@@ -173,7 +174,7 @@ export class Execution extends Run {
     noteFailure(this, e)
     if (!again) this.#reportUnread()
     if (!again && !this.over && !this.message.dry && !this.message.rehearsal && !this.link.where) this.#logBug(e)
-    this.link.send({ op: 'end', run: this.message.run, error: problemOf(e), where: this.link.where?.(e), ...again })
+    this.link.send({ op: 'end', run: this.message.run, error: { ...problemOf(e), steps: stepsOf(thrown) }, where: this.link.where?.(e), ...again })
     this.link.ended(this)
   }
 

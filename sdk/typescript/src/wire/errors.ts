@@ -2,6 +2,7 @@ import { hasRule } from './edition.js'
 import { logOnce } from './logging.js'
 import { seconds, type Duration, type Problem } from './messages.js'
 import { isMinified } from './minified.js'
+import { fromSteps } from './sources.js'
 
 type FailureClass = Function & { code?: string }
 
@@ -128,7 +129,7 @@ export const problems = new WeakMap<object, Problem>()
 /** @internal */
 export function madeFrom<E extends object>(problem: Problem, e: E): E {
   problems.set(e, problem)
-  return e
+  return fromSteps(problem.steps, e)
 }
 
 /** @internal The exceptions of agents' steps that the engine has recorded as undeclared. */
@@ -179,7 +180,7 @@ export function meaningOf(e: unknown): unknown {
 }
 
 export function errorOf(p: Problem): Failure {
-  if (p.pawl) return inDoubt(new PawlError(p.code!, p.message), p.unknown)
+  if (p.pawl) return inDoubt(fromSteps(p.steps, new PawlError(p.code!, p.message)), p.unknown)
   if (p.unknown && !p.code && !p.stack && !p.thrown && hasRule('declaredRefusals')) return madeFrom(p, new InDoubt(p.message))
   const code = p.code ?? ''
   const e = inDoubt(new Failure(p.message, p.stack ? { cause: p.stack } : undefined), p.unknown)

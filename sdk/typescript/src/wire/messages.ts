@@ -31,6 +31,7 @@ export interface Problem {
   undeclared?: boolean // it parks the invocation if it escapes
   unconfirmed?: boolean // of an action that is at most once
   key?: string // of an agent's step that may have happened
+  steps?: string[] // from which it comes
 }
 
 /** How a try of an action has ended. */
