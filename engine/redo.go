@@ -48,6 +48,9 @@ type RedoPlan struct {
 	From string `json:"from,omitempty"`
 	// Why gives the reason if From is not the step that the operator has named.
 	Why string `json:"why,omitempty"`
+	// KeptRefusal names the last refusal that stays, if the run has failed with an error of its own. If the code makes that error from the
+	// refusal without wrapping it, only a redo from this step helps.
+	KeptRefusal string `json:"kept_refusal,omitempty"`
 	// Steps lists the steps that the redo changes, in their order.
 	Steps []RedoStep `json:"steps,omitempty"`
 	// Cleared lists the actions that lose their saved progress: see WithClearProgress.
@@ -69,6 +72,8 @@ type RedoStep struct {
 	Fate RedoFate `json:"fate"`
 	// Choose is set if Pawl cannot know whether the step should happen again. It is the name for RedoChoices.
 	Choose string `json:"choose,omitempty"`
+	// MayBeCause is true, with RedoAsks, for a failed step. The record does not say whether the run has failed with the error of that step.
+	MayBeCause bool `json:"may_be_cause,omitempty"`
 	// Missing is true if the deployed code has not come to the step in a dry pass, so that the step is unlikely to run again.
 	Missing bool `json:"missing,omitempty"`
 	// Overtaken is true for a parked call that goes on although later requests to its actor have passed it.

@@ -201,6 +201,10 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 		fmt.Fprintf(&b, ": from %s, since %s\n", cli.Visible(plan.From), plan.Why)
 	}
 	b.WriteString(describePlanSteps(plan.Steps, indent))
+	if name := plan.KeptRefusal; name != "" {
+		fmt.Fprintf(&b, "%s%s keeps its error, which the run has not passed on. If the run has failed because of that error, redo it with --from %s\n",
+			indent, cli.Visible(name), shell.Word(name))
+	}
 	for _, name := range plan.Cleared {
 		fmt.Fprintf(&b, "%sthe action %s loses its saved progress\n", indent, cli.Visible(name))
 	}
@@ -217,6 +221,9 @@ func describePlanSteps(steps []engine.RedoStep, indent string) string {
 		fate := fateWords[s.Fate]
 		if s.AtMostOnce {
 			fate = "may have happened, and is not tried again, since it must happen at most once"
+		}
+		if s.MayBeCause {
+			fate = "has failed, perhaps with the error of the run: repeat it only if no later step has taken its place"
 		}
 		if s.Missing {
 			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not come to it"

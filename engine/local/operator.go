@@ -75,7 +75,7 @@ func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force
 		reason = "canceled by an operator"
 	}
 	return o.end(ctx, id, func(p *flow.Pending) *engine.Outcome {
-		return &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, reason)}
+		return &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, flow.CancelReason(reason))}
 	}, force)
 }
 

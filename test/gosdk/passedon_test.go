@@ -130,3 +130,23 @@ func TestARedoAsksAboutASharedSentinel(t *testing.T) {
 		})
 	}
 }
+
+func TestARedoNamesTheRefusalThatTheCodeHasFlattened(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		s := &cardShop{}
+		id := s.fail(w, func(ctx context.Context) error {
+			if err := s.charge(ctx, "A"); err != nil {
+				return errors.New("pay: " + err.Error())
+			}
+			return nil
+		})
+		plan, err := w.Admin().PlanRedo(w.Context(), id, "")
+		if err != nil || plan.From != "" || plan.KeptRefusal != "charge#1" {
+			w.Fatalf("the plan is %+v, %v", plan, err)
+		}
+		wantNoError(w, w.Admin().Redo(w.Context(), id, plan.KeptRefusal, nil))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+		s.want(w, "A")
+	})
+}
