@@ -48,7 +48,7 @@ type RedoPlan struct {
 	From string `json:"from,omitempty"`
 	// Why gives the reason if From is not the step that the operator has named.
 	Why string `json:"why,omitempty"`
-	// KeptRefusal names the last refusal that stays, if the run has failed with an error of its own. If the code makes that error from the
+	// KeptRefusal names the last refusal that stays, if the error of a failed run names no step. If the code has made that error from the
 	// refusal without wrapping it, only a redo from this step helps.
 	KeptRefusal string `json:"kept_refusal,omitempty"`
 	// Steps lists the steps that the redo changes, in their order.

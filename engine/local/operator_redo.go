@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -170,10 +171,16 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 
 // checkDecided returns an error if a plan asks about a step.
 func checkDecided(plan *engine.RedoPlan) error {
-	if names := plan.Undecided(); names != nil {
+	if names := plan.Undecided(); names != nil && asksAboutCause(*plan) {
+		return fmt.Errorf("the record does not say with which error the run has failed, so these steps need a choice: %q. Pass --keep or --repeat for each", names)
+	} else if names != nil {
 		return fmt.Errorf("these steps have happened, and have neither an undo nor a declaration: %q. Pass --keep or --repeat for each", names)
 	}
 	return nil
+}
+
+func asksAboutCause(plan engine.RedoPlan) bool {
+	return slices.ContainsFunc(plan.Steps, func(s engine.RedoStep) bool { return s.MayBeCause }) || slices.ContainsFunc(plan.Children, asksAboutCause)
 }
 
 // reviews has the answers of the code by the rows of the runs, since a redo is planned twice.

@@ -43,7 +43,7 @@ func (x *redo) beginEarlier(from string) {
 		x.beginAtCleanUp()
 	}
 	if from == "" && x.plan.Strict {
-		x.moveTo("the run has failed with the error of this step", is(x.failedAt()))
+		x.beginAtCause()
 	}
 	x.moveTo("the run has passed on the error of this step", is(x.askedStall()))
 	x.moveTo("the deadline of the run has ended this step", x.isEndedByDeadline)

@@ -2,7 +2,6 @@ package repair
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
@@ -10,47 +9,70 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// carries reports whether the failure of a run is that of a step, or wraps it.
-func carries(run, step *engine.Failure) bool {
-	if run == nil || step == nil {
-		return false
+// link says whether the failure of a run passes on the error of a step. No message has a part in that (decision 224).
+type link int
+
+const (
+	notPassedOn link = iota
+	maybePassedOn
+	passedOn
+)
+
+// linkOf returns the link from the failure of a run to the error of a step, which has an id in engine.Source.
+func linkOf(why *engine.Failure, step engine.ID, f *engine.Failure) link {
+	switch {
+	case why.IsFrom(step):
+		return passedOn
+	case why == nil, len(why.Steps()) > 0:
+	case f.Is(engine.ErrCanceled): // the end of a run cancels its open steps
+	case f.Code != "" && resembles(why, f): // the code may have returned the sentinel that it has found in the error
+		return maybePassedOn
+	case why.Source == nil && mayWrap(why):
+		return maybePassedOn
 	}
-	return step.Message != "" && strings.Contains(run.Message, step.Message) ||
-		slices.ContainsFunc(run.Causes, func(cause *engine.Failure) bool { return carries(cause, step) })
+	return notPassedOn
 }
 
-// failedAt returns the step whose final refusal a failed run has passed on, or nil. Unless a redo begins there, the run fails again.
-func (r *Record) failedAt() (step *replay.Step) {
-	if r.Status != Failed && !r.asksForChoices() {
-		return nil
+// resembles reports whether a failure or one of its causes has the kind and the code of f, and names no other invocation.
+func resembles(why, f *engine.Failure) bool {
+	namesAnother := why.Invocation != "" && f.Invocation != "" && why.Invocation != f.Invocation
+	isAlike := why.Kind == f.Kind && why.Code == f.Code && !namesAnother
+	return isAlike || slices.ContainsFunc(why.Causes, func(c *engine.Failure) bool { return resembles(c, f) })
+}
+
+// mayWrap reports whether the application has made a failure or one of its causes.
+func mayWrap(why *engine.Failure) bool {
+	return why.Kind != engine.FailurePawl || slices.ContainsFunc(why.Causes, mayWrap)
+}
+
+// linkTo is linkOf for a step that has failed.
+func (s Step) linkTo(why *engine.Failure) link {
+	f, holder := s.Failure()
+	if holder.hasAnswers() {
+		return linkOf(why, holder.ID.AnswerOfDelegate(s.Unique), f)
 	}
-	for _, s := range r.Steps() {
-		switch f, holder := s.Failure(); {
-		case !carries(r.Why, f), r.Status == Parked && !r.isAskedAbout(s):
-		case !r.isFinal(holder):
-			return nil
-		default:
-			step = s.Step
-		}
-	}
-	return step
+	return linkOf(why, holder.ID, f)
 }
 
 // isPartOfStop reports whether the error of a step is no answer: the step is parked itself, or the parked run has passed on its bug.
-func (r *Record) isPartOfStop(f *engine.Failure) bool {
+func (r *Record) isPartOfStop(step engine.ID, f *engine.Failure) bool {
 	if _, hasPlainLink := f.ParkedCalls(); f.PassesParked() {
 		return !hasPlainLink
 	}
 	if f.Is(engine.CodeUndeclared) || replay.StopsRun(f) {
 		return true
 	}
-	return !r.Why.AwaitsRelease() && !isRefusal(f) && carries(r.Why, f)
+	if r.Why.AwaitsRelease() || isRefusal(f) {
+		return false
+	}
+	how := linkOf(r.Why, step, f)
+	return how == passedOn || how == maybePassedOn && resembles(r.Why, f) // a resume goes back over no effect, so it need not ask
 }
 
 // stoppedIn returns the delegates of a join whose errors are a part of the stop, and whether the join has other errors.
 func (r *Record) stoppedIn(join *Result) (names []string, hasRefusal bool) {
 	for _, a := range join.answers() {
-		if a.Failure != nil && r.isPartOfStop(a.Failure) {
+		if a.Failure != nil && r.isPartOfStop(join.ID.AnswerOfDelegate(a.Name), a.Failure) {
 			names = append(names, a.Name)
 		} else if a.Failure != nil {
 			hasRefusal = true

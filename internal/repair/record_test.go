@@ -1,7 +1,6 @@
 package repair
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -72,6 +71,9 @@ var runFacts = map[string]func(b *builder, text string){
 		var plan engine.AcceptPlan
 		b.check(json.Unmarshal([]byte(differences), &plan))
 		b.Status, b.Why = Parked, b.failureFor("").Differing("").Planned(&plan)
+	},
+	"its source": func(b *builder, source string) {
+		b.Why.Source = map[string]*engine.Source{"none": {}, "unknown": nil}[source]
 	},
 	"is being": func(b *builder, _ string) { b.IsEnding = true },
 	"follows":  func(b *builder, _ string) { b.Request.Step++ },
@@ -172,7 +174,7 @@ func (b *builder) addJoin(delegate *Result) {
 		answers := engine.EncodeAnswers([]engine.Answered{{Name: delegate.Name, Outcome: *delegate.Outcome}})
 		b.Results = append(b.Results, Result{ID: join, Kind: OfJoin, When: 1, Outcome: &engine.Outcome{Value: answers}})
 	}
-	wait, err := b.writer.Begin(replay.AllDelegates, "", replay.Input{})
+	wait, err := b.writer.Begin(replay.AllDelegates, join.String(), replay.Input{})
 	b.check(err)
 	b.end(wait, delegate, join)
 }
@@ -196,11 +198,18 @@ func (b *builder) end(s *replay.Step, k *Result, holder engine.ID) {
 }
 
 func (b *builder) fail(k *Result, f *engine.Failure) {
-	f.Message, k.Outcome = "<"+k.Name+">", &engine.Outcome{Failure: f}
+	f.Message, k.Outcome = "declined", &engine.Outcome{Failure: f}
 }
 
 func (b *builder) failureFor(reason string) *engine.Failure {
-	return cmp.Or(b.byName[reason].Result.Failure(), &engine.Failure{Message: reason})
+	switch s := b.byName[reason]; {
+	case !s.Result.failed():
+		return (&engine.Failure{Message: "declined"}).From()
+	case s.Kind == replay.Delegate:
+		return s.Result.Failure().From(replay.JoinID(engine.Derive("delegates", s.ID.String())).AnswerOfDelegate(s.Unique))
+	default:
+		return s.Result.Failure().From(s.ID)
+	}
 }
 
 func (b *builder) stop(status Status, why *engine.Failure) {

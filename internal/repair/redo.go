@@ -35,6 +35,9 @@ type redo struct {
 	first, named int
 	// isAmbiguous is true if the operator's name fits several steps, so that it overrides no declaration.
 	isAmbiguous bool
+	// suspects has the steps with whose errors the run may have failed, and which need a choice.
+	suspects         map[engine.ID]bool
+	namesKeptRefusal bool // see engine.RedoPlan.KeptRefusal
 
 	children map[*delegate]child
 	review   *replay.Review                // nil unless the deployed code has answered
@@ -82,6 +85,7 @@ func (o *order) planRun(r *Record, from string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	x.showPossibleCauses(fates)
 	x.listChanges(fates, resumes)
 	return x.plan, x.askAboutCalls()
 }

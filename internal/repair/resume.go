@@ -51,7 +51,7 @@ func (r *Record) isAnswer(k *Result, blocking map[engine.ID]bool) bool {
 	case !k.failed(), k.Doubt && !r.Why.AwaitsRelease():
 		return false
 	}
-	return !r.isPartOfStop(k.Failure())
+	return !r.isPartOfStop(k.ID, k.Failure())
 }
 
 // stayAtRejoin differs from stayAtResume in that an operator may have settled the actions of the call.

@@ -46,15 +46,19 @@ func (r *Record) stalls() (list []stall) {
 }
 
 // stalledAt returns the stalls at which a run stops for a reason. If steps have followed all of them, it returns the one whose error the run
-// has passed on all the same.
+// has passed on all the same, or else the last one that it may have passed on. The operator is asked about that stall.
 func (r *Record) stalledAt(why *engine.Failure) (_ []stall, isFollowed bool) {
 	all := slices.DeleteFunc(r.stalls(), func(s stall) bool { return s.holder.Renewed })
 	open := slices.DeleteFunc(slices.Clone(all), func(s stall) bool { return r.isFinal(s.holder) })
 	if len(open) > 0 || !why.PassesParked() {
 		return open, false
 	}
+	named, _ := why.ParkedCalls()
+	isNamed := engine.SetOf(named)
 	for _, s := range slices.Backward(all) {
-		if carries(why, s.failure) {
+		callees, _ := s.failure.ParkedCalls()
+		mayBeMeant := named == nil || slices.ContainsFunc(callees, func(id engine.ID) bool { return isNamed[id] }) // only Go passes on these ids
+		if s.linkTo(why) == passedOn || len(why.Steps()) == 0 && mayBeMeant {
 			return []stall{s}, true
 		}
 	}

@@ -159,7 +159,7 @@ func GroupPlans(plans []engine.RedoPlan) []RedoGroup {
 }
 
 func appendStepNames(names []string, plan *engine.RedoPlan) []string {
-	names = append(names, plan.From)
+	names = append(names, plan.From, plan.KeptRefusal)
 	for _, step := range plan.Steps {
 		if names = append(names, step.Name); step.Choose != "" && step.Choose != step.Name {
 			names = append(names, step.Choose)
@@ -178,6 +178,7 @@ func appendStepNames(names []string, plan *engine.RedoPlan) []string {
 func withPatterns(plan engine.RedoPlan, patterns map[string]string) engine.RedoPlan {
 	steps, children := plan.Steps, plan.Children
 	plan.From, plan.Steps, plan.Children = patterns[plan.From], nil, nil
+	plan.KeptRefusal = patterns[plan.KeptRefusal]
 	listed := map[string]bool{}
 	isRepeated := func(shape string) bool {
 		repeated := listed[shape] && strings.Contains(shape, "*")

@@ -29,6 +29,7 @@ func (p *Pending) Facts() *repair.Record {
 	}
 	for i := range p.Keeps {
 		r.Results[i] = p.Keeps[i].asResult()
+		r.Results[i].NotHappened = p.hasNotHappened(&p.Keeps[i])
 	}
 	for _, u := range p.Undos() {
 		r.Undos = append(r.Undos, repair.Undo{Request: u})
@@ -47,13 +48,17 @@ func (p *Pending) factsIn(origin engine.Origin) *repair.Record {
 	return r
 }
 
+// hasNotHappened reports whether an operator has settled an action in that way. An error of the action itself has no settlement.
+func (p *Pending) hasNotHappened(k *Kept) bool {
+	return k.failed() && k.Outcome.Failure.Message == notHappened && p.settlementOf(k.ID) != nil
+}
+
 func (k *Kept) asResult() repair.Result {
 	return repair.Result{
 		ID: k.ID, Name: k.name, Outcome: k.Outcome, When: k.when, Kind: resultKinds[k.kind],
 		Stands: k.stands(), Doubt: k.doubt, AtMostOnce: k.atMostOnce, UndoDropped: k.final,
-		Failing:     k.kind == keptAction && k.Outcome == nil && k.failing != nil,
-		Renewed:     k.again || k.kind == keptJoin && k.renewed,
-		NotHappened: k.failed() && k.Outcome.Failure.Message == notHappened,
+		Failing: k.kind == keptAction && k.Outcome == nil && k.failing != nil,
+		Renewed: k.again || k.kind == keptJoin && k.renewed,
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -233,7 +232,7 @@ func (p *Pending) stoppedAt(steps []TimedStep, open []*TimedStep, failure *engin
 		}
 	}
 	for i := len(steps) - 1; i >= 0; i-- {
-		if s := &steps[i]; s.Status == engine.StatusFailed && carries(failure, s.failure) {
+		if s := &steps[i]; s.Status == engine.StatusFailed && (s.isSourceOf(failure) || s.hasCodeOf(failure)) {
 			return []*TimedStep{s}
 		}
 	}
@@ -272,13 +271,15 @@ func differingStep(steps []TimedStep, failure *engine.Failure) (first *TimedStep
 	return first
 }
 
-// carries reports whether the failure of a run is that of a step, or wraps it.
-func carries(run, step *engine.Failure) bool {
-	if run == nil || step == nil {
-		return false
-	}
-	return step.Message != "" && strings.Contains(run.Message, step.Message) ||
-		slices.ContainsFunc(run.Causes, func(cause *engine.Failure) bool { return carries(cause, step) })
+// isSourceOf reports whether the failure of a run, which may be nil, passes on the error of the step.
+func (t *TimedStep) isSourceOf(run *engine.Failure) bool {
+	return run.IsFrom(t.Awaited) || t.step.Kind == replay.Delegate && run.IsFrom(t.Awaited.AnswerOfDelegate(t.Name))
+}
+
+// hasCodeOf reports whether such a failure names no step, as in release 0.8, and has the code of the step's error.
+func (t *TimedStep) hasCodeOf(run *engine.Failure) bool {
+	hasCode := run != nil && run.Code != "" && run.Code == t.failure.Code
+	return hasCode && len(run.Steps()) == 0
 }
 
 // IsSentAt reports whether the outcome of its invocation sends an undo.

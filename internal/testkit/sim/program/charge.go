@@ -68,7 +68,7 @@ func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
 		r.w.passesOn(r, f)
 		return &dispatch.Result{Failure: new(*f)}
 	case a.Pass: // as text, which says nothing of doubt
-		return new(failed("passed on by " + r.stamp.Key + ": " + failureText(f), f.Steps()...))
+		return new(failed("passed on by "+r.stamp.Key+": "+failureText(f), f.Steps()...))
 	}
 	return nil
 }
