@@ -27,7 +27,7 @@ const (
 	Spent Mark = "the attempts are used up"
 )
 
-var all = []Mark{Undeclared, Unconfirmed, Plain, Abandoned, Spent}
+var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, Abandoned, Spent}
 
 func (m Mark) is(cause *engine.Failure) bool {
 	return cause.Message == string(m) && cause.Code == "" && len(cause.Detail) == 0

@@ -54,7 +54,7 @@ def cards(how: str) -> None:
         try:
             raise first
         except Declined:
-            raise Rejected("the review has declined it")  # noqa: B904 - the context of an exception is not its cause
+            raise Rejected("the review has declined it")  # the context of an exception is not its cause
     if how == "second":
         raise second
     if sys.version_info >= (3, 11) and how == "group":
