@@ -1,11 +1,13 @@
 package repairs
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -27,28 +29,54 @@ type life struct {
 	id       engine.ID
 	acts     []string // of the operator, such as "resume"
 
+	detours   []string // that are still to be taken
+	passedBy  []string // the offers since the last detour
+	decisions []string // each advice and each plan
+
 	isGivenUp bool // the only redo would repeat a child that has succeeded
+	endsEarly bool // the operator has canceled or skipped a run
+}
+
+// setting determines a life.
+type setting struct {
+	edition int
+	seed    uint64
+	program block
+	words   *wording // nil for ownWords
+	detours []string // the offers that the operator follows instead of the advised act
+}
+
+func (s setting) String() string {
+	text, _ := json.Marshal(s.program)
+	return fmt.Sprintf("edition %d, detours %q: %s", s.edition, s.detours, text)
+}
+
+func live(t *testing.T, edition int, seed uint64, program block, repair func(*life)) {
+	t.Helper()
+	setting{edition: edition, seed: seed, program: program}.live(t, repair)
 }
 
 // live starts an order, and calls repair when it has stopped.
-func live(t *testing.T, edition int, seed uint64, program block, repair func(*life)) (acts []string) {
+func (s setting) live(t *testing.T, repair func(*life)) *life {
 	t.Helper()
-	l := &life{shop: shop{partner: newPartner(), edition: edition, isPatient: edition > 2 || seed%4 == 3}, program: program, random: rand.New(rand.NewPCG(seed, 2))}
+	words := cmp.Or(s.words, ownWords)
+	l := &life{program: s.program, detours: s.detours, random: rand.New(rand.NewPCG(s.seed, 2))}
+	l.shop = shop{partner: newPartner(words), words: words, edition: s.edition, isPatient: s.edition > 2 || s.seed%4 == 3}
 	var timeline string
 	pawltest.Run(t, func(w *pawltest.World) {
 		l.World = w
 		l.deploy()
-		l.id, _ = engine.ParseID(order.Start(w.Context(), "ann", task{Block: program}).ID())
+		l.id, _ = engine.ParseID(order.Start(w.Context(), "ann", task{Block: s.program}).ID())
 		l.wait()
 		if repair(l); *programs == 1 {
 			timeline = l.Timeline()
 		}
-	}, pawltest.Seed(seed))
+	}, pawltest.Seed(s.seed))
+	l.expect(len(l.detours) == 0, "the life has not come to the offers %q again", l.detours)
 	if p := l.partner; p.harm != nil {
-		text, _ := json.Marshal(program)
-		t.Errorf("seed %d: %s\n%s\n%s\n%s", seed, p.harm[0], text, strings.Join(p.log, "\n"), timeline)
+		t.Errorf("seed %d: %s\n%s\n%s\n%s", s.seed, p.harm[0], s, strings.Join(p.log, "\n"), timeline)
 	}
-	return l.acts
+	return l
 }
 
 func (l *life) wait() { l.Advance(time.Hour) }
@@ -97,6 +125,17 @@ func (l *life) parked() (list []engine.Info) {
 	return list
 }
 
+// isReported reports whether an open report names a step.
+func (l *life) isReported(name string) bool {
+	for _, x := range l.Pending() {
+		id, _ := engine.ParseID(x.ID)
+		if in := l.info(id); in.Request.IsReport() && strings.Contains(in.Why, strconv.Quote(name)) {
+			return true
+		}
+	}
+	return false
+}
+
 func (l *life) note(format string, args ...any) {
 	l.partner.with(func() { l.partner.log = append(l.partner.log, fmt.Sprintf(format, args...)) })
 }
@@ -126,12 +165,16 @@ func (l *life) judgeEffects(b block, isDone, ofOrder bool) {
 		case debit:
 			debits := string(pawltest.State(l.World, pawl.Actor[*clerk](x.name()))["Debits"])
 			l.expect(debits == "1" || debits == "" && !isDone, "%s has happened %q times", x.name(), debits)
-		case pay, mail:
+		case fallBack:
+			first, second := x.cards()
+			n = l.partner.count(first.name()) + l.partner.count(second.name())
+			l.expect(n == 1 || !isDone || l.isReported(second.name()), "%s is paid %d times", x.name(), n)
+		case pay, mail, migrate:
 			l.expect(n == 1 || !isDone, "%s stands %d times", x.name(), n)
-			l.expect(n == 0 || isDone || !ofOrder || x.Verb == mail, "%s is not refunded", x.name())
+			l.expect(n == 0 || isDone || !ofOrder || x.Verb != pay, "%s is not refunded", x.name())
 		}
 		for _, inner := range x.Blocks {
-			l.judgeEffects(inner, isDone, ofOrder && (x.Verb == server || x.Verb == branches))
+			l.judgeEffects(inner, isDone, ofOrder && (x.Verb == server || x.Verb == branches || x.Verb == loop))
 		}
 	}
 }

@@ -3,6 +3,7 @@ package repairs
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -19,12 +20,25 @@ const mostRepairs = 60
 
 // repairAll follows Pawl's advice until the order is done, and judges the world.
 func (l *life) repairAll() {
-	for i := 0; i < mostRepairs && l.partner.harm == nil && l.info(l.id).Status != engine.StatusDone; i++ {
+	for i := 0; i < mostRepairs && l.partner.harm == nil && !l.isOver(); i++ {
 		if l.repairOne(); l.isGivenUp {
 			return
 		}
 	}
-	l.judge(engine.StatusDone)
+	l.expect(l.isOver(), "the repairs lead in a circle: %s", l.info(l.id).Why)
+	l.judge(l.info(l.id).Status)
+}
+
+// isOver reports whether the order needs no further repair. Corrected code may come to its own end before any step that a cancel ends.
+func (l *life) isOver() bool {
+	status := l.info(l.id).Status
+	return status == engine.StatusDone || l.endsEarly && status.Over()
+}
+
+// endEarly is called before a cancel or a skip.
+func (l *life) endEarly() {
+	l.endsEarly = true
+	l.partner.with(func() { l.partner.hasFailed = true })
 }
 
 func (l *life) repairOne() {
@@ -65,8 +79,14 @@ func (l *life) follow(in *engine.Info) {
 		advice = &report.Advice{Act: report.Redo}
 	}
 	l.note("%v is %s, with the advice %s: %s", in.Request.Actor, in.Status, advice.Act, in.Why)
+	l.decisions = append(l.decisions, fmt.Sprintf("%v is %s at %v: %s %v", in.Request.Actor, in.Status, in.At, advice.Act, advice.Steps))
+	l.partner.with(func() { l.partner.hasFailed = l.endsEarly })
+	if o := l.chooseOffer(in, advice); o != nil {
+		l.acts = append(l.acts, o.name)
+		o.follow(l, in)
+		return
+	}
 	l.acts = append(l.acts, string(advice.Act))
-	l.partner.with(func() { l.partner.hasFailed = slices.Contains(l.acts, "cancel") })
 	switch advice.Act {
 	case report.Choose, report.Redo:
 		l.redo(id, "", advice.Steps)
@@ -77,9 +97,13 @@ func (l *life) follow(in *engine.Info) {
 	case report.Settle:
 		l.settle(in)
 	default:
-		l.planResume(id)
-		l.must(l.operator().Resume(ctx, id))
+		l.resume(in)
 	}
+}
+
+func (l *life) resume(in *engine.Info) {
+	l.planResume(in.Request.ID)
+	l.must(l.operator().Resume(context.Background(), in.Request.ID))
 }
 
 // rollBackWords deploys code that fits the mails which were sent in their first words.
@@ -122,7 +146,10 @@ var insists = regexp.MustCompile(`--repeat ["']?([^"', ]+)`)
 
 // redo answers the questions of a plan until it has none, and carries the plan out.
 func (l *life) redo(id engine.ID, from string, asked []string) {
-	var choices engine.RedoChoices
+	l.redoWith(id, from, engine.RedoChoices{}, asked)
+}
+
+func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, asked []string) {
 	for range 20 {
 		for _, name := range asked {
 			if mayRepeat(name) {
@@ -157,7 +184,9 @@ func (l *life) redo(id engine.ID, from string, asked []string) {
 // announce tells the partner what a plan foresees.
 func (l *life) announce(plan *engine.RedoPlan) {
 	text, _ := json.Marshal(plan.Steps)
-	l.note("the plan for %s from %q: %s", plan.Run, plan.From, text)
+	decision := fmt.Sprintf("the plan for %s from %q: %s", plan.Run, plan.From, text)
+	l.decisions = append(l.decisions, decision)
+	l.note("%s", decision)
 	l.partner.with(func() { l.announceSteps(plan.Steps) })
 	for i := range plan.Children {
 		l.announce(&plan.Children[i])

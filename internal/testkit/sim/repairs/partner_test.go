@@ -1,7 +1,6 @@
 package repairs
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -16,10 +15,10 @@ type request struct {
 	Text    string
 }
 
-var errUnavailable, errDeclined, errRejected = errors.New("status 503"), errors.New("declined"), errors.New("rejected")
-
 // partner is the world outside. It answers each key once.
 type partner struct {
+	words *wording
+
 	mu       sync.Mutex
 	answers  map[string]error  // by key
 	inputs   map[string]string // by key
@@ -29,13 +28,15 @@ type partner struct {
 
 	met, mended map[string]bool // the troubles and the bugs
 
-	repeats, undos map[string]int // that plans have announced
-	hasFailed      bool           // some code has returned an error since the last repair, which sends undos
+	repeats, undos map[string]int  // that plans have announced
+	corrected      map[string]bool // the mails that an operator sends again in new words
+	hasFailed      bool            // some code has returned an error since the last repair, which sends undos
 	log, harm      []string
 }
 
-func newPartner() *partner {
+func newPartner(words *wording) *partner {
 	return &partner{
+		words: words, corrected: map[string]bool{},
 		answers: map[string]error{}, inputs: map[string]string{}, keys: map[string]int{}, standing: map[string]string{}, servers: map[string]bool{},
 		met: map[string]bool{}, mended: map[string]bool{}, repeats: map[string]int{}, undos: map[string]int{},
 	}
@@ -72,17 +73,17 @@ func (p *partner) receive(key string, r request) (err error) {
 	answer, isKnown := p.answers[key]
 	switch {
 	case r.Trouble == down:
-		return errUnavailable
+		return p.words.unavailable
 	case isKnown:
 	case strings.HasPrefix(r.What, string(transfer)):
-		answer = errRejected
+		answer = p.words.rejected
 	case r.Trouble == declined:
-		answer = errDeclined
+		answer = p.words.declined
 	default:
 		p.carryOut(key, r)
 	}
 	if p.answers[key] = answer; r.Trouble == lost {
-		return errUnavailable
+		return p.words.unavailable
 	}
 	return answer
 }
@@ -120,7 +121,11 @@ func (p *partner) carryOut(key string, r request) {
 	case r.Server != "" && !hasFirewall:
 		p.wrong("%s has a server without a firewall", r.What)
 	}
-	if kind := verb(kindOf(r.What)); kind == pay || kind == mail {
+	if p.corrected[r.What] && r.Text != "" {
+		delete(p.corrected, r.What)
+		maps.DeleteFunc(p.standing, func(_, what string) bool { return what == r.What })
+	}
+	if !mayRepeat(r.What) {
 		if p.standing[key] = r.What; p.count(r.What) > 1 {
 			p.wrong("%s stands twice", r.What)
 		}

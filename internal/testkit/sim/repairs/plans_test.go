@@ -14,16 +14,25 @@ var (
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 )
 
+// forSeeds checks each random program. Three of five programs go on after errors.
+func forSeeds(t *testing.T, check func(*testing.T, setting)) {
+	for seed := *from; seed < *from+uint64(*programs); seed++ {
+		s := setting{edition: []int{2, 3, 3}[seed%3], seed: seed, program: randomProgram(seed)}
+		if seed%5 < 3 {
+			s.program = programWithHandlers(seed)
+		}
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { check(t, s) })
+	}
+}
+
 func TestPlans(t *testing.T) {
 	t.Parallel()
 	acts := map[string]int{}
-	for seed := *from; seed < *from+uint64(*programs); seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			for _, act := range live(t, []int{2, 3, 3}[seed%3], seed, randomProgram(seed), (*life).repairOrCancel) {
-				acts[act]++
-			}
-		})
-	}
+	forSeeds(t, func(t *testing.T, s setting) {
+		for _, act := range s.liveEachWay(t, (*life).repairOrCancel) {
+			acts[act]++
+		}
+	})
 	t.Logf("%d programs have needed these acts: %v", *programs, acts)
 }
 
@@ -52,7 +61,9 @@ func TestRareSeeds(t *testing.T) {
 // repairOrCancel cancels every sixth order that is parked after a few repairs.
 func (l *life) repairOrCancel() {
 	for range l.random.IntN(3) {
-		l.repairOne()
+		if !l.isOver() {
+			l.repairOne()
+		}
 	}
 	if in := l.info(l.id); l.random.IntN(6) != 0 || in.Status != engine.StatusParked || !in.GivenUp || in.Outcome.Failure.AcceptPlan() != nil {
 		l.repairAll()
@@ -64,13 +75,8 @@ func (l *life) repairOrCancel() {
 func (l *life) cancel() {
 	l.note("the operator cancels the order")
 	l.acts = append(l.acts, "cancel")
-	l.partner.with(func() { l.partner.hasFailed = true })
+	l.endEarly()
 	l.must(l.operator().Cancel(context.Background(), l.id, "", false))
 	l.wait()
-	for i := 0; i < mostRepairs && l.partner.harm == nil && !l.info(l.id).Status.Over(); i++ { // a bug keeps the code from its clean-up
-		l.repairOne()
-	}
-	end := l.info(l.id).Status // corrected code may come to its own end before any step that the cancel ends
-	l.expect(end.Over(), "the canceled order is %s", end)
-	l.judge(end)
+	l.repairAll() // a bug may keep the code from its clean-up
 }

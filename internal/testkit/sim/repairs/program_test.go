@@ -21,6 +21,14 @@ const (
 	batch    verb = "batch" // children, whose refused transfers are counted
 	branches verb = "branches"
 	server   verb = "server" // create, firewall, the block, work, and delete as a clean-up
+
+	loop     verb = "loop"     // goes on after the error of a block, and returns all errors at its end
+	migrate  verb = "migrate"  // must happen once
+	fallBack verb = "fallBack" // card A is declined, so card B pays
+	cardA    verb = "cardA"
+	cardB    verb = "cardB"
+	mistake  verb = "mistake" // a bug that returns a plain error
+	veto     verb = "veto"    // a bug that returns a declared error
 )
 
 // trouble lasts until the operator has removed its cause.
@@ -97,7 +105,9 @@ func (g *generator) step(v verb, depth int, inMethod bool) step {
 	g.steps++
 	s := step{ID: g.steps, Verb: v, Declares: uint8(g.IntN(16))}
 	switch v {
-	case pay:
+	case loop:
+		s.Blocks = g.rounds(s.Declares)
+	case pay, migrate:
 		s.Trouble = oneOf(g.Rand, "", "", "", "", down, lost, declined)
 	case mail:
 		s.Trouble = oneOf(g.Rand, "", "", "", down, lost, declined, reworded)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -15,19 +16,16 @@ const (
 	refund pawl.UndoFunc[request, pawl.None] = "refund"
 )
 
-func init() {
-	pawl.RegisterError("declined", errDeclined)
-	pawl.RegisterError("rejected", errRejected)
-}
-
 // shop is a release of the application, which interprets programs.
 type shop struct {
 	partner      *partner
+	words        *wording
 	mended       map[string]bool // nil in the first release
 	firstWords   map[string]bool // the mails whose new words are rolled back
 	edition      int
 	isPatient    bool
 	declaresOnce bool // the calls of methods are declared
+	declaresAll  bool
 }
 
 // task is the input of a run or a method.
@@ -65,10 +63,34 @@ func (c *clerk) Debit(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 func (s *shop) invoke(ctx context.Context, t task) (pawl.None, error) {
 	err := s.perform(ctx, t)
-	if errors.Is(err, errDeclined) || errors.Is(err, pawl.ErrCanceled) || t.Clerk != "" && errors.Is(err, pawl.ErrParked) {
+	if s.isFailure(err) || t.Clerk != "" && errors.Is(err, pawl.ErrParked) {
 		s.partner.with(func() { s.partner.hasFailed = true })
 	}
 	return pawl.None{}, err
+}
+
+// isFailure reports whether an error sends the undos of the invocation that returns it.
+func (s *shop) isFailure(err error) bool {
+	_, isMistake := errors.AsType[plainError](err)
+	return isMistake || slices.ContainsFunc([]error{s.words.declined, s.words.vetoed, pawl.ErrCanceled}, func(x error) bool { return errors.Is(err, x) })
+}
+
+type plainError string
+
+func (e plainError) Error() string { return string(e) }
+
+// meetBug returns the error of a bug, or panics, unless this release has mended the bug.
+func (s *shop) meetBug(x step) error {
+	s.partner.with(func() { s.partner.met[x.name()] = true })
+	switch {
+	case s.mended[x.name()]:
+		return nil
+	case x.Verb == mistake:
+		return plainError(s.words.say(x.name()))
+	case x.Verb == veto:
+		return s.words.vetoed
+	}
+	panic(s.words.say(x.name()))
 }
 
 func (s *shop) perform(ctx context.Context, t task) error {
@@ -91,16 +113,18 @@ func (s *shop) step(ctx context.Context, x step, t task) (err error) {
 	switch x.Verb {
 	case sleep:
 		return pawl.Sleep(ctx, x.name(), 30*time.Minute)
-	case bug:
-		if s.partner.with(func() { s.partner.met[x.name()] = true }); !s.mended[x.name()] {
-			panic(x.name())
-		}
+	case bug, mistake, veto:
+		return s.meetBug(x)
+	case loop:
+		return s.loop(ctx, x, inner)
+	case fallBack:
+		return s.fallBack(ctx, x, t.Server)
 	case debit:
 		_, err = pawl.Call(ctx, pawl.Actor[*clerk](x.name()), (*clerk).Debit, pawl.None{}, s.callOptions(x, t)...)
 	case call, tail, delegate:
 		return s.callClerk(ctx, x, t, inner)
 	case child:
-		_, err = startChild(ctx, x.name(), inner).Wait(ctx)
+		_, err = s.startChild(ctx, x.name(), inner).Wait(ctx)
 	case batch:
 		return s.batch(ctx, x, inner)
 	case branches:
@@ -125,7 +149,7 @@ func (s *shop) act(ctx context.Context, x step, server string) error {
 	switch {
 	case x.Verb == pay:
 		options = append(options, refund.Undo())
-	case x.Declares&1 == 0:
+	case !s.declares(x):
 	case mayRepeat(name):
 		options = append(options, pawl.RepeatStep)
 	default:
@@ -133,7 +157,7 @@ func (s *shop) act(ctx context.Context, x step, server string) error {
 	}
 	_, err := pawl.ActOn(ctx, name, func(ctx context.Context, r request) (pawl.None, error) {
 		err := s.partner.receive(pawl.StepID(ctx), r)
-		if err != nil && !errors.Is(err, errUnavailable) {
+		if err != nil && !errors.Is(err, s.words.unavailable) {
 			err = pawl.HoldsForKey(err)
 		}
 		return pawl.None{}, err
@@ -141,11 +165,24 @@ func (s *shop) act(ctx context.Context, x step, server string) error {
 	return err
 }
 
+func (s *shop) declares(x step) bool { return x.Declares&1 != 0 || s.declaresAll }
+
+// delegateOptions declares a delegate once an error has asked for that.
+func (s *shop) delegateOptions(name string) []pawl.TellOption {
+	switch {
+	case !s.declaresAll:
+		return nil
+	case mayRepeat(name):
+		return []pawl.TellOption{pawl.RepeatStep}
+	}
+	return []pawl.TellOption{pawl.KeepStep}
+}
+
 func (s *shop) callOptions(x step, t task) (options []pawl.CallOption) {
 	if t.Clerk != "" && x.Style != withoutOnce {
 		options = append(options, pawl.Once(x.name()))
 	}
-	if x.Declares&1 != 0 || t.Clerk != "" && s.declaresOnce {
+	if s.declares(x) || t.Clerk != "" && s.declaresOnce {
 		options = append(options, pawl.KeepStep)
 	}
 	return options
@@ -159,7 +196,7 @@ func (s *shop) callClerk(ctx context.Context, x step, t, inner task) (err error)
 	case tail:
 		_, err = pawl.TailCall(ctx, to, (*clerk).Work, inner)
 	case delegate:
-		_, err = pawl.Delegate(ctx, x.name(), to, (*clerk).Work, inner).Wait(ctx)
+		_, err = pawl.Delegate(ctx, x.name(), to, (*clerk).Work, inner, s.delegateOptions(x.name())...).Wait(ctx)
 	default:
 		_, err = pawl.Call(ctx, to, (*clerk).Work, inner, s.callOptions(x, t)...)
 	}
@@ -169,25 +206,25 @@ func (s *shop) callClerk(ctx context.Context, x step, t, inner task) (err error)
 	case x.Style == catches:
 		return nil
 	case x.Style == givesUp:
-		return errDeclined
+		return s.words.declined
 	case x.Style == logs:
 		_ = s.act(ctx, step{ID: x.ID, Verb: "log"}, "")
 	}
-	return fmt.Errorf("%s: %w", x.name(), err)
+	return s.words.wrap(x.name(), err)
 }
 
-func startChild(ctx context.Context, name string, t task) *pawl.Question[pawl.None] {
-	return pawl.Delegate(ctx, name, order.Ref(name), order.Run, t)
+func (s *shop) startChild(ctx context.Context, name string, t task) *pawl.Question[pawl.None] {
+	return pawl.Delegate(ctx, name, order.Ref(name), order.Run, t, s.delegateOptions(name)...)
 }
 
 func (s *shop) batch(ctx context.Context, x step, inner task) error {
 	var waits []func(context.Context) (pawl.None, error)
 	for i, b := range x.Blocks {
 		inner.Block = b
-		waits = append(waits, startChild(ctx, fmt.Sprint(x.name(), "-", i), inner).Wait)
+		waits = append(waits, s.startChild(ctx, fmt.Sprint(x.name(), "-", i), inner).Wait)
 	}
 	for _, wait := range waits {
-		if _, err := wait(ctx); err != nil && !errors.Is(err, errRejected) {
+		if _, err := wait(ctx); err != nil && !errors.Is(err, s.words.rejected) {
 			return err
 		}
 	}
@@ -219,7 +256,7 @@ func (s *shop) withServer(ctx context.Context, x step, mayBeAbandoned bool) erro
 		if !inChild {
 			return s.act(ctx, a, x.name())
 		}
-		_, err := startChild(ctx, a.name(), task{Block: block{a}, Server: x.name()}).Wait(ctx)
+		_, err := s.startChild(ctx, a.name(), task{Block: block{a}, Server: x.name()}).Wait(ctx)
 		return err
 	}
 	if x.Style == logs {

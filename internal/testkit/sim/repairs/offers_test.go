@@ -1,0 +1,125 @@
+package repairs
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
+)
+
+// offer is a command that an error or an advice names.
+type offer struct {
+	name    string
+	phrases []string // by which the operator recognizes it
+	follow  func(*life, *engine.Info)
+}
+
+var offers = []offer{
+	{"accept recorded", []string{"--accept recorded", "with its recorded results"}, (*life).acceptRecorded},
+	{"accept new", []string{"--accept new"}, (*life).acceptNew},
+	{"redo from the step", []string{"redo the run from this step", "redo the run from that step"}, (*life).redoFromStop},
+	{"roll back", []string{"Deploy code that fits", "Deploy a correction that fits"}, func(l *life, _ *engine.Info) { l.rollBackWords() }},
+	{"declare", []string{"declare those steps"}, (*life).declareAndResume},
+	{"settle instead", []string{"settle the action instead"}, (*life).settle},
+	{"cancel", []string{"or cancel it", "cancel the run"}, (*life).cancelRun},
+	{"skip", []string{"skip the run"}, (*life).skipRun},
+}
+
+// liveEachWay lives with the advised acts, and then once more for each other command that was offered in any of these lives.
+func (s setting) liveEachWay(t *testing.T, repair func(*life)) (acts []string) {
+	t.Helper()
+	known := map[string]bool{}
+	for open := []setting{s}; len(open) > 0 && !t.Failed(); open = open[1:] {
+		l := open[0].live(t, repair)
+		acts = append(acts, l.acts...)
+		for _, detour := range l.passedBy {
+			if !known[detour] {
+				known[detour], s.detours = true, append(slices.Clone(open[0].detours), detour)
+				open = append(open, s)
+			}
+		}
+	}
+	return acts
+}
+
+// takesDetour reports whether this life follows an offered command now. Otherwise a later life will.
+func (l *life) takesDetour(detour string) bool {
+	if len(l.detours) == 0 {
+		l.passedBy = append(l.passedBy, detour)
+	}
+	if len(l.detours) == 0 || l.detours[0] != detour {
+		return false
+	}
+	l.detours = l.detours[1:]
+	l.note("the operator follows the offer: %s", detour)
+	return true
+}
+
+// chooseOffer returns the offer that this life follows at a stop, or nil for the advised act.
+func (l *life) chooseOffer(in *engine.Info, advice *report.Advice) *offer {
+	text := in.Outcome.Failure.Message + advice.Text
+	for i, o := range offers {
+		isOffered := slices.ContainsFunc(o.phrases, func(phrase string) bool { return strings.Contains(text, phrase) })
+		if isOffered && l.takesDetour(fmt.Sprintf("%s for %v at %v", o.name, in.Request.Actor, in.At)) {
+			return &offers[i]
+		}
+	}
+	return nil
+}
+
+func (l *life) acceptRecorded(in *engine.Info) {
+	l.planResume(in.Request.ID)
+	l.must(l.operator().ResumeAccepting(context.Background(), in.Request.ID, engine.AcceptRecorded))
+}
+
+func (l *life) acceptNew(in *engine.Info) {
+	l.planResume(in.Request.ID)
+	for _, name := range l.wantNewWords(in) {
+		l.announceSteps([]engine.RedoStep{{Name: name, Fate: engine.RedoRepeat}})
+	}
+	l.must(l.operator().ResumeAccepting(context.Background(), in.Request.ID, engine.AcceptNew))
+}
+
+func (l *life) redoFromStop(in *engine.Info) {
+	l.redoWith(in.Request.ID, in.At[0], engine.RedoChoices{Repeat: l.wantNewWords(in)}, nil)
+}
+
+// wantNewWords returns the changed mails of a run, and lets each of them arrive once more in its new words.
+func (l *life) wantNewWords(in *engine.Info) (mails []string) {
+	plan := in.Outcome.Failure.AcceptPlan()
+	if plan == nil {
+		return nil
+	}
+	for _, name := range plan.Changed {
+		if verb(kindOf(name)) == mail {
+			mails = append(mails, name)
+			l.partner.with(func() { l.partner.corrected[name] = true })
+		}
+	}
+	return mails
+}
+
+func (l *life) declareAndResume(in *engine.Info) {
+	l.declaresAll = true
+	l.deploy()
+	for _, name := range in.Outcome.Failure.Undeclared() {
+		if mayRepeat(name) {
+			l.announceSteps([]engine.RedoStep{{Name: name, Fate: engine.RedoRepeat}})
+		}
+	}
+	l.resume(in)
+}
+
+func (l *life) cancelRun(in *engine.Info) {
+	l.endEarly()
+	l.must(l.operator().Cancel(context.Background(), in.Request.ID, "", false))
+}
+
+func (l *life) skipRun(in *engine.Info) {
+	l.endEarly()
+	l.must(l.operator().Skip(context.Background(), in.Request.ID))
+}
