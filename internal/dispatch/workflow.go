@@ -208,6 +208,8 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 	case errors.Is(err, replay.ErrMayReplace):
 		step := replay.Step{Kind: kind, Name: r.recordedName(kind, name)}
 		r.unproven, r.keptDoubt, err = true, &rehearsal.KeptDoubt{Step: rehearsal.Step{Kind: kind, Name: step.CommonName()}}, replay.ErrAgain
+	case errors.Is(err, replay.ErrOwnerUnjudged):
+		r.unproven, r.keptDoubt, err = true, &rehearsal.KeptDoubt{}, replay.ErrAgain
 	case errors.Is(err, replay.ErrUnproven):
 		r.unproven, r.unprovenStep, err = true, name, replay.ErrAgain
 	case err == nil:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -31,6 +32,7 @@ type proofs struct {
 	rolledBack []string
 	// heldPatches says for each judged patch whether it stays false: see rehearsal.KeptDoubt.
 	heldPatches map[string]bool
+	owners      map[int]replay.Owner // see replay.Run.FoundOwners
 }
 
 const (
@@ -43,7 +45,7 @@ const (
 
 // awaitProofs makes the replay of a run with a record wait for the judgement of its new steps. Component.mu is held.
 func (r *Run) awaitProofs() {
-	r.replay.Proven, r.replay.Turns = r.isProven, r.turns
+	r.replay.Proven, r.replay.Turns, r.replay.OwnerOf = r.isProven, r.turns, r.ownerOf
 	if p := r.attempt.e.proofs; p != nil {
 		if p.bypassed != nil {
 			r.replay.Bypass(p.bypassed.Number())
@@ -64,6 +66,14 @@ func (r *Run) isProven(kind replay.Kind, name string) bool {
 	return p != nil && (p.admitsAll || p.admitted[rehearsal.Step{Kind: kind, Name: name}])
 }
 
+// ownerOf is replay.Run.OwnerOf. Component.mu is held.
+func (r *Run) ownerOf(step int) (owner replay.Owner) {
+	if p := r.attempt.e.proofs; p != nil {
+		owner = p.owners[step]
+	}
+	return owner
+}
+
 // prove judges the new step at which the attempt of a run, which may be nil, has ended. The code has returned.
 func (r *Run) prove() {
 	if r == nil || !r.unproven {
@@ -78,7 +88,12 @@ func (r *Run) prove() {
 	r.warnOfSkippedEffect(&j)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[rehearsal.Step]bool{}, heldPatches: map[string]bool{}})
+	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[rehearsal.Step]bool{}, heldPatches: map[string]bool{}, owners: map[int]replay.Owner{}})
+	if r.keptDoubt.IsAboutOwners() && err == nil { // each such pass judges a further record, so mostProofs need not bound them
+		e.proofs.owners[r.replay.UnjudgedRecord()] = replay.NoLaterOwner
+		maps.Copy(e.proofs.owners, j.Owners)
+		return
+	}
 	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
 		e.proofs.count = mostProofs
 	}

@@ -78,6 +78,8 @@ type Judgement struct {
 	HoldsPatch bool              // see JudgeKept
 	EarlySteps replay.EarlySteps // of an exact run
 	Bypassed   *replay.Step      // see replay.Run.Bypass; nil for none
+	// Owners is replay.Run.FoundOwners.
+	Owners map[int]replay.Owner
 }
 
 func (m *misfit) judgement() Judgement {

@@ -70,7 +70,7 @@ func (p *Pass) Begin(r Run, trail *replay.Run, lacksTrail bool) {
 		trail.Survey()
 	}
 	if p.search != nil {
-		trail.Turns = func(patch string) bool { return patch == p.search.turned }
+		p.search.begin(trail)
 	}
 }
 

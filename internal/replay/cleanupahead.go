@@ -50,7 +50,7 @@ func (r *Run) checkCleanUpAhead(kind Kind, name string, in Input) error {
 	r.setTraits(cleanUp, cleanUp.traits&^unwound|asked)
 	return &CleanedUp{
 		CleanUp: cleanUp, Steps: slices.Compact(names), Parks: true, MayBeAdded: !r.hasErrorAhead(),
-		next: fmt.Sprintf("the %v %q", kind, name), strict: true, isFollowed: true,
+		next: fmt.Sprintf("the %v %q", kind, name), strict: true,
 	}
 }
 

@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -19,6 +20,8 @@ type Conflict struct {
 	isWait   bool   // the code begins the step, and lacks only the wait for it
 	isUnread bool   // no code has read the member of LosesMember
 	parks    bool   // even if the run is not checked
+
+	mayBeOfLaterRound bool // see Run.mayBeOfLaterRound
 }
 
 // Reason is the kind of a Conflict.
@@ -129,6 +132,10 @@ func (c *Conflict) Error() string {
 			"without undoing it. If the recorded input was wrong, redo the run from this step"
 		if c.InDoubt {
 			remedy = "or ask the provider, and settle the action. It may have happened with the recorded input, and one idempotency key has one input"
+		}
+		if c.mayBeOfLaterRound {
+			remedy = "or compare the two inputs, since the record has followed a clean-up that the run has yet to repeat. If the record is of a later round, " +
+				"resume the run with --accept new, which leaves the record to that round. Only if both are the same work, " + strings.TrimPrefix(remedy, "or ")
 		}
 	case PromptDiffers:
 		remedy = "or resume the run with --accept recorded to pair the runs with the records in their order, or with --accept new to run the agents again"

@@ -26,6 +26,7 @@
 //	stay.go      rule 4: whether an attempt that waits stays in memory, rests or is suspended
 //	redo.go      an operator takes the trail back to a step
 //	kept.go      the code must still come to the steps that a redo has kept
+//	owners.go    a kept record goes to its own step, and not to earlier work with its name
 //	rehearsal.go what a replay without effects asks
 //	upcoming.go  the ends that code in another process may take without a round trip
 //	trail.go     the stored form, which load.go reads; annotations.go has the entries that older releases skip

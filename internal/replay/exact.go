@@ -47,6 +47,7 @@ func (r *Run) MakeExact() { r.flags |= exact }
 func (r *Run) Prepare(isCanceled func() bool) {
 	for _, s := range r.steps {
 		s.isOfThisVersion = s.release == r.Version && r.writer == r.Version
+		s.isOfEarlierResults = s.marks&loose != 0 || s.begin.doubtfulTo > s.seen.entry
 	}
 	if r.isCanceled = isCanceled; r.IsExact() {
 		r.listLandmarks()

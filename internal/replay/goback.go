@@ -131,8 +131,8 @@ type CleanedUp struct {
 	strict bool
 	// MayBeAdded is true if no error is known to have led to the clean-up, so that another release may fit.
 	MayBeAdded bool
-	// isFollowed is true if the run cannot go back by itself, whatever its code declares: see checkCleanUpAhead.
-	isFollowed bool
+	// isDeclarable is true if declarations answer the question: see mayDeclare.
+	isDeclarable bool
 }
 
 func (c *CleanedUp) Error() string {
@@ -146,7 +146,7 @@ func (c *CleanedUp) Error() string {
 	}
 	text := fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for each step that "+
 		"the clean-up takes back, such as a lock, and with --keep for the others: %q", c.CleanUp, c.next, c.Steps)
-	if !c.isFollowed {
+	if c.isDeclarable {
 		text += ". Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP) or KeepStep, and resume the run"
 	} else if c.MayBeAdded {
 		text += ". If a release has added the step, put it under Patched instead"
@@ -189,6 +189,7 @@ func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) err
 		return r.askBeforeCleanUp(kind, name, in, isDry)
 	}
 	c := &CleanedUp{CleanUp: unknown, Steps: names, Parks: r.Strict || r.Checked && last.traits&asked == 0, next: fmt.Sprintf("the %v %q", kind, name), strict: r.Strict}
+	c.isDeclarable = r.mayDeclare(steps)
 	if isDry && r.Strict && slices.ContainsFunc(r.steps, (*Step).IsNew) { // the pass judges an earlier step, at which the run will ask
 		r.wouldAsk = c
 		r.waive(steps)
@@ -269,6 +270,25 @@ func (r *Run) goBackOver(cleanUps []*Step) (unknown *Step, names []string) {
 		r.write(tagRedoes, uint64(s.number), uint64(fate))
 	}
 	return nil, nil
+}
+
+// mayDeclare reports whether the run would go back over some last clean-ups by itself if its code declared all steps. Only an operator repeats a
+// delegate or decides on a past round, and the replay learns no declaration of a step that it has yet to reach.
+func (r *Run) mayDeclare(cleanUps []*Step) bool {
+	steps, plan := r.planOver(cleanUps)
+	for i, x := range plan.Steps {
+		s := steps[i]
+		mayRunAgain := x.Unknown || x.Fate == rewind.NewKey || s.takesBack()
+		isAsked := x.Unknown && i < plan.Begin
+		ignoresDeclaration := x.Fate == rewind.NewKey || !s.begin.done
+		if s.Kind == Delegate && mayRunAgain {
+			return false
+		}
+		if r.Strict && isAsked && ignoresDeclaration {
+			return false
+		}
+	}
+	return true
 }
 
 // planOver returns the steps up to some last clean-ups, and the plan for them.

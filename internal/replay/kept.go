@@ -60,8 +60,12 @@ func (r *Run) checkReplacement(kind Kind, text string, in Input) error {
 		return nil
 	}
 	steps := r.Replaceable()
-	if n := r.names[nameKey{kind.String(), text}]; n != nil && (!r.Strict || hasStoodBeside(n.predecessor(in.Digest), steps)) {
-		return nil
+	if n := r.names[nameKey{kind.String(), text}]; n != nil {
+		s := n.predecessor(in.Digest)
+		isOtherWork, err := r.hasLaterOwner(s, kind, in)
+		if isSuccessor := !isOtherWork && hasStoodBeside(s, steps); isSuccessor || !r.Strict || err != nil {
+			return err
+		}
 	}
 	accepted := r.acceptsNew(kind, text)
 	if len(steps) > 0 && !accepted && !r.Proven(kind, (&Step{Kind: kind, Name: text}).CommonName()) {

@@ -42,6 +42,7 @@ type Run struct {
 	rewinds
 	annotations
 	proof
+	owners
 	exactness
 	openWaits
 	agentRuns

@@ -11,6 +11,8 @@ func (c *Conflict) nondeterminism() (cause, advice string) {
 	switch {
 	case c.Reason == LosesMember || c.Reason == MayBeReplaced || c.Reason == AskedEarlier:
 		return "", ""
+	case c.Step.isOfEarlierResults:
+		return ". The run has gone back since that record, so an earlier step may now have another result", ""
 	case !c.Step.isOfThisVersion && c.Reason == InputDiffers && !c.InDoubt:
 		return "", ". " + UnrepeatableInput
 	case !c.Step.isOfThisVersion:

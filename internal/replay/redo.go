@@ -164,15 +164,19 @@ func (r *Run) unrecognizable(from *Step, triedAgain bool) map[*Step]bool {
 func (l *loader) readRedo() {
 	s := l.step()
 	if s.marks = mark(l.number()); !l.bad {
-		if s.keepsEffect = s.isKeptEffect(); s.marks&loose != 0 {
-			l.kept = append(l.kept, s)
-		}
+		s.keepsEffect, s.cleanUpBefore = s.isKeptEffect(), redone{}
 		l.withdraw(s.begin)
 		for _, p := range l.patches {
 			p.isRecent = false
 		}
 		s.voidUpTo, s.ends, s.beganAgainAfter, s.refusedInPlace = len(l.events), nil, 0, false
 		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
+		if s.traits&cleansUp != 0 && s.marks&replaced == 0 {
+			l.placeKeptBehind(s)
+		}
+		if s.marks&loose != 0 {
+			l.kept = append(l.kept, s)
+		}
 		if s.traits &^= unwound | precedesError | asked | freed; s.marks&dropped != 0 {
 			l.retired = append(l.retired, *s)
 		}
@@ -224,13 +228,16 @@ func (r *Run) takeLoose(kind Kind, text string, in Input, before *event) (*Step,
 		return nil, nil
 	}
 	s := n.predecessor(in.Digest)
-	if s == nil {
-		return nil, nil
+	if isTaken, err := r.hasLaterOwner(s, kind, in); s == nil || isTaken || err != nil {
+		return nil, err
 	}
 	if s.Input.Digest == 0 && s.Input.Excerpt != "" && s.marks&(dropped|spent) == 0 { // see Unbind
 		in = s.Input
 	}
 	switch differs := s.Input.Digest != in.Digest && s.Kind == kind && s.marks&spent == 0; {
+	case differs && r.mayBeOfLaterRound(s) && r.acceptsChanged(s) == AsNew: // its owner may still come
+		r.mark(s, waived)
+		return nil, nil
 	case s.marks&dropped != 0, differs && r.acceptsChanged(s) == AsNew:
 		r.mark(s, replaced)
 		return nil, nil
@@ -239,7 +246,7 @@ func (r *Run) takeLoose(kind Kind, text string, in Input, before *event) (*Step,
 	case differs && r.Strict && r.isModelCall(s): // the record is of another run of an agent
 		return nil, nil
 	case differs && r.acceptsChanged(s) == 0:
-		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in}
+		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in, mayBeOfLaterRound: r.mayBeOfLaterRound(s)}
 	case differs:
 		r.noteSecondInput(s, in)
 	}

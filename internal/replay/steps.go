@@ -35,22 +35,24 @@ type Step struct {
 	isEarly        bool // see exact.go
 	sightings
 
-	release          string // the version of the code that has recorded the input
-	isOfThisVersion  bool   // that is the present version, and no other version has recorded a step since
-	subject          []byte // of a question, or its outline; nil if none is recorded
-	corrects         bool   // see MayCorrectUndo
-	keepsUndo        bool   // see KeepsUndo
-	renewed          bool   // this attempt has begun it again after a refusal
-	newUndo          bool   // see HasNewUndo
-	dry              bool   // see EndInPlace
-	formerName       string // see Run.NoteFormerName
-	reading          reading
-	beganAt, endedAt int64 // see annotations.go
-	sentAt           int64 // see Run.SendsAt, in Unix nanoseconds
+	release            string // the version of the code that has recorded the input
+	isOfThisVersion    bool   // that is the present version, and no other version has recorded a step since
+	isOfEarlierResults bool   // a step before it has run again since the input was recorded
+	subject            []byte // of a question, or its outline; nil if none is recorded
+	corrects           bool   // see MayCorrectUndo
+	keepsUndo          bool   // see KeepsUndo
+	renewed            bool   // this attempt has begun it again after a refusal
+	newUndo            bool   // see HasNewUndo
+	dry                bool   // see EndInPlace
+	formerName         string // see Run.NoteFormerName
+	reading            reading
+	beganAt, endedAt   int64 // see annotations.go
+	sentAt             int64 // see Run.SendsAt, in Unix nanoseconds
 
-	run         engine.ID // see Run.StartsRun
-	keepsEffect bool      // it is loose, and known to have happened
-	voidUpTo    int       // the number of the last event that a redo has taken from it
+	run           engine.ID // see Run.StartsRun
+	keepsEffect   bool      // it is loose, and known to have happened
+	cleanUpBefore redone    // see awaitsCleanUp
+	voidUpTo      int       // the number of the last event that a redo has taken from it
 
 	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
 

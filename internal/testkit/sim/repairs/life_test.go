@@ -25,7 +25,7 @@ type life struct {
 	program  block
 	random   *rand.Rand
 	host     *pawltest.Component
-	releases int
+	releases []shop
 	id       engine.ID
 	acts     []string // of the operator, such as "resume"
 
@@ -85,8 +85,8 @@ func (l *life) deploy() {
 	if l.host != nil {
 		l.host.Kill()
 	}
-	l.releases++
-	release, config := l.shop, pawl.Config{App: "pawltest", Version: fmt.Sprint(l.releases), Logger: slog.New(slog.DiscardHandler)}
+	l.releases = append(l.releases, l.shop)
+	release, config := l.shop, pawl.Config{App: "pawltest", Version: fmt.Sprint(len(l.releases)), Logger: slog.New(slog.DiscardHandler)}
 	l.host = l.Component(func(ctx context.Context, url string) (*pawl.App, error) {
 		app, err := pawl.Open(ctx, url, config)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -18,14 +19,17 @@ type offer struct {
 	follow  func(*life, *engine.Info)
 }
 
+var aboutCallee = []string{"an operator can resume, answer, skip or cancel it"}
+
 var offers = []offer{
-	{"accept recorded", []string{"--accept recorded", "with its recorded results"}, (*life).acceptRecorded},
+	{"accept recorded", []string{"with --accept recorded", "with its recorded results"}, (*life).acceptRecorded},
 	{"accept new", []string{"--accept new"}, (*life).acceptNew},
 	{"redo from the step", []string{"redo the run from this step", "redo the run from that step"}, (*life).redoFromStop},
-	{"roll back", []string{"Deploy code that fits", "Deploy a correction that fits"}, func(l *life, _ *engine.Info) { l.rollBackWords() }},
+	{"roll back", []string{"Deploy code that fits", "Deploy a correction that fits"}, (*life).rollBack},
 	{"declare", []string{"declare those steps"}, (*life).declareAndResume},
 	{"settle instead", []string{"settle the action instead"}, (*life).settle},
-	{"cancel", []string{"or cancel it", "cancel the run"}, (*life).cancelRun},
+	{"cancel", []string{", or cancel it", "cancel the run"}, (*life).cancelRun},
+	{"resume the callee", aboutCallee, (*life).resumeCallee},
 	{"skip", []string{"skip the run"}, (*life).skipRun},
 }
 
@@ -106,12 +110,31 @@ func (l *life) wantNewWords(in *engine.Info) (mails []string) {
 func (l *life) declareAndResume(in *engine.Info) {
 	l.declaresAll = true
 	l.deploy()
-	for _, name := range in.Outcome.Failure.Undeclared() {
+	for _, name := range l.planResume(in.Request.ID).Undecided() {
 		if mayRepeat(name) {
 			l.announceSteps([]engine.RedoStep{{Name: name, Fate: engine.RedoRepeat}})
 		}
 	}
 	l.resume(in)
+}
+
+// rollBack deploys code that fits: the mails have the words in which they were sent, and the bugs of the last fitting release are back.
+func (l *life) rollBack(in *engine.Info) {
+	if n, err := strconv.Atoi(in.Outcome.Failure.FittingRelease()); err == nil {
+		defer func(mended map[string]bool) { l.mended = mended }(l.mended)
+		l.mended = l.releases[n-1].mended
+	}
+	l.firstWords = map[string]bool{}
+	for _, input := range l.partner.inputs {
+		l.firstWords[input] = true
+	}
+	l.deploy()
+}
+
+func (l *life) resumeCallee(in *engine.Info) {
+	l.planResume(in.Request.ID)
+	callees, _ := in.Outcome.Failure.ParkedCalls()
+	l.must(l.operator().Resume(context.Background(), callees[0]))
 }
 
 func (l *life) cancelRun(in *engine.Info) {

@@ -79,6 +79,7 @@ func (l *life) follow(in *engine.Info) {
 		advice = &report.Advice{Act: report.Redo}
 	}
 	l.note("%v is %s, with the advice %s: %s", in.Request.Actor, in.Status, advice.Act, in.Why)
+	l.expect(!strings.Contains(in.Why, "not deterministic"), "the error blames deterministic code")
 	l.decisions = append(l.decisions, fmt.Sprintf("%v is %s at %v: %s %v", in.Request.Actor, in.Status, in.At, advice.Act, advice.Steps))
 	l.partner.with(func() { l.partner.hasFailed = l.endsEarly })
 	if o := l.chooseOffer(in, advice); o != nil {
@@ -91,8 +92,10 @@ func (l *life) follow(in *engine.Info) {
 	case report.Choose, report.Redo:
 		l.redo(id, "", advice.Steps)
 	case report.Deploy:
-		if l.planResume(id); l.operator().ResumeAccepting(ctx, id, engine.AcceptRecorded) != nil {
-			l.rollBackWords()
+		if strings.Contains(in.Why, "If a patch leads") { // no program has a patch
+			l.acceptNew(in)
+		} else {
+			l.acceptRecorded(in)
 		}
 	case report.Settle:
 		l.settle(in)
@@ -104,15 +107,6 @@ func (l *life) follow(in *engine.Info) {
 func (l *life) resume(in *engine.Info) {
 	l.planResume(in.Request.ID)
 	l.must(l.operator().Resume(context.Background(), in.Request.ID))
-}
-
-// rollBackWords deploys code that fits the mails which were sent in their first words.
-func (l *life) rollBackWords() {
-	l.firstWords = map[string]bool{}
-	for _, input := range l.partner.inputs {
-		l.firstWords[input] = true
-	}
-	l.deploy()
 }
 
 // settle asks the partner about the action whose input has changed, or whose key is too old.

@@ -1,0 +1,122 @@
+package replay
+
+import (
+	"errors"
+	"slices"
+)
+
+// A record that a redo has kept belongs to its own step, the owner. Corrected code may first come to other work with the same name, such as
+// an earlier round of a loop. So a step that is not clearly the owner gets the record only if a dry pass finds no later owner.
+
+// ErrOwnerUnjudged is the error of Begin for a step that needs such a pass.
+var ErrOwnerUnjudged = errors.New("a record that a redo has kept may belong to a later step")
+
+// Owner says how a dry pass has recognized the owner of a kept record.
+type Owner uint8
+
+// The findings. The zero value stands for a record that no pass has judged.
+const (
+	unjudgedOwner Owner = iota
+	NoLaterOwner
+	ownerByPlace // a step with its name comes behind the clean-up that the record has followed
+	ownerByInput
+)
+
+// owners is the part of a Run for that rule.
+type owners struct {
+	// OwnerOf returns the entry of FoundOwners for the number of a step. If OwnerOf is nil, no record has a later owner.
+	OwnerOf func(step int) Owner
+
+	found    map[int]Owner // nil unless SearchOwners was called
+	unjudged int
+}
+
+// UnjudgedRecord returns the number of the step for whose record Begin has returned ErrOwnerUnjudged.
+func (r *Run) UnjudgedRecord() int { return r.unjudged }
+
+// SearchOwners makes a dry pass treat each step as new that is not clearly the owner of a kept record.
+func (r *Run) SearchOwners() { r.found = map[int]Owner{} }
+
+// FoundOwners returns the result of that pass. It covers all kept records with the names of those steps, so a loop needs a single pass.
+func (r *Run) FoundOwners() map[int]Owner {
+	names := map[*name]bool{}
+	for number := range r.found {
+		names[r.steps[number].name] = true
+	}
+	for _, s := range r.Loose() {
+		if names[s.name] {
+			r.found[s.number] = max(r.found[s.number], NoLaterOwner)
+		}
+	}
+	return r.found
+}
+
+// awaitsCleanUp reports whether a kept record has followed a clean-up to which the code has not come again.
+func (s *Step) awaitsCleanUp() bool {
+	return s.cleanUpBefore.Step != nil && !s.cleanUpBefore.hasSuccessor()
+}
+
+// placeKeptBehind is called for a redone clean-up. A redo lists its steps from the last to the first.
+func (l *loader) placeKeptBehind(cleanUp *Step) {
+	for _, s := range slices.Backward(l.kept) {
+		if s.awaitsCleanUp() {
+			return
+		}
+		s.cleanUpBefore = redone{cleanUp, cleanUp.voidUpTo}
+	}
+}
+
+// mayBeOfOtherWork reports whether a step with an input is not clearly the owner of a kept record.
+func (s *Step) mayBeOfOtherWork(kind Kind, in Input) bool {
+	if s.Input.Digest == 0 {
+		return s.awaitsCleanUp()
+	}
+	return s.Kind == kind && s.Input.Digest != in.Digest
+}
+
+// hasLaterOwner reports whether a new step must leave its predecessor s, which may be nil, to a later step.
+func (r *Run) hasLaterOwner(s *Step, kind Kind, in Input) (bool, error) {
+	if s == nil || !r.guardsRecord(s) {
+		return false, nil
+	}
+	isDoubtful := s.mayBeOfOtherWork(kind, in)
+	if r.found != nil {
+		r.noteClaim(s, isDoubtful)
+		return isDoubtful, nil
+	}
+	if !isDoubtful || r.OwnerOf == nil {
+		return false, nil
+	}
+	switch r.OwnerOf(s.number) {
+	case unjudgedOwner:
+		r.unjudged = s.number
+		return false, ErrOwnerUnjudged
+	case ownerByPlace:
+		return s.awaitsCleanUp(), nil
+	case ownerByInput:
+		return true, nil
+	}
+	return false, nil
+}
+
+// guardsRecord reports whether the rule holds for a redone step. The calls of a model have their own rule in takeLoose.
+func (r *Run) guardsRecord(s *Step) bool {
+	isKeptEffect := kinds[s.Kind].effect && s.marks&(dropped|spent) == 0
+	return r.Strict && isKeptEffect && !r.isModelCall(s)
+}
+
+// mayBeOfLaterRound reports whether a record may have an owner that no dry pass comes to, as behind a question.
+func (r *Run) mayBeOfLaterRound(s *Step) bool { return r.guardsRecord(s) && s.awaitsCleanUp() }
+
+// noteClaim is called when the search comes to a step whose predecessor is a kept record.
+func (r *Run) noteClaim(s *Step, isDoubtful bool) {
+	switch isFirst := r.found[s.number] == unjudgedOwner; {
+	case isFirst && isDoubtful:
+		r.found[s.number] = NoLaterOwner
+	case isFirst:
+	case !isDoubtful && s.Input.Digest != 0:
+		r.found[s.number] = ownerByInput
+	case !s.awaitsCleanUp():
+		r.found[s.number] = ownerByPlace
+	}
+}
