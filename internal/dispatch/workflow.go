@@ -41,6 +41,7 @@ type Run struct {
 	watching  int                    // counts the waits for other runs, and for the answers to starts
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
+	lacksOwners  bool                 // the attempt has ended for findOwners
 	undecided    map[string]bool      // the delegates that a clean-up may have taken back, by their unique names
 	hasRecord    bool                 // an earlier attempt has left a trail
 	unproven     bool                 // the attempt has ended at a new step: see workflow_proof.go
@@ -209,7 +210,7 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 		step := replay.Step{Kind: kind, Name: r.recordedName(kind, name)}
 		r.unproven, r.keptDoubt, err = true, &rehearsal.KeptDoubt{Step: rehearsal.Step{Kind: kind, Name: step.CommonName()}}, replay.ErrAgain
 	case errors.Is(err, replay.ErrOwnerUnjudged):
-		r.unproven, r.keptDoubt, err = true, &rehearsal.KeptDoubt{}, replay.ErrAgain
+		r.lacksOwners, err = r.c.rehearsal == nil, replay.ErrAgain
 	case errors.Is(err, replay.ErrUnproven):
 		r.unproven, r.unprovenStep, err = true, name, replay.ErrAgain
 	case err == nil:

@@ -70,7 +70,7 @@ func (r *Run) takeAdoptions() (list []engine.Adoption) {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.adopted == nil || !r.replay.IsSettled() || r.unproven || r.attempt.progress.Load().fault != nil {
+	if r.adopted == nil || !r.replay.IsSettled() || r.unproven || r.lacksOwners || r.attempt.progress.Load().fault != nil {
 		return nil
 	}
 	for _, a := range r.adopted {

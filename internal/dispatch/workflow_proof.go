@@ -35,6 +35,10 @@ type proofs struct {
 	owners      map[int]replay.Owner // see replay.Run.FoundOwners
 }
 
+func newProofs() *proofs {
+	return &proofs{admitted: map[rehearsal.Step]bool{}, heldPatches: map[string]bool{}, owners: map[int]replay.Owner{}}
+}
+
 const (
 	// mostProofs bounds the rehearsals of a delivery. A run needs many only if the code reads the results of as many new steps with
 	// different names. Its further new steps are not proven, or the time would grow with the square of their number. In edition 2 its replay differs.
@@ -74,8 +78,30 @@ func (r *Run) ownerOf(step int) (owner replay.Owner) {
 	return owner
 }
 
+// findOwners makes the dry pass for ownerOf. Each call judges a further record, so mostProofs need not bound the calls.
+func (r *Run) findOwners() {
+	r.attempt.noteProgress()
+	var found map[int]replay.Owner
+	err := r.rehearse(func(ctx context.Context, x *rehearsal.Rehearser, saved *engine.SavedRun) (err error) {
+		found, err = x.FindOwners(ctx, saved, proofStallsAfter)
+		return err
+	})
+	if err != nil { // this attempt no longer counts
+		return
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	e := r.attempt.e
+	e.proofs = cmp.Or(e.proofs, newProofs())
+	e.proofs.owners[r.replay.UnjudgedRecord()] = replay.NoLaterOwner
+	maps.Copy(e.proofs.owners, found)
+}
+
 // prove judges the new step at which the attempt of a run, which may be nil, has ended. The code has returned.
 func (r *Run) prove() {
+	if r != nil && r.lacksOwners {
+		r.findOwners()
+	}
 	if r == nil || !r.unproven {
 		return
 	}
@@ -88,12 +114,7 @@ func (r *Run) prove() {
 	r.warnOfSkippedEffect(&j)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	e.proofs = cmp.Or(e.proofs, &proofs{admitted: map[rehearsal.Step]bool{}, heldPatches: map[string]bool{}, owners: map[int]replay.Owner{}})
-	if r.keptDoubt.IsAboutOwners() && err == nil { // each such pass judges a further record, so mostProofs need not bound them
-		e.proofs.owners[r.replay.UnjudgedRecord()] = replay.NoLaterOwner
-		maps.Copy(e.proofs.owners, j.Owners)
-		return
-	}
+	e.proofs = cmp.Or(e.proofs, newProofs())
 	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
 		e.proofs.count = mostProofs
 	}
@@ -195,7 +216,8 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if s := r.replay.Unreached(); s != nil && r.differsAt == nil {
+	isOutage := f.InDoubt() && r.replay.HasGoneBack() // another release would clean up while the action is in doubt
+	if s := r.replay.Unreached(); s != nil && r.differsAt == nil && !isOutage {
 		r.differsAt, r.differing = new(s.CommonName()), s
 	}
 	if r.differsAt == nil || r.asksOperator {

@@ -78,8 +78,6 @@ type Judgement struct {
 	HoldsPatch bool              // see JudgeKept
 	EarlySteps replay.EarlySteps // of an exact run
 	Bypassed   *replay.Step      // see replay.Run.Bypass; nil for none
-	// Owners is replay.Run.FoundOwners.
-	Owners map[int]replay.Owner
 }
 
 func (m *misfit) judgement() Judgement {
@@ -243,6 +241,7 @@ func (p *Pass) examine() {
 	trail := p.trail
 	p.strict, p.checked = trail.Strict, trail.Checked
 	p.search.examine(trail)
+	p.owners.examine(trail)
 	p.holding.examine(trail)
 	p.examineWaits()
 	if p.survey != nil {

@@ -11,54 +11,34 @@ import (
 )
 
 // This file has the dry passes that go on beyond the frontier of a redone run, and look for the steps that the redo has kept
-// (replay.Run.KeptAhead). They decide three things:
+// (replay.Run.KeptAhead). They decide two things:
 //
-//	a record      goes to a step that may be other work only if the code comes to no later owner (replay.Owner)
 //	a patch       turns true unless the code then misses a kept step to which it comes without the patch
 //	a new effect  runs if the code comes to all kept effects behind it. Otherwise the run is parked
 
-// KeptDoubt is the patch, or else the new step, at which an attempt has ended for these passes. The zero value asks only for the owners.
+// KeptDoubt is the patch, or else the new step, at which an attempt has ended for these passes.
 type KeptDoubt struct {
 	Patch string
 	Step  Step
 }
 
-// IsAboutOwners reports whether d, which may be nil, is that zero value.
-func (d *KeptDoubt) IsAboutOwners() bool { return d != nil && *d == KeptDoubt{} }
-
 // keptSearch is the state of such a pass.
 type keptSearch struct {
-	turned string               // the only patch that turns true while the run has kept steps ahead; the others have their own judgements
-	owners map[int]replay.Owner // nil in the pass that finds them
+	turned string // the only patch that turns true while the run has kept steps ahead; the others have their own judgements
 
-	found        map[int]replay.Owner // by that pass
-	missed       map[int]bool         // the numbers of the kept steps to which the code has not come
-	missedEffect *replay.Step         // the first of those that a new step may replace, or nil
-	contested    *replay.Step         // a kept step to which the code has come with another input, or nil
+	missed       map[int]bool // the numbers of the kept steps to which the code has not come
+	missedEffect *replay.Step // the first of those that a new step may replace, or nil
+	contested    *replay.Step // a kept step to which the code has come with another input, or nil
 }
 
 // JudgeKept makes the passes for a doubt.
 func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt *KeptDoubt, stallAfter time.Duration) (Judgement, error) {
-	search := func(k *keptSearch) (*keptSearch, error) {
-		p, err := x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, owned: map[int]bool{}, search: k})
+	pass := func(turned string) (*keptSearch, error) {
+		p, err := x.pass(ctx, &Pass{saved: saved, stallAfter: stallAfter, owned: map[int]bool{}, search: &keptSearch{turned: turned}})
 		if err != nil {
 			return nil, err
 		}
 		return p.search, nil
-	}
-	if doubt.IsAboutOwners() {
-		k, err := search(&keptSearch{})
-		if err != nil {
-			return Judgement{}, err
-		}
-		return Judgement{Owners: k.found}, nil
-	}
-	pass := func(turned string) (*keptSearch, error) {
-		k, err := search(&keptSearch{turned: turned})
-		if err != nil || len(k.found) == 0 {
-			return k, err
-		}
-		return search(&keptSearch{turned: turned, owners: k.found})
 	}
 	with, err := pass(doubt.Patch)
 	switch {
@@ -76,15 +56,6 @@ func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt
 		return Judgement{}, err
 	}
 	return Judgement{HoldsPatch: slices.ContainsFunc(slices.Collect(maps.Keys(with.missed)), func(n int) bool { return !without.missed[n] })}, nil
-}
-
-func (k *keptSearch) begin(trail *replay.Run) {
-	trail.Turns = func(patch string) bool { return patch == k.turned }
-	if k.owners == nil {
-		trail.SearchOwners()
-	} else {
-		trail.OwnerOf = func(step int) replay.Owner { return max(k.owners[step], replay.NoLaterOwner) }
-	}
 }
 
 // passBeyond gives a new step at the frontier its placeholder, and reports whether the pass looks for kept steps.
@@ -110,7 +81,7 @@ func (k *keptSearch) examine(trail *replay.Run) {
 	if k == nil {
 		return
 	}
-	k.missed, k.found = map[int]bool{}, trail.FoundOwners()
+	k.missed = map[int]bool{}
 	for _, s := range trail.KeptAhead() {
 		if s != k.contested {
 			k.missed[s.Number()] = true

@@ -12,6 +12,8 @@ import (
 // Pass follows one attempt of a saved run. A step without a recorded result never ends in a pass, so the code comes to a
 // standstill. The attempt then ends as if the run were suspended. The host's mutex guards a Pass.
 type Pass struct {
+	owners *ownerSearch
+
 	host       Host
 	isBug      func(*engine.Failure) bool
 	saved      *engine.SavedRun
@@ -70,8 +72,9 @@ func (p *Pass) Begin(r Run, trail *replay.Run, lacksTrail bool) {
 		trail.Survey()
 	}
 	if p.search != nil {
-		p.search.begin(trail)
+		trail.Turns = func(patch string) bool { return patch == p.search.turned }
 	}
+	p.owners.begin(trail)
 }
 
 // beforeFrontier reports whether an earlier attempt has got further.

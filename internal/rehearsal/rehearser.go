@@ -83,11 +83,17 @@ func (x *Rehearser) pass(ctx context.Context, p *Pass) (*Pass, error) {
 	for _, m := range saved.Calls {
 		p.calls[m.ID] = m.Result
 	}
+	owners := cmp.Or(p.owners, &ownerSearch{})
 	for {
-		p.host, p.isBug = x.NewHost(p), x.IsBug
+		p.host, p.isBug, p.owners = x.NewHost(p), x.IsBug, owners
 		next, err := p.play(ctx)
 		if next == nil || err != nil || p.kind == lentResults && p.restarts == mostRestarts {
 			return p, err
+		}
+		if owners.isNeeded && owners.found == nil {
+			if owners.found, err = x.FindOwners(ctx, saved, p.stallAfter); err != nil {
+				return nil, err
+			}
 		}
 		p = next
 	}

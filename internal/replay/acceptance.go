@@ -84,6 +84,12 @@ func (r *Run) acceptsChanged(s *Step) Acceptance {
 	return r.accepts
 }
 
+// runsAnew reports whether an operator's decision keeps a step with an input from a record.
+func (r *Run) runsAnew(s *Step, in Input) bool {
+	differs := s.Input.Digest != in.Digest && s.Input.Digest != 0 && s.marks&spent == 0
+	return r.Strict && differs && r.acceptsChanged(s) == AsNew
+}
+
 // acceptsMissing reports whether the run may go on without a recorded effect.
 func (r *Run) acceptsMissing(s *Step) bool {
 	return r.acceptsAll() || r.covers != nil && slices.Contains(r.covers.Abandons, s.NameInPlan())

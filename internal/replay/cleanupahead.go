@@ -58,7 +58,10 @@ func (r *Run) checkCleanUpAhead(kind Kind, name string, in Input) error {
 // that record may belong to another branch.
 func (r *Run) cleanUpBehindStep(kind Kind, text string, in Input) *Step {
 	next, n := r.ahead(), r.names[nameKey{kind.String(), text}]
-	if next == nil || next.step.name == n && next.end == nil {
+	if next == nil {
+		return nil
+	}
+	if next.step.name == n && next.end == nil && !r.runsAnew(next.step, in) {
 		return nil
 	}
 	var records []*Step
@@ -74,6 +77,8 @@ func (r *Run) cleanUpBehindStep(kind Kind, text string, in Input) *Step {
 	free := slices.IndexFunc(records, (*Step).isFree)
 	cleanUp, nextEnd := r.nextCleanUp()
 	switch {
+	case free >= 0 && r.runsAnew(records[free], in) && records[free].traits&cleansUp == 0:
+		return cleanUp
 	case cleanUp == nil, free < 0 && r.needsProof(kind, text), free >= 0 && records[free].begin.place < nextEnd:
 		return nil
 	case cleanUp.begin.place < nextEnd, free < 0 && r.hasErrorAhead():

@@ -168,7 +168,7 @@ func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) err
 	steps, last := r.cleanUps, lastOf(r.cleanUps)
 	marked := last.traits&unwound != 0
 	isAhead := func(s *Step) bool { return !s.begin.done && s.stands() && (marked || s.marks&waived == 0) }
-	if !slices.ContainsFunc(steps, isAhead) || r.findsRecord(kind, name, marked) {
+	if !slices.ContainsFunc(steps, isAhead) || r.findsRecord(kind, name, in, marked) {
 		if canceled {
 			return nil
 		}
@@ -225,9 +225,12 @@ func (r *Run) waive(steps []*Step) {
 
 // findsRecord reports whether a step with a name finds a record, or is one of the last clean-ups. If those are marked, the
 // record must lie before them, and need no further work. A step that Pawl has refused has led to the clean-ups, also if a crash has lost their mark.
-func (r *Run) findsRecord(kind Kind, text string, marked bool) bool {
+func (r *Run) findsRecord(kind Kind, text string, in Input, marked bool) bool {
 	n := r.names[nameKey{kind.String(), text}]
 	return n != nil && slices.ContainsFunc(n.records, func(s *Step) bool {
+		if r.runsAnew(s, in) && s.traits&cleansUp == 0 {
+			return false
+		}
 		ended := (len(s.ends) > 0 || s.Kind > Call) && s.marks&spent == 0 && s.begin.place < r.cleanUps[0].begin.place
 		return !s.begin.done && (ended || !marked && !s.unbegun || slices.Contains(r.cleanUps, s))
 	})
@@ -309,11 +312,15 @@ func (r *Run) FatesAfterCleanUp() map[*Step]engine.RedoFate {
 	}
 	steps, plan := r.planOver(r.cleanUps)
 	fates := map[*Step]engine.RedoFate{}
+	asks := false
 	for i, x := range plan.Steps {
-		if s := steps[i]; x.Unknown || x.Fate == rewind.NewKey && s.Kind == Delegate {
-			fates[s] = engine.RedoAsks
-		} else if x.Fate == rewind.NewKey {
+		switch s := steps[i]; {
+		case x.Unknown, x.Fate == rewind.NewKey && s.Kind == Delegate:
+			fates[s], asks = engine.RedoAsks, true
+		case x.Fate == rewind.NewKey:
 			fates[s] = engine.RedoRepeat
+		case asks && s.takesBack(): // it runs again if the answer repeats its lock
+			fates[s] = engine.RedoAsks
 		}
 	}
 	return fates

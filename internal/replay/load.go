@@ -88,6 +88,7 @@ func Load(page func(engine.ID) *engine.Outcome) (*Run, error) {
 		}
 	}
 	l.arrange(l.appended)
+	l.findRounds()
 	for _, s := range l.steps[l.settledSteps:] {
 		s.added = true
 	}

@@ -5,13 +5,14 @@ import (
 	"slices"
 )
 
-// A record that a redo has kept belongs to its own step, the owner. Corrected code may first come to other work with the same name, such as
-// an earlier round of a loop. So a step that is not clearly the owner gets the record only if a dry pass finds no later owner.
+// A record belongs to its own step, the owner. Corrected code may first come to other work with the same name, such
+// as an earlier round of a loop. So a step that is not clearly the owner gets the record only if a dry pass finds no later owner. The rule
+// covers the records that a redo has kept, and those in the trail behind a clean-up to which the code has not come.
 
 // ErrOwnerUnjudged is the error of Begin for a step that needs such a pass.
-var ErrOwnerUnjudged = errors.New("a record that a redo has kept may belong to a later step")
+var ErrOwnerUnjudged = errors.New("a record may belong to a later step")
 
-// Owner says how a dry pass has recognized the owner of a kept record.
+// Owner says how a dry pass has recognized the owner of a record.
 type Owner uint8
 
 // The findings. The zero value stands for a record that no pass has judged.
@@ -34,7 +35,7 @@ type owners struct {
 // UnjudgedRecord returns the number of the step for whose record Begin has returned ErrOwnerUnjudged.
 func (r *Run) UnjudgedRecord() int { return r.unjudged }
 
-// SearchOwners makes a dry pass treat each step as new that is not clearly the owner of a kept record.
+// SearchOwners makes a dry pass treat each step as new that is not clearly the owner of its record.
 func (r *Run) SearchOwners() { r.found = map[int]Owner{} }
 
 // FoundOwners returns the result of that pass. It covers all kept records with the names of those steps, so a loop needs a single pass.
@@ -79,9 +80,55 @@ func (r *Run) hasLaterOwner(s *Step, kind Kind, in Input) (bool, error) {
 	if s == nil || !r.guardsRecord(s) {
 		return false, nil
 	}
-	isDoubtful := s.mayBeOfOtherWork(kind, in)
+	return r.judgeClaim(s, s.mayBeOfOtherWork(kind, in), s.awaitsCleanUp())
+}
+
+// isOfLaterRound reports whether a step must leave the next record of its name in the trail to a step behind a clean-up.
+func (r *Run) isOfLaterRound(n *name, in Input) (bool, error) {
+	for len(n.unclaimed) > 0 && !n.unclaimed[0].isFree() {
+		n.unclaimed = n.unclaimed[1:]
+	}
+	if len(n.unclaimed) == 0 || !r.Strict || r.Unordered() {
+		return false, nil
+	}
+	s := n.unclaimed[0]
+	isDoubtful := s.followsOpenRound() && !n.hasRecordWith(in)
+	return r.judgeClaim(s, isDoubtful, isDoubtful)
+}
+
+// hasRecordWith reports whether a step has an input, and a record with that input is left.
+func (n *name) hasRecordWith(in Input) bool {
+	n.index()
+	own, _ := oldestIn(n.byInput, in.Digest)
+	return own != nil && in.Digest != 0
+}
+
+// followsOpenRound is awaitsCleanUp for a record in the trail.
+func (s *Step) followsOpenRound() bool {
+	return s.endOfLastRound != nil && !s.endOfLastRound.begin.done
+}
+
+// findRounds gives each effect in the trail the last clean-up before it.
+func (l *loader) findRounds() {
+	var last *Step
+	for _, e := range l.trail {
+		s := e.step
+		if e.end != nil || !kinds[s.Kind].effect {
+			continue
+		}
+		if s.endOfLastRound = last; last != nil {
+			s.name.unclaimed = s.name.records
+		}
+		if s.traits&cleansUp != 0 {
+			last = s
+		}
+	}
+}
+
+// judgeClaim reports whether the record that a step would take has a later owner. IsEarly is true if a clean-up lies between the two.
+func (r *Run) judgeClaim(s *Step, isDoubtful, isEarly bool) (bool, error) {
 	if r.found != nil {
-		r.noteClaim(s, isDoubtful)
+		r.noteClaim(s, isDoubtful, isEarly)
 		return isDoubtful, nil
 	}
 	if !isDoubtful || r.OwnerOf == nil {
@@ -92,7 +139,7 @@ func (r *Run) hasLaterOwner(s *Step, kind Kind, in Input) (bool, error) {
 		r.unjudged = s.number
 		return false, ErrOwnerUnjudged
 	case ownerByPlace:
-		return s.awaitsCleanUp(), nil
+		return isEarly, nil
 	case ownerByInput:
 		return true, nil
 	}
@@ -108,15 +155,15 @@ func (r *Run) guardsRecord(s *Step) bool {
 // mayBeOfLaterRound reports whether a record may have an owner that no dry pass comes to, as behind a question.
 func (r *Run) mayBeOfLaterRound(s *Step) bool { return r.guardsRecord(s) && s.awaitsCleanUp() }
 
-// noteClaim is called when the search comes to a step whose predecessor is a kept record.
-func (r *Run) noteClaim(s *Step, isDoubtful bool) {
+// noteClaim is called when the search comes to a step that would take a record.
+func (r *Run) noteClaim(s *Step, isDoubtful, isEarly bool) {
 	switch isFirst := r.found[s.number] == unjudgedOwner; {
 	case isFirst && isDoubtful:
 		r.found[s.number] = NoLaterOwner
 	case isFirst:
 	case !isDoubtful && s.Input.Digest != 0:
 		r.found[s.number] = ownerByInput
-	case !s.awaitsCleanUp():
+	case !isEarly:
 		r.found[s.number] = ownerByPlace
 	}
 }

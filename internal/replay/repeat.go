@@ -16,10 +16,15 @@ const tagRepeats = 25 // step: the record keeps its place, loses its result, and
 // RefusedAfterGoingBack returns the step that was refused while one branch has gone back ahead of the others' records, or nil. The run cannot
 // end with that error, and no release is at fault.
 func (r *Run) RefusedAfterGoingBack() *Step {
-	if r.Strict && slices.ContainsFunc(r.steps, func(s *Step) bool { return s.repeats > 0 }) {
+	if r.HasGoneBack() {
 		return r.refusedEarly
 	}
 	return nil
+}
+
+// HasGoneBack reports whether a run of edition 2 has repeated steps in their places, so that it acts before its frontier under any release.
+func (r *Run) HasGoneBack() bool {
+	return r.Strict && slices.ContainsFunc(r.steps, func(s *Step) bool { return s.repeats > 0 })
 }
 
 // Repeat lets a step run again in its place, with a new key.

@@ -49,10 +49,11 @@ type Step struct {
 	beganAt, endedAt   int64 // see annotations.go
 	sentAt             int64 // see Run.SendsAt, in Unix nanoseconds
 
-	run           engine.ID // see Run.StartsRun
-	keepsEffect   bool      // it is loose, and known to have happened
-	cleanUpBefore redone    // see awaitsCleanUp
-	voidUpTo      int       // the number of the last event that a redo has taken from it
+	run            engine.ID // see Run.StartsRun
+	keepsEffect    bool      // it is loose, and known to have happened
+	cleanUpBefore  redone    // see awaitsCleanUp
+	endOfLastRound *Step     // see followsOpenRound
+	voidUpTo       int       // the number of the last event that a redo has taken from it
 
 	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
 
@@ -91,6 +92,8 @@ type name struct {
 	open    int                // counts the open steps without an input
 	redone  []redone           // the first is the last element
 	again   map[uint64]bool    // the inputs of the steps so far that were renewed or repeated
+
+	unclaimed []*Step // the records from the first free one; nil if none follows a clean-up
 }
 
 // The errors of Begin, besides a Conflict.
@@ -149,6 +152,9 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 
 // match takes a record of a name, or returns nil.
 func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
+	if isLater, err := r.isOfLaterRound(n, in); isLater || err != nil {
+		return nil, err
+	}
 	own, lent := n.withInput(in.Digest)
 	if own == nil && lent == nil {
 		own, lent = r.withEqualInput(n, kind, in)

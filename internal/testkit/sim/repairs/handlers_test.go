@@ -32,9 +32,13 @@ func (g *generator) upTo(n int, verbs ...verb) (b block) {
 // rounds returns the blocks of a loop. Each round migrates a table on its own server, and all rounds have the same declarations.
 func (g *generator) rounds(declares uint8) (all []block) {
 	names, ofTable := oneOf(g.Rand, "", sharesNames, sharesNames), uint8(g.IntN(2))
+	how := names
+	if names == sharesNames && declares%4 == 1 {
+		how = lacksInput
+	}
 	for range 2 + g.IntN(2) {
 		table := g.step(migrate, 2, false)
-		table.Style, table.Declares = names, ofTable
+		table.Style, table.Declares = how, ofTable
 		inner := slices.Concat(g.upTo(1, mistake, mistake, veto, bug, pay), block{table}, g.upTo(g.IntN(2), mistake, mail, sleep, fallBack))
 		g.steps++
 		all = append(all, block{{ID: g.steps, Verb: server, Style: names, Declares: declares, Blocks: []block{inner}}})

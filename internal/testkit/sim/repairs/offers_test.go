@@ -134,7 +134,10 @@ func (l *life) rollBack(in *engine.Info) {
 func (l *life) resumeCallee(in *engine.Info) {
 	l.planResume(in.Request.ID)
 	callees, _ := in.Outcome.Failure.ParkedCalls()
-	l.must(l.operator().Resume(context.Background(), callees[0]))
+	l.expect(callees != nil, "the error names no callee")
+	for _, id := range callees[:min(1, len(callees))] {
+		l.must(l.operator().Resume(context.Background(), id))
+	}
 }
 
 func (l *life) cancelRun(in *engine.Info) {

@@ -57,6 +57,7 @@ func (l *life) repairOne() {
 		return
 	}
 	before := oneOf(l.random, stopped...)
+	parked := len(l.parked())
 	l.follow(&before)
 	if l.random.IntN(4) == 0 {
 		l.Crash()
@@ -64,6 +65,7 @@ func (l *life) repairOne() {
 	l.wait()
 	after := l.info(before.Request.ID)
 	isSame := after.Status == before.Status && after.Outcome.Failure.Message == before.Outcome.Failure.Message
+	isSame = isSame && len(l.parked()) == parked // else a callee has gone on alone
 	l.expect(!isSame || l.isGivenUp || !maps.Equal(l.mended, l.partner.met) || !slices.Equal(before.At, after.At), "the advice has not ended the stop: %s", after.Why)
 }
 

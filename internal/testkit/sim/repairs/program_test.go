@@ -58,6 +58,7 @@ const (
 	childDeletes style = "child deletes"  // the clean-up is a child
 	childGuards  style = "child firewall" // so is the firewall
 	sharesNames  style = "shares names"   // the actions of the server have no number in their names
+	lacksInput   style = "lacks input"    // likewise, and the action is a closure
 	changes      style = "changes"        // like reworded, with another trouble
 	sameActor    style = "same actor"
 	withoutOnce  style = "without Once"

@@ -142,7 +142,7 @@ func (s *shop) act(ctx context.Context, x step, server string) error {
 	if (x.Trouble == reworded || x.Style == changes) && s.mended != nil && !s.firstWords[name] {
 		r.Text = " in other words"
 	}
-	if x.Style == sharesNames {
+	if x.Style == sharesNames || x.Style == lacksInput {
 		name = string(x.Verb)
 	}
 	var options []pawl.ActOption
@@ -155,13 +155,18 @@ func (s *shop) act(ctx context.Context, x step, server string) error {
 	default:
 		options = append(options, pawl.KeepStep)
 	}
-	_, err := pawl.ActOn(ctx, name, func(ctx context.Context, r request) (pawl.None, error) {
+	send := func(ctx context.Context, r request) (pawl.None, error) {
 		err := s.partner.receive(pawl.StepID(ctx), r)
 		if err != nil && !errors.Is(err, s.words.unavailable) {
 			err = pawl.HoldsForKey(err)
 		}
 		return pawl.None{}, err
-	}, r, options...)
+	}
+	if x.Style == lacksInput {
+		_, err := pawl.Act(ctx, name, func(ctx context.Context) (pawl.None, error) { return send(ctx, r) }, options...)
+		return err
+	}
+	_, err := pawl.ActOn(ctx, name, send, r, options...)
 	return err
 }
 
