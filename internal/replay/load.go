@@ -105,6 +105,8 @@ type loader struct {
 	// settledSteps counts the steps up to the last appended event. A replay has added the others, and has not come to its frontier.
 	settledSteps int
 
+	repeatedCleanUps map[*Step]bool // that have not begun again
+
 	entries    int // counts them
 	exactAt    int // the last entry with the flag exact
 	doubtfulTo int // see withdrawals
@@ -179,6 +181,7 @@ func (l *loader) readRebind() {
 	s := l.step()
 	if s.marks&spent != 0 {
 		s.beganAgainAfter = len(l.events)
+		delete(l.repeatedCleanUps, s)
 	}
 	s.rebind(l.input(), l.writer)
 }
@@ -204,6 +207,7 @@ func (l *loader) readEnd() {
 
 func (l *loader) add(e *event) {
 	if l.events = append(l.events, e); e.end == nil {
+		e.step.hasUnknownRound = l.hidesRoundOf(e.step)
 		e.step.sightings = sightings{seen: sighting{l.entries, e}}
 	}
 	if e.number = len(l.events); l.insertsBefore == 0 {

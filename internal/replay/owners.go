@@ -70,7 +70,7 @@ func (l *loader) placeKeptBehind(cleanUp *Step) {
 // mayBeOfOtherWork reports whether a step with an input is not clearly the owner of a kept record.
 func (s *Step) mayBeOfOtherWork(kind Kind, in Input) bool {
 	if s.Input.Digest == 0 {
-		return s.awaitsCleanUp()
+		return s.awaitsCleanUp() && !s.hasUnknownRound
 	}
 	return s.Kind == kind && s.Input.Digest != in.Digest
 }
@@ -92,7 +92,7 @@ func (r *Run) isOfLaterRound(n *name, in Input) (bool, error) {
 		return false, nil
 	}
 	s := n.unclaimed[0]
-	isDoubtful := s.followsOpenRound() && !n.hasRecordWith(in)
+	isDoubtful := s.followsOpenRound() && !s.hasUnknownRound && !n.hasRecordWith(in)
 	return r.judgeClaim(s, isDoubtful, isDoubtful)
 }
 
@@ -122,6 +122,21 @@ func (l *loader) findRounds() {
 		if s.traits&cleansUp != 0 {
 			last = s
 		}
+	}
+}
+
+// hidesRoundOf reports whether nothing shows the round of a step that begins now. It has no input, and the trail puts it behind the clean-ups
+// that have yet to run again.
+func (l *loader) hidesRoundOf(s *Step) bool {
+	return s.Input.Digest == 0 && len(l.repeatedCleanUps) > 0
+}
+
+func (l *loader) noteRepeated(s *Step) {
+	if l.repeatedCleanUps == nil {
+		l.repeatedCleanUps = map[*Step]bool{}
+	}
+	if s.traits&cleansUp != 0 {
+		l.repeatedCleanUps[s] = true
 	}
 }
 

@@ -49,11 +49,12 @@ type Step struct {
 	beganAt, endedAt   int64 // see annotations.go
 	sentAt             int64 // see Run.SendsAt, in Unix nanoseconds
 
-	run            engine.ID // see Run.StartsRun
-	keepsEffect    bool      // it is loose, and known to have happened
-	cleanUpBefore  redone    // see awaitsCleanUp
-	endOfLastRound *Step     // see followsOpenRound
-	voidUpTo       int       // the number of the last event that a redo has taken from it
+	run             engine.ID // see Run.StartsRun
+	keepsEffect     bool      // it is loose, and known to have happened
+	cleanUpBefore   redone    // see awaitsCleanUp
+	endOfLastRound  *Step     // see followsOpenRound
+	hasUnknownRound bool      // see hidesRoundOf
+	voidUpTo        int       // the number of the last event that a redo has taken from it
 
 	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
 

@@ -33,7 +33,7 @@ type life struct {
 	passedBy  []string // the offers since the last detour
 	decisions []string // each advice and each plan
 
-	isGivenUp bool // the only redo would repeat a child that has succeeded
+	isGivenUp bool // the only redo would repeat a step that has succeeded
 	endsEarly bool // the operator has canceled or skipped a run
 }
 

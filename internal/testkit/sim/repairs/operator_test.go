@@ -94,7 +94,7 @@ func (l *life) follow(in *engine.Info) {
 	case report.Choose, report.Redo:
 		l.redo(id, "", advice.Steps)
 	case report.Deploy:
-		if strings.Contains(in.Why, "If a patch leads") { // no program has a patch
+		if !strings.Contains(in.Why, "with --accept recorded") {
 			l.acceptNew(in)
 		} else {
 			l.acceptRecorded(in)
@@ -158,7 +158,7 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 		plan, err := l.operator().PlanRedo(ctx, id, from)
 		if asked = nil; err != nil && insists.MatchString(err.Error()) { // a step that has not succeeded has no result to keep
 			name := insists.FindStringSubmatch(err.Error())[1]
-			if strings.Contains(err.Error(), "the delegate") && !mayRepeat(name) { // it has succeeded after the failure of its run, and would happen twice
+			if wouldHappenTwice(name, err) {
 				l.isGivenUp, l.acts = true, append(l.acts, "give up")
 				return
 			}
@@ -175,6 +175,12 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 		}
 	}
 	l.expect(false, "no choice ends the questions: %+v", choices)
+}
+
+// wouldHappenTwice reports whether a redo insists on repeating a step that has happened (rare-cases.md): a delegate that has succeeded after the
+// failure of its run, or a closure that shares its name with a refused one.
+func wouldHappenTwice(name string, refusal error) bool {
+	return verb(name) == migrate || strings.Contains(refusal.Error(), "the delegate") && !mayRepeat(name)
 }
 
 // announce tells the partner what a plan foresees.
