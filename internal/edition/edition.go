@@ -41,6 +41,7 @@ const (
 	OwnRuns                       // the key of a start has one input, and a handle neither describes nor cancels a later run
 	WaitsOutlastParks             // a run that waits for another run goes on waiting while that run is parked
 	MethodsMove                   // a method that waits for a retry runs again on the current release, also without ActionsOnly
+	FallBacksAsk                  // a redo asks before it tries a refused step again whose fall-back it may keep
 	rules
 )
 
@@ -75,6 +76,7 @@ var since = [rules]Number{
 	DeclaredAnswers:   3,
 	StartReplies:      3,
 	MethodsMove:       3,
+	FallBacksAsk:      3,
 	OwnRuns:           3,
 	WaitsOutlastParks: 3,
 }

@@ -58,9 +58,14 @@ func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt
 	return Judgement{HoldsPatch: slices.ContainsFunc(slices.Collect(maps.Keys(with.missed)), func(n int) bool { return !without.missed[n] })}, nil
 }
 
+// looksAhead reports whether a search has records left. A record that an operator has waived may still have an owner.
+func (p *Pass) looksAhead() bool {
+	return len(p.trail.KeptAhead()) > 0 || p.owners.searches && p.trail.Loose() != nil
+}
+
 // passBeyond gives a new step at the frontier its placeholder, and reports whether the pass looks for kept steps.
 func (p *Pass) passBeyond(s *replay.Step) bool {
-	if p.search == nil || !s.IsNew() || len(p.trail.KeptAhead()) == 0 {
+	if p.search == nil || !s.IsNew() || !p.looksAhead() {
 		return false
 	}
 	id := s.FirstID(p.saved.Origin, p.run.Request())

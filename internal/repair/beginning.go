@@ -16,6 +16,7 @@ var errNoStep = errors.New("the run has no such step")
 
 // beginAtName lets the redo begin at the operator's step, or at a failed child that has this step. It also plans the redos of the children.
 func (x *redo) beginAtName(from string) (missing error) {
+	x.addLooseFrom(from)
 	x.named, missing = x.find(from)
 	x.first = x.named
 	below := from
@@ -37,6 +38,26 @@ func (x *redo) beginAtName(from string) (missing error) {
 	return missing
 }
 
+// addLooseFrom lets a parked run be redone from a step that an earlier redo has kept, since its replay may differ at that step.
+func (x *redo) addLooseFrom(name string) {
+	isNamed := func(s Step) bool { return name == s.Name || name == s.Numbered() }
+	if name == "" || !x.isParked() {
+		return
+	}
+	loose := x.looseSteps()
+	if i := slices.IndexFunc(loose, isNamed); i >= 0 {
+		x.steps = slices.Concat(x.steps, loose[i:])
+	}
+}
+
+// needsUndoFirst reports whether the operator repeats a step whose effect would stand twice without its undo. Code that declares such a
+// step as repeatable says that a clean-up takes it back.
+func (x *redo) needsUndoFirst(s Step) bool {
+	e := x.EntryOf(s)
+	hasStandingUndo := e.HasUndo && e.Stands() && !s.Freed()
+	return hasStandingUndo && e.Declared != rewind.Repeat && x.repeats(s)
+}
+
 // beginEarlier moves the beginning back to each step without which the run could not go on rightly.
 func (x *redo) beginEarlier(from string) {
 	if from == "" {
@@ -56,6 +77,7 @@ func (x *redo) beginEarlier(from string) {
 		x.moveTo("this delegate runs again before a clean-up", func(s Step) bool {
 			return s.Kind == replay.Delegate && cmp.Or(x.choiceFor(s), s.Entry().Declared) == rewind.Repeat
 		})
+		x.moveTo("this step is undone before it runs again", x.needsUndoFirst)
 	}
 	if i := FirstFreedInRound(x.steps[:x.first]); i >= 0 {
 		x.first, x.plan.Shown.Why = i, "a DropUndos has sent the Finally of this step"

@@ -44,18 +44,18 @@ func (x *redo) listChanges(fates []engine.RedoStep, resumes bool) {
 	}
 	for _, s := range x.looseSteps() {
 		if x.wasUndone(s) {
-			p.edits.released = append(p.edits.released, s.Step)
 			x.drop(s, engine.RedoWasUndone)
 		}
 	}
 	for _, id := range x.retired() {
 		p.Dropped[id] = p.Dropped[id] || x.undoOf(id).Sent
 	}
-	if x.goesBack() {
-		p.edits.from, p.edits.loose = x.steps[x.first].Step, map[*replay.Step]bool{}
-		for i, s := range x.steps[x.first:] {
-			x.changeRedone(s, fates[x.first+i])
-		}
+	p.edits.loose = map[*replay.Step]bool{}
+	for i, s := range x.steps[x.first:] {
+		x.changeRedone(s, fates[x.first+i])
+	}
+	if x.cutsTrail() {
+		p.edits.from = x.steps[x.first].Step
 		x.forgetReceipts(fates)
 	}
 	x.addChildren()
@@ -142,6 +142,9 @@ func (x *redo) show(s Step, d engine.RedoStep) {
 func (x *redo) drop(s Step, fate engine.RedoFate) {
 	p, recordedUndo := x.plan, x.undoOf(s.ID).Request
 	p.Dropped[s.ID], p.DropsDoubt = true, p.DropsDoubt || s.Result != nil && s.Result.Doubt
+	if s.IsLoose() {
+		p.edits.released = append(p.edits.released, s.Step)
+	}
 	undo := cmp.Or(recordedUndo, x.adopted[s.ID])
 	if fate == engine.RedoUndo || fate == engine.RedoReport {
 		p.Leftovers = append(p.Leftovers, Leftover{s, fate, undo})

@@ -14,6 +14,7 @@
 //	entries, fates    what is known of each step, and what becomes of it
 //	choices, review   what the operator and the deployed code say
 //	children, calls   delegates, and parked callees
+//	fallbacks         the refusals on which a kept effect may depend
 //	agents            the answers of a model on which a kept tool depends
 //	atmostonce        the acts that would repeat such an action
 //	changes, page     what follows from the fates for the results, the undos and the trail

@@ -65,7 +65,7 @@ func (x *redo) describeEarlier(s Step, e *rewind.Entry, cleansUp bool) error {
 
 // unrecognizable returns the actions that may stand, and cannot keep their records since other work might take those.
 func (x *redo) unrecognizable() map[*replay.Step]bool {
-	if !x.goesBack() {
+	if !x.cutsTrail() {
 		return nil
 	}
 	redone := x.steps[x.first:]

@@ -49,6 +49,7 @@ func (x *redo) fates() ([]engine.RedoStep, error) {
 		}
 		hasAsked = hasAsked || fates[i].Fate == engine.RedoAsks
 	}
+	x.guardFallBacks(entries, fates)
 	return fates, nil
 }
 

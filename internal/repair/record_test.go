@@ -80,6 +80,12 @@ var runFacts = map[string]func(b *builder, text string){
 	"was redone from": func(b *builder, step string) {
 		b.Results = append(b.Results, Result{ID: LastRedo, Name: step, Kind: OfRead, When: 1})
 	},
+	"a redo has kept all from": func(b *builder, step string) {
+		page, _ := b.writer.CutPage()
+		b.Results = append(b.Results, Result{ID: page.ID, Kind: OfRead, Outcome: &page.Outcome})
+		b.writer = new(*b.Record).Trail()
+		b.writer.Redo(b.writer.Steps()[b.byName[step].Number()].Step, func(*replay.Step) bool { return true })
+	},
 	"the code now keeps": func(b *builder, step string) {
 		b.review = &replay.Review{Steps: map[int]replay.ReviewedStep{b.byName[step].Number(): {Declared: rewind.Keep}}}
 	},

@@ -93,6 +93,9 @@ func (o *order) planRun(r *Record, from string) (*Plan, error) {
 // goesBack is false if the run goes on where it is.
 func (x *redo) goesBack() bool { return x.first < len(x.steps) }
 
+// cutsTrail is also false if the redo begins at a loose step, to which the code has yet to come.
+func (x *redo) cutsTrail() bool { return x.first < len(x.Steps()) }
+
 // checkRedo returns the reason for which a run cannot be redone, or nil.
 func (r *Record) checkRedo(from string) error {
 	if r.IsEnding || !r.MissedDeadline && slices.ContainsFunc(r.Steps(), Step.wasCanceled) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
@@ -65,6 +66,9 @@ func (r *Record) stalledAt(why *engine.Failure) (_ []stall, isFollowed bool) {
 	return nil, false
 }
 
+// actsOnCallee is the advice of engine.Parked, which does not help a run that has a question.
+const actsOnCallee = ": an operator can resume, answer, skip or cancel it"
+
 // askAboutStalls adds a question to the reason for which a run is parked, if a resume could not let its parked callee go on.
 func (r *Record) askAboutStalls(why *engine.Failure) *engine.Failure {
 	if why.Undeclared() != nil || why.AwaitsRelease() {
@@ -79,6 +83,7 @@ func (r *Record) askAboutStalls(why *engine.Failure) *engine.Failure {
 			continue
 		}
 		why = why.Asking([]string{s.CommonName()})
+		why.Message = strings.ReplaceAll(why.Message, actsOnCallee, "")
 		why.Message += fmt.Sprintf(". "+obstacle+". Resume the run with --repeat for %q, or cancel it", s.Step, s.CommonName())
 		break
 	}

@@ -54,7 +54,7 @@ func (r *Run) FoundOwners() map[int]Owner {
 
 // awaitsCleanUp reports whether a kept record has followed a clean-up to which the code has not come again.
 func (s *Step) awaitsCleanUp() bool {
-	return s.cleanUpBefore.Step != nil && !s.cleanUpBefore.hasSuccessor()
+	return s.followsOpenRound() || s.cleanUpBefore.Step != nil && !s.cleanUpBefore.hasSuccessor()
 }
 
 // placeKeptBehind is called for a redone clean-up. A redo lists its steps from the last to the first.
@@ -96,6 +96,22 @@ func (r *Run) isOfLaterRound(n *name, in Input) (bool, error) {
 	return r.judgeClaim(s, isDoubtful, isDoubtful)
 }
 
+// placeInRound returns the event before which a new step stands. That is the next event, unless a record with the step's name has an earlier
+// place and a later owner: the next replay must find the two records in the order of their rounds.
+func (r *Run) placeInRound(kind Kind, text string, in Input) *event {
+	next, n := r.ahead(), r.names[nameKey{kind.String(), text}]
+	if n == nil {
+		return next
+	}
+	if isLater, _ := r.isOfLaterRound(n, in); !isLater { // match has returned any error
+		return next
+	}
+	if cleanUp := n.unclaimed[0].endOfLastRound.begin; cleanUp.place < r.cursor {
+		return cleanUp
+	}
+	return next
+}
+
 // hasRecordWith reports whether a step has an input, and a record with that input is left.
 func (n *name) hasRecordWith(in Input) bool {
 	n.index()
@@ -103,12 +119,12 @@ func (n *name) hasRecordWith(in Input) bool {
 	return own != nil && in.Digest != 0
 }
 
-// followsOpenRound is awaitsCleanUp for a record in the trail.
+// followsOpenRound is awaitsCleanUp for a clean-up in the trail.
 func (s *Step) followsOpenRound() bool {
 	return s.endOfLastRound != nil && !s.endOfLastRound.begin.done
 }
 
-// findRounds gives each effect in the trail the last clean-up before it.
+// findRounds gives each effect the last clean-up before it in the trail.
 func (l *loader) findRounds() {
 	var last *Step
 	for _, e := range l.trail {
@@ -122,6 +138,9 @@ func (l *loader) findRounds() {
 		if s.traits&cleansUp != 0 {
 			last = s
 		}
+	}
+	for _, s := range l.Loose() {
+		s.endOfLastRound = last
 	}
 }
 

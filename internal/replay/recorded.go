@@ -55,7 +55,7 @@ func (r *Run) Steps() []Recorded {
 // Loose returns the steps that keep their records after a redo, and to which the code has not come again.
 func (r *Run) Loose() (list []*Step) {
 	for _, s := range r.steps {
-		if s.marks&(loose|dropped|replaced) == loose {
+		if s.IsLoose() {
 			list = append(list, s)
 		}
 	}

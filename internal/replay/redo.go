@@ -110,6 +110,9 @@ func (r *Run) Drop(s *Step) { r.write(tagRedoes, uint64(s.number), uint64(droppe
 // WasRedone reports whether a redo has taken the step from its first place in the trail.
 func (s *Step) WasRedone() bool { return s.voidUpTo > 0 }
 
+// IsLoose reports whether the step is among Run.Loose.
+func (s *Step) IsLoose() bool { return s.marks&(loose|dropped|replaced) == loose }
+
 // Release lets the successor of a loose step be a new step.
 func (r *Run) Release(s *Step) { r.mark(s, dropped) }
 

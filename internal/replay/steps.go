@@ -302,7 +302,7 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	if err := r.checkNamesakes(kind, text, in); err != nil {
 		return nil, err
 	}
-	s, err := r.record(kind, text, in, r.ahead())
+	s, err := r.record(kind, text, in, r.placeInRound(kind, text, in))
 	if err != nil {
 		return nil, err
 	}

@@ -19,17 +19,16 @@ type offer struct {
 	follow  func(*life, *engine.Info)
 }
 
-var aboutCallee = []string{"an operator can resume, answer, skip or cancel it"}
-
 var offers = []offer{
 	{"accept recorded", []string{"with --accept recorded", "with its recorded results"}, (*life).acceptRecorded},
 	{"accept new", []string{"--accept new"}, (*life).acceptNew},
 	{"redo from the step", []string{"redo the run from this step", "redo the run from that step"}, (*life).redoFromStop},
 	{"roll back", []string{"Deploy code that fits", "Deploy a correction that fits"}, (*life).rollBack},
+	{"repeat the charges", []string{"--repeat for each step"}, (*life).repeatCharges},
 	{"declare", []string{"declare those steps"}, (*life).declareAndResume},
 	{"settle instead", []string{"settle the action instead"}, (*life).settle},
 	{"cancel", []string{", or cancel it", "cancel the run"}, (*life).cancelRun},
-	{"resume the callee", aboutCallee, (*life).resumeCallee},
+	{"resume the callee", []string{"an operator can resume"}, (*life).resumeCallee},
 	{"skip", []string{"skip the run"}, (*life).skipRun},
 }
 
@@ -68,7 +67,7 @@ func (l *life) chooseOffer(in *engine.Info, advice *report.Advice) *offer {
 	text := in.Outcome.Failure.Message + advice.Text
 	for i, o := range offers {
 		isOffered := slices.ContainsFunc(o.phrases, func(phrase string) bool { return strings.Contains(text, phrase) })
-		if isOffered && l.takesDetour(fmt.Sprintf("%s for %v at %v", o.name, in.Request.Actor, in.At)) {
+		if isOffered && l.takesDetour(fmt.Sprintf("%s for %v at %v", o.name, in.Request.Actor, slices.Sorted(slices.Values(in.At)))) {
 			return &offers[i]
 		}
 	}
@@ -107,6 +106,19 @@ func (l *life) wantNewWords(in *engine.Info) (mails []string) {
 	return mails
 }
 
+// repeatCharges is the answer of an operator who believes that a clean-up takes the charges back.
+func (l *life) repeatCharges(in *engine.Info) {
+	var choices engine.RedoChoices
+	steps, err := order.Steps(l.Context(), in.Request.Actor.ID)
+	l.must(err)
+	for _, s := range steps {
+		if strings.HasPrefix(s.Name, string(pay)) {
+			choices.Repeat = append(choices.Repeat, s.Name)
+		}
+	}
+	l.redoWith(in.Request.ID, "", choices, in.Outcome.Failure.Undeclared())
+}
+
 func (l *life) declareAndResume(in *engine.Info) {
 	l.declaresAll = true
 	l.deploy()
@@ -134,10 +146,10 @@ func (l *life) rollBack(in *engine.Info) {
 func (l *life) resumeCallee(in *engine.Info) {
 	l.planResume(in.Request.ID)
 	callees, _ := in.Outcome.Failure.ParkedCalls()
-	l.expect(callees != nil, "the error names no callee")
-	for _, id := range callees[:min(1, len(callees))] {
-		l.must(l.operator().Resume(context.Background(), id))
+	if callees == nil { // the error names the callee in words
+		callees = append(callees, l.callee())
 	}
+	l.must(l.operator().Resume(context.Background(), callees[0]))
 }
 
 func (l *life) cancelRun(in *engine.Info) {

@@ -1,6 +1,7 @@
 package repairs
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -168,13 +169,29 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 		if l.must(err); err != nil {
 			return
 		}
-		if asked = plan.Undecided(); asked == nil {
+		if asked = plan.Undecided(); asked == nil && l.edition == 2 {
+			asked = slices.DeleteFunc(retriedCards(plan), func(name string) bool { return slices.Contains(choices.Keep, name) })
+		}
+		if len(asked) == 0 {
 			l.announce(plan)
 			l.must(l.operator().Redo(ctx, id, from, plan.Digest))
 			return
 		}
 	}
 	l.expect(false, "no choice ends the questions: %+v", choices)
+}
+
+// retriedCards returns the declined cards that a plan tries again. Edition 2 does not ask about them, so the operator has to notice them.
+func retriedCards(plan *engine.RedoPlan) (names []string) {
+	for _, s := range plan.Steps {
+		if name, n, _ := strings.Cut(s.Name, "#"); verb(kindOf(name)) == cardA && s.Fate == engine.RedoAgain {
+			names = append(names, name+"#"+cmp.Or(n, "1"))
+		}
+	}
+	for i := range plan.Children {
+		names = append(names, retriedCards(&plan.Children[i])...)
+	}
+	return names
 }
 
 // wouldHappenTwice reports whether a redo insists on repeating a step that has happened (rare-cases.md): a delegate that has succeeded after the

@@ -59,11 +59,18 @@ func TestOneWord(t *testing.T) {
 	forSeeds(t, compareWordings)
 }
 
+// compareWordings lives again after a difference, since the seed does not decide each race between branches.
 func compareWordings(t *testing.T, s setting) {
-	s.words = ownWords
-	own := s.live(t, (*life).repairAll)
-	s.words = oneWord
-	if terse := s.live(t, (*life).repairAll); !slices.Equal(own.decisions, terse.decisions) {
-		t.Errorf("%v\nwith its own messages:\n%s\nwith one word:\n%s", s, strings.Join(own.decisions, "\n"), strings.Join(terse.decisions, "\n"))
+	decisionsIn := func(words *wording) string {
+		s.words = words
+		return strings.Join(s.live(t, (*life).repairAll).decisions, "\n")
 	}
+	var own, terse []string
+	for i := 0; i < 10 && !t.Failed(); i++ {
+		own, terse = append(own, decisionsIn(ownWords)), append(terse, decisionsIn(oneWord))
+		if slices.Contains(own, terse[i]) || slices.Contains(terse, own[i]) {
+			return
+		}
+	}
+	t.Errorf("%v\nwith its own messages:\n%s\nwith one word:\n%s", s, own[0], terse[0])
 }

@@ -144,7 +144,7 @@ func (l *life) settle(in *engine.Info) {
 func (l *life) redo() {
 	id, choices := l.info(l.run.ID()).Request.ID, engine.RedoChoices{Keep: []string{"*"}}
 	if l.random.IntN(2) == 0 {
-		choices = engine.RedoChoices{Repeat: []string{"post*", "cleanup*", "clerk*", "child*", "delegate*"}} // a charge would be paid again, as ordered
+		choices = engine.RedoChoices{Repeat: []string{"*"}}
 	}
 	ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: choices})
 	n := 1 + l.random.IntN(3)
