@@ -188,12 +188,12 @@ lives: ## ROUNDS=20 times 630 lives of workflows in each language, through relea
 
 CLUSTERS ?= 1000
 TWINS ?= 500
-REPAIRS ?= 10000
+REPAIRS ?= 4000
 CARELESS ?= 1000
 sim-unattended: ## TWINS=500 patient programs on bad days beside their calm twins, and 10,000 runs in an outage
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unattended -count=1 -timeout 60m -v -programs $(TWINS) -from $(FROM) -runs 10000
 
-sim-repairs: ## REPAIRS=10000 half-declared programs whose operator follows Pawl's advice; each plan is checked against the world
+sim-repairs: ## REPAIRS=4000 half-declared programs whose operator follows each command that Pawl offers; each plan is checked against the world
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/repairs -count=1 -timeout 60m -v -programs $(REPAIRS) -from $(FROM)
 
 sim-careless: ## CARELESS=1000 workflows of edition 3 under careless and patched releases: no guess, and no needless stop

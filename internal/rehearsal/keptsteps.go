@@ -58,10 +58,8 @@ func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt
 	return Judgement{HoldsPatch: slices.ContainsFunc(slices.Collect(maps.Keys(with.missed)), func(n int) bool { return !without.missed[n] })}, nil
 }
 
-// looksAhead reports whether a search has records left. A record that an operator has waived may still have an owner.
-func (p *Pass) looksAhead() bool {
-	return len(p.trail.KeptAhead()) > 0 || p.owners.searches && p.trail.Loose() != nil
-}
+// looksAhead reports whether a search goes on beyond the frontier. An owner may also lie there if its record is waived or renewed.
+func (p *Pass) looksAhead() bool { return p.owners.searches || len(p.trail.KeptAhead()) > 0 }
 
 // passBeyond gives a new step at the frontier its placeholder, and reports whether the pass looks for kept steps.
 func (p *Pass) passBeyond(s *replay.Step) bool {

@@ -105,7 +105,7 @@ type loader struct {
 	// settledSteps counts the steps up to the last appended event. A replay has added the others, and has not come to its frontier.
 	settledSteps int
 
-	repeatedCleanUps map[*Step]bool // that have not begun again
+	passableCleanUps map[*Step]bool // see hidesRoundOf
 
 	entries    int // counts them
 	exactAt    int // the last entry with the flag exact
@@ -181,9 +181,10 @@ func (l *loader) readRebind() {
 	s := l.step()
 	if s.marks&spent != 0 {
 		s.beganAgainAfter = len(l.events)
-		delete(l.repeatedCleanUps, s)
+		s.hasUnknownRound = s.hasUnknownRound || l.hidesRoundOf(s)
 	}
 	s.rebind(l.input(), l.writer)
+	l.noteIfPassable(s)
 }
 
 func (l *loader) readEnd() {

@@ -70,7 +70,7 @@ func (l *loader) placeKeptBehind(cleanUp *Step) {
 // mayBeOfOtherWork reports whether a step with an input is not clearly the owner of a kept record.
 func (s *Step) mayBeOfOtherWork(kind Kind, in Input) bool {
 	if s.Input.Digest == 0 {
-		return s.awaitsCleanUp() && !s.hasUnknownRound
+		return s.awaitsCleanUp() && s.showsRound()
 	}
 	return s.Kind == kind && s.Input.Digest != in.Digest
 }
@@ -92,7 +92,7 @@ func (r *Run) isOfLaterRound(n *name, in Input) (bool, error) {
 		return false, nil
 	}
 	s := n.unclaimed[0]
-	isDoubtful := s.followsOpenRound() && !s.hasUnknownRound && !n.hasRecordWith(in)
+	isDoubtful := s.followsOpenRound() && s.showsRound() && !n.hasRecordWith(in)
 	return r.judgeClaim(s, isDoubtful, isDoubtful)
 }
 
@@ -135,7 +135,7 @@ func (l *loader) findRounds() {
 		if s.endOfLastRound = last; last != nil {
 			s.name.unclaimed = s.name.records
 		}
-		if s.traits&cleansUp != 0 {
+		if runsAgain := s.marks&spent != 0; s.traits&cleansUp != 0 && (s.stands() || runsAgain) {
 			last = s
 		}
 	}
@@ -144,19 +144,28 @@ func (l *loader) findRounds() {
 	}
 }
 
-// hidesRoundOf reports whether nothing shows the round of a step that begins now. It has no input, and the trail puts it behind the clean-ups
-// that have yet to run again.
-func (l *loader) hidesRoundOf(s *Step) bool {
-	return s.Input.Digest == 0 && len(l.repeatedCleanUps) > 0
+// showsRound is also false for a record that an operator has given to a step with another input (Run.Unbind).
+func (s *Step) showsRound() bool {
+	isUnbound := s.Input.Digest == 0 && s.Input.Excerpt != ""
+	return !s.hasUnknownRound && !isUnbound
 }
 
-func (l *loader) noteRepeated(s *Step) {
-	if l.repeatedCleanUps == nil {
-		l.repeatedCleanUps = map[*Step]bool{}
+// hidesRoundOf reports whether nothing shows the round of a step that begins now. It has no input, and the trail puts it behind the clean-ups
+// that are waived or have yet to run again, also if the code comes to the step first.
+func (l *loader) hidesRoundOf(s *Step) bool {
+	return s.Input.Digest == 0 && len(l.passableCleanUps) > 0
+}
+
+// noteIfPassable is called when the marks of a step have changed.
+func (l *loader) noteIfPassable(s *Step) {
+	if s.traits&cleansUp == 0 || s.marks&(spent|waived) == 0 || s.marks&(dropped|loose) != 0 {
+		delete(l.passableCleanUps, s)
+		return
 	}
-	if s.traits&cleansUp != 0 {
-		l.repeatedCleanUps[s] = true
+	if l.passableCleanUps == nil {
+		l.passableCleanUps = map[*Step]bool{}
 	}
+	l.passableCleanUps[s] = true
 }
 
 // judgeClaim reports whether the record that a step would take has a later owner. IsEarly is true if a clean-up lies between the two.

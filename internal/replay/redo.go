@@ -169,7 +169,7 @@ func (l *loader) readRedo() {
 	if s.marks = mark(l.number()); !l.bad {
 		s.keepsEffect, s.cleanUpBefore = s.isKeptEffect(), redone{}
 		l.withdraw(s.begin)
-		delete(l.repeatedCleanUps, s)
+		l.noteIfPassable(s)
 		for _, p := range l.patches {
 			p.isRecent = false
 		}

@@ -41,7 +41,7 @@ func (l *loader) readRepeat() {
 	s.repeats++
 	s.Unique, s.ends, s.added = first+"@"+strconv.Itoa(s.repeats+1), nil, true
 	s.marks |= spent
-	l.noteRepeated(s)
+	l.noteIfPassable(s)
 }
 
 // RanLateBefore reports whether a step stands before a recorded step, and has begun after that step: it is added, repeated or renewed.

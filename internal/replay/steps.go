@@ -192,6 +192,7 @@ func (r *Run) match(n *name, kind Kind, in Input) (*Step, error) {
 				r.accepted = append(r.accepted, &Conflict{Step: s, Reason: NotReached})
 				continue
 			}
+			c.mayBeOfLaterRound = r.mayBeOfLaterRound(s)
 			c.parks = kind == ActionWithInput || s.begin.place < max(n.reached, r.waitedUntil) // out of place
 			r.lend(c)
 			return r.take(s, in), nil

@@ -68,6 +68,7 @@ func (l *loader) readMarks() {
 	if s.setMarks(mark(bits)); bits&hasTraits != 0 {
 		s.traits = traits(bits >> traitsShift)
 	}
+	l.noteIfPassable(s)
 }
 
 // Entry describes the step as far as the trail knows it.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -127,17 +126,6 @@ func (l *life) parked() (list []engine.Info) {
 	return list
 }
 
-// isReported reports whether an open report names a step.
-func (l *life) isReported(name string) bool {
-	for _, x := range l.Pending() {
-		id, _ := engine.ParseID(x.ID)
-		if in := l.info(id); in.Request.IsReport() && strings.Contains(in.Why, strconv.Quote(name)) {
-			return true
-		}
-	}
-	return false
-}
-
 func (l *life) note(format string, args ...any) {
 	l.partner.with(func() { l.partner.log = append(l.partner.log, fmt.Sprintf(format, args...)) })
 }
@@ -170,7 +158,7 @@ func (l *life) judgeEffects(b block, isDone, ofOrder bool) {
 		case fallBack:
 			first, second := x.cards()
 			n = l.partner.count(first.name()) + l.partner.count(second.name())
-			l.expect(n == 1 || !isDone || l.isReported(second.name()), "%s is paid %d times", x.name(), n)
+			l.expect(n == 1 || !isDone, "%s is paid %d times", x.name(), n)
 		case pay, mail, migrate:
 			l.expect(n == 1 || !isDone, "%s stands %d times", x.name(), n)
 			l.expect(n == 0 || isDone || !ofOrder || x.Verb != pay, "%s is not refunded", x.name())

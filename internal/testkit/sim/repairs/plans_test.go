@@ -10,18 +10,22 @@ import (
 )
 
 var (
-	programs = flag.Int("programs", 20, "how many programs to run")
+	programs = flag.Int("programs", 30, "how many programs to run")
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 )
 
-// forSeeds checks each random program. Three of five programs go on after errors.
+// settingOf returns a random program. Three of five programs go on after errors.
+func settingOf(seed uint64) setting {
+	generate := randomProgram
+	if seed%5 < 3 {
+		generate = programWithHandlers
+	}
+	return setting{edition: []int{2, 3, 3}[seed%3], seed: seed, program: generate(seed)}
+}
+
 func forSeeds(t *testing.T, check func(*testing.T, setting)) {
 	for seed := *from; seed < *from+uint64(*programs); seed++ {
-		s := setting{edition: []int{2, 3, 3}[seed%3], seed: seed, program: randomProgram(seed)}
-		if seed%5 < 3 {
-			s.program = programWithHandlers(seed)
-		}
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { check(t, s) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { check(t, settingOf(seed)) })
 	}
 }
 
@@ -55,6 +59,26 @@ func TestRareSeeds(t *testing.T) {
 		for edition := 2; edition <= 3; edition++ {
 			t.Run(fault, func(t *testing.T) { live(t, edition, seed, randomProgram(seed), (*life).repairOrCancel) })
 		}
+	}
+}
+
+func TestRareOffers(t *testing.T) {
+	t.Parallel()
+	for seed, fault := range map[uint64]string{
+		41:  "a round takes the kept key of a later round",
+		48:  "a run with a question offers to resume its callee",
+		87:  "the offered redo does not find a kept step",
+		100: "a redo charges a declined card beside its kept fall-back",
+		202: "a round borrows a record behind a repeated clean-up",
+		216: "an outage after going back counts as a replay that differs",
+		320: "the trail hides the round of a closure",
+		350: "a plan with questions leaves out a past clean-up",
+		400: "a dry pass does not look for the owner of a waived record",
+		470: "an accepted step runs again without its server",
+		612: "a closure takes a kept record behind a repeated clean-up",
+		615: "a closure takes the renewed record of a later round",
+	} {
+		t.Run(fault, func(t *testing.T) { settingOf(seed).liveEachWay(t, (*life).repairOrCancel) })
 	}
 }
 
