@@ -4,6 +4,7 @@ import os
 
 import pawl
 
+pawl.edition(3)
 VERSION = os.environ["PAWL_APP_VERSION"]
 
 
