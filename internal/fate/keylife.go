@@ -29,13 +29,14 @@ func (l Life) IsOver(age time.Duration) bool { return l != 0 && age >= l.OrUsual
 
 // LifeOf returns the life of an action's key. Only a policy that states a life can make it longer than the recorded one.
 func LifeOf(p Policy, recorded Life) Life {
-	isShorterThanUsual := recorded > 0 && recorded.OrUsual() <= UsualKeyLife
 	switch {
 	case p.needsNoMemory():
 		return 0
 	case p.KeyLife > 0:
 		return Life(p.KeyLife)
-	case p.Patient && !isShorterThanUsual:
+	case p.Patient && recorded > 0:
+		return min(recorded, Life(UsualKeyLife))
+	case p.Patient:
 		return Unstated
 	}
 	return recorded

@@ -30,7 +30,11 @@ func (x *redo) beginAtCause() {
 	if x.isParked() { // the run has asked about the last step with this name
 		suspects = suspects[len(suspects)-1:]
 	}
-	if i := slices.IndexFunc(suspects, x.repeats); i >= 0 {
+	// A name without its number, or a pattern, would also repeat the step that has taken the place of the refused one.
+	isChosen := func(s Step) bool {
+		return x.repeats(s) && (x.isParked() || slices.Contains(x.Choices.Repeat, s.Numbered()))
+	}
+	if i := slices.IndexFunc(suspects, isChosen); i >= 0 {
 		x.moveTo("the run may have failed with the error of this step", is(suspects[i].Step))
 		return
 	}

@@ -38,14 +38,15 @@ func (r *Run) UnjudgedRecord() int { return r.unjudged }
 // SearchOwners makes a dry pass treat each step as new that is not clearly the owner of its record.
 func (r *Run) SearchOwners() { r.found = map[int]Owner{} }
 
-// FoundOwners returns the result of that pass. It covers all kept records with the names of those steps, so a loop needs a single pass.
+// FoundOwners returns the result of that pass. It covers all records with the names of those steps that are kept, or lie behind a clean-up
+// to which the pass has not come, so a loop needs a single pass.
 func (r *Run) FoundOwners() map[int]Owner {
 	names := map[*name]bool{}
 	for number := range r.found {
 		names[r.steps[number].name] = true
 	}
-	for _, s := range r.Loose() {
-		if names[s.name] {
+	for _, s := range r.steps {
+		if names[s.name] && (s.IsLoose() || s.followsOpenRound()) {
 			r.found[s.number] = max(r.found[s.number], NoLaterOwner)
 		}
 	}

@@ -58,6 +58,7 @@ func TestTheLifeOfAKeyOutlastsItsRelease(t *testing.T) {
 		"begun without patience":      {&silentBank{}, 2, []pawl.Backoff{impatient, patient, impatient}, day, 0},
 		"killed in its first try":     {&silentBank{hangs: true}, 3, []pawl.Backoff{{KeyLife: time.Hour}, {}}, 11 * time.Hour, 0},
 		"a stated life with progress": {&silentBank{savesProgress: true}, 3, []pawl.Backoff{{KeyLife: time.Hour}, {}}, day, 0},
+		"a long life with progress":   {&silentBank{savesProgress: true}, 3, []pawl.Backoff{{KeyLife: 2 * day}, {}}, 3 * day, 0},
 		"a long life is taken back":   {&silentBank{}, 3, []pawl.Backoff{{KeyLife: 7 * day}, {}}, day, 0},
 
 		"a young key":                  {&silentBank{}, 2, []pawl.Backoff{patient, impatient}, 11 * time.Hour, 1},

@@ -4,10 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
-	"google.golang.org/protobuf/encoding/protowire"
 )
 
 // One name has at most one standing effect (docs/internals/books.md, rule 1). So when a caller makes a failed call
