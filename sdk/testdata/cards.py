@@ -38,7 +38,7 @@ def error_of_step(how: str, card: str) -> Exception:
         elif how == "delegate":
             pawl.delegate("pay", child.ref(card)).wait()
         elif how == "wait":
-            pawl.receive("pay", str, within="1ms")
+            _ = pawl.receive("pay", str, within="1ms")
         else:
             pawl.act_on("pay", decline, card)
     except pawl.Failure as e:
