@@ -103,6 +103,10 @@ func (p pools) pay(ctx context.Context, in Input) (string, error) {
 	if in.AtMostOnce {
 		options = append(options, pawl.AtMostOnce)
 	}
+	if in.Place == "receipt" {
+		r, err := pawl.ActOn(ctx, "charge", p.chargeForReceipt, pawl.Self(ctx, orders).ID, policy)
+		return r.ID, err
+	}
 	if in.Place != "action" && in.Place != "blocking" {
 		return database.TransactOn(ctx, database.New(p[in.Place]), "charge", charge, pawl.Self(ctx, orders).ID, options...)
 	}
@@ -113,6 +117,16 @@ func (p pools) pay(ctx context.Context, in Input) (string, error) {
 		return charge(ctx, p["action"], order)
 	}
 	return pawl.ActOn(ctx, "charge", plain, pawl.Self(ctx, orders).ID, options...)
+}
+
+type Receipt struct {
+	ID    string `json:"id"`
+	Cents int    `json:"cents"`
+}
+
+func (p pools) chargeForReceipt(ctx context.Context, order string) (Receipt, error) {
+	id, err := charge(ctx, p["action"], order)
+	return Receipt{id, 99}, err
 }
 
 func (p pools) order(ctx context.Context, in Input) (string, error) {

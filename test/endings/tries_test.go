@@ -39,6 +39,7 @@ func TestEndingsOfEdition3(t *testing.T) {
 			o.expect(o.story(), recorded.escapes)
 		})
 		t.Run("a cancel", func(t *testing.T) { s.testCancels(t, Input{Place: "action"}) })
+		t.Run("the code examines a settlement", s.testUnfitSettlements)
 		t.Run("a server's wait only lengthens the backoff", s.testRetryAfter)
 	})
 }
@@ -54,6 +55,23 @@ func (s *shop) testAtMostOnce(t *testing.T) {
 				o.expect(o.settle(finding), want)
 			}
 		})
+	}
+}
+
+func (s *shop) testUnfitSettlements(t *testing.T) {
+	refusal := func(code string) v1.Settlement {
+		return v1.Settlement{Answer: v1.Answer{Error: &v1.AnswerError{Code: code, Message: "no funds"}}}
+	}
+	for want, right := range map[string]v1.Settlement{
+		"paid with 1 key": happened(`{"id": "paid", "cents": 99}`), "paid with 2 keys": {NewKey: true}, refused.caught: refusal("Declined"), refused.escapes: refusal("Failure"),
+	} {
+		o := s.start(t, Input{Place: "receipt", Catches: want != refused.escapes}, "unknown").awaitRetry()
+		for _, wrong := range []v1.Settlement{
+			happened("null"), happened(`{"id": "paid"}`), happened(`{"cents": 99}`), happened(`{"id": "paid", "cents": 99, "fee": 1}`), refusal("Delcined"),
+		} {
+			o.expect(o.settle(wrong), "parked")
+		}
+		o.expect(o.settle(right), want)
 	}
 }
 

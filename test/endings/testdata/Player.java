@@ -98,6 +98,13 @@ public class Player {
     }
   }
 
+  public record Receipt(String id, int cents) {}
+
+  static Receipt chargeForReceipt(String order, String key) throws Exception {
+    charge(order, key);
+    return new Receipt("paid", 99);
+  }
+
   static void chargeIn(Connection tx, String order) throws Exception {
     var row = tx.createStatement().executeQuery("SELECT key FROM pawl_transactions WHERE result = 'open'");
     row.next();
@@ -145,6 +152,7 @@ public class Player {
       var undo = in.no_undo ? null : undo(Refund.class);
       switch (in.place) {
         case "action" -> actOn("charge", Player::charge, id(), undo, options);
+        case "receipt" -> actOn("charge", Receipt.class, Player::chargeForReceipt, id(), undo, options);
         case "blocking" -> actOn("charge", Player::chargeBlocking, id(), undo, options);
         case "future" -> actOn("charge", Player::chargeAsync, id(), undo, options);
         case "future of a lambda" -> actOn("charge", (order, key) -> chargeAsync(order, key), id(), undo, options);

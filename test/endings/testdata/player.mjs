@@ -41,6 +41,9 @@ async function charge(order, key, sql = pool, signal = pawl.signal()) {
   return kind
 }
 
+const Receipt = z.object({ id: z.string(), cents: z.number() })
+const chargeForReceipt = async (order, key) => ({ id: await charge(order, key), cents: 99 })
+
 const chargeIn = async (tx, order) => charge(order, (await tx.query("SELECT key FROM pawl_transactions WHERE result = 'open'")).rows[0].key, tx)
 
 const reply = (content, unified) => ({ content: [content], finishReason: { unified }, usage: { inputTokens: {}, outputTokens: {} }, warnings: [] })
@@ -65,6 +68,7 @@ function pay(order, { place, catches, attempts, first, no_undo, key_life, at_mos
   const policy = pawl.backoff({ attempts: attempts || undefined, first: `${first}ms`, timeout, keyLife: key_life ? `${key_life}ms` : undefined, on: e => e instanceof Selected })
   const options = [policy, no_undo ? undefined : pawl.undo(refund), at_most_once ? pawl.atMostOnce : undefined]
   if (place === 'vercel_ai') return agent(order, catches, { toolPolicy: policy, atMostOnce: at_most_once ? ['pay'] : [] })
+  if (place === 'receipt') return pawl.actOn('charge', chargeForReceipt, order, policy, Receipt).then(receipt => receipt.id)
   if (place === 'blocking') return pawl.actOn('charge', (_, key) => charge(order, key, pool, null), order, ...options)
   return place === 'action' ? pawl.actOn('charge', charge, order, ...options) : databases[place].transactOn('charge', chargeIn, order, ...options)
 }
@@ -77,7 +81,7 @@ const order = pawl.workflow('order', async (input, id) => {
     if (!input.catches) throw e
     return pawl.isRefusal(e) ? 'refused' : pawl.outcomeUnknown(e) ? 'in doubt' : 'failed'
   }
-}, { errors: [AxiosError] })
+}, { errors: [AxiosError, ...(process.env.RULES === '3' ? [Declined] : [])] })
 
 await pawl.serve(order, release, refund)
 console.log('the player is ready')

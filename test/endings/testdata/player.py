@@ -1,5 +1,6 @@
 """The player in Python. See ../doc.go."""
 
+import dataclasses
 import os
 import time
 import urllib.error
@@ -84,6 +85,16 @@ def charge_in(tx, order) -> str:
     return charge(order, tx.execute("SELECT key FROM pawl_transactions WHERE result = 'open'").fetchone()[0], tx)
 
 
+@dataclasses.dataclass
+class Receipt:
+    id: str
+    cents: int
+
+
+def charge_for_receipt(order: str, key: str) -> Receipt:
+    return Receipt(charge(order, key), 99)
+
+
 async def pay(place, catches, attempts, first, no_undo, key_life, at_most_once):
     policy = pawl.backoff(
         attempts=attempts or None,
@@ -97,6 +108,8 @@ async def pay(place, catches, attempts, first, no_undo, key_life, at_most_once):
         options.append(pawl.AT_MOST_ONCE)
     if place in ("action", "blocking"):
         return await pawl.act_on("charge", charge, order, *options)
+    if place == "receipt":
+        return (await pawl.act_on("charge", charge_for_receipt, order, policy)).id
     if place in databases:
         return await databases[place].transact_on("charge", charge_in, order, *options)
     settings = {"tool_policy": policy, "at_most_once": ["pay"] if at_most_once else []}

@@ -50,11 +50,24 @@ func (l *life) settle(id engine.ID) {
 			_ = operatorOf(l.host).Settle(context.Background(), id, engine.Settlement{})
 			l.Advance(lateBy)
 		}
+		if l.random.IntN(2) == 0 {
+			l.mistype(id, s)
+		}
 		if operatorOf(l.host).Settle(context.Background(), id, s) == nil {
 			l.settlements++
 		}
 		return
 	}
+}
+
+// mistype settles an action with an outcome that its code cannot have had.
+func (l *life) mistype(id engine.ID, s engine.Settlement) {
+	s.Outcome = &engine.Outcome{Failure: &engine.Failure{Code: "delcined", Message: "by the ledger"}}
+	if hasResult := s.Step != string(refund); hasResult && l.random.IntN(2) == 0 {
+		s.Outcome = &engine.Outcome{Value: []byte("null")}
+	}
+	_ = operatorOf(l.host).Settle(context.Background(), id, s)
+	l.Advance(lateBy)
 }
 
 func (l *life) finding(key string) *engine.Outcome {
