@@ -88,7 +88,7 @@ test-all: test-release cross ## test-release, and what takes further hours: data
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/keeper ./engine/local ./engine/remote ./internal/testkit/sim/program ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/keeper ./engine/local ./engine/remote ./internal/testkit/sim/program ./internal/testkit/sim/unattended ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
 	$(GO) test -vet=off -tags plainfiles ./queue ./queue/memfs

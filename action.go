@@ -97,11 +97,12 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 
 func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
+	a.resultType = reflect.TypeFor[T]()
 	a.backoff = o.app.reg.defaultPolicy().policy()
 	for _, opt := range opts {
 		opt.actOption(a)
 	}
-	if err := a.undo.fits(a.inputType, reflect.TypeFor[T]()); err != nil {
+	if err := a.undo.fits(a.inputType, a.resultType); err != nil {
 		return out, o.app.placed(err)
 	}
 	res, err := a.outcome(ctx, name, func(ctx context.Context) (any, error) { return f(ctx) })
@@ -143,6 +144,7 @@ type action struct {
 	declared   dispatch.Declaration
 	atMostOnce bool
 	inputType  reflect.Type
+	resultType reflect.Type
 	noticed    atomic.Bool                // see watchedContext
 	stall      atomic.Pointer[time.Timer] // see watchProgress
 }
@@ -170,6 +172,9 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	}
 	if a.Kept != nil {
 		return a.Kept, nil
+	}
+	if a.Finding() != nil {
+		return a.examine()
 	}
 	inCode := false
 	defer func() {

@@ -88,8 +88,10 @@ type Info struct {
 	Tally    *Tally  // nil unless the next step waits for several answers, or for a delegate
 	Waits    []Wait  `cbor:",omitempty"` // of a run of a workflow
 	Stalled  string  `cbor:",omitempty"` // see Stay
-	Doubts   []Doubt `cbor:",omitempty"` // of a parked invocation, at most 100. Only Operator.Invocation sets it
+	Doubts   []Doubt `cbor:",omitempty"` // of a parked invocation, and any that are Unaccepted. Only Operator.Invocation sets it
 	Cursor   Cursor
+	// KeysInUse has the keys of the actions in doubt that may have a further try at any time. Only Operator.Invocation sets it.
+	KeysInUse []ID `cbor:",omitempty"`
 
 	// The remaining fields belong to the runs of workflows.
 

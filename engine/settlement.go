@@ -17,6 +17,8 @@ type Settlement struct {
 	// Outcome is the value with which the action has happened, or its refusal. Nil says that the action has not happened, and is
 	// to be tried with a new key.
 	Outcome *Outcome
+	// More has the settlements of further actions. All are recorded together, or none is.
+	More []Settlement
 }
 
 // Doubt describes an action of a parked invocation that an operator can settle.
@@ -25,7 +27,12 @@ type Doubt struct {
 	Key   string    `json:"key"`
 	Since time.Time `json:"since,omitzero"` // the key's earliest possible use, if that is known
 	Seen  string    `json:"seen"`
-	// Settled is true if an operator has given the action a value, which a further settlement can correct.
+	// Stopped is a time since which the action has had no try.
+	Stopped time.Time `json:"stopped,omitzero"`
+	// Unaccepted is true if the action has an ActionFinding that does not count yet. Rejected says why the code has rejected that finding, if it has.
+	Unaccepted bool   `json:"unaccepted,omitempty"`
+	Rejected   string `json:"rejected,omitempty"`
+	// Settled is true if the code has accepted an operator's value, which a further settlement can correct.
 	Settled bool `json:"settled,omitempty"`
 	// AtMostOnce is true if the action happens at most once, so that no resume tries it again.
 	AtMostOnce bool `json:"at_most_once,omitempty"`

@@ -240,7 +240,7 @@ func (s source) DescribeRun(id engine.ID) (in engine.Info, run *flow.Pending, er
 	now := e.set.Now()
 	in = e.mu.flow.Brief(p, now)
 	e.mu.flow.Relate(p, &in, now)
-	in.Doubts = p.Doubts()
+	p.DescribeDoubts(&in)
 	if p.Request.IsRun() {
 		run = e.mu.flow.CopyOf(p)
 	}

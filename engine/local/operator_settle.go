@@ -17,6 +17,9 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 	}
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchWithCallers(id)
+		if waiting := f.Requests[id]; waiting != nil && waiting.FindingAwaitsHost() {
+			p = waiting
+		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
 				"only a parked action is settled: settle the invocation without a step, which parks it, and then ask the provider")})
@@ -28,6 +31,9 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 		if err != nil {
 			return 0, err
 		}
+		if p.Status == flow.InFlow {
+			return o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
+		}
 		return o.e.resumeWithCalls(w, p, p.Facts(), stay)
 	})
 }
@@ -38,7 +44,9 @@ func (o operator) hold(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.findFor(ctx, id)
 		switch {
-		case p != nil && (p.Status == flow.Parked || p.Status == flow.Failed):
+		case p != nil && p.Status == flow.Parked:
+			return o.holdParked(ctx, f, p)
+		case p != nil && (p.Status == flow.Failed || p.FindingAwaitsHost()):
 			return 0, err
 		case p == nil || !p.HasFailingAction():
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
@@ -52,4 +60,14 @@ func (o operator) hold(ctx context.Context, id engine.ID) error {
 		w.Call = o.as(ctx).call
 		return o.e.recordTryNow(w, p, f.WriteHolds(w, p))
 	})
+}
+
+func (o operator) holdParked(ctx context.Context, f *flow.Flow, p *flow.Pending) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = o.as(ctx).call
+	if f.WriteParkedHolds(w, p); w.Empty() {
+		return 0, nil
+	}
+	return o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
 }

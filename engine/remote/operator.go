@@ -120,10 +120,10 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 
 // Settle implements engine.Operator.
 func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement) error {
-	if o.s.revision.Load() < 7 {
+	if revision := o.s.revision.Load(); revision < 7 || revision < 9 && len(s.More) > 0 {
 		return unavailable("settling an action needs a newer release of Pawl at the server: upgrade it first")
 	}
-	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome})
+	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome, More: s.More})
 }
 
 // RaiseFormat implements engine.Operator.

@@ -67,6 +67,8 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 			Act: Settle, Callee: f.UnsettledCall(), Cause: "A call of the run was parked with an action in doubt.",
 			Text: "Settle the call " + f.UnsettledCall() + ", or resume the run if that call has ended.",
 		}
+	case f.RejectionOf(nil) != "":
+		return adviseRejected()
 	case differs:
 		return differing(step, f)
 	case errmark.Unconfirmed.IsOn(f) && f.RenewsNothing():
@@ -122,6 +124,9 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 	if x.Status == engine.StatusParked && !x.Request.IsRun() && !x.Request.IsReport() && x.Error != nil && errmark.Unconfirmed.IsOn(x.Error) {
 		return adviseUnconfirmed()
 	}
+	if x.Status == engine.StatusParked && x.Error != nil && x.Error.RejectionOf(nil) != "" {
+		return adviseRejected()
+	}
 	a := Advise(x.Request, x.Status, x.Error)
 	if !isOutage || a != nil && a.Act != Resume {
 		return a
@@ -131,6 +136,10 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 		a.Text += fmt.Sprintf(" The key that was parked first is %s old: if the provider has forgotten a key, settle that action instead.", ageOf(key))
 	}
 	return a
+}
+
+func adviseRejected() *Advice {
+	return &Advice{Act: Settle, Cause: "The code has rejected a settlement, which therefore does not count.", Text: "Settle the action again. The error says what does not fit."}
 }
 
 func adviseUnconfirmed() *Advice {

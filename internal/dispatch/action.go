@@ -53,10 +53,11 @@ type Action struct {
 	isTransaction bool
 	announced     bool // the record shows all that the next try could add
 
-	recordedLife time.Duration   // engine.Made.KeyLife
-	unreplied    time.Time       // engine.Result.Unreplied of the tries that have ended
-	earlier      *engine.Outcome // see engine.Made.Happened
-	isMarked     bool            // see engine.Made.AtMostOnce
+	recordedLife time.Duration         // engine.Made.KeyLife
+	unreplied    time.Time             // engine.Result.Unreplied of the tries that have ended
+	earlier      *engine.Outcome       // see engine.Made.Happened
+	isMarked     bool                  // see engine.Made.AtMostOnce
+	finding      *engine.ActionFinding // see finding.go
 
 	// Guarded by Component.mu.
 	claim      *claim      // of the present try
@@ -69,11 +70,14 @@ type Action struct {
 	onCancel func() // guarded by Component.mu
 }
 
-// BeginAction is NewAction without an input, and Action.Begin.
+// BeginAction is NewAction without an input, and Action.Begin. It accepts any finding.
 func (attempt *Attempt) BeginAction(ctx context.Context, name string, undo *Call, limits ...Use) (*Action, error) {
 	a, err := attempt.NewAction(name, nil, undo)
 	if err == nil {
 		err = a.Begin(ctx, limits...)
+	}
+	if err == nil && a.Finding() != nil {
+		err = a.Accept(a.Finding())
 	}
 	if err != nil {
 		return nil, err
@@ -106,6 +110,9 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
 		since: m.Since, recordedLife: m.KeyLife, announced: m.Tries > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
 	}
+	if m.Doubt || m.Result != nil {
+		a.takeFinding(&m)
+	}
 	if m.Happened {
 		a.earlier = &engine.Outcome{Value: m.Saved}
 	}
@@ -129,7 +136,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 
 // Begin returns when the method may go on with Kept, or else when the code of the action may run: it has a permit of the limits,
 // which have passed CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns
-// ErrCanceled after a cancel. The caller must call Close if the code may run.
+// ErrCanceled after a cancel. The caller must call Close if the code may run. See also Finding.
 func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	attempt, mayRun := a.attempt, false
 	if a.shielded = shielded(ctx); a.shielded && a.Declared != CallbackStep {
@@ -153,11 +160,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		err = a.withholdIfCanceled()
 	}
 	if err == nil && a.Kept == nil {
-		if err = a.abandon(); engine.CodeOf(err) == engine.ErrCanceled && attempt.run.passOver(ctx, a.step) {
-			a.Kept, a.outcome, err = passedOver, passedOver, nil
-		} else if err != nil && recorded == nil {
-			a.logRefused()
-		}
+		err = a.obeyCancel(ctx, recorded)
 	}
 	if err != nil || a.Kept != nil {
 		return cmp.Or(a.handOver(replay.Ended), err)
@@ -166,6 +169,9 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	a.closed = false
 	attempt.progress.Load().live++
 	attempt.c.mu.Unlock()
+	if mayRun = a.finding != nil; mayRun {
+		return nil
+	}
 	if a.AtMostOnce && a.doubt && attempt.c.rehearsal == nil {
 		err = a.endWithoutTry()
 		err = cmp.Or(a.handOver(replay.Ended), err)
@@ -184,6 +190,23 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		return cmp.Or(a.Handover.take(abandonedBy(ctx)), err)
 	}
 	return cmp.Or(a.handOver(replay.Ended), err)
+}
+
+// obeyCancel is the part of Begin in which a cancel ends an action without a result. A finding goes first, as a result does, unless an
+// earlier attempt has gone on with the cancel.
+func (a *Action) obeyCancel(ctx context.Context, recorded *replay.End) error {
+	if a.finding != nil && (recorded == nil || recorded.How != replay.Canceled) {
+		return nil
+	}
+	err := a.abandon()
+	if engine.CodeOf(err) == engine.ErrCanceled && a.attempt.run.passOver(ctx, a.step) {
+		a.Kept, a.outcome, a.finding = passedOver, passedOver, nil
+		return nil
+	}
+	if err != nil && recorded == nil {
+		a.logRefused()
+	}
+	return err
 }
 
 // handOver returns when the code of a run may go on behind the action. Without an outcome, the wait has ended as how says.
@@ -225,6 +248,9 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	}
 	if a.failed.Unexpected == engine.NoTryLeft {
 		return a.park(errOfLastTry)
+	}
+	if a.doubt && a.isHeld() { // an announcement would count as a further try
+		return a.checkKey()
 	}
 	if time.Until(next) > 0 {
 		if err := a.sleep(ctx, true); err != nil {

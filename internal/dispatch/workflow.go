@@ -99,7 +99,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	defer c.mu.Unlock()
 	r.replay.Renew(func(id engine.ID) bool {
 		m := e.history.find(id)
-		if m != nil && m.ID == id && m.AtMostOnce && m.Result != nil && !m.Failed { // a settled value keeps its place if effects have followed
+		if m != nil && m.ID == id && e.history.isConfirmed(m) { // a settled action keeps its place if effects have followed
 			return !r.replay.Refusals()[id]
 		}
 		return m == nil || m.ID != id || m.Renewed || !m.Failed && !m.Join

@@ -220,7 +220,7 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	if s := r.replay.Unreached(); s != nil && r.differsAt == nil && !isOutage {
 		r.differsAt, r.differing = new(s.CommonName()), s
 	}
-	if r.differsAt == nil || r.asksOperator {
+	if r.differsAt == nil || r.asksOperator || f.RejectionOf(nil) != "" {
 		return f
 	}
 	description := ""

@@ -35,6 +35,7 @@ const (
 	LongerWaits                   // the wait that a server names only lengthens the wait of the policy
 	SchedulesInActs               // the code of a workflow cannot list or pause schedules without a record
 	OwnInputs                     // each try gets its own copy of the input
+	StrictSettlements             // a settled refusal needs a code that the program declares, and a settled value exactly the members of its type
 	StatedKeyLife                 // the stated life of a key also holds for an action that has saved progress
 	DeclaredAnswers               // a declared error fails a run, any other error parks the run, and a release then tries its step again
 	StartReplies                  // a run can ask whether its start has begun a run, and a dropped start about which nobody asks leaves a report
@@ -72,6 +73,7 @@ var since = [rules]Number{
 	LongerWaits:       3,
 	SchedulesInActs:   3,
 	OwnInputs:         3,
+	StrictSettlements: 3,
 	StatedKeyLife:     3,
 	DeclaredAnswers:   3,
 	StartReplies:      3,

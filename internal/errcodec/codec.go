@@ -138,7 +138,7 @@ func (c *Codec) ErrorOf(f *engine.Failure) error {
 	case engine.FailureApp:
 	}
 	var known error
-	if r := registeredCode(f.Code); r != nil {
+	if r := RegisteredUnder(f.Code); r != nil {
 		known = r.value(f.Detail)
 	}
 	return c.AppError(f, known, c.errorsOf(f.Causes))

@@ -2,7 +2,9 @@ package errcodec
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/pawl-go/pawl/engine"
@@ -73,10 +75,18 @@ func lookupSentinel(err error) (r *Registered) {
 	return knownErrors.sentinels[err]
 }
 
-func registeredCode(code string) *Registered {
+// RegisteredUnder returns the entry with a code, or nil.
+func RegisteredUnder(code string) *Registered {
 	knownErrors.RLock()
 	defer knownErrors.RUnlock()
 	return knownErrors.byCode[code]
+}
+
+// Codes returns the registered codes in their alphabetical order.
+func Codes() []string {
+	knownErrors.RLock()
+	defer knownErrors.RUnlock()
+	return slices.Sorted(maps.Keys(knownErrors.byCode))
 }
 
 // value returns the registered error, or nil if its detail cannot be decoded.

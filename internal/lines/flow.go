@@ -131,6 +131,9 @@ func (r *run) act(ctx context.Context, m *Message, a *action) *Message {
 	if err := a.Begin(ctx, limits...); err != nil || a.Kept != nil {
 		return done(m.N, a.Kept, err)
 	}
+	if a.Finding() != nil {
+		return r.offerFinding(m, a)
+	}
 	r.interruptOnCancel(a.Action)
 	reply := r.perform(m, a)
 	reply.Quiet = len(limits) == 0 && !reply.Finishes && !a.Handover.KeepsClock() // after an action with limits, the method has to wait for its seat
@@ -148,6 +151,16 @@ func (r *run) actionID(name, key string) string {
 // perform returns the answer that lets the code of an action run.
 func (r *run) perform(m *Message, a *action) *Message {
 	saved, _ := inline("the progress", a.Saved()) // another codec would fail at the input of the run already
+	permit := &Message{Op: "done", N: m.N, Turn: a.Turn(), Value: saved}
+	if permit.Finishes = a.Finishes() && r.l.can(abilityTries); a.ClosesKey() {
+		permit.ClosesUnless = sqlstate.SetupClasses
+	}
+	permit.Key = r.awaitActed(m, a)
+	return permit
+}
+
+// awaitActed adds an action to those whose code runs, and returns its key.
+func (r *run) awaitActed(m *Message, a *action) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.mu.actions == nil {
@@ -155,11 +168,7 @@ func (r *run) perform(m *Message, a *action) *Message {
 	}
 	key := a.Key()
 	r.mu.actions[r.actionID(m.Name, key)] = a
-	permit := &Message{Op: "done", N: m.N, Key: key, Turn: a.Turn(), Value: saved}
-	if permit.Finishes = a.Finishes() && r.l.can(abilityTries); a.ClosesKey() {
-		permit.ClosesUnless = sqlstate.SetupClasses
-	}
-	return permit
+	return key
 }
 
 // takeAction removes an action from those whose code runs. It returns nil for another action.
@@ -203,6 +212,9 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 	}
 	if a == nil {
 		return done(m.N, nil, notRunning(m.Name))
+	}
+	if a.Finding() != nil {
+		return takeVerdict(m, a)
 	}
 	defer func() {
 		if reply.Key == "" { // no further try

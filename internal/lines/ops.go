@@ -17,6 +17,7 @@ type Body struct {
 	EndOp
 	DoneOp
 	CancelOp
+	FindingOp
 	StepOp
 	ActOp
 	ActedOp

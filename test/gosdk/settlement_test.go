@@ -43,8 +43,8 @@ type doubtfulWire struct {
 func withDoubtfulWire(t *testing.T, edition int, test func(*doubtfulWire)) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		d := &doubtfulWire{World: w}
-		d.operator = probe.Component(w.Component(func(*pawl.App) {}).App()).Session().Operator()
-		d.worker = w.Component(func(app *pawl.App) {
+		d.operator = probe.Component(w.Host(func(*pawl.App) {}).App()).Session().Operator()
+		d.worker = w.Host(func(app *pawl.App) {
 			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, remittance, d.remit)
 			pawl.RegisterUndo(app, recallWire, func(_ context.Context, _ int, _ string, r *wireReceipt) error {

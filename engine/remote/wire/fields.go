@@ -48,6 +48,7 @@ func (m *Call) fields(c *coder) {
 	rare(c, 45, &m.Condition)
 	repeated(c, 46, &m.Actors, actor)
 	rareList(c, 50, &m.Clears)
+	rareList(c, 110, &m.More)
 }
 
 func (m *Reply) fields(c *coder) {

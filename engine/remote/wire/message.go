@@ -244,6 +244,8 @@ type Call struct {
 	Preview *engine.Preview
 	Seen    *engine.Seen
 
+	More []engine.Settlement // of OpSettle, from Revision 9
+
 	// OpRetry has these fields of engine.Setback.
 	KeepsRefusals, NamedWait, CleansUp bool
 	Unseen                             []engine.ID

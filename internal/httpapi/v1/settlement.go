@@ -21,7 +21,7 @@ type Settlement struct {
 func (in *Settlement) checked() (s engine.Settlement, err error) {
 	hasOutcome := in.Value != nil || in.Error != nil
 	switch s = (engine.Settlement{Step: in.Step, Seen: in.Seen}); {
-	case s == engine.Settlement{} && !hasOutcome && !in.NewKey:
+	case in.Step+in.Seen == "" && !hasOutcome && !in.NewKey:
 	case in.Step == "" || in.Seen == "":
 		err = problem(CodeBadRequest, "a settlement needs step and seen: send an empty body first, whose answer has both in doubts")
 	case hasOutcome == in.NewKey || in.Value != nil && in.Error != nil:

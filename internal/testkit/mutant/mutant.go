@@ -124,6 +124,8 @@ const (
 	LentOnce           // a place that comes back from a child is not lent to the next child
 	NeverFreed         // a run whose undos have been open keeps its places for good
 
+	SettledUnexamined // a settlement counts before the code has accepted it
+
 	end
 )
 
@@ -148,6 +150,8 @@ var names = [end]string{
 	"loss-unnoticed", "copied-unpaused",
 
 	"freed-before-undos", "backfill-repeats", "redone-without-place", "taken-unloaded", "lent-to-all", "lent-once", "never-freed",
+
+	"settled-unexamined",
 }
 
 // String gives the mutant's name: the words of the semantics, shortened.
@@ -169,7 +173,7 @@ func OfSessions() []Fault { return between(PlaceAtOnce, ShownUnconfirmed) }
 func OfShards() []Fault { return between(ShownUnconfirmed, FreedBeforeUndos) }
 
 // OfPlaces lists the mutants of the places of runs.
-func OfPlaces() []Fault { return between(FreedBeforeUndos, end) }
+func OfPlaces() []Fault { return between(FreedBeforeUndos, SettledUnexamined) }
 
 func between(first, limit Fault) (list []Fault) {
 	for f := first; f < limit; f++ {

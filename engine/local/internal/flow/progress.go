@@ -210,7 +210,7 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 			if old.givesWayTo(r) {
 				w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, r, f.Now()))
 			}
-		} else if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(old, x) {
+		} else if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(old, x) || p.acceptsCorrection(old, r) {
 			if x.SavesProgress() {
 				w.GuardLives()
 			}

@@ -2,23 +2,26 @@ package flow
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// An operator settles an action in doubt (engine.Settlement). The record has the result that a try would have had, a note for the
-// timeline, and a resume. An action that has not happened gets a refusal, which that resume renews. So every format reads a settlement.
+// An operator settles an action in doubt (engine.Settlement). A value or a refusal becomes a note with an engine.ActionFinding, and the action
+// stays in doubt until its code records that outcome. An action that has not happened gets a refusal, which the resume in the same record
+// renews. So every format reads a settlement. This file describes the actions, and settlement_write.go writes the records.
 
 // settlementOf returns the note of the last settlement of an action, or nil. The note's name is the key that was settled.
 func (p *Pending) settlementOf(action engine.ID) *Kept { return p.KeptOf(engine.SettlementOf(action)) }
 
 // settleable returns the actions of a parked invocation that a resume would try again with their keys, the unconfirmed ones, and those with an operator's value.
+// For any other invocation it returns the actions with findings.
 func (p *Pending) settleable() (list []*Kept) {
+	if !p.awaitsOperator() {
+		return p.withFindings()
+	}
 	var final map[engine.ID]bool
 	if slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.doubt && k.failed() }) {
 		final = engine.SetOf(p.StayAtResume())
@@ -44,95 +47,92 @@ const notHappened = "an operator has found that the action has not happened"
 // settledKey begins the name of the note.
 const settledKey = "@settled "
 
-// seen returns engine.Doubt.Seen. No try runs without a further attempt.
-func (p *Pending) seen(k *Kept) string {
-	return engine.Derive(k.ID.String(), fmt.Sprint(p.Attempts, k.At)).String()[:8]
-}
-
-// Doubts returns engine.Info.Doubts.
-func (p *Pending) Doubts() (list []engine.Doubt) {
-	if !p.awaitsOperator() || p.Repeated() {
+// findingOf returns the finding that the code has still to accept for an entry, or nil. The entry may be nil.
+func (p *Pending) findingOf(k *Kept) *engine.ActionFinding {
+	if k == nil || k.kind != keptAction {
 		return nil
 	}
-	actions := p.settleable()
-	for _, k := range actions[:min(len(actions), MostRelated)] {
-		list = append(list, engine.Doubt{Step: k.name, Key: k.ID.String(), Since: timeOf(k.since), Seen: p.seen(k), Settled: k.succeeded(), AtMostOnce: k.isAtMostOnce()})
+	if note := p.settlementOf(k.ID); note != nil {
+		if _, f := engine.ReadSettlement(note.Outcome.Value); f.AwaitsCode(k.ID, k.Outcome) {
+			return f
+		}
+	}
+	return nil
+}
+
+func (p *Pending) withFindings() (list []*Kept) {
+	if p.End != nil || !p.hasSettlement() {
+		return nil
+	}
+	for i := range p.Keeps {
+		if k := &p.Keeps[i]; p.findingOf(k) != nil {
+			list = append(list, k)
+		}
 	}
 	return list
 }
 
-// toSettle returns the action of a parked invocation that a settlement is for.
-func (p *Pending) toSettle(s *engine.Settlement) (*Kept, error) {
-	actions := p.settleable()
-	i := slices.IndexFunc(actions, func(k *Kept) bool { return k.name == s.Step })
-	switch {
-	case p.Repeated():
-		return nil, ErrRepeated
-	case i < 0:
-		return nil, fmt.Errorf("it has no action %q in doubt that could be tried again: settle it without a step to list those", s.Step)
-	case s.Seen != p.seen(actions[i]):
-		return nil, fmt.Errorf("the action %q is not as you have seen it, and may have had a further try: "+
-			"settle the invocation without a step to see it, and ask the provider again", s.Step)
-	case actions[i].succeeded() && (s.Outcome == nil || s.Outcome.Failure != nil):
-		return nil, errors.New("the action is settled as having happened, and only its value can be corrected: to take it back, redo or skip the invocation")
-	}
-	return actions[i], nil
+// FindingAwaitsHost reports whether p has a finding that no component can have got, so that an operator can still correct it.
+func (p *Pending) FindingAwaitsHost() bool {
+	return p.Status == InFlow && !p.Hosted() && p.withFindings() != nil
 }
 
-// WriteSettlement adds a settlement to the record of a resume, and returns the entries which that resume must not renew.
-func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settlement, person string) (stay []engine.ID, _ error) {
-	k, err := p.toSettle(s)
-	if err != nil {
-		return nil, err
-	}
-	outcome, finding := s.Outcome, "has happened"
-	stay = append(p.StayOnRelease(), k.ID)
-	if outcome == nil {
-		outcome, finding = &engine.Outcome{Failure: &engine.Failure{Message: notHappened}}, "has not happened"
-		stay = slices.DeleteFunc(stay, func(id engine.ID) bool { return id == k.ID })
-	} else if outcome.Failure != nil {
-		finding = "is refused"
-	}
-	id, now := p.Request.ID, f.Now()
-	text := fmt.Sprintf("%s has settled that the request with the key %v %s", cmp.Or(person, "an operator"), k.ID, finding)
-	w.Progress(record.OpResult, record.ResultOp(id, &engine.Result{ID: k.ID, Name: k.name, Outcome: *outcome}, now))
-	w.Progress(record.OpWorkflow, record.NoteOp(id, &engine.Result{ID: engine.SettlementOf(k.ID), Name: settledKey + k.ID.String(), Outcome: engine.Outcome{Value: []byte(text)}}, now))
-	f.writeSettledInput(w, p, k, s.Outcome == nil)
-	return stay, nil
+// acceptsCorrection reports whether a result replaces the value of an entry, as an operator has asked.
+func (p *Pending) acceptsCorrection(k *Kept, r *engine.Result) bool {
+	f := p.findingOf(k)
+	return f != nil && r.Next.IsZero() && !f.AwaitsCode(r.ID, &r.Outcome)
 }
 
-// writeSettledInput lets a settled step have another input: with its new key, or if the run is parked for that very difference.
-func (f *Flow) writeSettledInput(w *record.Encoder, p *Pending, k *Kept, newKey bool) {
-	trail := p.Trail()
-	steps := p.stepsAndLoose(f.Origin, trail)
-	i := slices.IndexFunc(steps, func(s Step) bool { return s.ID == k.ID })
-	switch plan := p.End.Outcome.Failure.AcceptPlan(); {
-	case i < 0:
-	case newKey && k.isUnconfirmed() && trail.Refusals()[k.ID]: // the steps behind it keep their results
-		trail.Repeat(steps[i].Step)
-	case newKey:
-		trail.Spend(steps[i].Step)
-	case plan != nil && slices.Contains(plan.InDoubt, steps[i].NameInPlan()):
-		trail.Unbind(steps[i].Step)
+// isHeld reports whether an action has no try until a resume renews it.
+func (k *Kept) isHeld() bool { return k.failing != nil && k.failing.unexpected == engine.HeldForSettle }
+
+// parkedFor returns the failure with which p waits for an operator, or an empty failure.
+func (p *Pending) parkedFor() *engine.Failure {
+	if !p.awaitsOperator() {
+		return &engine.Failure{}
 	}
-	if page, ok := trail.CutPage(); ok {
-		w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, &page, f.Now()))
-	}
+	return p.End.Outcome.Failure
 }
 
-// WriteHolds adds the ops to a record by which the failing actions of p park it in place of their next tries. It returns engine.HoldOf of each.
-func (f *Flow) WriteHolds(w *record.Encoder, p *Pending) (holds []engine.ID) {
-	for k := range p.failingActions {
-		if !k.doubt {
-			continue
+func (p *Pending) doubtOf(k *Kept) engine.Doubt {
+	d := engine.Doubt{Step: k.name, Key: k.ID.String(), Since: timeOf(k.since), Settled: k.succeeded(), AtMostOnce: k.isAtMostOnce()}
+	attempts := p.Attempts // any further attempt may have had a try that is not on record
+	if k.isHeld() || k.isAtMostOnce() {
+		attempts = 0
+	}
+	if d.Seen = engine.Derive(d.Key, fmt.Sprint(attempts, k.At)).String()[:8]; p.awaitsOperator() {
+		d.Stopped = p.End.Ended
+	}
+	if f := p.findingOf(k); f != nil {
+		d.Unaccepted, d.Rejected = true, p.parkedFor().RejectionOf(f)
+		if k.At <= p.settlementOf(k.ID).At { // else a worker of format 46 may have tried the action since
+			d.Seen, d.Stopped = f.Seen, f.Stopped
 		}
-		s := k.failing
-		cause := *s.cause
-		cause.Message = strings.TrimPrefix(cause.Message, ofAction(k.name))
-		held := &engine.Result{ID: k.ID, Name: k.name, Outcome: engine.Outcome{Failure: &cause}, Next: s.next, Tries: s.tries, Unexpected: engine.HeldForSettle}
-		held.Unreplied = timeOf(k.unreplied)
-		w.Progress(record.OpResult, record.ResultOp(p.Request.ID, held, f.Now()))
-		holds = append(holds, engine.HoldOf(k.ID))
 	}
-	return holds
+	return d
+}
+
+// DescribeDoubts sets Doubts and KeysInUse.
+func (p *Pending) DescribeDoubts(in *engine.Info) {
+	if p.Repeated() {
+		return
+	}
+	for _, k := range p.settleable() {
+		in.Doubts = append(in.Doubts, p.doubtOf(k))
+	}
+	for i := 0; p.End == nil && i < len(p.Keeps); i++ {
+		if k := &p.Keeps[i]; k.doubt && k.Outcome == nil && p.findingOf(k) == nil {
+			in.KeysInUse = append(in.KeysInUse, k.ID)
+		}
+	}
+}
+
+// describeSettlement adds the last settlement of an action to its step in the timeline.
+func (p *Pending) describeSettlement(t *TimedStep, action engine.ID) {
+	t.Settled, _ = engine.ReadSettlement(p.settlementOf(action).Outcome.Value)
+	if p.findingOf(p.KeptOf(action)) != nil {
+		t.Settled += ", which the code has not accepted"
+	} else {
+		t.Tries = max(t.Tries-1, 1) // its result counts as a try
+	}
 }

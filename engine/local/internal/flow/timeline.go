@@ -98,7 +98,7 @@ func (p *Pending) Timeline(origin engine.Origin) []TimedStep {
 		t := p.timed(&s)
 		t.Undo, t.step, t.Settled = undos[s.ID], s.Step, s.Resent
 		if hasSettlement && p.settlementOf(s.ID) != nil {
-			t.Settled, t.Tries = string(p.settlementOf(s.ID).Outcome.Value), max(t.Tries-1, 1) // its result counts as a try
+			p.describeSettlement(&t, s.ID)
 		}
 		list = append(list, t)
 	}

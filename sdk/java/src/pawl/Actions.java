@@ -63,6 +63,7 @@ final class Actions {
     OpenTransactions.check(run, "action", name);
     try (exchange) {
       Message reply = open(begin);
+      if (reply.has("finding")) reply = request(acted().with(Finding.verdictOn(run, reply, result)));
       boolean recorded = !reply.has("key");
       if (recorded && run.replay != null) OpenTransactions.skipped(name);
       while (reply.has("key")) reply = tryOnce(reply, code, policy);

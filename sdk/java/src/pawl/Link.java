@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 class Link {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay", "ahead", "dry_pass", "edition", "log", "undone_progress", "tries", "sources"); // the newer ops that this package understands
+  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay", "ahead", "dry_pass", "edition", "log", "undone_progress", "tries", "sources", "findings"); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish", "offer");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Finds the data that a recorded result loses when a release decodes it with a changed type. */
@@ -42,6 +43,31 @@ final class LostMembers {
   private static boolean lacksMember(List<Object> recorded, List<Object> known) {
     Map<Object, List<Object>> before = members(recorded);
     return members(known).entrySet().stream().anyMatch(member -> !before.containsKey(member.getKey()) || lacksMember(before.get(member.getKey()), member.getValue()));
+  }
+
+  /** Returns the paths at which decoding has made up a 0 or a false. If strict, each absent member counts. */
+  static List<String> gaps(Json given, Json known, boolean strict) {
+    return gaps(Stream.ofNullable(given.tree()).toList(), Stream.ofNullable(known.tree()).toList(), strict);
+  }
+
+  private static List<String> gaps(List<Object> given, List<Object> known, boolean strict) {
+    Map<Object, List<Object>> before = members(given);
+    var paths = new ArrayList<String>();
+    members(known).forEach((name, values) -> {
+      List<Object> stated = before.getOrDefault(name, List.of());
+      boolean madeUp = countPresent(stated) < countPresent(values) && values.stream().anyMatch(LostMembers::isZero);
+      if (madeUp || strict && stated.size() < values.size()) paths.add(name.toString());
+      else gaps(stated, values, strict).forEach(inner -> paths.add(name + "." + inner));
+    });
+    return paths;
+  }
+
+  private static long countPresent(List<Object> trees) {
+    return trees.stream().filter(Objects::nonNull).count();
+  }
+
+  private static boolean isZero(Object tree) {
+    return (tree instanceof Number || tree instanceof Boolean) && isEmpty(tree);
   }
 
   /** Returns the values of each member of some objects. The elements of a list are taken together, since a set may change their order. */

@@ -33,7 +33,7 @@ from .enginelog import EngineLog
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
 _LOG_SECONDS = 2
-_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults", "edition", "log", "undone_progress", "endings", "tries", "sources"]  # the newer ops that this package understands
+_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults", "edition", "log", "undone_progress", "endings", "tries", "sources", "findings"]  # the newer ops that this package understands
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
 _UNTRACKED = ("await", "wait", "attach", "began")  # a step does not wait for answers
 

@@ -17,6 +17,7 @@ from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
 from .edition import Rules
 from .endings import STANDS_FOR, describe, for_older_engine, is_unexplained, with_wait_of_server
+from .finding import verdict_on
 from .guard import Watch
 from .idle import answers_itself
 from .misuse import misuse
@@ -186,6 +187,8 @@ class Action:
 
     async def _tries(self) -> Any:
         reply = await self._next_try(self._begin)
+        if "finding" in reply:
+            reply = await self._acted(verdict_on(reply, self._result, self._run.checked))
         while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
             self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"))
             own.closes_unless, own.finishes = reply.get("closes_unless", ""), "finishes" in reply

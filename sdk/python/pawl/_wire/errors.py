@@ -143,6 +143,11 @@ def meaning_of(e: BaseException) -> BaseException:
     return meant
 
 
+def failure_codes() -> list[str]:
+    """Returns the codes of the application's subclasses of Failure."""
+    return sorted(code for code, cls in _classes.items() if not issubclass(cls, PawlError))
+
+
 def set_doubt(e: BaseException, unknown: object) -> None:
     vars(e).pop(DOUBT, None)
     if unknown:

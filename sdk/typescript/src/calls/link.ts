@@ -31,7 +31,7 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass', 'edition', 'log', 'undone_progress', 'endings', 'tries', 'sources'] // the newer ops that this package understands
+const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass', 'edition', 'log', 'undone_progress', 'endings', 'tries', 'sources', 'findings'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */

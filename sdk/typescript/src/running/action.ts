@@ -13,6 +13,7 @@ import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import { context, countsLate, hooked, interruptionOf, unrepeated, type Try } from './context.js'
 import { abandoned, endingOf, isUnexplained, notBegun, parking, recordedAs, type Ending } from './ending.js'
+import { verdictOn } from './finding.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
@@ -43,6 +44,7 @@ export class Action {
     const { replay } = run
     const requestsIfAlone = replay?.open === 0 ? run.requests.length + 1 : undefined
     let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
+    if (reply.finding) reply = await this.#request({ op: 'acted', key: replay && reply.key, ...await unrepeated(() => verdictOn(run, reply, this.schema)) })
     const recorded = !reply.key
     let live: [unknown] | undefined
     while (reply.key) {

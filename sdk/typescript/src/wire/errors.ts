@@ -12,7 +12,8 @@ export function rejectMinified(advice: string): void {
   logOnce('error', advice)
 }
 
-function codeOf(c: FailureClass): string {
+/** @internal */
+export function codeOf(c: FailureClass): string {
   if (Object.hasOwn(c, 'code')) return c.code!
   if (isMinified(c, Failure) && !inherits(c.prototype, PawlError)) {
     rejectMinified(`a minifier has named a class of failures "${c.name}", so a catch of the next build may miss them: ` +
@@ -32,6 +33,9 @@ export const listedRefusals = new WeakMap<object, string>()
 
 /** The classes that this process has thrown, by code. */
 const classes = new Map<string, Function>()
+
+/** @internal */
+export const thrownCodes = (): Iterable<string> => classes.keys()
 
 /**
  * An error that callers expect: `class SoldOut extends Failure {}`. Callers in any language catch

@@ -100,6 +100,9 @@ export interface Message extends Target {
   attributes?: [name: string, value: string][]
   progress?: unknown // of the action that the run takes back
   closes_unless?: string // if a refusal closes the key of this try's transaction: the classes of SQLSTATE that are no refusals
+  finding?: boolean // an operator's value or refusal takes the place of this try
+  refusal?: string // the code of that refusal
+  strict?: boolean // that value must have no further member
   finishes?: boolean // only its time-out and the end of the attempt interrupt this try
   quiet?: boolean // the value of this try needs no answer
   labels?: Labels

@@ -1,0 +1,67 @@
+package pawl
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errcodec"
+	"github.com/pawl-go/pawl/internal/exactjson"
+)
+
+// examine returns the outcome with which an operator has settled the action, if its function could have had that outcome.
+func (a *action) examine() (_ *engine.Outcome, err error) {
+	o := *a.Finding()
+	if o.Failure == nil {
+		err = a.checkSettledValue(a.app.cfg.Codec, "the result", o.Value, a.resultType)
+	} else if a.IsStrict() {
+		o.Failure, err = a.settledRefusal(*o.Failure)
+	}
+	if err != nil {
+		return nil, a.Reject(err.Error())
+	}
+	return &o, a.Accept(&o)
+}
+
+func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect.Type) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("the decoder of %v panics: %v", t, v)
+		}
+	}()
+	if err := decode(c, value, reflect.New(t).Interface()); err != nil {
+		return fmt.Errorf("%s is no %v: %w", what, t, err)
+	}
+	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
+		return nil
+	}
+	switch gaps := exactjson.Gaps(value, t, a.IsStrict()); {
+	case len(gaps) == 0:
+	case gaps[0] == "":
+		return fmt.Errorf("%s is null, and the code needs a %v", what, t)
+	default:
+		return fmt.Errorf("%s lacks members of %v: %s", what, t, strings.Join(gaps, ", "))
+	}
+	needsAll := a.IsStrict() || a.run() != nil && a.run().Checked()
+	if member := exactjson.LostMember(value, t, !needsAll); member != "" {
+		return fmt.Errorf("%s has the member %q, which %v lacks", what, member, t)
+	}
+	return nil
+}
+
+// settledRefusal returns a refusal in which errors.Is and errors.As find the registered error.
+func (a *action) settledRefusal(f engine.Failure) (*engine.Failure, error) {
+	switch r := errcodec.RegisteredUnder(f.Code); {
+	case r == nil && f.Code != engine.RefusalWithoutClass:
+		codes := append(errcodec.Codes(), engine.RefusalWithoutClass+" for a refusal that is not registered")
+		return nil, errors.New("no error is registered as " + f.Code + ": use " + strings.Join(codes, ", "))
+	case r != nil && r.Type != nil:
+		if len(f.Detail) == 0 || string(f.Detail) == "null" {
+			f.Detail = []byte("{}")
+		}
+		return &f, a.checkSettledValue(exactjson.Codec{}, "the detail of the refusal", f.Detail, r.Type)
+	}
+	return &f, nil
+}

@@ -1,0 +1,58 @@
+package exactjson
+
+import (
+	"bytes"
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// Gaps returns the paths at which decoding a valid JSON value into t would make up a zero: the value is null or absent there, and the
+// type cannot say so. The path of the whole value is empty. Unless strict, a field that is omitted when empty may be absent.
+func Gaps(value []byte, t reflect.Type, strict bool) []string {
+	var compact bytes.Buffer
+	_ = json.Compact(&compact, value) // an empty value stays empty
+	g := gaps{strict: strict}
+	g.find("", compact.Bytes(), t)
+	slices.Sort(g.paths)
+	return slices.Compact(g.paths)
+}
+
+type gaps struct {
+	strict bool
+	paths  []string
+}
+
+func (g *gaps) find(path string, value []byte, t reflect.Type) {
+	switch {
+	case len(value) == 0 || string(value) == "null":
+		if !holdsNull(t) {
+			g.paths = append(g.paths, strings.TrimPrefix(path, "."))
+		}
+	case !mayHaveFields(t):
+	case t.Kind() == reflect.Pointer:
+		g.find(path, value, t.Elem())
+	case t.Kind() != reflect.Struct:
+		for _, part := range partsOf(value, t) {
+			g.find(path+"[]", part, t.Elem())
+		}
+	case kindOf(value) == '{':
+		g.findInStruct(path, membersOf(value), t)
+	}
+}
+
+func (g *gaps) findInStruct(path string, o object, t reflect.Type) {
+	for _, f := range jsonFields(t) {
+		member, mayBeAbsent := o.get(f.member), f.behindPointer || !g.strict && f.optional()
+		if !f.dropped && (member != nil || !mayBeAbsent) {
+			g.find(path+"."+f.member, member, f.Type)
+		}
+	}
+}
+
+// holdsNull reports whether null is a value of a type, or the type has only one value.
+func holdsNull(t reflect.Type) bool {
+	zero, _ := json.Marshal(reflect.New(t).Interface()) // a zero that cannot be encoded is not null
+	return t.Size() == 0 || string(zero) == "null"
+}
