@@ -4,10 +4,13 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 var replayFlag = flag.String("pawltest.schedule", "",
@@ -65,7 +68,7 @@ func Explore(t *testing.T, scenario func(w *World), opts ...Option) {
 	}
 	if w := e.explore(); w != nil {
 		t.Errorf("%s\n%s", e.tally(), w.report())
-		t.Logf("to run it again:\n    go test -run '^%s$' -pawltest.schedule='%v'", t.Name(), w.plan)
+		t.Logf("to run it again:\n    go test -run %s -pawltest.schedule=%s", shell.Word("^"+regexp.QuoteMeta(t.Name())+"$"), shell.Word(fmt.Sprint(w.plan)))
 		return
 	}
 	t.Log(e.tally())

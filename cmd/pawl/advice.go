@@ -82,12 +82,22 @@ func repairOfProblem(p *report.Problem) string {
 		return "Remove the cause, and resume the parked work.\n  pawl invocations resume " + filter
 	case a.Act == report.Review:
 		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations ls " + filter
+	case a.Act == report.Settle && p.Count > 1:
+		return cli.Visible(a.Cause+" "+a.Text) + "\n  " + settleAll(p, filter)
 	case a.Act == report.Settle && p.Method != engine.WorkflowMethod:
 		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations settle " + p.ID
 	case a.Act == report.Resume && !hasOnlyRuns(p):
 		return cli.Visible(a.Cause+" "+a.Text) + "\n  pawl invocations resume " + filter
 	}
 	return adviceText(a, filter, p.Type+"/"+p.Actor)
+}
+
+// settleAll returns the command that lists the keys of a problem, and says how to go on.
+func settleAll(p *report.Problem, filter string) string {
+	if hasOnlyRuns(p) {
+		return "pawl runs settle " + filter
+	}
+	return "pawl invocations settle " + filter
 }
 
 func hasOnlyRuns(p *report.Problem) bool {

@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 func (c *commands) callCommand() *cobra.Command {
@@ -238,7 +239,7 @@ func (c *commands) inputArg(text string) ([]byte, error) {
 	f := &cli.Failure{Exit: 2, Text: "the input is " + err.Error()}
 	if text != "" && text != "-" && text[0] != '@' && !strings.ContainsAny(text, `{}[]"`) {
 		q, _ := json.Marshal(text)
-		f.Text += fmt.Sprintf(". Did you mean '%s'?", q)
+		f.Text += fmt.Sprintf(". Did you mean %s?", shell.Word(string(q)))
 	}
 	return nil, f
 }

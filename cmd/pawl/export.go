@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/human"
 )
 
 var errEnoughRows = errors.New("the export has reached its limit")
@@ -51,9 +52,9 @@ func cellsOfRun(in *v1.Invocation) []string {
 		b, _ := exactjson.ShowUnescaped(in.Labels) // a map of strings always encodes
 		labels = string(b)
 	}
-	cells := []string{cli.CSVText(in.Type), cli.CSVText(in.Actor), string(in.Status), timeCell(in.Created), ended}
+	cells := []string{human.CSVText(in.Type), human.CSVText(in.Actor), string(in.Status), timeCell(in.Created), ended}
 	for _, text := range []string{strings.Join(in.At, ", "), in.Release, labels, in.Why, string(in.Input), string(in.Value)} {
-		cells = append(cells, cli.CSVText(text))
+		cells = append(cells, human.CSVText(text))
 	}
 	return cells
 }

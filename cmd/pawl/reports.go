@@ -115,7 +115,7 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 	}
 	if i := slices.IndexFunc(all.Failing, func(p *report.Problem) bool { return p.InTrouble > 0 }); i >= 0 {
 		l.Say("retrying actions go on by themselves when their cause is gone. If a healthy action always times out, deploy a larger time-out for it.\n"+
-			"if a provider repeats a stored error for a key, settle each invocation: pawl invocations settle %s", all.Failing[i].ID)
+			"if a provider repeats a stored error for a key, settle the actions: %s", settleAll(all.Failing[i], "--status retrying --cause "+all.Failing[i].Cause))
 	}
 	if all.Retrying > 0 {
 		l.Say("try them now: pawl invocations retry --cause CAUSE")
@@ -126,7 +126,7 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 		}
 	}
 	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return !isReport(p) && !hasOnlyRuns(p) }) {
-		l.Say("if the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle ID")
+		l.Say("if the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle --cause CAUSE")
 	}
 	if slices.ContainsFunc(all.Items, isReport) {
 		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +

@@ -18,35 +18,81 @@ import (
 func (c *commands) settleCommand() *cobra.Command {
 	var in v1.Settlement
 	var outcome outcomeFlags
-	target, example := "ID", "pawl invocations settle 3sv8t2hm9q4xw-1a"
+	var detail string
+	var many settleManyFlags
+	target, command, example := "ID", "pawl invocations settle", "3sv8t2hm9q4xw-1a"
 	if c.ofRuns {
-		target, example = "WORKFLOW/ID", "pawl runs settle order/ann"
+		target, command, example = "WORKFLOW/ID", "pawl runs settle", "order/ann"
 	}
 	cmd := &cobra.Command{
-		Use: "settle " + target + " [STEP]", Short: "Tell Pawl what has become of an action in doubt", Args: cli.Args(1, 2),
-		Long: "Tell Pawl what has become of an action in doubt.\n\nWithout a step, the command stops further tries, and prints the idempotency key of each action in doubt. " +
-			"Look that key up at the provider, or the effect itself if the provider takes no keys. Then run one of the printed commands.",
-		Example: fmt.Sprintf("  %[1]s\n  %[1]s charge --seen 7c2m9xq4 --value '\"ch_4821\"'", example),
+		Use: "settle " + target + " [STEP] | --cause C ... | --csv FILE", Short: "Tell Pawl what has become of actions in doubt", Args: cli.Args(0, 2),
+		Long: "Tell Pawl what has become of actions in doubt.\n\nWithout a finding, the command stops further tries, and prints the idempotency key of each action in doubt. " +
+			"Look that key up at the provider, or the effect itself if the provider takes no keys. Then run one of the printed commands.\n\n" +
+			"A value or a refusal counts when the code has accepted it. Until then you can correct it.",
+		Example: fmt.Sprintf("  %[1]s %[2]s\n  %[1]s %[2]s charge --seen 7c2m9xq4 --value '\"ch_4821\"'\n"+
+			"  %[1]s --status parked -o csv > doubts.csv\n  %[1]s --csv doubts.csv --dry-run", command, example),
+		Annotations: map[string]string{cli.WritesCSV: "true"},
 	}
 	outcome.declare(cmd, "the action has happened, with this result as JSON, @file or -", "the action is refused, with this message")
+	cmd.Flags().StringVar(&detail, "detail", "", "the fields of the error as JSON, @file or -")
 	cmd.Flags().BoolVar(&in.NewKey, "new-key", false, "the action has not happened, and is tried with a new idempotency key")
 	cmd.Flags().StringVar(&in.Seen, "seen", "", "the mark that the command has printed without a step; the settlement is refused after a further try")
-	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		hasOutcome := outcome != outcomeFlags{}
+	c.declareSettleMany(cmd, &many)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		hasFinding, err := c.readFinding(&in, outcome, detail)
+		if err != nil {
+			return err
+		}
+		if len(args) == 0 {
+			return c.settleMany(cmd, &many, in, hasFinding)
+		}
 		switch in.Step = strings.Join(args[1:], ""); {
-		case in.Step == "" && in.Seen == "" && !hasOutcome && !in.NewKey:
+		case many != settleManyFlags{yes: many.yes}:
+			return cli.Usagef("an id goes with no filter, --csv, --step, --asked or --dry-run")
+		case c.Format == "csv":
+			return errOnlyListsAreCSV()
+		case in.Step == "" && in.Seen == "" && !hasFinding:
 		case in.Step == "" || in.Seen == "":
 			return cli.Usagef("a settlement needs the step and --seen: %s prints both", shell.Command(cmd.CommandPath(), "", args[0]))
-		case hasOutcome == in.NewKey:
-			return cli.Usagef("a settlement needs one of --value JSON, --error MESSAGE with --code CODE, and --new-key")
-		case hasOutcome:
-			if in.Answer, err = c.answerOf(outcome); err != nil {
-				return err
-			}
+		case !hasFinding:
+			return cli.Usagef(needsOneFinding)
 		}
 		return c.With(cmd, func(cl *client.Client) error { return c.settle(cmd, cl, args[0], in) })
 	}
 	return cmd
+}
+
+const needsOneFinding = "a settlement needs one of --value JSON, --error MESSAGE with --code CODE, and --new-key"
+
+// readFinding sets the answer of a settlement, and reports whether the flags have a finding.
+func (c *commands) readFinding(in *v1.Settlement, outcome outcomeFlags, detail string) (_ bool, err error) {
+	switch {
+	case detail != "" && outcome.message == "":
+		return false, cli.Usagef("--detail goes with --error")
+	case outcome == outcomeFlags{}:
+		return in.NewKey, nil
+	case in.NewKey:
+		return false, cli.Usagef(needsOneFinding)
+	}
+	if in.Answer, err = c.answerOf(outcome); err == nil && detail != "" {
+		in.Error.Detail, err = c.inputArg(detail)
+	}
+	return true, err
+}
+
+// settled prints the verdict of the code on the settlement of a step.
+func (c *commands) settled(id, step string, act *client.Act) error {
+	done := "settled and resumed"
+	for _, d := range act.Doubts {
+		switch {
+		case d.Step != step:
+		case d.Rejected != "":
+			return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("the code of %s has rejected the settlement: %s. Correct the command, and repeat it", cli.Visible(id), cli.Visible(d.Rejected))}
+		case d.Unaccepted:
+			done += ". The code has not examined the settlement yet: pawl problems will show a rejection"
+		}
+	}
+	return c.acted(bulk{done: done}, id, act)
 }
 
 func (c *commands) settle(cmd *cobra.Command, cl *client.Client, id string, in v1.Settlement) error {
@@ -55,22 +101,37 @@ func (c *commands) settle(cmd *cobra.Command, cl *client.Client, id string, in v
 	case err != nil:
 		return fmt.Errorf("settle %s: %w", name, err)
 	case in.Step != "" || c.Format != "":
-		return c.acted(bulk{done: "settled and resumed"}, id, &act)
-	case act.Status.InFlow():
+		return c.settled(id, in.Step, &act)
+	case act.Status.InFlow() && len(act.Doubts) == 0:
 		return fmt.Errorf("%s is not parked yet, since a try is still running or no worker is up: repeat the command", name)
 	case len(act.Doubts) == 0:
 		return fmt.Errorf("%s is %s, and has no action in doubt: the action of an undo, a callee or a child needs the id of that invocation, from pawl invocations ls", name, act.Status)
 	}
 	for _, d := range act.Doubts {
-		fmt.Fprintln(c.Out, doubtText(d, cmd.CommandPath(), id))
+		fmt.Fprintln(c.Out, verdictText(d)+doubtText(d, cmd.CommandPath(), id))
 	}
-	fmt.Fprintf(c.Out, "%s stays %s until you settle it. %s\n", cli.Visible(id), act.Status, effectOfResume(act.Doubts))
+	if !act.Status.InFlow() {
+		fmt.Fprintf(c.Out, "%s stays %s until you settle it. %s\n", cli.Visible(id), act.Status, effectOfResume(act.Doubts))
+	}
 	return nil
+}
+
+// verdictText returns a line about a settlement that does not count, or "".
+func verdictText(d engine.Doubt) string {
+	switch {
+	case d.Rejected != "":
+		return cli.Visible(fmt.Sprintf("The code has rejected the last settlement of %s: %s.", d.Step, d.Rejected)) + "\n"
+	case d.Unaccepted:
+		return fmt.Sprintf("The code has not examined the last settlement of %s yet, so you can still correct it.\n", cli.Visible(d.Step))
+	}
+	return ""
 }
 
 func effectOfResume(doubts []engine.Doubt) string {
 	const noRepeat = "A resume does not repeat an action that must happen at most once."
 	switch {
+	case !slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return !d.Unaccepted }):
+		return "After a resume the code examines the last settlement again."
 	case !slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return d.AtMostOnce }):
 		return "A resume tries again with the same key, unless that key is too old."
 	case slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return !d.AtMostOnce && !d.Settled }):
@@ -96,7 +157,7 @@ func doubtText(d engine.Doubt, name, id string) string {
 		inquiry = "It must happen at most once. Look for its effect at the provider, which may not know the key"
 	}
 	return fmt.Sprintf("%s may have happened. %s %s%s.\n"+
-		"If it has happened, with the result that its function would have returned, or null:\n  %s\nIf it has not, and no request is still on its way:\n  %s\n"+
+		"If it has happened, with the result that its function would have returned (null if it has none):\n  %s\nIf it has not, and no request is still on its way:\n  %s\n"+
 		"If it was refused, with the exact class name or registered code of that error; this drops its undo:\n  %s\n",
 		cli.Visible(d.Step), inquiry, d.Key, age, command("--value JSON"), command("--new-key"), command("--error MESSAGE --code CODE"))
 }

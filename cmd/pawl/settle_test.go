@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -46,9 +47,11 @@ func TestSettle(t *testing.T) {
 			t.Fatal("accepted: pawl", refused)
 		}
 	}
-	s.says("settled and resumed", command+" --value 4821")
-	s.reaches("has the wrong type, settle the action again", "runs show payout/ann")
-	s.says("settled and resumed", printed("To correct its result")+` --value "tr_4821"`)
+	if err := s.check("settled and resumed", command+" --value null"); err == nil || !strings.Contains(err.Error(), "the result is null, and the code needs a string") {
+		t.Fatal("null gives:", err)
+	}
+	s.reaches("The code has rejected a settlement", "runs show payout/ann")
+	s.says("settled and resumed", printed("has rejected the last settlement")+` --value "tr_4821"`)
 	s.reaches(`wire .*done .*"tr_4821" \(.* has settled`, "runs show payout/ann")
 }
 

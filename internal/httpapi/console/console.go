@@ -6,6 +6,7 @@
 //	app.js          the frame, the addresses of the screens, the keys
 //	api.js          requests, and answers that stay up to date
 //	acts.js         dialogs for the acts of operators; form.js, the fields for an input; undos.js, their undos; redo.js, a redo; progress.js, clearing progress
+//	settle.js       the settlement of one action in doubt; settlemany.js, of many, from a file
 //	screens/        one file for each screen
 //
 // All addresses in the page are relative, so it works below any prefix.

@@ -2,7 +2,9 @@ package v1
 
 import (
 	"context"
+	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -19,19 +21,28 @@ type Settlement struct {
 }
 
 func (in *Settlement) checked() (s engine.Settlement, err error) {
-	hasOutcome := in.Value != nil || in.Error != nil
+	hasFinding := in.Value != nil || in.Error != nil || in.NewKey
 	switch s = (engine.Settlement{Step: in.Step, Seen: in.Seen}); {
-	case in.Step+in.Seen == "" && !hasOutcome && !in.NewKey:
+	case in.Step == "" && in.Seen == "" && !hasFinding:
 	case in.Step == "" || in.Seen == "":
 		err = problem(CodeBadRequest, "a settlement needs step and seen: send an empty body first, whose answer has both in doubts")
-	case hasOutcome == in.NewKey || in.Value != nil && in.Error != nil:
-		err = problem(CodeBadRequest, "a settlement needs exactly one of value (null if the action has no result), error and new_key")
-	case in.Error != nil && in.Error.Code == "":
-		err = problem(CodeBadRequest, "a refusal needs the code by which the application knows the error: its registered code, or the name of its class")
-	case hasOutcome:
-		s.Outcome, err = in.outcome()
+	default:
+		s.Outcome, err = in.finding()
 	}
 	return s, err
+}
+
+// finding returns engine.Settlement.Outcome.
+func (in *Settlement) finding() (*engine.Outcome, error) {
+	switch hasOutcome := in.Value != nil || in.Error != nil; {
+	case hasOutcome == in.NewKey || in.Value != nil && in.Error != nil:
+		return nil, problem(CodeBadRequest, "a settlement needs exactly one of value (null if the action has no result), error and new_key")
+	case in.Error != nil && in.Error.Code == "":
+		return nil, problem(CodeBadRequest, "a refusal needs the code by which the application knows the error: its registered code, or the name of its class")
+	case in.NewKey:
+		return nil, nil
+	}
+	return in.outcome()
 }
 
 // settleStep serves POST /v1/invocations/{inv}/settle.
@@ -45,21 +56,46 @@ func (h *Handler) settleStep(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return h.act(w, r, func(ctx context.Context, op engine.Operator, id engine.ID) error {
-		if err := op.Settle(ctx, id, s); err != nil || s.Step != "" {
-			return err
+		before, err := op.Invocation(ctx, id)
+		if err == nil {
+			err = op.Settle(ctx, id, s)
 		}
-		return awaitPark(ctx, op, id)
+		switch deadline := time.Now().Add(parkWait); {
+		case err != nil:
+		case s.Step == "":
+			_, err = awaitInvocation(ctx, op, id, deadline, hasStopped)
+		default:
+			_, err = awaitVerdict(ctx, op, &before, deadline)
+		}
+		return err
 	})
 }
 
 // parkWait bounds the wait for a try that is still running, or for a worker. After that the answer has the status 202.
 const parkWait = 5 * time.Second
 
-func awaitPark(ctx context.Context, op engine.Operator, id engine.ID) error {
-	for end := time.Now().Add(parkWait); time.Now().Before(end); time.Sleep(parkWait / 200) {
-		if in, err := op.Invocation(ctx, id); err != nil || !in.Status.InFlow() {
-			return err
+// awaitInvocation describes an invocation once it is as wanted, or at the deadline.
+func awaitInvocation(ctx context.Context, op engine.Operator, id engine.ID, deadline time.Time, isWanted func(*engine.Info) bool) (engine.Info, error) {
+	for pause := time.Millisecond; ; pause = min(2*pause, parkWait/50) {
+		if in, err := op.Invocation(ctx, id); err != nil || isWanted(&in) || time.Now().After(deadline) {
+			return in, err
 		}
+		time.Sleep(pause)
 	}
-	return nil
+}
+
+func hasStopped(in *engine.Info) bool {
+	return !in.Status.InFlow() || in.Missing != "" && in.Doubts != nil
+}
+
+// awaitVerdict returns the doubts of a settled invocation, once its code has examined the findings or cannot do so now.
+func awaitVerdict(ctx context.Context, op engine.Operator, before *engine.Info, deadline time.Time) ([]engine.Doubt, error) {
+	after, err := awaitInvocation(ctx, op, before.Request.ID, deadline, func(in *engine.Info) bool {
+		isParkedAgain := in.Status == engine.StatusParked && !in.Ended.Equal(before.Ended) // a call stays parked until its run comes to it
+		return isParkedAgain || in.Missing != "" || !slices.ContainsFunc(in.Doubts, func(d engine.Doubt) bool { return d.Unaccepted })
+	})
+	if errors.Is(err, engine.ErrNotFound) { // it has ended, and nothing is kept of it
+		return nil, nil
+	}
+	return after.Doubts, err
 }

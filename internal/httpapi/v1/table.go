@@ -50,6 +50,7 @@ func (h *Handler) table() []described {
 		{"POST", "/v1/invocations:resume", h.many("resume"), "Run many parked invocations again", "", Many{}, Acted{}, 0},
 		{"POST", "/v1/invocations:redo", h.redo, "Let runs repeat their steps from one on, or say what that would do", "", Redo{}, Redone{}, 0},
 		{"POST", "/v1/invocations:retry", h.many("retry"), "Begin the next try of many retrying invocations now", "", Many{}, Acted{}, 0},
+		{"POST", "/v1/invocations:settle", h.settleMany, "List the keys of many actions in doubt, or settle them by a filter or from a CSV file", "", SettleMany{}, SettledMany{}, 0},
 		{"POST", "/v1/invocations:skip", h.many("skip"), "Drop many parked steps and release their actors", "", Many{}, Acted{}, 0},
 		{"POST", "/v1/invocations:answer", h.many("answer"), "End many invocations with an outcome of one's own", "", Many{}, Acted{}, 0},
 		{"GET", inv, h.getInvocation, "One invocation", "", nil, Invocation{}, 0},

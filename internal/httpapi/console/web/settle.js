@@ -2,23 +2,24 @@
 import { useState } from 'preact/hooks'
 import { now, request } from './api.js'
 import { Dialog, open } from './dialog.js'
-import { Field, ValueFields, valueOf } from './form.js'
+import { Field, valueOf } from './form.js'
 import { duration, time } from './format.js'
 import { Act, html } from './parts.js'
 
 const findings = {
   happened: {
     label: 'It has happened',
-    effect: 'The code gets this result. The action keeps its undo.',
-    fields: () => html`<${ValueFields} label="Result" value=${null} />`,
-    body: fields => ({ value: valueOf(fields) ?? null }),
+    effect: 'The code gets this result, if it fits the type of the action. The action keeps its undo.',
+    fields: () => html`<label>Result, as JSON (null if the action has none)<textarea name="json" required spellcheck=${false} rows="3" /></label>`,
+    body: fields => ({ value: valueOf(fields) }),
   },
   missing: { label: 'It has not happened', effect: 'The action is tried with a new key. Make sure that no request is still on its way.', body: () => ({ new_key: true }) },
   refused: {
     label: 'It was refused',
     effect: 'The code gets this error. The undo of the action is dropped.',
-    fields: () => html`<${Field} label="Code, or the name of the class" name="code" required /><${Field} label="Message" name="message" required />`,
-    body: ({ code, message }) => ({ error: { code, message } }),
+    fields: () => html`<${Field} label="Code, or the name of the class" name="code" required /><${Field} label="Message" name="message" required />
+      <${Field} label="Fields of the error, as JSON, if it has any" name="json" />`,
+    body: ({ code, message, ...fields }) => ({ error: { code: code.trim(), message, detail: valueOf(fields) } }),
   },
 }
 
@@ -28,11 +29,16 @@ const inquiry = doubt => (doubt.at_most_once
 
 const settle = async (id, body) => (await request('POST', `invocations/${id}/settle`, { body })).value
 
-function Settlement({ id, doubts }) {
-  const [doubt, setDoubt] = useState(doubts.find(d => !d.settled) ?? doubts[0])
+export function Settlement({ id, doubts }) {
+  const [doubt, setDoubt] = useState(doubts.find(d => d.rejected) ?? doubts.find(d => !d.settled && !d.unaccepted) ?? doubts[0])
   const [chosen, choose] = useState('')
   const finding = findings[doubt.settled ? 'happened' : chosen]
-  const submit = fields => settle(id, { step: doubt.step, seen: doubt.seen, ...finding.body(fields) }).then(() => `Settled ${doubt.step}.`)
+  async function submit(fields) {
+    const answer = await settle(id, { step: doubt.step, seen: doubt.seen, ...finding.body(fields) })
+    const after = answer?.doubts?.find(d => d.key === doubt.key)
+    if (after?.rejected) return setDoubt(after)
+    return after?.unaccepted ? `Recorded the settlement of ${doubt.step}. The code has not examined it yet.` : `Settled ${doubt.step}.`
+  }
   return html`
     <${Dialog} title="What has become of ${doubt.step}?" verb="Settle" submit=${submit} waits=${!finding}>
       ${doubts.length > 1 && html`<label>Action<select value=${doubt.step} onChange=${event => setDoubt(doubts[event.target.selectedIndex])}>
@@ -42,6 +48,7 @@ function Settlement({ id, doubts }) {
         ${Object.entries(findings).map(([name, { label }]) => html`
           <label class="check"><input type="radio" name="finding" checked=${name === chosen} onChange=${() => choose(name)} />${label}</label>`)}`}
       ${finding && html`<div key=${chosen}>${finding.fields?.()}<p class="second">${finding.effect}</p></div>`}
+      ${doubt.rejected && html`<p class="red" role="alert">The code has rejected the last settlement: ${doubt.rejected}.</p>`}
     <//>`
 }
 

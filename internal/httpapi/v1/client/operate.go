@@ -113,6 +113,11 @@ func (c *Client) Settle(ctx context.Context, id string, in v1.Settlement) (Act, 
 	return c.act(ctx, id, "settle", in)
 }
 
+// SettleMany lists or settles many actions in doubt.
+func (c *Client) SettleMany(ctx context.Context, in v1.SettleMany) (v1.SettledMany, error) {
+	return posted[v1.SettledMany](ctx, c, "/v1/invocations:settle", in)
+}
+
 // Resume puts a parked invocation back into the flow.
 func (c *Client) Resume(ctx context.Context, id string, in v1.Resume) (Act, error) {
 	return c.act(ctx, id, "resume", in)

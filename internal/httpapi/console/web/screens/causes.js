@@ -7,6 +7,7 @@ import { clock, many, number, sum, time } from '../format.js'
 import { runLink, workflowLink } from '../names.js'
 import { commas, html, Status } from '../parts.js'
 import { ChooseButton, RedoButton } from '../redo.js'
+import { SettleManyButton } from '../settlemany.js'
 
 const day = 24 * 3600e3
 
@@ -29,7 +30,8 @@ export function Repairs({ on, count, status, at, then, calm, advice }) {
   const redo = look => html`<${RedoButton} on=${on} from=${from} then=${then} look=${calm ? '' : look}>${from ? `Redo from ${from}…` : 'Redo…'}<//>`
   if (status === 'failed') return html`<div class="buttons">${redo('main')}</div>`
   if (status === 'retrying') return html`<${Acts} on=${on} count=${count} then=${then} calm=${calm} offer=${['retry', 'cancel']} />`
-  return html`<${Acts} on=${on} count=${count} then=${then} calm=${calm || ['deploy', 'settle'].includes(advice?.act)} offer=${['resume', 'cancel']}>${redo('')}<//>`
+  const settle = advice?.act === 'settle' && on.filter && html`<${SettleManyButton} on=${on} then=${then} calm=${calm} />`
+  return html`<${Acts} on=${on} count=${count} then=${then} calm=${calm || ['deploy', 'settle'].includes(advice?.act)} offer=${['resume', 'cancel']}>${settle}${redo('')}<//>`
 }
 
 function Cause({ of: c, named }) {

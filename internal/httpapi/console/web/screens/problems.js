@@ -6,6 +6,7 @@ import { Advice, Trouble } from '../difference.js'
 import { clock, many, nextTry, number, time } from '../format.js'
 import { codeName, isWorkflow, plain } from '../names.js'
 import { ActorLink, commas, Empty, html, Screen, Status } from '../parts.js'
+import { SettleManyButton } from '../settlemany.js'
 import { Repairs } from './causes.js'
 
 /** Reports whether a problem is an outage that has parked the invocations of several methods. */
@@ -30,9 +31,10 @@ export function ProblemActs({ of, brief }) {
   const selection = { on: { filter: filterOf(of) }, count: of.count, status: filterOf(of).status }
   const review = html`<a class="button" href=${listOf(of)}>Review</a>`
   if (of.passed) return html`<${Acts} ...${selection} offer=${brief ? [] : ['skip']}>${review}<//>`
-  if (brief) return html`<${Acts} ...${selection} offer=${[of.tries ? 'retry' : 'resume']} calm />`
-  if (isMixed(of)) return html`<${Acts} ...${selection} offer=${['resume']}>${review}<//>`
-  return hasOnlyRuns(of) ? html`<${Repairs} ...${selection} advice=${of.advice} />` : html`<${Acts} ...${selection} />`
+  const settle = of.advice?.act === 'settle' && html`<${SettleManyButton} on=${selection.on} calm=${brief} />`
+  if (brief) return settle || html`<${Acts} ...${selection} offer=${[of.tries ? 'retry' : 'resume']} calm />`
+  if (isMixed(of)) return html`<${Acts} ...${selection} offer=${['resume']} calm=${settle}>${settle}${review}<//>`
+  return hasOnlyRuns(of) ? html`<${Repairs} ...${selection} advice=${of.advice} />` : html`<${Acts} ...${selection} calm=${settle}>${settle}<//>`
 }
 
 export const Problem = ({ of }) => html`
