@@ -19,6 +19,8 @@ type Settlement struct {
 	Outcome *Outcome
 	// More has the settlements of further actions. All are recorded together, or none is.
 	More []Settlement
+	// StaysParked is true if the settlement of another call of the same run follows, which resumes the run and all its calls.
+	StaysParked bool
 }
 
 // Doubt describes an action of a parked invocation that an operator can settle.

@@ -38,9 +38,16 @@ func (s *State) Fault(a Attempt, v Value) error {
 	return nil
 }
 
+// Correct is the part of the rule settle for an action i whose settled value an operator replaces. The rule result records the new value.
+func (s *State) Correct(by, i ID) {
+	s.Kept = slices.DeleteFunc(slices.Clone(s.Kept), func(m Message) bool { return m.ID == i && m.Return == by && !m.Failed })
+}
+
 // Settle is the rule settle: an operator gives the action i of a parked request its outcome, which holds for all tries of the key.
+// A request that waits for an attempt can be settled too, which corrects a settlement that no attempt has recorded.
 func (s *State) Settle(by, i ID, v Value, failed bool) error {
-	if !slices.ContainsFunc(s.Parked, func(m Message) bool { return m.ID == by }) {
+	awaitsAttempt := s.Request(by) != nil && s.Live(by) == nil
+	if !awaitsAttempt && !slices.ContainsFunc(s.Parked, func(m Message) bool { return m.ID == by }) {
 		return refuse(RuleSettle, by, NotParked)
 	}
 	if old := s.kept(i); old != nil && old.Return == by && !old.Failed && failed { // a value can only be corrected

@@ -24,8 +24,10 @@ var errBounced = errors.New("bounced")
 
 func init() { pawl.RegisterError("bounced", errBounced) }
 
-// The input of a payroll is the number of its wires, or 0 for one wire in a callee.
-const payroll pawl.Workflow[int, string] = "payroll"
+// wages counts the actions that a payroll has side by side: its own, and those in callees.
+type wages struct{ Wires, Calls int }
+
+const payroll pawl.Workflow[wages, string] = "payroll"
 
 // payrolls is an application whose bank answers only the second key of each wire.
 type payrolls struct {
@@ -34,9 +36,13 @@ type payrolls struct {
 	firstKeys sync.Map
 }
 
-type Paymaster struct{}
+type Paymaster struct{ of *payrolls }
 
-func (*Paymaster) Pay(ctx context.Context, n int) (string, error) { return postOnce(ctx, n) }
+func (m *Paymaster) Pay(ctx context.Context, name string) (string, error) {
+	return pawl.ActOn(ctx, "post", m.of.wire, name, expiring)
+}
+
+var expiring = pawl.Backoff{First: 10 * time.Millisecond, KeyLife: time.Millisecond}
 
 func openPayrolls(t *testing.T, url string, policy pawl.Backoff) *payrolls {
 	t.Setenv("PAWL_APP", "orders")
@@ -46,18 +52,20 @@ func openPayrolls(t *testing.T, url string, policy pawl.Backoff) *payrolls {
 	p := &payrolls{subscriptions: &subscriptions{T: t, app: app, url: url}, policy: policy}
 	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, payroll, p.pay)
-	pawl.Register[Paymaster](app)
+	pawl.RegisterFunc(app, func(string) *Paymaster { return &Paymaster{p} })
 	succeeds(t, app.Start(t.Context()))
 	return p
 }
 
-func (p *payrolls) pay(ctx context.Context, wires int) (string, error) {
+func (p *payrolls) pay(ctx context.Context, in wages) (string, error) {
 	id := pawl.Self(ctx, payroll).ID
-	if wires == 0 {
-		return pawl.Call(ctx, pawl.Actor[*Paymaster](id), (*Paymaster).Pay, 1)
-	}
 	g := pawl.Branches[string](ctx, 0)
-	for i := range wires {
+	for i := range in.Calls {
+		g.Go(func(ctx context.Context) (string, error) {
+			return pawl.Call(ctx, pawl.Actor[*Paymaster](fmt.Sprint(id, i)), (*Paymaster).Pay, fmt.Sprint(id, i))
+		})
+	}
+	for i := range in.Wires {
 		g.Go(func(ctx context.Context) (string, error) {
 			return pawl.ActOn(ctx, fmt.Sprint("wire/", i), p.wire, fmt.Sprint(id, "/", i), p.policy)
 		})
@@ -96,14 +104,14 @@ func (p *payrolls) fromFile(rows ...[]string) string {
 	return "runs settle --csv " + file
 }
 
-func (p *payrolls) start(id string, wires int) { payroll.Start(p.app.Context(p.Context()), id, wires) }
+func (p *payrolls) start(id string, in wages) { payroll.Start(p.app.Context(p.Context()), id, in) }
 
 func TestSettleFromAFile(t *testing.T) { testSettleFromAFile(t, freshEngine(t)) }
 
 func testSettleFromAFile(t *testing.T, url string) {
-	p, n := openPayrolls(t, url, pawl.Backoff{First: 10 * time.Millisecond, KeyLife: time.Millisecond}), *expiredKeys
+	p, n := openPayrolls(t, url, expiring), *expiredKeys
 	for i := range n {
-		p.start(fmt.Sprint("O'Brien-", i), 1)
+		p.start(fmt.Sprint("O'Brien-", i), wages{Wires: 1})
 	}
 	p.reaches(fmt.Sprintf(`(?s)parked +%d +payroll.*\n  pawl runs settle --cause \w+\n`, n), "problems")
 	rows := p.export("--workflow", "payroll")
@@ -131,7 +139,7 @@ func testSettleFromAFile(t *testing.T, url string) {
 
 func TestSettleSeveralActionsOfARun(t *testing.T) {
 	p := openPayrolls(t, freshEngine(t), pawl.Backoff{First: time.Hour, Max: time.Hour})
-	p.start("ann", 3)
+	p.start("ann", wages{Wires: 3})
 	p.reaches(`(?s)(wire/\d +action +retrying.*){3}`, "runs show payroll/ann")
 	p.says("park 1 run.* say --yes", "runs settle --status retrying")
 	rows := p.export("--status", "retrying", "--yes")
@@ -144,10 +152,22 @@ func TestSettleSeveralActionsOfARun(t *testing.T) {
 	p.reaches(`"wire/0 wire/1 wire/2"`, "runs show payroll/ann")
 }
 
+func TestSettleARunWithItsCalls(t *testing.T) {
+	p := openPayrolls(t, freshEngine(t), pawl.Backoff{First: time.Hour, Max: time.Hour})
+	p.start("ann", wages{Wires: 2, Calls: 8})
+	p.reaches("payroll/ann", "runs ls --status parked")
+	rows := p.export("--workflow", "payroll")
+	for i, row := range rows {
+		copy(row[1:], [][]string{{"happened", "wired"}, {"not happened"}}[i%2])
+	}
+	p.says(`\n10 settled\n`, p.fromFile(rows...)+" --yes")
+	p.reaches(`"(wired ?){10}"`, "runs show payroll/ann")
+}
+
 func TestSettleByAFilter(t *testing.T) {
 	p := openPayrolls(t, freshEngine(t), pawl.Backoff{First: time.Hour, Max: time.Hour})
-	for id, wires := range map[string]int{"ann": 1, "bob": 1, "cy": 1, "di": 0} {
-		p.start(id, wires)
+	for id, in := range map[string]wages{"ann": {Wires: 1}, "bob": {Wires: 1}, "cy": {Wires: 1}, "di": {Calls: 1}} {
+		p.start(id, in)
 	}
 	p.reaches(`retrying +3 +payroll`, "problems")
 	p.reaches("payroll/di", "runs ls --status parked")

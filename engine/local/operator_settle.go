@@ -31,7 +31,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 		if err != nil {
 			return 0, err
 		}
-		if p.Status == flow.InFlow {
+		if !f.ResumesWith(p, &s) {
 			return o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })
 		}
 		return o.e.resumeWithCalls(w, p, p.Facts(), stay)

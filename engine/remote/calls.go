@@ -327,7 +327,7 @@ func (a *agent) operate(c *wire.Call) {
 	case wire.OpPlanRedo, wire.OpRedo:
 		r.Value, err = serveRedo(ctx, o, c)
 	case wire.OpSettle:
-		err = o.Settle(ctx, c.ID, engine.Settlement{Step: c.From, Seen: c.Name, Outcome: c.Outcome, More: c.More})
+		err = o.Settle(ctx, c.ID, engine.Settlement{Step: c.From, Seen: c.Name, Outcome: c.Outcome, More: c.More, StaysParked: c.On})
 	case wire.OpTryNow:
 		err = o.TryNow(ctx, c.ID)
 	case wire.OpSkip:

@@ -6,6 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 // verdict is a step with its entry, and with what package rewind has decided.
@@ -41,7 +42,7 @@ func (x *redo) fates() ([]engine.RedoStep, error) {
 			return nil, err
 		}
 		if hasRetaken = hasRetaken || v.isRepeatedInPlace(); hasRetaken && x.keepsAskedCleanUp(v) {
-			return nil, fmt.Errorf("%v cleans up behind a step that runs again, which would otherwise stay: pass --repeat %q", v.Step, v.NameInQuestion())
+			return nil, fmt.Errorf("%v cleans up behind a step that runs again, which would otherwise stay: pass --repeat %s", v.Step, shell.Word(v.NameInQuestion()))
 		}
 		fates[i] = engine.RedoStep{Name: v.Unique, Kind: v.Kind.String(), Fate: v.fate(), Missing: !v.isEarlier && x.isMissing(v.Step)}
 		if err := x.askIfUnknown(v, &fates[i], hasAsked); err != nil {

@@ -88,7 +88,7 @@ func (c *Checker) progress(e *trace.Event) error {
 	if failed {
 		c.forgive(a.ID, e.Callee)
 	}
-	if e.Session == 0 && c.isParked(a.ID) {
+	if e.Session == 0 && (c.isParked(a.ID) || c.resumed[a.ID] != nil && c.s.Live(a.ID) == nil) {
 		return c.s.Settle(a.ID, i, valueOf(e), failed)
 	}
 	if kept := c.s.Outcome(i); kept != nil && kept.Return != a.ID && (c.resumed[a.ID] != nil || c.resumed[kept.Return] != nil || c.isParked(kept.Return)) {

@@ -3,6 +3,7 @@ package check
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/spec"
@@ -95,6 +96,9 @@ func (c *Checker) apply(e *trace.Event) error {
 
 // noted applies the rules suspend and wake. Other notes change neither F nor S.
 func (c *Checker) noted(e *trace.Event) error {
+	if key, isSettlement := strings.CutPrefix(e.Name, "@settled "); isSettlement && e.Session == 0 {
+		c.s.Correct(spec.ID(e.ID), spec.ID(key))
+	}
 	switch e.Op {
 	case trace.OpSuspends:
 		return c.s.Suspend(spec.ID(e.ID))

@@ -239,7 +239,7 @@ type Call struct {
 	Permit   *engine.Permit
 	Name     string // of a limit or a reminder; of OpResume, the engine.Acceptance
 	Override engine.Override
-	On       bool // of OpPauseReminder
+	On       bool // of OpPauseReminder; of OpSettle, engine.Settlement.StaysParked
 
 	Preview *engine.Preview
 	Seen    *engine.Seen

@@ -14,8 +14,33 @@ import (
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
-// withDoubts returns those invocations of a filter and of some ids that have actions in doubt. It adds the calls for whose settlements they wait.
-func (h *Handler) withDoubts(ctx context.Context, filter map[string]string, ids ...engine.ID) ([]*engine.Info, error) {
+// withDoubts returns those invocations of a filter, of their parked calls and of some ids that have actions in doubt.
+func (h *Handler) withDoubts(ctx context.Context, filter map[string]string, named ...engine.ID) (list []*engine.Info, _ error) {
+	ids, err := h.withParkedCalls(ctx, filter)
+	if err != nil {
+		return nil, err
+	}
+	visited := map[engine.ID]bool{}
+	for _, id := range append(ids, named...) {
+		if visited[id] {
+			continue
+		}
+		visited[id] = true
+		in, err := h.rt.Session().Operator().Invocation(ctx, id)
+		if err != nil && !errors.Is(err, engine.ErrNotFound) {
+			return nil, err
+		}
+		if len(in.Doubts)+len(in.KeysInUse) > 0 && !in.Status.Over() { // a run that has ended has sent its undos
+			in.Request = new(*in.Request)
+			in.Request.Payload = nil
+			list = append(list, &in)
+		}
+	}
+	return list, nil
+}
+
+// withParkedCalls returns the invocations of a filter, the oldest first, and the parked calls below them.
+func (h *Handler) withParkedCalls(ctx context.Context, filter map[string]string) (ids []engine.ID, _ error) {
 	chosen, err := h.chosen(ctx, &Many{Filter: filter}, &bulk{on: isParked, namedReports: true})
 	if err != nil {
 		return nil, err
@@ -24,25 +49,16 @@ func (h *Handler) withDoubts(ctx context.Context, filter map[string]string, ids 
 		id, _ := engine.ParseID(chosen[i].ID) // the engine has listed it
 		ids = append(ids, id)
 	}
-	var list []*engine.Info
-	visited := map[engine.ID]bool{}
-	for i := 0; i < len(ids); i++ {
-		if visited[ids[i]] {
-			continue
-		}
-		visited[ids[i]] = true
-		in, err := h.rt.Session().Operator().Invocation(ctx, ids[i])
-		if err != nil && !errors.Is(err, engine.ErrNotFound) {
+	isChosen := engine.SetOf(ids)
+	for in, err := range h.rt.Session().Operator().Invocations(ctx, engine.Query{Status: engine.StatusParked, WithoutValues: true}) {
+		if err != nil {
 			return nil, err
 		}
-		if call, err := engine.ParseID(cmp.Or(in.Outcome, &engine.Outcome{}).Failure.UnsettledCall()); err == nil {
-			ids = append(ids, call)
-		}
-		if len(in.Doubts)+len(in.KeysInUse) > 0 && !in.Status.Over() { // a run that has ended has sent its undos
-			list = append(list, &in)
+		if isChosen[in.CallOf] {
+			ids = append(ids, in.Request.ID)
 		}
 	}
-	return list, nil
+	return ids, nil
 }
 
 func questionOf(in *engine.Info, d engine.Doubt) findings.Question {

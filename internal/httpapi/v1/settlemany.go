@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -131,7 +132,9 @@ func (h *Handler) settlePlanned(ctx context.Context, items []SettledKey) {
 			}
 		}
 	}
-	h.eachInOrder(list, func(op engine.Operator, of *engine.Info) { recordFindings(ctx, op, planned[of]) })
+	others, resuming := lastCallsApart(list)
+	h.eachInOrder(others, func(op engine.Operator, of *engine.Info) { recordFindings(ctx, op, planned[of], true) })
+	h.eachInOrder(resuming, func(op engine.Operator, of *engine.Info) { recordFindings(ctx, op, planned[of], false) })
 	deadline := time.Now().Add(parkWait)
 	h.eachInOrder(list, func(op engine.Operator, of *engine.Info) {
 		if planned[of][0].State != KeyRecorded {
@@ -143,12 +146,30 @@ func (h *Handler) settlePlanned(ctx context.Context, items []SettledKey) {
 	})
 }
 
-func recordFindings(ctx context.Context, op engine.Operator, keys []*SettledKey) {
+// lastCallsApart chooses one call of each run to resume that run. An earlier resume would give the other calls further tries.
+func lastCallsApart(list []*engine.Info) (others, resuming []*engine.Info) {
+	last := map[engine.ID]*engine.Info{}
+	for _, in := range list {
+		if !in.CallOf.IsZero() && in.Passed == "" {
+			last[in.CallOf] = in
+		}
+	}
+	for _, in := range list {
+		if call := last[cmp.Or(in.CallOf, in.Request.ID)]; call != nil && call != in {
+			others = append(others, in)
+		} else {
+			resuming = append(resuming, in)
+		}
+	}
+	return others, resuming
+}
+
+func recordFindings(ctx context.Context, op engine.Operator, keys []*SettledKey, staysParked bool) {
 	all := make([]engine.Settlement, len(keys))
 	for i, x := range keys {
 		all[i] = engine.Settlement{Step: x.Step, Seen: x.Seen, Outcome: x.outcome}
 	}
-	all[0].More = all[1:]
+	all[0].More, all[0].StaysParked = all[1:], staysParked
 	err := ctx.Err()
 	if err == nil {
 		err = op.Settle(ctx, keys[0].of.Request.ID, all[0])

@@ -67,6 +67,9 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 	}
 	if p.End != nil {
 		in.Outcome, in.Ended = p.End.Outcome, p.End.Ended
+		if callers := p.FormerCallers(); len(callers) > 0 {
+			in.CallOf = callers[len(callers)-1]
+		}
 		in.LastError = in.Outcome.Failure
 	}
 	switch p.Status {

@@ -43,6 +43,12 @@ func (p *Pending) toSettle(all *engine.Settlement) (list []settling, _ error) {
 	return list, nil
 }
 
+// ResumesWith reports whether the record of a settlement also resumes p.
+func (f *Flow) ResumesWith(p *Pending, s *engine.Settlement) bool {
+	isResumedLater := s.StaysParked && (p.Request.IsRun() || f.GoesOnWith(p) != nil)
+	return p.awaitsOperator() && !isResumedLater
+}
+
 // WriteSettlement adds a settlement to a record. If p is parked, it returns the entries which the resume in that record must not renew.
 func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settlement, person string) (stay []engine.ID, _ error) {
 	list, err := p.toSettle(s)
@@ -52,9 +58,12 @@ func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settleme
 	if p.awaitsOperator() {
 		stay = p.StayOnRelease()
 	}
-	renewed := map[engine.ID]bool{}
+	renewed, resumes := map[engine.ID]bool{}, f.ResumesWith(p, s)
 	for _, x := range list {
 		f.writeSettled(w, p, x, cmp.Or(person, "an operator"))
+		if x.outcome == nil && !resumes { // a resume would give the action its next key
+			w.Progress(record.OpResult, record.ResultOp(p.Request.ID, &engine.Result{ID: x.ID.Again(), Name: x.name, Next: f.Now(), Withdrawn: true}, f.Now()))
+		}
 		stay, renewed[x.ID] = append(stay, x.ID), x.outcome == nil
 	}
 	f.writeSettledInputs(w, p, list)
@@ -68,9 +77,6 @@ func (f *Flow) writeSettled(w *record.Encoder, p *Pending, x settling, person st
 	switch {
 	case x.outcome == nil:
 		write(&engine.Result{ID: x.ID, Name: x.name, Outcome: engine.Outcome{Failure: &engine.Failure{Message: notHappened}}})
-		if !p.awaitsOperator() { // no resume follows
-			write(&engine.Result{ID: x.ID.Again(), Name: x.name, Next: now, Withdrawn: true})
-		}
 	case !f.examinesFindings(p):
 		write(&engine.Result{ID: x.ID, Name: x.name, Outcome: *x.outcome})
 	default:

@@ -30,8 +30,8 @@ const verbs = {
     done: 'Set the result of',
     effect: 'Each ends with the result that you enter here. Its method does not run again, and its caller cannot tell the difference.',
     undos: 'An error sends',
-    fields: () => html`<${ValueFields} label="Result" value=${null} /><${Field} label="Or an error" name="message" />`,
-    body: fields => (fields.message ? { error: { message: fields.message } } : { value: valueOf(fields) ?? null }),
+    fields: () => html`<${ValueFields} label="Result (null if there is none)" /><${Field} label="Or an error" name="message" />`,
+    body: fields => (fields.message ? { error: { message: fields.message } } : { value: valueOf(fields) }),
   },
   cancel: {
     label: 'Cancel',
