@@ -34,11 +34,13 @@ type payrolls struct {
 	*subscriptions
 	policy    pawl.Backoff
 	firstKeys sync.Map
+	gate      sync.WaitGroup // holds the calls back
 }
 
 type Paymaster struct{ of *payrolls }
 
 func (m *Paymaster) Pay(ctx context.Context, name string) (string, error) {
+	m.of.gate.Wait()
 	return pawl.ActOn(ctx, "post", m.of.wire, name, expiring)
 }
 
@@ -154,7 +156,10 @@ func TestSettleSeveralActionsOfARun(t *testing.T) {
 
 func TestSettleARunWithItsCalls(t *testing.T) {
 	p := openPayrolls(t, freshEngine(t), pawl.Backoff{First: time.Hour, Max: time.Hour})
+	p.gate.Add(1)
 	p.start("ann", wages{Wires: 2, Calls: 8})
+	p.reaches(`(?s)(wire/\d +action +retrying.*){2}`, "runs show payroll/ann")
+	p.gate.Done()
 	p.reaches("payroll/ann", "runs ls --status parked")
 	rows := p.export("--workflow", "payroll")
 	for i, row := range rows {
