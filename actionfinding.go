@@ -1,7 +1,6 @@
 package pawl
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -56,7 +55,7 @@ func (a *action) settledRefusal(f engine.Failure) (*engine.Failure, error) {
 	switch r := errcodec.RegisteredUnder(f.Code); {
 	case r == nil && f.Code != engine.RefusalWithoutClass:
 		codes := append(errcodec.Codes(), engine.RefusalWithoutClass+" for a refusal that is not registered")
-		return nil, errors.New("no error is registered as " + f.Code + ": use " + strings.Join(codes, ", "))
+		return nil, fmt.Errorf("no error is registered as %s: use %s", f.Code, strings.Join(codes, ", "))
 	case r != nil && r.Type != nil:
 		if len(f.Detail) == 0 || string(f.Detail) == "null" {
 			f.Detail = []byte("{}")

@@ -140,7 +140,7 @@ func (h *Handler) settlePlanned(ctx context.Context, items []SettledKey) {
 		if planned[of][0].State != KeyRecorded {
 			return
 		}
-		if doubts, err := awaitVerdict(ctx, op, of, deadline); err == nil { // else the state stays true
+		if doubts, err := awaitVerdict(ctx, op, of, deadline); err == nil { // else the keys stay KeyRecorded
 			noteVerdicts(planned[of], doubts)
 		}
 	})
