@@ -174,9 +174,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	}
 	if a.AtMostOnce && a.doubt && attempt.c.rehearsal == nil {
 		err = a.endWithoutTry()
-		err = cmp.Or(a.handOver(replay.Ended), err)
-		a.Kept = a.outcome
-		return err
+		return cmp.Or(a.handOverAsKept(), err)
 	}
 	if len(limits) > 0 {
 		a.permit = permitOf(limits, attempt.req.ID, attempt.labels(ctx))
@@ -206,6 +204,13 @@ func (a *Action) obeyCancel(ctx context.Context, recorded *replay.End) error {
 	if err != nil && recorded == nil {
 		a.logRefused()
 	}
+	return err
+}
+
+// handOverAsKept is handOver for an outcome that the action has got without a try. It sets Kept.
+func (a *Action) handOverAsKept() error {
+	err := a.handOver(replay.Ended)
+	a.Kept = a.outcome
 	return err
 }
 

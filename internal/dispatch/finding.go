@@ -7,7 +7,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
-	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // An operator's finding takes the place of the next try of an action (decision 225). The binding examines it with the types of the code.
@@ -76,9 +75,7 @@ func (a *Action) Accept(o *engine.Outcome) error {
 	a.ended, a.outcome, a.doubt, a.failed = true, o, false, fate.Counts{}
 	c.mu.Unlock()
 	a.release()
-	err = a.handOver(replay.Ended)
-	a.Kept = o
-	return err
+	return a.handOverAsKept()
 }
 
 // Reject closes an action whose finding does not fit the code, and returns the error of the ended attempt. Under a cancel the
