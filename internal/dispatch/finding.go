@@ -35,7 +35,7 @@ func (a *Action) takeFinding(m *engine.Made) {
 	switch f := a.attempt.e.history.findingOf(m); {
 	case f == nil:
 	case a.attempt.Rehearsed():
-		a.Kept, a.outcome, a.failed = &f.Outcome, &f.Outcome, fate.Counts{}
+		a.Kept, a.outcome, a.failed = ofStep(a.id, &f.Outcome), &f.Outcome, fate.Counts{}
 	default:
 		a.finding, a.Kept, a.outcome = f, nil, nil
 	}
@@ -52,7 +52,8 @@ func (a *Action) Finding() *engine.Outcome {
 // IsStrict reports whether a finding needs a declared code and exactly the members of its type.
 func (a *Action) IsStrict() bool { return a.attempt.Edition().Has(edition.StrictSettlements) }
 
-// Accept records the finding, to which the binding may have added the facts of its language, and closes the action. It sets Kept.
+// Accept records the finding, to which the binding may have added the facts of its language, and closes the action. It sets Kept,
+// and names the step in the refusal in o.
 func (a *Action) Accept(o *engine.Outcome) error {
 	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
 	if err := engine.CheckSize("the result", len(o.Value), c.cfg.PayloadLimit); err != nil {
@@ -69,6 +70,7 @@ func (a *Action) Accept(o *engine.Outcome) error {
 	if a.undo != nil {
 		attempt.markUndos()
 	}
+	*o = *ofStep(a.id, o)
 	c.mu.Lock()
 	g.size += len(o.Value)
 	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o})

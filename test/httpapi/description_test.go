@@ -234,6 +234,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "POST", "/v1/invocations:answer", "/v1/invocations:answer", `{"ids": ["` + strings.TrimPrefix(held[2], "/v1/invocations/") + `"], "error": {"message": "no"}}`},
 		{200, "POST", "/v1/invocations:resume", "/v1/invocations:resume", `{"filter": {"type": "Box"}}`},
 		{200, "POST", "/v1/invocations:retry", "/v1/invocations:retry", `{"filter": {"type": "Box"}}`},
+		{200, "POST", "/v1/invocations:settle", "/v1/invocations:settle", `{"filter": {"type": "Box"}}`},
 		{200, "POST", "/v1/invocations:skip", "/v1/invocations:skip", `{"filter": {"type": "Box"}}`},
 		{200, "POST", "/v1/invocations:cancel", "/v1/invocations:cancel", `{"filter": {"id": "held"}, "dry_run": true}`},
 		{200, "GET", "/v1/questions", "/v1/questions?limit=1", ""},
