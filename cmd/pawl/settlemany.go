@@ -89,6 +89,7 @@ func (c *commands) findingsIn(file string) ([]byte, error) {
 
 // listDoubts stops the tries of the invocations of a filter, and prints their keys.
 func (c *commands) listDoubts(cmd *cobra.Command, cl *client.Client, f *settleManyFlags, in v1.SettleMany, out v1.SettledMany) (err error) {
+	isOutdated := out.Trying > 0 && !f.dryRun && (in.Filter["cause"] != "" || !strings.Contains(in.Filter["status"], "parked"))
 	if out.Trying > 0 && !f.yes && !f.dryRun {
 		err = c.Confirm(fmt.Sprintf("park %d %s(s) that still retry, until you settle or resume them?", out.Trying, c.noun()))
 	}
@@ -103,20 +104,24 @@ func (c *commands) listDoubts(cmd *cobra.Command, cl *client.Client, f *settleMa
 	} else {
 		err = c.Show(doubtList(&out))
 	}
-	fmt.Fprintln(c.Errs, nextSteps(cmd.CommandPath(), &out))
+	fmt.Fprintln(c.Errs, nextSteps(cmd.CommandPath(), &out, isOutdated))
 	if out.Trying > 0 && !f.dryRun {
 		return fmt.Errorf("%d %s(s) are not parked yet, since a try is still running or no worker is up: list them later with --status parked", out.Trying, c.noun())
 	}
 	return err
 }
 
-func nextSteps(command string, out *v1.SettledMany) string {
+// nextSteps says what to do with a list. IsOutdated is true if the filter no longer selects the work that it has parked.
+func nextSteps(command string, out *v1.SettledMany, isOutdated bool) string {
 	if len(out.Items) == 0 {
 		return "No parked action is in doubt. With --status retrying, the command parks the work that still retries."
 	}
-	return fmt.Sprintf("Ask the provider about these %d key(s). In the file that -o csv writes, fill in each finding: happened with a value, not happened, or refused with a code.\n"+
-		"  %s --csv FILE\nFor one finding for all, add to the filter:\n  --step STEP --asked %s (--value JSON|--new-key|--error MESSAGE --code CODE)",
-		len(out.Items), command, out.Asked.Format(time.RFC3339Nano))
+	text := fmt.Sprintf("Ask the provider about these %d key(s). In the file that -o csv writes, fill in each finding: happened with a value, not happened, or refused with a code.\n"+
+		"  %s --csv FILE\n", len(out.Items), command)
+	if isOutdated { // a wider filter with this --asked would settle keys about which nobody has asked
+		return text + "The work is now parked, so this filter no longer selects it. For the file, or for one finding for all, list it with the command that `pawl problems` now prints."
+	}
+	return text + fmt.Sprintf("For one finding for all, add to the same filter:\n  --step STEP --asked %s (--value JSON|--new-key|--error MESSAGE --code CODE)", out.Asked.Format(time.RFC3339Nano))
 }
 
 func doubtList(out *v1.SettledMany) *cli.List {

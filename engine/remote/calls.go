@@ -327,7 +327,7 @@ func (a *agent) operate(c *wire.Call) {
 	case wire.OpPlanRedo, wire.OpRedo:
 		r.Value, err = serveRedo(ctx, o, c)
 	case wire.OpSettle:
-		err = o.Settle(ctx, c.ID, engine.Settlement{Step: c.From, Seen: c.Name, Outcome: c.Outcome, More: c.More, StaysParked: c.On})
+		err = o.Settle(ctx, c.ID, engine.Settlement{Step: c.From, Seen: c.Name, Outcome: c.Outcome, More: c.More, StaysParked: c.On, Examine: c.Examine})
 	case wire.OpTryNow:
 		err = o.TryNow(ctx, c.ID)
 	case wire.OpSkip:

@@ -123,7 +123,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 	if revision := o.s.revision.Load(); revision < 7 || revision < 9 && len(s.More) > 0 {
 		return unavailable("settling an action needs a newer release of Pawl at the server: upgrade it first")
 	}
-	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome, More: s.More, On: s.StaysParked})
+	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome, More: s.More, On: s.StaysParked, Examine: s.Examine})
 }
 
 // RaiseFormat implements engine.Operator.

@@ -61,6 +61,9 @@ func (s *RequestStep) Outcome(ctx context.Context) (*engine.Outcome, error) {
 		}
 		return s.Kept, err
 	}
+	if finding := s.Finding(); finding != nil { // the code decodes it like any reply
+		return finding, s.Accept(finding)
+	}
 	defer s.Close()
 	s.settles = true
 	x, err := s.noteRequest(ctx, s.offer)

@@ -89,10 +89,10 @@ func (c cells) value() (_ []byte, err error) {
 var (
 	// bareText matches a word or an id, which needs no quotes.
 	bareText = regexp.MustCompile(`^(\pL[\pL\pM\d_.:/@'-]*|[[:alnum:]_-]{16,})$`)
-	// noValue matches what programs and people write for a value that they lack.
-	noValue = regexp.MustCompile(`(?i)^(null|none|nil|nan|n[/.]?a\.?|unknown|undefined)$`)
+	// noValue matches what programs and people write for a value that they lack, and false in other languages.
+	noValue = regexp.MustCompile(`(?i)^(null|none|nil|nan|n[/.]?a\.?|unknown|undefined|err:\d+|falsch|faux|falso|onwaar)$`)
 	// rounded matches a long number as a spreadsheet saves it.
-	rounded = regexp.MustCompile(`^-?[\d.,]+[eE]\+?\d+$`)
+	rounded = regexp.MustCompile(`^-?([\d.,]+[eE]\+?\d+|\d{15}00+)$`)
 	grouped = regexp.MustCompile(`^-?[1-9]\d{0,2}\.\d{3}$`)
 )
 
@@ -102,6 +102,8 @@ func (c cells) json(column string) ([]byte, error) {
 	switch lower := strings.ToLower(text); {
 	case text == "":
 		return nil, nil
+	case strings.HasPrefix(text, "'") && !strings.HasSuffix(text, "'"): // spreadsheets mark a text in this way
+		return json.Marshal(text[1:])
 	case lower == "true", lower == "false":
 		return []byte(lower), nil
 	case rounded.MatchString(text):

@@ -61,6 +61,9 @@ func TestRows(t *testing.T) {
 	const header = "A title\nkey;finding;value;code;message;detail;value.ID;value.cents\n"
 	for rows, want := range map[string]string{
 		"$A;happened;null":                 "$A null",
+		"$A;happened;'4821":                `$A "4821"`,
+		"$A;happened;Err:502":              `line 3: the value "Err:502" is neither`,
+		"$A;happened;123456789012345000":   "may have lost digits",
 		"$A;happened;TRUE":                 "$A true",
 		"$A;happened;12345678901234567891": "$A 12345678901234567891",
 		"$A;happened;;;;;O'Brien;99":       `$A {"ID":"O'Brien","cents":99}`,
@@ -86,7 +89,10 @@ func TestRows(t *testing.T) {
 			t.Errorf("%q gives %s, want %s", rows, got, want)
 		}
 	}
-	for file, want := range map[string]string{"": "no header", "key,finding,Key": "twice", "PK\x03\x04": "workbook"} {
+	for file, want := range map[string]string{
+		"key,finding,seen\n$A,not happened,a\n$A,not happened,b": "another export", "key\tfinding\tvalue\n$A\thappened\t1.250": "the point",
+		"": "no header", "key,finding,Key": "twice", "PK\x03\x04": "workbook",
+	} {
 		if got := read(file); !strings.Contains(got, want) {
 			t.Errorf("%q gives %s, want %s", file, got, want)
 		}

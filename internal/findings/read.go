@@ -115,7 +115,7 @@ func (t *table) add(line int, texts []string) error {
 	if slices.Equal(columnsOf(texts), t.columns) { // of files that were joined
 		return nil
 	}
-	c := cells{byColumn: map[string]string{}, hasDecimalComma: t.reader.Comma == ';'}
+	c := cells{byColumn: map[string]string{}, hasDecimalComma: t.reader.Comma != ','}
 	for i, text := range texts {
 		switch text = trimmed(text); {
 		case text == "":
@@ -134,6 +134,8 @@ func (t *table) add(line int, texts []string) error {
 		t.rows = append(t.rows, *row)
 	} else if first := t.rows[i]; !reflect.DeepEqual(first.Outcome, row.Outcome) {
 		return fmt.Errorf("line %d has another finding for the key %s", first.Line, row.Key)
+	} else if first.Seen != row.Seen {
+		return fmt.Errorf("line %d has the key %s from another export: remove the older row", first.Line, row.Key)
 	}
 	return nil
 }

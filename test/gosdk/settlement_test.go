@@ -38,6 +38,7 @@ type doubtfulWire struct {
 	id       engine.ID
 	doubt    engine.Doubt
 	story    []string
+	examines bool
 }
 
 func withDoubtfulWire(t *testing.T, edition int, test func(*doubtfulWire)) {
@@ -103,7 +104,7 @@ func (d *doubtfulWire) settle(finding string) {
 	} else if finding == "new key" {
 		o = nil
 	}
-	wantNoError(d.World, d.operator.Settle(context.Background(), d.id, engine.Settlement{Step: "wire", Seen: d.doubt.Seen, Outcome: o}))
+	wantNoError(d.World, d.operator.Settle(context.Background(), d.id, engine.Settlement{Step: "wire", Seen: d.doubt.Seen, Outcome: o, Examine: d.examines}))
 }
 
 func (d *doubtfulWire) expect(status engine.Status, story string) {
@@ -178,10 +179,18 @@ func TestTheCorrectionOfAnAcceptedValueIsExaminedToo(t *testing.T) {
 func TestReleasedEditionsAcceptAnyCodeButNoEmptyValue(t *testing.T) {
 	for _, edition := range []int{1, 2} {
 		withDoubtfulWire(t, edition, func(d *doubtfulWire) {
+			d.examines = true
 			d.settle("null")
 			d.expect(engine.StatusParked, "")
 			d.settle("unregistered: ")
 			d.expect(engine.StatusDone, "refused")
 		})
 	}
+}
+
+func TestAReleasedScriptMayLeaveOutMembers(t *testing.T) {
+	withDoubtfulWire(t, 2, func(d *doubtfulWire) {
+		d.settle(`{"id":"w1"}`)
+		d.expect(engine.StatusDone, "ship {w1 0}")
+	})
 }

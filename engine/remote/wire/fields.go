@@ -49,6 +49,7 @@ func (m *Call) fields(c *coder) {
 	repeated(c, 46, &m.Actors, actor)
 	rareList(c, 50, &m.Clears)
 	rareList(c, 110, &m.More)
+	c.flag(111, &m.Examine)
 }
 
 func (m *Reply) fields(c *coder) {

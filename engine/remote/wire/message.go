@@ -244,7 +244,8 @@ type Call struct {
 	Preview *engine.Preview
 	Seen    *engine.Seen
 
-	More []engine.Settlement // of OpSettle, from Revision 9
+	More    []engine.Settlement // of OpSettle, from Revision 9
+	Examine bool                // likewise
 
 	// OpRetry has these fields of engine.Setback.
 	KeepsRefusals, NamedWait, CleansUp bool

@@ -72,7 +72,7 @@ func doubtsOf(list []*engine.Info, step string) *SettledMany {
 	for _, in := range list {
 		out.Trying += min(len(in.KeysInUse), 1)
 		for _, d := range in.Doubts {
-			if !d.Settled && human.Matches(cmp.Or(step, "*"), d.Step) {
+			if (!d.Settled || d.Unaccepted) && human.Matches(cmp.Or(step, "*"), d.Step) {
 				out.Items = append(out.Items, SettledKey{Question: questionOf(in, d), State: KeyInDoubt, Why: d.Rejected, of: in})
 			}
 		}
@@ -89,7 +89,7 @@ func (h *Handler) listDoubts(ctx context.Context, in *SettleMany) (*SettledMany,
 	if !in.DryRun {
 		h.stopTries(ctx, list)
 	}
-	out := doubtsOf(list, in.Step)
+	out := doubtsOf(list, "")
 	questions := make([]findings.Question, len(out.Items))
 	for i := range out.Items {
 		if questions[i] = out.Items[i].Question; questions[i].Stopped.After(out.Asked) {
@@ -102,7 +102,9 @@ func (h *Handler) listDoubts(ctx context.Context, in *SettleMany) (*SettledMany,
 
 // stopTries parks some invocations, and renews their descriptions. Those show an invocation that has not stopped, so errors need no report.
 func (h *Handler) stopTries(ctx context.Context, list []*engine.Info) {
-	h.eachInOrder(list, func(op engine.Operator, in *engine.Info) { _ = op.Settle(ctx, in.Request.ID, engine.Settlement{}) })
+	h.eachInOrder(list, func(op engine.Operator, in *engine.Info) {
+		_ = op.Settle(ctx, in.Request.ID, engine.Settlement{Examine: true})
+	})
 	deadline := time.Now().Add(parkWait)
 	h.eachInOrder(list, func(op engine.Operator, in *engine.Info) {
 		if after, err := awaitInvocation(ctx, op, in.Request.ID, deadline, hasStopped); err == nil {

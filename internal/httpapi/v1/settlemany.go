@@ -75,6 +75,8 @@ func (in *SettleMany) check() error {
 		return problem(CodeBadRequest, "the file has the findings, so the body has no step, value, error or new_key")
 	case in.hasFinding() && (in.Step == "" || in.Asked.IsZero()):
 		return problem(CodeBadRequest, "a finding for a filter needs step and asked: send the filter alone first, whose answer has both")
+	case in.Step != "" && !in.hasFinding():
+		return problem(CodeBadRequest, "a step goes with a finding: the filter alone stops and lists all actions of its invocations")
 	case time.Until(in.Asked) > clockSlack:
 		return problem(CodeBadRequest, "the provider cannot have been asked at %s, which is in the future: check the time zone", in.Asked.Format(time.RFC3339))
 	}
@@ -167,7 +169,7 @@ func lastCallsApart(list []*engine.Info) (others, resuming []*engine.Info) {
 func recordFindings(ctx context.Context, op engine.Operator, keys []*SettledKey, staysParked bool) {
 	all := make([]engine.Settlement, len(keys))
 	for i, x := range keys {
-		all[i] = engine.Settlement{Step: x.Step, Seen: x.Seen, Outcome: x.outcome}
+		all[i] = engine.Settlement{Step: x.Step, Seen: x.Seen, Outcome: x.outcome, Examine: true}
 	}
 	all[0].More, all[0].StaysParked = all[1:], staysParked
 	err := ctx.Err()

@@ -21,7 +21,7 @@ func TestAnOlderComponentGetsNoTryOfAMarkedStep(t *testing.T) {
 		if knows {
 			want = []engine.Made{{ID: engine.ID{Hi: 1}, Doubt: true, AtMostOnce: true}, {ID: engine.ID{Hi: 2}, Tries: 3}}
 		}
-		if got := forComponent(m, p.made(), atDay2); !reflect.DeepEqual(got, want) {
+		if got := p.madeFor(m, atDay2); !reflect.DeepEqual(got, want) {
 			t.Errorf("the component gets %+v, want %+v", got, want)
 		}
 		if got := new(Flow).admits(m.hosting(&m.Types[0]), p); got != knows {
@@ -37,9 +37,19 @@ func TestAnOlderComponentGetsNoTryWithAnOldKey(t *testing.T) {
 	m.Types = []engine.Type{{Edition: engine.Edition2}}
 	for life, want := range map[time.Duration]uint32{0: 0, -1: engine.HeldForSettle, time.Hour: engine.HeldForSettle, 25 * time.Hour: 0} {
 		p := &Pending{Request: &engine.Request{}, Keeps: []Kept{{kind: keptAction, doubt: true, since: 1, keyLife: life}}}
-		if got := forComponent(m, p.made(), atDay2)[0]; got.Unexpected != want {
+		if got := p.madeFor(m, atDay2)[0]; got.Unexpected != want {
 			t.Errorf("with a life of %v the component gets %+v", life, got)
 		}
+	}
+}
+
+func TestAnOlderComponentGetsNoTryAfterAFinding(t *testing.T) {
+	m, key := &Member{}, engine.Derive("charge")
+	m.Types = []engine.Type{{Edition: engine.Edition2}}
+	note := Kept{ID: engine.SettlementOf(key), kind: keptRead, Outcome: &engine.Outcome{Value: (&engine.ActionFinding{Key: key.String()}).Note("")}}
+	p := &Pending{Request: &engine.Request{}, Keeps: []Kept{{ID: key, kind: keptAction, doubt: true}, note}}
+	if got := p.madeFor(m, atDay2)[0]; got.Unexpected != engine.HeldForSettle {
+		t.Errorf("the component gets %+v", got)
 	}
 }
 

@@ -150,7 +150,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		At:         p.At,
 		Attempts:   p.Attempts,
 		Lost:       p.Lost,
-		Made:       forComponent(p.Component, p.made(), f.Now),
+		Made:       p.madeFor(p.Component, f.Now),
 		Cut:        p.wasCut(),
 		Failures:   p.failures,
 		NamedWaits: uint32(p.namedWaits),

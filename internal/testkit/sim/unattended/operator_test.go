@@ -68,6 +68,7 @@ func (l *life) mistype(id engine.ID, s engine.Settlement) {
 	} else if l.edition < 3 { // it accepts any code
 		return
 	}
+	s.Examine = true
 	_ = operatorOf(l.host).Settle(context.Background(), id, s)
 	l.Advance(lateBy)
 }
