@@ -5,8 +5,8 @@ import { act, Actor, edition, retry, schedule, serve, workflow } from 'pawl'
 edition(3)
 const version = process.env.PAWL_APP_VERSION
 
-function pay(caller) {
-  return act('pay', async () => {
+function pay(caller, ...actor) {
+  return act(...actor, 'pay', async () => {
     console.log(`${caller} pays`)
     if (version === 'v2') throw retry(new Error('wrong address'), '100ms')
     return version
@@ -14,7 +14,7 @@ function pay(caller) {
 }
 
 class Till extends Actor {
-  pay() { return pay('method') }
+  pay() { return pay('method', this) }
 }
 
 const canary = workflow('canary', async caller => await pay(caller))

@@ -17,7 +17,7 @@ def pay(caller: str, key: str) -> str:
 
 class Till(pawl.Actor):
     def pay(self) -> str:
-        return pawl.act_on("pay", pay, "method")
+        return pawl.act_on(self, "pay", pay, "method")
 
 
 @pawl.workflow

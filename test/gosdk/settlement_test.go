@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -192,5 +193,32 @@ func TestAReleasedScriptMayLeaveOutMembers(t *testing.T) {
 	withDoubtfulWire(t, 2, func(d *doubtfulWire) {
 		d.settle(`{"id":"w1"}`)
 		d.expect(engine.StatusDone, "ship {w1 0}")
+	})
+}
+
+func TestASettledRequestIsNotSent(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		var h warehouse
+		var isFixed atomic.Bool
+		h.open(w, 3, 100, func(ctx context.Context) (int, error) {
+			if isFixed.Load() {
+				return pawl.Request[int](ctx, aFlow.Ref("a"), "add", 2, aPutBack.Undo())
+			}
+			return reserveAsStep(ctx)
+		})
+		purchase := aPurchase.Start(w.Context(), "p", 0)
+		w.Advance(time.Second)
+		isFixed.Store(true)
+		wantNoError(w, w.Admin().Redo(w.Context(), purchase.ID(), "", nil)) // its replay finds the changed request
+		w.Advance(time.Minute)
+		operator := probe.Component(w.Host(func(*pawl.App) {}).App()).Session().Operator()
+		id, _ := engine.ParseID(purchase.ID())
+		in, err := operator.Invocation(context.Background(), id)
+		if err != nil || len(in.Doubts) != 1 {
+			t.Fatalf("the run is %s with the doubts %v: %v", in.Status, in.Doubts, err)
+		}
+		found := engine.Settlement{Step: in.Doubts[0].Step, Seen: in.Doubts[0].Seen, Outcome: &engine.Outcome{Value: []byte("7")}}
+		wantNoError(w, operator.Settle(context.Background(), id, found))
+		wantResult(w, aPurchase.Attach(w.Context(), "p"), 1, "7")
 	})
 }
