@@ -27,7 +27,7 @@ var offers = []offer{
 	{"repeat the charges", []string{"--repeat for each step"}, (*life).repeatCharges},
 	{"declare", []string{"declare those steps"}, (*life).declareAndResume},
 	{"settle instead", []string{"settle the action instead"}, (*life).settle},
-	{"cancel", []string{", or cancel it", "cancel the run"}, (*life).cancelRun},
+	{"cancel", []string{"or cancel it", "cancel the run"}, (*life).cancelRun},
 	{"resume the callee", []string{"an operator can resume"}, (*life).resumeCallee},
 	{"skip", []string{"skip the run"}, (*life).skipRun},
 }
