@@ -49,7 +49,7 @@ type RedoPlan struct {
 	// Why gives the reason if From is not the step that the operator has named.
 	Why string `json:"why,omitempty"`
 	// KeptRefusal names the last refusal that stays, if the error of a failed run names no step. If the code has made that error from the
-	// refusal without wrapping it, only a redo from this step helps.
+	// refusal without wrapping it, only a redo from this step helps. Otherwise it names a canceled child that only such a redo starts anew.
 	KeptRefusal string `json:"kept_refusal,omitempty"`
 	// Steps lists the steps that the redo changes, in their order.
 	Steps []RedoStep `json:"steps,omitempty"`

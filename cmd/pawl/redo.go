@@ -202,7 +202,7 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 	}
 	b.WriteString(describePlanSteps(plan.Steps, indent))
 	if name := plan.KeptRefusal; name != "" {
-		fmt.Fprintf(&b, "%s%s keeps its error, since later steps have followed. If the run has failed because of that error, redo it with --from %s\n",
+		fmt.Fprintf(&b, "%s%s keeps its error. If the run has stopped because of that error, redo it with --from %s\n",
 			indent, cli.Visible(name), shell.Word(name))
 	}
 	for _, name := range plan.Cleared {

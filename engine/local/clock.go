@@ -205,7 +205,7 @@ func (e *Engine) conclude(p *flow.Pending, o *engine.Outcome, flags uint64) (eng
 // concludeFor is conclude for an operator's act that may be sent again.
 func (e *Engine) concludeFor(call *record.SessionOp, p *flow.Pending, o *engine.Outcome, flags uint64) (engine.Position, error) {
 	if o.Failure != nil && p.Status == flow.Parked {
-		if err := e.skipCalls(e.mu.flow.StalledCalls(p.Facts()), runGivenUp); err != nil {
+		if err := e.skipCalls(e.mu.flow.GivenUpCalls(p), runGivenUp); err != nil {
 			return 0, err
 		}
 	}

@@ -190,7 +190,7 @@ func (e *Engine) wakeForCancel(p *flow.Pending) error {
 	if p.Status != flow.Parked || !p.WakesForCancel() {
 		return e.wake(p)
 	}
-	if err := e.skipCalls(e.mu.flow.StalledCalls(p.Facts()), runGivenUp); err != nil {
+	if err := e.skipCalls(e.mu.flow.GivenUpCalls(p), runGivenUp); err != nil {
 		return err
 	}
 	w := record.NewEncoder()

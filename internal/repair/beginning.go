@@ -40,12 +40,11 @@ func (x *redo) beginAtName(from string) (missing error) {
 
 // addLooseFrom lets a parked run be redone from a step that an earlier redo has kept, since its replay may differ at that step.
 func (x *redo) addLooseFrom(name string) {
-	isNamed := func(s Step) bool { return name == s.Name || name == s.Numbered() }
 	if name == "" || !x.isParked() {
 		return
 	}
 	loose := x.looseSteps()
-	if i := slices.IndexFunc(loose, isNamed); i >= 0 {
+	if i := slices.IndexFunc(loose, func(s Step) bool { return s.isCalled(name) }); i >= 0 {
 		x.steps = slices.Concat(x.steps, loose[i:])
 	}
 }

@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,12 +19,14 @@ type child struct {
 	plan   *Plan // nil if the redo leaves it alone
 	// isDropped is true, without a record, for any delegate that starts anew.
 	isDropped bool
+	// isFinal is true for a delegate that keeps its error unless it starts anew.
+	isFinal bool
 }
 
 // childOf returns the record of such a delegate, and nil for any other step.
 func (x *redo) childOf(s Step) *Record { return x.children[s.delegate].record }
 
-func (x *redo) readChildren() error {
+func (x *redo) readChildren(from string) error {
 	for _, s := range x.steps {
 		if s.delegate == nil {
 			continue
@@ -31,14 +34,35 @@ func (x *redo) readChildren() error {
 		switch r, err := x.Others.Read(s.ID); {
 		case err != nil:
 			return err
+		case x.isEndedByOperator(s, r):
+			x.children[s.delegate] = child{isFinal: true}
 		case !s.delegate.owns(r):
 		case s.delegate.join != nil && !r.Ended:
 			return fmt.Errorf("%v is being canceled: try again when it has ended", s.Step)
+		case r.IsCanceledForGood && (s.isCalled(from) || x.repeats(s)): // the operator wants it anew
+			x.children[s.delegate] = child{isFinal: true}
 		default:
-			x.children[s.delegate] = child{record: r}
+			x.children[s.delegate] = child{record: r, isFinal: r.IsCanceledForGood}
 		}
 	}
 	return nil
+}
+
+// isEndedByOperator reports whether a record, which may be nil, is that of the delegate, and has lost its join by an operator's ending.
+func (x *redo) isEndedByOperator(s Step, r *Record) bool {
+	if r == nil || r.Request.Delegation == nil {
+		return false
+	}
+	g := r.Request.Delegation
+	return g.Join.IsZero() && g.For == x.Request.ID && g.Name == s.Unique
+}
+
+// showFinalChild names a delegate that the redo of a stopped run renews in vain, since only a redo from that step starts the delegate anew.
+func (x *redo) showFinalChild() {
+	keepsError := func(s Step) bool { return x.children[s.delegate].isFinal && x.renewsJoinOf(s) }
+	if i := slices.IndexFunc(x.steps, keepsError); i >= 0 && x.hasStopped() {
+		x.plan.Shown.KeptRefusal = cmp.Or(x.plan.Shown.KeptRefusal, x.steps[i].Numbered())
+	}
 }
 
 // owns reports whether a record, which may be nil, is that of the delegate. A stranger's run may have the same id.

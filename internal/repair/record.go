@@ -37,6 +37,8 @@ type Record struct {
 	MissedDeadline bool
 	// IsEnding is true if a cancel or an operator's outcome is under way.
 	IsEnding bool
+	// IsCanceledForGood is true for a delegate that a cancel has ended, and that its parent cannot resume, as after a clean-up.
+	IsCanceledForGood bool
 
 	// Results are in the order of their first tries. The pages of the trail are among them.
 	Results []Result

@@ -75,8 +75,9 @@ var runFacts = map[string]func(b *builder, text string){
 	"its source": func(b *builder, source string) {
 		b.Why.Source = map[string]*engine.Source{"none": {}, "unknown": nil}[source]
 	},
-	"is being": func(b *builder, _ string) { b.IsEnding = true },
-	"follows":  func(b *builder, _ string) { b.Request.Step++ },
+	"is canceled": func(b *builder, _ string) { b.IsEnding, b.IsCanceledForGood = true, true },
+	"is being":    func(b *builder, _ string) { b.IsEnding = true },
+	"follows":     func(b *builder, _ string) { b.Request.Step++ },
 	"was redone from": func(b *builder, step string) {
 		b.Results = append(b.Results, Result{ID: LastRedo, Name: step, Kind: OfRead, When: 1})
 	},

@@ -70,7 +70,7 @@ func planRedo(r *Record, act Act) (*Plan, error) {
 // planRun plans the redo of a run or a child from a step, which may be empty.
 func (o *order) planRun(r *Record, from string) (*Plan, error) {
 	x := &redo{order: o, Record: r, plan: newPlan(r), steps: r.Steps(), children: map[*delegate]child{}}
-	if err := cmp.Or(r.checkRedo(from), x.readChildren()); err != nil {
+	if err := cmp.Or(r.checkRedo(from), x.readChildren(from)); err != nil {
 		return nil, err
 	}
 	if err := x.beginAtName(from); err != nil {
@@ -87,6 +87,7 @@ func (o *order) planRun(r *Record, from string) (*Plan, error) {
 	}
 	x.showPossibleCauses(fates)
 	x.listChanges(fates, resumes)
+	x.showFinalChild()
 	return x.plan, x.askAboutCalls()
 }
 

@@ -110,6 +110,18 @@ func (r *Record) StalledCalls(why *engine.Failure) []engine.ID {
 	return calleesOf(stalls)
 }
 
+// GivenUpCalls returns the parked callees that end with a run which has stopped for a reason: the StalledCalls, and all others whose errors
+// the run has passed on.
+func (r *Record) GivenUpCalls(why *engine.Failure) []engine.ID {
+	stalled := r.StalledCalls(why)
+	if !why.PassesParked() {
+		return stalled
+	}
+	isStalled := engine.SetOf(stalled)
+	passed := calleesOf(slices.DeleteFunc(r.stalls(), func(s stall) bool { return s.holder.Renewed || s.linkTo(why) != passedOn }))
+	return append(stalled, slices.DeleteFunc(passed, func(id engine.ID) bool { return isStalled[id] })...)
+}
+
 // CallsOfRenewedDelegates returns the parked callees that will rejoin the delegates of a run.
 func (r *Record) CallsOfRenewedDelegates() []engine.ID {
 	return calleesOf(slices.DeleteFunc(r.stalls(), func(s stall) bool { return s.Kind != replay.Delegate || !s.holder.Renewed }))

@@ -165,6 +165,11 @@ func (s Step) HasName() bool { return s.Kind < replay.All }
 // IsDoneDelegate reports whether the step is a delegate whose value the run has got.
 func (s Step) IsDoneDelegate() bool { return s.delegate.hasSucceeded() }
 
+// isCalled reports whether the operator's name of a step, which may be empty, fits.
+func (s Step) isCalled(name string) bool {
+	return name != "" && (name == s.Name || name == s.Numbered())
+}
+
 func (s Step) isAction() bool { return s.Kind == replay.Action || s.Kind == replay.ActionWithInput }
 
 func (s Step) takesBack() bool { return s.Entry().TakesBack() }

@@ -115,7 +115,7 @@ func TestARedoAfterTheCancelOfAChild(t *testing.T) {
 			}
 			wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", plan))
 			w.Advance(time.Hour)
-			c.log.want(w, "recall", 1) // the report is of the action in doubt
+			c.log.want(w, "recall", 2) // the parent, and the report of the action in doubt
 
 			plan, err = w.Admin().PlanRedo(w.Context(), run.ID(), "parcel#1")
 			if wantNoError(w, err); plan.Steps[0].Fate != "asks" {

@@ -134,7 +134,14 @@ func (x *rowReader) open(c *Copy) (*repair.Record, error) {
 		}
 	}
 	r := x.describe(c)
-	x.rows[r] = c
+	if x.rows[r] = c; c.Canceled && !c.MissedDeadline {
+		trial, err := DecodeStored(c.Row)
+		if err != nil {
+			return nil, err
+		}
+		_, goesOn := trial.rehearseRenewal(x.origin)
+		r.IsCanceledForGood = !goesOn
+	}
 	return r, nil
 }
 

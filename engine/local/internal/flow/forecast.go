@@ -149,11 +149,10 @@ func (p *Pending) renews(delegate repair.Step) bool {
 // renewal returns the forecast for the last row of a failed delegate, which it changes.
 func (f *forecaster) renewal(p *Pending) (engine.RedoFate, []engine.RedoStep) {
 	f.err = cmp.Or(f.err, f.source.LearnCalls(p))
-	undone, err := p.spendUndone()
-	if err != nil { // the delegate keeps its error
+	undone, goesOn := p.rehearseRenewal(f.origin)
+	if !goesOn { // the delegate keeps its error
 		return engine.RedoKeepsResult, nil
 	}
-	p.goBack(p.factsIn(f.origin), undone)
 	p.renewAllBut(slices.DeleteFunc(p.Facts().FinalRefusals(), func(id engine.ID) bool { return undone[id] }))
 	return engine.RedoGoesOn, f.steps(p)
 }

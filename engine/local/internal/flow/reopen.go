@@ -107,8 +107,23 @@ func (p *Pending) spendUndone() (map[engine.ID]bool, error) {
 	return undone, nil
 }
 
-// reopenTrail adds the page of replay.Run.Reopen to a last row.
-func (p *Pending) reopenTrail(facts *repair.Record, undone map[engine.ID]bool, openUndos []engine.ID) error {
+// rehearseRenewal changes a last row as RenewalOp does, except for its trail, and returns the steps that get new keys. It returns false
+// if the row itself makes RenewalOp refuse.
+func (p *Pending) rehearseRenewal(origin engine.Origin) (undone map[engine.ID]bool, goesOn bool) {
+	if g := p.Request.Delegation; g == nil || g.Join.IsZero() || p.Request.After != nil {
+		return nil, false
+	}
+	undone, err := p.spendUndone()
+	if err != nil {
+		return nil, false
+	}
+	facts := p.factsIn(origin)
+	p.goBack(facts, undone)
+	return undone, p.reopenFacts(facts, undone) == nil
+}
+
+// reopenFacts calls replay.Run.Reopen on the trail in the facts of a last row.
+func (p *Pending) reopenFacts(facts *repair.Record, undone map[engine.ID]bool) error {
 	if facts.LacksOrder() {
 		return errors.New("an older release has run it, which has not recorded the order of its steps")
 	}
@@ -121,7 +136,15 @@ func (p *Pending) reopenTrail(facts *repair.Record, undone map[engine.ID]bool, o
 			states[s.Step] = rewind.Stands
 		}
 	}
-	err := trail.Reopen(states, p.Edition())
+	return trail.Reopen(states, p.Edition())
+}
+
+// reopenTrail adds the page of replay.Run.Reopen to a last row.
+func (p *Pending) reopenTrail(facts *repair.Record, undone map[engine.ID]bool, openUndos []engine.ID) error {
+	if err := p.reopenFacts(facts, undone); err != nil {
+		return err
+	}
+	trail := facts.Trail()
 	for _, id := range openUndos {
 		trail.AwaitUndo(id)
 	}
@@ -129,7 +152,7 @@ func (p *Pending) reopenTrail(facts *repair.Record, undone map[engine.ID]bool, o
 		p.Keeps = append(p.Keeps, Kept{ID: page.ID, Outcome: &page.Outcome, kind: keptRead})
 		p.reindex(0)
 	}
-	return err
+	return nil
 }
 
 // ReopenOp returns the op loaded that resumes a decoded last row. For stay, see Resume.

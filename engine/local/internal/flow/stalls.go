@@ -20,6 +20,15 @@ func (f *Flow) StalledCalls(run *repair.Record) []*Pending {
 	return f.rejoiningAmong(run.StalledCalls(run.Why))
 }
 
+// GivenUpCalls returns the parked calls that a cancel or a skip of the parked run p ends.
+func (f *Flow) GivenUpCalls(p *Pending) []*Pending {
+	run := p.Facts()
+	if run.Why == nil {
+		return nil
+	}
+	return f.rejoiningAmong(run.GivenUpCalls(run.Why))
+}
+
 // callsAhead returns the parked calls that will rejoin p or its callees.
 func (f *Flow) callsAhead(p *Pending) (calls []*Pending) {
 	if slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptJoin && k.renewed }) {
@@ -95,6 +104,6 @@ func (p *Pending) BlocksCaller() bool { return p.parkedCall() != nil && p.parked
 // abandonCalls lists the parked callees of a run for Flow.Abandoned, if a cancel, its deadline or a skip ends it with x.
 func (f *Flow) abandonCalls(p *Pending, x *record.Ending) {
 	if f.Live && f.Count[Parked] > 0 && x.Outcome.Failure != nil && x.Flags&(record.FlagStopped|record.FlagOperator) != 0 {
-		f.Abandoned = slices.Concat(f.Abandoned, f.rejoiningAmong(p.Facts().StalledCalls(x.Outcome.Failure)), f.callsAhead(p))
+		f.Abandoned = slices.Concat(f.Abandoned, f.rejoiningAmong(p.Facts().GivenUpCalls(x.Outcome.Failure)), f.callsAhead(p))
 	}
 }

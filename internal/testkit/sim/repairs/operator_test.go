@@ -169,6 +169,12 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 		if l.must(err); err != nil {
 			return
 		}
+		if l.endsEarly && from == "" && plan.KeptRefusal != "" { // the operator has canceled that child, and does not want it anew
+			if in := l.info(id); in.Status == engine.StatusParked {
+				l.cancelRun(&in)
+				return
+			}
+		}
 		if asked = plan.Undecided(); asked == nil && l.edition == 2 {
 			asked = slices.DeleteFunc(retriedCards(plan), func(name string) bool { return slices.Contains(choices.Keep, name) })
 		}

@@ -65,7 +65,9 @@ func TestRareSeeds(t *testing.T) {
 func TestRareOffers(t *testing.T) {
 	t.Parallel()
 	for seed, fault := range map[uint64]string{
+		8:   "a cancel leaves a callee whose error other steps have followed",
 		41:  "a round takes the kept key of a later round",
+		43:  "a plan says that a canceled child goes on",
 		48:  "a run with a question offers to resume its callee",
 		87:  "the offered redo does not find a kept step",
 		100: "a redo charges a declined card beside its kept fall-back",
