@@ -165,6 +165,9 @@ func describePlans(plans *v1.Redone) string {
 	for _, name := range slices.Sorted(maps.Keys(open)) {
 		fmt.Fprintf(&b, "  --keep %[1]s or --repeat %[1]s\n", shell.Word(name))
 	}
+	if len(open) > 0 {
+		b.WriteString("A choice is about the recorded steps, whose inputs `pawl runs show` lists. A round of a loop that has no record runs in either case.\n")
+	}
 	return b.String()
 }
 
@@ -202,7 +205,7 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 	}
 	b.WriteString(describePlanSteps(plan.Steps, indent))
 	if name := plan.KeptRefusal; name != "" {
-		fmt.Fprintf(&b, "%s%s keeps its error. If the run has stopped because of that error, redo it with --from %s\n",
+		fmt.Fprintf(&b, "%s%s keeps its error. If the run has stopped because of that error, and no later step has taken its place, redo it with --from %s\n",
 			indent, cli.Visible(name), shell.Word(name))
 	}
 	for _, name := range plan.Cleared {

@@ -152,7 +152,7 @@ func (c *commands) settleAsPlanned(cmd *cobra.Command, cl *client.Client, f *set
 		return err
 	}
 	if n := len(keysIn(&out, v1.KeyLeftOut)) + len(keysIn(&out, v1.KeyRejected)); n > 0 && !f.dryRun {
-		return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("%d finding(s) do not count: correct those, and repeat the command", n)}
+		return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("%d finding(s) do not count: correct the rejected ones, list the keys again that were left out, and repeat the command", n)}
 	}
 	return nil
 }

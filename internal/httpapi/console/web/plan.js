@@ -56,7 +56,7 @@ export const Plan = ({ of, more, ...choosing }) => html`
     <p><b>${of.run}</b>${more > 0 && ` and ${number(more)} more`}: ${of.from ? `from ${of.from}` : 'replayed up to the present step'}${of.why && `, since ${of.why}`}</p>
     <ul>
       ${of.steps?.map(s => html`<${Step} of=${s} ...${choosing} />`)}
-      ${of.kept_refusal && html`<li><b>${of.kept_refusal}</b> keeps its error. If the run has stopped because of that error, redo it from that step.</li>`}
+      ${of.kept_refusal && html`<li><b>${of.kept_refusal}</b> keeps its error. If the run has stopped because of that error, and no later step has taken its place, redo it from that step.</li>`}
       ${of.cleared?.map(name => html`<li>The action <b>${name}</b> loses its saved progress.</li>`)}
     </ul>
     ${of.children?.map(child => html`<${Plan} of=${child} ...${choosing} />`)}

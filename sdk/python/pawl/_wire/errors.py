@@ -145,7 +145,8 @@ def meaning_of(e: BaseException) -> BaseException:
 
 def failure_codes() -> list[str]:
     """Returns the codes of the application's subclasses of Failure."""
-    return sorted(code for code, cls in _classes.items() if not issubclass(cls, PawlError))
+    own = {code: cls for code, cls in _classes.items() if not cls.__module__.startswith("pawl.")}
+    return sorted(code for code, cls in own.items() if not issubclass(cls, PawlError))
 
 
 def set_doubt(e: BaseException, unknown: object) -> None:
