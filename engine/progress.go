@@ -107,7 +107,7 @@ type Result struct {
 	// try, or of its time-out. The engine reports such an action when it sends the undo.
 	Unreplied time.Time `cbor:",omitzero"`
 	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.
-	KeyLife time.Duration `cbor:",omitempty"`
+	KeyLife time.Duration `cbor:"L,omitempty"` // a short name, since each announcement has the field
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`
 }

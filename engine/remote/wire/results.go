@@ -39,7 +39,7 @@ const (
 	resultNext      = "\x64Next"
 	resultNote      = "\x64Note"
 	resultDoubt     = "\x65Doubt" + cborTrue
-	resultKeyLife   = "\x67KeyLife"
+	resultKeyLife   = "\x61L"
 	resultUsualLife = resultKeyLife + "\x20" // -1
 )
 
