@@ -89,7 +89,7 @@ func (c *commands) settled(id, step string, act *client.Act) error {
 		case d.Rejected != "":
 			return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("the code of %s has rejected the settlement: %s. Correct the command, and repeat it", cli.Visible(id), cli.Visible(d.Rejected))}
 		case d.Unaccepted:
-			done += ". The code has not examined the settlement yet: pawl problems will show a rejection"
+			done = "settled and resumed. The code has not examined the settlement yet: pawl problems will show a rejection"
 		}
 	}
 	return c.acted(bulk{done: done}, id, act)

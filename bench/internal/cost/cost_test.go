@@ -60,8 +60,8 @@ func TestCountsOfAnOrder(t *testing.T) {
 // editionBytes is the room for the op with which a run records an edition above 1.
 const editionBytes = 35
 
-// keyLifeBytes is the room in the frames for the lives of four keys, which a patient policy records.
-const keyLifeBytes = 4 * 3
+// keyLifeBytes is the room in the frames for the lives of three keys, which a patient policy records.
+const keyLifeBytes = 3 * 3
 
 func (l load) check(t *testing.T, edition int) {
 	l.most = maps.Clone(l.most)
