@@ -195,7 +195,9 @@ def unique_id() -> str:
     """
     run = context.get().run
     if run is None or not run.is_workflow:
-        raise misuse("not_in_method", "unique_id works only in a workflow: in a method, count the starts in the actor's state")
+        raise misuse(
+            "not_in_method", "unique_id works only in a workflow: in a method, count the starts in the actor's state"
+        )
     if "unique_id" not in run.message:
         raise misuse("bad_method", "the engine has no unique ids: use an engine that is as new as the SDK")
     return str(run.message["unique_id"])
