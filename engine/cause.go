@@ -41,8 +41,12 @@ func causeName(subject, text, actorID string) string {
 	return strconv.FormatUint(h.Sum64(), 36)
 }
 
-// looksRandom reports whether a word changes from a small letter to a capital more often than names in code do.
+// looksRandom reports whether a word is an idempotency key, which may have no digit, or changes from a small letter to a capital more often
+// than names in code do.
 func looksRandom(word string) bool {
+	if _, isKey := parseID(word); isKey {
+		return true
+	}
 	changes := 0
 	for i := 1; i < len(word); i++ {
 		if 'a' <= word[i-1] && word[i-1] <= 'z' && 'A' <= word[i] && word[i] <= 'Z' {
