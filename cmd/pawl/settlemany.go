@@ -118,7 +118,7 @@ func nextSteps(command string, out *v1.SettledMany, isOutdated bool) string {
 	}
 	text := fmt.Sprintf("Ask the provider about these %d key(s). In the file that -o csv writes, fill in each finding: happened with a value, not happened, or refused with a code.\n"+
 		"  %s --csv FILE\n", len(out.Items), command)
-	if isOutdated { // a wider filter with this --asked would settle keys about which nobody has asked
+	if isOutdated { // a wider filter with this --asked would settle keys that the operator has not checked with the provider
 		return text + "The work is now parked, so this filter no longer selects it. For the file, or for one finding for all, list it with the command that `pawl problems` now prints."
 	}
 	return text + fmt.Sprintf("For one finding for all, add to the same filter:\n  --step STEP --asked %s (--value JSON|--new-key|--error MESSAGE --code CODE)", out.Asked.Format(time.RFC3339Nano))

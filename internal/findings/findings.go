@@ -1,4 +1,4 @@
-// Package findings reads and writes the CSV file in which an operator notes what has become of idempotency keys.
+// Package findings reads and writes the CSV file in which an operator enters the provider's answer for each idempotency key.
 //
 // [Form] lists the keys, and [Read] takes the filled-in file as spreadsheets save it: in UTF-8 or UTF-16, with commas, semicolons or
 // tabs, with a title, blank rows and further columns. Read never guesses at a cell that a spreadsheet may have changed, and names its line.

@@ -16,7 +16,7 @@ const (
 	Redo                // also a resume with choices
 )
 
-// Act is what is done to an invocation.
+// Act describes the resume or the redo to plan.
 type Act struct {
 	Verb Verb
 	// Accept is the decision of a Resume, or empty.

@@ -82,7 +82,7 @@ const (
 	OfDelegates // the note with the names of a join's delegates
 )
 
-// Result is what is recorded of the newest try of a step, or a note.
+// Result is the recorded state of a step's newest try, or a note.
 type Result struct {
 	ID   engine.ID
 	Name string
@@ -132,7 +132,7 @@ type Undo struct {
 	Sent bool
 }
 
-// Call is what is known below a call made once.
+// Call describes the effects and the parked callees of a call with Once.
 type Call struct {
 	Key   engine.ID
 	Entry rewind.Entry
