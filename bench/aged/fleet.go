@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os/exec"
 	"slices"
 	"time"
 
+	"github.com/pawl-go/pawl/bench/internal/peer"
 	"github.com/pawl-go/pawl/bench/internal/worker"
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
@@ -15,7 +15,7 @@ import (
 )
 
 // program returns the command of a worker on the database with a URL.
-type program func(url string) *exec.Cmd
+type program = peer.Program
 
 // fleet is the workers of one system on one database. Each worker hosts the workflow, and has clients.
 type fleet []*spawn.Child

@@ -47,6 +47,7 @@ type options struct {
 	beside     string
 	worker     string
 	flood      string
+	shapes     string
 	server     *server // nil with SQLite
 }
 
@@ -67,6 +68,7 @@ func main() {
 	flag.BoolVar(&o.json, "json", false, "print JSON")
 	flag.StringVar(&o.worker, "worker", "", "URL of a PostgreSQL: be a worker of bench/aged")
 	flag.StringVar(&o.flood, "flood", "", "with --worker: take this load of bench/overload instead")
+	flag.StringVar(&o.shapes, "shapes", "", "be a worker of bench/shapes, with this set-up")
 	flag.Parse()
 	if err := run(ctx, &o, os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "dbos:", err)
@@ -76,6 +78,9 @@ func main() {
 }
 
 func run(ctx context.Context, o *options, w io.Writer) error {
+	if o.shapes != "" {
+		return workOnShapes(ctx, o.shapes)
+	}
 	if o.flood != "" {
 		return takeFlood(ctx, o.worker, o.flood)
 	}

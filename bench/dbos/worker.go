@@ -31,7 +31,7 @@ func paidOrder(c dbos.Context, _ string) (string, error) {
 }
 
 // launch hosts a workflow, with the default settings of DBOS.
-func launch(ctx context.Context, url string, workflow dbos.Workflow[string, string]) (dbos.Context, error) {
+func launch[In, Out any](ctx context.Context, url string, workflow dbos.Workflow[In, Out]) (dbos.Context, error) {
 	c, err := dbos.NewContext(ctx, dbos.Config{
 		AppName: "bench", DatabaseURL: url, ExecutorID: fmt.Sprint("worker-", os.Getpid()), Logger: slog.New(slog.DiscardHandler),
 	})

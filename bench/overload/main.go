@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/bench/internal/flood"
+	"github.com/pawl-go/pawl/bench/internal/peer"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
@@ -130,15 +131,11 @@ func (o *options) measure(ctx context.Context, on, dir string, factors []float64
 }
 
 func floodPeer(ctx context.Context, dir, server, load string) (flood.Result, error) {
-	root, err := spawn.Root()
+	dbos, err := peer.Go(ctx, dir, "--worker", server, "--flood")
 	if err != nil {
-		return flood.Result{}, fmt.Errorf("the benchmark runs in a checkout of Pawl: %w", err)
+		return flood.Result{}, err
 	}
-	path := filepath.Join(dir, "dbos")
-	if out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(root, "bench", "dbos"), "-o", path).CombinedOutput(); err != nil {
-		return flood.Result{}, fmt.Errorf("build bench/dbos: %w\n%s", err, out)
-	}
-	return resultOf(exec.CommandContext(ctx, path, "--worker", server, "--flood", load))
+	return resultOf(dbos(load))
 }
 
 func encode(l flood.Load) string {

@@ -1,0 +1,60 @@
+// Package peer finds and builds the worker programs of the benchmarks that compare Pawl with DBOS Transact. It needs a checkout of Pawl.
+package peer
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
+)
+
+// Program returns the command of a worker with its last argument.
+type Program func(argument string) *exec.Cmd
+
+func program(ctx context.Context, env []string, name string, args ...string) Program {
+	return func(argument string) *exec.Cmd {
+		cmd := exec.CommandContext(ctx, name, args...)
+		cmd.Args, cmd.Env = append(cmd.Args, argument), append(os.Environ(), env...)
+		return cmd
+	}
+}
+
+func benchDir() (string, error) {
+	root, err := spawn.Root()
+	if err != nil {
+		return "", fmt.Errorf("the benchmark runs in a checkout of Pawl: %w", err)
+	}
+	return filepath.Join(root, "bench"), nil
+}
+
+// Go builds bench/dbos into dir, and returns that program with its first arguments.
+func Go(ctx context.Context, dir string, args ...string) (Program, error) {
+	bench, err := benchDir()
+	if err != nil {
+		return nil, err
+	}
+	path := filepath.Join(dir, "dbos")
+	if out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(bench, "dbos"), "-o", path).CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("build bench/dbos: %w\n%s", err, out)
+	}
+	return program(ctx, nil, path, args...), nil
+}
+
+// Python returns the programs NAME_with_pawl.py and NAME_with_dbos.py of bench/languages. It builds the engine into dir, and installs DBOS.
+func Python(ctx context.Context, dir, name string) (pawl, dbos Program, err error) {
+	bench, err := benchDir()
+	if err != nil {
+		return nil, nil, err
+	}
+	sources := filepath.Join(bench, "languages")
+	engine, err := spawn.Pawl(ctx, dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	packages, err := spawn.PIP(ctx, sources)
+	return program(ctx, []string{"PAWL_BIN=" + engine, spawn.PythonPath(filepath.Dir(bench))}, "python3", filepath.Join(sources, name+"_with_pawl.py")),
+		program(ctx, []string{"PYTHONPATH=" + packages}, "python3", filepath.Join(sources, name+"_with_dbos.py")), err
+}

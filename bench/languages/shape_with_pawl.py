@@ -1,0 +1,32 @@
+"""Pawl's worker of bench/shapes."""
+
+import asyncio
+
+import pawl
+from shape import KEEP, URL, page, serve
+
+
+async def fetch(size: int, _key: str) -> dict[str, str]:
+    return page(size)
+
+
+@pawl.workflow(checked=True, keep=KEEP)
+async def pages(steps: int, size: int) -> int:
+    total = 0
+    for _ in range(steps):
+        total += len((await pawl.act_on("fetch", fetch, size))["text"])
+    return total
+
+
+async def run(id: str, steps: int, size: int) -> int:
+    started = await pawl.start(pages.ref(id), steps, size)
+    return await started.aresult()
+
+
+async def main() -> None:
+    pawl.connect(URL)
+    pawl.serve(pages)
+    await serve(run)
+
+
+asyncio.run(main())
