@@ -72,7 +72,7 @@ func (o *options) prepare(ctx context.Context, dir string) (sides []side, err er
 	if err != nil {
 		return nil, err
 	}
-	textFile, retention := filepath.Join(dir, "text"), fmt.Sprintf("?retain=%v&history=%v", o.keep/2, o.keep)
+	textFile, retention := filepath.Join(dir, "text"), fmt.Sprintf("?retain=%v&history=%v", o.keep/6, o.keep)
 	for name := range strings.SplitSeq(o.sides, ",") {
 		switch name {
 		case "pawl":

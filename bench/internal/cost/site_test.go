@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"net"
+	"net/url"
 	"sync"
 	"testing"
 	"time"
@@ -32,6 +33,8 @@ const (
 	writes       = "writes to connections"
 	standbyReads = "reads of the log"
 	storeReads   = "reads of the store"
+	tapeBytes    = "bytes written to the log"
+	shelfBytes   = "bytes written to the shelf"
 )
 
 // site is a keeper.System and a keeper.Network in memory, which count their use.
@@ -39,6 +42,7 @@ type site struct {
 	log   *memtape.Disk
 	store *memshelf.Disk
 	*memnet.Host
+	parameters url.Values // of the engine
 
 	mu     sync.Mutex
 	counts map[string]int
@@ -58,6 +62,24 @@ func (s *site) add(what string, n int) {
 	s.counts[what] += n
 }
 
+func (s *site) count(what string) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.counts[what]
+}
+
+// shelved returns the size of all files on the shelf: those of the store and of the history.
+func (s *site) shelved(t *testing.T) (size int) {
+	files, err := s.store.Open().Files(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range files {
+		size += int(f.Size)
+	}
+	return size
+}
+
 // during returns the counts that f causes.
 func (s *site) during(t *testing.T, f func()) map[string]int {
 	before, bytesBefore := s.logged(t)
@@ -69,6 +91,7 @@ func (s *site) during(t *testing.T, f func()) map[string]int {
 	counts := s.counts
 	s.counts = map[string]int{}
 	s.mu.Unlock()
+	delete(counts, tapeBytes) // loggedBytes lacks the headers, whose number the commits show
 	after, bytesAfter := s.logged(t)
 	counts[records], counts[loggedBytes] = after-before, bytesAfter-bytesBefore
 	return counts
@@ -96,6 +119,7 @@ type countedTape struct {
 
 func (t countedTape) Append(frame []byte, done func(int64, error)) {
 	t.site.add(commits, 1)
+	t.site.add(tapeBytes, len(frame))
 	time.AfterFunc(commitTime, func() { t.Tape.Append(frame, done) }) // one frame is in flight
 }
 
@@ -116,6 +140,13 @@ type countedShelf struct {
 func (s countedShelf) Read(ctx context.Context, id string, off int64, n int) ([]byte, error) {
 	s.site.add(storeReads, 1)
 	return s.Shelf.Read(ctx, id, off, n)
+}
+
+func (s countedShelf) Write(ctx context.Context, changes []shelf.Change) error {
+	for _, c := range changes {
+		s.site.add(shelfBytes, len(c.Data))
+	}
+	return s.Shelf.Write(ctx, changes)
 }
 
 // Listen counts on the connections that have no TLS, whose frames can be read.

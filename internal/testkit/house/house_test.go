@@ -135,7 +135,7 @@ var confined = []struct {
 }{
 	{"github.com/cockroachdb/pebble", []string{"engine/local"}, "only the local engine has a store"},
 	{"github.com/twmb/franz-go", []string{"engine/tape/kafka", "engine/kafka", "bench"}, "only the engine on Kafka and its benchmark need its client"},
-	{"github.com/jackc", []string{"engine/postgres", "bench/aged", "cmd/pawl/internal/databasecmd", "examples/database", "examples/orders", "test/examples/ordersrun"}, "applications bring their own driver"},
+	{"github.com/jackc", []string{"engine/postgres", "bench/aged", "bench/shapes", "cmd/pawl/internal/databasecmd", "examples/database", "examples/orders", "test/examples/ordersrun"}, "applications bring their own driver"},
 	{"github.com/redis", []string{"engine/shelf/redis"}, "only the state in Redis needs its client"},
 	{"github.com/RaduBerinde/btreemap", []string{"internal/ordered"}, "one kind of ordered map is enough"},
 	{"github.com/hashicorp/memberlist", []string{"mesh/gossip"}, "gossip is for who asks for it"},
