@@ -12,7 +12,7 @@ import (
 	"sync"
 )
 
-// Most arguments and results are plain (an integer, a boolean, a string without escapes) or flat
+// Most arguments and results are plain (an integer, a boolean, a string) or flat
 // (a struct of those). This file handles them, and leaves everything else to encoding/json,
 // including all errors. FuzzPlainJSON compares the two.
 
@@ -27,9 +27,7 @@ func MarshalPlain(v any) []byte {
 	case bool:
 		return strconv.AppendBool(nil, v)
 	case string:
-		if plainString(v) {
-			return append(append(append(make([]byte, 0, len(v)+2), '"'), v...), '"')
-		}
+		return appendString(nil, v)
 	}
 	return nil
 }
@@ -51,9 +49,9 @@ func UnmarshalPlain(b []byte, v any) (ok bool) {
 			*v = b[0] == 't'
 		}
 	case *string:
-		last := len(b) - 1
-		if ok = last > 0 && b[0] == '"' && b[last] == '"' && plainString(b[1:last]); ok {
-			*v = string(b[1:last])
+		s, rest, isString := cutString(b)
+		if ok = isString && len(rest) == 0; ok {
+			*v = s
 		}
 	}
 	return ok
@@ -73,13 +71,28 @@ func unmarshalFlat(b []byte, v any) bool {
 		if !found {
 			continue
 		}
-		value, rest, more := bytes.Cut(rest, []byte{','}) // a string that is cut is not plain
-		if ok := UnmarshalPlain(value, p.Elem().Field(i).Addr().Interface()); !ok || !more {
+		rest, more, ok := cutMember(rest, p.Elem().Field(i).Addr().Interface())
+		if !ok || !more {
 			return ok
 		}
 		b = rest
 	}
 	return false
+}
+
+// cutMember decodes the plain value at the beginning of b into v. More is true if a comma follows, and rest is what follows that comma.
+func cutMember(b []byte, v any) (rest []byte, more, ok bool) {
+	text, isText := v.(*string)
+	if !isText {
+		value, rest, more := bytes.Cut(b, []byte{','})
+		return rest, more, UnmarshalPlain(value, v)
+	}
+	s, rest, ok := cutString(b)
+	rest, more = bytes.CutPrefix(rest, []byte{','})
+	if ok = ok && (more || len(rest) == 0); ok {
+		*text = s
+	}
+	return rest, more, ok
 }
 
 var (
@@ -112,16 +125,6 @@ func findFlatKeys(pointer reflect.Type) (keys [][]byte) {
 		taken[name], keys = true, append(keys, []byte(`"`+name+`":`))
 	}
 	return keys
-}
-
-// plainString reports whether the JSON encoding of s is s between quotes.
-func plainString[S string | []byte](s S) bool {
-	for i := range len(s) {
-		if c := s[i]; c < ' ' || c >= 0x7f || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
-			return false
-		}
-	}
-	return true
 }
 
 // smallInt parses a JSON integer of at most nine digits, which fits every int.
@@ -169,10 +172,17 @@ func flatFieldsOf(t reflect.Type) (fields []flatField) {
 	return fields
 }
 
-// marshalFlat returns the JSON of a struct with these fields, or nil if one of its strings is not plain.
+// marshalFlat returns the JSON of a struct with these fields, or nil if one of its strings is not valid UTF-8.
 func marshalFlat(v reflect.Value, fields []flatField) []byte {
-	var room [128]byte
-	b := append(room[:0], '{')
+	size := len("{}")
+	for i, field := range fields {
+		if size += len(field.key) + len(","); v.Field(i).Kind() == reflect.String {
+			size += likelySize(v.Field(i).String())
+		} else {
+			size += len("1234567890")
+		}
+	}
+	b := append(make([]byte, 0, size), '{')
 	for i, field := range fields {
 		x := v.Field(i)
 		if field.omitsZero && x.IsZero() {
@@ -186,15 +196,14 @@ func marshalFlat(v reflect.Value, fields []flatField) []byte {
 		case reflect.Bool:
 			b = strconv.AppendBool(b, x.Bool())
 		case reflect.String:
-			if !plainString(x.String()) {
+			if b = appendString(b, x.String()); b == nil {
 				return nil
 			}
-			b = append(append(append(b, '"'), x.String()...), '"')
 		default:
 			b = strconv.AppendInt(b, x.Int(), 10)
 		}
 	}
-	return copyOf(append(b, '}'))
+	return append(b, '}')
 }
 
 // copyOf costs less than bytes.Clone, which grows an empty slice.

@@ -33,6 +33,7 @@ func FuzzPlainJSON(f *testing.F) {
 	for _, seed := range []string{
 		usual, `{"A":1}`, `{"a":1,}`, `{"n":"x,y"}`, `{"n":"x\",\"A\":1"}`, `{"a":1,"a":2}`, `{"a":01}`, `{"-":1}`,
 		`{"a":1,"Weight":2}`, `{"a":null}`, `{"paid":true}`, `{"a":1}}`, `{}`, `true`, `"`, `"x"`, `-0`,
+		`"a long text,\nwith \"é\", \u003c\u2028 and \\"`, `{"n":"\\","A":1}`, `{"n":"x"1}`, `"\ud83d\ude00\/"`, `"\u+123"`, "\"\xff\"", "\"\n\"", `"\`, `"x" `,
 	} {
 		f.Add([]byte(seed))
 	}
@@ -76,8 +77,11 @@ func FuzzFlatStructs(f *testing.F) {
 	f.Add(int64(0), "", false)
 	f.Add(int64(-1<<63), "x", true)
 	f.Add(int64(0), `<"é">`, true)
+	for c := range rune(0x81) { // in a word of eight bytes, and behind the last word
+		f.Add(int64(0), "a long "+string(c)+"line\u2028\ufffd"+string(c), true)
+	}
 	f.Fuzz(func(t *testing.T, n int64, text string, on bool) {
-		for _, v := range []any{n, flat{n, text, on}, always{int(n), text, on}, quoted{n}, struct{ D time.Month }{1}, struct{}{}} {
+		for _, v := range []any{n, text, flat{n, text, on}, always{int(n), text, on}, quoted{n}, struct{ D time.Month }{1}, struct{}{}} {
 			want, _ := json.Marshal(v)
 			if got, err := (Codec{}).Marshal(v); utf8.ValidString(text) && (err != nil || string(got) != string(want)) {
 				t.Errorf("%+v: %s, %v; want %s", v, got, err, want)
