@@ -251,6 +251,7 @@ const yieldEvery = 96
 func (s *stream) read(c net.Conn, r *bufio.Reader) error {
 	meter := lagMeter{since: time.Now()}
 	var parts parts
+	var bodies wire.Borrower
 	for frames := 0; ; frames++ {
 		if !wire.Buffered(r) {
 			meter.turn(true)
@@ -263,7 +264,7 @@ func (s *stream) read(c net.Conn, r *bufio.Reader) error {
 		if s.ready == nil && frames%yieldEvery == yieldEvery-1 {
 			runtime.Gosched()
 		}
-		f, err := wire.Next(r, wire.BodyLimit)
+		f, err := bodies.Next(r, wire.BodyLimit)
 		if err != nil {
 			return err
 		}

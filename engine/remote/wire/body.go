@@ -65,7 +65,7 @@ func Encode(message any) (b []byte, err error) {
 		defer s.free()
 		s.b, s.next = s.room[:0], none
 		m.fields(&s.coder)
-		if b, err = s.b, s.err; len(b) <= len(s.room) {
+		if b, err = s.b, s.err; cap(b) == len(s.room) {
 			b = bytes.Clone(b)
 		}
 	case Call, Reply, Event, Listing:

@@ -22,6 +22,8 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"slices"
+	"sync"
 
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
@@ -104,7 +106,10 @@ func Buffered(r *bufio.Reader) bool {
 // Read reads a frame whose body has at most limit bytes. Memory is taken as
 // the body comes, not as its length says. An end before the first byte is
 // io.EOF.
-func Read(r io.Reader, limit int) (Frame, error) {
+func Read(r io.Reader, limit int) (Frame, error) { return readInto(nil, r, limit) }
+
+// readInto is Read with room for the body.
+func readInto(room []byte, r io.Reader, limit int) (Frame, error) {
 	var h [headerBytes]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
 		return Frame{}, err
@@ -114,9 +119,9 @@ func Read(r io.Reader, limit int) (Frame, error) {
 		return Frame{}, err
 	}
 	const chunk = 256 << 10
-	for len(f.Body) < n {
-		from := len(f.Body)
-		f.Body = append(f.Body, make([]byte, min(chunk, n-from))...)
+	for f.Body = room[:0]; len(f.Body) < n; {
+		from, more := len(f.Body), min(max(chunk, len(f.Body)), n-len(f.Body))
+		f.Body = slices.Grow(f.Body, more)[:from+more]
 		if _, err := io.ReadFull(r, f.Body[from:]); err != nil {
 			return Frame{}, io.ErrUnexpectedEOF
 		}
@@ -135,6 +140,30 @@ func Next(r *bufio.Reader, limit int) (Frame, error) {
 		f.Body = b[headerBytes:][:n:n]
 		_, err = r.Discard(headerBytes + n)
 	}
+	return f, err
+}
+
+// bodies holds the room for frames that are larger than the buffer of a connection.
+var bodies = sync.Pool{New: func() any { return new([]byte) }}
+
+// Borrower reads the frames of one connection without allocating their bodies. It holds no memory while it waits for a frame.
+type Borrower struct{ body *[]byte }
+
+// Next is the function Next. The body is valid until the next call, and until the next use of r.
+func (b *Borrower) Next(r *bufio.Reader, limit int) (Frame, error) {
+	if b.body != nil {
+		bodies.Put(b.body)
+		b.body = nil
+	}
+	if _, err := r.Peek(1); err != nil {
+		return Frame{}, err
+	}
+	if Buffered(r) {
+		return Next(r, limit)
+	}
+	b.body = bodies.Get().(*[]byte)
+	f, err := readInto(*b.body, r, limit)
+	*b.body = f.Body
 	return f, err
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -57,9 +58,21 @@ func (c *coder) progress(n protowire.Number, p **engine.Progress) {
 			c.fail(decoding.Unmarshal(b, p))
 		}
 	default:
-		var room [1024]byte
-		c.b = protowire.AppendBytes(c.b, appendPlainProgress(room[:0], *p))
+		c.b = appendDelimitedProgress(c.b, *p)
 	}
+}
+
+// appendDelimitedProgress appends the direct form behind its length. It copies the results once, unless the length needs more bytes than their sum.
+func appendDelimitedProgress(b []byte, g *engine.Progress) []byte {
+	const perResult, behind = 128, 64 // the usual sizes of the rest of a result, and of the rest of a call
+	size := 0
+	for i := range g.Results {
+		size += perResult + len(g.Results[i].Outcome.Value)
+	}
+	start, guessed := len(b), protowire.SizeVarint(uint64(size))
+	b = appendPlainProgress(slices.Grow(b, guessed+size+behind)[:start+guessed], g)
+	var length [binary.MaxVarintLen64]byte
+	return slices.Replace(b, start, start+guessed, binary.AppendUvarint(length[:0], uint64(len(b)-start-guessed))...)
 }
 
 // isPlainProgress reports whether g has no other fields than those of the direct form.

@@ -132,7 +132,7 @@ func FuzzRead(f *testing.F) {
 		}
 		r := bufio.NewReader(bytes.NewReader(b))
 		r.Peek(1)
-		if next, nextErr := wire.Next(r, 1<<16); (err == nil) != (nextErr == nil) || !bytes.Equal(wire.Append(nil, next), wire.Append(nil, got)) {
+		if next, nextErr := new(wire.Borrower).Next(r, 1<<16); (err == nil) != (nextErr == nil) || !bytes.Equal(wire.Append(nil, next), wire.Append(nil, got)) {
 			t.Errorf("Next returns %v, %v; Read %v, %v", next, nextErr, got, err)
 		}
 	})
