@@ -25,7 +25,8 @@ type Shelf interface {
 	Files(ctx context.Context) ([]File, error)
 	// Read reads from a place of a file; less than asked for at its end.
 	Read(ctx context.Context, id string, off int64, n int) ([]byte, error)
-	// Write makes changes, all or none. The error matches ErrTaken, ErrFellBack or ErrFull.
+	// Write makes changes, all or none. The error matches ErrTaken, ErrFellBack or ErrFull. After a
+	// success the caller reuses the data.
 	Write(ctx context.Context, changes []Change) error
 	// ShowsCells reports whether the shelf keeps a copy of the state that its users can read. Only then does
 	// Write get changes with Cells.

@@ -2,10 +2,8 @@ package shelffs
 
 import (
 	"errors"
-	"io"
 	"io/fs"
 	"path"
-	"slices"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -52,10 +50,7 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 	saved := h.file.saved
 	if off >= saved {
 		defer x.mu.Unlock()
-		if off >= h.file.size() {
-			return 0, io.EOF
-		}
-		return copy(p, h.file.tail[off-saved:]), nil
+		return h.file.readTail(p, off-saved)
 	}
 	x.mu.Unlock()
 	b, err := h.fetch(off, min(off+int64(len(p)), saved), saved)
@@ -69,7 +64,7 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 }
 
 // fetch returns saved bytes from off on, for a reader that needs those before end. The store caches the blocks of its
-// tables itself, so a table is read exactly. Other files are read in small pieces, so they are read by the page.
+// tables and blob files itself, so those are read exactly. Other files are read in small pieces, so they are read by the page.
 func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	x, id := h.fs, h.file.id
 	if b := x.pages.cached(id, off); len(b) > 0 {
@@ -80,7 +75,7 @@ func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	}
 	x.misses.Add(1)
 	switch {
-	case path.Ext(h.name) != ".sst":
+	case !isNumbered(h.name):
 		return x.pages.load(x.life, id, off, end)
 	case off < saved-footerBytes:
 		return x.shelf.Read(x.life, id, off, int(end-off))
@@ -106,26 +101,15 @@ const footerBytes = 2 << 10
 func (h *handle) Write(p []byte) (int, error) {
 	x := h.fs
 	x.mu.Lock()
-	h.file.tail = appendDoubling(h.file.tail, p)
-	if n := len(x.pending); n > 0 && x.pending[n-1].Data != nil && x.pending[n-1].ID == h.file.id && len(x.pending[n-1].Data)+len(p) <= chunk {
-		x.pending[n-1].Data = appendDoubling(x.pending[n-1].Data, p)
-	} else if len(p) > 0 {
-		x.change(shelf.Change{ID: h.file.id, Data: append([]byte(nil), p...)})
+	for rest := p; len(rest) > 0; {
+		rest = x.extend(h.file, rest)
 	}
-	much := len(h.file.tail) >= 2*chunk
+	much := h.file.unsaved >= 2*chunk
 	x.mu.Unlock()
 	if much {
 		return len(p), x.flush()
 	}
 	return len(p), nil
-}
-
-// appendDoubling is append for large slices, which append grows by only a quarter, and so copies five times.
-func appendDoubling(b, more []byte) []byte {
-	if len(b)+len(more) > cap(b) {
-		b = slices.Grow(b, len(b)+len(more))
-	}
-	return append(b, more...)
 }
 
 // WriteAt implements vfs.File.

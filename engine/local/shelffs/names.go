@@ -36,7 +36,6 @@ func (x *FS) Create(name string, _ vfs.DiskWriteCategory) (vfs.File, error) {
 	defer x.mu.Unlock()
 	x.ids++
 	f := &file{id: fmt.Sprintf("%x.%x", x.tenure, x.ids)}
-	x.files[f.id] = f
 	x.give(clean(name), f)
 	return &handle{fs: x, file: f, name: name}, nil
 }
@@ -52,7 +51,6 @@ func (x *FS) give(name string, f *file) {
 // drop removes a file that has no name any more. mu is held.
 func (x *FS) drop(f *file) {
 	if f != nil {
-		delete(x.files, f.id)
 		x.change(shelf.Change{ID: f.id})
 	}
 }
@@ -95,8 +93,10 @@ func (x *FS) Remove(name string) error {
 		return err
 	}
 	delete(x.names, clean(name))
-	x.change(shelf.Change{Name: clean(name)})
-	x.drop(f)
+	if !x.trash.accept(clean(name), f) {
+		x.change(shelf.Change{Name: clean(name)})
+		x.drop(f)
+	}
 	return nil
 }
 

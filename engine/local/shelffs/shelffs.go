@@ -3,7 +3,7 @@
 //
 // A write becomes visible in this process at once. It is on the shelf, with all that was done before it,
 // when any file is synced: so the shelf always holds a state that a disk could hold after a power cut at
-// some moment.
+// some moment. Only the removal of a file of the store may come later (trash.go).
 package shelffs
 
 import (
@@ -29,10 +29,10 @@ type FS struct {
 	writing chan struct{} // one slot, filled during a write of the chain; a wait for a mutex would stop virtual time
 	mu      sync.Mutex
 	names   map[string]*file
-	files   map[string]*file // by id
 	written time.Time
 	ids     uint64
-	pending []shelf.Change
+	pending []step
+	trash   trash
 	err     error // why nothing is written any more
 }
 
@@ -45,12 +45,11 @@ func Open(ctx context.Context, s shelf.Shelf, tenure uint64, cache int64) (*FS, 
 	if err != nil {
 		return nil, err
 	}
-	x := &FS{shelf: s, tenure: tenure, broken: make(chan struct{}), names: map[string]*file{}, files: map[string]*file{}}
+	x := &FS{shelf: s, tenure: tenure, broken: make(chan struct{}), names: map[string]*file{}}
 	x.pages, x.writing = newPages(s, cache), make(chan struct{}, 1)
 	x.life, x.stop = context.WithCancel(context.Background())
 	for _, f := range files {
 		x.names[f.Name] = &file{id: f.ID, saved: f.Size}
-		x.files[f.ID] = x.names[f.Name]
 	}
 	return x, nil
 }
@@ -78,17 +77,14 @@ func (x *FS) Written() time.Time {
 // Stop ends all waits for the shelf. Files can not be read or written any more.
 func (x *FS) Stop() { x.stop() }
 
-// file is the content that a name refers to.
-type file struct {
-	id    string
-	saved int64  // bytes that are on the shelf
-	tail  []byte // the bytes behind them
+// step is a change that waits for the next sync. A piece, if there is one, has the data of the change.
+type step struct {
+	shelf.Change
+	piece *piece
 }
 
-func (f *file) size() int64 { return f.saved + int64(len(f.tail)) }
-
-// change notes changes, to be written with the next sync. mu is held.
-func (x *FS) change(changes ...shelf.Change) { x.pending = append(x.pending, changes...) }
+// change notes a change, to be written with the next sync. mu is held.
+func (x *FS) change(c shelf.Change) { x.pending = append(x.pending, step{Change: c}) }
 
 // Show updates the readable copy of the state, in the chain of the writes. Calls must not overlap.
 func (x *FS) Show(c *shelf.Cells) error {
@@ -104,42 +100,50 @@ func (x *FS) flush() error {
 	defer func() { <-x.writing }()
 	for {
 		x.mu.Lock()
-		changes, err := x.next(), x.err
+		steps, err := x.next(), x.err
 		x.mu.Unlock()
-		if len(changes) == 0 || err != nil {
+		if len(steps) == 0 || err != nil {
 			return err
 		}
-		if err := x.write(changes); err != nil {
+		if err := x.write(steps); err != nil {
 			return err
 		}
 	}
 }
 
-// next takes changes of a chunk at most, the first aside. mu is held.
-func (x *FS) next() []shelf.Change {
-	n, size := 0, 0
-	for n < len(x.pending) && (n == 0 || size+len(x.pending[n].Data) <= chunk) {
-		size += len(x.pending[n].Data)
-		n++
+// next takes changes of a chunk at most, and some trash with them. mu is held.
+func (x *FS) next() (steps []step) {
+	size := 0
+	for _, s := range x.pending {
+		if s.piece != nil {
+			if size += len(s.piece.data); size > chunk {
+				break
+			}
+			s.Data, s.piece.isTaken = s.piece.data, true
+		}
+		steps = append(steps, s)
 	}
-	changes := slices.Clone(x.pending[:n])
-	x.pending = slices.Delete(x.pending, 0, n)
-	return changes
+	x.pending = slices.Delete(x.pending, 0, len(steps))
+	if steps == nil {
+		return nil
+	}
+	return append(steps, x.trash.take()...)
 }
 
-func (x *FS) write(changes []shelf.Change) error {
+func (x *FS) write(steps []step) error {
+	changes := make([]shelf.Change, len(steps))
+	for i := range steps {
+		changes[i] = steps[i].Change
+	}
 	if err := x.shelf.Write(x.life, changes); err != nil {
 		return x.fail(err)
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.written = time.Now()
-	for _, c := range changes {
-		if f := x.files[c.ID]; c.Data != nil && f != nil {
-			f.saved += int64(len(c.Data))
-			if f.tail = f.tail[len(c.Data):]; len(f.tail) == 0 {
-				f.tail = nil
-			}
+	for _, s := range steps {
+		if s.piece != nil {
+			s.piece.file.saveFirstPiece()
 		}
 	}
 	return nil
