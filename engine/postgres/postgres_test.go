@@ -59,6 +59,28 @@ func TestConformance(t *testing.T) {
 	keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, emptyURL(p.Addr())) })
 }
 
+// Trim deletes a few MiB at a time, and the server compresses large frames.
+func TestTrimOfLargeFrames(t *testing.T) {
+	p := rig.Postgres(t, "")
+	log, err := keepertest.System(t, p.URL()).Tape(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	sql := psql(t, p)
+	sql(`INSERT INTO pawl.log SELECT n, convert_to(repeat('text ', 100000), 'UTF8') FROM generate_series(0, 39) n WHERE n <> 7;
+		CREATE TABLE deletions (frames bigint);
+		CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO deletions SELECT count(*) FROM gone; RETURN NULL; END';
+		CREATE TRIGGER note AFTER DELETE ON pawl.log REFERENCING OLD TABLE AS gone EXECUTE FUNCTION note()`)
+	if err := log.Trim(t.Context(), 30); err != nil {
+		t.Fatal(err)
+	}
+	got := sql(`SELECT min(place), count(*), max(pg_column_size(frame)) < 10000, (SELECT max(frames) FROM deletions) FROM pawl.log`)
+	if got != "[30 10 t 9]" {
+		t.Errorf("the first place, the frames, their compression and the largest deletion are %s", got)
+	}
+}
+
 func TestBadDays(t *testing.T) {
 	p := rig.Postgres(t, "")
 	keepertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) })

@@ -69,6 +69,13 @@ func (d *database) version(ctx context.Context, conn *pgx.Conn) (v int, err erro
 	return v, nil
 }
 
+// compressLog has the server compress large frames, if it has LZ4. Its other method is too slow. Every release reads such a table, so
+// this is no migration. Existing tables are left alone, since the statement would stop all appends while it waits for a pg_dump.
+const compressLog = `DO $$ BEGIN
+	ALTER TABLE pawl.log ALTER frame SET STORAGE EXTENDED, ALTER frame SET COMPRESSION lz4;
+EXCEPTION WHEN feature_not_supported THEN NULL;
+END $$`
+
 // migrate runs in a transaction. Processes that start together take turns.
 func (d *database) migrate(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, `SELECT pg_advisory_xact_lock(hashtext('pawl'), hashtext($1))`, d.schema); err != nil {
@@ -78,10 +85,14 @@ func (d *database) migrate(ctx context.Context, conn *pgx.Conn) error {
 	if err == nil && v == 0 {
 		err = d.create(ctx, conn)
 	}
+	isNew := v == 0
 	for ; err == nil && v < len(migrations); v++ {
 		if _, err = conn.Exec(ctx, d.sql(migrations[v])); err == nil {
 			_, err = conn.Exec(ctx, d.sql(`INSERT INTO pawl.versions VALUES ($1, now())`), v+1)
 		}
+	}
+	if err == nil && isNew {
+		_, err = conn.Exec(ctx, d.sql(compressLog))
 	}
 	return err
 }

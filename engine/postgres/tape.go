@@ -234,15 +234,27 @@ func (t *table) Ends(ctx context.Context) (first, next int64, err error) {
 	return first, next, err
 }
 
-// trimAtOnce bounds the rows of one deletion, so that it ends within answerWait.
-const trimAtOnce = 10_000
+// trimSome deletes the frames from the place $1 on and before $2, up to 10,000 rows or about 4 MiB, and returns the place behind them. A
+// deletion writes as much WAL as the frames have, and the commits of the journal wait for that WAL.
+const trimSome = `WITH RECURSIVE l AS (
+		(SELECT place, octet_length(frame) AS bytes, 1 AS n FROM pawl.log WHERE place >= $1 AND place < $2 ORDER BY place LIMIT 1)
+		UNION ALL
+		SELECT x.place, l.bytes + octet_length(x.frame), l.n + 1
+		FROM l, LATERAL (SELECT place, frame FROM pawl.log WHERE place > l.place AND place < $2 ORDER BY place LIMIT 1) x WHERE l.bytes < 4194304 AND l.n < 10000
+	), behind AS (SELECT coalesce(max(place) + 1, $2) AS place FROM l),
+	gone AS (DELETE FROM pawl.log WHERE place >= $1 AND place < (SELECT place FROM behind))
+	SELECT place FROM behind`
 
 // Trim keeps the newest frame, from which the next place follows.
 func (t *table) Trim(ctx context.Context, before int64) error {
 	first, next, err := t.Ends(ctx)
-	for before = min(before, next-1); err == nil && first < before; first += trimAtOnce {
+	for before = min(before, next-1); err == nil && first < before; {
 		err = t.try(ctx, t.readers, func(ctx context.Context) error {
-			_, err := t.readers.Exec(ctx, t.sql(`DELETE FROM pawl.log WHERE place >= $1 AND place < $2`), first, min(first+trimAtOnce, before))
+			var behind int64
+			err := t.readers.QueryRow(ctx, t.sql(trimSome), first, before).Scan(&behind)
+			if err == nil {
+				first = behind
+			}
 			return err
 		})
 	}

@@ -113,6 +113,9 @@ func (l *Log) room(size int) *block {
 		l.cycles = append(l.cycles, Cycle{Number: number, Tenure: l.w.Mine(), Place: -1, Created: time.Now()})
 	} else if n := len(l.unsent); n > 0 {
 		if b := l.unsent[n-1]; len(b.buf)+size <= headerSize+l.cfg.FrameBytes {
+			if len(b.buf)+size > cap(b.buf) { // append would add only a quarter, and so copy each byte five times
+				b.buf = append(make([]byte, 0, min(2*(len(b.buf)+size), headerSize+l.cfg.FrameBytes)), b.buf...)
+			}
 			return b
 		}
 	}

@@ -9,13 +9,14 @@ import (
 
 // block holds consecutive entries, committed or pending: those of one frame, or one long entry that takes several.
 type block struct {
-	first  queue.Index
-	n      int // entries
-	tenure core.Tenure
-	number uint64 // of its first frame
-	last   uint64 // of its last frame
-	place  int64  // of its first frame; below 0 while that is not known
-	buf    []byte // room for the header of a frame, then the entries, each behind its length
+	first   queue.Index
+	n       int // entries
+	tenure  core.Tenure
+	number  uint64 // of its first frame
+	last    uint64 // of its last frame
+	place   int64  // of its first frame; below 0 while that is not known
+	counted int    // the bytes of blocks.bytes for it
+	buf     []byte // room for the header of a frame, then the entries, each behind its length
 }
 
 // data are the entries, each behind its length.
@@ -24,7 +25,7 @@ func (b *block) data() []byte { return b.buf[headerSize:] }
 // end is the index behind the last entry.
 func (b *block) end() queue.Index { return b.first + queue.Index(b.n) }
 
-// blocks are the newest ones, in their order, up to a number of bytes.
+// blocks are the newest ones, in their order, up to a number of bytes of memory.
 type blocks struct {
 	list  []*block
 	bytes int
@@ -49,7 +50,7 @@ func (bs *blocks) find(i queue.Index) *block {
 func (bs *blocks) shrink(limit int, counted queue.Index) {
 	n := 0
 	for n < len(bs.list) && bs.bytes > limit && bs.list[n].end() <= counted {
-		bs.bytes -= len(bs.list[n].data())
+		bs.bytes -= bs.list[n].counted
 		n++
 	}
 	clear(bs.list[:n])

@@ -15,7 +15,7 @@ func (x *parts) take(f frame, at Frame) (*block, error) {
 	switch {
 	case f.total == 0:
 	case f.offset == 0:
-		b.buf = append(make([]byte, headerSize), f.body...)
+		b.buf = append(make([]byte, headerSize, headerSize+min(int(f.total), 16*len(f.body))), f.body...)
 		x.b, x.total = b, int(f.total)
 	case x.b == nil:
 		return nil, nil

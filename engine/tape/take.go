@@ -193,7 +193,8 @@ func (l *Log) grow(b *block, n, bytes int) {
 	c := l.cycle()
 	c.Entries += uint32(n)
 	c.Bytes += int64(bytes)
-	l.recent.bytes += bytes
+	l.recent.bytes += cap(b.buf) - b.counted
+	b.counted = cap(b.buf)
 	l.next = b.end()
 }
 

@@ -51,8 +51,8 @@ func (c Config) Connect() (*kgo.Client, error) {
 	return kgo.NewClient(append([]kgo.Opt{
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.RequiredAcks(kgo.AllISRAcks()),
-		kgo.ProducerLinger(0), // package tape puts entries together
-		kgo.ProducerBatchCompression(kgo.NoCompression()),
+		kgo.ProducerLinger(0),                                 // package tape puts entries together
+		kgo.ProducerBatchCompression(kgo.SnappyCompression()), // which passes quickly over the results that are compressed already
 		kgo.StopProducerOnDataLossDetected(),
 		// The keeper must find a new leader before the candidates have waited a second for it.
 		kgo.MetadataMinAge(100 * time.Millisecond),
