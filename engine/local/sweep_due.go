@@ -48,7 +48,7 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	if wait == 0 {
 		delay = 0
 	}
-	if next := due.NextPass(); next > record.Nanos(now) {
+	if next := a.NextPass(due); next > record.Nanos(now) {
 		wait = min(wait, time.Duration(next-record.Nanos(now)))
 	} else if next != 0 && a.BeginPass(due, now) {
 		wait = 0

@@ -10,22 +10,27 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// readRemains reads the entry of an ended run, which is nil after a purge, and calls keepForStarters. It repeats both if the run
-// changes meanwhile, so the results are current at the return. mu is held, and released meanwhile.
-func (e *Engine) readRemains(due *ledger.DueEntry) (ended *ledger.EndedRun, awaited bool, x *ledger.Changes, err error) {
-	stored := &e.mu.flow.Ledger.Stored
-	for outdated := true; outdated && err == nil; {
-		moves := stored.Moves(due.ID)
+// readRun is the entry of an ended run, which is nil after a purge, with the count of ledger.Stored.Moves from before the read.
+type readRun struct {
+	ended *ledger.EndedRun
+	moves uint32
+}
+
+// readRemains calls keepForStarters. It repeats that, and the read of the run, if the run changes meanwhile, so the results are
+// current at the return. mu is held, and released meanwhile.
+func (e *Engine) readRemains(due *ledger.DueEntry, run readRun) (ended *ledger.EndedRun, awaited bool, x *ledger.Changes, err error) {
+	for stored := &e.mu.flow.Ledger.Stored; err == nil; {
 		x = &ledger.Changes{}
-		if awaited, err = e.keepForStarters(x, due); err == nil {
-			err = e.unlocked(func() (err error) {
-				ended, err = e.ledger.EndedRun(due.ID)
-				return err
-			})
+		if awaited, err = e.keepForStarters(x, due); err != nil || run.moves == stored.Moves(due.ID) {
+			break
 		}
-		outdated = moves != stored.Moves(due.ID)
+		run.moves = stored.Moves(due.ID)
+		err = e.unlocked(func() (err error) {
+			run.ended, err = e.ledger.EndedRun(due.ID)
+			return err
+		})
 	}
-	return ended, awaited, x, err
+	return run.ended, awaited, x, err
 }
 
 // lapseRun frees the id of an ended run after its Keep. It deletes the run's steps and result, and keeps the counter that its next
@@ -34,11 +39,17 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	if err := s.e.doChores(); err != nil { // the chores report the unused events of this run, which a later run must not get
 		return err
 	}
-	if postponed, err := s.postponeLapse(due); postponed || err != nil {
+	var run readRun
+	var err error
+	s.e.mu.read(func() { run.moves = s.e.mu.flow.Ledger.Stored.Moves(due.ID) })
+	if run.ended, err = s.e.ledger.EndedRun(due.ID); err != nil {
 		return err
 	}
-	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
-		ended, awaited, x, err := s.e.readRemains(due)
+	if postponed, err := s.postponeLapse(due, run.ended); postponed || err != nil {
+		return err
+	}
+	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
+		ended, awaited, x, err := s.e.readRemains(due, run)
 		if err != nil {
 			return 0, err
 		}
@@ -57,11 +68,10 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	return err
 }
 
-// postponeLapse reports whether a run has to keep its id beyond its Keep. If so, the chore RunIsOver frees the id later.
-func (s sweeper) postponeLapse(due *ledger.DueEntry) (bool, error) {
-	ended, err := s.e.ledger.EndedRun(due.ID)
+// postponeLapse reports whether a run, which may be nil, has to keep its id beyond its Keep. If so, the chore RunIsOver frees the id later.
+func (s sweeper) postponeLapse(due *ledger.DueEntry, ended *ledger.EndedRun) (bool, error) {
 	if ended == nil || !ended.Lapses().Equal(due.When) || !s.e.mayWrite(record.OpLives) {
-		return false, err
+		return false, nil
 	}
 	if keeps, err := s.e.outlastsKeep(ended); !keeps || err != nil {
 		return false, err

@@ -6,6 +6,7 @@
 package agenda
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -20,6 +21,8 @@ const (
 	TurnShare = 64
 	// skippedPerShare entries of other lanes are read in about the time in which one entry is done.
 	skippedPerShare = 64
+	// lapsesTogether is the time by which the lapse of a run may be late while runs lapse all the time. A pass costs more than a lapse.
+	lapsesTogether = 20 * time.Millisecond
 )
 
 // Lane names the entries of ledger.Due that keep their order.
@@ -92,6 +95,15 @@ type Agenda struct {
 	passAt    ledger.DueKey // is empty between passes
 	passUntil time.Time
 	lags      []*lag
+	restUntil int64 // only runs lapse before this time, in Unix nanoseconds; 0 if that is not known
+}
+
+// NextPass returns the time of the next pass in Unix nanoseconds, or 0 for none. The mutex is held.
+func (a *Agenda) NextPass(due *ledger.Due) int64 {
+	if a.restUntil == 0 {
+		return due.NextPass()
+	}
+	return ledger.Sooner(a.restUntil, due.EarliestAdded())
 }
 
 // BeginPass begins a pass over the entries that are due, and reports false if one is under way. The mutex is held.
@@ -99,7 +111,7 @@ func (a *Agenda) BeginPass(due *ledger.Due, now time.Time) bool {
 	if a.passAt != "" {
 		return false
 	}
-	a.passAt, a.passUntil = due.BeginPass(), now
+	a.passAt, a.passUntil, a.restUntil = due.BeginPass(), now, 0
 	return true
 }
 
@@ -211,15 +223,20 @@ func (a *Agenda) catchUp(x *lag, share int) error {
 
 // continuePass does or skips the next entries of the pass.
 func (a *Agenda) continuePass(share int) error {
-	done, skipped, next := map[Lane]int{}, 0, int64(0)
+	done, skipped, ahead := map[Lane]int{}, 0, 0
+	var next, rest int64 // the times of the first entry that is not due, and of the last one that may wait
 	for due, err := range a.sweep.Ledger().DueFrom(a.passAt) {
 		if err != nil {
 			return err
 		}
-		if a.passAt = due.Key; due.Key.Time() > record.Nanos(a.passUntil) {
-			next = due.Key.Time()
-			break
+		if at := due.Key.Time(); at > record.Nanos(a.passUntil) {
+			next, rest = cmp.Or(next, at), min(at, record.Nanos(a.passUntil.Add(lapsesTogether)))
+			if ahead++; due.Kind != ledger.RunLapses || done[Lane{work: lapses}] == 0 || rest < at || ahead == TurnShare {
+				break
+			}
+			continue
 		}
+		a.passAt = due.Key
 		switch l := LaneOf(due); {
 		case skipped == share*skippedPerShare:
 			return nil
@@ -234,7 +251,7 @@ func (a *Agenda) continuePass(share int) error {
 		}
 	}
 	a.sweep.Hold(func(f *flow.Flow) {
-		a.passAt = ""
+		a.passAt, a.restUntil = "", max(next, rest)
 		a.NoteSkipped(f)
 		f.Ledger.Due.EndPass(next)
 	})

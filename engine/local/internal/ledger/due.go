@@ -49,6 +49,9 @@ func (d *Due) Next() int64 { return Sooner(d.next, d.skipped) }
 // NextPass is Next without the entries that a pass of the sweep has skipped.
 func (d *Due) NextPass() int64 { return d.next }
 
+// EarliestAdded returns the earliest time that was added since the last pass began, or 0.
+func (d *Due) EarliestAdded() int64 { return d.added }
+
 // SetSkipped takes the time of the earliest skipped entry, or 0.
 func (d *Due) SetSkipped(first int64) { d.skipped = first }
 
@@ -73,9 +76,8 @@ func (d *Due) addNew(t time.Time, id engine.ID, value string) {
 
 // LookAgain makes the sweep look at the entries from a time on, also at those that it has passed over.
 func (d *Due) LookAgain(t time.Time) {
-	d.added = Sooner(d.added, record.Nanos(t))
-	if next := Sooner(d.next, record.Nanos(t)); next != d.next {
-		d.next = next
+	if added := Sooner(d.added, record.Nanos(t)); added != d.added { // the agenda may rest beyond next, but not beyond added
+		d.added, d.next = added, Sooner(d.next, added)
 		d.wake()
 	}
 }
