@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
@@ -172,6 +170,7 @@ func (e *Engine) commitToDisk(at engine.Position) error {
 type checkpointing struct {
 	marker engine.Position
 	origin engine.Origin
+	format int
 	mark   []byte // of a shared journal at the marker
 	actors []*flow.ActorEntry
 	rows   *flow.Snapshot
@@ -184,7 +183,7 @@ func (e *Engine) beginCheckpoint() *checkpointing {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.mu.flow
-	c := &checkpointing{marker: f.Last, origin: f.Origin, actors: f.Dirty, bytes: e.saver.bytes}
+	c := &checkpointing{marker: f.Last, origin: f.Origin, format: f.Format, actors: f.Dirty, bytes: e.saver.bytes}
 	f.Dirty, f.Pages.Unsaved = nil, 0
 	e.saver.bytes = 0
 	e.st.Empty = false
@@ -205,28 +204,41 @@ func (e *Engine) takeRows(c *checkpointing) {
 
 // saveRows writes the rows of the flow and the marker, and flushes the store.
 func (e *Engine) saveRows(c *checkpointing) error {
-	b := e.st.DB.NewBatch()
-	defer func() { _ = b.Close() }()
-	if err := store.SaveRows(b, c.rows); err != nil {
+	b := e.newBatch(0, c)
+	defer b.Close()
+	if err := store.SaveRows(b, c.rows, &e.st.Fields); err != nil {
 		return err
 	}
 	c.ahead = max(c.ahead, c.upto)
-	if err := e.writeAhead(b, c, nil); err != nil {
+	if err := e.writeAhead(b.Batch, c, nil); err != nil {
 		return err
 	}
 	if err := e.commitToDisk(c.upto); err != nil {
 		return err
 	}
-	if err := b.Commit(pebble.NoSync); err != nil {
+	if err := e.st.Commit(b); err != nil {
 		return err
 	}
 	if err := e.st.Flush(); err != nil {
 		return err
 	}
+	e.returnSpace()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.mu.flow.SnapshotSaved(c.rows)
 	return nil
+}
+
+// returnSpace compacts the value log in the background, if many of its values are deleted.
+func (e *Engine) returnSpace() {
+	if !e.st.BeginReclaim() {
+		return
+	}
+	e.beside(func() {
+		if err := e.st.Reclaim(e.lease.patience); err != nil && !e.hurried() {
+			e.again.Warn("local engine: the space of deleted runs is not returned yet", "dir", e.set.dir, "error", err)
+		}
+	})
 }
 
 // failCheckpoint makes the next one write all rows: which of them the store
@@ -242,7 +254,7 @@ func (e *Engine) failCheckpoint(c *checkpointing) {
 // marker; 0 if there is none.
 func (e *Engine) restore() (marker engine.Position, err error) {
 	f := e.mu.flow
-	found, err := store.RestoreFlow(f, e.st.DB)
+	found, err := store.RestoreFlow(f, e.st.DB, &e.st.Fields)
 	if err != nil || !found {
 		f.SaveAllRows()
 		return 0, err

@@ -117,7 +117,7 @@ const longestPastRests = 5 * time.Second
 // cycle was written, so that the history keeps up with the journal.
 func (e *Engine) addPast(c queue.CycleInfo) error {
 	excerpt, err := query(e, "for the history", func() (*chronicle.Writer, error) {
-		return e.views.ExcerptOf(c, pace.Spread(min(c.Ended.Sub(c.Created)/8, longestPastRests), e.quit))
+		return e.views.ExcerptOf(c, e.set.history, pace.Spread(min(c.Ended.Sub(c.Created)/8, longestPastRests), e.quit))
 	})
 	if err != nil {
 		return err

@@ -86,8 +86,8 @@ func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 	}
 	// A batch that grows by doubling needs up to three times its size, at the peak of the engine's memory. The added quarter is for
 	// deletions and the index of runs.
-	b := e.st.DB.NewBatchWithSize(size + size/4)
-	defer func() { _ = b.Close() }()
+	b := e.newBatch(size+size/4, c)
+	defer b.Close()
 	var ofLedger *flow.Changes
 	for _, u := range part {
 		if u.actor.Actor() == ledger.Actor {
@@ -97,13 +97,22 @@ func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 			return err
 		}
 	}
-	if err := e.writeAhead(b, c, ofLedger); err != nil {
+	if err := e.writeAhead(b.Batch, c, ofLedger); err != nil {
 		return err
 	}
-	if err := e.showCells(b); err != nil {
+	if err := e.showCells(b.Batch); err != nil {
 		return err
 	}
-	return b.Commit(pebble.NoSync)
+	return e.st.Commit(b)
+}
+
+// newBatch returns a batch of a checkpoint with room for some bytes. An older build cannot read the value log, so data of its format get none.
+func (e *Engine) newBatch(size int, c *checkpointing) *store.Batch {
+	var log store.ValueLog
+	if c.format >= valueLogFormat {
+		log = store.ValueLog{At: c.ahead, From: e.set.disk.LargeValuesFrom}
+	}
+	return store.NewBatch(e.st.DB, size, log)
 }
 
 // writeAhead completes a batch of a checkpoint, which has some changes of the ledger or nil.

@@ -45,6 +45,10 @@ type Disk struct {
 	// SplitRowsFrom is the size in bytes from which the record of a suspended run is stored in parts; 0 for 1 KiB. The short
 	// runs of a simulation need a lower one.
 	SplitRowsFrom int
+
+	// LargeValuesFrom is the size in bytes from which each result is compressed, and the record of a run is in the value log of
+	// the store; 0 for the usual rules. The short values of a simulation need a low one.
+	LargeValuesFrom int
 }
 
 // alone is a journal on this host alone.

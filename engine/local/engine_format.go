@@ -19,6 +19,8 @@ const (
 	OldestFormat = record.OldestKept
 	// completeFormat is the oldest format in which this build does without nothing. Only options need the later formats.
 	completeFormat = int(record.OpEditions)
+	// valueLogFormat is the oldest format whose builds read the value log of the store.
+	valueLogFormat = int(record.OpCompressed)
 )
 
 // formatOfEpoch returns the format that the record of the next epoch states. mu is held.

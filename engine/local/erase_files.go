@@ -87,13 +87,13 @@ func (e *Engine) endCycle(of engine.Position) error {
 	return err
 }
 
-// compactStore rewrites the tables of the store without deleted values, and removes the earlier states, which
-// share the old tables. The next checkpoint makes a new earlier state.
+// compactStore rewrites the files of the store without deleted values, and removes the earlier states, which
+// share the old files. The next checkpoint makes a new earlier state.
 func (e *Engine) compactStore() error {
 	if e.st.DB.Metrics().Snapshots.Count > 0 {
 		return errors.New("a backup is reading the store")
 	}
-	if err := e.st.DB.Compact(e.lease.patience, []byte{0}, []byte{0xff}, false); err != nil {
+	if err := e.st.Purge(e.lease.patience, e.set.erasePause()); err != nil {
 		return err
 	}
 	defer e.saver.exclude()()

@@ -70,7 +70,8 @@ func (j watched) Append(parts ...[]byte) (queue.Index, error) {
 func TestLargeValuesAreCopiedOnce(t *testing.T) {
 	w := newWorld(t, "durability=process")
 	s, _ := w.join("c", "A")
-	large, own, waits := bytes.Repeat([]byte("1"), flow.CopiedPerHold), 0, 0
+	large, own, waits := make([]byte, flow.CopiedPerHold), 0, 0
+	rand.NewChaCha8([32]byte{}).Read(large) // the journal would get the compressed form of any other result
 	w.e.mu.Lock()
 	w.e.log = watched{roomy{w.e.log, func() { waits++ }}, func(parts [][]byte) {
 		if slices.ContainsFunc(parts, func(p []byte) bool { return len(p) > 0 && &p[0] == &large[0] }) {

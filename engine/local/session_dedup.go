@@ -47,6 +47,7 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 		}
 	}
 	ef.EncodeWrites(by.ID)
+	s.e.compressResults(w, by, ef.Progress)
 	looked := map[engine.ID]*found{}
 	for outdated := 0; ; w.Reset() {
 		var d *flow.Draft
@@ -54,7 +55,7 @@ func (s *session) record(by engine.Attempt, ef *flow.Effects, o *engine.Outcome)
 			d = flow.NewDraft(ef)
 		}
 		if d == nil {
-			s.e.awaitRoom(ef.ValueBytes(o))
+			s.e.awaitRoom(ef.ValueBytes(o) - w.CompressedBytes())
 		}
 		at, missing, err := s.tryRecord(by, *ef, o, w, looked, d)
 		if c, corrects := errors.AsType[*correction](err); corrects {

@@ -151,14 +151,10 @@ func (e *Engine) lastRow(id engine.ID) (*flow.Pending, error) {
 
 // forgetDelegates removes the failed delegates that have ended in a method of an actor. mu is not held.
 func (e *Engine) forgetDelegates(ctx context.Context, a engine.Actor) error {
-	for row, err := range e.ledger.EndedRows(ctx) {
-		var p *flow.Pending
-		if err == nil {
-			p, err = flow.DecodeStored(row)
-		}
-		if err == nil && p.Request.Actor == a && !p.Request.IsRun() {
+	for ended, err := range e.ledger.EndedRuns(ctx) {
+		if err == nil && ended.Request.Actor == a && !ended.Request.IsRun() {
 			x := &ledger.Changes{}
-			x.RemoveEndedRun(p.Request.ID)
+			x.RemoveEndedRun(ended.ID)
 			err = sweeper{operator{e: e}}.book(x)
 		}
 		if err != nil {

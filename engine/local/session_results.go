@@ -27,6 +27,7 @@ func (s *session) finishInOneRecord(by engine.Attempt, made *engine.Effects, res
 	}
 	ef, w := new(e.effectsOf(by, made)), s.encoder(by)
 	defer w.Free()
+	e.compressResults(w, by, results)
 	e.awaitRoom(ef.ValueBytes(o))
 	e.mu.lockFor(ef, o)
 	defer e.mu.Unlock()

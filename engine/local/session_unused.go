@@ -26,7 +26,7 @@ func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Endin
 	}
 	e.flagEvents(w, p, x, by.Attempt)
 	e.settleRequests(p, x, by)
-	e.restate(p)
+	e.restate(p, x)
 	w.Patch(p.Asked, x.Flags)
 }
 

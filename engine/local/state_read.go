@@ -1,7 +1,6 @@
 package local
 
 import (
-	"bytes"
 	"errors"
 	"math"
 	"slices"
@@ -239,7 +238,11 @@ func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engin
 			cells, changed = append(cells, changed[0]), changed[1:]
 			continue
 		}
-		cells = append(cells, g.cell(w.name, bytes.Clone(w.it.Value())))
+		value, err := store.Value(w.it)
+		if err != nil {
+			return nil, err
+		}
+		cells = append(cells, g.cell(w.name, value))
 		w.next()
 	}
 	return append(cells, changed[:min(len(changed), limit-len(cells))]...), nil

@@ -221,7 +221,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func newEarlier(s *settings) *store.Earlier { return store.FindEarlierStates(s.disk.Files, s.dir) }
 
-// VerifyState checks every block of the tables of the state in a data directory, also while its engine
+// VerifyState checks every block of the tables and blob files of the state in a data directory, also while its engine
 // runs. It returns the number of bytes that it has checked.
 func VerifyState(ctx context.Context, dir string) (int64, error) {
 	return store.VerifyTables(ctx, filepath.Join(dir, "state"), time.Minute)
@@ -233,7 +233,7 @@ func (e *Engine) warnOfDamage(i pebble.DataCorruptionInfo) {
 	e.again.Warn("file " + i.Path + " of the saved state is damaged: " + store.DamageAdvice)
 }
 
-// VerifyShelf checks the checksums of the tables of the store on a shelf. A keeper may run meanwhile. If ctx ends,
+// VerifyShelf checks the checksums of the files of the store on a shelf. A keeper may run meanwhile. If ctx ends,
 // the error is its cause.
 func VerifyShelf(ctx context.Context, s shelf.Shelf, files []shelf.File) error {
 	return store.VerifyShelf(ctx, s, files)

@@ -2,6 +2,7 @@ package local
 
 import (
 	"cmp"
+	"math"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -75,8 +76,12 @@ func (e *Engine) takeIn(p *flow.Pending) (_ *flow.Pending, err error) {
 
 // restate records the whole row of a long run before the outcome of its step, since operators read the input and the steps
 // of an ended run from the journal. The outcome does not depend on that record. mu is held.
-func (e *Engine) restate(p *flow.Pending) {
-	x := p.RestatingOp()
+func (e *Engine) restate(p *flow.Pending, end *record.Ending) {
+	limit := math.MaxInt // an older release would take an omitted result for an empty one
+	if e.mayWrite(record.OpCompressed) {
+		limit = views.LongestCopiedResult(end, e.set.history)
+	}
+	x := p.RestatingOp(limit)
 	if x == nil {
 		return
 	}

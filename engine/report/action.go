@@ -80,7 +80,7 @@ func (s *Step) acted(e *engine.Event, d *Detail) {
 	a.Status, a.Ended, a.Ran, a.Next, a.Doubt = engine.StatusDone, e.Time, e.Ran, e.Due, d.Doubt
 	if e.Failure == nil {
 		if a.Value = Short(d.Value); a.Value == nil {
-			a.Size = len(d.Value)
+			a.Size = max(len(d.Value), d.Omitted)
 		}
 		return
 	}

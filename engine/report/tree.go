@@ -28,6 +28,7 @@ type Detail struct {
 	Key      engine.ID // of an action; of an undo, the action or call that it takes back
 	Reminder string    // of a firing
 	Value    json.RawMessage
+	Omitted  int // is the size of a value that the history lacks
 	Doubt    bool
 }
 

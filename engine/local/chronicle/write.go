@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"hash/fnv"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/fxamacker/cbor/v2"
@@ -128,6 +129,9 @@ func (w *Writer) add(at queue.Index, record []byte) {
 func (w *Writer) endBlock() {
 	b := w.block
 	b.Offset, b.Filter = int64(len(w.content)), FilterOf(w.keys)
+	if len(w.content)+len(w.records) > cap(w.content) { // append would add only a quarter, and so copy each byte five times
+		w.content = slices.Grow(w.content, len(w.content)+len(w.records))
+	}
 	w.content = w.packer.EncodeAll(w.records, w.content)
 	b.End = int64(len(w.content))
 	clear(w.keys)

@@ -133,6 +133,7 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 		Journal: d.journalFS(), Files: roomy{d.files},
 		Buffer: bufferBytes, Cache: cacheBytes, Ballast: ballastBytes,
 		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay, Misses: d.misses, SplitRowsFrom: splitRowsFrom,
+		LargeValuesFrom: largeValuesFrom,
 	}, u, o)
 	if err != nil {
 		return nil, err
@@ -143,6 +144,9 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 
 // splitRowsFrom stores a run in parts from about its second step on.
 const splitRowsFrom = 160
+
+// largeValuesFrom compresses each result that is longer than a short number, and puts the records of all runs into the value log.
+const largeValuesFrom = 4
 
 // DelaySweeps sets local.Disk.SweepDelay for the engine that is opened next.
 func (d *Disk) DelaySweeps(by time.Duration) {

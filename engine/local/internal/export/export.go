@@ -55,7 +55,7 @@ func At(last queue.Index, snap *pebble.Snapshot, tail func(from queue.Index) vie
 			err = errors.Join(err, snap.Close())
 		}
 	}()
-	if _, err := store.RestoreFlow(m.f, snap); err != nil {
+	if _, err := store.RestoreFlow(m.f, snap, &store.RowFields{}); err != nil {
 		return nil, err
 	}
 	from := queue.Index(m.f.Last)
@@ -157,11 +157,6 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // state copies the stored state of all actors.
 func (x *exporter) state(snap *pebble.Snapshot) {
-	it, err := snap.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.State}, UpperBound: []byte{keys.State + 1}})
-	if err != nil {
-		x.err = errors.Join(x.err, store.ReadFailed(err))
-		return
-	}
 	var actor engine.Actor
 	var ws []engine.Write
 	size := 0
@@ -170,8 +165,11 @@ func (x *exporter) state(snap *pebble.Snapshot) {
 		x.next()
 		ws, size = ws[:0], 0
 	}
-	for ok := it.First(); ok && x.err == nil; ok = it.Next() {
-		a, key, whole := keys.CutState(it.Key())
+	for e, err := range store.StateEntries(snap) {
+		if x.err = errors.Join(x.err, err); x.err != nil {
+			break
+		}
+		a, key, whole := keys.CutState(e.Key)
 		if !whole {
 			x.err = store.ReadFailed(record.ErrBad)
 			break
@@ -183,14 +181,13 @@ func (x *exporter) state(snap *pebble.Snapshot) {
 			flush()
 			actor = a
 		}
-		ws = append(ws, engine.Write{Op: engine.Put, Key: key, Value: append([]byte{}, it.Value()...)})
-		size += len(it.Key()) + len(it.Value())
-		if size >= mostWrites || crc32.Checksum(it.Key(), castagnoli)&cutMask == 0 {
+		ws = append(ws, engine.Write{Op: engine.Put, Key: key, Value: e.Value})
+		size += len(e.Key) + len(e.Value)
+		if size >= mostWrites || crc32.Checksum(e.Key, castagnoli)&cutMask == 0 {
 			flush()
 		}
 	}
 	flush()
-	x.err = errors.Join(x.err, store.ReadFailed(it.Error()), it.Close())
 }
 
 // changes copies the changes that the store does not have yet.

@@ -80,15 +80,7 @@ func (p *Pending) WriteLoaded(w *record.Encoder) {
 	w.Progress(record.OpLoaded, x)
 }
 
-// RestatingOp returns an op loaded with the whole row of p, or nil if the journal has the row since p.Asked.
-func (p *Pending) RestatingOp() *record.ProgressOp {
-	if p.savedParts() == nil {
-		return nil
-	}
-	return &record.ProgressOp{Invocation: p.Request.ID, Body: new(p.Taken()).Encode(), Workflow: record.Restates}
-}
-
-// restate applies that op. p may be nil.
+// restate applies the result of RestatingOp. p may be nil.
 func (f *Flow) restate(p *Pending, at engine.Position) {
 	if p != nil {
 		f.Rows.touch(p)

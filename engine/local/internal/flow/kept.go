@@ -19,6 +19,9 @@ type Kept struct {
 	kind    keptKind
 	when    int64 // engine.Made.When, in Unix nanoseconds
 
+	// compressed is the stored form of the value, or nil.
+	compressed *record.Compressed
+
 	// envelope is ledger.Offer.Envelope of the answer to a question of a run; else empty. See events.go.
 	envelope string
 
@@ -43,6 +46,7 @@ type Kept struct {
 	// The remaining fields only serve the timeline of a run.
 
 	failedTries uint32 // of an action, before the try that has the outcome
+	omitted     uint32 // is the size of a value that the outcome lacks: see omitted.go
 	recordedAt  int64  // in Unix nanoseconds. A row has it only for a sleep, since the trail has the ends of actions
 }
 
@@ -324,7 +328,10 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Uint(63, uint64(k.unreplied))
 	w.Flag(64, k.isNotDone())
 	w.Uint(100, uint64(k.keyLife))
-	w.OutcomeBody(k.Outcome)
+	w.Uint(record.FieldOmitted, uint64(k.omitted))
+	if !k.succeeded() || !w.WriteCompressed(k.compressed, k.Outcome.Value) {
+		w.OutcomeBody(k.Outcome)
+	}
 	w.Shut(at)
 }
 
@@ -377,8 +384,12 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.doubt = false
 		case 100:
 			k.keyLife = time.Duration(d.Num)
+		case record.FieldOmitted:
+			k.omitted = uint32(d.Num)
 		case 6:
 			o.Value = d.Bytes()
+		case record.FieldCompressed:
+			o.Value, k.compressed = d.Decompress()
 		case 7:
 			if o.Failure, err = record.DecodeFailure(d.Body, 0); err != nil {
 				return k, err

@@ -18,13 +18,14 @@ import (
 //
 //	'f' 'a'            -> the newest record of which the state has something
 //	'f' 'm'            -> where the journal goes on, epoch, counters, sessions
+//	'f' 'o' ...        -> the large fields of a request, which only package store sees
 //	'f' 'q' id (16 B)  -> a request: pending, scheduled, parked or failed
 //	'f' 'r' type id name -> a reminder
 //	'f' 'u' type id    -> an actor that is paused
 const (
 	RowAhead    = 'a'
 	RowMarker   = 'm'
-	rowRequest  = 'q'
+	RowRequest  = 'q'
 	rowReminder = 'r'
 	rowPaused   = 'u'
 )
@@ -37,7 +38,7 @@ type row struct {
 }
 
 func requestRowKey(id engine.ID) []byte {
-	k := append(make([]byte, 0, 18), keys.Flow, rowRequest)
+	k := append(make([]byte, 0, 18), keys.Flow, RowRequest)
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(k, id.Hi), id.Lo)
 }
 
@@ -163,12 +164,7 @@ func (p *Pending) Taken() Taken {
 
 // Encode is the request with all that is known of it.
 func (p *Taken) Encode() []byte {
-	size := 128 + len(p.Request.Payload)
-	if s := p.savedParts(); s != nil {
-		size += len(s.row) + len(s.row)/8
-	}
 	w := record.NewValue()
-	w.Buf = slices.Grow(w.Buf, size)
 	at := w.Open(1)
 	w.RequestBody(p.Request, engine.ID{}, false)
 	if !p.called {

@@ -116,7 +116,7 @@ func (f *Flow) Restore(rows iter.Seq2[[]byte, []byte]) error {
 	var saved []*SavedRequest
 	for key, value := range rows {
 		switch key[1] {
-		case rowRequest:
+		case RowRequest:
 			s := &SavedRequest{}
 			row, err := f.withParts(value)
 			if err == nil {

@@ -191,7 +191,7 @@ func (t *TimedStep) addEnd(s *Step, k *Kept, mayGoOn func() bool) {
 	switch b := k.failing; {
 	case k.Outcome != nil:
 		t.End(k.Outcome)
-		t.Doubt, t.failure = k.mayHaveHappened(), k.Outcome.Failure
+		t.Doubt, t.failure, t.Size = k.mayHaveHappened(), k.Outcome.Failure, int(k.omitted)
 	case s.End != nil && s.End.How == replay.Failed:
 		t.End(&engine.Outcome{Failure: s.End.Failure})
 		t.failure = s.End.Failure

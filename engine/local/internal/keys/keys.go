@@ -17,13 +17,15 @@ import (
 //	's' type id 'm' cell entry   -> value    an entry of a map
 //	'f' ...                      -> rows of the flow, see internal/flow/rows.go of the engine
 //	'r' ...                      -> the index of the ended runs, see internal/runindex of the engine
+//	'v' ...                      -> the value log, see internal/store/valuelog.go of the engine
 //	'x' ...                      -> rows of indexes, see internal/store/index_rows.go of the engine
 const (
-	State = 's'
-	Flow  = 'f'
-	Runs  = 'r'
-	Flat  = 'f'
-	Map   = 'm'
+	State  = 's'
+	Flow   = 'f'
+	Runs   = 'r'
+	Values = 'v'
+	Flat   = 'f'
+	Map    = 'm'
 )
 
 // AppendPart appends an escaped part and its end.

@@ -191,7 +191,7 @@ func (r Reader) EndedRow(id engine.ID) ([]byte, error) {
 	return r.state.Lookup(mapEndedRows, idKey(id))
 }
 
-// EndedRows yields all rows that KeepRow has stored.
-func (r Reader) EndedRows(ctx context.Context) iter.Seq2[[]byte, error] {
-	return each(ctx, r, mapEndedRows, "", "", smallPage, func(c engine.Cell) ([]byte, error) { return c.Value, nil })
+// EndedRuns yields all entries that Keep has stored.
+func (r Reader) EndedRuns(ctx context.Context) iter.Seq2[*EndedRun, error] {
+	return each(ctx, r, mapEndedRuns, "", "", smallPage, func(c engine.Cell) (*EndedRun, error) { return decodeEndedRun(firstID(c.Entry), c.Value) })
 }

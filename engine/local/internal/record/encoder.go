@@ -1,7 +1,6 @@
 package record
 
 import (
-	"bytes"
 	"encoding/binary"
 	"sync"
 	"time"
@@ -27,6 +26,8 @@ type Encoder struct {
 	inserts []insert // those values, in order
 	pieces  [][]byte // the result of Parts
 
+	compressed []*Compressed // see Compress
+
 	Progressed []*ProgressOp // the ops of progress, to be applied
 
 	// ParcelsTo and ParcelFrom are sets of shards, with the bit 1<<shard for each: those to which the record sends a parcel, and
@@ -51,23 +52,26 @@ func NewEncoder() *Encoder {
 func (w *Encoder) Free() {
 	if cap(w.Buf) <= 64<<10 {
 		w.Reset()
+		w.compressed = nil
 		encoders.Put(w)
 	}
 }
 
-var values = sync.Pool{New: func() any { return &Encoder{Buf: make([]byte, 0, 512)} }}
+var values = sync.Pool{New: func() any { return &Encoder{Buf: make([]byte, 0, 512), refers: true} }}
 
 // NewValue returns an encoder for an entry of the store. The caller must call Value.
 func NewValue() *Encoder { return values.Get().(*Encoder) }
 
-// Value returns the bytes of an encoder from NewValue, without spare room unless they are many, and gives the encoder back.
+// Value returns the bytes of an encoder from NewValue, and gives the encoder back.
 func (w *Encoder) Value() []byte {
-	if cap(w.Buf) > 64<<10 {
-		return w.Buf
+	value := w.Whole()
+	if value == nil { // nil would remove the entry
+		value = []byte{}
 	}
-	value := bytes.Clone(w.Buf)
-	w.Reset()
-	values.Put(w)
+	if cap(w.Buf) <= 64<<10 {
+		w.Reset()
+		values.Put(w)
+	}
 	return value
 }
 

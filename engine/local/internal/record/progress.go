@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -16,6 +17,8 @@ type ProgressOp struct {
 	ID         engine.ID // of the action or question
 	Name       string
 	Out        engine.Outcome
+	Compressed *Compressed // is the stored form of Out.Value, or nil
+	Omitted    int         // is the size of a value that the history lacks: see WithoutValue
 	When, Due  time.Time
 	Ran        time.Duration
 	Body       []byte // of undo: the request; ask: the example; reply: see ledger.Offer.Envelope; loaded: the row
@@ -52,6 +55,10 @@ func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
 	if x.AtMostOnce {
 		w.GuardAtMostOnce()
 	}
+	if c := w.compressedFormOf(x.Out.Value); c != nil && op == OpResult {
+		x.Compressed = c
+		w.Shut(w.Open(OpCompressed))
+	}
 	at := w.Open(op)
 	w.ProgressBody(x)
 	w.Shut(at)
@@ -61,7 +68,9 @@ func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
 func (w *Encoder) ProgressBody(x *ProgressOp) {
 	w.Buf = putID(putID(w.Buf, 1, x.Invocation), 3, x.ID)
 	w.Str(5, x.Name)
-	w.Bytes(6, x.Out.Value)
+	if !w.WriteCompressed(x.Compressed, x.Out.Value) {
+		w.Bytes(6, x.Out.Value)
+	}
 	w.Failure(7, x.Out.Failure)
 	w.Time(8, x.When)
 	w.Time(9, x.Due)
@@ -78,10 +87,18 @@ func (w *Encoder) ProgressBody(x *ProgressOp) {
 }
 
 // DecodeProgress reads an op of progress.
-func DecodeProgress(b []byte) (*ProgressOp, error) {
+func DecodeProgress(b []byte) (*ProgressOp, error) { return decodeProgress(b, true) }
+
+// DecodeBareProgress is DecodeProgress without Out.Value and Body, which may be large.
+func DecodeBareProgress(b []byte) (*ProgressOp, error) { return decodeProgress(b, false) }
+
+func decodeProgress(b []byte, withValues bool) (*ProgressOp, error) {
 	d, x := Decoder{Rest: b}, &ProgressOp{}
 	var flags resultFlags
 	for d.Next() {
+		if !withValues && (d.Field == 6 || d.Field == 11 || d.Field == FieldCompressed) {
+			continue
+		}
 		switch d.Field {
 		case 1, 2:
 			d.ID(&x.Invocation, d.Field-1)
@@ -91,6 +108,10 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 			x.Name = string(d.Body)
 		case 6:
 			x.Out.Value = d.Bytes()
+		case FieldCompressed:
+			x.Out.Value, x.Compressed = d.Decompress()
+		case FieldOmitted:
+			x.Omitted = int(d.Num)
 		case 7:
 			x.Out.Failure, d.Err = DecodeFailure(d.Body, 0)
 		case 8:
@@ -123,6 +144,34 @@ func DecodeProgress(b []byte) (*ProgressOp, error) {
 	}
 	x.Kind = flags.kind(x)
 	return x, d.Err
+}
+
+// FieldOmitted is the field of ProgressOp.Omitted. An entry of a row has it too.
+const FieldOmitted = 111
+
+// cutValue returns the parts of the body of an op result before and behind its value, and the size of that value.
+func cutValue(body []byte) (before, behind []byte, size int) {
+	for d, rest := (Decoder{Rest: body}), body; d.Next(); rest = d.Rest {
+		switch before = body[:len(body)-len(rest)]; d.Field {
+		case 6:
+			return before, d.Rest, len(d.Body)
+		case FieldCompressed:
+			return before, d.Rest, decompressedSize(d.Body)
+		}
+	}
+	return body, nil, 0
+}
+
+// ValueSize returns the size of the value in the body of an op result, without decompressing it.
+func ValueSize(body []byte) int {
+	_, _, size := cutValue(body)
+	return size
+}
+
+// WithoutValue returns a copy of the body of an op result, which has the size of the value in place of the value.
+func WithoutValue(body []byte) []byte {
+	before, behind, size := cutValue(body)
+	return PutUint(slices.Concat(before, behind), FieldOmitted, uint64(size))
 }
 
 // AskOp returns a question as it is recorded and stored.

@@ -36,7 +36,7 @@ func (s saved) narrow(prefix []byte) { s.it.SetBounds(prefix, keys.After(prefix)
 
 func (s saved) get(key []byte) ([]byte, error) {
 	if s.it.SeekPrefixGE(key) { // the prefix of a key is the whole key
-		return append([]byte{}, s.it.Value()...), nil
+		return store.Value(s.it)
 	}
 	return nil, store.ReadFailed(s.it.Error())
 }
@@ -54,7 +54,11 @@ func (s saved) Scan(cell, from, end string, limit int) (cells []engine.Cell, _ e
 		if !isInMap || end != "" && string(entry) >= end {
 			break
 		}
-		cells = append(cells, engine.Cell{Key: engine.Key{Cell: cell, Entry: string(entry), InMap: true}, Value: bytes.Clone(s.it.Value())})
+		value, err := store.Value(s.it)
+		if err != nil {
+			return nil, err
+		}
+		cells = append(cells, engine.Cell{Key: engine.Key{Cell: cell, Entry: string(entry), InMap: true}, Value: value})
 	}
 	return cells, store.ReadFailed(s.it.Error())
 }

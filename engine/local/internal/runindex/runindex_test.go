@@ -35,7 +35,7 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
-	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), DisableWAL: true})
+	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), DisableWAL: true, FormatMajorVersion: pebble.FormatValueSeparation})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,9 +103,11 @@ func (s *site) checkpoint(withIndex bool) {
 
 // save writes one batch of a checkpoint.
 func (s *site) save(changes *flow.Changes, withIndex bool) {
-	b := s.db.NewBatch()
+	whole := store.NewBatch(s.db, 0, store.ValueLog{At: s.record, From: 1})
+	defer whole.Close()
+	b := whole.Batch
 	if changes != nil {
-		s.must(store.SaveChanges(b, ledger.Actor, changes))
+		s.must(store.SaveChanges(whole, ledger.Actor, changes))
 	}
 	s.must(store.WriteAhead(b, s.record))
 	if withIndex {

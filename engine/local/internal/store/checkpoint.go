@@ -43,10 +43,10 @@ func RecordsOf(db pebble.Reader) (marker, newest engine.Position, err error) {
 }
 
 // SaveChanges puts the changes of an actor into a batch.
-func SaveChanges(b *pebble.Batch, a engine.Actor, c *flow.Changes) error {
+func SaveChanges(b *Batch, a engine.Actor, c *flow.Changes) error {
 	base := keys.AppendActor(make([]byte, 0, 128), a) // the keys of its cells are written behind it, one after the other
 	if c.Wiped {
-		if err := b.DeleteRange(base, keys.After(base), nil); err != nil {
+		if err := b.deleteRange(base, keys.After(base)); err != nil {
 			return err
 		}
 	}
@@ -77,14 +77,14 @@ func PutBytes(a engine.Actor, c *flow.Changes) (n int) {
 }
 
 // savePart puts the changes of a part, whose keys begin with prefix, into a batch. It uses the room behind prefix.
-func savePart(b *pebble.Batch, prefix []byte, m *overlay.Map) error {
+func savePart(b *Batch, prefix []byte, m *overlay.Map) error {
 	key := func(name string) []byte { return append(prefix, name...) }
 	for begin, end := range m.Voids() {
 		to := append(slices.Clip(prefix), end...)
 		if end == overlay.End {
 			to = keys.After(prefix)
 		}
-		if err := b.DeleteRange(key(begin), to, nil); err != nil {
+		if err := b.deleteRange(key(begin), to); err != nil {
 			return err
 		}
 	}
@@ -92,12 +92,15 @@ func savePart(b *pebble.Batch, prefix []byte, m *overlay.Map) error {
 		if next, _ := m.Below(name); next != name {
 			continue // in one of the stretches
 		}
-		if err := b.Delete(key(name), nil); err != nil {
+		if err := b.put(key(name), nil); err != nil {
 			return err
 		}
 	}
 	for name, value := range m.Puts("") {
-		if err := b.Set(key(name), value, nil); err != nil {
+		if value == nil {
+			value = []byte{}
+		}
+		if err := b.put(key(name), value); err != nil {
 			return err
 		}
 	}
@@ -105,32 +108,28 @@ func savePart(b *pebble.Batch, prefix []byte, m *overlay.Map) error {
 }
 
 // SaveRows puts the rows of the flow into a batch.
-func SaveRows(b *pebble.Batch, s *flow.Snapshot) (err error) {
+func SaveRows(b *Batch, s *flow.Snapshot, fields *RowFields) (err error) {
 	if s.ReplacesAll() {
-		err = b.DeleteRange([]byte{keys.Flow}, []byte{keys.Flow + 1}, nil)
+		*fields, err = RowFields{}, b.DeleteRange([]byte{keys.Flow}, []byte{keys.Flow + 1}, nil)
 	}
 	var pacer pace.Pacer
 	for key, value := range s.All {
 		pacer.Step()
-		if value == nil {
-			err = errors.Join(err, b.Delete(key, nil))
-		} else {
-			err = errors.Join(err, b.Set(key, value, nil))
-		}
+		err = errors.Join(err, fields.put(b, key, value))
 	}
 	return err
 }
 
 // RestoreFlow reads the rows of the newest checkpoint into the empty flow. It reports
-// whether there is one. The flow keeps r for its replay.
-func RestoreFlow(f *flow.Flow, r pebble.Reader) (found bool, err error) {
+// whether there is one. The flow keeps r for its replay. It fills the empty fields for the next SaveRows.
+func RestoreFlow(f *flow.Flow, r pebble.Reader, fields *RowFields) (found bool, err error) {
 	f.Parts.Saved = func(from, end string) ([][]byte, error) { return readParts(r, from, end) }
 	v, err := get(r, []byte{keys.Flow, flow.RowMarker}, false)
 	if v == nil {
 		return false, err
 	}
 	if err = f.DecodeMarker(v); err == nil {
-		err = restoreRows(f, r)
+		err = restoreRows(f, r, fields)
 	}
 	if err != nil {
 		return false, fmt.Errorf("read checkpoint: %w", err)
@@ -138,16 +137,21 @@ func RestoreFlow(f *flow.Flow, r pebble.Reader) (found bool, err error) {
 	return true, nil
 }
 
-func restoreRows(f *flow.Flow, r pebble.Reader) (err error) {
+func restoreRows(f *flow.Flow, r pebble.Reader, fields *RowFields) (err error) {
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.Flow, flow.RowMarker + 1}, UpperBound: []byte{keys.Flow + 1}})
 	if err != nil {
 		return ReadFailed(err)
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
+	joiner := rowJoiner{fields, map[string][]byte{}}
+	var unjoined error
 	err = f.Restore(func(yield func(key, value []byte) bool) {
-		for ok := it.First(); ok && yield(it.Key(), it.Value()); {
-			ok = it.Next()
+		for ok := it.First(); ok && unjoined == nil; ok = it.Next() {
+			var row []byte
+			if row, unjoined = joiner.take(it.Key(), it.Value()); row != nil && unjoined == nil && !yield(it.Key(), row) {
+				return
+			}
 		}
 	})
-	return cmp.Or(err, ReadFailed(it.Error()))
+	return cmp.Or(ReadFailed(it.Error()), unjoined, err)
 }

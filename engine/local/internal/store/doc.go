@@ -2,7 +2,7 @@
 // indexes. It is a Pebble database whose own log is switched off, since the engine's journal is its log.
 //
 // The first byte of a key says what it is. Package keys has the keys of state, internal/flow/rows.go those of the flow,
-// and index_rows.go those of the indexes. Package runindex has the index of the ended runs.
+// and index_rows.go those of the indexes. Package runindex has the index of the ended runs, and valuelog.go the large values of runs.
 //
 // # Invariants
 //
@@ -12,6 +12,7 @@
 //	   recognises a journal that does not fit.
 //	S4 The indexes wait for no commit. Their head has the checksum of their newest record, and they are built again
 //	   if the journal has lost that record.
+//	S5 The value log has exactly the values to which an entry points. One [Batch] changes both.
 //
 // The engine decides when to write (engine/local/checkpoint.go), and lays the newer changes over what it reads here.
 package store

@@ -1,6 +1,8 @@
 package store
 
 import (
+	"cmp"
+
 	"github.com/cockroachdb/pebble/v2"
 )
 
@@ -20,10 +22,10 @@ func get(r pebble.Reader, key []byte, lastLevel bool) (value []byte, err error) 
 		return nil, ReadFailed(err)
 	}
 	if it.SeekPrefixGE(key) { // the prefix of a key is the whole key
-		value = append([]byte{}, it.Value()...)
+		value, err = Value(it)
 	}
-	if err := it.Close(); err != nil {
-		return nil, ReadFailed(err)
+	if err := cmp.Or(ReadFailed(it.Close()), err); err != nil {
+		return nil, err
 	}
 	return value, nil
 }

@@ -1,7 +1,7 @@
 package store
 
 import (
-	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -17,8 +17,10 @@ func readParts(r pebble.Reader, from, end string) (parts [][]byte, _ error) {
 	if err != nil {
 		return nil, ReadFailed(err)
 	}
-	for ok := it.First(); ok; ok = it.Next() {
-		parts = append(parts, bytes.Clone(it.Value()))
+	for ok := it.First(); ok && err == nil; ok = it.Next() {
+		var part []byte
+		part, err = Value(it)
+		parts = append(parts, part)
 	}
-	return parts, ReadFailed(it.Close())
+	return parts, cmp.Or(ReadFailed(it.Close()), err)
 }

@@ -20,15 +20,19 @@ type Store struct {
 	// Distant says that a read is a round trip, so that the filters of all keys are worth their room in the cache. On a
 	// local disk a block costs less than a filter that the cache has dropped.
 	Distant bool
+
+	Fields RowFields
+	blobs  blobPolicy
 }
 
 // Open opens the store in the directory of a guard.
-func Open(g *storefs.Guard, o *pebble.Options) (*Store, error) {
-	db, err := g.Open(o)
-	if err != nil {
+func Open(g *storefs.Guard, o *pebble.Options) (_ *Store, err error) {
+	s := &Store{Guard: g, Empty: true, FlushWait: 2 * time.Minute}
+	s.blobs.configure(o)
+	if s.DB, err = g.Open(o); err != nil {
 		return nil, fmt.Errorf("open state: %w", err)
 	}
-	return &Store{Guard: g, DB: db, Empty: true, FlushWait: 2 * time.Minute}, nil
+	return s, nil
 }
 
 // failedCloseWait bounds the closing of a store that has failed: its own helpers may

@@ -13,19 +13,30 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/objstorage"
 	"github.com/cockroachdb/pebble/v2/sstable"
+	"github.com/cockroachdb/pebble/v2/sstable/blob"
+	"github.com/cockroachdb/pebble/v2/sstable/block"
+	"github.com/cockroachdb/pebble/v2/sstable/colblk"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/pawl-go/pawl/engine/shelf"
 )
 
-const (
-	tableExt = ".sst"
-	tableEnd = "\xf0\x9f\xaa\xb3\xf0\x9f\xaa\xb3" // the magic number of a table of the store
+// DamageAdvice says what to do about a damaged file of a store on a shelf.
+const DamageAdvice = "the actors in its damaged part cannot run; put back the file from a replica or a backup of the servers, or fill an empty engine with pawl restore"
 
-	DamageAdvice = "the actors in its damaged part cannot run; put back the file from a replica or a backup of the servers, or fill an empty engine with pawl restore"
-)
+// fileKind is a kind of file of the store that has checksums.
+type fileKind struct {
+	end string // the magic number with which a complete file ends
+	// check checks the checksums of all blocks of a file, and closes it. Opened is false if its end cannot be read.
+	check func(context.Context, objstorage.Readable) (opened bool, err error)
+}
 
-// checkTable checks the checksums of all blocks of a table, and closes it. Opened is false if its end cannot be read.
+// fileKinds has these kinds by their extensions.
+var fileKinds = map[string]fileKind{
+	".sst":  {"\xf0\x9f\xaa\xb3\xf0\x9f\xaa\xb3", checkTable},
+	".blob": {"\xf0\x9f\xaa\xb3\xf0\x9f\xa6\x80", checkBlobFile},
+}
+
 func checkTable(ctx context.Context, table objstorage.Readable) (opened bool, err error) {
 	o := new(pebble.Options)
 	o.EnsureDefaults()
@@ -36,14 +47,41 @@ func checkTable(ctx context.Context, table objstorage.Readable) (opened bool, er
 	return true, errors.Join(r.ValidateBlockChecksums(), r.Close())
 }
 
-// VerifyTables skips a table that has no end yet, if it was written to within the time unfinished.
+// The index block of a blob file has a header, and a column with the offset of each block and the end of the last block.
+const blobIndexHeader, blobOffsetsColumn = 4, 1
+
+// checkBlobFile reads the index itself, since Pebble offers only a hexadecimal dump of all blocks.
+func checkBlobFile(ctx context.Context, file objstorage.Readable) (opened bool, err error) {
+	r, err := blob.NewFileReader(ctx, file, blob.FileReaderOptions{})
+	if err != nil {
+		return false, errors.Join(err, file.Close())
+	}
+	defer func() { err = errors.Join(err, r.Close()) }()
+	index, err := r.ReadIndexBlock(ctx, block.NoReadEnv, nil)
+	if err != nil {
+		return true, err
+	}
+	defer index.Release()
+	columns := colblk.DecodeBlock(index.BlockData(), blobIndexHeader)
+	offsets := colblk.DecodeColumn(&columns, blobOffsetsColumn, columns.Rows()+1, colblk.DataTypeUint, colblk.DecodeUnsafeUints)
+	for i := range columns.Rows() {
+		values, err := r.ReadValueBlock(ctx, block.NoReadEnv, nil, block.Handle{Offset: offsets.At(i), Length: offsets.At(i+1) - offsets.At(i) - block.TrailerLen})
+		if err != nil {
+			return true, err
+		}
+		values.Release()
+	}
+	return true, nil
+}
+
+// VerifyTables checks the tables and the blob files in a directory. It skips a file that has no end yet, if it was written to within the time unfinished.
 func VerifyTables(ctx context.Context, dir string, unfinished time.Duration) (bytes int64, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return 0, err
 	}
 	for _, entry := range entries {
-		if filepath.Ext(entry.Name()) != tableExt {
+		if _, hasChecksums := fileKinds[filepath.Ext(entry.Name())]; !hasChecksums {
 			continue
 		}
 		if ctx.Err() != nil {
@@ -72,31 +110,32 @@ func verifyFile(ctx context.Context, path string, unfinished time.Duration) (int
 	if err != nil {
 		return 0, errors.Join(err, f.Close())
 	}
-	opened, err := checkTable(ctx, table)
+	opened, err := fileKinds[filepath.Ext(path)].check(ctx, table)
 	if !opened && unfinished > 0 && time.Since(info.ModTime()) < unfinished {
 		return 0, nil
 	}
 	return info.Size(), err
 }
 
-// VerifyShelf checks the checksums of the tables of the store on a shelf. A keeper may run meanwhile. If ctx ends,
+// VerifyShelf checks the checksums of the files of the store on a shelf. A keeper may run meanwhile. If ctx ends,
 // the error is its cause.
 func VerifyShelf(ctx context.Context, s shelf.Shelf, files []shelf.File) error {
 	for _, f := range files {
-		if filepath.Ext(f.Name) != tableExt {
+		kind, hasChecksums := fileKinds[filepath.Ext(f.Name)]
+		if !hasChecksums {
 			continue
 		}
 		content, err := readWhole(ctx, s, f)
 		if err != nil {
 			return errors.Join(context.Cause(ctx), err)
 		}
-		// A table gets its last bytes when it is complete. One that lacks them is being written or was deleted.
-		if int64(len(content)) < f.Size || !bytes.HasSuffix(content, []byte(tableEnd)) {
+		// A file gets its last bytes when it is complete. One that lacks them is being written or was deleted.
+		if int64(len(content)) < f.Size || !bytes.HasSuffix(content, []byte(kind.end)) {
 			continue
 		}
 		table, err := sstable.NewSimpleReadable(vfs.NewMemFile(content))
 		if err == nil {
-			_, err = checkTable(context.WithoutCancel(ctx), table)
+			_, err = kind.check(context.WithoutCancel(ctx), table)
 		}
 		if err != nil {
 			return fmt.Errorf("file %s of the saved state (id %s) is damaged: %s (%w)", f.Name, f.ID, DamageAdvice, err)

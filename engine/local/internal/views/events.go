@@ -392,7 +392,7 @@ var workflowEvents = map[record.WorkflowKind]engine.EventKind{
 
 // progress makes the event of an op.
 func (t *Teller) progress(op protowire.Number, b []byte) error {
-	x, err := record.DecodeProgress(b)
+	x, err := record.DecodeBareProgress(b)
 	kind := map[protowire.Number]engine.EventKind{record.OpResult: engine.EventAction, record.OpAsk: engine.EventAsk, record.OpReply: engine.EventAnswer, record.OpStop: engine.EventStop}[op]
 	if op == record.OpWorkflow && err == nil {
 		kind = workflowEvents[x.Workflow]

@@ -16,7 +16,7 @@ import (
 )
 
 // Before a file of the journal (a cycle) is deleted, its ops about invocations are copied into the history (package chronicle),
-// without the values of cells. The ops keep their positions, so the same code reads the journal and the history (records.go). The history
+// without the values of cells and the long results of actions. The ops keep their positions, so the same code reads the journal and the history (records.go). The history
 // has ops, and not one row for each invocation, since a row would show only the last step. Only operators read the history.
 
 // Each block of the history has a filter of keys, so that a search skips most blocks. A block has the key of each id in its ops.
@@ -36,9 +36,11 @@ func pastNames(typ, id, method string) [3]chronicle.Key {
 // pastLookups bounds the reads in earlier cycles that find the names of the invocations which end in one cycle.
 const pastLookups = 500
 
-// ExcerptOf reads a cycle of the journal, and returns the part that belongs into the history. It calls rest before each record.
-func (v *Views) ExcerptOf(c queue.CycleInfo, rest func()) (*chronicle.Writer, error) {
+// ExcerptOf reads a cycle of the journal, and returns the part that belongs into the history. The history keeps that part
+// for the time age. It calls rest before each record.
+func (v *Views) ExcerptOf(c queue.CycleInfo, age time.Duration, rest func()) (*chronicle.Writer, error) {
 	x := &excerpt{v: v, Writer: chronicle.NewWriter(c.Number, c.Created, c.Ended), steps: map[engine.ID]pastStep{}}
+	x.results = pastResults{src: v.src, age: age, stored: map[engine.ID]time.Time{}}
 	t := v.src.NewTailer(c.First)
 	defer t.Close()
 	for {
@@ -62,6 +64,7 @@ type excerpt struct {
 	v       *Views
 	kept    record.Encoder // the ops of the present record
 	steps   map[engine.ID]pastStep
+	results pastResults
 	lookups int
 	names   record.Names
 	pace    pace.Pacer
@@ -92,6 +95,9 @@ func (x *excerpt) record(at queue.Index, b []byte) error {
 			storyKeys(d.Field, d.Body, func(k chronicle.Key) { x.Mark(k) })
 		case d.Field != record.OpSession || x.kept.Empty(): // the op session ends a record, and has the time of its other ops
 			continue
+		}
+		if d.Field == record.OpResult {
+			d.Body = x.results.shorten(d.Body)
 		}
 		x.kept.Bytes(d.Field, d.Body)
 	}

@@ -29,7 +29,7 @@ func (v *Views) readTree(ctx context.Context, root recordedStep, story bool) (*r
 	r.Lock()
 	defer r.Unlock()
 	if from := cmp.Or(root.at, engine.Position(v.src.First())); r.reader == nil || r.from != from {
-		t := &treeReader{Tree: report.NewTree(root.ID, story), told: makeTeller(v, &engine.EventFilter{})}
+		t := &treeReader{Tree: report.NewTree(root.ID, story), told: makeTeller(v, &engine.EventFilter{}), results: storedResults{src: v.src}}
 		if root.Step > 1 || root.loaded || root.at != from {
 			t.Seed(root.Request, root.at)
 		}
@@ -43,7 +43,7 @@ func (v *Views) readTree(ctx context.Context, root recordedStep, story bool) (*r
 	for errors.Is(err, errJournalMoved) {
 		err = v.readOpen(ctx, r, t)
 	}
-	if err != nil {
+	if t.results.run = nil; err != nil { // the cache of readings must not hold a large run
 		return nil, err
 	}
 	h := t.History(v.now(), func(id engine.ID) (engine.Info, bool) {

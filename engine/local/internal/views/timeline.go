@@ -39,6 +39,7 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 	row := run // has the undos
 	if in.Status == engine.StatusDone && err == nil {
 		row, err = v.src.EndedRow(id)
+		run.CompleteFrom(row)
 		run = cmp.Or(run, row)
 	}
 	t := &report.Timeline{Name: report.NameOf(in.Request), Status: in.Status, Steps: []report.RunStep{}, Partial: run == nil}
@@ -141,9 +142,9 @@ func (v *Views) present(s report.RunStep, run *engine.Info) report.RunStep {
 		s.Progress = report.Short(view.JSON(s.Progress))
 	}
 	if whole := view.JSON(s.Value); report.Short(whole) != nil {
-		s.Value = whole
+		s.Value, s.Size = whole, 0
 	} else {
-		s.Value, s.Size = nil, len(s.Value)
+		s.Value, s.Size = nil, max(s.Size, len(s.Value))
 	}
 	switch {
 	case s.Status.Over():

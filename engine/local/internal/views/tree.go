@@ -18,6 +18,7 @@ import (
 type treeReader struct {
 	*report.Tree
 	told    Teller
+	results storedResults
 	origin  *report.Name
 	changed bool // the tree has taken an op
 }
@@ -72,7 +73,10 @@ func (t *treeReader) examine(op protowire.Number, b []byte, s *senders, rest []b
 	case !t.Follows(id):
 	case op == record.OpResult, op == record.OpReply:
 		x, err := record.DecodeProgress(b)
-		return report.Detail{Key: x.ID, Value: view.JSON(x.Out.Value), Doubt: x.Kind.InDoubt()}, true, err
+		if err == nil {
+			err = t.results.complete(x)
+		}
+		return report.Detail{Key: x.ID, Value: view.JSON(x.Out.Value), Omitted: x.Omitted, Doubt: x.Kind.InDoubt()}, true, err
 	case op == record.OpUndo:
 		return d, false, t.owe(b)
 	default:

@@ -52,7 +52,7 @@ func (s *mortalShelf) Take(ctx context.Context, tenure uint64) ([]shelf.File, er
 }
 
 func (s *mortalShelf) Read(ctx context.Context, id string, off int64, n int) ([]byte, error) {
-	if s.is(id, ".sst") {
+	if s.is(id, ".sst") || s.is(id, ".blob") {
 		s.wait()
 	}
 	return s.Shelf.Read(ctx, id, off, n)
@@ -65,7 +65,7 @@ func (s *mortalShelf) Write(ctx context.Context, changes []shelf.Change) error {
 	extends := func(extension string) bool {
 		return slices.ContainsFunc(changes, func(c shelf.Change) bool { return c.Data != nil && s.is(c.ID, extension) })
 	}
-	if extends(".sst") && !extends(".log") {
+	if (extends(".sst") || extends(".blob")) && !extends(".log") {
 		s.wait()
 	}
 	if s.p.dead.Load() {
