@@ -47,7 +47,7 @@
 //	internal/views    lists, events, histories and stories, on interfaces that only read
 //	internal/agenda   the order in which the sweep does the work that is due
 //	internal/export   the records of a backup
-//	internal/store    the files of checkpoints and indexes
+//	internal/store    the files of checkpoints and indexes, and the value log
 //	internal/divide   the restore of a copy into shards
 //	internal/parcels  which records the components of a shard may learn of
 //	internal/record   the format of the journal

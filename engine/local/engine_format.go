@@ -17,7 +17,7 @@ const (
 	Format = int(record.Newest)
 	// OldestFormat is the oldest format that this build keeps. Opening older data raises them to OldestFormat.
 	OldestFormat = record.OldestKept
-	// completeFormat is the oldest format in which this build does without nothing. Only options need the later formats.
+	// completeFormat is the oldest format in which this build lacks no feature. Only options, and the compact storage of payloads, need the later formats.
 	completeFormat = int(record.OpEditions)
 	// valueLogFormat is the oldest format whose builds read the value log of the store.
 	valueLogFormat = int(record.OpCompressed)
