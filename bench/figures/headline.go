@@ -12,7 +12,7 @@ type excerpt struct {
 	table, one, many string
 }
 
-// headlines are the rows of the README's table.
+// headlines are the rows of the README's second table.
 var headlines = []excerpt{
 	{"orders with an event, after a million runs: rate against DBOS Transact for Go, both with four workers on PostgreSQL", factor, "aged", "go, clients 1 / DBOS", "go, clients 64 / DBOS"},
 	{"the same from Python", factor, "aged", "python, clients 1 / DBOS", "python, clients 64 / DBOS"},
@@ -23,7 +23,18 @@ var headlines = []excerpt{
 	{"the same on Kafka with three brokers, and Redis", calls, "kafka", "brokers 3, 1 client / actor", "brokers 3, 64 clients / counters"},
 }
 
-// headline returns the table of the README, and names its commits.
+// sustained returns the first table of the README, which repeats the table payloads.
+func (all results) sustained() string {
+	r := all["payloads"]
+	lines := []string{header("a run on PostgreSQL, from Go", "runs/s", "rate against DBOS Transact", "WAL for a byte of payload", "the same with DBOS")}
+	for _, x := range []row{{"an order: 5 results of 2 KiB, 64 clients", "order"}, {"a document: 4 results of 256 KiB, 8 clients", "document"}} {
+		ours, theirs := r.Figures[x.key+" / pawl"], r.Figures[x.key+" / dbos"]
+		lines = append(lines, line(x.label, ours.showWithRange(runRate), theirs.showWithRange(factor), ours.show(walPerByte), theirs.show(walPerByte)))
+	}
+	return strings.Join(lines, "") + "\nMedians of three runs, with their range, at commit " + r.Commit + ".\n"
+}
+
+// headline returns the second table of the README, and names its commits.
 func (all results) headline() string {
 	lines, commits := []string{header("measure", "1 client", "64 clients")}, []string(nil)
 	for _, e := range headlines {

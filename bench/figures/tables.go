@@ -42,7 +42,7 @@ const (
 )
 
 // tables are measured in this order.
-var tables = slices.Concat(peerTables, engineTables, partTables, stressTables)
+var tables = slices.Concat(payloadTables, peerTables, engineTables, partTables, stressTables)
 
 // patience returns the time after which the measurement of a table is given up, so that the others get their turn.
 func (t *table) patience() time.Duration { return time.Minute + 3*time.Duration(t.seconds)*time.Second }

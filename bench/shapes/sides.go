@@ -72,7 +72,8 @@ func (o *options) prepare(ctx context.Context, dir string) (sides []side, err er
 	if err != nil {
 		return nil, err
 	}
-	textFile, retention := filepath.Join(dir, "text"), fmt.Sprintf("?retain=%v&history=%v", o.keep/6, o.keep)
+	// The journal is deleted by whole cycles, so those must be short too.
+	textFile, retention := filepath.Join(dir, "text"), fmt.Sprintf("?cycle=8MiB&retain=%v&history=%v", o.keep/6, o.keep)
 	for name := range strings.SplitSeq(o.sides, ",") {
 		switch name {
 		case "pawl":

@@ -16,27 +16,27 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
-const charter pawl.Workflow[pawl.None, string] = "charter"
+const treaty pawl.Workflow[pawl.None, string] = "treaty"
 
-// charters has runs with a large result of an action, which they return after an event.
-type charters struct {
+// treaties has runs with a large result of an action, which they return after an event.
+type treaties struct {
 	t       *testing.T
 	started int
 }
 
-var charterText = strings.Repeat("The ship shall sail. ", 2000)
+var treatyText = strings.Repeat("The ship shall sail. ", 2000)
 
 // work ends the run that waits, starts the next run, and reads the results of all ended runs.
-func (c *charters) work(url string) {
+func (c *treaties) work(url string) {
 	t := c.t
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	defer app.Close()
 	drafted := make(chan bool, 100)
-	pawl.RegisterWorkflow(app, charter, func(ctx context.Context, _ pawl.None) (string, error) {
+	pawl.RegisterWorkflow(app, treaty, func(ctx context.Context, _ pawl.None) (string, error) {
 		text, err := pawl.Act(ctx, "draft", func(context.Context) (string, error) {
 			drafted <- true
-			return charterText, nil
+			return treatyText, nil
 		})
 		if err == nil {
 			_, err = pawl.Receive[bool](ctx, "signed", pawl.Within(time.Hour))
@@ -47,21 +47,21 @@ func (c *charters) work(url string) {
 	ctx := app.Context(t.Context())
 	for n := range c.started {
 		if n == c.started-1 {
-			succeeds(t, pawl.Offer(ctx, charter.Ref(fmt.Sprint(n)), "signed", true))
+			succeeds(t, pawl.Offer(ctx, treaty.Ref(fmt.Sprint(n)), "signed", true))
 		}
-		if text, err := charter.Start(ctx, fmt.Sprint(n), pawl.None{}).Wait(ctx); text != charterText || len(drafted) > 0 {
-			t.Fatalf("charter %d has %d bytes, and %d were drafted again: %v", n, len(text), len(drafted), err)
+		if text, err := treaty.Start(ctx, fmt.Sprint(n), pawl.None{}).Wait(ctx); text != treatyText || len(drafted) > 0 {
+			t.Fatalf("treaty %d has %d bytes, and %d were drafted again: %v", n, len(text), len(drafted), err)
 		}
 	}
-	succeeds(t, charter.Start(ctx, fmt.Sprint(c.started), pawl.None{}).Err())
-	listsRuns(t, "pawl", url, "waiting", []string{fmt.Sprint("charter/", c.started)})
+	succeeds(t, treaty.Start(ctx, fmt.Sprint(c.started), pawl.None{}).Err())
+	listsRuns(t, "pawl", url, "waiting", []string{fmt.Sprint("treaty/", c.started)})
 	c.started++
 }
 
 // Large results stay as 0.8 reads them, until the format is raised. Afterwards they are in blob files, and in backups.
 func TestRollBackOfPayloads(t *testing.T) {
 	t.Parallel()
-	dir, older, c := t.TempDir(), rig.Released(t, "cda0bb5d"), &charters{t: t}
+	dir, older, c := t.TempDir(), rig.Released(t, "cda0bb5d"), &treaties{t: t}
 	serve := func(program, data string, end func(*rig.Process), do func(url string)) (blobFiles int) {
 		server, url := serveWith(t, program, "--data", filepath.Join(dir, data))
 		do(url)

@@ -93,7 +93,7 @@ func TestErasureReachesLargeResults(t *testing.T) {
 				return pawl.None{}, err
 			})
 		})
-		for _, id := range strings.Fields("first ann bo cy di ed flo") {
+		for id := range strings.FieldsSeq("first ann bo cy di ed flo") {
 			scans[id] = make([]byte, 5000) // which no compression hides
 			rand.Read(scans[id])
 			if _, err := scanner.Start(ctx, id, pawl.None{}).Wait(ctx); err != nil {
@@ -108,7 +108,7 @@ func TestErasureReachesLargeResults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			<-time.After(time.Until(filesBy))
+			<-time.After(time.Until(filesBy)) //nolint:forbidigo // the time is virtual
 		}
 		if erased, kept := filesWith(dir, scans["ann"]), filesWith(dir, scans["bo"]); erased != "" || !strings.Contains(kept, ".blob") {
 			t.Errorf("the erased result is in %q, and the kept result in %q", erased, kept)
