@@ -11,15 +11,15 @@ async def fetch(size: int, _key: str) -> dict[str, str]:
 
 
 @pawl.workflow(checked=True, keep=KEEP)
-async def pages(steps: int, size: int) -> int:
+async def pages(shape: dict[str, int]) -> int:
     total = 0
-    for _ in range(steps):
-        total += len((await pawl.act_on("fetch", fetch, size))["text"])
+    for _ in range(shape["steps"]):
+        total += len((await pawl.act_on("fetch", fetch, shape["bytes"]))["text"])
     return total
 
 
 async def run(id: str, steps: int, size: int) -> int:
-    started = await pawl.start(pages.ref(id), steps, size)
+    started = await pawl.start(pages.ref(id), {"steps": steps, "bytes": size})
     return await started.aresult()
 
 
