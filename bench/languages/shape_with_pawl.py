@@ -5,12 +5,14 @@ import asyncio
 import pawl
 from shape import KEEP, URL, page, serve
 
+pawl.edition(3, pawl.backoff(timeout="10s"))
+
 
 async def fetch(size: int, _key: str) -> dict[str, str]:
     return page(size)
 
 
-@pawl.workflow(checked=True, keep=KEEP)
+@pawl.workflow(keep=KEEP)
 async def pages(shape: dict[str, int]) -> int:
     total = 0
     for _ in range(shape["steps"]):
