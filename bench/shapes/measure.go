@@ -21,11 +21,11 @@ type figure struct {
 	ToFirst   float64 `json:"ratio_to_first,omitempty"` // the rate, divided by that of the first period
 	P99       float64 `json:"p99_us"`
 	Slowest   float64 `json:"max_us"`
-	CPU       float64 `json:"cpu_us_per_op"` // of the worker and of PostgreSQL
-	WorkerCPU float64 `json:"cpu_us_of_worker"`
+	CPU       float64 `json:"cpu_us_per_op,omitempty"` // of the worker and of PostgreSQL
+	WorkerCPU float64 `json:"cpu_us_of_worker,omitempty"`
 	WAL       float64 `json:"ratio_of_wal,omitempty"` // bytes for each byte of payload
 	RunWAL    float64 `json:"wal_bytes,omitempty"`    // for each run
-	Size      float64 `json:"size_mib"`               // of the database or the directory
+	Size      float64 `json:"size_mib,omitempty"`     // of the database or the directory
 	Peak      float64 `json:"peak_mib,omitempty"`     // of a worker in Go, since its start
 }
 
