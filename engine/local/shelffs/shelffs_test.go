@@ -8,6 +8,8 @@ import (
 	"io"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -94,4 +96,26 @@ func TestManyFilesAreDeletedInSteps(t *testing.T) {
 	if left := must(s.Files(t.Context())); len(left) != 1 || s.mostDeleted > 3 {
 		t.Errorf("%d files are left, and one write has deleted %d", len(left), s.mostDeleted)
 	}
+}
+
+// An erasure, or the end of Keep, may remove files when the engine has nothing more to write.
+func TestRemovedFilesLeaveAnIdleShelf(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const files = 24
+		s := &watched{Shelf: memshelf.NewDisk().Open()}
+		x := must(Open(t.Context(), s, 1, 0))
+		defer x.Stop()
+		for n := range files {
+			f := must(x.Create(fmt.Sprintf("/%d.blob", n), ""))
+			must(f.Write(make([]byte, chunk)))
+			must(0, f.Sync())
+		}
+		for n := range files {
+			must(0, x.Remove(fmt.Sprintf("/%d.blob", n)))
+		}
+		time.Sleep(5 * time.Second)
+		if left := must(s.Files(t.Context())); len(left) != 0 || s.mostDeleted > 4 {
+			t.Errorf("%d files are left, and one write has deleted %d", len(left), s.mostDeleted)
+		}
+	})
 }
