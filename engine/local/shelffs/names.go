@@ -97,6 +97,7 @@ func (x *FS) Remove(name string) error {
 		x.change(shelf.Change{Name: clean(name)})
 		x.drop(f)
 	}
+	x.watchTrash()
 	return nil
 }
 

@@ -75,7 +75,14 @@ func (x *FS) Written() time.Time {
 }
 
 // Stop ends all waits for the shelf. Files can not be read or written any more.
-func (x *FS) Stop() { x.stop() }
+func (x *FS) Stop() {
+	x.stop()
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.trash.timer != nil {
+		x.trash.timer.Stop()
+	}
+}
 
 // step is a change that waits for the next sync. A piece, if there is one, has the data of the change.
 type step struct {

@@ -2,19 +2,24 @@ package shelffs
 
 import (
 	"path"
+	"time"
 
 	"github.com/pawl-go/pawl/engine/shelf"
 )
 
 // One compaction may free hundreds of files. A deletion costs PostgreSQL as much as the write did, so one statement for all of them
-// would stall the commits of the journal, or never end within its time limit. So each write of the shelf takes a few files along.
-// The store deletes the files that a tenure leaves when it is opened again.
+// would stall the commits of the journal, or never end within its time limit. So each write of the shelf takes a few files along,
+// and an idle file system makes writes for the trash alone. The store deletes the files that a tenure leaves when it is opened again.
 
 // trash has the files that are removed here, and not yet on the shelf. FS.mu guards it.
 type trash struct {
 	files []shelf.File
 	bytes int64
+	timer *time.Timer // calls FS.emptyTrash; nil while there are no files
 }
+
+// trashPause is the time without a write after which the trash gets a write of its own.
+const trashPause = 100 * time.Millisecond
 
 // A write deletes a share of the trash, within these bounds and at least one file. The least is more than a write adds.
 const (
@@ -42,4 +47,28 @@ func (t *trash) take() (steps []step) {
 		room, t.bytes = room-f.Size, t.bytes-f.Size
 	}
 	return steps
+}
+
+// watchTrash sets the timer, unless it runs or is not needed. mu is held.
+func (x *FS) watchTrash() {
+	if x.trash.timer == nil && len(x.trash.files) > 0 && x.life.Err() == nil {
+		x.trash.timer = time.AfterFunc(trashPause, x.emptyTrash)
+	}
+}
+
+// emptyTrash deletes a share of the trash, unless other writes take the trash along.
+func (x *FS) emptyTrash() {
+	x.mu.Lock()
+	isIdle := time.Since(x.written) >= trashPause && len(x.writing) == 0 && x.life.Err() == nil
+	if isIdle {
+		x.pending = append(x.pending, x.trash.take()...)
+	}
+	x.mu.Unlock()
+	if isIdle && x.flush() != nil {
+		return // Broken tells the owner
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.trash.timer = nil
+	x.watchTrash()
 }
