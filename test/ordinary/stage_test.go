@@ -64,12 +64,15 @@ var outerClass = regexp.MustCompile(`(?m)^(public )?class `)
 
 // copyInEdition returns a directory with the Java files of a folder, whose classes declare an edition.
 func copyInEdition(t *testing.T, folder string, edition int) string {
-	dir := t.TempDir()
+	dir, annotations := t.TempDir(), fmt.Sprintf("@pawl.Edition(%d)", edition)
+	if folder == programPlayers && edition > 2 {
+		annotations += ` @pawl.DefaultPolicy(keyLife = "876000h")` // players/bank.go gives the reason
+	}
 	files, _ := filepath.Glob(folder + "/*.java")
 	for _, file := range files {
 		source, err := os.ReadFile(file)
 		succeeds(t, err)
-		succeeds(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), outerClass.ReplaceAll(source, fmt.Appendf(nil, "@pawl.Edition(%d) $0", edition)), 0o600))
+		succeeds(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), outerClass.ReplaceAll(source, []byte(annotations+" $0")), 0o600))
 	}
 	return dir
 }

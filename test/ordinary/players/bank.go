@@ -39,6 +39,10 @@ func refundOf[O any](bill Bill) []O {
 	return []O{any(pawl.Undo(pawl.Actor[*Desk](bill.Debt), (*Desk).Refund, bill.Debt)).(O)}
 }
 
+// keyLife is the time for which the bank remembers an idempotency key. The ledger forgets none, and the keys in golden data grow older
+// each day. Without a stated life, edition 3 parks an action in doubt whose key is 23 hours old.
+const keyLife = 100 * 365 * 24 * time.Hour
+
 // bank is the outside world.
 type bank struct {
 	ledger io.Writer

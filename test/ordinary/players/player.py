@@ -44,7 +44,9 @@ class Step:
 
 
 EDITION = int(os.environ.get("ORDINARY_EDITION", "1"))
-if EDITION > 1:
+if EDITION > 2:
+    pawl.edition(EDITION, pawl.backoff(key_life="876000h"))  # bank.go gives the reason
+elif EDITION > 1:
     pawl.edition(EDITION)
 
 FOLDER = Path(os.environ["ORDINARY"])

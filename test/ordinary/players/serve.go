@@ -54,6 +54,9 @@ func Serve() error {
 	if edition > 1 {
 		pawl.Edition(app, edition)
 	}
+	if edition > 2 {
+		pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: keyLife})
+	}
 	b := &bank{ledger: ledger}
 	pawl.RegisterError("declined", errDeclined)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{b} })
