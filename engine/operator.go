@@ -142,6 +142,7 @@ type Stats struct {
 	Epoch                                uint64
 	JournalBytes, Records                int64
 	Durability                           string
+	Encrypted                            bool           // the engine encrypts what it gives to other systems
 	Live                                 map[uint64]int // actors placed at the member of each session
 	Findings                             []Finding      // conditions of the engine that need an operator
 }

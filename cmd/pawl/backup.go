@@ -1,50 +1,69 @@
 package main
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/backup"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/shell"
 )
 
 func (c *commands) backupCommand() *cobra.Command {
-	keep, verify := 0, false
+	keep, verify, keyFile := 0, false, ""
 	cmd := &cobra.Command{
 		Use: "backup DIR", Short: "Copy the data of a running application into a directory", Args: cli.Args(1, 1),
 		Long: `Copy the data of a running application into a directory: state, reminders, pending
 invocations and retained outcomes. The copy is of one moment, and the application continues
 meanwhile. DIR may hold many copies. They share unchanged data, so a copy needs space only
-for the changes since the last one. pawl restore puts one into an engine.`,
+for the changes since the last one. pawl restore puts one into an engine.
+
+With a key the copy is encrypted, on every kind of engine. An encrypted engine is not copied
+without a key.`,
 		Example: `  pawl backup /backups/shop
   pawl backup /backups/shop --keep 14
   pawl backup /backups/shop --verify`,
 	}
 	cmd.Flags().IntVar(&keep, "keep", 0, "keep this many of the newest copies in DIR and remove the others; 0: keep all")
 	cmd.Flags().BoolVar(&verify, "verify", false, "make no copy, but read all copies in DIR and report damage; needs no application")
+	backupKeyFlag(cmd, &keyFile)
 	cmd.MarkFlagsMutuallyExclusive("keep", "verify")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if keep < 0 {
 			return cli.Usagef("--keep %d is negative", keep)
 		}
+		named := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE"))
 		if verify {
 			c.WarnIgnored(cmd, "pawl backup --verify", cli.ApplicationFlags...)
-			return c.verifyCopies(args[0])
+			named = ""
+		}
+		keys, err := backupKeys(cmd, keyFile, named)
+		if err != nil {
+			return err
+		}
+		if verify {
+			return c.verifyCopies(args[0], keys)
 		}
 		return c.With(cmd, func(cl *client.Client) error {
 			all, err := cl.Components(cmd.Context())
 			if err != nil {
 				return err
 			}
+			if all.Engine.Encrypted && keys == nil {
+				return adviseOnKey(fmt.Errorf("the engine is encrypted, and %w for its copy", backup.ErrNeedsKey))
+			}
 			now := time.Now()
-			b, err := backup.Save(args[0], all.App, now, cl.Backup(cmd.Context()), c.tellCopy("saved"))
+			b, err := backup.Save(args[0], all.App, now, keys, cl.Backup(cmd.Context()), c.tellCopy("saved"))
 			if err != nil {
-				return err
+				return adviseOnKey(err)
 			}
 			if b.Repaired > 0 {
 				fmt.Fprintf(c.Errs, "damaged parts were written again (%d): check the disk, and run %s\n", b.Repaired, shell.Command("pawl backup", "--verify", args[0]))
@@ -54,6 +73,9 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 					return err
 				}
 			}
+			if b.IsEncrypted() {
+				c.warnOfPlainCopies(args[0])
+			}
 			return c.Show(copies(b))
 		})
 	}
@@ -61,7 +83,7 @@ for the changes since the last one. pawl restore puts one into an engine.`,
 }
 
 // verifyCopies lists the copies in dir if all can be restored.
-func (c *commands) verifyCopies(dir string) error {
+func (c *commands) verifyCopies(dir string, keys *encryption.Keys) error {
 	all, err := backup.List(dir)
 	if err != nil {
 		return err
@@ -69,7 +91,9 @@ func (c *commands) verifyCopies(dir string) error {
 	if len(all) == 0 {
 		return &cli.Failure{Exit: v1.ExitNotFound, Text: dir + " has no copy", Next: shell.Command("pawl backup", "", dir)}
 	}
-	if err := backup.Verify(all); err != nil {
+	if err := backup.Verify(all, keys); errors.Is(err, backup.ErrNeedsKey) {
+		return adviseOnKey(err)
+	} else if err != nil {
 		return &cli.Failure{Exit: v1.ExitFound, Text: err.Error(), Next: shell.Command("pawl backup", "", dir)}
 	}
 	return c.Show(copies(all...))
@@ -89,12 +113,20 @@ func (c *commands) tellCopy(verb string) func(*backup.Copy) {
 // copies lists backups.
 func copies(bs ...*backup.Copy) *cli.List {
 	l := &cli.List{Head: []string{"COPY", "APP", "RECORDS", "SIZE", "NEW"}, Empty: "there are no copies"}
+	showsKeys := slices.ContainsFunc(bs, (*backup.Copy).IsEncrypted)
+	if showsKeys {
+		l.Head = append(l.Head, "KEY")
+	}
 	for _, b := range bs {
 		added := ""
 		if b.Added > 0 {
 			added = cli.BytesText(b.Added)
 		}
-		l.Add(b, b.Name, "", b.Name, b.App, fmt.Sprint(b.Records), cli.BytesText(b.Bytes), added)
+		cells := []string{b.Name, b.App, fmt.Sprint(b.Records), cli.BytesText(b.Bytes), added}
+		if showsKeys {
+			cells = append(cells, cmp.Or(b.KeyID(), "none"))
+		}
+		l.Add(b, b.Name, "", cells...)
 	}
 	return l
 }

@@ -104,6 +104,7 @@ func TestPlainDataShowAllMarkers(t *testing.T) {
 			t.Errorf("the places with markers are %q, want %q", got, want)
 		}
 		delete(shown, "backup")
+		delete(m, "idempotency key") // the engine gets only its hash
 		for kind := range m {
 			if !slices.Contains(slices.Concat(slices.Collect(maps.Values(shown))...), kind) {
 				t.Errorf("no server shows the marker of the %s", kind)

@@ -25,7 +25,7 @@ import (
 )
 
 func (c *commands) restoreCommand() *cobra.Command {
-	var to, name string
+	var to, name, keyFile string
 	var ls, dryRun bool
 	cmd := &cobra.Command{
 		Use: "restore DIR", Short: "Put a copy made by pawl backup into an engine", Args: cli.Args(1, 1),
@@ -37,7 +37,10 @@ requests that were pending when the copy was made.
 
 With shards=N in the URL the copy is divided among N shards. N must be a multiple of the
 number of shards that were copied. A copy in which open trees of invocations span groups
-is refused before anything is created, with a list of those trees.`,
+is refused before anything is created, with a list of those trees.
+
+An engine on PostgreSQL or Kafka gets a new data key, and is encrypted if its URL or
+PAWL_ENCRYPTION_KEY gives a key. --encryption-key-file only opens the copy.`,
 		Example: `  pawl restore /backups/shop --ls
   pawl restore /backups/shop --to local:./data
   pawl restore /backups/shop --to 'postgres://db/shop?shards=4' --dry-run`,
@@ -47,22 +50,31 @@ is refused before anything is created, with a list of those trees.`,
 	f.StringVar(&name, "copy", "", "the copy, as --ls lists it; default: the newest")
 	f.BoolVar(&ls, "ls", false, "list the copies, and restore none")
 	f.BoolVar(&dryRun, "dry-run", false, "only check that the copy is intact, and fits the shards of the URL; connects to no engine")
+	backupKeyFlag(cmd, &keyFile)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		all, err := backup.List(args[0])
 		if err != nil {
 			return err
 		}
 		if ls {
-			c.WarnIgnored(cmd, "pawl restore --ls", "engine", "app", "to", "copy", "dry-run")
+			c.WarnIgnored(cmd, "pawl restore --ls", "engine", "app", "to", "copy", "dry-run", "encryption-key-file")
 			return c.Show(copies(all...))
 		}
 		if to, err = c.restoreTarget(to); err != nil {
 			return err
 		}
+		keys, err := backupKeys(cmd, keyFile, to)
+		if err != nil {
+			return err
+		}
 		for _, b := range all {
-			if name == "" || name == b.Name {
-				return c.restore(cmd.Context(), b, to, dryRun)
+			if name != "" && name != b.Name {
+				continue
 			}
+			if err := b.Unlock(keys); err != nil {
+				return adviseOnKey(err)
+			}
+			return c.restore(cmd.Context(), b, to, dryRun)
 		}
 		return &cli.Failure{Exit: v1.ExitNotFound, Text: args[0] + " has no copy " + name, Next: shell.Command("pawl restore", "--ls", args[0])}
 	}
@@ -118,6 +130,7 @@ func (c *commands) restore(ctx context.Context, b *backup.Copy, to string, dryRu
 			fmt.Fprintln(c.Errs, "pawl:", cli.Visible(warning))
 		}
 	}
+	c.warnOfPlainTarget(b, to)
 	verb := "can restore"
 	if !dryRun {
 		if verb, err = "restored", c.fill(ctx, b, to); err != nil {

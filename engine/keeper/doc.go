@@ -11,6 +11,7 @@
 //	advertise   host or address by which the others reach it; behind a local proxy it then listens on all interfaces
 //	lost        if the log has lost acknowledged records: stop (default), or accept and continue without them
 //	damaged     the place of a damaged record: continue without it and those behind it
+//	encryption_key_file   the keys that encrypt log and shelf (encryption.go); default: those in PAWL_ENCRYPTION_KEY
 //	lease (700ms)         how long a keeper answers after it has sent its newest commit; about three times the
 //	            slowest commit. A take-over waits 10/7 of it
 //	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one

@@ -1,6 +1,7 @@
 package keeper
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 // Examine checks the servers that a URL names and the data on them, for pawl doctor. It changes nothing, and
@@ -48,7 +50,9 @@ func examineLog(ctx context.Context, u *url.URL, o engine.Options) []engine.Find
 		return append(found, engine.Found("servers", engine.Unsafe, "%v", err))
 	}
 	data, err := examineData(ctx, s, cfg, filled(o).Now())
-	if err != nil {
+	if wrong, ok := errors.AsType[*encryption.KeyError](err); ok {
+		data = append(data, engine.Found(encryptionCheck, engine.Unsafe, "%v", wrong))
+	} else if err != nil {
 		data = append(data, engine.Found("log", engine.Unsafe, "%v", err))
 	}
 	return append(found, data...)
@@ -56,14 +60,20 @@ func examineLog(ctx context.Context, u *url.URL, o engine.Options) []engine.Find
 
 // examineData reads state and log as the next keeper would.
 func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]engine.Finding, error) {
-	s, err := sys.Shelf(ctx)
+	stored, err := sys.Shelf(ctx)
 	if err != nil {
 		return nil, err
 	}
+	s := shelf.Encrypt(stored, cfg.Keys)
 	defer s.Close()
+	cfg.Log.Damaged = nil                    // the doctor reports damage until the log is past it
+	log, unread := openLog(ctx, sys, s, cfg) // first, since the shelf may need the log's wrapping of the data key
+	if unread == nil {
+		defer log.Close()
+	}
 	files, err := s.Files(ctx)
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(unread, err)
 	}
 	state, index, history := local.ShelfSizes(files)
 	found := []engine.Finding{
@@ -71,12 +81,12 @@ func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]
 		engine.Found("keys", engine.Fine, "%.1f MiB for idempotency keys and ended invocations; keys and retain bound it", mib(index)),
 		engine.Found("history", engine.Fine, "%.1f MiB; history and history_bytes bound it", mib(history)),
 	}
-	cfg.Log.Damaged = nil // the doctor reports damage until the log is past it
-	log, err := openLog(ctx, sys, s, cfg.Log)
-	if err != nil {
-		return found, err
+	if unread != nil {
+		return found, unread
 	}
-	defer log.Close()
+	if key := log.DataKey(); key != nil {
+		found = append(found, examineKey(cfg.Keys, key))
+	}
 	k := log.Keeper()
 	h, _ := decodeHome(k.Home) // there may be none
 	found = append(found, engine.ExamineLosses(h.Losses, now), examineCommits(log.Interval(), max(h.Lease, tape.DefaultLease)))

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine/tape"
 )
 
-// home says how to reach a keeper. It stands in the claim and on the shelf, so whoever may read either may join.
+// home says how to reach a keeper. It stands in the claim and on the shelf, so whoever may read either may join. With encryption that takes the key.
 type home struct {
 	Addr   string `json:"addr"`
 	Token  string `json:"token"`

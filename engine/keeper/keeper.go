@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/engine/tape"
 	"github.com/pawl-go/pawl/engine/tape/core"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 // System is what an engine stands on. Its String names it in messages.
@@ -59,6 +60,8 @@ type Config struct {
 	AcceptLoss bool
 	// History opens a tape for the history. Without it the history is on the shelf.
 	History func(context.Context) (tape.Tape, error)
+	// Keys encrypt the log, the shelf and the history; nil: the data are plain.
+	Keys *encryption.Keys
 
 	siblings *siblings // nil without other shards
 }

@@ -1,6 +1,7 @@
 package keeper
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -8,12 +9,14 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 // part is the log and the shelf, which a process has open until its duty or its tenure ends, or the log fails.
 type part struct {
-	log   *tape.Log
-	shelf shelf.Shelf
+	log       *tape.Log
+	encrypted *shelf.Encrypted
+	shelf     shelf.Shelf // that one, with the vault if there is one
 }
 
 func (p *part) close() error { return errors.Join(p.log.Close(), p.shelf.Close()) }
@@ -25,11 +28,11 @@ func (e *Engine) part(ctx context.Context) (*part, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &part{shelf: shelf.Patient(s, e.opts.Logger)}
-	if e.cfg.History != nil {
-		p.shelf = vaulted{p.shelf, &vault{open: e.cfg.History}}
+	p := &part{encrypted: shelf.Encrypt(shelf.Patient(s, e.opts.Logger), e.cfg.Keys)}
+	if p.shelf = p.encrypted; e.cfg.History != nil {
+		p.shelf = vaulted{p.encrypted, &vault{open: e.cfg.History, key: p.encrypted.DataKey}}
 	}
-	if p.log, err = openLog(ctx, observed{e.sys, e.scout}, p.shelf, e.cfg.Log); err != nil {
+	if p.log, err = openLog(ctx, observed{e.sys, e.scout}, p.encrypted, e.cfg); err != nil {
 		return nil, errors.Join(err, p.shelf.Close())
 	}
 	has, err := p.log.Has(ctx, seen)
@@ -74,8 +77,19 @@ func (t observedTape) Ends(ctx context.Context) (first, next int64, err error) {
 	return first, next, err
 }
 
-// openLog reads the log from the newest checkpoint on a shelf to its end.
-func openLog(ctx context.Context, sys System, s shelf.Shelf, cfg tape.Config) (*tape.Log, error) {
+// openLog reads the log from the newest checkpoint on a shelf to its end. That verifies the keys, and writes nothing.
+func openLog(ctx context.Context, sys System, s *shelf.Encrypted, cfg Config) (*tape.Log, error) {
+	log, err := openAtMark(ctx, sys, s, cfg)
+	if _, isOfKey := errors.AsType[*encryption.KeyError](err); !isOfKey || cfg.Keys == nil {
+		return log, err
+	}
+	if found, newer := unwrapNewest(ctx, sys, cfg.Keys); !found || newer != nil {
+		return nil, cmp.Or(newer, err)
+	}
+	return openAtMark(ctx, sys, s, cfg)
+}
+
+func openAtMark(ctx context.Context, sys System, s *shelf.Encrypted, cfg Config) (*tape.Log, error) {
 	t, err := sys.Tape(ctx)
 	if err != nil {
 		return nil, err
@@ -88,7 +102,8 @@ func openLog(ctx context.Context, sys System, s shelf.Shelf, cfg tape.Config) (*
 	if err != nil {
 		return nil, errors.Join(err, t.Close())
 	}
-	return tape.Open(ctx, t, m, cfg)
+	cfg.Log.Keys, cfg.Log.DataKey = cfg.Keys, s.DataKey()
+	return tape.Open(ctx, t, m, cfg.Log)
 }
 
 // Seize claims the log at once, even from a living keeper, and opens the engine without serving it. It is for

@@ -132,7 +132,7 @@ var (
 
 // open opens the engine after a claim. The engine owns the log and the shelf from here on.
 func (e *Engine) open(p *part, j journal) (*local.Shared, error) {
-	if err := p.log.Refresh(e.life); err != nil {
+	if err := errors.Join(p.log.Refresh(e.life), p.encrypted.Use(p.log.DataKey())); err != nil {
 		return nil, errors.Join(err, p.close())
 	}
 	eng, err := local.OpenShared(e.life, j, p.shelf, uint64(p.log.Claimed()), e.cfg.Engine, e.opts)
@@ -168,7 +168,13 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 	defer saving.Wait()
 	shelved := d.home
 	shelved.Format = format
-	saving.Go(func() { _ = eng.SaveHome(shelved.encode()) }) // a shelf that fails ends the engine
+	saveHome := func() { _ = eng.SaveHome(shelved.encode()) } // a shelf that fails ends the engine
+	rotating, stopRotating := context.WithCancel(e.life)
+	defer stopRotating()
+	saving.Go(func() {
+		saveHome()
+		e.keepRotating(rotating, p.log.DataKey(), saveHome)
+	})
 	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "format", format, "opened in", time.Since(began).Round(time.Millisecond))
 	if host, _, _ := net.SplitHostPort(d.home.Addr); net.ParseIP(host).IsLoopback() {
 		e.opts.Logger.Info("only processes of this machine reach the keeper; for other machines add advertise=HOST to the URL")
@@ -186,6 +192,7 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 		e.raised, err = raise{tenure, format}, errRaised
 		j.claimsAgain.Store(true)
 	}
+	stopRotating()
 	err = errors.Join(err, server.Close())
 	stopCouriers()
 	d.close() // before it resigns, since the next keeper may need the port

@@ -147,6 +147,9 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 	if err := takeLog(q, &cfg.Log); err != nil {
 		return nil, cfg, err
 	}
+	if cfg.Keys, err = takeKeys(q); err != nil {
+		return nil, cfg, err
+	}
 	for _, name := range local.SharedParameters {
 		if values.Has(name) {
 			cfg.Engine.Set(name, q.Take(name))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine/keeper/internal/duty"
 	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/engine/shelf"
 )
 
 const (
@@ -137,7 +138,7 @@ func (s *scout) apply(h home) (a application) {
 // look reads the keeper's home from the shelf.
 func (s *scout) look() {
 	began := time.Now()
-	h, err := shelvedHome(s.e.life, s.e.sys)
+	h, err := s.e.shelvedHome()
 	s.update(func() {
 		if s.looks = false; err == nil { // else a visit of the log reports the error
 			s.shelved = h
@@ -146,15 +147,15 @@ func (s *scout) look() {
 	})
 }
 
-func shelvedHome(ctx context.Context, sys System) (home, error) {
-	ctx, stop := context.WithTimeout(ctx, lookWait)
+func (e *Engine) shelvedHome() (home, error) {
+	ctx, stop := context.WithTimeout(e.life, lookWait)
 	defer stop()
-	files, err := sys.Shelf(ctx)
+	files, err := e.sys.Shelf(ctx)
 	if err != nil {
 		return home{}, err
 	}
 	defer files.Close()
-	b, err := local.ReadHome(ctx, files)
+	b, err := local.ReadHome(ctx, shelf.Encrypt(files, e.cfg.Keys))
 	if err != nil {
 		return home{}, err
 	}

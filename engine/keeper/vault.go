@@ -5,12 +5,14 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 const (
@@ -22,6 +24,7 @@ const (
 // the places of the frames, so those of other writers do no harm.
 type vault struct {
 	open func(context.Context) (tape.Tape, error)
+	key  func() *encryption.DataKey // seals each frame, unless it returns nil
 
 	mu   sync.Mutex
 	tape tape.Tape // for reading and trimming; nil: not open
@@ -55,6 +58,9 @@ func (v *vault) Put(ctx context.Context, content []byte) (receipt []byte, err er
 	own := &vault{open: v.open}
 	defer own.Close()
 	for frame := range slices.Chunk(content, vaultFrame) {
+		if key := v.key(); key != nil {
+			frame = key.Seal(nil, frame, nil)
+		}
 		if err := own.with(ctx, func(ctx context.Context, t tape.Tape) error {
 			at, err := appendFrame(ctx, t, frame)
 			receipt = binary.BigEndian.AppendUint64(receipt, uint64(at))
@@ -97,15 +103,30 @@ func (v *vault) ReadAt(ctx context.Context, receipt, p []byte, offset int64) err
 	return v.with(ctx, func(ctx context.Context, t tape.Tape) error {
 		for len(p) > 0 {
 			at, within := placeIn(receipt, int(offset/vaultFrame)), int(offset%vaultFrame)
-			frames, err := t.Read(ctx, at)
-			if err != nil || frames[0].At != at || len(frames[0].Data) <= within {
+			frame, err := v.readFrame(ctx, t, at)
+			if err != nil || len(frame) <= within {
 				return cmp.Or(err, errNoFrame)
 			}
-			n := copy(p, frames[0].Data[within:])
+			n := copy(p, frame[within:])
 			p, offset = p[n:], offset+int64(n)
 		}
 		return nil
 	})
+}
+
+func (v *vault) readFrame(ctx context.Context, t tape.Tape, at int64) (frame []byte, err error) {
+	frames, err := t.Read(ctx, at)
+	if err != nil || frames[0].At != at {
+		return nil, cmp.Or(err, errNoFrame)
+	}
+	key := v.key()
+	if key == nil {
+		return frames[0].Data, nil
+	}
+	if frame, err = key.Open(nil, frames[0].Data, nil); err != nil {
+		return nil, fmt.Errorf("the frame of the history at %d is damaged: %w", at, err)
+	}
+	return frame, nil
 }
 
 func (v *vault) Drop(ctx context.Context, receipt []byte) error {
@@ -130,8 +151,8 @@ func (v *vault) Close() error {
 
 // vaulted is a shelf that keeps the history elsewhere: see local.OpenShared.
 type vaulted struct {
-	shelf.Shelf
+	*shelf.Encrypted
 	*vault
 }
 
-func (s vaulted) Close() error { return errors.Join(s.Shelf.Close(), s.vault.Close()) }
+func (s vaulted) Close() error { return errors.Join(s.Encrypted.Close(), s.vault.Close()) }

@@ -4,15 +4,23 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/engine/tape"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 func TestVaultReadsAcrossFrames(t *testing.T) {
+	key, _ := encryption.From("the test", func() (string, error) { return strings.Repeat("1", 64), nil }).NewDataKey()
+	t.Run("plain", func(t *testing.T) { readAcrossFrames(t, nil) })
+	t.Run("encrypted", func(t *testing.T) { readAcrossFrames(t, key) })
+}
+
+func readAcrossFrames(t *testing.T, key *encryption.DataKey) {
 	disk, ctx := memtape.NewDisk(), t.Context()
-	v := &vault{open: func(context.Context) (tape.Tape, error) { return disk.Open(), nil }}
+	v := &vault{open: func(context.Context) (tape.Tape, error) { return disk.Open(), nil }, key: func() *encryption.DataKey { return key }}
 	defer v.Close()
 	content := bytes.Repeat([]byte("history"), vaultFrame/2)
 	old, _ := v.Put(ctx, content[1:])

@@ -46,8 +46,9 @@ type settings struct {
 	offers      time.Duration // how long an offer and its key last
 	offersBytes int64         // bounds the size of all unused offers
 
-	history      time.Duration   // after the journal, ended invocations are kept up to this age,
-	historyBytes int64           // or this size
+	history      time.Duration // after the journal, ended invocations are kept up to this age,
+	historyBytes int64         // or this size
+	isEncrypted  bool
 	vault        chronicle.Vault // nil: the history is among the files
 
 	copies copies                   // describes the copies of the journal on other hosts

@@ -402,7 +402,7 @@ func (o operator) Stats(context.Context) (engine.Stats, error) {
 		Paused:    paused, Questions: f.Ledger.Questions.Named(),
 		Last: engine.Position(e.last.Load()), Committed: e.commitIndex(),
 		Epoch: f.Epoch, JournalBytes: bytes, Records: records, Durability: e.set.durabilityName(),
-		Live: map[uint64]int{}, Findings: found,
+		Live: map[uint64]int{}, Findings: found, Encrypted: e.set.isEncrypted,
 	}
 	for _, m := range e.mu.members {
 		s.Live[m.Number] = m.Live

@@ -99,6 +99,9 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	unit := set.unsavedBytes / unsavedCheckpoints
 	set.brake = &brake{threshold: brakeCheckpoints * unit, step: unit / 2, written: files.Written}
 	set.vault, _ = s.(chronicle.Vault)
+	if keyed, ok := s.(interface{ IsEncrypted() bool }); ok {
+		set.isEncrypted = keyed.IsEncrypted()
+	}
 	if s.ShowsCells() {
 		set.show = files.Show
 	}

@@ -200,9 +200,10 @@ func (l *Log) hand(s *sent, f frame) {
 	}
 	l.flight = append(l.flight, s)
 	l.sending++
+	key := l.key
 	l.mu.Unlock()
 	defer l.mu.Lock()
-	l.tape.Append(b, func(at int64, err error) { l.stored(s, at, err) })
+	l.tape.Append(seal(key, b), func(at int64, err error) { l.stored(s, at, err) })
 }
 
 // stored is called when a frame is safe.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 
 	"github.com/pawl-go/pawl/engine/tape/core"
 )
@@ -25,9 +26,11 @@ func damaged(b []byte) bool {
 	if len(b) < 7 {
 		return false
 	}
-	sum := crc32.Update(crc32.Checksum([]byte{frameVersion}, castagnoli), castagnoli, b[7:])
-	versioned, summed := b[6] == frameVersion, sum == binary.BigEndian.Uint32(b[2:])
-	return named && versioned || summed && (named || versioned)
+	return slices.ContainsFunc([]byte{frameVersion, encryptedVersion}, func(version byte) bool {
+		sum := crc32.Update(crc32.Checksum([]byte{version}, castagnoli), castagnoli, b[7:])
+		versioned, summed := b[6] == version, sum == binary.BigEndian.Uint32(b[2:])
+		return named && versioned || summed && (named || versioned)
+	})
 }
 
 // damage is what a reader knows of records that it could not use.

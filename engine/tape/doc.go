@@ -12,7 +12,7 @@
 //
 // Package core has the rules by which a frame counts. They hold whatever the system below does with the
 // frames of a process that was cut off, as long as it keeps what it has acknowledged; if it does not, every
-// reader learns of the loss (loss.go). A damaged frame stops every reader (damage.go).
+// reader learns of the loss (loss.go). A damaged frame stops every reader (damage.go). Frames may be encrypted (encrypt.go).
 //
 // An entry has a [queue.Index], as in a queue of this machine: its cycle, and its number in it. Each tenure
 // begins a new cycle, so an index is never used twice.

@@ -17,7 +17,7 @@ import (
 //
 // The checksum is the CRC-32C of everything after it, in every version; it tells frames from the records of other
 // programs. The body of a claim says how to reach the keeper. That of entries has whole entries, each behind its length;
-// or, if total is not 0, a part of a single entry of that length, from offset on.
+// or, if total is not 0, a part of a single entry of that length, from offset on. encrypt.go has the encrypted form.
 const (
 	frameVersion = 1
 	headerSize   = 2 + 4 + 1 + 1 + 8 + 8 + 8 + 8 + 4 + 4
@@ -29,7 +29,8 @@ type frame struct {
 	first         queue.Index // of the entries
 	made          time.Time
 	total, offset uint32
-	body          []byte
+	wrappedKey    []byte // nil unless the frame is encrypted
+	body          []byte // sealed if there is a wrappedKey, until unseal
 }
 
 var errFrame = errors.New("it is not a record of this engine")
@@ -64,7 +65,7 @@ func (f *frame) encode() []byte {
 type VersionError struct{ Version byte }
 
 func (e *VersionError) Error() string {
-	return fmt.Sprintf("the log has records of format %d, and this program reads format %d: use a newer Pawl here", e.Version, frameVersion)
+	return fmt.Sprintf("the log has records of format %d, and this program reads formats up to %d: use a newer Pawl here", e.Version, encryptedVersion)
 }
 
 // decodeFrame decodes a frame. The body refers to b.
@@ -72,8 +73,10 @@ func decodeFrame(b []byte) (frame, error) {
 	switch {
 	case len(b) < headerSize || b[0] != 'p' || b[1] != 'w' || binary.BigEndian.Uint32(b[2:]) != checksum(b):
 		return frame{}, errFrame
-	case b[6] != frameVersion:
+	case b[6] != frameVersion && b[6] != encryptedVersion:
 		return frame{}, &VersionError{b[6]}
+	case b[6] == encryptedVersion && len(b) < sealedAt:
+		return frame{}, errFrame
 	}
 	f := frame{
 		Head:   core.Head{Kind: core.Kind(b[7]), Tenure: core.Tenure(binary.BigEndian.Uint64(b[8:])), Number: binary.BigEndian.Uint64(b[16:])},
@@ -81,6 +84,9 @@ func decodeFrame(b []byte) (frame, error) {
 		total:  binary.BigEndian.Uint32(b[40:]),
 		offset: binary.BigEndian.Uint32(b[44:]),
 		body:   b[headerSize:],
+	}
+	if b[6] == encryptedVersion {
+		f.wrappedKey, f.body = b[headerSize:sealedAt], b[sealedAt:]
 	}
 	third := binary.BigEndian.Uint64(b[24:])
 	switch f.Kind {

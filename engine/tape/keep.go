@@ -44,6 +44,9 @@ func (l *Log) Claim(ctx context.Context, home []byte) error {
 	if l.err != nil {
 		return l.err
 	}
+	if err := l.proposeKey(); err != nil {
+		return err
+	}
 	alone := l.w.Tenure == 0 || l.w.Resigned && l.w.Lost == 0
 	lease := l.cfg.Lease
 	if l.cfg.LeaseOf != nil {

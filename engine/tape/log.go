@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine/tape/core"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/waiters"
 )
@@ -30,6 +31,10 @@ type Config struct {
 	Damaged *int64
 	// LeaseOf returns the lease that the keeper with a home may hold, if that can be longer than Lease.
 	LeaseOf func(home []byte) time.Duration
+
+	// Keys turn encryption on. DataKey is that of the saved state, and is required with a mark; without it the first claim decides.
+	Keys    *encryption.Keys
+	DataKey *encryption.DataKey
 
 	Random func() uint64
 	Logger *slog.Logger
@@ -98,6 +103,7 @@ type Log struct {
 	lingerTimer *time.Timer // see LingerBriefly
 	lingerEnds  bool        // that timer runs
 
+	key        *encryption.DataKey
 	damage     damage
 	rhythm     rhythm
 	warnedSlow time.Time
@@ -129,7 +135,7 @@ func Open(ctx context.Context, t Tape, m Mark, c Config) (*Log, error) {
 }
 
 func openLog(ctx context.Context, t Tape, m Mark, c Config) (*Log, error) {
-	l := &Log{tape: t, cfg: c.filled(), over: make(chan struct{}), heard: time.Now()}
+	l := &Log{tape: t, cfg: c.filled(), key: c.DataKey, over: make(chan struct{}), heard: time.Now()}
 	l.fetched.limit, l.fetched.loading = l.cfg.CacheBytes, map[int64]*loading{}
 	l.work.L = &l.mu
 	l.life, l.stop = context.WithCancel(context.Background())

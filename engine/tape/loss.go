@@ -134,7 +134,7 @@ func (l *Log) holds(ctx context.Context, s Seen) (bool, error) {
 func (l *Log) showLoss(ctx context.Context, h core.Head) error {
 	f := frame{Head: h, made: time.Now()}
 	stored := make(chan error, 1)
-	l.tape.Append(f.encode(), func(_ int64, err error) { stored <- err })
+	l.tape.Append(seal(l.DataKey(), f.encode()), func(_ int64, err error) { stored <- err })
 	select {
 	case err := <-stored:
 		if err != nil {

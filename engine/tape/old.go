@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/engine/tape/core"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -12,6 +13,7 @@ import (
 // among which may be some of deposed keepers.
 type old struct {
 	tape   Tape
+	key    *encryption.DataKey // nil without encryption
 	known  *stretches
 	cycle  Cycle
 	behind int64 // place behind the cycle
@@ -70,7 +72,7 @@ func (o old) read(ctx context.Context, from int64, frames func(context.Context, 
 		for _, at := range list {
 			s.next = at.At + 1
 			f, err := decodeFrame(at.Data)
-			if err != nil || at.At >= o.behind || !o.owns(f) || f.Number <= newest { // a frame may be there twice
+			if err != nil || at.At >= o.behind || !o.owns(f) || f.Number <= newest || unseal(o.key, &f, &at) != nil { // a frame may be there twice
 				continue
 			}
 			newest = f.Number

@@ -181,7 +181,7 @@ func (t *Tailer) fetch(ctx context.Context) error {
 		l.mu.Unlock()
 		return nil // released meanwhile: enter says so
 	}
-	o := old{tape: l.tape, known: &l.fetched, cycle: l.cycles[k], behind: l.w.Place()}
+	o := old{tape: l.tape, key: l.key, known: &l.fetched, cycle: l.cycles[k], behind: l.w.Place()}
 	if k+1 < len(l.cycles) && l.cycles[k+1].Place >= 0 {
 		o.behind = l.cycles[k+1].Place
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine/tape/core"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 // readTo reads the frames before a place.
@@ -93,12 +94,20 @@ func (l *Log) readOn(ctx context.Context, at int64) error {
 // take applies the rules to the next frame. mu is held.
 func (l *Log) take(at Frame) error {
 	f, err := decodeFrame(at.Data)
+	if err == nil && l.hasEffect(f.Head) {
+		if err = l.learnKey(f); err == nil {
+			err = unseal(l.key, &f, &at)
+		}
+	}
 	if at.At > l.w.Place() {
 		l.suspect(l.w.Place())
 	}
-	if errors.Is(err, errFrame) {
+	switch {
+	case errors.Is(err, errFrame):
 		f, err = frame{}, l.unreadable(at) // void for every reader
-	} else if err == nil {
+	case errors.Is(err, encryption.ErrAltered): // the key has opened earlier data, so it is the right one
+		f, err = frame{}, l.damagedAt(at.At)
+	case err == nil:
 		err = l.checkGap(f.Head)
 	}
 	if err != nil {

@@ -61,7 +61,7 @@ var day = time.Date(2026, 12, 17, 0, 0, 0, 0, time.UTC)
 func TestCopyHasItsRecordsAndSharesWhatItCan(t *testing.T) {
 	dir := t.TempDir()
 	records := many(20_000, 1)
-	first, err := Save(dir, "shop", day, yields(records, nil), nil)
+	first, err := Save(dir, "shop", day, nil, yields(records, nil), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func TestCopyHasItsRecordsAndSharesWhatItCan(t *testing.T) {
 	}
 	changed := slices.Clone(records)
 	changed = slices.Insert(changed, 10_000, many(3, 2)...) // whatever stands behind moves
-	second, err := Save(dir, "shop", day.Add(time.Hour), yields(changed, nil), nil)
+	second, err := Save(dir, "shop", day.Add(time.Hour), nil, yields(changed, nil), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func TestCopyHasItsRecordsAndSharesWhatItCan(t *testing.T) {
 func TestWhatWasNotFinishedIsNoCopy(t *testing.T) {
 	dir := t.TempDir()
 	broken := errors.New("broken")
-	if _, err := Save(dir, "shop", day, yields(many(2000, 1), broken), nil); !errors.Is(err, broken) {
+	if _, err := Save(dir, "shop", day, nil, yields(many(2000, 1), broken), nil); !errors.Is(err, broken) {
 		t.Errorf("save: %v", err)
 	}
 	if copies, err := List(dir); err != nil || len(copies) != 0 {
@@ -112,7 +112,7 @@ func TestWhatWasNotFinishedIsNoCopy(t *testing.T) {
 
 func TestDamageIsFound(t *testing.T) {
 	dir := t.TempDir()
-	c, err := Save(dir, "shop", day, yields(many(500, 1), nil), nil)
+	c, err := Save(dir, "shop", day, nil, yields(many(500, 1), nil), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +175,7 @@ func FuzzReceive(f *testing.F) {
 
 func TestDamagedPartIsNotReused(t *testing.T) {
 	dir, records := t.TempDir(), many(500, 1)
-	old, err := Save(dir, "shop", day, yields(records, nil), nil)
+	old, err := Save(dir, "shop", day, nil, yields(records, nil), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,14 +183,14 @@ func TestDamagedPartIsNotReused(t *testing.T) {
 	b, _ := os.ReadFile(path)
 	b[len(b)/2] ^= 1
 	os.WriteFile(path, b, 0o600)
-	if err := Verify([]*Copy{old}); err == nil || !strings.Contains(err.Error(), path+" is damaged") {
+	if err := Verify([]*Copy{old}, nil); err == nil || !strings.Contains(err.Error(), path+" is damaged") {
 		t.Errorf("verify: %v", err)
 	}
-	c, err := Save(dir, "shop", day.Add(time.Hour), yields(records, nil), nil)
+	c, err := Save(dir, "shop", day.Add(time.Hour), nil, yields(records, nil), nil)
 	if err != nil || c.Repaired != 1 || !equal(collect(t, c.Load()), records) {
 		t.Fatalf("%+v, %v", c, err)
 	}
-	if err := Verify([]*Copy{c, old}); err != nil {
+	if err := Verify([]*Copy{c, old}, nil); err != nil {
 		t.Error(err)
 	}
 }

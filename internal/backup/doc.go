@@ -3,6 +3,7 @@
 //
 //	DIR/2026-12-17T162019Z.json    a copy: its application, and its parts in order
 //	DIR/parts/SHA256.zst           a part: some records, shared by all copies that have them
+//	DIR/parts/HMAC.enc             a part of encrypted copies: compressed, and then sealed (encrypted.go)
 //
 // A part ends where the records in it say so, not at a fixed length. So a copy whose
 // records are mostly those of an earlier one writes few new parts.

@@ -3,8 +3,6 @@ package backup
 import (
 	"bufio"
 	"bytes"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +16,8 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 // List reads the copies in dir, the newest first.
@@ -50,8 +50,8 @@ func read(dir, name string) (*Copy, error) {
 	if err := json.Unmarshal(b, c); err != nil {
 		return nil, fmt.Errorf("read %s: %w", c.path(), err)
 	}
-	if c.Version != 1 {
-		return nil, fmt.Errorf("read %s: its format is version %d, this program knows 1: take a newer one", c.path(), c.Version)
+	if c.Version != plainVersion && c.Version != encryptedVersion {
+		return nil, fmt.Errorf("read %s: its format is version %d, this program knows up to %d: take a newer one", c.path(), c.Version, encryptedVersion)
 	}
 	return c, nil
 }
@@ -88,8 +88,8 @@ func (c *Copy) Load() iter.Seq2[[]byte, error] {
 func newDecoder() (*zstd.Decoder, error) { return zstd.NewReader(nil, zstd.WithDecoderConcurrency(1)) }
 
 // Verify reads every part of the copies, once. Its error names each part that is damaged or missing, with the
-// copies that need it.
-func Verify(copies []*Copy) error {
+// copies that need it, and each copy that the keys do not unlock.
+func Verify(copies []*Copy, keys *encryption.Keys) error {
 	z, err := newDecoder()
 	if err != nil {
 		return err
@@ -98,6 +98,10 @@ func Verify(copies []*Copy) error {
 	var found []error
 	read := map[Part]error{}
 	for _, c := range copies {
+		if err := c.Unlock(keys); err != nil {
+			found = append(found, err)
+			continue
+		}
 		for _, p := range c.Parts {
 			if _, done := read[p]; !done {
 				_, read[p] = c.part(z, p)
@@ -111,6 +115,9 @@ func Verify(copies []*Copy) error {
 }
 
 func (c *Copy) part(z *zstd.Decoder, p Part) ([]byte, error) {
+	if c.IsEncrypted() && c.key == nil {
+		return nil, fmt.Errorf("it is encrypted, and %w", ErrNeedsKey)
+	}
 	packed, err := os.ReadFile(c.partPath(p))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("its part %s is missing: take another copy", c.partPath(p))
@@ -118,8 +125,11 @@ func (c *Copy) part(z *zstd.Decoder, p Part) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := z.DecodeAll(packed, nil)
-	if sum := sha256.Sum256(b); err == nil && hex.EncodeToString(sum[:]) != p.SHA256 {
+	var b []byte
+	if packed, err = c.decrypt(p, packed); err == nil {
+		b, err = z.DecodeAll(packed, nil)
+	}
+	if err == nil && c.digest(b) != p.SHA256 {
 		err = errors.New("its checksum is another")
 	}
 	if err != nil {

@@ -2,8 +2,6 @@ package backup
 
 import (
 	"bytes"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +13,8 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 // A part has at least leastPart and about mostPart bytes of records. Between them it ends
@@ -27,7 +27,7 @@ const (
 
 // Copy is a backup of an application.
 type Copy struct {
-	Version int       `json:"version"` // of this format: 1
+	Version int       `json:"version"` // of this format: 1, or 2 if the copy is encrypted
 	Name    string    `json:"name"`    // that of its file, without the ending
 	App     string    `json:"app"`
 	Time    time.Time `json:"time"`
@@ -35,27 +35,31 @@ type Copy struct {
 	Bytes   int64     `json:"bytes"` // of all records
 	Parts   []Part    `json:"parts"`
 
+	WrappedKey []byte `json:"wrapped_key,omitempty"` // the data key of the parts
+	Seal       []byte `json:"seal,omitempty"`        // authenticates the fields above with that key
+
 	// Added is how many bytes its new parts take on the disk; known when it was saved.
 	Added int64 `json:"-"`
 	// Repaired is how many damaged parts it has written again; known when it was saved.
 	Repaired int `json:"-"`
 
 	dir string
+	key *encryption.DataKey // nil for a plain copy, and before Unlock
 }
 
 // Part is some records of a copy.
 type Part struct {
-	SHA256 string `json:"sha256"` // of the records as they are on the disk, uncompressed
+	SHA256 string `json:"sha256"` // of the records as they are on the disk, uncompressed; an HMAC if the copy is encrypted
 	Bytes  int64  `json:"bytes"`
 }
 
 // nameOf is the form of a copy's name: it sorts by time, and is legal on every file system.
 const nameOf = "2006-01-02T150405Z"
 
-// Save writes a copy of records into dir, which is made if it is missing. Tell, if not
-// nil, hears of the copy as far as it has come, after each part.
-func Save(dir, app string, now time.Time, records iter.Seq2[[]byte, error], tell func(*Copy)) (_ *Copy, err error) {
-	c := &Copy{Version: 1, App: app, Time: now.UTC().Truncate(time.Second), dir: dir}
+// Save writes a copy of records into dir, which is made if it is missing. It encrypts the copy unless keys is nil.
+// Tell, if not nil, hears of the copy as far as it has come, after each part.
+func Save(dir, app string, now time.Time, keys *encryption.Keys, records iter.Seq2[[]byte, error], tell func(*Copy)) (_ *Copy, err error) {
+	c := &Copy{Version: plainVersion, App: app, Time: now.UTC().Truncate(time.Second), dir: dir}
 	c.Name = c.Time.Format(nameOf)
 	defer func() {
 		if err != nil {
@@ -64,6 +68,9 @@ func Save(dir, app string, now time.Time, records iter.Seq2[[]byte, error], tell
 	}()
 	if _, err := os.Lstat(c.path()); err == nil {
 		return nil, fmt.Errorf("%s is there already", c.Name)
+	}
+	if err := c.chooseKey(keys); err != nil {
+		return nil, err
 	}
 	if err := os.MkdirAll(filepath.Join(dir, "parts"), 0o700); err != nil {
 		return nil, err
@@ -103,6 +110,9 @@ func Save(dir, app string, now time.Time, records iter.Seq2[[]byte, error], tell
 	if err := syncDir(filepath.Join(dir, "parts")); err != nil {
 		return nil, err
 	}
+	if c.key != nil {
+		c.Seal = c.key.Seal(nil, nil, c.sealed())
+	}
 	text, err := json.MarshalIndent(c, "", "  ")
 	if err != nil {
 		return nil, err
@@ -115,13 +125,17 @@ func Save(dir, app string, now time.Time, records iter.Seq2[[]byte, error], tell
 
 func (c *Copy) path() string { return filepath.Join(c.dir, c.Name+".json") }
 
-func (c *Copy) partPath(p Part) string { return filepath.Join(c.dir, "parts", p.SHA256+".zst") }
+func (c *Copy) partPath(p Part) string {
+	if c.IsEncrypted() {
+		return filepath.Join(c.dir, "parts", p.SHA256+".enc")
+	}
+	return filepath.Join(c.dir, "parts", p.SHA256+".zst")
+}
 
 // add makes the records in b the next part; it writes them unless some copy has them intact. So it also
 // repairs the older copies that share a damaged part.
 func (c *Copy) add(z *zstd.Encoder, check *zstd.Decoder, b []byte) error {
-	sum := sha256.Sum256(b)
-	p := Part{SHA256: hex.EncodeToString(sum[:]), Bytes: int64(len(b))}
+	p := Part{SHA256: c.digest(b), Bytes: int64(len(b))}
 	c.Parts = append(c.Parts, p)
 	now := time.Now()
 	switch err := os.Chtimes(c.partPath(p), now, now); { // used again: see Keep
@@ -134,7 +148,7 @@ func (c *Copy) add(z *zstd.Encoder, check *zstd.Decoder, b []byte) error {
 		}
 		c.Repaired++
 	}
-	n, err := write(c.partPath(p), z.EncodeAll(b, nil))
+	n, err := write(c.partPath(p), c.encrypt(p, z.EncodeAll(b, nil)))
 	c.Added += n
 	return err
 }

@@ -221,7 +221,7 @@ func (o operator) Stats(ctx context.Context) (engine.Stats, error) {
 		if engine.GapsOf(ctx).Has(shard) {
 			p = engine.Stats{Findings: []engine.Finding{engine.Found("shards", engine.Warning, "%v", errAway.Err)}}
 		}
-		sum.Durability = cmp.Or(sum.Durability, p.Durability)
+		sum.Durability, sum.Encrypted = cmp.Or(sum.Durability, p.Durability), sum.Encrypted || p.Encrypted
 		sum.InFlow, sum.Scheduled, sum.Parked = sum.InFlow+p.InFlow, sum.Scheduled+p.Scheduled, sum.Parked+p.Parked
 		sum.Reminders, sum.Questions, sum.Paused = sum.Reminders+p.Reminders, sum.Questions+p.Questions, append(sum.Paused, p.Paused...)
 		sum.Last, sum.Committed, sum.Epoch = sum.Last+p.Last, sum.Committed+p.Committed, sum.Epoch+p.Epoch

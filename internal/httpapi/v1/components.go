@@ -24,7 +24,7 @@ func (h *Handler) components(w http.ResponseWriter, r *http.Request) error {
 	out := Components{App: h.cfg.App, Version: release.Version(), Owner: dispatch.KeyOwner(s), Items: []Component{}, Engine: Stats{
 		Durability: st.Durability, Epoch: st.Epoch, Last: uint64(st.Last), Committed: uint64(st.Committed),
 		InFlow: st.InFlow, FormerInFlow: st.InFlow, Scheduled: st.Scheduled, Parked: st.Parked,
-		Reminders: st.Reminders, Questions: st.Questions, Paused: len(st.Paused), JournalBytes: st.JournalBytes, Records: st.Records,
+		Reminders: st.Reminders, Questions: st.Questions, Paused: len(st.Paused), JournalBytes: st.JournalBytes, Records: st.Records, Encrypted: st.Encrypted,
 	}}
 	for _, f := range st.Findings {
 		out.Engine.Findings = append(out.Engine.Findings, EngineFinding{Check: f.Check, Says: f.Says})

@@ -124,7 +124,8 @@ type Stats struct {
 	Questions    int    `json:"questions"` // that are open
 	Paused       int    `json:"paused"`
 	JournalBytes int64  `json:"journal_bytes"`
-	Records      int64  `json:"records"` // in the journal
+	Records      int64  `json:"records"`             // in the journal
+	Encrypted    bool   `json:"encrypted,omitempty"` // the data on PostgreSQL, or on Kafka and Redis
 
 	Findings []EngineFinding `json:"findings,omitempty"`
 

@@ -20,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/cron"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/release"
 	"github.com/pawl-go/pawl/internal/sys/secret"
@@ -126,6 +127,9 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 		out = append(out, finding{f.Check, f.Level == engine.Fine, f.Says})
 	}
 	st := all.Engine
+	if !st.Encrypted && c.Getenv(encryption.Variable) != "" {
+		out = append(out, finding{"encryption", true, encryption.Variable + " encrypts only the backups of this engine; for a directory, use the encryption of its disk"})
+	}
 	for _, f := range st.Findings {
 		out = append(out, finding{f.Check, false, f.Says})
 	}

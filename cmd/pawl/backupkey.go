@@ -1,0 +1,65 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/backup"
+	"github.com/pawl-go/pawl/internal/encryption"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+)
+
+const backupKeyAdvice = "name the file of the key with --encryption-key-file, or set " + encryption.Variable
+
+func backupKeyFlag(cmd *cobra.Command, file *string) {
+	cmd.Flags().StringVar(file, "encryption-key-file", "", "the keys of the copies; else "+encryption.FileParameter+" of the engine's URL, or "+encryption.Variable)
+}
+
+// backupKeys returns the keys in the file of the flag, in that of an engine's URL, or in the variable. It returns nil if there are none.
+func backupKeys(cmd *cobra.Command, file, engineURL string) (*encryption.Keys, error) {
+	if file == "" && cmd.Flags().Changed("encryption-key-file") {
+		return nil, cli.Usagef("--encryption-key-file names no file")
+	}
+	keys, err := encryption.Load(cmp.Or(file, keyFileOf(engineURL)))
+	return keys, adviseOnKey(err)
+}
+
+func keyFileOf(engineURL string) string {
+	u, err := engine.ParseURL(engineURL)
+	if err != nil || !cli.Shared(engineURL) { // opening the engine reports a malformed URL
+		return ""
+	}
+	return u.Query().Get(encryption.FileParameter)
+}
+
+// adviseOnKey turns an error about the keys into one of usage.
+func adviseOnKey(err error) error {
+	if errors.Is(err, backup.ErrNeedsKey) {
+		return &cli.Failure{Exit: v1.ExitUsage, Text: err.Error(), Next: backupKeyAdvice}
+	}
+	if _, ok := errors.AsType[*encryption.KeyError](err); ok {
+		return cli.Usagef("%v", err)
+	}
+	return err
+}
+
+// warnOfPlainCopies tells an operator who has begun to encrypt that the directory still has plain data.
+func (c *commands) warnOfPlainCopies(dir string) {
+	all, _ := backup.List(dir) // the new copy is complete whatever the others are
+	if plain := slices.DeleteFunc(all, (*backup.Copy).IsEncrypted); len(plain) > 0 {
+		fmt.Fprintf(c.Errs, "pawl: %s also has copies that are not encrypted (%d), of which the newest is %s\n", cli.Visible(dir), len(plain), plain[0].Name)
+	}
+}
+
+// warnOfPlainTarget tells an operator that a restore decrypts the data.
+func (c *commands) warnOfPlainTarget(b *backup.Copy, to string) {
+	if b.IsEncrypted() && (!cli.Shared(to) || keyFileOf(to) == "" && c.Getenv(encryption.Variable) == "") {
+		fmt.Fprintf(c.Errs, "pawl: the copy is encrypted, and Pawl does not encrypt the data at %s\n", engine.Redact(to))
+	}
+}
