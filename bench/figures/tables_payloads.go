@@ -52,4 +52,13 @@ var payloadTables = []*table{{
 	columns: []column{runRate},
 	details: []column{p99, cpu, workerPeak},
 	rows:    []row{{"order", "order / embedded"}, {"document", "document / embedded"}},
+}, {
+	name: "encrypted", seconds: 950, runs: 3, command: "bench/shapes --json --shape order,document --side pawl,encrypted --period 45s", quick: oneOfShapes,
+	columns: []column{runRate, walPerByte, cpu, {"of the plain rate", "ratio_to_plain"}},
+	rows: []row{
+		{"**Order:** plain", "order / pawl"},
+		{"encrypted", "order / encrypted"},
+		{"**Document:** plain", "document / pawl"},
+		{"encrypted", "document / encrypted"},
+	},
 }}

@@ -19,6 +19,7 @@ type figure struct {
 	PerS      float64 `json:"ops_per_s"`
 	Lead      float64 `json:"ops_ratio,omitempty"`      // of DBOS: the rate of Pawl on PostgreSQL, divided by its own
 	ToFirst   float64 `json:"ratio_to_first,omitempty"` // the rate, divided by that of the first period
+	ToPlain   float64 `json:"ratio_to_plain,omitempty"` // with encryption: the rate, divided by that of the side pawl
 	P99       float64 `json:"p99_us"`
 	Slowest   float64 `json:"max_us"`
 	CPU       float64 `json:"cpu_us_per_op,omitempty"` // of the worker and of PostgreSQL
@@ -34,6 +35,9 @@ func (f figure) String() string {
 		f.PerS, f.P99/1e3, f.Slowest/1e3, f.CPU/1e3, f.WorkerCPU/1e3, f.WAL, f.RunWAL/1e3, f.Size, f.Peak)
 	if f.ToFirst > 0 {
 		text += fmt.Sprintf("  %.2f of the first period", f.ToFirst)
+	}
+	if f.ToPlain > 0 {
+		text += fmt.Sprintf("  %.2f of the plain rate", f.ToPlain)
 	}
 	if f.Lead > 0 {
 		text += fmt.Sprintf("  Pawl's lead %.2f", f.Lead)

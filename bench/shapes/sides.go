@@ -1,10 +1,12 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -78,12 +80,18 @@ func (o *options) prepare(ctx context.Context, dir string) (sides []side, err er
 		switch name {
 		case "pawl":
 			sides = append(sides, side{name, ours, retention, textFile, newPostgres})
+		case "encrypted":
+			keyFile := filepath.Join(dir, "key")
+			if err := os.WriteFile(keyFile, bytes.Repeat([]byte("5a"), 32), 0o600); err != nil {
+				return nil, err
+			}
+			sides = append(sides, side{name, ours, retention + "&encryption_key_file=" + url.QueryEscape(keyFile), textFile, newPostgres})
 		case "dbos":
 			sides = append(sides, side{name, theirs, "", textFile, newPostgres})
 		case "embedded":
 			sides = append(sides, side{name, ours, retention, textFile, newDirectory})
 		default:
-			return nil, fmt.Errorf("--side %s: must be pawl, dbos or embedded", name)
+			return nil, fmt.Errorf("--side %s: must be pawl, encrypted, dbos or embedded", name)
 		}
 	}
 	return sides, os.WriteFile(textFile, []byte(shape.NewText(textBytes)), 0o600)

@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	neturl "net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
@@ -27,17 +29,22 @@ import (
 //	postgres.sql   the tables of a killed keeper, as pg_dump prints them
 //	kafka.json     the records of the topics of another one
 //	redis.json     its keys, as DUMP returns them
+//	key            from format 47 on: the key of a further schema and topic, and of the copy in backup
 func TestGoldenSystems(t *testing.T) {
 	t.Parallel()
 	rig.EachGolden(t, "testdata/goldensystems", *golden, func(dir string) {
 		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
-		for _, url := range []string{pg.URL() + "?", k.url()} {
+		writeKeys(t, dir+"/key", newKey())
+		for _, url := range goldenURLs(dir, pg.URL()+"?", k.url()) {
 			server := goldenKeeper(t, url)
 			bequeath(t, url+"keeper=no", "saved")
 			server.Apply(system.Terminate)
 			server.Wait()
 			server = goldenKeeper(t, url+"checkpoint_every=1h&")
 			bequeath(t, url+"keeper=no", "logged")
+			if strings.Contains(url, "schema=encrypted") {
+				prints(t, v1.ExitDone, "orders", at(url, "backup", dir+"/backup")...)
+			}
 			server.Kill()
 		}
 		dumpPostgres(t, pg.URL(), dir)
@@ -46,11 +53,23 @@ func TestGoldenSystems(t *testing.T) {
 		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
 		loadPostgres(t, pg.URL(), dir)
 		k.load(dir)
-		for _, url := range []string{pg.URL() + "?", k.url()} {
+		for _, url := range goldenURLs(dir, pg.URL()+"?", k.url()) {
 			goldenKeeper(t, url)
 			inherit(t, url+"keeper=no", "saved", "logged")
+			if strings.Contains(url, "schema=encrypted") {
+				prints(t, v1.ExitDone, "orders", "backup", dir+"/backup", "--verify", "--encryption-key-file", dir+"/key")
+			}
 		}
 	})
+}
+
+// goldenURLs returns the URLs of the engines in some golden data. They end with ? or &.
+func goldenURLs(dir, postgres, kafka string) []string {
+	if _, err := os.Stat(dir + "/key"); err != nil {
+		return []string{postgres, kafka}
+	}
+	key := "=encrypted&encryption_key_file=" + neturl.QueryEscape(dir+"/key") + "&"
+	return []string{postgres, kafka, postgres + "schema" + key, kafka + "topic" + key}
 }
 
 // goldenKeeper starts pawl serve on a URL that ends with ? or &. It stops if anything is missing.

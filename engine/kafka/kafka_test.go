@@ -85,6 +85,12 @@ func TestRealServers(t *testing.T) {
 		keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, empty(t)) })
 	})
 	t.Run("BadDays", func(t *testing.T) { keepertest.BadDays(t, empty) })
+	t.Run("encrypted Conformance", func(t *testing.T) {
+		keepertest.EncryptedConformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, empty(t)) })
+	})
+	t.Run("encrypted BadDays", func(t *testing.T) {
+		keepertest.BadDays(t, func(t *testing.T) string { return empty(t) + "&encryption_key_file=" + keepertest.KeyFile(t) })
+	})
 	t.Run("sixty workers", func(t *testing.T) {
 		keepertest.Crowd(t, empty(t), k.Brokers(), strings.TrimPrefix(r.URL(), "redis://"))
 	})

@@ -13,3 +13,10 @@ func TestConformanceOnATape(t *testing.T) {
 	}
 	keepertest.Conformance(t, func(t *testing.T) keeper.System { return process{system: newSystem(t)} })
 }
+
+func TestEncryptedConformanceOnATape(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a further variant of the engine suite")
+	}
+	keepertest.EncryptedConformance(t, func(t *testing.T) keeper.System { return process{system: newSystem(t)} })
+}

@@ -11,7 +11,7 @@
 //	advertise   host or address by which the others reach it; behind a local proxy it then listens on all interfaces
 //	lost        if the log has lost acknowledged records: stop (default), or accept and continue without them
 //	damaged     the place of a damaged record: continue without it and those behind it
-//	encryption_key_file   the keys that encrypt log and shelf (encryption.go); default: those in PAWL_ENCRYPTION_KEY
+//	encryption_key_file   a file with the keys that encrypt the data; default: PAWL_ENCRYPTION_KEY of the environment, or no encryption
 //	lease (700ms)         how long a keeper answers after it has sent its newest commit; about three times the
 //	            slowest commit. A take-over waits 10/7 of it
 //	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one
@@ -30,6 +30,8 @@
 //
 // Only the keeper and two standbys watch all the time. The scout of each process (scout.go, steer.go) gets bulletins from
 // the keeper (bulletin.go, publish.go), and lets run open the log by the rules of package duty.
+//
+// With keys, the log, the shelf and the history are encrypted (encryption.go).
 //
 // A component resumes its session at the next keeper, as after a restart of pawl serve: its methods run on.
 //

@@ -2,7 +2,6 @@ package keeper
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -27,13 +26,13 @@ func takeKeys(q Parameters) (*encryption.Keys, error) {
 }
 
 // unwrapNewest is tape.UnwrapNewest on a tape of its own.
-func unwrapNewest(ctx context.Context, sys System, keys *encryption.Keys) (found bool, err error) {
+func unwrapNewest(ctx context.Context, sys System, keys *encryption.Keys) (bool, error) {
 	t, err := sys.Tape(ctx)
 	if err != nil {
 		return false, err
 	}
-	found, err = tape.UnwrapNewest(ctx, t, keys)
-	return found, errors.Join(err, t.Close())
+	defer t.Close()
+	return tape.UnwrapNewest(ctx, t, keys)
 }
 
 // rotateEvery is the time between two looks of the keeper at its keys.

@@ -83,7 +83,7 @@ func openLog(ctx context.Context, sys System, s *shelf.Encrypted, cfg Config) (*
 	if _, isOfKey := errors.AsType[*encryption.KeyError](err); !isOfKey || cfg.Keys == nil {
 		return log, err
 	}
-	if found, newer := unwrapNewest(ctx, sys, cfg.Keys); !found || newer != nil {
+	if fits, newer := unwrapNewest(ctx, sys, cfg.Keys); !fits {
 		return nil, cmp.Or(newer, err)
 	}
 	return openAtMark(ctx, sys, s, cfg)

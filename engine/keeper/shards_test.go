@@ -19,6 +19,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 )
 
@@ -30,7 +31,8 @@ type estate struct {
 	wrap    func(keeper.System) keeper.System // may be nil
 	log     *slog.Logger
 
-	parameters url.Values // of the engine
+	parameters url.Values              // of the engine
+	keys       func() *encryption.Keys // for one more process; may be nil
 }
 
 func emptySystem() *system {
@@ -55,6 +57,9 @@ type worker struct {
 
 func (s *estate) open(ctx context.Context, name string, role keeper.Role, count int, o engine.Options) (engine.Engine, error) {
 	cfg := keeper.Config{Role: role, Network: s.net.Host(), Engine: s.parameters}
+	if s.keys != nil {
+		cfg.Keys = s.keys()
+	}
 	cfg.Log.CycleBytes, _ = local.CheckShared(s.parameters, o)
 	locate := func(_ context.Context, o engine.Options) (keeper.System, keeper.Config, error) {
 		var sys keeper.System = process{s.systems[o.Shard.Index], name}

@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper/internal/duty"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 const (
@@ -138,7 +139,7 @@ func (s *scout) apply(h home) (a application) {
 // look reads the keeper's home from the shelf.
 func (s *scout) look() {
 	began := time.Now()
-	h, err := s.e.shelvedHome()
+	h, err := shelvedHome(s.e.life, s.e.sys, s.e.cfg.Keys)
 	s.update(func() {
 		if s.looks = false; err == nil { // else a visit of the log reports the error
 			s.shelved = h
@@ -147,15 +148,15 @@ func (s *scout) look() {
 	})
 }
 
-func (e *Engine) shelvedHome() (home, error) {
-	ctx, stop := context.WithTimeout(e.life, lookWait)
+func shelvedHome(ctx context.Context, sys System, keys *encryption.Keys) (home, error) {
+	ctx, stop := context.WithTimeout(ctx, lookWait)
 	defer stop()
-	files, err := e.sys.Shelf(ctx)
+	files, err := sys.Shelf(ctx)
 	if err != nil {
 		return home{}, err
 	}
 	defer files.Close()
-	b, err := local.ReadHome(ctx, shelf.Encrypt(files, e.cfg.Keys))
+	b, err := local.ReadHome(ctx, shelf.Encrypt(files, keys))
 	if err != nil {
 		return home{}, err
 	}

@@ -236,7 +236,7 @@ func TestLossBehindAnUnknowingKeeperStopsTheEngine(t *testing.T) {
 func TestBulletinsNeedTheToken(t *testing.T) {
 	inCrowd(t, func(t *testing.T, c *crowd) {
 		c.start(1, Config{})
-		h, _ := shelvedHome(t.Context(), c.memory)
+		h, _ := shelvedHome(t.Context(), c.memory, nil)
 		h.Token = "another"
 		err := subscribe(t.Context(), c.net.Host(), h, func() application { return application{} }, func(bulletin) { t.Fatal("a bulletin has come") })
 		if !errors.Is(err, handshake.ErrSecret) {

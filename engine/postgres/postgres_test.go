@@ -86,6 +86,16 @@ func TestBadDays(t *testing.T) {
 	keepertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) })
 }
 
+func TestEncryption(t *testing.T) {
+	p := rig.Postgres(t, "")
+	t.Run("Conformance", func(t *testing.T) {
+		keepertest.EncryptedConformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, emptyURL(p.Addr())) })
+	})
+	t.Run("BadDays", func(t *testing.T) {
+		keepertest.BadDays(t, func(t *testing.T) string { return emptyURL(p.Addr()) + "&encryption_key_file=" + keepertest.KeyFile(t) })
+	})
+}
+
 // The server refuses the 30th connection.
 func TestSixtyWorkers(t *testing.T) {
 	p := rig.Postgres(t, "")

@@ -1,6 +1,7 @@
 package tape
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -90,25 +91,32 @@ func (l *Log) DataKey() *encryption.DataKey {
 	return l.key
 }
 
-// UnwrapNewest has keys unwrap the data key in the newest frame of a keeper, and reports whether there is such a frame. After a rotation
-// they may lack the key for older frames, and for a saved state that has fallen back.
+// UnwrapNewest has keys unwrap the data key in one of the newest frames, and reports whether that has succeeded. After a rotation they may
+// lack the key for older frames, and for a saved state that has fallen back. If there are such frames and none fits, the error is the
+// *encryption.KeyError of the newest one.
 func UnwrapNewest(ctx context.Context, t Tape, keys *encryption.Keys) (bool, error) {
+	var unfit error
 	first, next, err := t.Ends(ctx)
 	for at := next - 1; err == nil && at >= max(first, next-mostSearched); at-- {
 		var frames []Frame
 		if frames, err = t.ReadSome(ctx, at, 1); err != nil {
 			break
 		}
-		if f, undecoded := decodeFrame(frames[0].Data); undecoded == nil && f.wrappedKey != nil && f.Kind != core.Claim { // a claim may be void
-			_, err = keys.Unwrap(f.wrappedKey)
-			return true, err
+		f, undecoded := decodeFrame(frames[0].Data)
+		if undecoded != nil || f.wrappedKey == nil || f.Kind == core.Claim { // a void claim may have another data key
+			continue
 		}
+		if _, err := keys.Unwrap(f.wrappedKey); err != nil {
+			unfit = cmp.Or(unfit, err)
+			continue
+		}
+		return true, nil
 	}
 	if err != nil && !errors.Is(err, ErrTrimmed) {
-		return false, fmt.Errorf("read the newest frame: %w", err)
+		return false, fmt.Errorf("read the newest frames: %w", err)
 	}
-	return false, nil
+	return false, unfit
 }
 
-// mostSearched bounds the claims and the records of other programs that UnwrapNewest passes over.
-const mostSearched = 100
+// mostSearched bounds the frames that UnwrapNewest reads. It has to pass over claims, late frames of a deposed keeper, and the records of other programs.
+const mostSearched = 64

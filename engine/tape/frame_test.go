@@ -11,7 +11,7 @@ import (
 
 func TestFrameOfAnotherVersion(t *testing.T) {
 	b := (&frame{Head: core.Head{Kind: core.Claim, Tenure: 1 << 32}}).encode()
-	b[6]++
+	b[6] = encryptedVersion + 1
 	if _, err := decodeFrame(b); !errors.Is(err, errFrame) {
 		t.Errorf("with a wrong checksum: %v", err)
 	}

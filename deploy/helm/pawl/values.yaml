@@ -12,7 +12,7 @@ engine: "" # shared: the URL of the engine, without passwords
 flags: [] # more flags of pawl serve, such as --keys=24h
 
 secrets: # names of your Secrets
-  env: pawl # variables for all pods: PAWL_TOKEN, and PGPASSWORD, PAWL_KAFKA_PASSWORD, PAWL_REDIS_PASSWORD as needed
+  env: pawl # variables for all pods: PAWL_TOKEN, and PGPASSWORD, PAWL_KAFKA_PASSWORD, PAWL_REDIS_PASSWORD, PAWL_ENCRYPTION_KEY as needed
   tls: "" # tls.crt, tls.key and ca.crt for port 7070
   people: "" # people: the file for pawl serve --people
   files: "" # any files that the URL of the engine names, under /etc/pawl/files

@@ -5,9 +5,13 @@
 package keepertest
 
 import (
+	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"log/slog"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +22,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/tape"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/encryption"
 )
 
 // App is the name of the application in all tests.
@@ -79,9 +84,26 @@ func Conformance(t *testing.T, empty func(*testing.T) keeper.System) {
 	enginetest.Run(t, func(t *testing.T) enginetest.Harness { return &harness{sys: empty(t)} })
 }
 
+// EncryptedConformance is Conformance with encryption. Each opening of an engine has to unwrap the data key again.
+func EncryptedConformance(t *testing.T, empty func(*testing.T) keeper.System) {
+	keyFile := KeyFile(t)
+	enginetest.Run(t, func(t *testing.T) enginetest.Harness { return &harness{sys: empty(t), keyFile: keyFile} })
+}
+
+// KeyFile returns a new file with an encryption key.
+func KeyFile(t *testing.T) string {
+	file, key := filepath.Join(t.TempDir(), "key"), make([]byte, 32)
+	rand.Read(key) // never fails
+	if err := os.WriteFile(file, hex.AppendEncode(nil, key), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
 // harness implements enginetest.Harness.
 type harness struct {
 	sys     keeper.System
+	keyFile string // empty without encryption
 	options engine.Options
 	eng     *local.Shared
 	log     *tape.Log
@@ -89,7 +111,12 @@ type harness struct {
 
 func (h *harness) Open(t *testing.T, o engine.Options) engine.Engine {
 	t.Helper()
+	keys, err := encryption.Load(h.keyFile)
+	if err != nil {
+		t.Fatal(err)
+	}
 	eng, log, err := keeper.Seize(t.Context(), h.sys, keeper.Config{
+		Keys:   keys,
 		Log:    tape.Config{CycleBytes: 1 << 20, Sign: 50 * time.Millisecond, Lease: 300 * time.Millisecond},
 		Engine: url.Values{"checkpoint": {"64KiB"}},
 	}, o)

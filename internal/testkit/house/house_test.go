@@ -96,7 +96,7 @@ var arrows = map[string][]string{
 	"examples/chat":            {"mesh", "mesh/gossip"}, // the mesh stands alone
 	"bench":                    {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/testkit/servers", "internal/sys/system", "internal/httpapi/web", "mesh", "queue/...", "bench/..."},
 
-	"engine/keeper/keepertest": {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/sys/system", "queue/replica/faultnet", "spec/check"}, // its tests are programs
+	"engine/keeper/keepertest": {"internal/encryption", "", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/sys/system", "queue/replica/faultnet", "spec/check"}, // its tests are programs
 	"queue/replica/config":     {"internal/human", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "queue/..."},
 	"internal/sys/handshake":   {},
 	"queue/replica":            {"internal/shell", "internal/sys/handshake", "internal/sys/socket", "queue/..."},

@@ -17,7 +17,11 @@ var gate = []part{
 		names: `TestNamesInGo TestNamesInTypeScript TestNamesInPython TestNamesInJava TestGoldenSystems TestGoldenShards TestGoldenRuns TestGoldenLives
 			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestCanaryOfRuns/go/" + newestRelease + ".zip",
 	}}},
-	{name: "servers", tests: []selection{{folders: "engine/postgres test/failover test/starts", names: "TestConformance TestFailOver TestKills/kafka TestStartsOnServers"}}},
+	{name: "servers", tests: []selection{{
+		folders: "engine/postgres test/failover test/starts cmd/pawl",
+		names: `TestConformance TestFailOver TestKills/kafka TestStartsOnServers
+			TestEncryptedDataShowNoMarker TestPlainDataShowAllMarkers TestAWrongKeyChangesNoByte TestEncryptionGuide`,
+	}}},
 	// The rollouts unversioned and together are those of edition 3, embedded and on PostgreSQL. The rollout late has edition 2.
 	{name: "sdks", tests: []selection{{
 		folders: "sdk test/ordinary test/endings",

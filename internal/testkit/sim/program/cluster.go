@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -49,11 +50,15 @@ type cluster struct {
 type servers struct {
 	tape  *memtape.Disk
 	shelf *memshelf.Disk
+	keys  *keyFile // nil: the data are plain
 }
 
-// newServers returns empty servers. The seed decides which frames the log appends twice.
+// newServers returns empty servers. The seed decides whether they are encrypted, and which frames the log appends twice.
 func newServers(seed uint64) *servers {
-	s := &servers{memtape.NewDisk(), memshelf.NewDisk()}
+	s := &servers{tape: memtape.NewDisk(), shelf: memshelf.NewDisk()}
+	if seed%2 == 1 {
+		s.keys = &keyFile{}
+	}
 	var mu sync.Mutex
 	r := rand.New(rand.NewPCG(seed, 3))
 	s.tape.Twice = func([]byte) bool {
@@ -145,7 +150,7 @@ func (c *cluster) finish() error {
 	if err := w.probePlaces(func() error { return c.until(w.drained) }); err != nil {
 		return err
 	}
-	if err := w.undisturbed(); err != nil {
+	if err := errors.Join(w.undisturbed(), w.checkSecrecy(c.life)); err != nil {
 		return err
 	}
 	return w.check()

@@ -106,6 +106,9 @@ func (c *cluster) begin(f Failure) {
 	c.owned.Go(func() {
 		defer c.busy.Add(-1)
 		k = c.anyKeeper(k)
+		for _, s := range c.w.servers {
+			s.rotate(c.life)
+		}
 		time.Sleep(c.latency())
 		if slices.Contains(ofKeepers, f.Trouble) || f.ofComponent() {
 			c.w.cutOffInCluster()

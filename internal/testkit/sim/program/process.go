@@ -44,10 +44,13 @@ func (c *cluster) newProcess(role keeper.Role) *process {
 	return p
 }
 
-func (p *process) config() keeper.Config {
+func (p place) config() keeper.Config {
 	cfg := keeper.Config{Role: p.role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
 	if p.c.w.p.Shards > 0 && len(p.servers) == 1 {
 		cfg.Engine.Set("shards", "1")
+	}
+	if file := p.servers[p.shard].keys; file != nil {
+		cfg.Keys = file.open()
 	}
 	if p.c.w.p.SlowShelf {
 		cfg.Engine.Set("cache", "4KiB")

@@ -123,10 +123,11 @@ type archivedEngine interface {
 // open opens the engine of a process, with all its shards.
 func (p *process) open(ctx context.Context, o engine.Options) (archivedEngine, error) {
 	if len(p.servers) == 1 {
-		return keeper.Open(ctx, place{p, 0}, p.config(), o)
+		return keeper.Open(ctx, place{p, 0}, place{p, 0}.config(), o)
 	}
 	eng, err := keeper.OpenShards(ctx, len(p.servers), o, func(_ context.Context, o engine.Options) (keeper.System, keeper.Config, error) {
-		return place{p, o.Shard.Index}, p.config(), nil
+		shard := place{p, o.Shard.Index}
+		return shard, shard.config(), nil
 	})
 	p.engine.Store(eng)
 	return eng, err
