@@ -249,3 +249,27 @@ func TestCrashCountsNoAttemptBehindTheBacklog(t *testing.T) {
 		t.Errorf("%d attempts, %d of them lost; %v", in.Attempts, in.Lost, err)
 	}
 }
+
+// A call back into an actor waits for none of the actor's tells, so it may have begun although older tells are on disk.
+func TestCrashCountsTheAttemptOfACallBackAheadOfTheBacklog(t *testing.T) {
+	t.Parallel()
+	d := newDrainer(t, "in_memory=1")
+	d.host()
+	root := call(d.client, "A", "1")
+	d.put(root)
+	for range 5 {
+		d.put(tell(d.client, "A", "1"))
+	}
+	d.p.delivery(t, root.ID, 1)
+	back := nested(d.worker, root, "A", "1")
+	d.send(d.worker, attempt(root, 1), back)
+	d.p.delivery(t, back.ID, 1)
+	if n := d.inMemory(); n > 3 {
+		t.Fatalf("%d requests are in memory", n)
+	}
+	d.crash()
+	d.rejoin()
+	if in, err := d.client.Operator().Invocation(bg, back.ID); err != nil || in.Attempts != 1 || in.Outcome != nil {
+		t.Errorf("%d attempts, and the outcome %+v; %v", in.Attempts, in.Outcome, err)
+	}
+}
