@@ -37,10 +37,11 @@ func (e *Engine) roomFor(requests []*engine.Request) error {
 }
 
 // behindBacklog reports whether p is first in its line only because the requests before it are on disk, so
-// that it cannot have begun. It looks only at requests that a loss concerns. mu is held, and may be released meanwhile.
+// that it cannot have begun. A call back into the actor is not first, and waits for none of them.
+// The function looks only at requests that a loss concerns. mu is held, and may be released meanwhile.
 func (e *Engine) behindBacklog(p *flow.Pending, lost func(*flow.Pending) bool) (behind bool, err error) {
 	if p.Status != flow.InFlow || p.Attempts > 0 || p.Component != nil || e.mu.flow.Ledger.Backlog.AtMost(p.Request.Actor) == 0 ||
-		!p.Actor.Line.Holds(p) || !lost(p) && !p.Orphaned(lost) {
+		!p.Actor.Line.Holds(p) || p.Actor.Line.At(0) != p || !lost(p) && !p.Orphaned(lost) {
 		return false, nil
 	}
 	line, place := ledger.QueuedFor(p.Request.Actor, 0), p.Place
