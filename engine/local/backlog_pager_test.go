@@ -273,3 +273,27 @@ func TestCrashCountsTheAttemptOfACallBackAheadOfTheBacklog(t *testing.T) {
 		t.Errorf("%d attempts, and the outcome %+v; %v", in.Attempts, in.Outcome, err)
 	}
 }
+
+// A component must get the callers of a call back before that call, also while the engine looks for the actor's tells on disk.
+func TestATailCallInACallBackIsDeliveredBehindItsCaller(t *testing.T) {
+	t.Parallel()
+	d := newDrainer(t, "in_memory=1")
+	d.host()
+	root := call(d.client, "A", "1")
+	d.put(root)
+	back := nested(d.worker, root, "A", "1")
+	d.send(d.worker, attempt(root, 1), back)
+	d.finish(d.worker, attempt(back, 1), nil, &engine.Outcome{Tail: back.Tail(back.Actor, "next", nil, true)})
+	for range 5 {
+		d.put(tell(d.client, "A", "1"))
+	}
+	d.inMemory()
+	d.crash()
+	d.rejoin()
+	d.host()
+	d.p.delivery(t, root.ID, 1)
+	d.p.delivery(t, back.ID, 1)
+	if got := d.p.delivered(); got[0] != root.ID {
+		t.Errorf("the deliveries are %v, want %v first", got, root.ID)
+	}
+}
