@@ -128,6 +128,7 @@ func TestAWrongKeyChangesNoByte(t *testing.T) {
 				if out, exit := command(t, at(url, "serve", "--listen", "127.0.0.1:0")...); exit == v1.ExitDone || !strings.Contains(out, advice) || strings.Contains(out, "is damaged") {
 					t.Errorf("pawl serve on %s: exit %d:\n%s", url, exit, out)
 				}
+				prints(t, v1.ExitUsage, advice, at(url, "ps")...)
 				prints(t, v1.ExitFound, advice, at(url, "doctor")...)
 			}
 		}

@@ -178,6 +178,7 @@ func openEngine(ctx context.Context, s *settings) (*Engine, error) {
 // recoverEngine brings the flow back from the newest checkpoint and the journal
 // behind it.
 func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
+	s.warnOfPlainDirectory()
 	if err := makeDirectory(s); err != nil {
 		return nil, fmt.Errorf("make directory: %w", err)
 	}

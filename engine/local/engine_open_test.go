@@ -23,6 +23,7 @@ func TestURLIsReadStrictly(t *testing.T) {
 		{"local:" + dir + "?retain=-1s", "negative"},
 		{"local:" + dir + "?retain=soon", "not a duration"},
 		{"local:" + dir + "?cycle=1MiB&cycle=2MiB", "given 2 times"},
+		{"local:" + dir + "?encryption_key_file=key", "use the encryption of the disk"},
 		{"local://host/x", "names a host"},
 		{"local:" + dir + "#x", "fragment"},
 	} {
@@ -125,4 +126,11 @@ func TestTwoComponentsOfOneNameAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.join("c", "A")
+}
+
+func TestAKeyForADirectoryGetsAWarning(t *testing.T) {
+	t.Setenv("PAWL_ENCRYPTION_KEY", strings.Repeat("1", 64))
+	if logs := newWorld(t, "durability=process").logs.String(); !strings.Contains(logs, "does not encrypt a data directory") {
+		t.Errorf("the log is %q", logs)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math"
 	"net/url"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -17,6 +18,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/chronicle"
 	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/wording"
 	"github.com/pawl-go/pawl/queue"
@@ -176,6 +178,15 @@ var parameters = map[string]func(s *settings, v string) error{
 	},
 }
 
+const plainDirectory = "Pawl does not encrypt a data directory, only its backups: use the encryption of the disk"
+
+// warnOfPlainDirectory tells a user who has set a key that it does not protect these data.
+func (s *settings) warnOfPlainDirectory() {
+	if s.shared == nil && os.Getenv(encryption.Variable) != "" {
+		s.Logger.Warn("local engine: "+encryption.Variable+" is set, and "+plainDirectory, "dir", s.dir)
+	}
+}
+
 // parseURL reads local:DIR?parameters, and rejects unknown parameters.
 func parseURL(u *url.URL, o engine.Options) (*settings, error) {
 	s := &settings{
@@ -213,6 +224,8 @@ func parseURL(u *url.URL, o engine.Options) (*settings, error) {
 	for name, vs := range q {
 		read := parameters[name]
 		switch {
+		case name == encryption.FileParameter:
+			return nil, fmt.Errorf("parameter %s: %s", name, plainDirectory)
 		case read == nil:
 			return nil, fmt.Errorf("unknown parameter %q (there are: %s)", name, parameterNames())
 		case len(vs) != 1:

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
@@ -53,6 +55,9 @@ func (c *CLI) visit(ctx context.Context, engineURL string) (*client.Client, erro
 	defer cancel()
 	o := c.GuestOptions()
 	eng, err := engine.Open(ctx, engineURL, o)
+	if _, isOfKey := errors.AsType[*encryption.KeyError](err); isOfKey {
+		return nil, Usagef("%v", err)
+	}
 	if err != nil {
 		return nil, &Failure{
 			Exit: v1.ExitNobody, Text: fmt.Sprintf("the application %q is not reachable: %v", o.App, err),

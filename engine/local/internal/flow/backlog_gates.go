@@ -167,8 +167,11 @@ func (f *Flow) gated(p *Pending) bool {
 // continues reports whether p belongs to a request that has begun on its actor, or takes the place of a delivered one.
 func (f *Flow) continues(p *Pending) bool {
 	root, _ := p.Actor.Line.Root()
+	if p.Link().Within(root.Link()) { // it must not overtake a root that waits at the gate, since the component would take it for the root
+		return root.Hosted()
+	}
 	old := f.Requests[p.Request.Replaces()]
-	return p.Request.InPlace || root.Hosted() && p.Link().Within(root.Link()) || old != nil && old.Actor == p.Actor && old.Hosted()
+	return p.Request.InPlace || old != nil && old.Actor == p.Actor && old.Hosted()
 }
 
 // Tend asks for the next page of a gate if it is time for it, and drops a gate that is not needed.
