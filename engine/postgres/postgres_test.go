@@ -81,6 +81,16 @@ func TestTrimOfLargeFrames(t *testing.T) {
 	}
 }
 
+// The TOAST tables have the payloads, and take the settings of their tables.
+func TestTheVacuumOfNewTablesIsNotThrottled(t *testing.T) {
+	p := rig.Postgres(t, "")
+	keepertest.System(t, p.URL())
+	got := psql(t, p)(`SELECT relname FROM pg_class WHERE 'autovacuum_vacuum_cost_delay=0' = ANY (reloptions) ORDER BY 1`)
+	if got != "[chunks]\n[log]" {
+		t.Errorf("the tables are %q", got)
+	}
+}
+
 func TestBadDays(t *testing.T) {
 	p := rig.Postgres(t, "")
 	keepertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) })
