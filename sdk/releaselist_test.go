@@ -11,6 +11,16 @@ const wordingOfTimeline = "the timeline has each step once, and no hint for a lo
 // checkWithoutFactory wants a check to pass that cannot replay the open runs.
 const checkWithoutFactory = "aWorkflowWithServicesIsRehearsedOnlyWithAFactory"
 
+// reworded has the tests that want a payload in the text of an error, with that text and the present one.
+var reworded = map[string][2]string{
+	"test/gosdk/rehearse_test.go":          {`has the input "b", and is recorded with the input "a"`, "has another input than its record"},
+	"sdk/typescript/test/rehearse.test.js": {"input 250, and is recorded with the input 300", "has another input than its record"},
+	"sdk/python/tests/test_rehearse.py":    {"input 250, and is recorded with the input 300", "has another input than its record"},
+	"sdk/java/test/RehearseTest.java":      {"input 250, and is recorded with the input 300", "has another input than its record"},
+	"sdk/python/tests/test_engine.py":      {"input is 7, not str", "input is ..., not str"},
+	"sdk/java/test/ReleaseTest.java":       {"has the input 2", "has another input"},
+}
+
 // releases lists the released commits for TestReleases, with the reason for each test that is left out.
 var releases = []release{
 	{commit: "aaaa089", goTests: ".", converted: []string{"inv.Status != status", "string(inv.Status) != status"}, leftOut: map[string][]string{

@@ -65,6 +65,11 @@ func (r release) checkOut(t *testing.T) string {
 	tree, archive := t.TempDir(), filepath.Join(t.TempDir(), "release.tar")
 	run(t, rig.Root(t), nil, "sh", "-c", `git archive -o "$0" "$1" || { echo "this test needs the history: git fetch --unshallow" >&2; exit 1; }`, archive, r.commit)
 	run(t, tree, nil, "tar", "-xf", archive)
+	for file, texts := range reworded {
+		if p := (&project{T: t, dir: tree}); exists(tree, file) {
+			p.write(file, strings.ReplaceAll(p.read(filepath.Join(tree, file)), texts[0], texts[1]))
+		}
+	}
 	return tree
 }
 

@@ -122,7 +122,7 @@ func TestCheckRehearses(t *testing.T) {
 		w.Advance(time.Hour)
 		next := nextRelease(rehearsedFlow(&outside{}, "audit b nap"))
 		const want = `of the runs of flow, 50 would park at "pay": the input differs ` +
-			`(flow/0: the action "pay" has the input "b", and is recorded with the input "a"). ` +
+			`(flow/0: the action "pay" has another input than its record). ` +
 			`Keep the old code for these runs under a patch. To deploy and let them park, pass "flow.pay" to the check as a name to ignore`
 		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.audit")); err == nil || strings.Join(err.Misfits, "\n") != want {
 			w.Errorf("the check gives %v", err)

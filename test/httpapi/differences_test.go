@@ -41,6 +41,15 @@ type postbox struct{}
 
 func (*postbox) Drop(context.Context, letter) (int, error) { return 1, nil }
 
+func (*postbox) Echo(_ context.Context, text string) (string, error) { return text, nil }
+
+// nextPostbox has another type for a result.
+type nextPostbox struct{}
+
+func (*nextPostbox) ActorType() string { return "postbox" }
+
+func (*nextPostbox) Echo(context.Context, string) (time.Time, error) { return time.Time{}, nil }
+
 const (
 	aCourier pawl.Workflow[letter, int] = "courier"
 	aPayment pawl.Workflow[int, int]    = "payment"
@@ -92,6 +101,14 @@ var differences = map[string]struct {
 	"subject": {func(ctx context.Context, s string) error {
 		return pawl.Ask[bool](ctx, "approve", letterTo(s, "")).Err()
 	}, "To.Address", "ann bob"},
+	"callresult": {func(ctx context.Context, s string) (err error) {
+		if s == firstSecret {
+			_, err = pawl.Call(ctx, pawl.Actor[*postbox]("1"), (*postbox).Echo, s)
+		} else {
+			_, err = pawl.Call(ctx, pawl.Actor[*nextPostbox]("1"), (*nextPostbox).Echo, firstSecret)
+		}
+		return err
+	}, "parsing time", "ann"},
 	"result": {func(ctx context.Context, s string) error {
 		if s == firstSecret {
 			return lookUp(ctx, s)

@@ -83,12 +83,35 @@ class RehearseTest {
     assertEquals(0, EFFECTS.get());
   }
 
+  @Checked
+  @Name("order")
+  static class OfText extends Workflow {
+    public void run(String item) {}
+  }
+
+  @Checked
+  @Name("order")
+  static class ToText extends Workflow {
+    public void run(int item) {
+      actOn("charge", String.class, (cents, key) -> "", 100 * item);
+    }
+  }
+
+  @Test
+  void checkShowsNoValueThatATypeRefuses() {
+    for (var release : List.<Class<? extends Actor>>of(OfText.class, ToText.class)) {
+      String misfits = String.join("\n", check(List.of(release)));
+      assertLinesMatch(List.of(".*(input|\"charge\") is \\.\\.\\., not of the type String.*"), List.of(misfits.replace('\n', ' ')));
+      assertEquals(misfits, misfits.replaceAll(" is \\d", ""));
+    }
+  }
+
   @Test
   void checkCountsTheRunsByVerdict() {
     assertEquals(List.of(), check(List.of(Present.class)));
     assertEquals("order: 2 go on; 1 would run the new step \"audit\"; 1 would park at \"charge\": the input differs",
         rehearse(Actor.Factory.PLAIN, List.of(Changed.class), 0).summary());
-    assertLinesMatch(List.of(".*order/3: .* input 250, and is recorded with the input 300.*"), check(List.of(Changed.class), "order.audit"));
+    assertLinesMatch(List.of(".*order/3: .* has another input than its record.*"), check(List.of(Changed.class), "order.audit"));
     assertEquals(1, rehearse(Actor.Factory.PLAIN, List.of(Present.class), 3).omitted());
   }
 

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import datetime
 import os
 import subprocess
 import tempfile
@@ -67,12 +68,26 @@ class Rehearse(unittest.TestCase):
     def tearDown(self) -> None:
         self.assertEqual(world, {})
 
+    def test_check_shows_no_value_that_a_type_refuses(self) -> None:
+        def as_text(item: str) -> None: ...
+
+        def as_date(item: int) -> None:
+            Prices.ref("eu").of(item)
+            act_on("charge", plain_do, 100 * item, returns=datetime.date)
+
+        for function, why in (as_text, r"input is \.\.\., not str"), (as_date, 'the action "charge"'):
+            misfits = "\n".join(pawl.check(Prices, release(function)))
+            self.assertRegex(misfits, why)
+            self.assertNotRegex(misfits, r" is \d|'\w")
+
     def test_check_counts_the_runs_by_verdict(self) -> None:
         self.assertEqual(pawl.check(Prices, release(present)), [])
         summary = 'order: 2 go on; 1 would run the new step "audit"; 1 would park at "charge": the input differs'
         self.assertEqual(pawl.rehearse(release(changed)).summary, summary)
         (misfit,) = pawl.check(Prices, release(changed), ignore=["order.audit"])
-        self.assertRegex(misfit, "order/3: .* input 250, and is recorded with the input 300")
+        self.assertRegex(misfit, 'order/3: the action "charge" has another input than its record')
+        (verdict,) = (v for v in pawl.rehearse(release(changed)).verdicts if v.forecast == "parks")
+        self.assertIn("has the input 250, and is recorded with the input 300", verdict.detail)
         self.assertEqual(pawl.rehearse(release(present), sample=3).omitted, 1)
         with (
             mock.patch.dict(os.environ, PAWL_CHECK_SAMPLE="some"),

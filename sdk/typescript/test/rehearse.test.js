@@ -34,9 +34,17 @@ after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
 test('check counts the runs by verdict', async () => {
   assert.deepEqual(await pawl.check([present]), [])
   assert.equal((await pawl.rehearse([changed])).summary, 'order: 2 go on; 1 would run the new step "audit"; 1 would park at "charge": the input differs')
-  assert.match((await pawl.check([changed], { ignore: ['order.audit'] })).join('\n'), /^.*order\/3: .* input 250, and is recorded with the input 300.*$/)
+  assert.match((await pawl.check([changed], { ignore: ['order.audit'] })).join('\n'), /^.*order\/3: the action "charge" has another input than its record.*$/)
   assert.equal((await pawl.rehearse([present], { sample: 3 })).omitted, 1)
   assert.equal(effects, 8)
+})
+
+test('check shows no value that a schema refuses', async () => {
+  const quoting = { '~standard': { version: 1, vendor: 'test', validate: value => ({ issues: [{ message: `Expected a date but received "no ${value}"` }] }) } }
+  const next = pawl.workflow('order', item => pawl.actOn('charge', () => ++effects, 100 * item, quoting), { checked: true })
+  const misfits = (await pawl.check([next])).join('\n')
+  assert.match(misfits, /the action "charge" does not fit the code: .*Expected a date but received \.\.\./)
+  assert.doesNotMatch(misfits, /no \d/)
 })
 
 test('a new step with a schema hides no later difference', async () => {
