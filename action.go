@@ -121,7 +121,7 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 		}
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
-		err = o.try.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, err)))
+		err = o.try.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, faultOfDecoding(err))))
 	}
 	if a.GivenUp() {
 		err = Final(err)

@@ -71,12 +71,24 @@ func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
 			return dispatch.Result{Retry: r}
 		}
 	}
-	f := failureOf(err).From(errcodec.StepsOf(err)...)
+	f := failureIn(try, err).From(errcodec.StepsOf(err)...)
 	if isFinal(err) {
 		return dispatch.Result{Failure: errmark.Declared(f)}
 	}
 	isOwn := !errors.As(err, new(*AppError)) && f.Causes == nil
 	return dispatch.Result{Failure: f, IsPlain: isOwn && f.Kind == engine.FailureApp && f.Code == ""}
+}
+
+// failureIn encodes the error of an attempt. Runs and undos read values that another release may have recorded: see refusedValue.
+func failureIn(try *dispatch.Attempt, err error) *engine.Failure {
+	if try.Run() != nil || try.Request().Undo != nil {
+		return failureWithoutValues(err)
+	}
+	return failureOf(err)
+}
+
+func badArgument(try *dispatch.Attempt, in any, err error) dispatch.Result {
+	return dispatch.Result{Failure: failureIn(try, badPayload("decode", "argument", in, err))}
 }
 
 // retryOf returns the retry that err asks for, or nil.
@@ -113,7 +125,7 @@ func (m typedMethod[A, In, Out]) thunk() thunk {
 		}
 		in, err := argumentAs[In](i, try, payload)
 		if err != nil {
-			return i.fail(badPayload("decode", "argument", in, err))
+			return badArgument(try, in, err)
 		}
 		out, err := m.run(i, try, in)
 		if t := i.tailOf(try); t != nil {
@@ -141,7 +153,7 @@ func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 		}
 		arg := reflect.New(in)
 		if err := i.argument(try, payload, arg.Interface()); err != nil {
-			return i.fail(badPayload("decode", "argument", arg.Elem().Interface(), err))
+			return badArgument(try, arg.Elem().Interface(), err)
 		}
 		out, err := call.run(i, try, arg.Elem())
 		if t := i.tailOf(try); t != nil {

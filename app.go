@@ -205,6 +205,7 @@ func (a *App) start(ctx context.Context) error {
 	}
 	if a.probe != nil {
 		cfg.Component.Jitter, cfg.Component.Linger = a.probe.Jitter, dispatch.LingerInTests
+		cfg.Component.ShowsValues = true
 		if p, ok := a.probe.(probe.Resting); ok && p.Rests() {
 			cfg.Component.Sleepers = -1
 		}

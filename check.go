@@ -138,7 +138,7 @@ func (t *actorType) judgeMethod(u *report.Use) string {
 func (t *actorType) judgeValues(u *report.Use, try func([]byte) error) string {
 	for _, s := range u.Samples {
 		if err := try(s.Value); err != nil {
-			return fmt.Sprintf("%s.%s does not fit %s: %v", t.rt.Name, u.Name, s.Where, err)
+			return fmt.Sprintf("%s.%s does not fit %s: %s", t.rt.Name, u.Name, s.Where, withoutValues(err))
 		}
 	}
 	return ""

@@ -60,5 +60,8 @@ func decode(c Codec, b []byte, v any) error {
 
 // badPayload returns the error for an argument or a result that cannot be encoded or decoded.
 func badPayload(doing, what string, v any, err error) *Error {
+	if doing == "decode" {
+		err = refusedValue{err}
+	}
 	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("%s %s %T: %w", doing, what, v, err)}
 }

@@ -69,7 +69,7 @@ func decodeProgress[T any](a *action, what string, saved []byte) (progress T, er
 		err = losesMember(a.app, saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
-		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not fit the code: %w", what, err))
+		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not fit the code: %w", what, faultOfDecoding(err)))
 		return progress, &dispatch.ActionFault{Err: a.try.Fault(a.Name(), misfit)}
 	}
 	return progress, nil

@@ -34,7 +34,9 @@ type Verdict struct {
 	Reason   string
 	Count    int
 	Example  string // the id of one of the runs
-	Detail   string // the two inputs or the error of that run; the stack of a panic follows the first line
+	// Detail has the difference or the error of that run. The stack of a panic follows the first line. Unlike the summary and the
+	// misfits it shows both values of an input that differs, so keep it out of logs.
+	Detail string
 }
 
 // RehearseOptions select the runs for [App.Rehearse]. The zero value selects all that are open or parked.

@@ -23,7 +23,7 @@ type Failure struct {
 	Kind    FailureKind
 	Code    string // a Code, or the code the application registered, or ""
 	Message string
-	Detail  []byte // opaque: the encoding of a registered error type, or a stack
+	Detail  []byte // opaque: the encoding of a registered error type, a stack, or the values of a replay that differs
 	// Invocation, Actor and Method are where the error arose, if not at the callee.
 	Invocation, Actor, Method string
 	// Causes are the registered errors that this one wraps or joins.

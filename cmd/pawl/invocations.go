@@ -18,6 +18,7 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
@@ -292,6 +293,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("value", pretty(in.Value))
 	if in.Error != nil {
 		line("error", wording.Plain(in.Error.Error()))
+		line("values", cli.Visible(replay.ValuesIn(in.Error.Data)))
 		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
 	}
 }

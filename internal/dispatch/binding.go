@@ -38,6 +38,8 @@ type Config struct {
 	// OnTestReplay, if set, has runs replayed after each step (workflow_eachstep.go), and is called before each such replay. It must not
 	// block, or call the component.
 	OnTestReplay func(run engine.ID)
+	// ShowsValues adds the two values of a replay that differs to the message. It is for tests, whose reader cannot open the run's page.
+	ShowsValues bool
 
 	callees func(typ string) []*engine.Type // of a Rehearser, which has no members; see otherNames
 }

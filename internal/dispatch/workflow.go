@@ -273,7 +273,7 @@ func (r *Run) halt(why error) {
 		}
 		r.c.rehearsal.Halts(why)
 		r.noteDifference(why)
-		f = engine.Fail(engine.ErrBadState, why.Error())
+		f = replay.Parking(why)
 		if c, ok := errors.AsType[*replay.CleanedUp](why); ok {
 			f, r.asksOperator = f.Asking(c.Steps), !c.MayBeAdded
 		}
@@ -331,7 +331,7 @@ func (r *Run) conclude(end ending) {
 		g.fault, r.differsAt, r.differing = replay.FailedBefore(s, end.Failure), new(s.CommonName()), s
 	} else if err := r.replay.Finish(); err != nil {
 		r.noteDifference(err)
-		g.fault = cmp.Or(g.fault, engine.Fail(engine.ErrBadState, err.Error()))
+		g.fault = cmp.Or(g.fault, replay.Parking(err))
 	} else if g.fault == nil && !r.replay.AtFrontier() {
 		r.warnOfPassedWait(r.replay.PassedWait())
 	}
@@ -365,19 +365,21 @@ func (r *Run) report(conflict *replay.Conflict) error {
 	}
 	req := r.attempt.req
 	if conflict.Reason == replay.LosesMember { // its program may be right, so this is no LogMistake
-		return r.reportDoubt("member", conflict.Difference()+". The run has gone on without the member. Check its effects, and then skip this report. "+conflict.Advice())
+		return r.reportDoubt("member", conflict.Difference()+". The run has gone on without the member. Check its effects, and then skip this report. "+conflict.Advice(), "")
 	}
 	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID,
-		"report", r.idOf("report", conflict.Step.Unique), LogMistake, conflict.Difference())
+		"report", r.idOf("report", conflict.Step.Unique), LogMistake, r.c.withValuesInTests(conflict.Difference(), conflict.Values()))
 	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run has gone on with the recorded result. Check its effects, and then skip this report. "+
-		conflict.Advice())
+		conflict.Advice(), conflict.Values())
 }
 
-// reportDoubt records a report of the run, unless the run has an open report about that subject.
-func (r *Run) reportDoubt(subject, message string) error {
+// reportDoubt records a report of the run, unless the run has an open report about that subject. Values is as for
+// replay.DetailWith.
+func (r *Run) reportDoubt(subject, message, values string) error {
 	attempt, req := r.attempt, r.attempt.req
 	id := r.idOf("report", subject)
-	f := &engine.Failure{Code: engine.CodeInputDiffers, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method, Message: message}
+	f := &engine.Failure{Code: engine.CodeInputDiffers, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method}
+	f.Message, f.Detail = r.c.withValuesInTests(message, values), replay.DetailWith(values)
 	return r.c.insist(func() error {
 		_, err := attempt.record(&engine.Effects{Requests: []*engine.Request{{
 			Frame: engine.Frame{ID: id, Actor: req.Actor}, Kind: engine.KindTell, Step: 1, Method: req.Method, Labels: req.Labels, Created: time.Now(),
@@ -385,6 +387,14 @@ func (r *Run) reportDoubt(subject, message string) error {
 		}}})
 		return err
 	})
+}
+
+// withValuesInTests adds the values of a difference, which may be empty, to its message if Config.ShowsValues.
+func (c *Component) withValuesInTests(message, values string) string {
+	if !c.cfg.ShowsValues || values == "" {
+		return message
+	}
+	return message + ". The values: " + values
 }
 
 // finalRefusals returns the refusals that a retry does not renew. The attempt's trail is recorded.

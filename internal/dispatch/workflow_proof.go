@@ -109,7 +109,7 @@ func (r *Run) prove() {
 	r.attempt.noteProgress()
 	j, err := r.judge()
 	if j.Doubt != "" {
-		_ = r.reportDoubt("patch", j.Doubt) // if it is refused, so is the next attempt
+		_ = r.reportDoubt("patch", j.Doubt, "") // if it is refused, so is the next attempt
 	}
 	r.warnOfSkippedEffect(&j)
 	r.c.mu.Lock()
@@ -216,6 +216,10 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
+	if values := replay.ValuesIn(f.Detail); values != "" && f.Is(engine.ErrBadState) {
+		f = new(*f)
+		f.Message = r.c.withValuesInTests(f.Message, values)
+	}
 	isOutage := f.InDoubt() && r.replay.HasGoneBack() // another release would clean up while the action is in doubt
 	if s := r.replay.Unreached(); s != nil && r.differsAt == nil && !isOutage {
 		r.differsAt, r.differing = new(s.CommonName()), s
@@ -345,7 +349,8 @@ func (r *Run) reportAbandoned(end ending) {
 	staysOpen, resent := end.how == rests || end.Retry != nil, r.replay.Resent()
 	r.c.mu.Unlock()
 	for _, s := range resent {
-		_ = r.reportDoubt("resent "+s.Unique, fmt.Sprintf("%v was in doubt, and %s. Ask the provider, and then skip this report", s, s.Resent)) // if it is refused, so is the attempt
+		message := fmt.Sprintf("%v was in doubt, and its key was sent with two inputs: the provider may have acted on either. Ask the provider, and then skip this report", s)
+		_ = r.reportDoubt("resent "+s.Unique, message, s.Resent) // if it is refused, so is the attempt
 	}
 	if names != nil && staysOpen {
 		_ = r.attempt.reportEffect(r.idOf("abandoned", names[0]), fmt.Sprintf("an operator has accepted a replay that differs, and the run goes on "+

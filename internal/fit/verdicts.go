@@ -37,7 +37,7 @@ type Verdict struct {
 
 // tally counts forecasts.
 type tally struct {
-	verdicts map[string]*Verdict
+	verdicts map[string]*cause
 	omitted  int
 	raised   int // the runs whose edition would rise
 }
@@ -47,12 +47,12 @@ const mostNamed = 20
 
 func (t *tally) add(run *engine.SavedRun, f rehearsal.Forecast) {
 	if t.verdicts == nil {
-		t.verdicts = map[string]*Verdict{}
+		t.verdicts = map[string]*cause{}
 	}
-	v := &Verdict{Workflow: run.Workflow, Forecast: string(f.Kind), Parked: run.Parked, Added: f.Added, Step: f.Step, Reason: f.Reason}
+	v := &cause{Verdict: Verdict{Workflow: run.Workflow, Forecast: string(f.Kind), Parked: run.Parked, Added: f.Added, Step: f.Step, Reason: f.Reason}}
 	key := v.key()
 	t.verdicts[key] = cmp.Or(t.verdicts[key], v)
-	t.verdicts[key].add(1, string(run.ID), f.Detail)
+	t.verdicts[key].add(1, string(run.ID), f.Detail, f.Values)
 }
 
 // key is equal for the verdicts of runs that would do the same.
@@ -61,9 +61,9 @@ func (v *Verdict) key() string {
 }
 
 // add counts further runs. The example of a verdict is the run with the lowest id.
-func (v *Verdict) add(runs int, example, detail string) {
+func (v *cause) add(runs int, example, detail, values string) {
 	if v.Count == 0 || example < v.Example {
-		v.Example, v.Detail = example, detail
+		v.Example, v.Detail, v.values = example, detail, values
 	}
 	v.Count += runs
 }
@@ -74,7 +74,7 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 	for _, v := range slices.SortedFunc(slices.Values(causesOf(t.verdicts, ignore)), func(x, y *cause) int {
 		return cmp.Or(cmp.Compare(x.Workflow, y.Workflow), cmp.Compare(y.Count, x.Count), cmp.Compare(x.Example, y.Example))
 	}) {
-		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, v.Verdict), append(clauses[v.Workflow], v.clause())
+		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, v.withValues()), append(clauses[v.Workflow], v.clause())
 		if len(v.toIgnore) > 0 {
 			r.Misfits = append(r.Misfits, v.misfit(v.toIgnore))
 		}
@@ -181,10 +181,19 @@ func quoted(names []string) string {
 type cause struct {
 	Verdict
 	toIgnore []string // the names that the check must also ignore, or the verdict stops a deployment
+	values   string   // of the example; a summary and a misfit lack them, since a pipeline prints those
+}
+
+func (v *cause) withValues() Verdict {
+	shown := v.Verdict
+	if v.values != "" {
+		shown.Detail += ". The values: " + v.values
+	}
+	return shown
 }
 
 // causesOf merges the verdicts that differ only in the ids in their names. Ignored verdicts stay apart from the others.
-func causesOf(verdicts map[string]*Verdict, ignore []string) []*cause {
+func causesOf(verdicts map[string]*cause, ignore []string) []*cause {
 	usages := map[string][]human.Usage{}
 	for _, v := range verdicts {
 		usages[v.Workflow] = append(usages[v.Workflow], human.Usage{Names: append(slices.Clip(v.Added), v.Step), Runs: v.Count})
@@ -195,14 +204,14 @@ func causesOf(verdicts map[string]*Verdict, ignore []string) []*cause {
 	}
 	causes := map[string]*cause{}
 	for _, v := range verdicts {
-		of, c := patterns[v.Workflow], &cause{Verdict: *v}
+		of, c := patterns[v.Workflow], new(*v)
 		c.Added, c.Step = patternsOf(v.Added, of), of[v.Step]
 		for _, step := range patternsOf(v.unnamed(ignore), of) {
 			c.toIgnore = append(c.toIgnore, qualified(v.Workflow, step))
 		}
 		key := fmt.Sprintf("%s %q", c.key(), c.toIgnore)
 		if same := causes[key]; same != nil {
-			same.add(v.Count, v.Example, v.Detail)
+			same.add(v.Count, v.Example, v.Detail, v.values)
 		} else {
 			causes[key] = c
 		}

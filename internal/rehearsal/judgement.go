@@ -88,7 +88,8 @@ func (m *misfit) judgement() Judgement {
 // value read, but an input that comes from a placeholder would have changed with it.
 func (m *misfit) recursIn(other *findings) bool {
 	o := other.misfit
-	return o != nil && o.Step == m.Step && o.Reason == m.Reason && o.failure.Message == m.failure.Message && o.digest == m.digest && (!other.used || m.digest != 0)
+	isAlike := o != nil && o.Step == m.Step && o.Reason == m.Reason && o.failure.Message == m.failure.Message && o.Values == m.Values
+	return isAlike && o.digest == m.digest && (!other.used || m.digest != 0)
 }
 
 // Judge decides whether the new steps of a run may begin.
@@ -216,6 +217,7 @@ func (x *Rehearser) added(p *Pass) Judgement {
 		j.Doubt = fmt.Sprintf("the run has recorded the patch %q, for which the code does not ask, and the new step %q runs at a place that the run has passed. "+
 			"If the code is older than the patch, that step should not run", p.patches[i].Name, p.met[0].Name)
 		j.Kind, j.Step, j.Reason, j.Detail = Differs, p.met[0].Name, "the code does not ask for a recorded patch, and no version says which is newer", j.Doubt
+		j.Values = ""
 		j.Doubt += ": check its effect, and then skip this report. With PAWL_APP_VERSION such a run waits for the newer release"
 	}
 	return j
@@ -223,8 +225,8 @@ func (x *Rehearser) added(p *Pass) Judgement {
 
 func misfitOf(c *replay.Conflict) *misfit {
 	m := &misfit{
-		Forecast: Forecast{Kind: Parks, Step: c.Step.CommonName(), Reason: c.Summary(), Detail: c.Difference()},
-		failure:  engine.Fail(engine.ErrBadState, c.Error()),
+		Forecast: Forecast{Kind: Parks, Step: c.Step.CommonName(), Reason: c.Summary(), Detail: c.Difference(), Values: c.Values()},
+		failure:  replay.Parking(c),
 		conflict: c,
 	}
 	if c.Reason == replay.InputDiffers || c.Reason == replay.SubjectDiffers {

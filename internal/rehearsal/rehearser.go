@@ -18,7 +18,8 @@ type Forecast struct {
 	Added  []string // the names of the new steps that it would run before its frontier
 	Step   string   // the name of the step at which it would stop or differ, if there is one
 	Reason string   // is the same for all runs with this kind of difference
-	Detail string   // has the values of this run
+	Detail string   // describes the difference or the error of this run, without the values of a conflict
+	Values string   // see replay.Conflict.Values
 
 	PassedWait *replay.Step // an open wait without which the run would go on, or nil
 

@@ -28,17 +28,17 @@ func (r *Run) compare(s *Step, in Input) *Conflict {
 	}
 	if recorded == nil {
 		if in.Excerpt == s.Input.Excerpt {
-			c.member = " (the difference is in the rest of the value, in the actor or in the undo)"
+			c.place = placeOf("the difference is in the rest of the value, in the actor or in the undo")
 		}
 		return c
 	}
 	switch d := differenceOf(recorded, in.value, in.Defaults); {
 	case d != nil:
-		c.member = d.String()
+		c.place = d.place()
 	case s.Input.value != nil && s.Input.target != in.target:
-		c.member = fmt.Sprintf(" (the id of its actor is %q, and was %q)", in.target, s.Input.target)
+		c.place = place{"the id of its actor differs", fmt.Sprintf("the id of its actor is %q, and was %q", in.target, s.Input.target)}
 	case s.Input.value == nil && in.target != "" && !s.Input.hasTarget(recorded, in):
-		c.member = " (the id of its actor differs, or its undo)"
+		c.place = placeOf("the id of its actor differs, or its undo")
 	case in.Digest == in.own, r.MayCorrectUndo(s), !sameDigest(recorded, in.value): // a new shape of the value shows new code
 		c.Reason = noDifference
 	default:
@@ -128,7 +128,7 @@ func (r *Run) Subject(s *Step, subject, defaults []byte) error {
 		if d == nil {
 			return nil
 		}
-		c := &Conflict{Step: s, Reason: SubjectDiffers, Input: in, member: d.String()}
+		c := &Conflict{Step: s, Reason: SubjectDiffers, Input: in, place: d.place()}
 		switch r.acceptsChanged(s) {
 		case AsRecorded:
 			r.accepted = append(r.accepted, c)

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -15,7 +14,8 @@ type Conflict struct {
 	Input  Input // the present input, or the present subject
 	// InDoubt is true if the step is an action without a result that may have happened. The driver sets it.
 	InDoubt  bool
-	member   string // says where the two values differ, unless they differ as a whole
+	place    place
+	member   string // of LosesMember
 	other    string // the name of the new step, for Renamed, OwnerUnknown, MayBeReplaced and Overtaken
 	isWait   bool   // the code begins the step, and lacks only the wait for it
 	isUnread bool   // no code has read the member of LosesMember
@@ -45,27 +45,25 @@ const (
 	noDifference
 )
 
-// Difference says what differs.
+// Difference says what differs, without any value: see Values.
 func (c *Conflict) Difference() string {
 	if c.Reason == LosesMember {
 		return c.lostMember()
 	}
-	present, recorded := cmp.Or(c.Input.Excerpt, "null"), cmp.Or(c.Step.Input.Excerpt, "null")
 	switch c.Reason {
 	case InputDiffers:
-		return fmt.Sprintf("%v has the input %s, and is recorded with the input %s%s", c.Step, present, recorded, c.member)
+		return fmt.Sprintf("%v has another input than its record%s", c.Step, inBrackets(c.place.named))
 	case UndoDiffers:
 		return fmt.Sprintf("the undo of %v has another argument than its record", c.Step)
 	case SubjectDiffers:
-		return fmt.Sprintf("%v has the subject %s, and was asked with the subject %s%s", c.Step, present, shown(c.Step.subject), c.member)
+		return fmt.Sprintf("%v has another subject than its record%s", c.Step, inBrackets(c.place.named))
 	case OwnerCameLate:
-		return fmt.Sprintf("%v is recorded with the input %s, but a step with another input has used its result", c.Step, c.Step.Input.Excerpt)
+		return fmt.Sprintf("%v is recorded with the present input, but a step with another input has used its result", c.Step)
 	case OwnerUnknown:
 		return fmt.Sprintf("%v is recorded without an input, and the code has a further action with that name before the run's present place. "+
 			"If Pawl takes the last of them for the new one, one may run twice and another never", c.Step)
 	case PromptDiffers:
-		return fmt.Sprintf("the run of an agent with the prompt %s has no record with its agent and prompt, and another run could own the record "+
-			"with the prompt %s", present, recorded)
+		return "the run of an agent has no record with its agent and prompt, and another run could own the record that it would take"
 	case GivenUp:
 		return fmt.Sprintf("the code has stopped waiting for %v, whose end it got in an earlier attempt", c.Step)
 	case Renamed:

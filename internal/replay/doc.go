@@ -9,6 +9,7 @@
 //	kinds.go     the kinds of steps; marks.go has the recorded facts about a record
 //	ends.go      rule 1: the code gets one end at a time, while it is idle, in the recorded order
 //	compare.go   when another input counts as equal; values.go compares JSON, and conflict.go and nondeterminism.go have the messages
+//	differingvalues.go the values stay out of those messages, and go into the detail of a failure
 //	equalinputs.go such an input replaces its record, unless the record would lose a member
 //	exact.go     an exact run reaches all due records before a new step; due.go says which are due
 //	openwaits.go the open waits that the code passes over in a run that is not exact

@@ -27,15 +27,30 @@ const (
 // difference is the first place at which two values differ.
 type difference struct {
 	path              string // empty for the values as a whole
+	namedPath         string // the same, with nameInMessage for each name
 	recorded, present []byte // nil for a member that is absent
 }
 
-// String returns the addition to a message that shows the beginnings of both values.
-func (d *difference) String() string {
+func (d *difference) place() place {
 	if d.path == "" {
-		return ""
+		return place{}
 	}
-	return fmt.Sprintf(" (%s is %s, and was %s)", strings.TrimPrefix(d.path, "."), shown(d.present), shown(d.recorded))
+	named := "the member " + strings.TrimPrefix(d.namedPath, ".")
+	switch {
+	case d.recorded == nil:
+		named += " is new"
+	case d.present == nil:
+		named += " is missing"
+	default:
+		named += " differs"
+	}
+	return place{named, fmt.Sprintf("%s is %s, and was %s", strings.TrimPrefix(d.path, "."), shown(d.present), shown(d.recorded))}
+}
+
+// inMember returns the difference for the objects that have the two values as a member.
+func (d *difference) inMember(name string) *difference {
+	d.path, d.namedPath = "."+name+d.path, "."+nameInMessage(name)+d.namedPath
+	return d
 }
 
 func shown(value []byte) string {
@@ -75,7 +90,8 @@ func differenceOf(recorded, present, defaults []byte) *difference {
 	hints = append(hints, make(items, len(a))...)
 	for i := range a {
 		if d := differenceOf(a[i], b[i], hints[i]); d != nil {
-			d.path = "[" + strconv.Itoa(i) + "]" + d.path
+			index := "[" + strconv.Itoa(i) + "]"
+			d.path, d.namedPath = index+d.path, index+d.namedPath
 			return d
 		}
 	}
@@ -101,12 +117,11 @@ func differenceOfMembers(recorded, present, defaults members) *difference {
 			removed = "." + name
 		}
 		if d != nil {
-			d.path = "." + name + d.path
-			return d
+			return d.inMember(name)
 		}
 	}
 	if added != "" && removed != "" && !typed {
-		return &difference{path: added, present: present[added[1:]]}
+		return (&difference{present: present[added[1:]]}).inMember(added[1:])
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ func replayOf(t *testing.T, recorded, present []Input) string {
 			pages[page.ID] = &page.Outcome
 		}
 		if c, differs := err.(*Conflict); differs { //nolint:errorlint // it is not wrapped
-			return c.Difference()
+			return c.Difference() + c.Values()
 		}
 	}
 	return ""

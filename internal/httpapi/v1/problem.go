@@ -111,7 +111,7 @@ type Problem struct {
 	Invocation     string      `json:"invocation,omitempty"`
 	Actor          string      `json:"actor,omitempty"`
 	Method         string      `json:"method,omitempty"`
-	// Data is the detail of a registered error, as the application encoded it.
+	// Data is the detail of a registered error, as the application encoded it. For a replay that differs, its member difference has both values.
 	Data  json.RawMessage `json:"data,omitempty"`
 	Stack string          `json:"stack,omitempty"` // of a panic
 	// Causes are the registered errors that it wraps or joins.
@@ -180,6 +180,9 @@ func problemOfFailure(f *engine.Failure) *Problem {
 		p := problem(engine.Code(f.Code), "%s", f.Message)
 		p.Invocation, p.Actor, p.Method = f.Invocation, f.Actor, f.Method
 		p.Causes, p.OutcomeUnknown = causesOf(f), p.OutcomeUnknown || f.InDoubt()
+		if f.Is(engine.ErrBadState) && json.Valid(f.Detail) {
+			p.Data = f.Detail
+		}
 		return p
 	}
 	p := &Problem{

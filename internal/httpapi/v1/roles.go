@@ -114,6 +114,7 @@ func dropPayloads(v any) {
 		}
 		if _, isStep := v["name"]; isStep { // the progress of an invocation has only counts
 			delete(v, "progress")
+			delete(v, "settled") // it may name the two inputs of a key
 		}
 		for _, x := range v {
 			dropPayloads(x)

@@ -51,7 +51,7 @@ func newLife(disk *memdisk.Disk, rests bool, onReplay func(engine.ID), log *slog
 	cfg := lines.Config{Engine: eng, Logger: log, Stepwise: true, New: func(h lines.Hosting) (_ *dispatch.Component, err error) {
 		c := dispatch.Config{
 			Name: "test", Answers: h.Answers, Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers, Linger: dispatch.LingerInTests,
-			Jitter: func(time.Duration) time.Duration { return 0 }, OnTestReplay: onReplay,
+			Jitter: func(time.Duration) time.Duration { return 0 }, OnTestReplay: onReplay, ShowsValues: true,
 		}
 		if err = c.SetGroups(os.Getenv(dispatch.ShardsVariable)); err == nil {
 			l.client, err = dispatch.New(c)

@@ -188,7 +188,7 @@ final class Actions {
       }
       return value;
     } catch (RuntimeException e) {
-      throw replayed ? run.park(e.getMessage() + ": restore the type and resume the run, or redo the run from this action") : unfit(e);
+      throw replayed ? run.park(Mismatch.withoutValues(e.getMessage()) + ": restore the type and resume the run, or redo the run from this action") : unfit(e);
     }
   }
 

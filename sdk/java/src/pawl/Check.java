@@ -81,7 +81,7 @@ final class Check {
       try {
         if (!ignore.contains(name)) decodeStrictly(layouts.get(sample.type), sample);
       } catch (PawlError e) {
-        misfits.putIfAbsent(name, name + " does not fit " + sample.where + ": " + e.getMessage());
+        misfits.putIfAbsent(name, name + " does not fit " + sample.where + ": " + Mismatch.withoutValues(e.getMessage()));
       }
     }
     return Stream.concat(result.misfits.stream(), misfits.values().stream()).toList();

@@ -246,7 +246,9 @@ final class Run implements Runnable {
   private byte[] failure(Throwable e, List<Object> steps) {
     boolean noOutcome = over || e instanceof InterruptedException || e instanceof OutOfMemoryError;
     Message ending = noOutcome ? Errors.again(e) : Errors.ending(e, method);
-    ending.with("error", new Message().with(ending.<Message>get("error")).with("steps", steps));
+    var error = new Message().with(ending.<Message>get("error")).with("steps", steps);
+    if (message.has("replays") && "bad_payload".equals(error.text("code"))) error.with("message", Mismatch.withoutValues(error.text("message")));
+    ending.with("error", error);
     Backoff policy = method == null ? null : Layout.policy(method.reflected());
     if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own tries
     String where = link.where(e);

@@ -16,6 +16,7 @@ from .._running.waiting import block
 from .._values.codec import uncompared
 from .._values.compare import lost
 from .._values.data import Mismatch, at
+from .._values.quoted import without_values
 from .._values.unknown import changed_on_purpose
 from .._wire.marks import restore
 from .._wire.messages import Message
@@ -66,7 +67,7 @@ def _misfits(found: Message, hosted: list[Type], ignore: Sequence[str]) -> list[
         try:
             _decode_strictly(types[sample["type"]], sample)
         except Mismatch as e:
-            misfits.setdefault(name, f"{name} does not fit {sample['where']}: {e}")
+            misfits.setdefault(name, f"{name} does not fit {sample['where']}: {without_values(e)}")
     return [*found["misfits"], *(text for name, text in misfits.items() if name not in ignore)]
 
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from .._values.data import at
 from .._values.ending import ending
+from .._values.quoted import without_values
 from .._wire.errors import Failure, InDoubt, PawlError, Retry, meaning_of, outcome_unknown
 from .._wire.messages import Message
 from .._wire.sources import steps_of
@@ -205,6 +206,8 @@ class Execution(Run):
         elif not (self.over or where or "dry" in self.message or isinstance(e, (Failure, InDoubt, Retry))):
             log_exception(self, e)
         end = ending(e)
+        if "replays" in self.message and end["error"].get("code") == "bad_payload":
+            end["error"]["message"] = without_values(end["error"]["message"])
         if steps:
             end["error"]["steps"] = steps
         return line_of({"op": "end", "run": self.message["run"], **end, **where})

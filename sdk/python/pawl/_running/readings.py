@@ -8,6 +8,7 @@ from typing import Any
 from .._values.codec import Codec, Mismatch, at, uncompared
 from .._values.compare import lost
 from .._values.members import LostMember, lost_members
+from .._values.quoted import without_values
 from .._wire.errors import PawlError
 from .._wire.messages import Message
 from .edition import Rules
@@ -59,7 +60,7 @@ def check_undo_argument(run: Run, what: str, kind: Codec, recorded: Any) -> None
     try:
         value = at(what, kind.decode, recorded)
     except Mismatch as e:
-        raise PawlError("bad_state", f"the undo {run.type_name} cannot read {e}: {advice}") from None
+        raise PawlError("bad_state", f"the undo {run.type_name} cannot read {without_values(e)}: {advice}") from None
     for member in lost_by(what, kind, recorded, value):
         text = f"{member.path} is recorded for the undo {run.type_name}, but its type lacks that member"
         raise PawlError("bad_state", f"{text}: {advice}")

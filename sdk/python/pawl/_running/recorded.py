@@ -6,6 +6,7 @@ from typing import Any
 from .._values.codec import FAULTS, Codec, Mismatch, at, uncompared
 from .._values.data import ANY
 from .._values.members import default_cause, defaults_in, lost_members
+from .._values.quoted import without_values
 from .._values.snapshot import Snapshot, rebuilt
 from .._wire.errors import PawlError
 from .._wire.messages import Message
@@ -21,7 +22,7 @@ def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: b
     try:
         value = at(what, kind.decode, plain)
     except Mismatch as e:
-        run.park_unless_waived(what, f"{e}: correct the type and resume the run")
+        run.park_unless_waived(what, f"{without_values(e)}: correct the type and resume the run")
         return plain
     if kind is not ANY and plain.__class__ in (dict, list):
         with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared

@@ -2,6 +2,7 @@
 
 import { onRecordedData, requestWithCode } from './rehearse.js'
 import { typeOf, type Servable } from './type.js'
+import { withoutValues } from '../values/problem.js'
 import { errorOf } from '../wire/errors.js'
 import type { Link } from '../calls/link.js'
 import type { Hosted } from '../running/execution.js'
@@ -70,7 +71,7 @@ async function misfitsIn({ misfits, samples }: Findings, types: Hosted[], ignore
   for (const sample of samples) {
     const name = `${sample.type}.${sample.field ?? sample.method}`
     if (settled.has(name)) continue
-    const why = await misfit(types.find(t => t.name === sample.type)!, sample).catch((e: Error) => e.message)
+    const why = await misfit(types.find(t => t.name === sample.type)!, sample).catch((e: Error) => withoutValues(e.message))
     if (!why) continue
     settled.add(name)
     misfits.push(`${name} does not fit ${sample.where}: ${why}`)

@@ -3,7 +3,7 @@
 
 import { data, valueOf } from '../values/data.js'
 import { isObservable } from '../values/lazy.js'
-import { problemOf } from '../values/problem.js'
+import { problemOf, withoutValues } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import { exceptionOf, knownClass } from '../values/thrown.js'
 import { hasRule } from '../wire/edition.js'
@@ -100,7 +100,7 @@ export class Action {
     try {
       return await (run.replay ? run.replay.validate(decode()) : decode())
     } catch (e) {
-      const text = `the record of the action "${this.name}" does not fit the code: ${problemOf(e).message}. Let the code accept the record, and resume the invocation`
+      const text = `the record of the action "${this.name}" does not fit the code: ${withoutValues(problemOf(e).message)}. Let the code accept the record, and resume the invocation`
       if (run.replay) return run.waivers.passes(`the record of ${this.name}`) ? asRecorded() : run.park(`${text}, or resume it with --accept recorded to go on as the code is`)
       const error = new PawlError('bad_state', text)
       await this.#request({ op: 'acted', error: problemOf(error), happened: true })

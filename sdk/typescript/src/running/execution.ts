@@ -12,7 +12,7 @@ import { timerHook } from './idleness.js'
 import type { Limit } from './limit.js'
 import { parsedOnce, parsedWhole } from './parsing.js'
 import { noteFailure } from './placeholder.js'
-import { problemOf } from '../values/problem.js'
+import { problemOf, withoutValues } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { handedOver, ownLabels } from './schemas.js'
 import type { Schema } from '../values/shape.js'
@@ -174,7 +174,9 @@ export class Execution extends Run {
     noteFailure(this, e)
     if (!again) this.#reportUnread()
     if (!again && !this.over && !this.message.dry && !this.message.rehearsal && !this.link.where) this.#logBug(e)
-    this.link.send({ op: 'end', run: this.message.run, error: { ...problemOf(e), steps: stepsOf(thrown) }, where: this.link.where?.(e), ...again })
+    const problem = problemOf(e)
+    if (this.message.replays && problem.code === 'bad_payload') problem.message = withoutValues(problem.message)
+    this.link.send({ op: 'end', run: this.message.run, error: { ...problem, steps: stepsOf(thrown) }, where: this.link.where?.(e), ...again })
     this.link.ended(this)
   }
 

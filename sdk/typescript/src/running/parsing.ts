@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { data, isData, isRecord, valueOf } from '../values/data.js'
 import { defaultCause, lostMembers } from '../values/members.js'
+import { withoutValues } from '../values/problem.js'
 import { incomplete, parsed, type Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
 import { reportReading } from './reading.js'
@@ -43,12 +44,12 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (!accepted) reportReading(run, schema, raw, undefined, question?.id)
   if (!accepted && run.hasRule('checkedRuns') && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
     const remedy = 'restore its name or give it a default, and resume the run. With --accept recorded the run goes on without the member'
-    return run.park(`the schema demands a member that the run has not recorded (${end.reason.message}): ${remedy}`)
+    return run.park(`the schema demands a member that the run has not recorded (${withoutValues(end.reason.message)}): ${remedy}`)
   }
   if (!note.unchanged && !('parsed' in note)) {
     if (accepted || run.waivers.passes(`the schema of ${what}`)) return accepted ? present : raw
     const remedy = 'correct the schema and resume the run, or resume it with --accept recorded to go on with the unparsed value'
-    return run.park(`the schema refuses a value that it has accepted (${end.reason}), and its result was not data: ${remedy}`)
+    return run.park(`the schema refuses a value that it has accepted (${withoutValues(String(end.reason))}), and its result was not data: ${remedy}`)
   }
   const first = note.unchanged ? raw : note.parsed
   return accepted ? withAddedMembers(first, end.value) : first
@@ -57,7 +58,7 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
 /** Parses the input of an undo. If the schema drops a member, it throws the error that leaves the undo to another release. */
 export async function parsedWhole(run: Run, schema: Schema, raw: unknown): Promise<unknown> {
   const unfit = (why: string) => new PawlError('bad_state', `the undo ${run.type.name} does not fit its step, since ${why}: deploy the release that has made the step`)
-  const value = await parsed('input', schema, raw).catch((e: Error) => Promise.reject(unfit(`its schema rejects ${e.message}`)))
+  const value = await parsed('input', schema, raw).catch((e: Error) => Promise.reject(unfit(`its schema rejects ${withoutValues(e.message)}`)))
   const lost = lostMembers(raw, value).next().value
   if (lost) throw unfit(`its schema lacks input${lost.path}`)
   return value

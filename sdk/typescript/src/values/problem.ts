@@ -23,6 +23,9 @@ export function problemOf(e: unknown): Problem {
   return { ...rest, message: message.slice(0, textLimit), stack: isNoBug ? undefined : stack?.slice(0, textLimit), ...flags }
 }
 
+/** Removes the values that a validator quotes. If a recorded value does not fit, its message reaches logs, notices and checks. */
+export const withoutValues = (message: string): string => message.replace(/(?<=\b(?:received|was) )(?:".*"|'.*'|-?\d[^\s);]*)/g, '...')
+
 /** `streamText` of the Vercel AI SDK throws this error in place of the model's, and without a cause. */
 const ofFailedStream = 'AI_NoOutputGeneratedError'
 

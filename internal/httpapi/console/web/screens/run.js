@@ -110,7 +110,7 @@ export function Run({ run }) {
   return html`
     <${Screen} title=${run.actor} above=${above} say=${say} tools=${html`<${Buttons} run=${run} step=${step} />`}>
       <${Reports} run=${run} />
-      ${trouble && html`<div class="run-trouble"><${Advice} of=${run.advice} /><${Trouble} text=${trouble} stack=${run.error?.stack} /></div>`}
+      ${trouble && html`<div class="run-trouble"><${Advice} of=${run.advice} /><${Trouble} text=${trouble} stack=${run.error?.stack} data=${run.error?.data} /></div>`}
       <div class="split">
         <div>${timeline.steps && html`<${Timeline} run=${run} of=${timeline} mayRedo=${mayRedo(run)} />`}</div>
         <${About} run=${run} />
