@@ -1,7 +1,6 @@
 package pawl
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -91,7 +90,7 @@ func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, enco
 			return f(ctx, in)
 		}
 		if a.Try() > 1 && encoded != nil {
-			if now, err := encode(a.app.cfg.Codec, in); err == nil && !bytes.Equal(now, encoded) {
+			if now, err := encode(a.app.cfg.Codec, in); err == nil && !a.app.codec.sameValue(now, encoded) {
 				encoded = nil
 				a.app.cfg.Logger.Warn("a try of an action has changed its input, so the next try sends other data with the same key: change only a copy",
 					"action", a.Name(), "invocation", a.try.ID())

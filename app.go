@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -105,6 +106,7 @@ type App struct {
 	misuses sync.Map // the lines of the application whose misuse has been logged
 
 	cfg   Config
+	codec *customCodec // nil for the default codec
 	eng   engine.Engine
 	reg   registry
 	hooks []Hook // the outermost first
@@ -164,7 +166,7 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 }
 
 func newApp(eng engine.Engine, cfg Config) *App {
-	return &App{cfg: cfg, eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()}}
+	return &App{cfg: cfg, codec: newCustomCodec(&cfg), eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()}}
 }
 
 // Start joins the application: pending requests for the registered types begin to run. If the
@@ -215,6 +217,9 @@ func (a *App) start(ctx context.Context) error {
 	} else { // a test sends no notice, and would repeat the warning at each restart
 		cfg.Webhook = os.Getenv(webhook.Variable)
 		dispatch.WarnOfEdition(a.cfg.Logger, types)
+	}
+	if slices.ContainsFunc(types, func(t *dispatch.Type) bool { return t.Methods[engine.WorkflowMethod] != nil }) {
+		a.codec.warnAtStart()
 	}
 	m, err := member.New(a.eng, cfg)
 	if err != nil {

@@ -132,7 +132,18 @@ func (t *actorType) judgeMethod(u *report.Use) string {
 	if u.Kind == report.UseAnswers && resultIn(in) == nil {
 		return fmt.Sprintf("%s.%s must take a slice of pawl.Result, since it is %s", t.rt.Name, u.Name, u.Where)
 	}
-	return t.judgeValues(u, func(b []byte) error { return decodeStrictly(t.app.cfg.Codec, args.AsValue(b), in) })
+	return t.judgeValues(u, func(b []byte) error { return t.app.checkArgument(args.AsValue(b), in) })
+}
+
+// checkArgument is decodeStrictly for the app's codec, whatever that is.
+func (a *App) checkArgument(b []byte, t reflect.Type) error {
+	if err := decodeStrictly(a.cfg.Codec, b, t); err != nil || a.codec == nil {
+		return err
+	}
+	if member := exactjson.LostMember(a.membersFor(b, t), t, false); member != "" {
+		return fmt.Errorf("unknown field %q", member)
+	}
+	return nil
 }
 
 func (t *actorType) judgeValues(u *report.Use, try func([]byte) error) string {

@@ -13,6 +13,10 @@ type None struct{}
 // Codec encodes and decodes arguments, results and state. Its methods must be safe for
 // concurrent use, must not keep or modify b, and must return a new slice from Marshal. All
 // components of an application must use the same codec for arguments and results.
+//
+// The replay of a workflow compares decoded values, so Marshal may give other bytes each time, as it does if it encrypts. For that,
+// Unmarshal must also decode any value into a [encoding/json.RawMessage] or an any, with the names that its fields have in JSON.
+// [App.Start] warns if it cannot, as with gob or protobuf. Inputs must then have the same bytes in each replay, and a renamed field reads as zero.
 type Codec interface {
 	// ContentType returns the name of the format, such as "application/json".
 	ContentType() string

@@ -66,7 +66,7 @@ func decodeProgress[T any](a *action, what string, saved []byte) (progress T, er
 		return progress, nil
 	}
 	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil && a.try.Edition().Has(edition.WholeValues) {
-		err = losesMember(a.app, saved, reflect.TypeFor[T]())
+		err = losesMember(a.try, a.app, saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
 		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not fit the code: %w", what, faultOfDecoding(err)))

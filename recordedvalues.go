@@ -21,31 +21,41 @@ import (
 // its place. This file stops the invocation instead: for inputs, events, results, saved progress and the values of undos.
 
 // losesMember returns an error if a type lacks a member of a recorded value that is not empty.
-func losesMember(app *App, value []byte, t reflect.Type) error {
-	if app.hasJSONMembers(t) {
-		if member := exactjson.LostMember(value, t, false); member != "" {
-			return fmt.Errorf("the recorded value has the member %q, which %v lacks", member, t)
-		}
+func losesMember(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
+	if member := exactjson.LostMember(app.membersFor(value, t), t, app.mayRemoveFields(try.Edition())); member != "" {
+		return fmt.Errorf("the recorded value has the member %q, which %v lacks", member, t)
 	}
 	return nil
 }
 
-// hasJSONMembers reports whether the app encodes a type as JSON that may have structs.
-func (a *App) hasJSONMembers(t reflect.Type) bool {
-	_, isJSON := a.cfg.Codec.(exactjson.Codec)
-	return isJSON && t != reflect.TypeFor[None]() && scan.HasMembers(t)
+// membersFor returns a recorded value as JSON, or nil if it has no members to compare with the fields of a type.
+func (a *App) membersFor(value []byte, t reflect.Type) []byte {
+	switch {
+	case !hasMembers(t):
+		return nil
+	case a.codec != nil:
+		return a.codec.membersFor(value, t)
+	}
+	return value
+}
+
+func hasMembers(t reflect.Type) bool { return t != reflect.TypeFor[None]() && scan.HasMembers(t) }
+
+// mayRemoveFields reports whether only a renamed field counts as a loss, because of the app's codec.
+func (a *App) mayRemoveFields(e engine.Edition) bool {
+	return a.codec != nil && !e.Has(edition.WholeInAnyCodec)
 }
 
 // noteDecoded tells a run which members of some values their type T lacks. The values are the answers to a question, or the run's input if
 // q is nil. If the replay differs, noteDecoded does not return.
 func noteDecoded[T any](run *dispatch.Run, app *App, q *dispatch.Question, values ...[]byte) {
 	t := reflect.TypeFor[T]()
-	if !app.hasJSONMembers(t) {
+	if !hasMembers(t) || app.codec != nil && app.codec.decoder() == nil {
 		return
 	}
 	var found exactjson.Mismatch
 	for _, value := range values {
-		found.Add(args.AsValue(value), t)
+		found.Add(app.membersFor(args.AsValue(value), t), t)
 	}
 	run.Decoded(q, found.Lost, found.Partial)
 	run.LeaveIfResting()
@@ -57,19 +67,19 @@ func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Typ
 	if r := try.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || try.Run() != nil || !try.FromNewer() && !try.Edition().Has(edition.WholeValues) {
 		return nil
 	}
-	if err := losesMember(app, args.AsValue(value), t); err != nil {
+	if err := losesMember(try, app, args.AsValue(value), t); err != nil {
 		return misuse(ErrBadState, fmt.Errorf("the undo has not run: %w. Deploy a release whose type has that member", err))
 	}
 	return nil
 }
 
 // parkIfInputLossy parks a run that a newer release has started, if In would lose a member of its input.
-func parkIfInputLossy[In any](try *dispatch.Attempt) {
+func parkIfInputLossy[In any](try *dispatch.Attempt, app *App) {
 	run, t := try.Run(), reflect.TypeFor[In]()
-	if !run.FromNewer() || !scan.HasMembers(t) {
+	if !run.FromNewer() {
 		return
 	}
-	if member := exactjson.LostMember(args.AsValue(try.Request().Payload), t, false); member != "" {
+	if member := exactjson.LostMember(app.membersFor(args.AsValue(try.Request().Payload), t), t, false); member != "" {
 		run.Park(fmt.Errorf("the newer release %s has started the run with the member %q, which %v lacks: deploy that release, or resume "+
 			"the run with --accept recorded to go on without the member", try.Request().Release, member, t))
 		run.LeaveIfResting()
@@ -80,10 +90,11 @@ func parkIfInputLossy[In any](try *dispatch.Attempt) {
 // that a release has removed a field, since the compiler has found all uses of that field.
 func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, onlyRenamed bool) error {
 	t := reflect.TypeFor[T]()
-	if run == nil || !scan.HasMembers(t) || decodeStrictly(app.cfg.Codec, value, t) == nil {
+	if run == nil || !scan.HasMembers(t) || app.codec == nil && decodeStrictly(app.cfg.Codec, value, t) == nil {
 		return nil
 	}
-	member := exactjson.LostMemberExcept(value, t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })
+	onlyRenamed = onlyRenamed || app.mayRemoveFields(run.Edition())
+	member := exactjson.LostMemberExcept(app.membersFor(value, t), t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })
 	if member == "" {
 		return nil
 	}

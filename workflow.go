@@ -160,7 +160,7 @@ type stateless struct{}
 func (g *registry) addWorkflow(app *App, name string, of reflect.Type, host *method, lacksCode bool, opts []TypeOption) {
 	r := g.begin(app, of, func(string) any { return &stateless{} })
 	r.t.rt.Name, r.t.rt.Identity, r.t.rt.Stateless = name, "workflow", true
-	r.t.rt.OtherPlaceholders = true
+	r.t.rt.OtherPlaceholders, r.t.rt.Codec = true, app.codec.forReplay()
 	r.t.rt.Methods[host.name] = &dispatch.Method{Name: host.name, Code: host}
 	r.payloads = []payloadType{{"", "argument", host.in}, {"", "result", host.out}}
 	if lacksCode {
@@ -178,7 +178,7 @@ func runApart[In, Out any](ctx context.Context, app *App, f func(context.Context
 	try := dispatch.From(ctx)
 	err = errExited
 	try.Run().Main(func() {
-		parkIfInputLossy[In](try)
+		parkIfInputLossy[In](try, app)
 		noteDecoded[In](try.Run(), app, nil, try.Request().Payload)
 		out, err = f(ctx, in)
 	})

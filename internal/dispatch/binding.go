@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Config describes one component.
@@ -130,6 +131,8 @@ type Type struct {
 	FormerSteps map[string]string
 	// OtherPlaceholders is true if the binding knows OtherPlaceholder.
 	OtherPlaceholders bool
+	// Codec is nil unless the inputs of a workflow's steps need decoding before they are compared.
+	Codec *replay.Codec
 }
 
 // Method finds a method in Methods by the rule of [engine.Type.Method].

@@ -90,6 +90,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	if r.replay, err = r.loadTrail(); err != nil {
 		return &engine.Error{Code: engine.ErrBadState, Err: err}
 	}
+	r.replay.DecodeRecords(e.actor.typ.Codec)
 	if req.Step > 1 { // a tail call has the times of the first step
 		r.replay.StartAt(time.Now(), true)
 	} else {
@@ -175,7 +176,7 @@ func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *r
 	}
 	var input replay.Input
 	if in != nil {
-		input = in()
+		input = r.decoded(in())
 	}
 	if err := r.goBack(kind, name, input); err != nil {
 		return nil, "", err
@@ -191,6 +192,18 @@ func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *r
 		return nil, "", err
 	}
 	return s, s.Unique, nil
+}
+
+// decoded is replay.Input.Decoded for the codec of the run.
+func (r *Run) decoded(in replay.Input) replay.Input {
+	codec := r.attempt.e.actor.typ.Codec
+	if codec == nil {
+		return in
+	}
+	r.c.mu.Lock()
+	hasRoom := r.replay.HasRoomForValues()
+	r.c.mu.Unlock()
+	return in.Decoded(codec, hasRoom)
 }
 
 // match is the part of begin with Component.mu held.
@@ -232,16 +245,18 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 }
 
 // compareSubject parks a run, which may be nil, if a release has changed the subject of a question.
-func (r *Run) compareSubject(s *replay.Step, subject []byte) error {
+func (r *Run) compareSubject(s *replay.Step, value []byte) error {
 	if r == nil {
 		return nil
 	}
+	subject := r.decoded(replay.Input{}.With(value))
 	r.c.mu.Lock()
 	var err error
 	if r.replay.DropChanged(s, subject) {
 		err = r.askAgain(s)
 	} else if s.SameSubject(subject) || !r.askForDefaults() {
-		err = r.replay.Subject(s, subject, r.defaults)
+		subject.Defaults = r.defaults
+		err = r.replay.Subject(s, subject)
 	}
 	if err != nil {
 		r.halt(err)
@@ -289,7 +304,7 @@ func (r *Run) Decoded(q *Question, lost []string, partial bool) {
 	}
 	writer := r.writerOfInput()
 	r.c.mu.Lock()
-	r.replay.Writer = writer
+	r.replay.Writer, r.replay.MayRemoveFields = writer, r.attempt.e.actor.typ.Codec != nil && !r.attempt.Edition().Has(edition.WholeInAnyCodec)
 	if err := r.replay.Decoded(s, lost, partial); err != nil {
 		r.halt(err)
 	}

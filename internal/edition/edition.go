@@ -43,6 +43,7 @@ const (
 	WaitsOutlastParks             // a run that waits for another run goes on waiting while that run is parked
 	MethodsMove                   // a method that waits for a retry runs again on the current release, also without ActionsOnly
 	FallBacksAsk                  // a redo asks before it tries a refused step again whose fall-back it may keep
+	WholeInAnyCodec               // with a codec of the application, a recorded value loses no member; without this rule only a renamed field counts
 	rules
 )
 
@@ -80,6 +81,7 @@ var since = [rules]Number{
 	MethodsMove:       3,
 	FallBacksAsk:      3,
 	OwnRuns:           3,
+	WholeInAnyCodec:   3,
 	WaitsOutlastParks: 3,
 }
 

@@ -31,7 +31,7 @@ type acceptance struct {
 // noteSecondInput is called before a record takes another input by that decision.
 func (r *Run) noteSecondInput(s *Step, in Input) {
 	if r.InDoubt != nil && s.Kind == ActionWithInput && s.Input.Excerpt != "" && r.InDoubt(s) {
-		s.Resent = fmt.Sprintf("its key was sent with the input %s, and then with %s: the provider may have acted on either", s.Input.Excerpt, in.Excerpt)
+		s.Resent = fmt.Sprintf("its key was sent with the input %s, and then with %s: the provider may have acted on either", s.Input.asEncoded().Excerpt, in.asEncoded().Excerpt)
 		r.annotate(annotationResent, s.Resent, s.number)
 		r.resent = append(r.resent, s)
 	}

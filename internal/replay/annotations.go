@@ -24,6 +24,7 @@ import (
 //	sent     time              the engine.Request.Created of the start of another run
 //	reached                    a fitting replay has come to the step again: see due.go
 //	awaited                    the code has begun to wait for the step
+//	sealed   form              the decoded form of the step's input, or of its subject: see decoded.go
 const (
 	annotationMark    = "\x00"
 	annotationRelease = "r"
@@ -40,6 +41,9 @@ const (
 	annotationSent    = "t"
 	annotationReached = "g"
 	annotationAwaited = "w"
+
+	annotationSealedInput   = "V"
+	annotationSealedSubject = "S"
 )
 
 // A value is recorded whole up to wholeValue bytes, and otherwise as its outline. Once the values of a run have valueBudget bytes,
@@ -75,8 +79,11 @@ func (r *Run) writeRelease() {
 
 // writeValue records what compare needs to know of a step's input, unless the excerpt and the digest show it.
 func (r *Run) writeValue(s *Step) {
-	in := s.Input
-	s.Input.value, s.Input.Defaults = nil, nil // the step outlives them
+	in := s.Input.asEncoded()
+	s.Input.value, s.Input.undo, s.Input.Defaults, s.Input.sealed = nil, nil, nil, "" // the step outlives them
+	if s.Input.encoded != nil {
+		s.Input.encoded = &Input{Digest: in.Digest, Excerpt: in.Excerpt}
+	}
 	hasUndo := in.Digest != in.own
 	if in.own == 0 || len(in.value) <= excerptBytes && (!hasUndo || in.target == "" && json.Valid(in.value)) {
 		return
@@ -88,16 +95,31 @@ func (r *Run) annotateValue(s *Step, target string, value []byte) {
 	r.annotate(annotationValue, string(binary.AppendUvarint(nil, uint64(len(target))))+target+string(value), s.number)
 }
 
-// stored returns a value in the form that the trail has room for.
+func (r *Run) annotateSealed(kind string, s *Step, sealed string) {
+	if sealed != "" {
+		r.valueBytes += len(sealed)
+		r.annotate(kind, sealed, s.number)
+	}
+}
+
+// HasRoomForValues reports whether the trail still records more than the digest of a value.
+func (r *Run) HasRoomForValues() bool { return r.valueBytes <= valueBudget }
+
+// stored returns a value in the form that the trail has room for, and counts it.
 func (r *Run) stored(value []byte) []byte {
+	value = storable(value, r.HasRoomForValues())
+	r.valueBytes += len(value)
+	return value
+}
+
+func storable(value []byte, hasRoom bool) []byte {
 	switch {
 	case len(value) <= excerptBytes:
-	case r.valueBytes > valueBudget:
-		value = asDigest(value)
+	case !hasRoom:
+		return asDigest(value)
 	case len(value) > wholeValue:
-		value = outline(value)
+		return outline(value)
 	}
-	r.valueBytes += len(value)
 	return value
 }
 
@@ -137,7 +159,11 @@ func (l *loader) readPatch(name string, n int) {
 	case kind == annotationSent:
 		l.steps[n].sentAt = timeIn(body)
 	case kind == annotationSubject:
-		l.steps[n].subject, l.steps[n].release = []byte(body), l.writer
+		l.steps[n].subject, l.steps[n].sealedSubject, l.steps[n].release = []byte(body), "", l.writer
+	case kind == annotationSealedSubject:
+		l.steps[n].sealedSubject = body
+	case kind == annotationSealedInput:
+		l.steps[n].Input.sealed = body
 	case kind == annotationValue:
 		d := reader{rest: []byte(body)}
 		if target := d.text(); !d.bad {

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-
-	"github.com/pawl-go/pawl/internal/args"
 )
 
 // This file compares the input of a step with a record whose digest differs. The two still count as equal if one of them only has
@@ -115,8 +113,7 @@ func (s *Step) HasNewUndo() bool { return s.newUndo }
 
 // Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict. Programs of edition 1 have
 // subjects with the time in them, so there only a checked run under another release is parked. Otherwise the difference is reported.
-func (r *Run) Subject(s *Step, subject, defaults []byte) error {
-	in := Input{Defaults: defaults}.With(subject)
+func (r *Run) Subject(s *Step, in Input) error {
 	if len(in.value) == 0 {
 		in.value = []byte("null")
 	}
@@ -124,7 +121,7 @@ func (r *Run) Subject(s *Step, subject, defaults []byte) error {
 		return nil
 	}
 	if s.begin != nil && s.subject != nil {
-		d := differenceOf(s.subject, in.value, defaults)
+		d := s.subjectDifference(in)
 		if d == nil {
 			return nil
 		}
@@ -144,9 +141,12 @@ func (r *Run) Subject(s *Step, subject, defaults []byte) error {
 			return nil
 		}
 	}
-	s.subject, s.release = r.stored(in.value), r.Version
+	s.subject, s.release = r.stored(in.asEncoded().value), r.Version
 	r.writeRelease()
 	r.annotate(annotationSubject, string(s.subject), s.number)
+	if r.annotateSealed(annotationSealedSubject, s, in.sealed); in.encoded != nil {
+		s.decodedSubject = storable(in.value, r.HasRoomForValues())
+	}
 	return nil
 }
 
@@ -158,7 +158,6 @@ func (r *Run) askAnew(s *Step) error {
 }
 
 // SameSubject reports whether a question has no other subject on record.
-func (s *Step) SameSubject(subject []byte) bool {
-	subject, _ = args.CutMarks(subject)
-	return s.subject == nil || s.marks&unstable != 0 || differenceOf(s.subject, subject, nil) == nil
+func (s *Step) SameSubject(subject Input) bool {
+	return s.subject == nil || s.marks&unstable != 0 || s.subjectDifference(subject) == nil
 }

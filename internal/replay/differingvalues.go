@@ -18,9 +18,10 @@ type differingValues struct {
 	Difference string `json:"difference"`
 }
 
-// Values says what differs, with the beginnings of both values. It is empty if the conflict is about no value.
+// Values says what differs, with the beginnings of both values. It is empty if the conflict is about no value, or if the
+// application's codec may hide the values.
 func (c *Conflict) Values() string {
-	if c.Step == nil {
+	if c.Step == nil || c.Input.encoded != nil || c.Step.Input.encoded != nil || c.Step.decodedSubject != nil {
 		return ""
 	}
 	present, recorded := cmp.Or(c.Input.Excerpt, "null"), cmp.Or(c.Step.Input.Excerpt, "null")

@@ -31,7 +31,7 @@
 //	rehearsal.go what a replay without effects asks
 //	upcoming.go  the ends that code in another process may take without a round trip
 //	trail.go     the stored form, which load.go reads; annotations.go has the entries that older releases skip
-//	input.go     the digest of an input
+//	input.go     the digest of an input; decoded.go compares the inputs of an application's own codec
 //
 // The trail is stored in pages, each of which is a note (engine.NoteRead) in a record that the run makes anyway. So the
 // trail costs no commit, and no effect is committed without the ends that led to it. A run of format 42 has no trail. Its

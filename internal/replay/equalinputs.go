@@ -28,8 +28,8 @@ func (r *Run) settleEqualLoans() {
 
 // takeOver keeps the input of a record, and notes that its undo is that of the present release.
 func (r *Run) takeOver(s *Step) {
-	recorded := s.Input
-	if r.rebind(s, recorded); recorded.value != nil {
+	recorded := s.Input.asEncoded()
+	if r.rebind(s, s.Input); recorded.value != nil {
 		r.annotateValue(s, recorded.target, recorded.value)
 	}
 }

@@ -162,6 +162,7 @@ func (c *CleanedUp) Error() string {
 // A canceled run begins no step, so its clean-ups are still right, and it only goes on before them.
 // An added step is proven first, and in a dry pass it is judged by the record as it is: code that does not fit must not change the record.
 func (r *Run) GoBack(kind Kind, name string, in Input, canceled, isDry bool) error {
+	in = r.inFormOfRecords(kind, name, in)
 	if r.isEarly(kind, name) && !r.hasFreeRecord(kind, name) {
 		return nil
 	}

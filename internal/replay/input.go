@@ -17,6 +17,10 @@ type Input struct {
 	value  []byte // the step's own value; of a record, nil unless an annotation has it, perhaps as an outline
 	target string // the id of the actor that gets the value
 	own    uint64 // is Digest without the undo; 0 in a record
+	undo   []byte // the argument of the undo; nil without an undo, and in a record
+
+	encoded *Input // nil unless the fields above are those of the decoded values: see decoded.go
+	sealed  string // the annotation with the decoded form; empty for none
 }
 
 // excerptBytes bounds Input.Excerpt, which is read at each wake.
@@ -25,14 +29,20 @@ const excerptBytes = 120
 // With returns the input of a step with an encoded value. Equal JSON values give equal digests, whatever the order of their members.
 func (in Input) With(value []byte) Input {
 	in.value, _ = args.CutMarks(value)
-	in = in.WithUndo(value)
+	in = in.add(in.value)
 	in.own = in.Digest
 	return in
 }
 
 // WithUndo adds the argument of the step's undo, which only chooses among the records with one name.
 func (in Input) WithUndo(value []byte) Input {
-	value, _ = args.CutMarks(value)
+	if in.undo, _ = args.CutMarks(value); in.undo == nil {
+		in.undo = []byte{}
+	}
+	return in.add(in.undo)
+}
+
+func (in Input) add(value []byte) Input {
 	digest := hash(value)
 	if json.Valid(value) {
 		digest, _ = hashJSON(value)

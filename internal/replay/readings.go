@@ -21,6 +21,8 @@ const (
 // readings is the part of a Run for that.
 type readings struct {
 	Writer InputWriter
+	// MayRemoveFields is true if only a renamed field counts, also in a strict run.
+	MayRemoveFields bool
 
 	inputReading reading
 	unread       map[uint32]bool // the digests of the members, each with the name of its question
@@ -56,7 +58,7 @@ func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 			continue
 		}
 		switch c := (&Conflict{Step: s, Reason: LosesMember, member: member, isUnread: isFirst}); {
-		case isFirst && mayLose:
+		case isFirst && mayLose, r.MayRemoveFields && !partial:
 		case r.acceptsChanged(s) == AsRecorded:
 			r.accepted = append(r.accepted, c)
 		case r.Strict, partial && *first == readWhole:

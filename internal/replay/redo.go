@@ -84,7 +84,7 @@ func (r *Run) RedoneAt(t time.Time, from *Step, keeps func(*Step) bool) {
 
 // DropChanged drops a question that has kept its record in a redo and now has another subject, and reports whether it has. The replay
 // must then begin again, and asks anew.
-func (r *Run) DropChanged(s *Step, subject []byte) bool {
+func (r *Run) DropChanged(s *Step, subject Input) bool {
 	changed := s.begin == nil && !s.SameSubject(subject)
 	if changed {
 		r.Drop(s)
@@ -257,6 +257,6 @@ func (r *Run) takeLoose(kind Kind, text string, in Input, before *event) (*Step,
 	s.marks, s.Input, s.begin, s.sightings = 0, in, nil, sightings{}
 	r.writePlace(before)
 	r.write(tagBeginsAgain, uint64(s.number))
-	r.writeInput(in)
+	r.writeInput(s)
 	return s, nil
 }

@@ -39,6 +39,8 @@ type Step struct {
 	isOfThisVersion    bool   // that is the present version, and no other version has recorded a step since
 	isOfEarlierResults bool   // a step before it has run again since the input was recorded
 	subject            []byte // of a question, or its outline; nil if none is recorded
+	decodedSubject     []byte // see decoded.go
+	sealedSubject      string // likewise
 	corrects           bool   // see MayCorrectUndo
 	keepsUndo          bool   // see KeepsUndo
 	renewed            bool   // this attempt has begun it again after a refusal
@@ -95,6 +97,7 @@ type name struct {
 	again   map[uint64]bool    // the inputs of the steps so far that were renewed or repeated
 
 	unclaimed []*Step // the records from the first free one; nil if none follows a clean-up
+	isEncoded bool    // a record lacks its decoded form: see decoded.go
 }
 
 // The errors of Begin, besides a Conflict.
@@ -113,6 +116,7 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 	if r.Mutant == InputsIgnored {
 		in = Input{}
 	}
+	in = r.inFormOfRecords(kind, text, in)
 	n := r.names[nameKey{kind.String(), text}]
 	anonymous := kind == Action || kind == Sleep || kind == Question
 	if anonymous && n != nil && n.open > 0 && r.Unordered() {
@@ -398,7 +402,7 @@ func (r *Run) rebind(s *Step, in Input) {
 	s.rebind(in, r.Version)
 	r.writeRelease()
 	r.write(tagRebinds, uint64(s.number))
-	r.writeInput(in)
+	r.writeInput(s)
 	r.writeValue(s)
 }
 
@@ -406,10 +410,11 @@ func (r *Run) rebind(s *Step, in Input) {
 func (r *Run) Spend(s *Step) { r.mark(s, spent) }
 
 // Unbind lets a record fit every input. Its excerpt stays, for the timeline.
-func (r *Run) Unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.Excerpt}) }
+func (r *Run) Unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.asEncoded().Excerpt}) }
 
 func (s *Step) rebind(in Input, release string) {
 	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^(spent|unseen|bypassed), false
+	s.decodedSubject, s.sealedSubject = nil, ""
 }
 
 // recordedEnd returns the end of the step's n-th wait, or nil.

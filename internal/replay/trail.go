@@ -100,10 +100,13 @@ func (r *Run) writeText(s string) {
 	r.page = append(r.page, s...)
 }
 
-func (r *Run) writeInput(in Input) {
+// writeInput ends an entry with the input of a step.
+func (r *Run) writeInput(s *Step) {
+	in := s.Input.asEncoded()
 	r.decisive = r.decisive || in.Digest != 0
 	r.writeNumbers(in.Digest)
 	r.writeText(in.Excerpt)
+	r.annotateSealed(annotationSealedInput, s, in.sealed)
 }
 
 // writePlace makes the next event stand before an event, or at the end if that is nil.
@@ -123,7 +126,7 @@ func (r *Run) writeBegin(s *Step, before *event) {
 	r.writeRelease()
 	r.write(tagBegins, uint64(s.Kind))
 	r.writeText(s.Name)
-	r.writeInput(s.Input)
+	r.writeInput(s)
 	r.writeValue(s)
 }
 

@@ -89,21 +89,11 @@ class RehearseTest {
     public void run(String item) {}
   }
 
-  @Checked
-  @Name("order")
-  static class ToText extends Workflow {
-    public void run(int item) {
-      actOn("charge", String.class, (cents, key) -> "", 100 * item);
-    }
-  }
-
   @Test
   void checkShowsNoValueThatATypeRefuses() {
-    for (var release : List.<Class<? extends Actor>>of(OfText.class, ToText.class)) {
-      String misfits = String.join("\n", check(List.of(release)));
-      assertLinesMatch(List.of(".*(input|\"charge\") is \\.\\.\\., not of the type String.*"), List.of(misfits.replace('\n', ' ')));
-      assertEquals(misfits, misfits.replaceAll(" is \\d", ""));
-    }
+    String misfits = String.join(" ", check(List.of(OfText.class)));
+    assertLinesMatch(List.of(".*input is \\.\\.\\., not of the type String.*"), List.of(misfits));
+    assertEquals(misfits, misfits.replaceAll(" is \\d", ""));
   }
 
   @Test

@@ -125,4 +125,13 @@ class CodecTest {
       assertEquals(write(value), write(read(All.class, write(value))), "seed " + seed + ": " + line);
     }
   }
+
+  @Test
+  void theTextForLogsLacksTheValue() {
+    String path = "the result of the action \"quote\"";
+    for (var type : List.of(Integer.class, java.time.Instant.class, java.time.DayOfWeek.class, java.util.UUID.class)) {
+      String text = Mismatch.withoutValues(assertThrows(PawlError.class, () -> Codec.of(type).read(path, new Json("\"ann, not bob\""))).getMessage());
+      assertTrue(text.startsWith(path + " is ") && !text.contains("ann") && !text.contains("bob"), text);
+    }
+  }
 }
