@@ -237,7 +237,7 @@ func TestARemovedFieldParksOnlyEdition3UnderAnotherCodec(t *testing.T) {
 
 func TestTheRecordOfARunHasOnlyWhatItsCodecWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const secret = "a note that only the codec may read"
+		const secret = "a note that nobody may read without the key of the application's codec"
 		dir := t.TempDir()
 		for _, note := range []string{secret, secret + " either"} {
 			app, ctx := openAt(t, "socketless:"+dir+"?durability=process", pawl.Config{Codec: newSealing()}, sleepingOrder(&outside{}, note))
@@ -248,7 +248,7 @@ func TestTheRecordOfARunHasOnlyWhatItsCodecWrites(t *testing.T) {
 			}
 			app.Close()
 		}
-		if files := filesWith(dir, []byte(secret)); files != "" || filesWith(dir, []byte("the member Note differs")) == "" {
+		if files := filesWith(dir, []byte(secret)); files != "" || filesWith(dir, []byte(`the action "charge" has another input than its record (the member Note differs)`)) == "" {
 			t.Errorf("the note is in %q, or the error is nowhere", files)
 		}
 	})

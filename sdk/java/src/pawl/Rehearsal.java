@@ -22,7 +22,7 @@ public record Rehearsal(String summary, List<String> misfits, List<Verdict> verd
    * @param reason the kind of the difference
    * @param count the number of the runs
    * @param example the id of one of the runs
-   * @param detail the two inputs or the error of that run
+   * @param detail the two inputs or the error of that run; keep it out of logs
    */
   public record Verdict(
       String workflow, String forecast, boolean parked, List<String> added, String step, String reason, int count, String example, String detail) {}

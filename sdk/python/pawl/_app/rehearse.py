@@ -39,7 +39,7 @@ class Verdict:
     reason: str
     count: int
     example: str  # the id of one of the runs
-    detail: str  # the two inputs or the error of that run
+    detail: str  # the two inputs or the error of that run; keep it out of logs
 
 
 @dataclass(frozen=True)

@@ -27,7 +27,7 @@ export interface Verdict {
   count: number
   /** The id of one of the runs. */
   example: string
-  /** The two inputs or the error of that run. */
+  /** The two inputs or the error of that run. Keep it out of logs. */
   detail: string
 }
 
