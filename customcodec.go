@@ -7,8 +7,8 @@ import (
 	"reflect"
 	"sync"
 
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // A replay compares inputs as JSON, and looks for the members that a type would lose. With a codec of the application, it gets that JSON
@@ -140,11 +140,11 @@ func (c *customCodec) warnAtStart() {
 }
 
 // forReplay returns nil if the codec, which may be nil, leaves inputs to be compared by their bytes.
-func (c *customCodec) forReplay() *replay.Codec {
+func (c *customCodec) forReplay() *dispatch.Codec {
 	if c == nil || c.decoder() == nil {
 		return nil
 	}
-	return &replay.Codec{
+	return &dispatch.Codec{
 		Decode: func(value []byte) []byte {
 			decoded := c.asJSON(value)
 			if decoded == nil {

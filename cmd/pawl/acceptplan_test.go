@@ -1,11 +1,14 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 func differingRun(id string, plan *engine.AcceptPlan) *v1.Invocation {
@@ -27,6 +30,16 @@ func TestThePlanOfAcceptCountsRuns(t *testing.T) {
   1  take is new, and RUNS`
 	if got != want {
 		t.Errorf("the plan is\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestARunThatDiffersShowsBothValues(t *testing.T) {
+	const values = `the action "pay" has the input 2, and is recorded with the input 1`
+	var out strings.Builder
+	run := differingRun("ann", nil)
+	run.Error = &v1.Problem{Data: replay.DetailWith(values)}
+	if (&commands{CLI: &cli.CLI{Out: &out}}).describe(run); !strings.Contains(out.String(), values) {
+		t.Errorf("the run is shown as\n%s", &out)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
-	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // Config describes one component.
@@ -132,7 +131,7 @@ type Type struct {
 	// OtherPlaceholders is true if the binding knows OtherPlaceholder.
 	OtherPlaceholders bool
 	// Codec is nil unless the inputs of a workflow's steps need decoding before they are compared.
-	Codec *replay.Codec
+	Codec *Codec
 }
 
 // Method finds a method in Methods by the rule of [engine.Type.Method].

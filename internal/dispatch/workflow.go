@@ -194,18 +194,6 @@ func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *r
 	return s, s.Unique, nil
 }
 
-// decoded is replay.Input.Decoded for the codec of the run.
-func (r *Run) decoded(in replay.Input) replay.Input {
-	codec := r.attempt.e.actor.typ.Codec
-	if codec == nil {
-		return in
-	}
-	r.c.mu.Lock()
-	hasRoom := r.replay.HasRoomForValues()
-	r.c.mu.Unlock()
-	return in.Decoded(codec, hasRoom)
-}
-
 // match is the part of begin with Component.mu held.
 func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Step, error) {
 	attempt := r.attempt
@@ -402,14 +390,6 @@ func (r *Run) reportDoubt(subject, message, values string) error {
 		}}})
 		return err
 	})
-}
-
-// withValuesInTests adds the values of a difference, which may be empty, to its message if Config.ShowsValues.
-func (c *Component) withValuesInTests(message, values string) string {
-	if !c.cfg.ShowsValues || values == "" {
-		return message
-	}
-	return message + ". The values: " + values
 }
 
 // finalRefusals returns the refusals that a retry does not renew. The attempt's trail is recorded.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -29,6 +30,7 @@ type life struct {
 	rollout
 	author
 	witness
+	codec    pawl.Codec // of the workers; nil for the default
 	hosts    []*pawltest.Component
 	runs     []*pawl.Future[string]
 	repaired map[int]string // by the number of the run
@@ -40,6 +42,9 @@ const mostHours = 200
 
 func live(w *pawltest.World, seed uint64, r rollout) *life {
 	l := &life{World: w, rollout: r, author: author{Rand: rand.New(rand.NewPCG(seed, 3))}, repaired: map[int]string{}, stopped: map[int]bool{}}
+	if seed%5 == 2 {
+		l.codec = new(sim.Nonces)
+	}
 	code := l.program()
 	for i, edition := range r.editions {
 		for n := l.IntN(3); n >= 0 && i > 0 && edition == r.editions[i-1]; n-- {
@@ -71,7 +76,7 @@ func (l *life) deploy(r release) {
 	if len(l.hosts) > 0 && !l.keepsOld {
 		l.hosts[len(l.hosts)-1].Kill()
 	}
-	config := pawl.Config{App: "pawltest", Version: fmt.Sprint("v", len(l.hosts)+1), Logger: slog.New(slog.DiscardHandler)}
+	config := pawl.Config{App: "pawltest", Version: fmt.Sprint("v", len(l.hosts)+1), Codec: l.codec, Logger: slog.New(slog.DiscardHandler)}
 	l.Logf("%s: %v", config.Version, r.code)
 	l.hosts = append(l.hosts, l.Component(func(ctx context.Context, url string) (*pawl.App, error) {
 		app, err := pawl.Open(ctx, url, config)

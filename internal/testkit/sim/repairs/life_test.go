@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/testkit/sim"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -23,6 +24,7 @@ type life struct {
 	shop
 	program  block
 	random   *rand.Rand
+	codec    pawl.Codec // of the workers; nil for the default
 	host     *pawltest.Component
 	releases []shop
 	id       engine.ID
@@ -61,6 +63,9 @@ func (s setting) live(t *testing.T, repair func(*life)) *life {
 	words := cmp.Or(s.words, ownWords)
 	l := &life{program: s.program, detours: s.detours, random: rand.New(rand.NewPCG(s.seed, 2))}
 	l.shop = shop{partner: newPartner(words), words: words, edition: s.edition, isPatient: s.edition > 2 || s.seed%4 == 3}
+	if s.seed%5 == 2 {
+		l.codec = new(sim.Nonces)
+	}
 	var timeline string
 	pawltest.Run(t, func(w *pawltest.World) {
 		l.World = w
@@ -87,7 +92,7 @@ func (l *life) deploy() {
 		l.host.Kill()
 	}
 	l.releases = append(l.releases, l.shop)
-	release, config := l.shop, pawl.Config{App: "pawltest", Version: fmt.Sprint(len(l.releases)), Logger: slog.New(slog.DiscardHandler)}
+	release, config := l.shop, pawl.Config{App: "pawltest", Version: fmt.Sprint(len(l.releases)), Codec: l.codec, Logger: slog.New(slog.DiscardHandler)}
 	l.host = l.Component(func(ctx context.Context, url string) (*pawl.App, error) {
 		app, err := pawl.Open(ctx, url, config)
 		if err != nil {
@@ -153,8 +158,9 @@ func (l *life) judgeEffects(b block, isDone, ofOrder bool) {
 	for _, x := range b {
 		switch n := l.partner.count(x.name()); x.Verb {
 		case debit:
-			debits := string(pawltest.State(l.World, pawl.Actor[*clerk](x.name()))["Debits"])
-			l.expect(debits == "1" || debits == "" && !isDone, "%s has happened %q times", x.name(), debits)
+			var debits int
+			_ = new(sim.Nonces).Unmarshal(pawltest.State(l.World, pawl.Actor[*clerk](x.name()))["Debits"], &debits) // without a debit the cell is absent
+			l.expect(debits == 1 || debits == 0 && !isDone, "%s has happened %d times", x.name(), debits)
 		case fallBack:
 			first, second := x.cards()
 			n = l.partner.count(first.name()) + l.partner.count(second.name())

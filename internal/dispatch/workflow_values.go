@@ -1,0 +1,28 @@
+package dispatch
+
+import "github.com/pawl-go/pawl/internal/replay"
+
+// This file prepares the values that a replay compares, and shows them in tests.
+
+// Codec decodes the inputs of steps for a replay.
+type Codec = replay.Codec
+
+// decoded is replay.Input.Decoded for the codec of the run.
+func (r *Run) decoded(in replay.Input) replay.Input {
+	codec := r.attempt.e.actor.typ.Codec
+	if codec == nil {
+		return in
+	}
+	r.c.mu.Lock()
+	hasRoom := r.replay.HasRoomForValues()
+	r.c.mu.Unlock()
+	return in.Decoded(codec, hasRoom)
+}
+
+// withValuesInTests adds the values of a difference, which may be empty, to its message if Config.ShowsValues.
+func (c *Component) withValuesInTests(message, values string) string {
+	if !c.cfg.ShowsValues || values == "" {
+		return message
+	}
+	return message + ". The values: " + values
+}
