@@ -292,10 +292,14 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("input", pretty(in.Input))
 	line("value", pretty(in.Value))
 	if in.Error != nil {
-		line("error", wording.Plain(in.Error.Error()))
-		line("values", cli.Visible(replay.ValuesIn(in.Error.Data)))
-		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
+		describeError(line, in.Error)
 	}
+}
+
+func describeError(line func(name, value string), p *v1.Problem) {
+	line("error", wording.Plain(p.Error()))
+	line("values", cli.Visible(replay.ValuesIn(p.Data)))
+	line("stack", strings.TrimRight(p.Stack, "\n"))
 }
 
 func lostText(n int) string {

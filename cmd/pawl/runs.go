@@ -14,7 +14,6 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // runsCommand has the commands for the runs of workflows. Those that act are the commands for invocations, with other filters.
@@ -215,7 +214,6 @@ func (c *commands) describeRun(in *v1.Invocation, t *report.Timeline) {
 	line("input", pretty(in.Input))
 	line("result", pretty(in.Value))
 	if in.Error != nil {
-		line("error", wording.Plain(in.Error.Error()))
-		line("stack", strings.TrimRight(in.Error.Stack, "\n"))
+		describeError(line, in.Error)
 	}
 }

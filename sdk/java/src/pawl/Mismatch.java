@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 /** A value or a type that is not data of the expected kind. Each level of a value puts its name before the message. */
 @SuppressWarnings("serial")
 final class Mismatch extends RuntimeException {
-  /** Matches the value in a message of this class, the message of a decoder, and the key of a map. Its group is the name of an action. */
-  private static final Pattern VALUE = Pattern.compile("(\\baction \"[^\"]*\")|(?<= is )(?!not a valid ).*(?=, not )|(?<= is not a valid \\w{1,99}: ).*|(?<=\\[)\"[^\"]*\"", Pattern.DOTALL);
+  /** Matches the value in a message of this class, and all from the first quote or unquoted value of a decoder. Its group is the name of an action. */
+  private static final Pattern VALUE = Pattern.compile("(\\baction \"[^\"]*\")|(?<= is )(?!not a valid ).*(?=, not )|(?<=\\[)\"[^\"]*\"|(?<!\\w)[\"'].*"
+      + "|(?<= is not a valid (?:UUID|URI|Zone\\w{1,10}|Currency|Locale): ).*", Pattern.DOTALL);
 
   Mismatch(String message) {
     super(message, null, false, false);

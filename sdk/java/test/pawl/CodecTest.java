@@ -129,7 +129,7 @@ class CodecTest {
   @Test
   void theTextForLogsLacksTheValue() {
     String path = "the result of the action \"quote\"";
-    for (var type : List.of(Integer.class, java.time.Instant.class, java.time.DayOfWeek.class, java.util.UUID.class)) {
+    for (var type : List.of(Integer.class, LocalDate.class, java.time.DayOfWeek.class, java.time.ZoneId.class, java.net.URI.class, UUID.class)) {
       String text = Mismatch.withoutValues(assertThrows(PawlError.class, () -> Codec.of(type).read(path, new Json("\"ann, not bob\""))).getMessage());
       assertTrue(text.startsWith(path + " is ") && !text.contains("ann") && !text.contains("bob"), text);
     }
