@@ -242,7 +242,7 @@ func TestTheRecordOfARunHasOnlyWhatItsCodecWrites(t *testing.T) {
 		for _, note := range []string{secret, secret + " either"} {
 			app, ctx := openAt(t, "socketless:"+dir+"?durability=process", pawl.Config{Codec: newSealing()}, sleepingOrder(&outside{}, note))
 			run := aFlow.Start(ctx, "a", 1)
-			<-time.After(day + time.Hour) //nolint:forbidigo // the time is virtual
+			<-time.After(day + time.Hour) // the time is virtual
 			if in, _ := run.Status(ctx); (in.Status == pawl.StatusParked) != (note != secret) {
 				t.Errorf("the run is %s: %s", in.Status, in.Why)
 			}

@@ -186,8 +186,10 @@ func readAs(t *testing.T, app *pawl.App, role, path string) string {
 // poll waits for a condition that only a request shows.
 func poll(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(rig.Patience); !holds(); time.Sleep(time.Millisecond) { //nolint:forbidigo // the API has no signal for it
-		if time.Now().After(deadline) {
+	ctx, cancel := context.WithTimeout(t.Context(), rig.Patience)
+	defer cancel()
+	for ; !holds(); time.Sleep(time.Millisecond) { //nolint:forbidigo // the API has no signal for it
+		if ctx.Err() != nil {
 			t.Fatalf("%s has not come", what)
 		}
 	}
@@ -264,7 +266,9 @@ func TestAKeyWithTwoInputsShowsThemOnlyToReadersOfTheRun(t *testing.T) {
 			t.Fatal(err)
 		}
 		aPayment.Start(app.Context(t.Context()), "1", 0)
-		poll(t, release[1], func() bool { return strings.Contains(readAs(t, app, "viewer", "invocations?status="+release[1]), "payment") })
+		poll(t, release[1], func() bool {
+			return strings.Contains(readAs(t, app, "viewer", "invocations?status="+release[1]), "payment")
+		})
 	}
 	defer app.Close()
 	if err := app.Admin().ResumeAccepting(t.Context(), aPayment.Start(app.Context(t.Context()), "1", 0).ID(), pawl.AcceptRecorded); err != nil {
