@@ -274,7 +274,9 @@ func TestAKeyWithTwoInputsShowsThemOnlyToReadersOfTheRun(t *testing.T) {
 	if err := app.Admin().ResumeAccepting(t.Context(), aPayment.Start(app.Context(t.Context()), "1", 0).ID(), pawl.AcceptRecorded); err != nil {
 		t.Fatal(err)
 	}
-	poll(t, "the end of the run", func() bool { return strings.Contains(readAs(t, app, "viewer", "invocations/payment%2F1"), `"status":"done"`) })
+	poll(t, "the end of the run", func() bool {
+		return strings.Contains(readAs(t, app, "viewer", "invocations/payment%2F1"), `"status":"done"`)
+	})
 	for _, path := range []string{"invocations?only=reports", "invocations/payment%2F1/steps"} {
 		if shown := readAs(t, app, "viewer", path); !strings.Contains(shown, firstSecret) || !strings.Contains(shown, secondSecret) {
 			t.Errorf("%s lacks an input: %s", path, shown)
