@@ -84,4 +84,7 @@ func TestPrune(t *testing.T) {
 		t.Errorf("--unowned without the trigger gives %v: %s", err, out)
 	}
 	s.expect(names, "callee, pending, unowned")
+	if acts := s.pawl("audit", "--action", "prune", "--status", "done", "--engine", s.data); !strings.Contains(acts, "older=1ms") {
+		t.Errorf("the audit trail has %q", acts)
+	}
 }

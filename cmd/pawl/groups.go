@@ -11,7 +11,7 @@ import (
 var groups = []struct{ title, commands string }{
 	{"Run an application:", "dev serve run embed"},
 	{"Start workflows, send events and call actors:", "start offer offers questions answer call tell follow watch"},
-	{"See what happens:", "ps types stats waits problems events history indexes"},
+	{"See what happens:", "ps types stats waits problems events history audit indexes"},
 	{"Inspect and change:", "runs invocations actors state schedules limits purge"},
 	{"Operate:", "doctor ready releases drain hosts backup restore raise-format database"},
 	{"Test and measure:", "chaos bench"},

@@ -168,7 +168,7 @@ func (c *commands) fill(ctx context.Context, b *backup.Copy, to string) (err err
 	if !ok {
 		return cli.Usagef("--to %s: another process keeps that engine; stop it, and name its data", engine.Redact(to))
 	}
-	return a.Import(ctx, loaded(b, c.tellCopy("read")))
+	return a.Import(c.restoring(ctx, b), loaded(b, c.tellCopy("read")))
 }
 
 // loaded yields the records of b, and tells how far it has come.

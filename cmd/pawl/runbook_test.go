@@ -226,6 +226,7 @@ func TestRunbookReturningHostProvesALoss(t *testing.T) {
 	h.keeper(2)
 	h.taken(1)
 	h.doctor(a, "an operator has accepted")
+	comesToPrint(t, "data="+h.data(a), "audit", "--action", "accept-loss", "--status", "done", "--engine", h.url())
 	prints(t, v1.ExitDone, `"losses"`, "ps", "-o", "json", "--engine", h.url()) // the source of the metric and the alert
 }
 

@@ -150,6 +150,7 @@ func troubleOfShards(t *testing.T, s twoServers) {
 		{"events --type Till", v1.ExitDone, []string{"these shards do not answer: 2, 3", "Till/" + tenantOf(1) + ":new"}},
 		{"releases", v1.ExitNobody, []string{"v1 may be needed by runs in the shards that do not answer (2, 3)"}},
 		{"releases bar v1", v1.ExitNobody, []string{"has changed nothing", "do not answer: 2, 3"}},
+		{"audit", v1.ExitNobody, []string{"these shards do not answer: 2, 3", "bar-release"}},
 		{"invocations cancel --type SlowTill --yes", v1.ExitNobody, []string{"has changed nothing", "do not answer: 2, 3"}},
 	} {
 		out, exit := command(t, append(strings.Fields(c.args), "--engine", "http://"+addr)...)

@@ -53,6 +53,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Retries", retries},
 		{"Suspects", suspects},
 		{"Operator", operators},
+		{"Audit", audits},
 		{"Indexes", indexes},
 		{"Views", views},
 		{"Windows", windows},

@@ -17,7 +17,7 @@
 //	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one
 //	shards      the number of logs, up to 16; it is fixed when the data are created. 1 only keeps each tree of invocations in its group
 //	NAME.K      a parameter for shard K alone, from 0; host.K replaces the servers of the URL
-//	cache (96MiB), checkpoint (8MiB), checkpoint_every (30s), cycle, in_memory, retain, retain_bytes, keys, forget_ids, history, history_bytes, skip_records, trace
+//	cache (96MiB), checkpoint (8MiB), checkpoint_every (30s), cycle, in_memory, retain, retain_bytes, keys, forget_ids, audit, history, history_bytes, skip_records, trace
 //	            as for package local
 //
 // # How it works

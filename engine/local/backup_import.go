@@ -34,8 +34,12 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 		if err == nil && at == 0 {
 			err = flow.CheckCopy(b)
 		}
+		first := at == 0
 		if err == nil {
 			at, err = e.importRecord(b)
+		}
+		if err == nil && first {
+			err = e.importAct(ctx)
 		}
 		ahead += len(b)
 		if err == nil && ahead > importAhead {

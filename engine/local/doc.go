@@ -26,6 +26,7 @@
 //	              say (0s). The journal of that time is kept for it: mind the disk
 //	forget_ids    the age at which the small entry is deleted that each id of a run leaves; never
 //	              by default. A run that is repeated after a restore may then get new idempotency keys
+//	audit         how long the audit trail keeps the acts of operators (366d); at least 1d
 //	offers        how long an unused offer, and the key of any offer, lasts (7d)
 //	offers_bytes  the size of all unused offers at which those from outside are refused (1GiB)
 //	history, history_bytes   how long ended invocations can be looked up after they have left
@@ -56,7 +57,7 @@
 //
 //	engine_*       opening, the mutex, appending, epochs
 //	session_*      a component
-//	operator_*     an operator; erase*, an operator who erases an actor
+//	operator_*     an operator; erase*, an operator who erases an actor; audit.go, the audit trail
 //	inspect_*      the views, which read the flow and the store through these files; state_*, index*, the other readers
 //	clock*         the clock, which fires reminders and delayed tells
 //	sweep_*        the sweep, which matches offers, counts delegates and expires questions; readahead* fills its cache

@@ -343,6 +343,7 @@ func (e *Engine) run(ctx context.Context) (err error) {
 	if !e.set.disk.Steady { // a simulation skips months
 		e.spawn(e.keepWatching)
 		e.spawn(e.keepTrimming)
+		e.spawn(e.keepExpiringActs)
 		e.spawn(e.keepRunsIndexed)
 	}
 	return nil

@@ -15,7 +15,8 @@ func TestURLIsReadStrictly(t *testing.T) {
 	dir := t.TempDir()
 	for _, tc := range []struct{ url, says string }{
 		{"local:", "no directory"},
-		{"local:" + dir + "?durable=disk", "there are: cache, checkpoint, checkpoint_every, cycle, durability, forget_ids, history, history_bytes, host, in_memory, keys, offers, offers_bytes, queue, replication, retain, retain_bytes"},
+		{"local:" + dir + "?durable=disk", "there are: audit, cache, checkpoint, checkpoint_every, cycle, durability, forget_ids, history, history_bytes, host, in_memory, keys, offers, offers_bytes, queue, replication, retain, retain_bytes"},
+		{"local:" + dir + "?audit=6m", "less than a day"},
 		{"local:" + dir + "?durability=none", "process, disk"},
 		{"local:" + dir + "?checkpoint=64", "below the least size"},
 		{"local:" + dir + "?checkpoint=64XB", "such as 64MiB"},

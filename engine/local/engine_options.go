@@ -45,6 +45,8 @@ type settings struct {
 
 	forgetIDs time.Duration // after the end of a run, the counter of its id is kept for so long; 0: for ever
 
+	audit time.Duration // how long the audit trail keeps an act
+
 	offers      time.Duration // how long an offer and its key last
 	offersBytes int64         // bounds the size of all unused offers
 
@@ -123,6 +125,12 @@ var parameters = map[string]func(s *settings, v string) error{
 		}
 		return err
 	},
+	"audit": func(s *settings, v string) (err error) {
+		if s.audit, err = engine.ParseAge(v); err == nil && s.audit < 24*time.Hour { // 6m is not half a year
+			err = fmt.Errorf("%q is less than a day: write the days for which acts are kept, such as 180d", v)
+		}
+		return err
+	},
 	"offers": func(s *settings, v string) (err error) {
 		if s.offers, err = engine.ParseAge(v); err == nil && s.offers <= 0 {
 			err = errors.New("an offer must last for some time")
@@ -197,6 +205,7 @@ func parseURL(u *url.URL, o engine.Options) (*settings, error) {
 		cycleBytes:      32 << 20, // mapped while written; holds the largest outcome, 16 MiB
 		retain:          10 * time.Minute,
 		retainBytes:     1 << 30,
+		audit:           366 * 24 * time.Hour,
 		offers:          7 * 24 * time.Hour,
 		history:         7 * 24 * time.Hour,
 		offersBytes:     1 << 30,

@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 	"github.com/pawl-go/pawl/internal/ordered"
 	"github.com/pawl-go/pawl/internal/overlay"
@@ -32,6 +33,7 @@ func (o operator) Types(context.Context) (types []string, err error) {
 		set[t] = true
 	}
 	delete(set, ledger.Actor.Type)
+	delete(set, audit.Type)
 	for t := range set {
 		types = append(types, t)
 	}

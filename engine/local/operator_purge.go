@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/pace"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/audit"
 )
 
 // Purge implements engine.Operator. The actor's invocations end in parts, each with a
@@ -18,6 +19,9 @@ func (o operator) Purge(ctx context.Context, id engine.Actor) error { return o.p
 
 // purge is Purge. For an erasure the actor's run keeps its id.
 func (o operator) purge(ctx context.Context, id engine.Actor, erases bool) error {
+	if id.Type == audit.Type {
+		return errPurgeOfTrail
+	}
 	o.e.hearAll(ctx)
 	at, err := o.e.purge(ctx, o.as(ctx).call, id, erases)
 	if err != nil {

@@ -43,7 +43,7 @@ type Shared struct {
 }
 
 // SharedParameters are the parameters of a URL that OpenShared accepts.
-var SharedParameters = []string{"cache", "checkpoint", "checkpoint_every", "cycle", "in_memory", "retain", "retain_bytes", "keys", "forget_ids", "offers", "offers_bytes", "history", "history_bytes", "skip_records", "trace"}
+var SharedParameters = []string{"cache", "checkpoint", "checkpoint_every", "cycle", "in_memory", "retain", "retain_bytes", "keys", "forget_ids", "audit", "offers", "offers_bytes", "history", "history_bytes", "skip_records", "trace"}
 
 // CheckShared checks parameters before OpenShared needs them. It returns the size that they set for a cycle of
 // the journal.

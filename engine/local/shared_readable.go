@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/audit"
 )
 
 // shownAtOnce bounds the bytes of one update of the readable copy.
@@ -32,8 +33,9 @@ func (e *Engine) showCells(b *pebble.Batch) error {
 			return e.set.show(&cells)
 		case key[0] != keys.State || bytes.HasPrefix(key, hidden):
 		case kind == pebble.InternalKeyKindSet:
-			actor, name, _ := keys.CutState(key)
-			cells.Set = append(cells.Set, shelf.Cell{Key: key, Actor: actor, Name: name, Value: value})
+			if actor, name, _ := keys.CutState(key); actor.Type != audit.Type {
+				cells.Set = append(cells.Set, shelf.Cell{Key: key, Actor: actor, Name: name, Value: value})
+			}
 		case kind == pebble.InternalKeyKindRangeDelete:
 			cells.Deleted = append(cells.Deleted, shelf.Range{Begin: key, End: value})
 		default:

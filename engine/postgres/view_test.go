@@ -4,6 +4,8 @@ package postgres_test
 
 import (
 	"context"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"time"
 
@@ -51,6 +53,12 @@ func TestStateView(t *testing.T) {
 		if got := sql(`SELECT type, id, cell, entry, value FROM pawl.state ORDER BY 1, 2, 3, 4`); got != want {
 			t.Errorf("the view has\n%s\nwant\n%s", got, want)
 		}
+	}
+	act := httptest.NewRequestWithContext(ctx, http.MethodPost, "http://localhost/v1/actors/Cart/c/unpause", nil) // the view lacks the audit trail
+	act.RemoteAddr = "127.0.0.1:1"
+	answer := httptest.NewRecorder()
+	if app.Console().ServeHTTP(answer, act); answer.Code != http.StatusNoContent {
+		t.Fatal(answer.Body)
 	}
 	must(pawl.Call(ctx, pawl.Actor[*Cart]("a"), (*Cart).Fill, "Ada"))
 	must(pawl.Call(ctx, pawl.Actor[*Cart]("b\x00"), (*Cart).Fill, "jsonb has no \x00"))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
@@ -220,9 +221,13 @@ func EachOfType(ctx context.Context, s engine.Session, typ string, do func(Subsc
 	}
 }
 
-// Erase is Purge followed by [engine.Erase], also for the actor that keeps its subscriptions.
+// Erase is Purge followed by [engine.Erase], also for the actor that keeps its subscriptions. It takes the id out of the audit trail
+// first, so that the erasure also removes the former entries from the files.
 func (c Client) Erase(ctx context.Context, a engine.Actor) (engine.Erasure, error) {
 	var done engine.Erasure
+	if err := audit.Forget(ctx, c.c.Session(), a); err != nil {
+		return done, err
+	}
 	op := c.c.Session().Operator()
 	err := c.remove(ctx, a, func() error { // a purge would free the id of a run
 		part, err := engine.Erase(ctx, op, a)

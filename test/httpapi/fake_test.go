@@ -307,6 +307,9 @@ func (f *fake) Actors(_ context.Context, _, from string, limit int) ([]engine.Ac
 	return out, nil
 }
 
+// Write takes the acts of the audit trail.
+func (f *fake) Write(context.Context, engine.Actor, []engine.Write) error { return nil }
+
 func (f *fake) Types(context.Context) ([]string, error) { return []string{"Account", "Old"}, nil }
 
 func (f *fake) Ready(context.Context) error { return f.refuse }

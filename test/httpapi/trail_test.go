@@ -84,7 +84,7 @@ func TestTrafficIsAnActOnlyOfAnOperator(t *testing.T) {
 	ask(console, "POST", "/v1/actors/Box/e/call/Add", "1", asAlice, "Pawl-User: ada%40desk")
 	ask(console, "POST", "/v1/actors/Box/e/call/Add", "1", asViewer)
 	text, _ := do(200, "GET", "/v1/audit", "")
-	wantActs(t, text, "- pause Box/b done", "ada@desk tell Box/c done", "- call Box/d done", "alice call Box/e done")
+	wantActs(t, text, "- pause Box/b done", "ada@desk tell Box/c accepted", "- call Box/d done", "alice call Box/e done")
 	for _, a := range actsIn(t, text).Items {
 		if a.Verified != (a.Person == "alice") {
 			t.Errorf("%v: verified is %t", a, a.Verified)

@@ -50,6 +50,8 @@ type Door struct {
 	logins  map[digest]login    // by cookie
 	cookies map[digest][]digest // by token, the oldest first
 	wrong   map[string]guesses  // by address
+
+	failures failures
 }
 
 type login struct {
@@ -120,8 +122,16 @@ func (d *Door) Identify(r *http.Request) (p Person, cookie bool) {
 	return p, cookie
 }
 
-// Login sets a cookie for the holder of a token.
+// Login sets a cookie for the holder of a token. It logs a failure too, since only the sender gets the error.
 func (d *Door) Login(w http.ResponseWriter, r *http.Request, token string) (Person, error) {
+	p, err := d.login(w, r, token)
+	if err != nil {
+		d.LogFailure(r, err)
+	}
+	return p, err
+}
+
+func (d *Door) login(w http.ResponseWriter, r *http.Request, token string) (Person, error) {
 	address, _, _ := net.SplitHostPort(r.RemoteAddr)
 	now, key := time.Now(), digestOf(token)
 	d.mu.Lock()

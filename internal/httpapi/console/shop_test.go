@@ -244,6 +244,7 @@ func (s *shop) badDay() []screen {
 		{"schedules", "schedules", "1 reminder and 1 delayed tell wait", "stocktaking"},
 		{"events", "events?type=Mailbox", "4 of the last", bounce},
 		{"components", "components", "No component hosts Invoice.", "shop-1 joined"},
+		{"audit", "audit", "acts, the newest first.", "set-schedule"},
 	}
 }
 

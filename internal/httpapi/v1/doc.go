@@ -8,6 +8,7 @@
 //	/v1/topics/{topic}           publish
 //	/v1/events                   what the application does, as it does it
 //	/v1/waits, /v1/problems, /v1/stats, /v1/schedules   reports of the engine (package engine/report)
+//	/v1/audit                    the audit trail; acts.go says which requests it keeps
 //	/v1/session                  login; roles.go has the rights of each role
 //	/ui/                         the files of the console
 //	/v1/components, /v1/types, /v1/health/live, /v1/health/ready

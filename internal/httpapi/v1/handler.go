@@ -17,6 +17,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/args"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/httpapi/console"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
@@ -116,6 +117,7 @@ type Handler struct {
 	router router
 	states sync.Mutex // serialises conditional writes of state
 
+	trail   audit.Writer
 	readers live.Hub
 	answers documents
 	streams atomic.Int32 // of events, open
@@ -126,6 +128,8 @@ func New(cfg Config) *Handler {
 	cfg.setDefaults()
 	h := &Handler{cfg: cfg, rt: cfg.Runtime, readers: live.Hub{Memory: cfg.Readers}}
 	for _, r := range h.table() {
+		r.serve = apartFromTrail(&r)
+		r.serve = h.recording(&r)
 		r.serve = h.admit(&r)
 		if r.answersAtOnce() {
 			r.serve = h.unlessStalled(r.serve)
@@ -189,6 +193,9 @@ func write(w http.ResponseWriter, status int, contentType string, v any) {
 	if err != nil { // our own structs: a programmer's error
 		panic(fmt.Sprintf("v1: encode %T: %v", v, err))
 	}
+	if a, ok := w.(*actAnswer); ok {
+		a.value = v
+	}
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(b)+1))
 	w.WriteHeader(status)
@@ -250,6 +257,10 @@ func body(r *http.Request, v any) error {
 	if err != nil {
 		return err
 	}
+	return decodeBody(b, v)
+}
+
+func decodeBody(b []byte, v any) (err error) {
 	if len(b) == 0 {
 		return nil
 	}

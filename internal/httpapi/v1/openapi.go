@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/audit"
 )
 
 type object = map[string]any
@@ -65,6 +66,9 @@ func (r *described) describe() object {
 			params = append(params, parameter(header, "header"))
 		} else {
 			params = append(params, parameter(name, "query"))
+		}
+		if _, ofActs := r.out.(Page[audit.Act]); ofActs && name == "status" { // not those of invocations
+			params[len(params)-1]["schema"] = object{"type": "array", "items": object{"type": "string", "enum": audit.Statuses}}
 		}
 	}
 	op := object{

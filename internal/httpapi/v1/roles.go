@@ -21,7 +21,7 @@ const (
 	closed     sight = iota // for operators only
 	figures                 // without payloads
 	document                // JSON, with payloads only in the members that payloadMembers names
-	rawPayload              // a payload itself
+	rawPayload              // a payload itself, or anything else that a monitor does not see
 )
 
 // sights lists the routes that others than operators may GET. A new route is closed until it is here.
@@ -40,6 +40,7 @@ var sights = map[string]sight{
 	"/v1/actors/{type}/{id}/state": document, "/v1/actors/{type}/{id}/subscriptions": document,
 	"/v1/reminders": document, "/v1/actors/{type}/{id}/reminders": document, "/v1/actors/{type}/{id}/reminders/{name}": document,
 
+	"/v1/audit":                           rawPayload, // it has the names of people, and their reasons
 	"/v1/actors/{type}/{id}/follow/{log}": rawPayload,
 	"/v1/invocations/{inv}/outcome":       rawPayload,
 	"/v1/actors/{type}/{id}/state/{key}":  rawPayload, "/v1/actors/{type}/{id}/state/{key}/{entry}": rawPayload,
@@ -67,7 +68,7 @@ func (h *Handler) admit(d *described) serve {
 		case v.Role != access.Operator && strings.HasPrefix(r.PathValue("type"), "\x00"):
 			return forbid(v, "only an operator may read the engine's own actors")
 		case v.Role == access.Monitor && (kind == rawPayload || r.URL.Query().Has("where") || r.URL.Query().Has("label")):
-			return forbid(v, "it sees no inputs, results or state")
+			return forbid(v, "it sees no inputs, results or state, and no audit trail")
 		case kind == closed && v.Name != "":
 			h.cfg.Logger.Info("request of an operator", "person", v.Name, "method", r.Method, "path", r.URL.EscapedPath())
 		}

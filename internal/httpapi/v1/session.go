@@ -51,6 +51,9 @@ func Guard(h http.Handler, door *access.Door) http.Handler {
 			})
 			return
 		}
+		if r.Header.Get("Authorization") != "" {
+			door.LogFailure(r, access.ErrWrongToken)
+		}
 		p := problem(CodeUnauthorized, "give the token: Authorization: Bearer TOKEN (PAWL_TOKEN of the command line)")
 		w.Header().Set("WWW-Authenticate", `Bearer realm="pawl"`)
 		write(w, p.Status, "application/problem+json", p)

@@ -36,7 +36,7 @@ func (h *Handler) cancelHolders(w http.ResponseWriter, r *http.Request) error {
 		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err
 		}
-		out.Items = append(out.Items, ActedOn{ID: id.String(), Status: info.Status})
+		out.Items = append(out.Items, ActedOn{ID: id.String(), Status: info.Status, actor: a})
 	}
 	return respond(w, http.StatusOK, out)
 }

@@ -3,6 +3,7 @@ package v1
 import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/audit"
 )
 
 // described is a row of the table of routes, with its description for /v1/openapi.json.
@@ -134,6 +135,8 @@ func (h *Handler) table() []described {
 		{"POST", "/v1/format/raise", h.raiseFormat, "Give the data the keeper's format, which older releases of Pawl refuse", "", nil, nil, 204},
 		{"POST", "/v1/releases/{version}/bar", h.bar(true), "Give no more work to a release", "", nil, nil, 204},
 		{"POST", "/v1/releases/{version}/unbar", h.bar(false), "Let a barred release get work again", "", nil, nil, 204},
+		{"GET", "/v1/audit", h.listActs, "The audit trail: the acts of operators, the newest first", "type id person action status since until limit cursor", nil, Page[audit.Act]{}, 0},
+		{"POST", "/v1/audit", h.reportAct, "Record a change that the sender makes itself: its action before, and its status afterwards", "", DirectAct{}, audit.Act{}, 0},
 		{"GET", "/v1/session", h.session, "The name and role of the sender, and the application", "", nil, Session{}, 0},
 		{"POST", "/v1/session", h.login, "Log in: exchange a token for a cookie", "", Login{}, Session{}, 0},
 		{"DELETE", "/v1/session", h.logout, "Log out", "", nil, nil, 204},

@@ -18,6 +18,9 @@ const (
 
 	HeaderPartial       = "Pawl-Partial"        // "true": a view may leave out the shards that do not answer, and a bulk command does not wait for them
 	HeaderMissingShards = "Pawl-Missing-Shards" // the shards that it has left out, such as "2, 3"
+
+	HeaderVia  = "Pawl-Via"  // "command line" or "console": the sender is an operator, also with the application's token
+	HeaderUser = "Pawl-User" // percent-encoded; the audit trail has this name, as unverified, if no login names the sender
 )
 
 // Invocation is one invocation as an operator sees it.

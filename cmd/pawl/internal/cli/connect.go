@@ -67,6 +67,7 @@ func (c *CLI) open(ctx context.Context, name string) (*client.Client, error) {
 	if err != nil {
 		return nil, &Failure{Exit: v1.ExitUsage, Text: err.Error()}
 	}
+	cl.User = c.systemUser()
 	if cl.Token.Text == "" {
 		cl.Token.Text = strings.TrimSpace(c.Getenv("PAWL_TOKEN"))
 	}

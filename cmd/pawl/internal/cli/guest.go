@@ -72,11 +72,13 @@ func (c *CLI) visit(ctx context.Context, engineURL string) (*client.Client, erro
 	c.Guest = m.Name
 	pipes := inlet.New(&net.UnixAddr{Net: "unix", Name: "pipes"})
 	server := v1.Serve(pipes, m.API, web.Config{Logger: o.Logger})
-	return client.Over(engineURL, pipes.Dial, func() {
+	cl := client.Over(engineURL, pipes.Dial, func() {
 		_ = server.Close()
 		Leave(m)
 		_ = eng.Close() // the command has its answer
-	}), nil
+	})
+	cl.User = c.systemUser()
+	return cl, nil
 }
 
 // Leave closes a component that hosts nothing. It does not wait long for a keeper: without

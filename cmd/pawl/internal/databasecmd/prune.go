@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -54,7 +55,13 @@ deleted then parks its undo.`,
 			defer db.Close()
 			return c.With(cmd, func(app *client.Client) error {
 				p := &pruner{db: db, app: app, before: time.Now().Add(-age), dryRun: dryRun, unowned: unowned}
-				if err := p.run(cmd.Context()); err != nil {
+				run := func() error { return p.run(cmd.Context()) }
+				if dryRun {
+					err = run()
+				} else {
+					err = c.Recorded(cmd.Context(), app, "prune", map[string]string{"older": older, "unowned": strconv.FormatBool(unowned)}, run)
+				}
+				if err != nil {
 					return fmt.Errorf("prune pawl_transactions, after %d keys: %w", p.Deleted, err)
 				}
 				return c.showPruned(p)

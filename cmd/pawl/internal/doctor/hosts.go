@@ -14,6 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
@@ -55,12 +56,26 @@ At its next start the host is filled while the keeper answers. Then the others r
 			if err != nil {
 				return "", err
 			}
-			return setDataAside(dir)
+			return c.repair(dir, "replace-host", setDataAside)
 		}, "The old data are in %s. Start the host, and delete them when pawl ready succeeds."),
 		onData(&cobra.Command{
 			Use: "accept-loss", Short: "Let a host go on that has stopped because acknowledged records are missing",
-		}, func(_ context.Context, dir string) (string, error) { return local.AcceptLoss(dir) }, "The loss is recorded in %s. Start the host."),
+		}, func(_ context.Context, dir string) (string, error) {
+			if local.StoppedByLoss(dir) == nil { // there is no act, and dir may be any directory
+				return local.AcceptLoss(dir)
+			}
+			return c.repair(dir, "accept-loss", local.AcceptLoss)
+		}, "The loss is recorded in %s. Start the host."),
 	)
+}
+
+// repair changes the data directory of a stopped host, as an act for the audit trail.
+func (c *commands) repair(dir, action string, do func(dir string) (string, error)) (path string, _ error) {
+	err := c.RecordedIn(dir, action, func() (err error) {
+		path, err = do(dir)
+		return err
+	})
+	return path, err
 }
 
 // checkStoppedHost returns an error unless dir has the data of one of several hosts, which does not run.
@@ -99,7 +114,7 @@ func setDataAside(dir string) (string, error) {
 		return "", err
 	}
 	for _, e := range entries {
-		if name := e.Name(); name != "journal" && name != "lost+found" && !strings.HasPrefix(name, replacedPrefix) {
+		if name := e.Name(); name != "journal" && name != "lost+found" && !strings.HasPrefix(name, replacedPrefix) && !strings.HasPrefix(name, audit.FilePrefix) {
 			err = errors.Join(err, os.Rename(filepath.Join(dir, name), filepath.Join(aside, name)))
 		}
 	}

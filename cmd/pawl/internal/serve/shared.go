@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
@@ -82,6 +83,7 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 		}
 		api.To(m.API)
 		s.log.Info("serving", "app", s.app, "console", s.consoleURL(tcp), "tcp", addressOf(tcp))
+		s.collectActs(ctx, m.Session())
 		select {
 		case <-ctx.Done():
 		case <-m.Fenced():
@@ -90,6 +92,16 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 		cli.Leave(m)
 	}
 	return nil
+}
+
+// collectActs moves the acts that have repaired the directory of this host into the audit trail.
+func (s *serveCLI) collectActs(ctx context.Context, session engine.Session) {
+	if len(s.peers) == 0 {
+		return
+	}
+	if err := unlessEnded(ctx, audit.Collect(ctx, session, s.data)); err != nil {
+		s.log.Warn("the audit trail lacks a repair of this host until its next start", "error", err)
+	}
 }
 
 // unlessEnded returns nil for the error of a command that was asked to end.

@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/audit"
 )
 
 // TallyGroups counts the records of a copy that have the state of an actor or an invocation, by their groups.
@@ -31,7 +32,7 @@ func TallyGroups(ctx context.Context, records iter.Seq2[[]byte, error]) (*engine
 				}
 			}
 			return err
-		case x.Actor != engine.Actor{}:
+		case x.Actor != engine.Actor{} && x.Actor.Type != audit.Type:
 			tally.Add(x.Actor)
 		}
 		return nil

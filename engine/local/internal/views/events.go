@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -96,6 +97,9 @@ func (t *Teller) op(op protowire.Number, b []byte) error {
 	case record.OpOutcome, record.OpEnding:
 		return t.outcome(op, b)
 	case record.OpWrites:
+		if actorIn(b, 3).Type == audit.Type {
+			return nil
+		}
 		return t.writes(b)
 	case record.OpLost:
 		return t.lost(b)

@@ -31,7 +31,7 @@ export async function request(method, path, { body, text = JSON.stringify(body),
   if (/\/(\.|%2e){1,2}(\/|\?|$)/i.test(path)) {
     throw Object.assign(new Error('A browser cannot send the name "." or "..". Use the command line.'), { status: 400 })
   }
-  if (method !== 'GET') headers = { 'Pawl-Partial': 'true', ...headers } // a bulk command does not wait for a shard that is away
+  if (method !== 'GET') headers = { 'Pawl-Via': 'console', 'Pawl-Partial': 'true', ...headers } // a bulk command does not wait for a shard that is away
   const response = await fetch(root + path, { method, body: text, headers, signal, cache: 'no-store', redirect: 'manual' })
   if (response.type === 'opaqueredirect' || (response.status === 401 && response.headers.get('Content-Type') !== 'application/problem+json')) {
     throw Object.assign(new Error('Your login at the application has ended. Reload the page.'), { status: 401 })

@@ -11,6 +11,7 @@ import { Facts, html, Screen } from './parts.js'
 import { switchScheme } from './plot.js'
 import { Actor } from './screens/actor.js'
 import { Actors } from './screens/actors.js'
+import { Audit } from './screens/audit.js'
 import { Components } from './screens/components.js'
 import { Events } from './screens/events.js'
 import { Find } from './screens/find.js'
@@ -49,6 +50,7 @@ const entries = [
   [{ path: 'actors', title: 'Actors', tab: 'By id', All: Actors, One: Actor }, { path: 'find', title: 'Actors by value', tab: 'By value', All: Find }],
   [{ path: 'schedules', title: 'Schedules', All: Schedules }],
   [{ path: 'components', title: 'Components', All: Components }],
+  [{ path: 'audit', key: 'u', title: 'Audit trail', All: Audit }],
 ]
 const screens = [...entries.flat(), { path: 'search', All: Search }]
 const keyOf = screen => screen.key ?? screen.path[0]

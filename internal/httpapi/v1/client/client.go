@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/socket"
@@ -40,6 +41,9 @@ type Client struct {
 	// Token is sent with each request, if it has a text: that of the parameter token_file of
 	// pawl://, or one that is set before the first request.
 	Token secret.Token
+
+	// User, if it is set before the first request, marks each request as one of the command line, and names its user for the audit trail.
+	User string
 
 	// OnGaps, if it is set before the first request, lets lists and reports leave out the shards that do not answer. It gets their
 	// numbers, such as "2, 3".
@@ -257,6 +261,10 @@ func (c *Client) send(ctx context.Context, method, path string, query url.Values
 	}
 	if len(body) > 0 && r.Header.Get("Content-Type") == "" {
 		r.Header.Set("Content-Type", "application/json")
+	}
+	if c.User != "" {
+		r.Header.Set(v1.HeaderVia, audit.ViaCommand)
+		r.Header.Set(v1.HeaderUser, url.PathEscape(c.User))
 	}
 	if c.OnGaps != nil {
 		r.Header.Set(v1.HeaderPartial, "true")

@@ -1,0 +1,128 @@
+//go:build systems
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/audit"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+)
+
+// operated is the application orders at the URL of an engine.
+type operated struct {
+	t   *testing.T
+	url string
+}
+
+func (o operated) args(line string) []string {
+	return append(strings.Fields(line), "--app", "orders", "--engine", o.url)
+}
+
+func (o operated) do(line string) {
+	o.t.Helper()
+	prints(o.t, v1.ExitDone, "", o.args(line)...)
+}
+
+// hasActs waits until the trail has exactly these acts of the system's user, the oldest first.
+func (o operated) hasActs(want ...string) {
+	o.t.Helper()
+	eventually(o.t, func() error {
+		out, _ := command(o.t, o.args("audit -o json")...)
+		var acts []audit.Act
+		if err := json.Unmarshal([]byte(out[max(0, strings.Index(out, "[")):]), &acts); err != nil {
+			return fmt.Errorf("%w: %s", err, out)
+		}
+		var got []string
+		for _, a := range slices.Backward(acts) {
+			if a.Status == audit.Done && !a.Verified && strings.Contains(a.Person, "@") {
+				got = append(got, strings.TrimSpace(a.Action+" "+a.Summary()))
+			}
+		}
+		if len(got) != len(acts) || !slices.Equal(got, want) {
+			return fmt.Errorf("want the acts %q:\n%s", want, out)
+		}
+		return nil
+	})
+}
+
+// The trail outlasts its keeper on each shared engine, and moves with a backup from one log into shards, and on into more.
+func TestTrailOnSharedEngines(t *testing.T) {
+	t.Parallel()
+	postgres := rig.Postgres(t, "", "max_connections=300").URL()
+	var acts []string
+	saved := ""
+	for i, url := range []string{
+		"kafka://" + rig.Kafka(t, 1).Brokers() + "?single=yes&redis=" + rig.Redis(t).URL(),
+		postgres + "?schema=two&shards=2", postgres + "?schema=four&shards=4",
+	} {
+		o := operated{t, url}
+		if saved != "" {
+			prints(t, v1.ExitDone, "restored", "restore", saved, "--to", url)
+			acts = append(acts, "restore")
+		}
+		first, _ := serveWith(t, "pawl", "--engine", url+"&audit=400d")
+		serveWith(t, "pawl", "--engine", url)
+		o.do(fmt.Sprint("limits pause before", i))
+		first.Kill()
+		o.hasActs(append(acts, "set-limit")...)
+		o.do(fmt.Sprint("limits reset before", i))
+		acts, saved = append(acts, "set-limit", "reset-limit"), t.TempDir()
+		o.hasActs(acts...)
+		o.do("backup " + saved)
+	}
+}
+
+// An act needs no shard but its own, and the trail has it while the first shard is away.
+func TestTrailWithoutItsFirstShard(t *testing.T) {
+	t.Parallel()
+	first, second := rig.Postgres(t, ""), rig.Postgres(t, "")
+	server, url := serveWith(t, "pawl", "--engine", first.URL()+"?shards=2&lease=2s&host.1="+second.Addr())
+	defer server.Kill()
+	o, id := operated{t, "http" + strings.TrimPrefix(url, "pawl")}, audit.Actor(1, 2).ID
+	o.do("state set Till/" + id + " n 1")
+	first.Kill()
+	o.do("state rm Till/" + id + " n")
+	o.hasActs("remove-state Till/" + id)
+	succeeds(t, first.Start(t.Context()))
+	o.hasActs("set-state Till/"+id, "remove-state Till/"+id)
+}
+
+func TestTrailOnThreeHosts(t *testing.T) {
+	t.Parallel()
+	h := newTrio(t, "")
+	h.start(0, 1, 2)
+	o, keeper := operated{t, h.url()}, h.keeper(2)
+	o.do("limits pause bank")
+	h.hosts[keeper].Kill()
+	h.hosts[keeper].Wait()
+	h.keeper(1)
+	h.replace(keeper)
+	h.start(keeper)
+	o.hasActs("set-limit", "replace-host")
+}
+
+// Acts raise no format. A keeper of 0.8 keeps the trail, and the acts of a newer command, and shows no such type.
+func TestTrailOutlastsARollBack(t *testing.T) {
+	t.Parallel()
+	older, url := rig.Released(t, "cda0bb5d"), rig.Postgres(t, "").URL()
+	o := operated{t, url}
+	keeper, _ := serveWith(t, older, "--engine", url)
+	o.do("limits pause a")
+	terminate(keeper)
+	keeper, _ = serveWith(t, "pawl", "--engine", url)
+	o.do("limits reset a")
+	terminate(keeper)
+	_, port := serveWith(t, older, "--engine", url)
+	o.hasActs("set-limit", "reset-limit")
+	if out, err := exec.CommandContext(t.Context(), older, o.args("types")...).CombinedOutput(); err != nil || strings.Contains(string(out), audit.Type) {
+		t.Errorf("the types of 0.8: %v\n%s", err, out)
+	}
+	prints(t, v1.ExitNotFound, "has no audit trail", "audit", "--engine", port)
+}
