@@ -69,7 +69,7 @@ func TestTrailOnSharedEngines(t *testing.T) {
 		}
 		first, _ := serveWith(t, "pawl", "--engine", url+"&audit=400d")
 		serveWith(t, "pawl", "--engine", url)
-		o.do(fmt.Sprint("limits pause before", i))
+		o.do(fmt.Sprint("limits pause --anyway before", i))
 		first.Kill()
 		o.hasActs(append(acts, "set-limit")...)
 		o.do(fmt.Sprint("limits reset before", i))
@@ -86,12 +86,12 @@ func TestTrailWithoutItsFirstShard(t *testing.T) {
 	server, url := serveWith(t, "pawl", "--engine", first.URL()+"?shards=2&lease=2s&host.1="+second.Addr())
 	defer server.Kill()
 	o, id := operated{t, "http" + strings.TrimPrefix(url, "pawl")}, audit.Actor(1, 2).ID
-	o.do("state set Till/" + id + " n 1")
+	o.do("offer Till/" + id + " first 1")
 	first.Kill()
-	o.do("state rm Till/" + id + " n")
-	o.hasActs("remove-state Till/" + id)
+	o.do("offer Till/" + id + " second 1")
+	o.hasActs("offer Till/" + id)
 	succeeds(t, first.Start(t.Context()))
-	o.hasActs("set-state Till/"+id, "remove-state Till/"+id)
+	o.hasActs("offer Till/"+id, "offer Till/"+id)
 }
 
 func TestTrailOnThreeHosts(t *testing.T) {
@@ -99,7 +99,7 @@ func TestTrailOnThreeHosts(t *testing.T) {
 	h := newTrio(t, "")
 	h.start(0, 1, 2)
 	o, keeper := operated{t, h.url()}, h.keeper(2)
-	o.do("limits pause bank")
+	o.do("limits pause bank --anyway")
 	h.hosts[keeper].Kill()
 	h.hosts[keeper].Wait()
 	h.keeper(1)
@@ -114,7 +114,7 @@ func TestTrailOutlastsARollBack(t *testing.T) {
 	older, url := rig.Released(t, "cda0bb5d"), rig.Postgres(t, "").URL()
 	o := operated{t, url}
 	keeper, _ := serveWith(t, older, "--engine", url)
-	o.do("limits pause a")
+	o.do("limits pause a --anyway")
 	terminate(keeper)
 	keeper, _ = serveWith(t, "pawl", "--engine", url)
 	o.do("limits reset a")
