@@ -12,12 +12,13 @@ func TestActOfTheConsoleIsInTheTrail(t *testing.T) {
 	p.Click(".cause button", "Pause")
 	p.Shows(".cause", "paused")
 	p.Click("nav a", "Audit trail")
-	p.Shows(".say", "The trail has 2 acts")
+	p.Shows(".say", "2 acts are listed")
 	for _, text := range []string{"alice", "set-limit", "name carriers"} {
 		p.Shows("tbody tr:first-child", text)
 	}
+	picture(p, "audit")
 	p.Click("td a", "Mailbox/ines")
-	p.Shows(".say", "The trail has 1 act")
+	p.Shows(".say", "1 act is listed")
 	p.Click("td button", "Show…")
 	p.Shows("dialog", "Mailbox/otto")
 	picture(p, "audit-act")

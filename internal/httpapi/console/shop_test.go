@@ -243,8 +243,8 @@ func (s *shop) badDay() []screen {
 		{"limits", "limits", "No call waits for a limit.", "4 at once, 2 for each country"},
 		{"schedules", "schedules", "1 reminder and 1 delayed tell wait", "stocktaking"},
 		{"events", "events?type=Mailbox", "4 of the last", bounce},
+		{"audit", "audit", "acts are listed, the newest first.", "set-schedule"},
 		{"components", "components", "No component hosts Invoice.", "shop-1 joined"},
-		{"audit", "audit", "acts, the newest first.", "set-schedule"},
 	}
 }
 

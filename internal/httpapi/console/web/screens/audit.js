@@ -34,7 +34,7 @@ function show(a) {
     ]} />
     ${a.objects && html`<${Table} columns=${['Object', 'Invocation', 'Refused']}>
       ${a.objects.map(o => html`<tr>
-        <td class="name">${objectName(o)}</td>
+        <td><span class="name">${objectName(o)}</span></td>
         <td>${o.invocation && html`<a class="name" href=${invocationLink(o.invocation)}>${o.invocation}</a>`}</td>
         <td class="grow red">${o.refused}</td>
       </tr>`)}
@@ -48,9 +48,9 @@ export function Audit() {
   const rows = page?.items ?? []
   const unknown = rows.filter(a => a.status === 'unknown').length
   const say = page && (rows.length
-    ? html`${page.next || parameters().cursor ? 'This page has' : 'The trail has'} ${many(rows.length, 'act')}, the newest first.${' '}
+    ? html`${many(rows.length, 'act is', 'acts are')} listed, the newest first.${' '}
       ${unknown > 0 && html`<em>${many(unknown, 'outcome is', 'outcomes are')} unknown.</em>`}`
-    : 'No act is recorded.')
+    : 'No act is listed.')
   return html`
     <${Screen} title="Audit trail" say=${say} error=${error}>
       <${Filter} names=${names} example="person:alice  action:cancel  type:Order  id:17  since:7d" />
