@@ -47,7 +47,11 @@ With -o json an act has all its objects.`,
 		filter := map[string]string{"type": of.Type, "id": of.ID, "person": *person, "action": *action, "status": *status, "since": since, "until": until}
 		maps.DeleteFunc(filter, func(_, value string) bool { return value == "" })
 		return c.With(cmd, func(cl *client.Client) error {
-			return c.Watched(cmd.Context(), func() (*cli.List, error) { return actList(cl.Acts(cmd.Context(), filter, *most), *most) })
+			err := c.Watched(cmd.Context(), func() (*cli.List, error) { return actList(cl.Acts(cmd.Context(), filter, *most), *most) })
+			if err == nil && c.HadGaps() { // a script that copies the trail must notice
+				return &cli.Failure{Exit: v1.ExitNobody, Text: "the list may lack acts", Next: "repeat the command when all shards answer"}
+			}
+			return err
 		})
 	}
 	return c.Watchable(cmd)

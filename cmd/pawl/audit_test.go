@@ -36,7 +36,7 @@ func (o operated) hasActs(want ...string) {
 	eventually(o.t, func() error {
 		out, _ := command(o.t, o.args("audit -o json")...)
 		var acts []audit.Act
-		if err := json.Unmarshal([]byte(out[max(0, strings.Index(out, "[")):]), &acts); err != nil {
+		if err := json.NewDecoder(strings.NewReader(out[max(0, strings.Index(out, "[")):])).Decode(&acts); err != nil { // warnings may surround it
 			return fmt.Errorf("%w: %s", err, out)
 		}
 		var got []string
