@@ -26,7 +26,7 @@ func TestOldActsExpire(t *testing.T) {
 		}
 		defer e.close()
 		for _, age := range []int{0, 29, 365, 367} {
-			a := audit.New("purge", time.Now().Add(-time.Duration(age)*day))
+			a := audit.New("purge", s.Now().Add(-time.Duration(age)*day))
 			a.Objects = []audit.Object{{Type: "Cart", ID: strconv.Itoa(age)}}
 			if err := (operator{e: e}).Write(t.Context(), e.trailActor(), a.Writes()); err != nil {
 				t.Fatal(err)

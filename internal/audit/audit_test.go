@@ -114,11 +114,10 @@ func TestOneShardIsEnough(t *testing.T) {
 		s.all[0].hangs, s.all[1].err = true, full
 		intent := w.Write(t.Context(), s, a)
 		a.End(Done, "", noon)
-		began := time.Now()
-		if err := errors.Join(intent, w.Write(t.Context(), s, a)); err != nil || time.Since(began) > 0 {
-			t.Errorf("the outcome has taken %v: %v", time.Since(began), err)
+		if err := errors.Join(intent, w.Write(t.Context(), s, a)); err != nil { // it does not try the first shard again
+			t.Fatal(err)
 		}
-		if all, open := listAll(t, s, Query{}), listAll(t, s, Query{Statuses: []Status{Unknown}}); len(s.all[0].state) != 1 || len(all) != 1 || all[0].Status != Done || open != nil {
+		if all, open := listAll(t, s, Query{}), listAll(t, s, Query{Statuses: []Status{Unknown}}); decode(a.ID, s.all[0].state[actKey(a.ID)]).Status != Unknown || len(all) != 1 || all[0].Status != Done || open != nil {
 			t.Errorf("the trail has %v, and as unknown %v", all, open)
 		}
 		s.all[0].err, s.all[2].err = full, full
