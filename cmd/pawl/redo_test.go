@@ -27,6 +27,7 @@ func TestRedoOfManyRunsCanBeRepeated(t *testing.T) {
 		all+" --keep mail --yes")
 	s.reaches(`^3 run\(s\)`, all+" --keep mail --yes")
 	s.reaches(`^subscription/ann and 2 more: from charge#2\n`, all+" --again --dry-run")
+	s.says(`redo +subscription/ann +done +from=charge keep=mail`, "audit subscription/ann")
 }
 
 // TestClearProgress: the provider has lost the first job of each run. The run's input says how the action takes that answer.

@@ -193,4 +193,5 @@ func TestSettleByAFilter(t *testing.T) {
 	p.reaches("payroll/di", "runs ls --status parked")
 	p.says(`\n1 settled`, all+`post --value "p_1"`+asked)
 	p.reaches(`(?s)done.*"p_1"`, "runs show payroll/di")
+	p.says(`settle +payroll/\w+ and 2 more +partial .* new_key=true step=wire/`, "audit payroll/ann")
 }
