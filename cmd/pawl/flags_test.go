@@ -29,6 +29,7 @@ var someArguments = [][]string{
 	{"1-1", "1"},
 	{"1-1", "--from", "m"},
 	{"A/b", "--yes"},
+	{"A/b", "n", "--from", "3d"},
 	{"A", "--at-once", "1"},
 	{"A/b", "n", "m", "--every", "1h"},
 	{"postgres://127.0.0.1:1/db"},

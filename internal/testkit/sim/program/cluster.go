@@ -30,6 +30,7 @@ type cluster struct {
 	life  context.Context // ends with the run
 	owned sync.WaitGroup  // processes, clients and failures
 	log   *slog.Logger    // of all processes
+	began time.Time
 
 	processes sync.Map      // its keys
 	started   atomic.Int32  // counts them
@@ -40,6 +41,7 @@ type cluster struct {
 	mu     sync.Mutex
 	random *rand.Rand
 	keeper *process  // the last that has opened the engine
+	acts   []string  // the ids of those whose outcomes the audit trail has acknowledged
 	due    []Failure // still to come; nil until the clients begin
 
 	restoring bool // a restore has begun, and the next one has to wait
@@ -70,7 +72,7 @@ func newServers(seed uint64) *servers {
 }
 
 func (w *world) newCluster(life context.Context) *cluster {
-	c := &cluster{w: w, life: life, random: rand.New(rand.NewPCG(w.choose.Uint64(), 1)), restores: make(chan struct{}, 1), untraced: !w.since.IsZero() || w.p.Shards > 1}
+	c := &cluster{w: w, life: life, began: time.Now(), random: rand.New(rand.NewPCG(w.choose.Uint64(), 1)), restores: make(chan struct{}, 1), untraced: !w.since.IsZero() || w.p.Shards > 1}
 	c.net, c.log = memnet.New(c.latency), quiet
 	return c
 }
@@ -150,7 +152,7 @@ func (c *cluster) finish() error {
 	if err := w.probePlaces(func() error { return c.until(w.drained) }); err != nil {
 		return err
 	}
-	if err := errors.Join(w.undisturbed(), w.checkSecrecy(c.life)); err != nil {
+	if err := errors.Join(w.undisturbed(), w.checkSecrecy(c.life), c.checkActs()); err != nil {
 		return err
 	}
 	return w.check()

@@ -122,8 +122,14 @@ func (c *cluster) begin(f Failure) {
 			time.Sleep(30 * time.Second)
 			c.cutAll(false)
 		case slices.Contains(ofKeepers, f.Trouble):
-			c.busy.Add(1)
+			c.busy.Add(2)
 			c.owned.Go(c.probe)
+			c.owned.Go(func() {
+				defer c.busy.Add(-1)
+				if err := c.recordAct(); err != nil {
+					c.w.fail("record an act: %w", err)
+				}
+			})
 			c.failKeeper(f.Trouble, k)
 		case f.ofComponent():
 			c.failComponent(f.Trouble)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"net/url"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine/tape"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/audit"
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 )
 
@@ -174,7 +176,7 @@ func (p *process) Record(events ...trace.Event) {
 		c.w.res.Lives++
 		p.opened.Store(true)
 	}
-	if e := &events[0]; c.due != nil && e.Kind != trace.Commit && e.Kind != trace.Release && e.Actor != probed.Traced() {
+	if e := &events[0]; c.due != nil && e.Kind != trace.Commit && e.Kind != trace.Release && e.Actor != probed.Traced() && !strings.HasPrefix(e.Actor, audit.Type) {
 		c.step()
 	}
 }
