@@ -40,7 +40,7 @@ func TestEncryptedCopiesSharePartsUntilARotation(t *testing.T) {
 	if _, err := save(4, nil); !errors.Is(err, ErrNeedsKey) {
 		t.Errorf("a plain copy behind encrypted ones: %v", err)
 	}
-	must(0, Keep(dir, 3, time.Now().Add(2*unusedFor)))
+	must(0, Keep(dir, 3, day.AddDate(1000, 0, 0)))
 	for _, c := range must(List(dir)) {
 		if !errors.Is(c.Unlock(nil), ErrNeedsKey) || (c.Unlock(keys("1")) == nil) == (c.Name == rotated.Name) {
 			t.Errorf("copy %s opens without its key, or not with it", c.Name)

@@ -113,7 +113,7 @@ func TestRemovedFilesLeaveAnIdleShelf(t *testing.T) {
 		for n := range files {
 			must(0, x.Remove(fmt.Sprintf("/%d.blob", n)))
 		}
-		time.Sleep(5 * time.Second)
+		time.Sleep(5 * time.Second) //nolint:forbidigo // virtual time
 		if left := must(s.Files(t.Context())); len(left) != 0 || s.mostDeleted > 4 {
 			t.Errorf("%d files are left, and one write has deleted %d", len(left), s.mostDeleted)
 		}
