@@ -73,6 +73,9 @@ func (k *Keys) Unwrap(wrapped []byte) (*DataKey, error) {
 	return nil, err
 }
 
+// orderAdvice does not say to add the key: behind a wrong or an old key, that would begin a rotation to that key.
+const orderAdvice = "Put that key first. Put it second only if you are replacing it, since the keeper rotates to its first key"
+
 func (k *Keys) unwrap(w *wrapping) (*secret, error) {
 	list, err := k.present()
 	if err != nil {
@@ -88,7 +91,7 @@ func (k *Keys) unwrap(w *wrapping) (*secret, error) {
 	if slices.Contains(ids, w.keyID()) {
 		return nil, keyError("the key %s is in %s, and the data key that it wraps was altered: put back an intact copy of the data", w.keyID(), k.source)
 	}
-	return nil, keyError("the data are encrypted with another key: they need the key with the id %s, and %s has %s. Add that key to it", w.keyID(), k.source, strings.Join(ids, ", "))
+	return nil, keyError("the data are encrypted with another key: they need the key with the id %s, and %s has %s. %s", w.keyID(), k.source, strings.Join(ids, ", "), orderAdvice)
 }
 
 // IsFirst reports whether the first key wraps a data key. The error says that none of the present keys does.
@@ -116,7 +119,7 @@ func (k *Keys) find(d *DataKey) (list []*secret, position int, err error) {
 	}
 	id := d.WrappedBy()
 	if position = slices.IndexFunc(list, func(key *secret) bool { return key.id() == id }); position < 0 {
-		return nil, 0, keyError("the key with the id %s wraps the data key, and %s lacks it, so a process with that setting cannot start: add that key to it", id, k.source)
+		return nil, 0, keyError("the key with the id %s wraps the data key, and %s lacks it, so a process with that setting cannot start. %s", id, k.source, orderAdvice)
 	}
 	return list, position, nil
 }
