@@ -49,7 +49,7 @@ func adviseOnKey(err error) error {
 	return err
 }
 
-// warnOfPlainCopies tells an operator who has begun to encrypt that the directory still has plain data.
+// warnOfPlainCopies prints a warning if a backup directory still contains unencrypted copies.
 func (c *commands) warnOfPlainCopies(dir string) {
 	all, _ := backup.List(dir) // the new copy is complete whatever the others are
 	if plain := slices.DeleteFunc(all, (*backup.Copy).IsEncrypted); len(plain) > 0 {

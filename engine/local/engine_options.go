@@ -188,7 +188,7 @@ var parameters = map[string]func(s *settings, v string) error{
 
 const plainDirectory = "Pawl does not encrypt a data directory, only its backups: use the encryption of the disk"
 
-// warnOfPlainDirectory tells a user who has set a key that it does not protect these data.
+// warnOfPlainDirectory logs a warning if a key is set, since the key does not encrypt a data directory.
 func (s *settings) warnOfPlainDirectory() {
 	if s.shared == nil && os.Getenv(encryption.Variable) != "" {
 		s.Logger.Warn("local engine: "+encryption.Variable+" is set, and "+plainDirectory, "dir", s.dir)

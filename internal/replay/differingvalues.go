@@ -10,8 +10,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// The message of a failure reaches logs, notices, the output of a check and the role monitor. Its detail reaches only those who may read
-// payloads. So the message of a conflict names the step and the member, and the detail has the values.
+// The message of a failure reaches logs, notices, the output of a check and the role monitor. Only viewers and operators can read its
+// detail. So the message of a conflict names the step and the member, and the detail has the values.
 
 // differingValues is that detail. It is stored, and /v1 shows it as the data of the error.
 type differingValues struct {
