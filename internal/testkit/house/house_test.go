@@ -224,6 +224,9 @@ func TestPackageComments(t *testing.T) {
 			t.Errorf("package %s (in %q) has no package comment", p.name, p.dir)
 			continue
 		}
+		if strings.Contains(p.comment, ":\nThis package is part of") {
+			t.Errorf("the comment of package %s has the sentence on the machinery between a colon and its list", p.dir)
+		}
 		want := "Package " + p.name + " "
 		if p.name != "main" && !strings.HasPrefix(p.comment, want) {
 			t.Errorf("the comment of package %s does not begin with %q", p.dir, want)

@@ -103,3 +103,30 @@ func TestPagesKeepToTheGlossary(t *testing.T) {
 		}
 	}
 }
+
+var hyphenated = regexp.MustCompile(`(?i)\b(time-out|roll-back|fail-over|take-over|clean-up|fall-back|non-determin)\w*`)
+
+// All pages spell the field's words as readers search for them. Quoted messages keep their spelling in code marks.
+func TestPagesHaveTheUsualSpelling(t *testing.T) {
+	notProse := regexp.MustCompile(inlineCode.String() + "|" + link.String() + "|<!--.*?-->")
+	for _, page := range filesEndingIn(t, ".md") {
+		for _, word := range hyphenated.FindAllString(notProse.ReplaceAllString(prose(t, page), ""), -1) {
+			t.Errorf("%s says %q: write %s", page, word, strings.ReplaceAll(word, "-", ""))
+		}
+	}
+}
+
+var editionContrast = regexp.MustCompile(`(?i)\beditions?\s+[12]\b|\b(older|earlier)\s+editions?|\b(before|from|since|in)\s+edition\s+\d|\bedition\((app, )?[12]\b`)
+
+// The pages that teach Pawl describe the newest edition alone.
+func TestGuidesDescribeOneEdition(t *testing.T) {
+	teaches := regexp.MustCompile(`^docs/((guides|concepts|operate|tour)/.*|operating|recipes|coming-from|go|(reference/)?(typescript|python|java)|reference/(sdks|agents|database|records))\.md$`)
+	for _, page := range filesEndingIn(t, ".md") {
+		if !teaches.MatchString(page) {
+			continue
+		}
+		for _, words := range editionContrast.FindAllString(read(t, page), -1) {
+			t.Errorf("%s says %q: the differences between editions belong in docs/reference/editions.md", page, words)
+		}
+	}
+}
