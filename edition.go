@@ -23,7 +23,7 @@ import (
 //     action is tried again with the same key, since the [DefaultPolicy] is patient. See [Act].
 //   - [SaveProgress] returns an error once the try is canceled or has timed out.
 //
-// A program without this call has edition 1. docs/reference/edition-1.md and edition-2.md describe the older editions, with the steps to move.
+// A program without this call has edition 1. docs/reference/editions.md describes the older editions, with the steps to move.
 // The edition holds for all types of the app, whether they are registered before or after the call. Call it as [Register].
 func Edition(app *App, number int) {
 	g, place := &app.reg, callerPlace()

@@ -175,7 +175,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []b
 }
 
 // leave ends Invoke. It turns a panic of a cell into a failure, and passes on other panics. The
-// dispatcher handles the end of the goroutine (dispatch.Goexit).
+// dispatcher handles the end of the goroutine (runtime.Goexit).
 func (i *instance) leave(res *dispatch.Result, ended *bool) {
 	if i.depth--; i.depth > 0 {
 		i.forget()

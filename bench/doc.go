@@ -1,5 +1,7 @@
-// Package bench measures Pawl on the current machine, through its public SDK:
+// Package bench measures Pawl on the current machine, through its public SDK.
 // This package is part of Pawl's machinery, and not meant for applications.
+//
+// The measurements are:
 //
 //   - [Call] measures the durable counter: "add to a durable counter by its key and
 //     return the new value", compared with a bare probe of the same job.

@@ -2,7 +2,7 @@ package main
 
 var (
 	peak     = column{"peak memory", "peak_mib"}
-	takeOver = column{"take-over", "take_over_us"}
+	takeOver = column{"takeover", "take_over_us"}
 )
 
 // stressTables measure failures, and engines with much data or other work.
@@ -20,7 +20,7 @@ var stressTables = []*table{{
 	rows: []row{
 		{"a sidecar is killed", "work moved / runtime killed"},
 		{"its application is killed", "work moved / application killed"},
-		{"both hang, with a heartbeat time-out of 3 s", "work moved / pair stopped (3s)"},
+		{"both hang, with a heartbeat timeout of 3 s", "work moved / pair stopped (3s)"},
 		{"the server is killed, and started again", "server killed / and started again"},
 	},
 }, {

@@ -1,7 +1,8 @@
 // Package journals measures systems that write messages to disk in order: other systems
-// ([System]), package queue ([Pawl]) and the limit of the machine ([Bare]). The jobs
-// are:
+// ([System]), package queue ([Pawl]) and the limit of the machine ([Bare]).
 // This package is part of Pawl's machinery, and not meant for applications.
+//
+// The jobs are:
 //
 //	append-SIZE    one appender, not flushed, to existing pages
 //	flush-each     one appender, each message flushed before the next

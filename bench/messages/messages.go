@@ -1,8 +1,9 @@
 // Package messages measures messaging: other systems that send messages to actors in
 // the same and in another process ([System]), package mesh ([Pawl], [PawlNotQuick]),
-// and bare systems that show the limits of the machine ([Channel], [TCP]). The jobs
-// are:
+// and bare systems that show the limits of the machine ([Channel], [TCP]).
 // This package is part of Pawl's machinery, and not meant for applications.
+//
+// The jobs are:
 //
 //	local-tell     one sender, bursts to an actor of this process; measures processor time
 //	local-ask      one caller, one question at a time, in this process

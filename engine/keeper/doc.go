@@ -13,7 +13,7 @@
 //	damaged     the place of a damaged record: continue without it and those behind it
 //	encryption_key_file   a file with the keys that encrypt the data; default: PAWL_ENCRYPTION_KEY of the environment, or no encryption
 //	lease (700ms)         how long a keeper answers after it has sent its newest commit; about three times the
-//	            slowest commit. A take-over waits 10/7 of it
+//	            slowest commit. A takeover waits 10/7 of it
 //	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one
 //	shards      the number of logs, up to 16; it is fixed when the data are created. 1 only keeps each tree of invocations in its group
 //	NAME.K      a parameter for shard K alone, from 0; host.K replaces the servers of the URL

@@ -1,7 +1,8 @@
 // Package local is the embedded engine: a journal, and the state that it
-// amounts to, in one directory of one process. Importing it registers the URL
-// scheme "local":
+// amounts to, in one directory of one process.
 // This package is part of Pawl's machinery, and not meant for applications.
+//
+// Importing the package registers the URL scheme "local":
 //
 //	local:./data?durability=disk&checkpoint=32MiB&cycle=32MiB&retain=10m&retain_bytes=1GiB&keys=24h&trace=FILE
 //

@@ -1,8 +1,9 @@
 // Package remote lets components in several processes use one engine. A
 // [Server] offers an engine, the local one, over sockets; a [Client] is that
-// engine elsewhere. Importing the package registers the URL schemes "pawl" and
-// "pawl+unix":
+// engine elsewhere.
 // This package is part of Pawl's machinery, and not meant for applications.
+//
+// Importing the package registers the URL schemes "pawl" and "pawl+unix":
 //
 //	pawl:./data             the data directory that a pawl serve on this machine has open
 //	pawl+unix:///run/x.sock its socket, or directory

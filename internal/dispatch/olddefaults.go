@@ -30,7 +30,7 @@ func WarnOfEdition(log *slog.Logger, types []*Type) bool {
 	return warns
 }
 
-const stepsToEdition2 = "docs/reference/edition-1.md has the steps to edition 2. A new program declares edition 3"
+const stepsToEdition2 = "docs/reference/editions.md has the steps to edition 2. A new program declares edition 3"
 
 func isWorkflowOfEdition1(t *Type) bool {
 	return t.Edition == engine.Edition1 && t.Methods[engine.WorkflowMethod] != nil

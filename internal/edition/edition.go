@@ -1,5 +1,5 @@
 // Package edition has the table of the rules of each edition. Other code asks whether an edition has a rule, and compares no numbers.
-// docs/reference/edition-1.md and edition-2.md describe what happens without each rule.
+// docs/reference/editions.md describes what happens without each rule.
 package edition
 
 // Number is the number of an edition. Zero stands for a build that knows no editions, which has the rules of edition 1.

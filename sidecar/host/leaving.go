@@ -18,7 +18,7 @@ import (
 // leaving is an actor that the application has to let go.
 type leaving struct{ once sync.Once }
 
-// Leave implements runtime.Leaver.
+// Leave implements dispatch.Leaver.
 func (i *instance) Leave() {
 	if !i.made {
 		return

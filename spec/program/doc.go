@@ -1,9 +1,11 @@
 // Package program holds small programs, written as transitions as in the paper, and
-// their language. A method is a list of instructions; a running method is a point in it
+// their language.
+// This package is part of Pawl's machinery, and not meant for applications.
+//
+// A method is a list of instructions; a running method is a point in it
 // (spec.Point: a program counter, the argument V and two local variables X and Y). For
 // a point and the state of its actor as seen from there, an instruction returns the
 // next transitions, as events of package spec:
-// This package is part of Pawl's machinery, and not meant for applications.
 //
 //	"incr": body(
 //		call("store", "get", none), await(X), // x = store.get()

@@ -179,7 +179,7 @@ func (s *Session) step(p Point, do func() (engine.Position, error)) (engine.Posi
 	return at, err
 }
 
-// Starting implements runtime.Gate.
+// Starting implements dispatch.Gate.
 func (s *Session) Starting(by engine.Attempt, r *engine.Request) error {
 	p := s.by(Start, by)
 	p.Actor, p.Method, p.Request = r.Actor, r.Method, r

@@ -23,7 +23,7 @@ import java.lang.annotation.RetentionPolicy;
  *   <li>{@link Pawl#saveProgress} throws once the try is canceled or has timed out.
  * </ul>
  *
- * <p>A class without the annotation has edition 1, which docs/reference/edition-1.md describes.
+ * <p>A class without the annotation has edition 1, which docs/reference/editions.md describes.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

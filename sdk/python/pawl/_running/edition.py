@@ -77,7 +77,7 @@ def edition(number: int, policy: Backoff | None = None) -> None:
     - Code that would be right only while nothing fails is refused, such as an action that changes a field.
 
     The edition holds for the whole process, so several modules may declare the same one. A program without this call has
-    edition 1, which docs/reference/edition-1.md describes.
+    edition 1, which docs/reference/editions.md describes.
     """
     if type(number) is not int or not 1 <= number <= NEWEST:
         raise ValueError(f"this release of Pawl has the editions 1 to {NEWEST}, and not {number!r}")

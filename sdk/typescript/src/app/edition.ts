@@ -25,7 +25,7 @@ let givenPolicy: Backoff | undefined
  * - `saveProgress` throws once the try is canceled or has timed out.
  * - A method passes `this` to its actions.
  *
- * A program without this call has edition 1. docs/reference/edition-1.md describes the older editions.
+ * A program without this call has edition 1. docs/reference/editions.md describes the older editions.
  */
 export function edition(number: 1 | 2 | 3, policy?: Backoff): void {
   if (policy !== undefined && !(policy instanceof Backoff && hasRule('declared', number))) {
