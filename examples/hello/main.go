@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"log"
 	"os"
-	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -36,7 +35,6 @@ func main() {
 	}
 	defer app.Close()
 	pawl.Edition(app, 3)
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Greeter](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)

@@ -22,13 +22,14 @@ const Refund pawl.UndoFunc[int, string] = "refund"
 
 // order charges the customer, waits for the warehouse, and ships. If it ends with an error, Pawl sends the undo of the charge.
 func order(ctx context.Context, cents int) (string, error) {
-	if _, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo()); err != nil {
+	eachTry := pawl.Backoff{Timeout: 10 * time.Second}
+	if _, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo(), eachTry); err != nil {
 		return "", err
 	}
 	if _, err := pawl.Receive[bool](ctx, "packed", pawl.Within(72*time.Hour)); err != nil {
 		return "", err
 	}
-	return pawl.Act(ctx, "ship", ship)
+	return pawl.Act(ctx, "ship", ship, eachTry)
 }
 
 func refund(ctx context.Context, cents int, key string, receipt *string) error {
@@ -59,7 +60,6 @@ func run(ctx context.Context) error {
 	}
 	defer app.Close()
 	pawl.Edition(app, 3)
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterUndo(app, Refund, refund)
 	pawl.RegisterWorkflow(app, Order, order)
 	if err := app.Start(ctx); err != nil {
