@@ -4,7 +4,8 @@
 // It begins with README.md and the pages that docs/README.md lists, which are its menu, and follows
 // their links: each text, source file and directory that they reach becomes a page. It adds references that it
 // generates from the doc comments of the four SDKs and from the help of the command pawl. It needs npm, for the
-// declarations of TypeScript and for Mermaid, which draws the diagrams in the browser.
+// declarations of TypeScript and for two libraries that run in the browser: Mermaid draws the diagrams, and MiniSearch
+// searches, with the synonyms of the glossary.
 //
 //	make site
 package main

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"io/fs"
 	"path"
@@ -17,7 +16,7 @@ type group struct {
 // contents is the page whose sections are the groups of the menu, and whose table rows are their pages.
 const contents = "docs/README.md"
 
-var contentsRow = regexp.MustCompile(`^\| \[[^\]]+\]\(([^)]+)\)`)
+var contentsRow = regexp.MustCompile(`^\| \[[^\]]+\]\(([^)]+)\)(.*)`)
 
 func (s *site) makeMenu() error {
 	text, err := fs.ReadFile(s.tree, contents)
@@ -37,7 +36,9 @@ func (s *site) makeMenu() error {
 			}
 		} else if m := contentsRow.FindStringSubmatch(line); m != nil {
 			g := &s.menu[len(s.menu)-1]
-			g.Pages = append(g.Pages, s.page(path.Join(path.Dir(contents), m[1])))
+			p := s.page(path.Join(path.Dir(contents), m[1]))
+			p.purpose = strings.Trim(m[2], "| ")
+			g.Pages = append(g.Pages, p)
 		}
 	}
 	return nil
@@ -55,19 +56,4 @@ func (s *site) indexForModels() {
 		}
 	}
 	s.files["llms.txt"], s.files["llms-full.txt"] = index, full
-}
-
-// indexForSearch writes a script, since a page on the disk may not fetch JSON.
-func (s *site) indexForSearch() error {
-	var rows [][4]string
-	for _, p := range s.pages {
-		for _, x := range p.Sections {
-			if p.IsText() {
-				rows = append(rows, [4]string{p.URL() + "#" + x.ID, p.Title, x.Heading, x.Text})
-			}
-		}
-	}
-	b, err := json.Marshal(rows)
-	s.files["assets/sections.js"] = fmt.Appendf(nil, "window.sections = %s\n", b)
-	return err
 }

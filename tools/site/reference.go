@@ -28,7 +28,7 @@ type entry struct {
 // generate installs and builds what the site needs beside the tree, and returns the references. It works in the root of the checkout.
 func generate(ctx context.Context) ([]reference, error) {
 	if err := spawn.NPM(ctx, "tools/site"); err != nil {
-		return nil, fmt.Errorf("install Mermaid: %w", err)
+		return nil, fmt.Errorf("install Mermaid and MiniSearch: %w", err)
 	}
 	if _, err := spawn.TypeScript(ctx); err != nil {
 		return nil, fmt.Errorf("compile the package for TypeScript: %w", err)

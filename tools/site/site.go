@@ -18,8 +18,9 @@ var (
 )
 
 const (
-	console = "internal/httpapi/console/web/"
-	mermaid = "tools/site/node_modules/@mermaid-js/tiny/"
+	console    = "internal/httpapi/console/web/"
+	mermaid    = "tools/site/node_modules/@mermaid-js/tiny/"
+	miniSearch = "tools/site/node_modules/minisearch/"
 )
 
 // borrowed are the assets that come from the console and from npm, by their names in the site.
@@ -31,6 +32,8 @@ var borrowed = map[string]string{
 	"mermaid.js":                             mermaid + "dist/mermaid.tiny.js",
 	"mermaid-LICENSE.txt":                    mermaid + "LICENSE",
 	"mermaid-NOTICES.txt":                    mermaid + "THIRD_PARTY_NOTICES",
+	"minisearch.js":                          miniSearch + "dist/umd/index.js",
+	"minisearch-LICENSE.txt":                 miniSearch + "LICENSE.txt",
 }
 
 type site struct {
@@ -52,6 +55,7 @@ type page struct {
 
 	isGenerated bool
 	summary     string
+	purpose     string   // its description in the contents
 	links       []string // SOURCE#SECTION
 	checked     int      // blocks of Go that are compiled
 	sketches    []string // of each other block, a line that is not
@@ -97,7 +101,7 @@ func build(tree fs.FS, references ...reference) (s *site, err error) {
 		}
 		s.files[p.URL()] = b.Bytes()
 	}
-	for _, name := range []string{"assets/site.css", "assets/search.js", "assets/language.js", "assets/diagrams.js"} {
+	for _, name := range []string{"assets/site.css", "assets/search.js", "assets/ranking.js", "assets/language.js", "assets/diagrams.js"} {
 		s.files[name], _ = assets.ReadFile(name) // they are embedded
 	}
 	for name, source := range borrowed {
