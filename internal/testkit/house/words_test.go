@@ -35,7 +35,7 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// exportedNames gives the exported functions, methods, types and fields of package pawl, except
+// exportedNames gives the exported functions, methods, types, values and fields of package pawl, except
 // the deprecated ones.
 func exportedNames(t *testing.T) []string {
 	t.Helper()
@@ -58,6 +58,10 @@ func exportedNames(t *testing.T) []string {
 				return false
 			case *ast.FuncDecl:
 				names = append(names, n.Name.Name)
+			case *ast.ValueSpec:
+				for _, id := range n.Names {
+					names = append(names, id.Name)
+				}
 			case *ast.TypeSpec:
 				names = append(names, n.Name.Name)
 				return n.Name.IsExported()
