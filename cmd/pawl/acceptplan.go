@@ -19,7 +19,7 @@ func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 	changed := "has changed, and keeps its recorded result"
 	inDoubt := "may have happened with the recorded input, and its key is SENT AGAIN with the new input: settle it instead"
 	cause := "does not fit the code, and the run goes on as the code is"
-	lossy := "has members that its type lacks, and the run goes on WITHOUT them"
+	lossy := "has changed: its type lacks recorded members, and the run goes on WITHOUT them"
 	if accept == engine.AcceptNew {
 		cause = "does not fit the code, and parks the run again"
 		lossy = cause
