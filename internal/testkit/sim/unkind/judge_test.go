@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -32,16 +33,20 @@ var (
 )
 
 var (
-	errPostedTwice   = errors.New("a post stands twice")
-	errUnknown       = errors.New("an effect stands without its run's knowledge or a report")
-	errOvertaken     = errors.New("a charge is not refunded")
-	errSentTwice     = errors.New("a request that has had its answer is sent again")
-	errNeedlessDoubt = errors.New("an action is in doubt although each request has had its answer")
-	errNeedlessEnd   = errors.New("the order has failed with the cancel of a branch, whose cause is repaired")
-	errOpen          = errors.New("an invocation does not end")
+	errPostedTwice    = errors.New("a post stands twice")
+	errUnknown        = errors.New("an effect stands without its run's knowledge or a report")
+	errOvertaken      = errors.New("a charge is not refunded")
+	errSentTwice      = errors.New("a request that has had its answer is sent again")
+	errNeedlessDoubt  = errors.New("an action is in doubt although each request has had its answer")
+	errNeedlessEnd    = errors.New("the order has failed with the cancel of a branch, whose cause is repaired")
+	errOverlap        = errors.New("a child that has lost a wait for any still works while its parent goes on")
+	errNeedlessReport = errors.New("an interrupted RepeatStep is reported, although no cleanup follows it")
+	errOpen           = errors.New("an invocation does not end")
 )
 
-func (l *life) judge() {
+var interruptedMirror = regexp.MustCompile(`"mirror[^"]*" may have happened`)
+
+func (l *life) judge(program block) {
 	p, reports, isDone := l.partners, "", l.info(l.run.ID()).Status == engine.StatusDone
 	for _, x := range l.Pending() {
 		if in := l.info(x.ID); in.Request.IsReport() {
@@ -53,6 +58,10 @@ func (l *life) judge() {
 	}
 	if in := l.info(l.run.ID()); in.Status == engine.StatusFailed && strings.Contains(in.Outcome.Failure.Message, "context canceled") {
 		p.wrong(errNeedlessEnd, in.Why)
+	}
+	cleansUp := false
+	if program.all(func(x step) { cleansUp = cleansUp || x.Verb == cleanUp }); !cleansUp && interruptedMirror.MatchString(reports) {
+		p.wrong(errNeedlessReport, reports)
 	}
 	for _, e := range p.effects {
 		l.tally["effect"]++
@@ -74,7 +83,7 @@ func (w world) live(t *testing.T, seed uint64, tally map[string]int) error {
 	pawltest.Run(t, func(w *pawltest.World) {
 		l.World = w
 		l.pass(program)
-		l.judge()
+		l.judge(program)
 	}, pawltest.Seed(seed))
 	for act, n := range l.tally {
 		tally[act] += n
@@ -108,7 +117,10 @@ func TestControls(t *testing.T) {
 	older.edition = 2
 	oneAttempt.atMostOnce = pawl.Backoff{Attempts: 1}
 	plainErrors.notDone = pawl.Retry
-	for want, w := range map[error]world{errUnknown: older, errSentTwice: older, errPostedTwice: oneAttempt, errNeedlessDoubt: plainErrors} {
+	for want, w := range map[error]world{
+		errUnknown: older, errSentTwice: older, errOverlap: older, errNeedlessReport: older,
+		errPostedTwice: oneAttempt, errNeedlessDoubt: plainErrors,
+	} {
 		var err error
 		for seed := uint64(1); seed <= 200 && !errors.Is(err, want); seed++ {
 			err = w.live(t, seed, map[string]int{})

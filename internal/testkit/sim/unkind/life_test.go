@@ -72,6 +72,7 @@ func (l *life) disturb() {
 	case n > 5 || !l.partners.kills:
 	case n == 1:
 		l.did("crash")
+		l.partners.endProcess()
 		l.Crash()
 	case n == 2:
 		l.did("drain")
@@ -79,10 +80,12 @@ func (l *life) disturb() {
 		l.host.Restart()
 	case n == 3:
 		l.did("roll-back")
+		l.partners.endProcess()
 		l.host.Kill()
 		l.deploy(shop{isOld: true})
 	default:
 		l.did("kill")
+		l.partners.endProcess()
 		if l.host.Kill(); l.random.IntN(3) == 0 {
 			l.cancel()
 		}

@@ -41,6 +41,7 @@ type partners struct {
 	sent    map[string]int  // by key, without the rejected requests
 	known   map[string]bool // the keys whose values the code has got, and the names of the posts that it knows to be unconfirmed
 	checked map[string]bool
+	busy    map[string]int // counts the running tries of each statement in the living process
 	// promised says for each post whether all its keys were first sent by a release that has declared it.
 	promised, seen map[string]bool
 	faults         []error
@@ -50,7 +51,7 @@ type partners struct {
 func newPartners(w world, seed uint64) *partners {
 	return &partners{
 		world: w, random: rand.New(rand.NewPCG(seed, 2)),
-		sent: map[string]int{}, known: map[string]bool{}, checked: map[string]bool{}, promised: map[string]bool{}, seen: map[string]bool{},
+		busy: map[string]int{}, sent: map[string]int{}, known: map[string]bool{}, checked: map[string]bool{}, promised: map[string]bool{}, seen: map[string]bool{},
 	}
 }
 
@@ -109,6 +110,7 @@ func (p *partners) draw() way {
 }
 
 func (p *partners) send(ctx context.Context, key string, r request, isDeclared bool) error {
+	defer p.begin(r.What)()
 	var w way
 	p.with(func() {
 		if was, has := p.promised[r.What]; !p.seen[key] {
@@ -129,6 +131,33 @@ func (p *partners) send(ctx context.Context, key string, r request, isDeclared b
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// begin counts a try until its result is called.
+func (p *partners) begin(name string) (end func()) {
+	var busy map[string]int
+	p.with(func() { busy = p.busy; busy[name]++ })
+	return func() { p.with(func() { busy[name]-- }) }
+}
+
+// endProcess forgets the running tries, whose goroutines outlive a simulated kill.
+func (p *partners) endProcess() { p.with(func() { p.busy = map[string]int{} }) }
+
+func (p *partners) wantIdle(b block) {
+	b.all(func(x step) {
+		p.with(func() {
+			if name := fmt.Sprint(x.Verb, x.ID); p.busy[name] > 0 {
+				p.wrong(errOverlap, name)
+			}
+		})
+	})
+}
+
+// mirror looks at its context only when its work is done.
+func (p *partners) mirror(ctx context.Context, name string) (string, error) {
+	defer p.begin(name)()
+	<-time.After(2500 * time.Millisecond)
+	return "", ctx.Err()
 }
 
 // takeBack refunds a charge by its key. Only its receipt finds a post, but a release without the declaration claims that its key does.

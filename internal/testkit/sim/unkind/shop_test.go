@@ -104,6 +104,10 @@ func (s shop) step(ctx context.Context, x step, ofOrder bool) (err error) {
 		_, err = order.Delegate(ctx, name, task{Block: x.Blocks[0]}).Wait(ctx)
 	case branches, race:
 		return s.branch(ctx, x, ofOrder)
+	case first:
+		return s.first(ctx, name, x)
+	case mirror:
+		_, err = pawl.ActOn(ctx, name, s.mirror, name, pawl.RepeatStep)
 	case cleanUp:
 		_, err = s.perform(ctx, task{x.Blocks[0], ofOrder})
 		return cmp.Or(err, pawl.CleanUp(ctx, func(ctx context.Context) error { return s.post(ctx, name, x) }))
@@ -136,6 +140,22 @@ func (s shop) branch(ctx context.Context, x step, ofOrder bool) error {
 		s.with(func() { s.known[name] = true })
 	}
 	return ends[0]
+}
+
+func (s shop) first(ctx context.Context, name string, x step) error {
+	a, b := order.Delegate(ctx, name+"a", task{Block: x.Blocks[0]}), order.Delegate(ctx, name+"b", task{Block: x.Blocks[1]})
+	winner, err := pawl.Any(ctx, a, b, pawl.Timer(ctx, name, pawl.After(time.Duration(1+x.ID%5)*time.Second)))
+	if err != nil {
+		return err
+	}
+	for i, child := range []*pawl.Question[string]{a, b} {
+		if child == winner {
+			_, err = child.Wait(ctx)
+		} else {
+			s.wantIdle(x.Blocks[i])
+		}
+	}
+	return err
 }
 
 func (s shop) post(ctx context.Context, name string, x step) error {
