@@ -15,6 +15,7 @@ const (
 	// ReadStep is a step without an effect, such as a query. A redo repeats it. A retry keeps its result.
 	ReadStep = Declaration(dispatch.ReadStep)
 	// RepeatStep is a step that is safe to repeat, such as a lock or a setting. It runs again with a new key.
+	// In edition 3 such an action leaves no report if it is interrupted, so begin its [CleanUp] before the action, or give it a Finally.
 	RepeatStep = Declaration(dispatch.RepeatStep)
 	// KeepStep is a step that must not happen twice, such as a mail or a payout. It keeps its result.
 	KeepStep = Declaration(dispatch.KeepStep)

@@ -102,7 +102,8 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 //		return err
 //	}
 //
-// Which one was first is recorded, unlike the choice of a select. The other delegates are canceled as by [OnAny]. The
+// Which one was first is recorded, unlike the choice of a select. The other delegates are canceled as by [OnAny]. In edition 3, Any returns
+// when they have ended, with their own delegates and their Finallys. The
 // other timers and questions stay open, and the next Ask with the name of such a question continues it, with the earlier of
 // their two expiries. Its answer also outlasts a tail call. A Timer with the name of an open timer begins anew, so keep a fixed
 // deadline in a variable. See [Question.Close] for a question that is no longer needed.

@@ -36,7 +36,7 @@ type Delegation struct {
 	Join  ID // its After.Question
 	Name  string
 	Index int // as in Part
-	// Any is true if the step waits for the first answer only. A success that comes later is unused.
+	// Any is true if the step waits for the first answer only. A success that comes later is unused, and is reported only with Any.
 	Any bool
 	// Undo takes a success of the delegate back; nil for none. It is sent if that success is unused,
 	// and otherwise becomes an undo of the invocation that waits. An unused success without an

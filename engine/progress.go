@@ -50,6 +50,8 @@ type Progress struct {
 	DropUndos *DropUndos `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.
 	Withdraw ID `cbor:",omitzero"`
+	// AwaitsLosers is true if Withdraw gets that answer only when its delegates have ended. An engine of format 46 ignores it.
+	AwaitsLosers bool `cbor:",omitempty"`
 	// Hastens is true if Ask replaces the open question with its id, provided that it expires earlier.
 	Hastens bool `cbor:",omitempty"`
 	// Close is a question that ends with ClosedQuestion. An answer that the question has already becomes an [Offer].

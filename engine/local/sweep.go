@@ -131,6 +131,9 @@ func (s sweeper) do(n uint64, chores []ledger.Chore, last *ledger.Changes) error
 	case ledger.DelegateEnded, ledger.JoinChanged:
 		return s.count(chores, last)
 	case ledger.JoinCanceled:
+		if c.Lost {
+			return s.cancelLosers(c, last)
+		}
 		return s.passOnCancel(c.Join, c.Text)
 	case ledger.JoinClosed:
 		return s.dropJoin(c.Join, last)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
@@ -50,6 +51,9 @@ func (s sweeper) count(chores []ledger.Chore, last *ledger.Changes) error {
 	if t == nil {
 		return nil
 	}
+	if err := s.decideIfFirst(join, t, first, last); err != nil {
+		return err
+	}
 	last.SetJoinCount(join, t)
 	if err := s.answerIfDue(join, t, first); err != nil {
 		return err
@@ -59,17 +63,19 @@ func (s sweeper) count(chores []ledger.Chore, last *ledger.Changes) error {
 
 // answerIfDue answers a join that is open and has its answers. First is the index of a delegate that has ended, or -1.
 func (s sweeper) answerIfDue(join engine.ID, t *ledger.JoinCount, first int) error {
-	if t.All && t.Ended < t.Delegates {
+	if (t.All || t.Decision != nil) && t.Ended < t.Delegates {
 		return nil
 	}
 	a, err := s.e.ledger.Question(join)
 	switch {
 	case a == nil:
 		return err
+	case t.Decision != nil:
+		return s.answerDecided(a, t.Decision)
 	case t.All:
 		return s.answerAll(a, t)
 	}
-	return s.answerAny(a, first)
+	return s.answerAny(a, first, time.Time{})
 }
 
 // storeAgain moves an invocation back to the ledger that an answer or a cancel has loaded, if it still waits for many.
@@ -95,9 +101,10 @@ func (e *Engine) sleepOn(p *flow.Pending) error {
 
 // answers are the answers with which the step after a join begins.
 type answers struct {
-	all   []engine.Answered
-	undos []*engine.Request // take back the successes of delegates among them
-	used  ledger.Used       // says which results of delegates are among them
+	all     []engine.Answered
+	undos   []*engine.Request // take back the successes of delegates among them
+	used    ledger.Used       // says which results of delegates are among them
+	decided time.Time         // is the time of the answer, if the join has waited for its losers since
 }
 
 // setResult puts the result of a delegate, as the ledger has it, at an index.
@@ -158,8 +165,8 @@ func (s sweeper) answerAll(a *engine.Ask, t *ledger.JoinCount) error {
 const mostUnfitted = 8 * engine.AnswersLimit
 
 // answerAny answers a join with the result of the delegate at an index, if that is not negative, or with the answer
-// to one of its questions.
-func (s sweeper) answerAny(a *engine.Ask, index int) error {
+// to one of its questions. Decided is answers.decided.
+func (s sweeper) answerAny(a *engine.Ask, index int, decided time.Time) error {
 	if index < 0 {
 		answered := false
 		if err := s.look(a.Invocation, func(p *flow.Pending) { answered = p.Join() != nil && len(p.Keeps) > 0 }); !answered {
@@ -171,7 +178,7 @@ func (s sweeper) answerAny(a *engine.Ask, index int) error {
 	if err != nil {
 		return err
 	}
-	got := answers{all: make([]engine.Answered, 1), used: ledger.OnlyUsed(b)}
+	got := answers{all: make([]engine.Answered, 1), used: ledger.OnlyUsed(b), decided: decided}
 	if err := got.setResult(0, b.Encoded); err != nil {
 		return err
 	}
@@ -212,6 +219,7 @@ func (s sweeper) replyToJoin(p *flow.Pending, a *engine.Ask, x engine.Answered, 
 		w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
 	}
 	reply, changes := s.e.replyOp(a, x), &ledger.Changes{}
+	reply.Due = got.decided
 	if slices.ContainsFunc(got.all, func(x engine.Answered) bool { return x.Failure != nil && x.Failure.InDoubt() }) {
 		reply.Kind = record.FailedInDoubt
 	}

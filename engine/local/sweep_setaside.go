@@ -12,7 +12,7 @@ import (
 
 // setAsideIfEarly sets a chore aside, and returns true, if one of the undos that it awaits is open.
 func (s sweeper) setAsideIfEarly(c *ledger.Chore, last *ledger.Changes) (bool, error) {
-	if c.Awaits == nil {
+	if c.Awaits == nil && c.Kind != ledger.DelegateEnded {
 		return false, nil
 	}
 	early, err := s.watchOpenUndo(c, 0)
@@ -23,7 +23,7 @@ func (s sweeper) setAsideIfEarly(c *ledger.Chore, last *ledger.Changes) (bool, e
 }
 
 // watchOpenUndo lets a chore watch the first of its undos that is open, and reports whether there is one. It passes over
-// some first undos. The result of a canceled delegate waits for nothing, since a canceled run repeats no effect.
+// some first undos. The result for a canceled run waits for nothing, since such a run repeats no effect.
 func (s sweeper) watchOpenUndo(c *ledger.Chore, passed int) (bool, error) {
 	e := s.e
 	e.mu.Lock()
@@ -31,7 +31,7 @@ func (s sweeper) watchOpenUndo(c *ledger.Chore, passed int) (bool, error) {
 	for f := e.mu.flow; passed < len(c.Awaits); passed++ {
 		id := c.Awaits[passed]
 		p, err := e.find(id)
-		if err != nil || f.JoinIsCanceled(c.Join) {
+		if err != nil || f.JoinIsCanceled(c.Join) && !f.JoinIsLost(c.Join) {
 			return false, err
 		}
 		if p != nil && (p.Request.Undo != nil || c.Kind == ledger.RunIsOver && p.Request.Delegation != nil) { // another run may have the id of the undo's run
@@ -40,7 +40,7 @@ func (s sweeper) watchOpenUndo(c *ledger.Chore, passed int) (bool, error) {
 		}
 		e.shareMutex()
 	}
-	return false, nil
+	return e.watchBelowLoser(c)
 }
 
 // requeueChores puts the chores back into the queue whose undos have ended.

@@ -90,10 +90,12 @@ func (a *Action) watchHost() func(got bool) {
 	}
 }
 
-// undoesUnwanted follows the edition of the run, since older code replays the ends that newer code has recorded.
-func (attempt *Attempt) undoesUnwanted() bool {
-	return max(attempt.e.d.Edition, attempt.Edition()).Has(edition.TriesFinish)
+// runHas follows the edition of the run, since older code replays the ends that newer code has recorded.
+func (attempt *Attempt) runHas(rule edition.Rule) bool {
+	return max(attempt.e.d.Edition, attempt.Edition()).Has(rule)
 }
+
+func (attempt *Attempt) undoesUnwanted() bool { return attempt.runHas(edition.TriesFinish) }
 
 // Withhold follows End with a value. It returns the error that the code gets in its place, if a cancel or the end of ctx has come during a try
 // that finishes. Code with a deadline of its own has had to wait anyway, and gets the value. So does code whose action has no undo.

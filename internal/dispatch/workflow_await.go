@@ -302,39 +302,6 @@ func (w *Awaiting) all(ctx context.Context) error {
 	return nil
 }
 
-// any waits for the first part, and withdraws the joins that are still open. A delegate that has succeeded by then wins,
-// since nothing else would use its effect.
-func (w *Awaiting) any(ctx context.Context) (first int, err error) {
-	attempt, parts := w.run.attempt, w.join.Parts
-	if first, err = w.firstOf(ctx, parts); err != nil {
-		return 0, err
-	}
-	for i, q := range parts {
-		attempt.c.mu.Lock()
-		o, _ := q.outcome()
-		join := q.join
-		attempt.c.mu.Unlock()
-		if o != nil || join.IsZero() {
-			continue
-		}
-		if !q.cancelHolds() {
-			err = attempt.note(engine.Progress{Withdraw: join})
-		}
-		if err == nil {
-			_, err = w.firstOf(ctx, parts[i:i+1])
-		}
-		if err != nil {
-			return 0, err
-		}
-	}
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	if best, rank := readiest(parts); rank == succeeded {
-		return best, nil
-	}
-	return first, nil
-}
-
 // setLost is called with Component.mu held.
 func (r *Run) setLost(q *Question, lost bool) {
 	list := slices.DeleteFunc(r.lost[q.Name()], func(x *Question) bool { return x == q })

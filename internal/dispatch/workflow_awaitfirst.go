@@ -92,6 +92,15 @@ func readiest(parts []*Question) (first int, best rank) {
 // firstOf waits until one of some parts is over, and returns its position. A cancel ends a sleep at once. Questions and
 // joins get their answers from the engine then, so that each attempt finds the same.
 func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) {
+	i, rank, err := w.awaitReady(ctx, parts)
+	if rank == due {
+		err = w.run.keep(engine.Result{ID: parts[i].ID(), Name: parts[i].step.Unique, Note: engine.NoteSleep})
+	}
+	return i, err
+}
+
+// awaitReady is firstOf without recording the end of a sleep, which keeps its time until then.
+func (w *Awaiting) awaitReady(ctx context.Context, parts []*Question) (int, rank, error) {
 	r := w.run
 	for polled := false; ; {
 		r.c.mu.Lock()
@@ -108,15 +117,13 @@ func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) 
 		}
 		r.c.mu.Unlock()
 		switch {
-		case rank == due:
-			return i, r.keep(engine.Result{ID: parts[i].ID(), Name: parts[i].step.Unique, Note: engine.NoteSleep})
 		case rank != open:
-			return i, nil
+			return i, rank, nil
 		case blocked.questions == nil && blocked.sleeps == nil:
-			return 0, r.attempt.Canceled()
+			return 0, open, r.attempt.Canceled()
 		}
 		if err := r.block(ctx, blocked); err != nil {
-			return 0, err
+			return 0, open, err
 		}
 		r.c.mu.Lock()
 		hasNews := len(w.waitFor(parts).questions) < len(blocked.questions) // the engine then lets the other questions take no offer

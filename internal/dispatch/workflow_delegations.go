@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -36,6 +37,7 @@ func joinOf(note engine.ID) engine.ID { return replay.JoinID(note) }
 // delegateOnce begins the step of a delegate, and gives the request its id.
 func (r *Run) delegateOnce(q *Question, call *Call) (err error) {
 	req := q.delegate
+	q.quiet = (call.Declared == ReadStep || call.Declared == RepeatStep) && call.Undo == nil && r.attempt.runHas(edition.QuietRepeats)
 	if q.step, _, err = r.begin(replay.Delegate, q.Name(), inputOf(call)); err != nil {
 		return err
 	}
@@ -226,7 +228,7 @@ func (r *Run) unusedDelegates() (ids []engine.ID) {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	for _, q := range r.made {
-		if _, rank := q.outcome(); rank == succeeded && q.taken == nil {
+		if _, rank := q.outcome(); rank == succeeded && q.taken == nil && !q.quiet {
 			ids = append(ids, q.ID())
 		}
 	}

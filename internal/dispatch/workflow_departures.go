@@ -19,6 +19,7 @@ type departing struct {
 	group   *Awaiting       // the wait with whose other delegates it leaves, or nil
 	renewal *engine.Renewal // nil unless it has failed before
 	awaited bool
+	quiet   bool // its unused success needs no report (edition.QuietRepeats); set before the delegate is shared
 	held    bool // it leaves only for a wait that needs it
 
 	placeholder *engine.Outcome // nil unless it is new in a dry pass or passed over, so that it never leaves
@@ -153,7 +154,7 @@ func (r *Run) openJoin(parts []*Question, all bool) (none engine.ID, _ error) {
 	size := 0
 	for i, q := range parts {
 		g := q.delegate.Delegation
-		g.Join, g.Index, g.Any = opened.Question, i, !all || len(parts) == 1 // the code may race a single delegate
+		g.Join, g.Index, g.Any = opened.Question, i, (!all || len(parts) == 1) && !q.quiet // the code may race a single delegate
 		names, effects.Requests = append(names, q.step.Unique), append(effects.Requests, q.delegate)
 		opened.Delegates, size = append(opened.Delegates, q.ID()), size+len(q.delegate.Payload)
 	}

@@ -44,6 +44,8 @@ const (
 	MethodsMove                   // a method that waits for a retry runs again on the current release, also without ActionsOnly
 	FallBacksAsk                  // a redo asks before it tries a refused step again whose fall-back it may keep
 	WholeInAnyCodec               // with a codec of the application, a recorded value loses no member; without this rule only a renamed field counts
+	LosersEnd                     // a wait for any ends when the delegates that have lost it have ended
+	QuietRepeats                  // a step that is safe to repeat leaves no report if it is interrupted, or if the code does not get its value
 	rules
 )
 
@@ -83,6 +85,8 @@ var since = [rules]Number{
 	OwnRuns:           3,
 	WholeInAnyCodec:   3,
 	WaitsOutlastParks: 3,
+	LosersEnd:         3,
+	QuietRepeats:      3,
 }
 
 // Has reports whether the edition has a rule.

@@ -175,6 +175,7 @@ func TestACancelEndsTheWaitForTheFinallyOfALostChild(t *testing.T) {
 		if in, err := run.Status(w.Context()); in.Status != pawl.StatusCanceled {
 			w.Errorf("the run is %s: %v", in.Status, err)
 		}
+		w.Advance(time.Hour)
 	})
 }
 

@@ -87,7 +87,7 @@ func isPlainProgress(g *engine.Progress) bool {
 	}
 	return (len(g.Results) > 0 || g.Ask != nil) && (g.Ask == nil || isPlainAsk(g.Ask)) && g.Undo == nil && g.Abandoned.IsZero() &&
 		!g.Hastens && g.Close.IsZero() && g.Idle == 0 &&
-		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero() && g.Stay == nil && !g.Shielded && g.DropUndos == nil &&
+		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero() && !g.AwaitsLosers && g.Stay == nil && !g.Shielded && g.DropUndos == nil &&
 		g.Adoptions == nil && g.AwaitsUndo.IsZero() && g.WakeAt.IsZero() && g.Refuses == ""
 }
 

@@ -32,6 +32,8 @@ type cancelMark struct {
 	withStart bool
 	// nextOffer is one more than the number of the next offer at the last cancel of a run; 0 for a deadline.
 	nextOffer uint64
+	// lost is ledger.Chore.Lost for the mark of a join, until another cancel or the end of the join follows.
+	lost bool
 }
 
 // applyCancel applies the op stop. p is nil if the invocation is not in memory.
@@ -54,18 +56,20 @@ func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 			return
 		}
 		f.Rows.touch(p)
-		p.CancelMark = &cancelMark{x.Name, f.Places, due, x.Workflow == record.StopsStart, nextOffer}
+		p.CancelMark = &cancelMark{reason: x.Name, place: f.Places, due: due, withStart: x.Workflow == record.StopsStart, nextOffer: nextOffer}
 		for _, join := range p.JoinsToCancel() {
-			f.cancelDelegates(join, x.Name)
+			f.cancelDelegates(join, x.Name, false)
 		}
 	}
 	f.Ledger.Due.AddCancel(due, x.Invocation, "", x.Name)
 }
 
 // cancelDelegates lets a cancel hold for the delegates of a join, before the sweep has reached each of them.
-func (f *Flow) cancelDelegates(join engine.ID, reason string) {
-	if f.canceledJoins[join] == nil {
-		f.canceledJoins[join] = &cancelMark{reason: reason, place: f.Places}
+func (f *Flow) cancelDelegates(join engine.ID, reason string, lost bool) {
+	if m := f.canceledJoins[join]; m == nil {
+		f.canceledJoins[join] = &cancelMark{reason: reason, place: f.Places, lost: lost}
+	} else if m.lost && !lost {
+		f.canceledJoins[join] = &cancelMark{reason: m.reason, place: m.place}
 	}
 	f.endWatches(join)
 }
@@ -243,6 +247,7 @@ func (s *cancelMark) encode(w *record.Encoder) {
 	w.Time(3, s.due)
 	w.Flag(4, s.withStart)
 	w.Uint(8, s.nextOffer)
+	w.Flag(9, s.lost)
 	w.Shut(at)
 }
 
@@ -260,6 +265,8 @@ func decodeCancelMark(b []byte) (*cancelMark, error) {
 			s.withStart = d.Num != 0
 		case 8:
 			s.nextOffer = d.Num
+		case 9:
+			s.lost = d.Num != 0
 		}
 	}
 	return s, d.Err

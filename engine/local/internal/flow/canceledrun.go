@@ -53,6 +53,23 @@ func (p *Pending) entriesByID(origin engine.Origin) map[engine.ID]rewind.Entry {
 	return entries
 }
 
+// quietRepeats returns the actions of a run that need no report if the code goes without their results (edition.QuietRepeats): those that are
+// safe to repeat, and have no undo. An action before a cleanup is not among them, since its request may land after that cleanup.
+func (p *Pending) quietRepeats(origin engine.Origin) map[engine.ID]bool {
+	if !p.hasTrail() || !p.EditionInForce().Has(edition.QuietRepeats) {
+		return nil
+	}
+	quiet := map[engine.ID]bool{}
+	for _, s := range p.Steps(origin, p.Trail()) {
+		if e := s.Step.Entry(); e.CleanUp {
+			clear(quiet)
+		} else if e.Declared == rewind.Repeat && s.Kept != nil && s.Kept.kind == keptAction && !s.Kept.atMostOnce && p.undoOf(s.ID) == nil {
+			quiet[s.ID] = true
+		}
+	}
+	return quiet
+}
+
 // leftByCancel returns the reports for the run p, which ends with x: of the actions without an undo that a cancel has cut off, and of
 // a clean-up that cannot run. Obstacle is Ender.Obstacle.
 func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failure) (reports []*engine.Request) {
@@ -66,10 +83,11 @@ func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failu
 	}
 	var standing []string
 	entries := p.entriesByID(f.Origin)
+	quiet := p.quietRepeats(f.Origin)
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		switch e := entries[k.ID]; {
-		case k.final || p.undoOf(k.ID) != nil || e.Declared == rewind.Read:
+		case k.final || p.undoOf(k.ID) != nil || e.Declared == rewind.Read, k.isInterrupted() && quiet[k.ID]:
 		case e.CleanUp && (x.Ran != 0 || k.succeeded()): // the attempt reports a clean-up that has failed
 		case k.kind == keptAction && k.doubt && k.Outcome == nil:
 			cutOff(k.ID, k.name)

@@ -14,9 +14,9 @@ import (
 func (f *Flow) addChore(c ledger.Chore) {
 	switch c.Kind {
 	case ledger.JoinCanceled:
-		f.cancelDelegates(c.Join, c.Text)
+		f.cancelDelegates(c.Join, c.Text, c.Lost)
 	case ledger.JoinClosed:
-		f.cancelDelegates(c.Join, UnwantedReason)
+		f.cancelDelegates(c.Join, UnwantedReason, false)
 		f.UntoldJoins[c.Join] = struct{}{}
 	}
 	f.Ledger.Chores.Add(&c)

@@ -7,12 +7,18 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // mayHaveHappened reports whether an action is in doubt. A transaction that was rolled back for an undeclared error is not, although it
 // keeps its key and its undo: its failure says so.
 func (k *Kept) mayHaveHappened() bool { return k.doubt && (!k.failed() || k.Outcome.Failure.InDoubt()) }
+
+// isInterrupted reports whether an action has no outcome, or only the error that the code has stopped waiting.
+func (k *Kept) isInterrupted() bool {
+	return k.Outcome == nil || k.failed() && errmark.Abandoned.IsOn(k.Outcome.Failure)
+}
 
 // leftInDoubt returns the reports for a run of edition 2 that ends with x: one for each action that may have happened, and that no undo
 // takes back. That includes the actions of its failed calls. After a success, the attempt lists the run's own actions (see unused).
@@ -28,11 +34,11 @@ func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Requ
 			r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
 		}
 	}
-	entries := p.entriesByID(f.Origin)
+	entries, quiet := p.entriesByID(f.Origin), p.quietRepeats(f.Origin)
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		switch e := entries[k.ID]; {
-		case p.undoOf(k.ID) != nil, e.Declared == rewind.Read:
+		case p.undoOf(k.ID) != nil, e.Declared == rewind.Read, k.isInterrupted() && quiet[k.ID]:
 		case e.CleanUp && (x.Ran != 0 || !k.atMostOnce && !p.Edition().Has(edition.TriesFinish)): // the attempt reports a failed clean-up
 		case fails && k.kind == keptAction && k.mayHaveHappened():
 			report(k.ID, k.name)

@@ -52,7 +52,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	case x.Ran == 0 && x.Outcome.Failure != nil: // the component has ended p between two attempts
 		leftovers = p.unusedWithoutAttempt(x.Outcome)
 	case by.Attempt.Unreached != nil || p.Request.KeyScope != 0:
-		leftovers = p.unused(by.Attempt.Unreached, by.Attempt.Unwanted, x.Outcome)
+		leftovers = p.unused(f.Origin, by.Attempt.Unreached, by.Attempt.Unwanted, x.Outcome)
 	}
 	reports := f.leftBehindUndos(p, x.Undos)
 	if p.Request.IsRun() {

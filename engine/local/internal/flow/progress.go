@@ -99,6 +99,9 @@ func (f *Flow) ApplyProgress(w *record.Encoder, at engine.Position) {
 	for _, x := range w.Progressed {
 		_ = f.progress(x, at) // this process has just encoded its body
 	}
+	if w.Chore != nil {
+		f.ApplyBooked(&record.BookedOp{Chore: w.Chore})
+	}
 }
 
 func (f *Flow) replayProgress(op protowire.Number, b []byte, at engine.Position) error {

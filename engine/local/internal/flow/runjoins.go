@@ -68,6 +68,11 @@ func (f *Flow) closeRunJoin(p *Pending, id engine.ID) {
 // unwanted is the answer to a join that the end of its run has closed.
 var unwanted = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, UnwantedReason)}
 
+// LossOf returns the encoded chore that cancels the delegates of a join which have lost a wait for any. The join stays open until they have ended.
+func LossOf(join engine.ID) []byte {
+	return (&ledger.Chore{Kind: ledger.JoinCanceled, Join: join, Text: UnwantedReason, Lost: true}).Encode()
+}
+
 // closeRunJoins closes the joins of a run whose step ends. Each keeps an answer, which a resume renews.
 func (f *Flow) closeRunJoins(p *Pending) {
 	for _, j := range p.joinsInOrder() {

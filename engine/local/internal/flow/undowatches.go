@@ -73,6 +73,11 @@ func (f *Flow) hasDueWatches() bool {
 // JoinIsCanceled reports whether the delegates of a join are canceled, and the sweep has not removed the join yet.
 func (f *Flow) JoinIsCanceled(join engine.ID) bool { return f.canceledJoins[join] != nil }
 
+// JoinIsLost reports whether the delegates of a join are canceled only because they have lost a wait for any, and their run waits for their end.
+func (f *Flow) JoinIsLost(join engine.ID) bool {
+	return f.JoinIsCanceled(join) && f.canceledJoins[join].lost
+}
+
 // finallysOf returns the invocations that do the work of the Finallys which the outcome of p sends.
 func (f *Flow) finallysOf(p *Pending, o *engine.Outcome) (ids []engine.ID) {
 	if !slices.ContainsFunc(p.Undos(), func(u *engine.Request) bool { return u.Undo.Finally }) {

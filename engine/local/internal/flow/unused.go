@@ -19,9 +19,10 @@ import (
 
 // unused returns the undos and the reports for the effects that a step of p leaves behind. The step ends with o,
 // and has not reached some entries of its earlier attempts. A run also lists the delegates whose successes it has not got.
-func (p *Pending) unused(unreached, unwanted []engine.ID, o *engine.Outcome) []*engine.Request {
+func (p *Pending) unused(origin engine.Origin, unreached, unwanted []engine.ID, o *engine.Outcome) []*engine.Request {
 	var undos, reports []*engine.Request
 	missed, isUnwanted := engine.SetOf(unreached), engine.SetOf(unwanted)
+	quiet := p.quietRepeats(origin)
 	replaced := false // an earlier entry has succeeded since it was renewed
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
@@ -30,7 +31,7 @@ func (p *Pending) unused(unreached, unwanted []engine.ID, o *engine.Outcome) []*
 			continue
 		}
 		switch undo := p.undoOf(k.ID); {
-		case sentAt(undo, o):
+		case sentAt(undo, o), quiet[k.ID] && (k.isInterrupted() || isUnwanted[k.ID]):
 		case undo != nil && (isUnwanted[k.ID] || k.fallback && replaced && !k.isUnconfirmed()):
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
 		case k.doubt && p.Edition().Has(edition.KeptDoubt), isUnwanted[k.ID], p.Edition().Has(edition.TriesFinish):

@@ -181,8 +181,12 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 			return err
 		}
 	}
-	if a := p.OpenAsk(g.Withdraw); a != nil {
+	switch a := p.OpenAsk(g.Withdraw); {
+	case a == nil:
+	case !g.AwaitsLosers:
 		w.Progress(record.OpReply, f.CanceledReply(a, &engine.Mark{Reason: UnwantedReason}))
+	case f.canceledJoins[a.ID] == nil:
+		w.AddChore(LossOf(a.ID))
 	}
 	if !g.Close.IsZero() {
 		f.writeClose(w, p, g.Close)

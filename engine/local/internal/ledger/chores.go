@@ -50,6 +50,8 @@ type Chore struct {
 	Failed   bool
 	// Text is the name of that delegate, or the reason of a chore JoinCanceled.
 	Text string
+	// Lost is true for a chore JoinCanceled whose delegates have lost a wait for any, so that their run is not canceled itself.
+	Lost bool
 	// Awaits lists the undos that have to end before a chore DelegateEnded, RunIsOver or UndoAwaited is done: see SetAside.
 	Awaits []engine.ID
 }
@@ -98,6 +100,7 @@ func (c *Chore) Encode() []byte {
 	if c.Awaits != nil {
 		w.Bytes(12, record.PackIDs(c.Awaits))
 	}
+	w.Flag(13, c.Lost)
 	return w.Value()
 }
 
@@ -126,6 +129,8 @@ func DecodeChore(b []byte) (c Chore, err error) {
 			c.Text = string(d.Body)
 		case 12:
 			c.Awaits = record.UnpackIDs(d.Body)
+		case 13:
+			c.Lost = d.Num != 0
 		}
 	}
 	return c, d.Err

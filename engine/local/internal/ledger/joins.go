@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"iter"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -22,6 +23,13 @@ type JoinCount struct {
 	Ended     int           `json:"ended,omitempty"`    // counts the delegates that have ended
 	Failed    int           `json:"failed,omitempty"`   // counts the delegates that have ended with an error
 	Failures  []engine.Link `json:"failures,omitempty"` // names the first delegates that have failed
+	Decision  *Decision     `json:"decision,omitempty"` // is set while the join only waits for the end of its losers
+}
+
+// Decision says which delegate has won a wait for any.
+type Decision struct {
+	Winner int       `json:"winner"` // is the delegate's index, or -1 if something outside the join was first
+	When   time.Time `json:"when,omitzero"`
 }
 
 // Add counts the delegate of a chore DelegateEnded.

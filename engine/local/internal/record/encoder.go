@@ -29,6 +29,7 @@ type Encoder struct {
 	compressed []*Compressed // see Compress
 
 	Progressed []*ProgressOp // the ops of progress, to be applied
+	Chore      []byte        // the chore that AddChore has written, to be applied
 
 	// ParcelsTo and ParcelFrom are sets of shards, with the bit 1<<shard for each: those to which the record sends a parcel, and
 	// the one from which it takes a parcel.
@@ -83,6 +84,7 @@ func (w *Encoder) Reset() {
 		w.inserts = w.inserts[:0]
 	}
 	clear(w.Progressed)
+	w.Chore = nil
 	w.Buf, w.Asked, w.Timed, w.Person, w.Progressed = w.Buf[:0], 0, false, "", w.Progressed[:0]
 	w.Books, w.ParcelsTo, w.ParcelFrom = false, 0, 0
 }

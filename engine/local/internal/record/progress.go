@@ -64,6 +64,12 @@ func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
 	w.Shut(at)
 }
 
+// AddChore writes an op booked with an encoded chore behind the ops of progress, and notes it in Chore. A record has at most one.
+func (w *Encoder) AddChore(chore []byte) {
+	w.Chore = chore
+	w.Booked(&BookedOp{Chore: chore})
+}
+
 // ProgressBody writes the fields of x.
 func (w *Encoder) ProgressBody(x *ProgressOp) {
 	w.Buf = putID(putID(w.Buf, 1, x.Invocation), 3, x.ID)
