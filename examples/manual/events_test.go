@@ -37,19 +37,6 @@ func pickup(ctx context.Context, item string) (string, error) {
 	return pawl.ActOn(ctx, "pick", pick, shelf)
 }
 
-// snippet: batch
-
-const Digest pawl.Workflow[string, int] = "digest"
-
-func digest(ctx context.Context, email string) (int, error) {
-	limits := pawl.Batch{Most: 100, Quiet: 5 * time.Minute, Longest: time.Hour}
-	notes, err := pawl.ReceiveBatch[string](ctx, "note", limits)
-	if err != nil {
-		return 0, err
-	}
-	return pawl.ActOn(ctx, "mail", mail, append([]string{email}, notes...))
-}
-
 // end of snippet
 
 const (
@@ -93,18 +80,6 @@ func (s stage) events() {
 	s.play("request step", hostPickup, func(ctx context.Context, _ *pawltest.World) {
 		check(Stock.Start(ctx, "oslo", "A4").Err())
 		must(Pickup.Start(ctx, "p1", "lamp").Wait(ctx))
-	})
-	s.play("batch", hosting(Digest, digest), func(ctx context.Context, w *pawltest.World) {
-		for _, notes := range [][]string{{"a", "b"}, {"c"}} {
-			for _, note := range notes {
-				// snippet: next-run
-				err := pawl.Offer(ctx, Digest.Ref("ann"), "note", note,
-					Digest.OrStart("ann@example.org"), pawl.NextRun())
-				// end of snippet
-				check(err)
-			}
-			w.Advance(10 * time.Minute)
-		}
 	})
 	s.play("new run", hosting(Subscription, subscription), func(ctx context.Context, w *pawltest.World) {
 		say(map[bool]string{true: "began", false: "found"}[must(Subscription.Start(ctx, "ann", "basic").Began())])

@@ -46,13 +46,17 @@ type stage struct{ *testing.T }
 func (s stage) play(name string, register func(*pawl.App), scene func(context.Context, *pawltest.World)) {
 	say("#", name)
 	pawltest.Run(s.T, func(w *pawltest.World) {
-		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
-			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
-			register(app)
-		})
+		host(w, register)
 		scene(w.Context(), w)
 		w.Settle()
+	})
+}
+
+func host(w *pawltest.World, register func(*pawl.App)) *pawltest.Component {
+	return w.Host(func(app *pawl.App) {
+		pawl.Edition(app, 3)
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
+		register(app)
 	})
 }
 
@@ -69,6 +73,7 @@ func TestSnippets(t *testing.T) {
 	s.tries()
 	s.controls()
 	s.documents()
+	s.recipes()
 	s.actors()
 	if diff := cmp.Diff(string(must(os.ReadFile("output.txt"))), output.String()); diff != "" {
 		t.Error(diff)
@@ -94,11 +99,6 @@ func isBusy(err error) bool { return errors.Is(err, errBusy) }
 func quote(_ context.Context, carrier string) (int, error) { return 100 * len(carrier), nil }
 
 func screen(context.Context, int) (bool, error) { return true, nil }
-
-func mail(_ context.Context, notes []string) (int, error) {
-	say("mail", strings.Join(notes, ", "))
-	return len(notes), nil
-}
 
 // agency has no cars.
 type agencyClient map[string]string

@@ -50,21 +50,11 @@ func sendPost(ctx context.Context, text string) (string, error) {
 	return "posted", nil
 }
 
-// snippet: at-most-once
-
-func announce(ctx context.Context, text string) (string, error) {
-	state, err := pawl.ActOn(ctx, "post", sendPost, text, pawl.AtMostOnce)
-	if pawl.OutcomeUnknown(err) {
-		return "unconfirmed", nil // the post may be online, and Pawl does not send it again
-	}
-	return state, err
-}
-
 // end of snippet
 
 const (
-	Announce pawl.Workflow[string, string] = "announce"
-	Notify   pawl.Workflow[string, string] = "notify"
+	Share  pawl.Workflow[string, string] = "share"
+	Notify pawl.Workflow[string, string] = "notify"
 )
 
 // scriptedNetwork has the statuses of the next requests.
@@ -110,8 +100,10 @@ func (s stage) tries() {
 		answer(ctx, Notify, "3600", 429, 200)
 		answer(ctx, Notify, "1", 429, 429, 429, 429, 429, 429, 429, 200)
 	})
-	s.play("at most once", hosting(Announce, announce), func(ctx context.Context, _ *pawltest.World) {
-		answer(ctx, Announce, "Hello", 401, 429, 200)
-		answer(ctx, Announce, "Hello", 503, 200)
+	share := func(ctx context.Context, text string) (string, error) {
+		return pawl.ActOn(ctx, "post", sendPost, text, pawl.AtMostOnce)
+	}
+	s.play("not done", hosting(Share, share), func(ctx context.Context, _ *pawltest.World) {
+		answer(ctx, Share, "Hello", 401, 429, 200)
 	})
 }

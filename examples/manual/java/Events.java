@@ -28,15 +28,6 @@ class Pickup extends Workflow {
     actOn("pick", Partners::pick, shelf);
   }
 }
-
-// snippet: batch
-class Digest extends Workflow {
-  public void run(String email) {
-    var lines = new ArrayList<>(List.of(email));
-    lines.addAll(receiveBatch("note", String.class, new Batch(100, Duration.ofMinutes(5), Duration.ofHours(1))));
-    actOn("mail", Partners::mail, lines);
-  }
-}
 // end of snippet
 
 class Stock extends Workflow {
@@ -73,17 +64,6 @@ class Events {
       ref(Stock.class, "oslo").start(Stock::run, "A4");
       ref(Pickup.class, "p1").start(Pickup::run, "lamp").result();
     }, Pickup.class, Stock.class, PutBack.class);
-    play("batch", () -> {
-      for (var notes : List.of(List.of("a", "b"), List.of("c"))) {
-        for (String note : notes) {
-          String noteId = "note " + note;
-          // snippet: next-run
-          ref(Digest.class, "ann").target(Digest::run, "ann@example.org").offerOrStartNext("note", note, noteId);
-          // end of snippet
-        }
-        advance(Duration.ofMinutes(10));
-      }
-    }, Digest.class);
     play("new run", () -> {
       System.out.println(ref(Subscription.class, "ann").start(Subscription::run, "basic").began() ? "began" : "found");
       advance(Duration.ofHours(1));

@@ -13,6 +13,7 @@ public class Manual {
     SlowBank.main();
     Controls.main();
     Documents.main();
+    RecipeScenes.main();
     Actors.main();
   }
 

@@ -22,7 +22,6 @@ class Partners {
   static void chargeMonth(int month, String key) { say("charge month", month); }
   static String chargeCard(int cents, String key) { return say("charge", cents); }
   static String runTool(String tool, String key) { return say("run", tool); }
-  static void mail(List<String> notes, String key) { say("mail", String.join(", ", notes)); }
   static int quote(String carrier, String key) { return 100 * carrier.length(); }
   static boolean screen(int cents, String key) { return true; }
   static String complete(String prompt, String key) { return prompt.toUpperCase(); }

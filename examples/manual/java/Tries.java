@@ -38,19 +38,11 @@ class Posts {
     return "posted";
   }
 }
-
-// snippet: at-most-once
-class Announce extends Workflow {
-  public String run(String text) {
-    try {
-      return actOn("post", String.class, Posts::send, text, null, Declaration.AT_MOST_ONCE); // null: no undo
-    } catch (RuntimeException e) {
-      if (!outcomeUnknown(e)) throw e;
-      return "unconfirmed"; // the post may be online, and Pawl does not send it again
-    }
-  }
-}
 // end of snippet
+
+class Share extends Workflow {
+  public String run(String text) { return actOn("post", String.class, Posts::send, text, null, Declaration.AT_MOST_ONCE); }
+}
 
 class Network {
   static Scanner script; // the statuses of the next requests
@@ -89,11 +81,6 @@ class Tries {
     }
   }
 
-  static String announce(String statuses) {
-    Network.script = new Scanner(statuses);
-    return ref(Announce.class, statuses).start(Announce::run, "Hello").result();
-  }
-
   static void main() {
     play("statuses", () -> {
       for (String statuses : List.of("201", "400", "401 403 429 422", "409 400", "500 400", "503 402", "409 503 200")) mail("", statuses);
@@ -101,12 +88,9 @@ class Tries {
       mail("3600", "429 200");
       mail("1", "429 429 429 429 429 429 429 200");
     }, Notify.class);
-    play("at most once", () -> {
-      for (String statuses : List.of("401 429 200", "503 200")) System.out.println(statuses + ": " + announce(statuses));
-    }, Announce.class);
-    Exploration.of(Announce.class).failures(1).lostAnswers(1).explore(() -> {
-      announce("429 200 200");
-      if (!Network.script.hasNext()) throw new AssertionError("posted twice");
-    });
+    play("not done", () -> {
+      Network.script = new Scanner("401 429 200");
+      System.out.println("401 429 200: " + ref(Share.class, "1").start(Share::run, "Hello").result());
+    }, Share.class);
   }
 }

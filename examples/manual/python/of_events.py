@@ -2,7 +2,7 @@
 
 import pawl
 from pawl.testing import advance
-from stand_ins import mail, play, say_if_canceled
+from stand_ins import play, say_if_canceled
 
 
 async def pick(shelf: str, key: str) -> None:
@@ -45,13 +45,6 @@ async def pickup(item: str) -> None:
     await pawl.act_on("pick", pick, shelf)
 
 
-# snippet: batch
-@pawl.workflow
-async def digest(email: str) -> int:
-    notes = await pawl.receive_batch("note", str, most=100, quiet="5m", longest="1h")
-    return await pawl.act_on("mail", mail, [email, *notes])
-
-
 # end of snippet
 
 
@@ -68,15 +61,6 @@ def main() -> None:
     def buys() -> None:
         pawl.start(stock.ref("oslo"), "A4")
         pawl.start(pickup.ref("p1"), "lamp").result()
-
-    @play("batch", digest)
-    def writes() -> None:
-        for notes in "ab", "c":
-            for note in notes:
-                # snippet: next-run
-                pawl.offer(digest.ref("ann"), "note", note, or_start=("ann@example.org",), next_run=True)
-                # end of snippet
-            advance("10m")
 
     @play("new run", subscription)
     def returns() -> None:

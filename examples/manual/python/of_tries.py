@@ -5,7 +5,6 @@ from typing import Any
 
 import pawl
 from of_actions import Declined
-from pawl.testing import explore
 from stand_ins import play
 
 
@@ -39,18 +38,12 @@ async def send_post(text: str, key: str) -> str:
     return "posted"
 
 
-# snippet: at-most-once
-@pawl.workflow
-async def announce(text: str) -> str:
-    try:
-        return await pawl.act_on("post", send_post, text, pawl.AT_MOST_ONCE)
-    except Exception as e:
-        if not pawl.outcome_unknown(e):
-            raise
-        return "unconfirmed"  # the post may be online, and Pawl does not send it again
-
-
 # end of snippet
+
+
+@pawl.workflow
+async def share(text: str) -> str:
+    return await pawl.act_on("post", send_post, text, pawl.AT_MOST_ONCE)
 
 
 class Network:
@@ -104,14 +97,6 @@ def main() -> None:
         answer(notify, "3600", 429, 200)
         answer(notify, "1", 429, 429, 429, 429, 429, 429, 429, 200)
 
-    @play("at most once", announce)
-    def announces() -> None:
-        answer(announce, "Hello", 401, 429, 200)
-        answer(announce, "Hello", 503, 200)
-
-    def posts_once() -> None:
-        network.script = [429, 200, 200]
-        pawl.start(announce.ref("1"), "Hello").result()
-        assert network.script, "posted twice"
-
-    explore([announce], posts_once, failures=1, lost_answers=1)
+    @play("not done", share)
+    def shares() -> None:
+        answer(share, "Hello", 401, 429, 200)

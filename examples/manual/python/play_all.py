@@ -8,6 +8,8 @@ import of_events
 import of_slow_bank
 import of_tries
 import of_workflows
+import recipe_scenes
 
-for part in of_workflows, of_events, of_actions, of_tries, of_slow_bank, of_controls, of_documents, of_actors:
+parts = of_workflows, of_events, of_actions, of_tries, of_slow_bank, of_controls, of_documents, recipe_scenes, of_actors
+for part in parts:
     part.main()

@@ -61,11 +61,6 @@ async def screen(cents: int, key: str) -> bool:
     return True
 
 
-async def mail(notes: list[str], key: str) -> int:
-    print("mail", ", ".join(notes))
-    return len(notes)
-
-
 class Agency:
     """Has no cars."""
 

@@ -1,8 +1,8 @@
 // The snippets of docs/guides/events.md.
 
-import { actOn, cancelRun, offer, receive, receiveBatch, request, sleep, start, undo, undoFunction, workflow } from 'pawl'
+import { actOn, cancelRun, receive, request, sleep, start, undo, undoFunction, workflow } from 'pawl'
 import { advance } from 'pawl/testing'
-import { mail, play, sayIfCanceled, saying } from './partners.js'
+import { play, sayIfCanceled, saying } from './partners.js'
 
 const pick = saying('pick')
 const putBack = undoFunction('putBack', saying('put back'))
@@ -32,12 +32,6 @@ const pickup = workflow('pickup', async (item: string) => {
   const shelf = await request<string>(stock.ref('oslo'), 'reserve', item, { undo: undo(putBack) })
   return await actOn('pick', pick, shelf)
 })
-
-// snippet: batch
-const digest = workflow('digest', async (email: string) => {
-  const notes = await receiveBatch<string>('note', { most: 100, quiet: '5m', longest: '1h' })
-  return await actOn('mail', mail, [email, ...notes])
-})
 // end of snippet
 
 export async function main(): Promise<void> {
@@ -51,16 +45,6 @@ export async function main(): Promise<void> {
   await play('request step', [pickup, stock, putBack], async () => {
     await start(stock.ref('oslo'), 'A4')
     await pickup.ref('p1')('lamp')
-  })
-  await play('batch', [digest], async () => {
-    for (const notes of ['ab', 'c']) {
-      for (const note of notes) {
-        // snippet: next-run
-        await offer(digest.ref('ann'), 'note', note, { orStart: 'ann@example.org', nextRun: true })
-        // end of snippet
-      }
-      await advance('10m')
-    }
   })
   await play('new run', [subscription], async () => {
     console.log((await start(subscription.ref('ann'), 'basic')).began ? 'began' : 'found')

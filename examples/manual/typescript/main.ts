@@ -7,6 +7,7 @@ import * as tries from './tries.js'
 import * as slowBank from './slowbank.js'
 import * as controls from './controls.js'
 import * as documents from './documents.js'
+import * as recipes from './recipescenes.js'
 import * as actors from './actors.js'
 
-for (const part of [workflows, events, actions, tries, slowBank, controls, documents, actors]) await part.main()
+for (const part of [workflows, events, actions, tries, slowBank, controls, documents, recipes, actors]) await part.main()

@@ -46,11 +46,6 @@ export async function submitAndPoll(video: string): Promise<string> {
   throw retry('not done', '1m')
 }
 
-export async function mail(notes: string[]): Promise<number> {
-  console.log('mail', notes.join(', '))
-  return notes.length
-}
-
 export async function streamModel(prompt: string, onWord: (word: string) => void): Promise<string> {
   onWord(prompt)
   return prompt.toUpperCase()

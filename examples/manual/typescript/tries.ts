@@ -1,8 +1,6 @@
 // The snippets about the answers of partners.
 
-import assert from 'node:assert/strict'
 import { act, actOn, atMostOnce, backoff, Failure, notDone, now, outcomeUnknown, workflow } from 'pawl'
-import { explore } from 'pawl/testing'
 import { Declined } from './actions.js'
 import { play } from './partners.js'
 
@@ -29,17 +27,11 @@ async function sendPost(text: string): Promise<string> {
   if (status !== 200) throw new Error(`status ${status}`) // it may have happened
   return 'posted'
 }
-
-// snippet: at-most-once
-const announce = workflow('announce', async (text: string) => {
-  try {
-    return await actOn('post', sendPost, text, atMostOnce)
-  } catch (e) {
-    if (!outcomeUnknown(e)) throw e
-    return 'unconfirmed' // the post may be online, and Pawl does not send it again
-  }
-})
 // end of snippet
+
+const share = workflow('share', (text: string) => actOn('post', sendPost, text, atMostOnce))
+
+export { checkStatus }
 
 let script: number[] = [] // the statuses of the next requests
 const network = { post: async (_text: string): Promise<number> => script.shift()! }
@@ -71,13 +63,5 @@ export async function main(): Promise<void> {
     await answer(notify, '3600', 429, 200)
     await answer(notify, '1', 429, 429, 429, 429, 429, 429, 429, 200)
   })
-  await play('at most once', [announce], async () => {
-    await answer(announce, 'Hello', 401, 429, 200)
-    await answer(announce, 'Hello', 503, 200)
-  })
-  await explore([announce], async () => {
-    script = [429, 200, 200]
-    await announce.ref('1')('Hello')
-    assert.ok(script.length > 0, 'posted twice')
-  }, { failures: 1, lostAnswers: 1 })
+  await play('not done', [share], () => answer(share, 'Hello', 401, 429, 200))
 }
