@@ -172,12 +172,6 @@ func findRuns(ctx context.Context) error {
 	must(Delivery.Start(ctx, "17", "ann").Wait(ctx))
 	must(showDeliveries(ctx, "ann", ""))
 	// snippet: runs
-	for run, err := range Delivery.Runs(ctx, pawl.Query{ID: "17"}) {
-		if err != nil {
-			return err
-		}
-		say(run.Status)
-	}
 	steps, err := Delivery.Steps(ctx, "17")
 	// end of snippet
 	say(steps[0].Name)

@@ -4,6 +4,7 @@ package manual
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -215,7 +216,9 @@ func TestRecipePostsAtMostOnce(t *testing.T) {
 		if state == "sent" {
 			wantEffects(w, "post Hello")
 		} else {
-			w.Log(state, err)
+			if state != "unconfirmed" && !errors.Is(err, pawl.ErrCanceled) {
+				w.Errorf("the handler gets %q, %v", state, err)
+			}
 			wantEffects(w, "post Hello", "")
 		}
 	}, pawltest.Cancels(1), pawltest.LostAnswers(1))

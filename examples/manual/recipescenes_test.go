@@ -112,9 +112,11 @@ func (s stage) recipes() {
 		outside.statuses = []int{401, 429}
 		say(must(onAnnounce(ctx, "a1", "Hello")), must(onAnnounce(ctx, "a1", "Hello")))
 	})
-	s.play("unconfirmed", ordinaryMachine, func(ctx context.Context, _ *pawltest.World) {
+	s.play("unconfirmed", ordinaryMachine, func(ctx context.Context, w *pawltest.World) {
 		outside.statuses = []int{503}
 		say(must(onAnnounce(ctx, "a1", "Hello")))
+		w.Advance(time.Hour)
+		needsNoOperator(w)
 	})
 	s.recipe("large document", func(ctx context.Context, w *pawltest.World) {
 		check(onUpload(ctx, "u1", largePDF))

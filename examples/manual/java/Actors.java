@@ -155,7 +155,6 @@ class Actors {
     ref(Delivery.class, "17").start(Delivery::run, "ann").result();
     showDeliveries("ann", null);
     // snippet: runs
-    for (var run : runs(Delivery.class).id("17").list()) System.out.println(run.status());
     var steps = runs(Delivery.class).steps("17");
     // end of snippet
     System.out.println(steps.get(0).name());

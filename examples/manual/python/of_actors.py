@@ -155,8 +155,6 @@ def find_runs() -> None:
     pawl.start(delivery.ref("17"), "ann").result()
     show_deliveries("ann")
     # snippet: runs
-    for run in delivery.runs(id="17"):
-        print(run.status)
     steps = delivery.steps("17")
     # end of snippet
     print(steps[0].name)

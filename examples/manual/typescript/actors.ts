@@ -140,7 +140,6 @@ async function findRuns(): Promise<void> {
   await delivery.ref('17')('ann')
   await showDeliveries('ann')
   // snippet: runs
-  for (const run of await delivery.runs({ id: '17' })) console.log(run.status)
   const steps = await delivery.steps('17')
   // end of snippet
   console.log(steps[0]?.name)
