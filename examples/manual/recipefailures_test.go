@@ -175,7 +175,9 @@ func TestRecipeTokenIsNeitherLostSilentlyNorRecorded(t *testing.T) {
 		if strings.Contains(string(record), "secret") {
 			w.Errorf("a token is in %s", record)
 		}
-		needsNoOperator(w)
+		if !lost { // a refusal in doubt leaves a report
+			needsNoOperator(w)
+		}
 	})
 	if losses == 0 {
 		t.Error("no crash has lost a token")

@@ -19,7 +19,7 @@ type outsideWorld struct {
 	effects      []string
 	keys         map[string]bool
 	statuses     []int // of the next requests; then 200
-	copying      int
+	copying      *int  // the running copies of the live process: a goroutine outlasts a simulated crash
 	overlapped   bool
 	refreshToken string // the only token that the provider accepts
 }
@@ -92,10 +92,10 @@ func copyChanges(ctx context.Context, account string) (pawl.None, error) {
 	if err := nextError(); err != nil {
 		return pawl.None{}, err
 	}
-	o := outside
-	o.effects, o.overlapped = append(o.effects, "copy "+account), o.overlapped || o.copying > 0
-	o.copying++
-	defer func() { o.copying-- }()
+	copying := outside.copying
+	outside.effects, outside.overlapped = append(outside.effects, "copy "+account), outside.overlapped || *copying > 0
+	*copying++
+	defer func() { *copying-- }()
 	select {
 	case <-time.After(5 * time.Minute):
 	case <-ctx.Done():

@@ -13,6 +13,7 @@ import (
 )
 
 func ordinaryMachine(app *pawl.App) {
+	outside.copying = new(int)
 	pawl.RegisterWorkflow(app, Parcel, parcel)
 	pawl.RegisterWorkflow(app, Connector, connector)
 	pawl.RegisterWorkflow(app, SyncLoop, syncLoop)
