@@ -21,19 +21,8 @@ import (
 // in place of which the test installs the packages that it has built.
 func testTutorials(t *testing.T, packages string) {
 	root := rig.Root(t)
-	t.Run("go", func(t *testing.T) {
-		p := newProject(t, "bin")
-		p.sh("mkdir bin && ln -s " + rig.Pawl(t) + " bin/pawl")
-		// In a workspace Pawl's packages keep their build ids. With a replace directive they would be compiled again.
-		p.sh("go mod init shop && go mod edit -tool github.com/pawl-go/pawl/cmd/pawlvet && go work init . " + root)
-		newReader(p, "go mod tidy && ", "", "go build", "go build -ldflags=-s", "go test", "go test -ldflags=-s -vet=off").follow("go")
-	})
-	t.Run("typescript", func(t *testing.T) {
-		p := newProject(t, "node_modules/.bin")
-		p.sh("npm i --offline --no-audit --no-fund --cache ../cache " + packages + "/*.tgz && npm pkg set type=module")
-		p.sh("ln -s " + root + "/sdk/typescript/node_modules ..") // Express and tsx
-		newReader(p).follow("typescript")
-	})
+	t.Run("go", func(t *testing.T) { newGoReader(t).follow("go") })
+	t.Run("typescript", func(t *testing.T) { newTypeScriptReader(t, packages).follow("typescript") })
 	t.Run("python", func(t *testing.T) {
 		p := newProject(t, "venv/bin")
 		p.installWheel(packages)
@@ -41,6 +30,22 @@ func testTutorials(t *testing.T, packages string) {
 		p.env = append(p.env, rig.PIP(t, filepath.Join(root, "sdk", "python"))+string(filepath.ListSeparator)+agents)
 		newReader(p, " uvicorn app", " python -m uvicorn app").follow("python")
 	})
+}
+
+func newGoReader(t *testing.T) *reader {
+	p := newProject(t, "bin")
+	p.sh("mkdir bin && ln -s " + rig.Pawl(t) + " bin/pawl")
+	// In a workspace Pawl's packages keep their build ids. With a replace directive they would be compiled again.
+	p.sh("go mod init shop && go mod edit -tool github.com/pawl-go/pawl/cmd/pawlvet && go work init . " + rig.Root(t))
+	p.sh("go list -deps tool") // or the first run of pawlvet may print its downloads
+	return newReader(p, "go mod tidy && ", "", "go build", "go build -ldflags=-s", "go run", "go run -ldflags=-s", "go test", "go test -ldflags=-s -vet=off")
+}
+
+func newTypeScriptReader(t *testing.T, packages string) *reader {
+	p := newProject(t, "node_modules/.bin", rig.Root(t)+"/sdk/typescript/node_modules/.bin")
+	p.sh("npm i --offline --no-audit --no-fund --cache ../cache " + packages + "/*.tgz && npm pkg set type=module")
+	p.sh("ln -s " + rig.Root(t) + "/sdk/typescript/node_modules ..") // Express and tsx
+	return newReader(p)
 }
 
 // testJavaTutorial compiles the tutorial and runs its test. With -long it follows the whole page, which builds four times
@@ -79,6 +84,14 @@ var (
 
 func (r *reader) follow(language string) {
 	r.sh("ln -s " + rig.Build(r, "./examples/partners") + " stand-in")
+	r.followBlocks(r.withFreePorts().Replace(r.read("../docs/" + language + ".md")))
+	if r.only == "" && r.stopTraffic == nil {
+		r.Error("the page has no roll-back")
+	}
+}
+
+// withFreePorts chooses the ports, and returns all replacements for a page.
+func (r *reader) withFreePorts() *strings.Replacer {
 	for _, port := range []string{"8000", "8001", "9000"} {
 		free, err := ports.Free(1)
 		if err != nil {
@@ -87,7 +100,10 @@ func (r *reader) follow(language string) {
 		r.replacements = append(r.replacements, port, fmt.Sprint(free))
 		r.ports = append(r.ports, fmt.Sprint(free))
 	}
-	page := strings.NewReplacer(r.replacements...).Replace(r.read("../docs/" + language + ".md"))
+	return strings.NewReplacer(r.replacements...)
+}
+
+func (r *reader) followBlocks(page string) {
 	for _, b := range block.FindAllStringSubmatch(page, -1) {
 		switch b[1] {
 		case "go", "ts", "python", "java", "xml":
@@ -106,9 +122,6 @@ func (r *reader) follow(language string) {
 				}
 			}
 		}
-	}
-	if r.only == "" && r.stopTraffic == nil {
-		r.Error("the page has no roll-back")
 	}
 	if r.only == "" && len(r.jobs) > 0 {
 		r.Errorf("the page leaves %d processes running", len(r.jobs))
