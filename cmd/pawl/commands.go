@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/doctor"
+	"github.com/pawl-go/pawl/cmd/pawl/internal/initcmd"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/meshcmd"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/queuecmd"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/serve"
@@ -40,7 +41,7 @@ func root(shared *cli.CLI) *cobra.Command {
 		c.drainCommand(), c.purgeCommand(), c.raiseFormatCommand(), c.backupCommand(), cli.Ignoring(c.restoreCommand(), "token-file"),
 	}
 	withoutApplication := slices.Concat([]*cobra.Command{c.chaosCommand(), c.versionCommand(), c.manualCommand()},
-		queuecmd.Commands(shared), meshcmd.Commands(shared), benchcmd.Commands(shared))
+		initcmd.Commands(shared), queuecmd.Commands(shared), meshcmd.Commands(shared), benchcmd.Commands(shared))
 	for _, cmd := range withoutApplication {
 		cli.Ignoring(cmd, cli.ApplicationFlags...)
 	}

@@ -9,7 +9,7 @@ import (
 
 // groups are the sections of pawl --help, with the names of their commands.
 var groups = []struct{ title, commands string }{
-	{"Run an application:", "dev serve run embed"},
+	{"Run an application:", "init dev serve run embed"},
 	{"Start workflows, send events and call actors:", "start offer offers questions answer call tell follow watch"},
 	{"See what happens:", "ps types stats waits problems events history audit indexes"},
 	{"Inspect and change:", "runs invocations actors state schedules limits purge"},

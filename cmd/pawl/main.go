@@ -6,7 +6,7 @@
 // of the table there.
 //
 // The commands for actors are here, one file for each noun. The others have packages in internal:
-// serve, doctor, databasecmd, queuecmd, meshcmd and benchcmd. All of them share package cli.
+// initcmd, serve, doctor, databasecmd, queuecmd, meshcmd and benchcmd. All of them share package cli.
 package main
 
 import (
