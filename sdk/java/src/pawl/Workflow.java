@@ -142,7 +142,8 @@ public abstract class Workflow extends Actor {
    * Waits for the first answer, which may be an error, and returns the question, timer or delegate that has it. Its {@link
    * Question#await} then returns at once. Which one was first is recorded.
    *
-   * <p>The other delegates are cancelled. The other timers and questions stay open: wait for them again, or ask again with the
+   * <p>The other delegates are cancelled, and in edition 3 the wait lasts until they have ended.
+   * The other timers and questions stay open: wait for them again, or ask again with the
    * name of such a question to continue it.
    */
   public static <Q extends Question<?>> Q any(List<Q> questions) {

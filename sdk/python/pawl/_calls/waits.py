@@ -149,7 +149,8 @@ def any_of(questions: Iterable[Question[Any]]) -> First[Any]: ...
 def any_of(questions: Iterable[Question[Any]]) -> First[Any]:
     """Lets a workflow wait for the first answer, which may be an error. Which one was first is recorded.
 
-    The other delegates are cancelled. The other questions and timers stay open, and can be waited for again.
+    The other delegates are cancelled, and in edition 3 the wait lasts until they have ended.
+    The other questions and timers stay open, and can be waited for again.
     """
     run, listed = _in_workflow("any_of", "on_any"), list(questions)
     if not listed:

@@ -103,7 +103,8 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
  *     const first = await any({ paid: receive<Payment>('paid'), late: sleep('grace', '7d') })
  *     if (first.name === 'paid') ...
  *
- * A `receive` that loses takes no offer, whereas the loser of `Promise.race` still waits. The other delegates are cancelled as by `onAny`.
+ * A `receive` that loses takes no offer, whereas the loser of `Promise.race` still waits. The other delegates are cancelled as by `onAny`,
+ * and in edition 3 the wait lasts until they have ended.
  * The other sleeps and questions stay open: wait for them again, or `receive` with the same name again. A `sleep` with the same name begins anew.
  */
 export function any<W extends Record<string, Awaitable>>(waits: W): Promise<{ [K in keyof W]-?: Answer<ValueOf<W[K]>> & { name: K } }[keyof W]>
