@@ -228,7 +228,14 @@ func (r *Run) waive(steps []*Step) {
 // record must lie before them, and need no further work. A step that Pawl has refused has led to the clean-ups, also if a crash has lost their mark.
 func (r *Run) findsRecord(kind Kind, text string, in Input, marked bool) bool {
 	n := r.names[nameKey{kind.String(), text}]
-	return n != nil && slices.ContainsFunc(n.records, func(s *Step) bool {
+	if n == nil {
+		return false
+	}
+	records := n.records
+	if i := slices.IndexFunc(records, func(s *Step) bool { return !s.begin.done && s.Input.Digest == in.Digest }); i >= 0 && kind <= Call {
+		records = records[i : i+1] // Begin takes this record, and not that of a clean-up with the same name
+	}
+	return slices.ContainsFunc(records, func(s *Step) bool {
 		if r.runsAnew(s, in) && s.traits&cleansUp == 0 {
 			return false
 		}
