@@ -263,7 +263,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		}
 		return nil
 	}
-	k.skip[i], k.found = true, &flow.FoundRun{Token: l.StartToken, Fingerprint: l.Finger, IsOver: true}
+	k.skip[i], k.found = true, &flow.FoundRun{Token: l.StartToken, Fingerprint: l.Finger, IsOver: true, Ended: l.Ended}
 	if !flow.SameRequest(r, finger, l.Finger) {
 		return keyReused(r)
 	}

@@ -12,13 +12,24 @@ import (
 
 // FoundRun describes the run that has the id of a start.
 type FoundRun struct {
-	Token, Fingerprint uint64 // of the start that has begun the run
-	IsOver             bool   // the run has ended, has failed or is canceled
+	Token, Fingerprint uint64    // of the start that has begun the run
+	IsOver             bool      // the run has ended, has failed or is canceled
+	Ended              time.Time // zero unless it has ended or failed
+}
+
+// wasOverFor reports whether the run was over when a start was due. The firing of a reminder waits for its turn behind a run in memory, so
+// its start comes only after that run's end.
+func (x *FoundRun) wasOverFor(start *engine.Request) bool {
+	return x.IsOver && (start.NotBefore.IsZero() || !start.NotBefore.Before(x.Ended) || !start.Created.Before(x.Ended))
 }
 
 // AsFound describes p, which may be a copy of a stored run.
 func (f *Flow) AsFound(p *Pending) FoundRun {
-	return FoundRun{p.Request.StartToken, p.Fingerprint, p.Status == Failed || p.Ending != nil || f.CancelOf(p) != nil}
+	found := FoundRun{Token: p.Request.StartToken, Fingerprint: p.Fingerprint, IsOver: p.Status == Failed || p.Ending != nil || f.CancelOf(p) != nil}
+	if p.Status == Failed && p.End != nil {
+		found.Ended = p.End.Ended
+	}
+	return found
 }
 
 // AnswerStart returns the answer to a start with a fingerprint, and its start reply. Found is nil if the id is free.
@@ -30,7 +41,7 @@ func AnswerStart(start *engine.Request, finger uint64, found *FoundRun) (engine.
 	switch {
 	case start.Starter == nil: // a client gets the answer
 		r.ForgetReport()
-	case found.IsOver:
+	case found.wasOverFor(start):
 		r.Drop = ledger.RunHasEnded
 	case found.Fingerprint != finger:
 		r.Drop = ledger.OtherInput
