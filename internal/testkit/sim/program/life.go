@@ -31,15 +31,16 @@ type life struct {
 // or behind those a client.
 type component struct {
 	*dispatch.Component
-	life     *life
-	name     string
-	slot     int
-	build    int // of its code, from 0
-	joinedAt time.Time
-	session  uint64      // its first
-	process  *process    // nil without Keepers
-	gone     atomic.Bool // it has died or was declared failed
-	drains   atomic.Bool
+	life       *life
+	name       string
+	slot       int
+	build      int // of its code, from 0
+	joinedAt   time.Time
+	session    uint64      // its first
+	process    *process    // nil without Keepers
+	gone       atomic.Bool // it has died or was declared failed
+	drains     atomic.Bool
+	diedInCode atomic.Bool // pass has given a script errDied, which no real code could handle
 }
 
 // join has a component join for a slot. The caller makes room first.

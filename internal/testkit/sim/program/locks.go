@@ -45,7 +45,7 @@ func (r *run) underLock(body func() *dispatch.Result) *dispatch.Result {
 		return res
 	}
 	res := body()
-	if r.try.Check() != nil {
+	if r.try.Check() != nil || r.inst.c.diedInCode.Load() {
 		return res
 	}
 	if err := r.turnLock(dispatch.Shield(r.try), "unlock", false); err != nil {

@@ -37,3 +37,19 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 		}
 	}
 }
+
+// TestRareSeedsOfEdition3 does the same for the programs that make sim runs without -older.
+func TestRareSeedsOfEdition3(t *testing.T) {
+	for name, c := range map[string]struct {
+		program *program.Program
+		run     runner
+	}{
+		"a renewed call has the name of a clean-up": {randomBooks(4404), program.Record},
+		"a component dies inside a lock":            {randomLives(266), program.Record},
+		"a firing waits behind its run":             {randomTwins(114), program.RunTwins},
+	} {
+		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {
+			t.Errorf("%s: %v", name, r.Err)
+		}
+	}
+}

@@ -313,8 +313,12 @@ const returned sim.Kind = "return"
 
 // pass stops at the point returned.
 func (c *component) pass(try *dispatch.Attempt) error {
-	return c.life.at(sim.Point{
+	err := c.life.at(sim.Point{
 		Kind: returned, Component: c.name, Session: c.Session().Number(), Actor: try.Self(), Method: try.Method(),
 		Attempt: engine.Attempt{ID: try.ID(), Step: try.Step(), N: uint32(try.Number())},
 	})
+	if errors.Is(err, errDied) {
+		c.diedInCode.Store(true)
+	}
+	return err
 }
