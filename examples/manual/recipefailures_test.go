@@ -105,13 +105,28 @@ func TestRecipeSyncRestartsAfterARefusalAndEndsWithACancel(t *testing.T) {
 	}))
 }
 
+func TestRecipeSyncStatusShowsTrouble(t *testing.T) {
+	for want, statuses := range map[string][]int{"retrying": slices.Repeat([]int{503}, 1000), "parked": {503, 400}, "failed": {400}} {
+		pawltest.Run(t, withRecipes(func(ctx context.Context, w *pawltest.World) {
+			pauseAndResume(ctx, w)
+			w.Advance(time.Minute)
+			outside.statuses = statuses
+			check(onSwitch(ctx, "ann", false, "restart"))
+			w.Advance(time.Hour)
+			if got := must(onSyncStatus(ctx, "ann")); got != want {
+				w.Errorf("the page shows %q, want %q", got, want)
+			}
+		}))
+	}
+}
+
 func TestRecipePostHasTheLastSavedEdit(t *testing.T) {
 	for _, editAfter := range []time.Duration{time.Minute, time.Hour + time.Second} {
 		exploreRecipe(t, func(ctx context.Context, w *pawltest.World) {
 			outside.statuses = []int{429}
-			Publish.Start(ctx, "p1", Post{"draft", time.Now().Add(time.Hour)})
+			Publish.Start(ctx, "p1", Post{Text: "draft", At: time.Now().Add(time.Hour)})
 			w.Advance(editAfter)
-			reply, err := onEdit(ctx, "p1", Post{"final", time.Now().Add(3 * time.Hour)}, "c1")
+			reply, err := onEdit(ctx, "p1", Post{Text: "final", At: time.Now().Add(3 * time.Hour)}, "c1")
 			w.Advance(2 * time.Hour)
 			if reply == "saved" {
 				wantEffects(w, "")
@@ -126,12 +141,45 @@ func TestRecipePostHasTheLastSavedEdit(t *testing.T) {
 	}
 }
 
+func TestRecipeWithdrawalIsTrue(t *testing.T) {
+	for after, want := range map[time.Duration]string{time.Minute: "saved", time.Hour + time.Second: "too late"} {
+		exploreRecipe(t, func(ctx context.Context, w *pawltest.World) {
+			outside.statuses = []int{429}
+			Publish.Start(ctx, "p1", Post{Text: "draft", At: time.Now().Add(time.Hour)})
+			w.Advance(after)
+			reply, err := onEdit(ctx, "p1", Post{Withdrawn: true}, "c1")
+			w.Advance(2 * time.Hour)
+			if reply != want && !errors.Is(err, pawl.ErrParked) {
+				w.Errorf("the withdrawal gives %q, %v", reply, err)
+			}
+			if reply == "saved" {
+				wantEffects(w, "")
+			} else {
+				wantOnce(w, runOf(ctx, Publish, "p1"), "post draft")
+			}
+		})
+	}
+}
+
+func TestRecipeEditOfAnUnknownPostLeavesNothing(t *testing.T) {
+	pawltest.Run(t, withRecipes(func(ctx context.Context, w *pawltest.World) {
+		impatient, stop := context.WithTimeout(ctx, time.Minute)
+		defer stop()
+		if reply, err := onEdit(impatient, "p1", Post{Text: "stray", At: time.Now()}, "c1"); reply != "not found" {
+			w.Errorf("the edit gives %q, %v", reply, err)
+		}
+		Publish.Start(ctx, "p1", Post{Text: "draft", At: time.Now().Add(time.Minute)})
+		w.Advance(time.Hour)
+		wantEffects(w, "post draft")
+	}))
+}
+
 func TestRecipeEditAndTimerMeetInADowntime(t *testing.T) {
 	for editAfter, want := range map[time.Duration]string{time.Minute: "saved: post final", 2 * time.Hour: "too late: post draft"} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			resetOutside()
-			ctx, worker, final := w.Context(), host(w, ordinaryMachine), Post{"final", time.Now()}
-			Publish.Start(ctx, "p1", Post{"draft", time.Now().Add(time.Hour)})
+			ctx, worker, final := w.Context(), host(w, ordinaryMachine), Post{Text: "final", At: time.Now()}
+			Publish.Start(ctx, "p1", Post{Text: "draft", At: time.Now().Add(time.Hour)})
 			w.Advance(time.Minute)
 			worker.Kill()
 			w.Advance(editAfter)
@@ -195,9 +243,9 @@ func TestRecipeLoopsOutlastAnOutageWithShortRecords(t *testing.T) {
 		if !slices.Contains(outside.effects, "refresh") || !slices.Contains(outside.effects, "copy ann") {
 			w.Errorf("the effects are %q", outside.effects)
 		}
-		Publish.Start(ctx, "p1", Post{"draft", time.Now().Add(day)})
+		Publish.Start(ctx, "p1", Post{Text: "draft", At: time.Now().Add(day)})
 		for click := range 10 {
-			must(onEdit(ctx, "p1", Post{"draft", time.Now().Add(day)}, fmt.Sprint("edit", click)))
+			must(onEdit(ctx, "p1", Post{Text: "draft", At: time.Now().Add(day)}, fmt.Sprint("edit", click)))
 			check(onSwitch(ctx, "bo", click%2 == 1, fmt.Sprint("switch", click)))
 		}
 		w.Advance(time.Hour)

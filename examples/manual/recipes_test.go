@@ -3,6 +3,7 @@ package manual
 import (
 	"context"
 	"errors"
+	"net/url"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -70,11 +71,19 @@ func onSwitch(ctx context.Context, account string, paused bool, clickID string) 
 		pawl.Key(clickID), Connector.OrStart(true), pawl.NextRun())
 }
 
+func onSyncStatus(ctx context.Context, account string) (string, error) {
+	for run, err := range SyncLoop.Runs(ctx, pawl.Query{Label: "account=" + url.PathEscape(account), Limit: 1}) {
+		return string(run.Status), err
+	}
+	return "not started", nil
+}
+
 // snippet: scheduled-post
 
 type Post struct {
-	Text string
-	At   time.Time
+	Text      string
+	At        time.Time
+	Withdrawn bool
 }
 
 const Publish pawl.Workflow[Post, string] = "publish"

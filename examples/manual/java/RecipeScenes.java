@@ -46,16 +46,33 @@ class RecipeScenes {
     Connector.onSwitch("ann", true, "double click");
   }
 
+  static void readSyncStatus() {
+    Connector.onSwitch("ann", false, "start");
+    advance(ofMinutes(10));
+    System.out.println(SyncLoop.onSyncStatus("ann") + ", " + SyncLoop.onSyncStatus("bo"));
+    Connector.onSwitch("ann", true, "pause");
+    advance(ofMinutes(1));
+    System.out.println(SyncLoop.onSyncStatus("ann"));
+  }
+
+  static void withdrawPost() {
+    var at = now().plus(ofMinutes(30));
+    ref(Publish.class, "p12").start(Publish::run, new Post("regretted", at, false));
+    System.out.println(Publish.onEdit("p1", new Post("stray", at, false), "c1"));
+    ref(Publish.class, "p1").start(Publish::run, new Post("kept", at, false));
+    System.out.println(Publish.onEdit("p12", new Post("", at, true), "c2"));
+  }
+
   static void editPost() {
     Clients.statuses = new Scanner("429");
-    ref(Publish.class, "p1").start(Publish::run, new Post("draft", now().plus(ofHours(1))));
-    System.out.println(Publish.onEdit("p1", new Post("later", now().plus(ofDays(1))), "c1"));
+    ref(Publish.class, "p1").start(Publish::run, new Post("draft", now().plus(ofHours(1)), false));
+    System.out.println(Publish.onEdit("p1", new Post("later", now().plus(ofDays(1)), false), "c1"));
     advance(ofHours(2));
-    System.out.println(Publish.onEdit("p1", new Post("at once", now()), "c2"));
+    System.out.println(Publish.onEdit("p1", new Post("at once", now(), false), "c2"));
     advance(ofSeconds(1));
-    System.out.println(Publish.onEdit("p1", new Post("during the post", now()), "c3") + " with " + EFFECTS.size() + " posts");
+    System.out.println(Publish.onEdit("p1", new Post("during the post", now(), false), "c3") + " with " + EFFECTS.size() + " posts");
     advance(ofDays(2));
-    System.out.println(Publish.onEdit("p1", new Post("after the post", now()), "c4"));
+    System.out.println(Publish.onEdit("p1", new Post("after the post", now(), false), "c4"));
   }
 
   static void sendNotes() {
@@ -97,6 +114,8 @@ class RecipeScenes {
   static void main() {
     playRecipe("status", RecipeScenes::readStatus, Parcel.class);
     playRecipe("pausable sync", RecipeScenes::pauseAndResume, Connector.class, SyncLoop.class);
+    playRecipe("sync status", RecipeScenes::readSyncStatus, Connector.class, SyncLoop.class);
+    playRecipe("withdrawn post", RecipeScenes::withdrawPost, Publish.class);
     playRecipe("scheduled post", RecipeScenes::editPost, Publish.class);
     playRecipe("debounce", RecipeScenes::sendNotes, Digest.class);
     playRecipe("token refresh", RecipeScenes::logInAndRevoke, KeepFresh.class);

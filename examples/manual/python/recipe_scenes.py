@@ -44,6 +44,23 @@ async def pause_and_resume() -> None:
     await recipes.on_switch("ann", True, "double click")
 
 
+async def read_sync_status() -> None:
+    await recipes.on_switch("ann", False, "start")
+    await advance("10m")
+    print(await recipes.on_sync_status("ann"), await recipes.on_sync_status("bo"), sep=", ")
+    await recipes.on_switch("ann", True, "pause")
+    await advance("1m")
+    print(await recipes.on_sync_status("ann"))
+
+
+async def withdraw_post() -> None:
+    at = pawl.now() + timedelta(minutes=30)
+    await pawl.start(recipes.publish.ref("p12"), Post("regretted", at))
+    print(await recipes.on_edit("p1", Post("stray", at), "c1"))
+    await pawl.start(recipes.publish.ref("p1"), Post("kept", at))
+    print(await recipes.on_edit("p12", Post("", at, withdrawn=True), "c2"))
+
+
 async def edit_post() -> None:
     statuses[:] = [429]
     await pawl.start(recipes.publish.ref("p1"), Post("draft", pawl.now() + timedelta(hours=1)))
@@ -110,6 +127,8 @@ async def sends_nothing_twice() -> None:
 def main() -> None:
     play_recipe("status", read_status, recipes.parcel)
     play_recipe("pausable sync", pause_and_resume, recipes.connector, recipes.sync_loop)
+    play_recipe("sync status", read_sync_status, recipes.connector, recipes.sync_loop)
+    play_recipe("withdrawn post", withdraw_post, recipes.publish)
     play_recipe("scheduled post", edit_post, recipes.publish)
     play_recipe("debounce", send_notes, recipes.digest)
     play_recipe("token refresh", log_in_and_revoke, recipes.keep_fresh)

@@ -37,6 +37,23 @@ async function pauseAndResume(): Promise<void> {
   await recipes.onSwitch('ann', true, 'double click')
 }
 
+async function readSyncStatus(): Promise<void> {
+  await recipes.onSwitch('ann', false, 'start')
+  await advance('10m')
+  console.log(`${await recipes.onSyncStatus('ann')}, ${await recipes.onSyncStatus('bo')}`)
+  await recipes.onSwitch('ann', true, 'pause')
+  await advance('1m')
+  console.log(await recipes.onSyncStatus('ann'))
+}
+
+async function withdrawPost(): Promise<void> {
+  const at = inHours(0.5)
+  await start(recipes.publish.ref('p12'), { text: 'regretted', at })
+  console.log(await recipes.onEdit('p1', { text: 'stray', at }, 'c1'))
+  await start(recipes.publish.ref('p1'), { text: 'kept', at })
+  console.log(await recipes.onEdit('p12', { text: '', at, withdrawn: true }, 'c2'))
+}
+
 async function editPost(): Promise<void> {
   outside.statuses = [429]
   await start(recipes.publish.ref('p1'), { text: 'draft', at: inHours(1) })
@@ -78,6 +95,8 @@ async function sendAlerts(): Promise<void> {
 export async function main(): Promise<void> {
   await playRecipe('status', [recipes.parcel], readStatus)
   await playRecipe('pausable sync', [recipes.connector, recipes.syncLoop], pauseAndResume)
+  await playRecipe('sync status', [recipes.connector, recipes.syncLoop], readSyncStatus)
+  await playRecipe('withdrawn post', [recipes.publish], withdrawPost)
   await playRecipe('scheduled post', [recipes.publish], editPost)
   await playRecipe('debounce', [recipes.digest], sendNotes)
   await playRecipe('token refresh', [recipes.keepFresh], logInAndRevoke)
