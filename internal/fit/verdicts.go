@@ -40,6 +40,8 @@ type tally struct {
 	verdicts map[string]*cause
 	omitted  int
 	raised   int // the runs whose edition would rise
+	// explainsParked is true if a parked run has edition 2 or later. The summary of edition 1 keeps its released form.
+	explainsParked bool
 }
 
 // mostNamed bounds the verdicts of a workflow in a summary, and the misfits.
@@ -50,6 +52,7 @@ func (t *tally) add(run *engine.SavedRun, f rehearsal.Forecast) {
 		t.verdicts = map[string]*cause{}
 	}
 	v := &cause{Verdict: Verdict{Workflow: run.Workflow, Forecast: string(f.Kind), Parked: run.Parked, Added: f.Added, Step: f.Step, Reason: f.Reason}}
+	t.explainsParked = t.explainsParked || run.Parked && run.Edition >= 2
 	key := v.key()
 	t.verdicts[key] = cmp.Or(t.verdicts[key], v)
 	t.verdicts[key].add(1, string(run.ID), f.Detail, f.Values)
@@ -74,7 +77,11 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 	for _, v := range slices.SortedFunc(slices.Values(causesOf(t.verdicts, ignore)), func(x, y *cause) int {
 		return cmp.Or(cmp.Compare(x.Workflow, y.Workflow), cmp.Compare(y.Count, x.Count), cmp.Compare(x.Example, y.Example))
 	}) {
-		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, v.withValues()), append(clauses[v.Workflow], v.clause())
+		clause := v.clause()
+		if t.explainsParked && v.Parked && v.Reason != "" { // no misfit names this run
+			clause += " (" + v.exampleWithDetail() + ")"
+		}
+		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, v.withValues()), append(clauses[v.Workflow], clause)
 		if len(v.toIgnore) > 0 {
 			r.Misfits = append(r.Misfits, v.misfit(v.toIgnore))
 		}
@@ -82,6 +89,9 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 	var lines []string
 	for _, workflow := range slices.Sorted(maps.Keys(clauses)) {
 		lines = append(lines, workflow+": "+strings.Join(shortened(clauses[workflow]), "; "))
+	}
+	if t.explainsParked {
+		lines = append(lines, "the deployment itself resumes the parked runs that wait for a correction; pawl problems names the others")
 	}
 	if t.omitted > 0 {
 		lines = append(lines, "runs that are not rehearsed: "+human.Count(t.omitted))
@@ -150,15 +160,23 @@ func (v *Verdict) clause() string {
 	return human.Count(v.Count) + " " + text
 }
 
-func (v *Verdict) misfit(names []string) string {
+func (v *Verdict) exampleWithDetail() string {
 	example := v.Workflow + "/" + v.Example
 	if detail, _, _ := strings.Cut(v.Detail, "\n"); detail != "" {
 		example += ": " + detail
 	}
+	return human.Visible(example, "")
+}
+
+func (v *Verdict) misfit(names []string) string {
 	ignore := "pass " + quoted(names) + " to the check as a name to ignore"
 	advice := "If you mean that, " + ignore
 	if rehearsal.ForecastKind(v.Forecast) == rehearsal.Parks {
 		advice = "Keep the old code for these runs under a patch. To deploy and let them park, " + ignore
+		if v.Reason == rehearsal.ReasonError {
+			advice = "Correct the error. If the new code cannot handle these runs, keep their old code under a patch: Patched in Go, patched elsewhere. " +
+				"To deploy and let them park, " + ignore
+		}
 	}
 	if v.Reason == rehearsal.ReasonError && v.Step != "" {
 		advice = "The error may lie in the code behind that step. " + advice
@@ -166,7 +184,7 @@ func (v *Verdict) misfit(names []string) string {
 	if rehearsal.MayBeRenamed(v.Reason) {
 		advice = "If the step is only renamed, declare its former name: " + replay.FormerNameOptions + ". " + advice
 	}
-	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), human.Visible(example, ""), advice)
+	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), v.exampleWithDetail(), advice)
 }
 
 func quoted(names []string) string {

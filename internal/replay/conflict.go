@@ -198,7 +198,7 @@ func FailedBefore(s *Step, cause *engine.Failure) *engine.Failure {
 		step = s.String()
 	}
 	f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay has failed before %s, which an earlier attempt has reached: %s. "+
-		"Correct the code and resume the run, or skip the run to send its undos", step, cause.Text()))
+		"Deploy code that fits, and resume the run only if it stays parked. Or skip the run to send its undos", step, cause.Text()))
 	f.Causes, f.Source = []*engine.Failure{cause}, cause.Source
 	return f
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/wording"
 )
@@ -269,6 +270,7 @@ func result(m *lines.Message) string {
 }
 
 func brief(value []byte) string {
+	value, _ = args.CutMarks(value)
 	if short := fmt.Sprintf("%.60s", value); len(short) < len(value) {
 		return short + "..."
 	}
@@ -297,7 +299,7 @@ func (s *story) write(w io.Writer, failure error) {
 		fmt.Fprintf(w, "\nhint: %s\n", hint)
 	}
 	switch {
-	case len(s.hints) > 0:
+	case len(s.hints) > 0, len(s.doubts) > 0:
 	case len(s.again) > 0 && isWorkflow(s.again[0]):
 		fmt.Fprintf(w, "\nhint: %s ran again from its top. Use the network, the clock and random numbers only in act, and keep its state in local variables.\n", name(s.again[0]))
 	case len(s.again) > 0:
