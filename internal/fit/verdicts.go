@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -40,7 +41,7 @@ type tally struct {
 	verdicts map[string]*cause
 	omitted  int
 	raised   int // the runs whose edition would rise
-	// explainsParked is true if a parked run has edition 2 or later. The summary of edition 1 keeps its released form.
+	// explainsParked is true if a parked run is patient. The summary of older editions keeps its released form.
 	explainsParked bool
 }
 
@@ -52,7 +53,7 @@ func (t *tally) add(run *engine.SavedRun, f rehearsal.Forecast) {
 		t.verdicts = map[string]*cause{}
 	}
 	v := &cause{Verdict: Verdict{Workflow: run.Workflow, Forecast: string(f.Kind), Parked: run.Parked, Added: f.Added, Step: f.Step, Reason: f.Reason}}
-	t.explainsParked = t.explainsParked || run.Parked && run.Edition >= 2
+	t.explainsParked = t.explainsParked || run.Parked && run.Edition.Has(edition.Patient)
 	key := v.key()
 	t.verdicts[key] = cmp.Or(t.verdicts[key], v)
 	t.verdicts[key].add(1, string(run.ID), f.Detail, f.Values)

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -9,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/wording"
 )
@@ -270,7 +270,7 @@ func result(m *lines.Message) string {
 }
 
 func brief(value []byte) string {
-	value, _ = args.CutMarks(value)
+	value = bytes.TrimSpace(value) // marks are white space behind the JSON
 	if short := fmt.Sprintf("%.60s", value); len(short) < len(value) {
 		return short + "..."
 	}
