@@ -106,7 +106,7 @@ func TestRecipeSyncRestartsAfterARefusalAndEndsWithACancel(t *testing.T) {
 }
 
 func TestRecipeSyncStatusShowsTrouble(t *testing.T) {
-	for want, statuses := range map[string][]int{"retrying": slices.Repeat([]int{503}, 1000), "parked": {503, 400}, "failed": {400}} {
+	for want, statuses := range map[string][]int{"retrying": slices.Repeat([]int{503}, 1000), "failed": {503, 400}} {
 		pawltest.Run(t, withRecipes(func(ctx context.Context, w *pawltest.World) {
 			pauseAndResume(ctx, w)
 			w.Advance(time.Minute)

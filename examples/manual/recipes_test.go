@@ -57,6 +57,9 @@ func connector(ctx context.Context, paused bool) (out pawl.None, err error) {
 }
 
 func syncLoop(ctx context.Context, account string) (out pawl.None, err error) {
+	if err := pawl.SetLabel(ctx, "account", account); err != nil {
+		return out, err
+	}
 	if _, err := pawl.ActOn(ctx, "copy", copyChanges, account, pawl.RepeatStep, pawl.Backoff{Timeout: time.Hour}); err != nil {
 		return out, err
 	}
@@ -101,6 +104,9 @@ func publish(ctx context.Context, post Post) (string, error) {
 		if err := edit.Reply(ctx, "saved"); err != nil {
 			return "", err
 		}
+		if post.Withdrawn {
+			return "withdrawn", nil
+		}
 		return pawl.TailSelf(ctx, Publish.Run, post)
 	}
 	if err := pawl.RefuseRequests(ctx, "edit"); err != nil {
@@ -110,11 +116,17 @@ func publish(ctx context.Context, post Post) (string, error) {
 }
 
 func onEdit(ctx context.Context, id string, post Post, clickID string) (string, error) {
-	reply, err := pawl.Request[string](ctx, Publish.Ref(id), "edit", post, pawl.Key(clickID))
-	if errors.Is(err, pawl.ErrNotFound) {
-		return "too late", nil
+	for _, err := range Publish.Runs(ctx, pawl.Query{ID: id}) {
+		if err != nil {
+			return "", err
+		}
+		reply, err := pawl.Request[string](ctx, Publish.Ref(id), "edit", post, pawl.Key(clickID))
+		if errors.Is(err, pawl.ErrNotFound) {
+			return "too late", nil
+		}
+		return reply, err
 	}
-	return reply, err
+	return "not found", nil
 }
 
 // snippet: debounce

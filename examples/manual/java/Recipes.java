@@ -41,15 +41,21 @@ class Connector extends Workflow {
 
 class SyncLoop extends Workflow {
   public void run(String account) {
+    setLabel("account", account);
     var slow = new Backoff().timeout(Duration.ofHours(1));
     actOn("copy", Clients::copyChanges, account, null, Declaration.REPEAT_STEP, slow); // null: no undo
     sleep("interval", Duration.ofMinutes(15));
     ref(this).tail(SyncLoop::run, account);
   }
+
+  static String onSyncStatus(String account) {
+    var found = runs(SyncLoop.class).label("account", account).limit(1).list();
+    return found.isEmpty() ? "not started" : found.get(0).status();
+  }
 }
 
 // snippet: scheduled-post
-record Post(String text, Instant at) {}
+record Post(String text, Instant at, boolean withdrawn) {}
 
 class Publish extends Workflow {
   public String run(Post post) {
@@ -57,6 +63,7 @@ class Publish extends Workflow {
     if (any(edit, timer("due", post.at())) == edit) {
       Post edited = edit.await();
       edit.reply("saved");
+      if (edited.withdrawn()) return "withdrawn";
       return ref(this).tail(Publish::run, edited);
     }
     refuseRequests("edit");
@@ -64,6 +71,7 @@ class Publish extends Workflow {
   }
 
   static String onEdit(String id, Post post, String clickId) {
+    if (runs(Publish.class).id(id).list().isEmpty()) return "not found";
     try {
       return ref(Publish.class, id).request("edit", post, clickId, String.class, Duration.ofSeconds(10));
     } catch (PawlError e) {

@@ -38,6 +38,7 @@ async def connector(paused: bool) -> None:
 
 @pawl.workflow
 async def sync_loop(account: str) -> None:
+    pawl.set_label("account", account)
     await pawl.act_on("copy", partners.copy_changes, account, pawl.REPEAT_STEP, pawl.backoff(timeout="1h"))
     await pawl.sleep("interval", "15m")
     return pawl.tail(sync_loop, account)
@@ -47,11 +48,17 @@ async def on_switch(account: str, paused: bool, click_id: str) -> None:
     await pawl.offer(connector.ref(account), "pause", paused, key=click_id, or_start=(True,), next_run=True)
 
 
+async def on_sync_status(account: str) -> str:
+    runs = await sync_loop.aruns(labels={"account": account}, limit=1)
+    return runs[0].status if runs else "not started"
+
+
 # snippet: scheduled-post
 @dataclass
 class Post:
     text: str
     at: datetime  # with a time zone
+    withdrawn: bool = False
 
 
 @pawl.workflow
@@ -61,12 +68,16 @@ async def publish(post: Post) -> str:
     if first.question is edit:
         edited = await edit.aresult()
         await edit.reply("saved")
+        if edited.withdrawn:
+            return "withdrawn"
         return pawl.tail(publish, edited)
     await pawl.refuse_requests("edit")
     return await pawl.act_on("post", partners.post_text, post.text, pawl.AT_MOST_ONCE)
 
 
 async def on_edit(id: str, post: Post, click_id: str) -> str:
+    if not await publish.aruns(id=id):
+        return "not found"
     try:
         return await pawl.arequest(publish.ref(id), "edit", post, str, key=click_id, timeout="10s")
     except pawl.PawlError as e:

@@ -32,6 +32,7 @@ export const connector = workflow('connector', async (paused: boolean, account):
 })
 
 export const syncLoop = workflow('sync_loop', async (account: string, id): Promise<void> => {
+  setLabel('account', account)
   await actOn('copy', partners.copyChanges, account, repeatStep, backoff({ timeout: '1h' }))
   await sleep('interval', '15m')
   return tail(syncLoop.ref(id), account)
@@ -41,8 +42,13 @@ export async function onSwitch(account: string, paused: boolean, clickId: string
   await offer(connector.ref(account), 'pause', paused, { key: clickId, orStart: true, nextRun: true })
 }
 
+export async function onSyncStatus(account: string): Promise<string> {
+  const [run] = await syncLoop.runs({ labels: { account }, limit: 1 })
+  return run?.status ?? 'not started'
+}
+
 // snippet: scheduled-post
-type Post = { text: string; at: Date }
+type Post = { text: string; at: Date; withdrawn?: boolean }
 
 export const publish = workflow('publish', async (post: Post, id): Promise<string> => {
   const edit = receive<Post>('edit')
@@ -50,6 +56,7 @@ export const publish = workflow('publish', async (post: Post, id): Promise<strin
   if (first.name === 'edit') {
     const edited = await edit
     await edit.reply('saved')
+    if (edited.withdrawn) return 'withdrawn'
     return tail(publish.ref(id), edited)
   }
   await refuseRequests('edit')
@@ -57,6 +64,7 @@ export const publish = workflow('publish', async (post: Post, id): Promise<strin
 })
 
 export async function onEdit(id: string, post: Post, clickId: string): Promise<string> {
+  if ((await publish.runs({ id })).length === 0) return 'not found'
   try {
     return await request<string>(publish.ref(id), 'edit', post, { key: clickId, timeout: '10s' })
   } catch (e) {
