@@ -26,10 +26,19 @@ type KeptDoubt struct {
 type keptSearch struct {
 	turned string // the only patch that turns true while the run has kept steps ahead; the others have their own judgements
 
-	missed       map[int]bool // the numbers of the kept steps to which the code has not come
-	missedEffect *replay.Step // the first of those that a new step may replace, or nil
-	contested    *replay.Step // a kept step to which the code has come with another input, or nil
+	missed         map[int]miss     // by the numbers of the kept steps
+	missedEffect   *replay.Step     // the first missing step that a new step may replace, or nil
+	conflict       *replay.Conflict // has ended the pass; nil for none
+	contestsEffect bool             // the conflict is about a step that a new step may replace
 }
+
+// miss says how far a pass has stayed from a kept step. The zero value stands for a step that the code has reached.
+type miss uint8
+
+const (
+	contested miss = iota + 1 // the code has come to its name with another input, which may be other work
+	missing
+)
 
 // JudgeKept makes the passes for a doubt.
 func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt *KeptDoubt, stallAfter time.Duration) (Judgement, error) {
@@ -46,6 +55,8 @@ func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt
 		return Judgement{}, err
 	case doubt.Patch == "" && with.missedEffect != nil:
 		return misfitOf(replay.Replacement(with.missedEffect, doubt.Step.Name)).judgement(), nil
+	case doubt.Patch == "" && with.contestsEffect:
+		return misfitOf(with.conflict).judgement(), nil
 	case doubt.Patch == "":
 		return Judgement{Admitted: []Step{doubt.Step}}, nil
 	case len(with.missed) == 0:
@@ -55,7 +66,7 @@ func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt
 	if err != nil || without.missed == nil {
 		return Judgement{}, err
 	}
-	return Judgement{HoldsPatch: slices.ContainsFunc(slices.Collect(maps.Keys(with.missed)), func(n int) bool { return !without.missed[n] })}, nil
+	return Judgement{HoldsPatch: slices.ContainsFunc(slices.Collect(maps.Keys(with.missed)), func(n int) bool { return without.missed[n] < with.missed[n] })}, nil
 }
 
 // looksAhead reports whether a search goes on beyond the frontier. An owner may also lie there if its record is waived or renewed.
@@ -84,15 +95,17 @@ func (k *keptSearch) examine(trail *replay.Run) {
 	if k == nil {
 		return
 	}
-	k.missed = map[int]bool{}
+	k.missed = map[int]miss{}
 	for _, s := range trail.KeptAhead() {
-		if s != k.contested {
-			k.missed[s.Number()] = true
+		if k.missed[s.Number()] = missing; k.conflict != nil && s == k.conflict.Step {
+			k.missed[s.Number()] = contested
 		}
 	}
 	for _, s := range trail.Replaceable() {
-		if s != k.contested { // the first in the run's order is the last in the list
+		if k.missed[s.Number()] == missing { // the first in the run's order is the last in the list
 			k.missedEffect = s
+		} else {
+			k.contestsEffect = trail.Strict
 		}
 	}
 }
