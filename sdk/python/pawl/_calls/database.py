@@ -95,7 +95,10 @@ class Database(Generic[Tx]):
         returns = _hints(code).get("return", Any) if returns is None else returns
         work = _committing(name, returns, code)
 
-        return _act(*actor, name, self._code(lambda key: self._try(key, work)), *options, TRANSACTION, returns=returns)
+        def try_once(key: str) -> Any:
+            return self._try(key, work)
+
+        return _act(*actor, name, self._code(try_once), *options, TRANSACTION, returns=returns)
 
     @overload
     def transact_on(
@@ -117,7 +120,10 @@ class Database(Generic[Tx]):
         returns = hints.get("return", Any) if returns is None else returns
         work = _committing(name, returns, code)
 
-        one_try = self._code(lambda input, key: self._try(key, lambda tx: work(tx, input)), with_input=True)
+        def try_once(input: object, key: str) -> Any:
+            return self._try(key, lambda tx: work(tx, input))
+
+        one_try = self._code(try_once, with_input=True)
         one_try.__annotations__ = {"_input": hints.get(_second_parameter(code), Any)}  # act_on may need it to encode
         return _act_on(*actor, name, one_try, *rest, TRANSACTION, returns=returns)
 

@@ -30,8 +30,8 @@ def _copy(value: Any, copies: dict[int, Any]) -> Any:
                 made[place] = _copy(part, copies)
         return made
     if kind is collections.deque:
-        return kind([_copy(part, copies) for part in value], value.maxlen)
-    if kind in (tuple, set, frozenset) or (issubclass(kind, tuple) and hasattr(kind, "_make")):
+        return collections.deque([_copy(part, copies) for part in value], value.maxlen)
+    if _is_built_from_parts(kind):
         return getattr(kind, "_make", kind)([_copy(part, copies) for part in value])
     if not (fields := _encoded_fields(kind)):
         return value
@@ -40,6 +40,10 @@ def _copy(value: Any, copies: dict[int, Any]) -> Any:
         if (part := getattr(value, name, None)).__class__ not in _SCALARS:
             object.__setattr__(made, name, _copy(part, copies))  # the class may be frozen
     return made
+
+
+def _is_built_from_parts(kind: Any) -> bool:
+    return kind in (tuple, set, frozenset) or (hasattr(kind, "_make") and issubclass(kind, tuple))
 
 
 @functools.lru_cache(maxsize=1024)
