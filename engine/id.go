@@ -50,14 +50,7 @@ func (id ID) Compare(other ID) int {
 // Derive returns the id derived from the given parts. Purpose separates the different
 // uses ("key", "once", "reminder"). Parts are length-prefixed, so they may contain any
 // bytes.
-func Derive(purpose string, parts ...string) ID {
-	var room [192]byte
-	b := appendPart(room[:0], purpose)
-	for _, p := range parts {
-		b = appendPart(b, p)
-	}
-	return hashOf(b)
-}
+func Derive(purpose string, parts ...string) ID { return Origin(0).Derive(purpose, parts...) }
 
 // deriveInStep is Derive for a name in a step of an invocation. It allocates nothing, since each action calls it.
 func deriveInStep(purpose string, of ID, step uint32, name string) ID {

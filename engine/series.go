@@ -44,10 +44,16 @@ type Origin uint64
 
 // Derive is [Derive], for this origin.
 func (o Origin) Derive(purpose string, parts ...string) ID {
-	if o != 0 {
-		parts = append(parts, string(binary.BigEndian.AppendUint64(nil, uint64(o))))
+	var room [192]byte
+	b := appendPart(room[:0], purpose)
+	for _, p := range parts {
+		b = appendPart(b, p)
 	}
-	return Derive(purpose, parts...)
+	if o != 0 {
+		var origin [8]byte
+		b = appendPart(b, binary.BigEndian.AppendUint64(origin[:0], uint64(o)))
+	}
+	return hashOf(b)
 }
 
 // keyBits are the bits of ID.Lo that depend on an idempotency key alone. They let an operator
