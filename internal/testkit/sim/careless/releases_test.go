@@ -17,6 +17,7 @@ var (
 	exact = [4]int{3, 3, 3, 3}
 
 	withPatches  = rollout{edit: (*author).underPatch, editions: exact, repairs: true}
+	alone        = rollout{edit: (*author).carelessly, editions: exact, mayStop: true}
 	besideTheOld = rollout{edit: (*author).carelessly, editions: exact, keepsOld: true, repairs: true}
 )
 
@@ -59,7 +60,7 @@ func TestPatchedCodeNeverStops(t *testing.T)        { withPatches.playAll(t) }
 func TestOldReleasesContinueTheirRuns(t *testing.T) { besideTheOld.playAll(t) }
 
 func TestCarelessCodeNeverGuesses(t *testing.T) {
-	rollout{edit: (*author).carelessly, editions: exact, mayStop: true}.playAll(t)
+	alone.playAll(t)
 }
 
 // The guesses of edition 2 also show that the witness sees guesses.
@@ -75,9 +76,13 @@ func TestRareSeeds(t *testing.T) {
 		rollout
 		seed uint64
 	}{
-		"a step runs late before the last clean-up of a branch": {besideTheOld, 128},
-		"an accepted plan goes to another release":              {besideTheOld, 201},
-		"a plan lacks the new step behind a patch":              {withPatches, 201},
+		"a step runs late before the last clean-up of a branch":  {besideTheOld, 128},
+		"a step runs late before a clean-up, long after a retry": {alone, 542},
+		"a child runs late there":                                {alone, 367},
+		"an older release hides the question of a redone run":    {besideTheOld, 581},
+		"three older releases hide that question":                {besideTheOld, 978},
+		"an accepted plan goes to another release":               {besideTheOld, 201},
+		"a plan lacks the new step behind a patch":               {withPatches, 201},
 	} {
 		t.Run(fault, func(t *testing.T) { c.play(t, c.seed, map[string]int{}) })
 	}
