@@ -224,7 +224,7 @@ func (w *Awaiting) work(ctx context.Context) (_ replay.End, err error) {
 	switch err = w.sendDelegates(); {
 	case err != nil:
 	case w.decision == nil:
-		_, err = w.firstOf(ctx, w.join.Parts)
+		err = w.endOf(ctx, w.join.Parts)
 	default:
 		err = w.decide(ctx)
 	}
@@ -262,8 +262,7 @@ func (w *Awaiting) decide(ctx context.Context) (err error) {
 	if n.Result != nil && !mutant.Is(mutant.WinnerForgotten) {
 		w.first, w.end = w.recordedWinner(), r.endOf(n.ID, nil, true)
 		if !j.All { // a resume may have renewed a question that had expired, or a delegate
-			_, err = w.firstOf(ctx, j.Parts[w.first:w.first+1])
-			return err
+			return w.endOf(ctx, j.Parts[w.first:w.first+1])
 		}
 		return w.all(ctx)
 	}
@@ -294,7 +293,7 @@ func (w *Awaiting) all(ctx context.Context) error {
 			if q.IsDelegate() != delegates {
 				continue
 			}
-			if _, err := w.firstOf(ctx, parts[i:i+1]); err != nil {
+			if err := w.endOf(ctx, parts[i:i+1]); err != nil {
 				return err
 			}
 		}

@@ -13,7 +13,7 @@ import (
 // would use its effect, and the answer of a join that has waited for its losers has the time of its winner.
 func (w *Awaiting) any(ctx context.Context) (int, error) {
 	parts := w.join.Parts
-	first, _, err := w.awaitReady(ctx, parts)
+	first, _, err := w.firstOf(ctx, parts)
 	if err != nil {
 		return 0, err
 	}
@@ -24,7 +24,7 @@ func (w *Awaiting) any(ctx context.Context) (int, error) {
 		}
 	}
 	for i := 0; i < len(losers) && err == nil; i++ {
-		_, err = w.firstOf(ctx, losers[i:i+1])
+		err = w.endOf(ctx, losers[i:i+1])
 	}
 	if err != nil {
 		return 0, err
@@ -35,8 +35,7 @@ func (w *Awaiting) any(ctx context.Context) (int, error) {
 	}
 	attempt.c.mu.Unlock()
 	w.end = replay.End{Happened: w.end.Happened, Order: w.end.Order, Timer: w.end.Timer} // only the winner can be a refusal
-	_, err = w.firstOf(ctx, parts[first:first+1])
-	return first, err
+	return first, w.endOf(ctx, parts[first:first+1])
 }
 
 // openDelegates returns one part for each join that has no answer.

@@ -89,18 +89,18 @@ func readiest(parts []*Question) (first int, best rank) {
 	return first, best
 }
 
-// firstOf waits until one of some parts is over, and returns its position. A cancel ends a sleep at once. Questions and
-// joins get their answers from the engine then, so that each attempt finds the same.
-func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, error) {
-	i, rank, err := w.awaitReady(ctx, parts)
+// endOf is firstOf, and records the end of a sleep. Until then the sleep keeps its time.
+func (w *Awaiting) endOf(ctx context.Context, parts []*Question) error {
+	i, rank, err := w.firstOf(ctx, parts)
 	if rank == due {
 		err = w.run.keep(engine.Result{ID: parts[i].ID(), Name: parts[i].step.Unique, Note: engine.NoteSleep})
 	}
-	return i, err
+	return err
 }
 
-// awaitReady is firstOf without recording the end of a sleep, which keeps its time until then.
-func (w *Awaiting) awaitReady(ctx context.Context, parts []*Question) (int, rank, error) {
+// firstOf waits until one of some parts is over, and returns its position. A cancel ends a sleep at once. Questions and
+// joins get their answers from the engine then, so that each attempt finds the same.
+func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, rank, error) {
 	r := w.run
 	for polled := false; ; {
 		r.c.mu.Lock()
