@@ -78,6 +78,9 @@ func (r *Run) acceptsAll() bool { return r.accepts != 0 && r.covers == nil }
 
 // acceptsChanged returns the decision for a record that the code has changed, or 0. Nil stands for the run's input.
 func (r *Run) acceptsChanged(s *Step) Acceptance {
+	if r.Renames != nil && r.Renames.First != nil && !r.Strict { // a further change must not hide the rename, since edition 1 would run the step
+		return AsRecorded
+	}
 	if r.covers != nil && !slices.Contains(r.covers.Changed, s.NameInPlan()) {
 		return 0
 	}
