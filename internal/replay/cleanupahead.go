@@ -108,6 +108,20 @@ func (r *Run) hasErrorAhead() bool {
 	return slices.ContainsFunc(r.trail[r.cursor:], func(e *event) bool { return !e.done && e.step.traits&precedesError != 0 })
 }
 
+// leaveErrorsBehind is called for a new step at the frontier. An exact run has then got past the errors of its earlier attempts by way of
+// their clean-ups, so those errors no longer excuse code that lacks a clean-up. The next error leaves a new mark.
+func (r *Run) leaveErrorsBehind(next *Step) {
+	if r.hasLeftErrors || !r.IsExact() || !next.IsNamed() {
+		return
+	}
+	r.hasLeftErrors = true
+	for _, s := range r.steps {
+		if s.begin != nil && s.begin.done {
+			r.setTraits(s, s.traits&^precedesError)
+		}
+	}
+}
+
 // LacksOnlyUnwinding reports whether the first due record that the code lacks is an unreached clean-up or follows one, in a run that
 // an error has unwound. That record may be of a handler, so the rules of going back decide.
 func (r *Run) LacksOnlyUnwinding() bool {

@@ -15,9 +15,10 @@ import (
 
 // rewinds is the part of a Run for going back.
 type rewinds struct {
-	lastCleanUp *Step   // of this attempt
-	hasGoneOn   bool    // behind lastCleanUp
-	cleanUps    []*Step // see lastCleanUps; nil once the run has decided
+	lastCleanUp   *Step   // of this attempt
+	hasGoneOn     bool    // behind lastCleanUp
+	hasLeftErrors bool    // see leaveErrorsBehind
+	cleanUps      []*Step // see lastCleanUps; nil once the run has decided
 	// Describe completes Step.Entry with what only the engine has recorded, such as an undo.
 	Describe func(*Step) rewind.Entry
 	wouldAsk error
@@ -27,7 +28,8 @@ type rewinds struct {
 // MarkUnwound is called when the code has ended with an error, or has asked for a retry. Before the frontier it marks only an added clean-up, also one
 // that a crash has kept an earlier attempt from marking.
 func (r *Run) MarkUnwound() {
-	if s := r.lastCleanUp; s != nil && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || s.added && s.repeats == 0 || !r.Behind()) {
+	isPast := r.IsExact() && r.hasGoneOn // also if the last step is a read
+	if s := r.lastCleanUp; s != nil && !isPast && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || s.added && s.repeats == 0 || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
 	}
 	if s := r.lastCleanUp; s != nil && r.Strict && r.hasGoneOn && !r.Behind() {

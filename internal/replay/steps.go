@@ -314,6 +314,7 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	r.bypassIfAbandoned(s)
 	if s.added = added; !added && !r.LacksRecord() && !isHidden(kind, text) {
 		r.settleEqualLoans()
+		r.leaveErrorsBehind(s)
 	}
 	return s, nil
 }
