@@ -183,7 +183,7 @@ func differing(step string, f *engine.Failure) *Advice {
 		a.Cause += fmt.Sprintf(", first at %q", step)
 	}
 	if errmark.FitsWithBug.IsOn(f) {
-		a.Text = fmt.Sprintf("Deploy a correction of the release %s, which has run these steps, and has then met a bug.", fitting)
+		a.Text = fmt.Sprintf("Deploy a correction of the release %s, which has run these steps, and has then met a bug or a step that a redo has kept.", fitting)
 	} else if fitting != "" {
 		a.Text = fmt.Sprintf("Deploy a correction that fits these steps, or run the release %s beside the present one until the run has ended.", fitting)
 	}

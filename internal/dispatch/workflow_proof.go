@@ -236,6 +236,9 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	if f = f.Shortened(briefFailure/2).DifferingAt(*r.differsAt, description); r.plan != nil {
 		f = f.Planned(r.plan)
 	}
+	if r.keptDoubt != nil && r.replay.IsExact() && !r.replay.LacksRecord() {
+		f = errmark.AtFrontier.Put(f)
+	}
 	return f
 }
 

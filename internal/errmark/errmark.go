@@ -21,13 +21,15 @@ const (
 	Plain Mark = "an error that is neither registered nor final"
 	// FitsWithBug is on the reason of a replay that differs, if the release that fits the run has parked it for a bug.
 	FitsWithBug Mark = "the release that fits the run has a bug"
+	// AtFrontier is on the reason of a replay that has reached all due records, and differs only from a step that a redo has kept.
+	AtFrontier Mark = "the replay has come to its frontier"
 	// Abandoned is on the error of an action whose branch has stopped waiting, mostly for the error of another branch. It parks a run of edition 3.
 	Abandoned Mark = "the code has stopped waiting for the action"
 	// Spent is on the last error of an action or an invocation whose attempts are used up.
 	Spent Mark = "the attempts are used up"
 )
 
-var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, Abandoned, Spent}
+var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent}
 
 func (m Mark) is(cause *engine.Failure) bool {
 	return cause.Message == string(m) && cause.Code == "" && len(cause.Detail) == 0

@@ -23,7 +23,7 @@ type TriedRelease struct {
 	Version string // or the result of releaseOfSession
 	Differs bool
 	Step    string // at which the replay differs
-	// HasBug is true if Differs stands for a bug in code that fits.
+	// HasBug is true if Differs stands for a bug in code that fits, or for a question at the frontier (errmark.AtFrontier).
 	HasBug bool
 }
 
@@ -214,7 +214,7 @@ func (f *Flow) admits(o Hosting, p *Pending) bool {
 func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
 
 func (f *Flow) fitsWithBug(o Hosting, p *Pending) bool {
-	return f.admits(o, p) && slices.Contains(p.TriedReleases(), TriedRelease{Version: p.releaseOf(o.Member), Differs: true, HasBug: true})
+	return f.admits(o, p) && slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.HasBug && t.Version == p.releaseOf(o.Member) })
 }
 
 func (f *Flow) mayGet(m *Member, p *Pending) bool {
@@ -253,10 +253,16 @@ func (f *Flow) differs(p *Pending, why *engine.Failure) bool {
 	return why.AwaitsRelease() && f.hasChoice(p) && p.Component != nil
 }
 
+// missesRecord reports whether a run is parked by code that does not come to its frontier.
+func missesRecord(why *engine.Failure) bool {
+	_, isDifference := why.DiffersAt()
+	return isDifference && !errmark.AtFrontier.IsOn(why)
+}
+
 // WriteDiffers adds to the record with which a component parks p that the replay differs on its release, if that is the reason.
 func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) {
-	if step, isDifference := why.DiffersAt(); f.differs(p, why) {
-		tried := TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step, HasBug: !isDifference && p.Request.IsRun()}
+	if step, _ := why.DiffersAt(); f.differs(p, why) {
+		tried := TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step, HasBug: !missesRecord(why) && p.Request.IsRun()}
 		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
 	}
 }
@@ -304,7 +310,6 @@ func (f *Flow) MayFitNow(p *Pending) bool {
 	}
 	why := p.End.Outcome.Failure
 	return why.AwaitsRelease() && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool {
-		_, isDifference := why.DiffersAt()
-		return f.suits(o, p) || isDifference && f.fitsWithBug(o, p)
+		return f.suits(o, p) || missesRecord(why) && f.fitsWithBug(o, p)
 	})
 }
