@@ -46,7 +46,7 @@ func (p *Pass) decideBy(kind ForecastKind, c *replay.Conflict) {
 func (p *Pass) Halts(why error) {
 	if c, ok := errors.AsType[*replay.Conflict](why); ok && p != nil {
 		if p.search != nil {
-			p.search.conflict = c
+			p.search.contested = c.Step
 		}
 		p.decideBy(Parks, c)
 	}

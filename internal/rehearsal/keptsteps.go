@@ -26,10 +26,9 @@ type KeptDoubt struct {
 type keptSearch struct {
 	turned string // the only patch that turns true while the run has kept steps ahead; the others have their own judgements
 
-	missed         map[int]miss     // by the numbers of the kept steps
-	missedEffect   *replay.Step     // the first missing step that a new step may replace, or nil
-	conflict       *replay.Conflict // has ended the pass; nil for none
-	contestsEffect bool             // the conflict is about a step that a new step may replace
+	missed       map[int]miss // by the numbers of the kept steps
+	missedEffect *replay.Step // the first of those that a new step may replace, or nil
+	contested    *replay.Step // a kept step to which the code has come with another input, or nil
 }
 
 // miss says how far a pass has stayed from a kept step. The zero value stands for a step that the code has reached.
@@ -55,8 +54,6 @@ func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt
 		return Judgement{}, err
 	case doubt.Patch == "" && with.missedEffect != nil:
 		return misfitOf(replay.Replacement(with.missedEffect, doubt.Step.Name)).judgement(), nil
-	case doubt.Patch == "" && with.contestsEffect:
-		return misfitOf(with.conflict).judgement(), nil
 	case doubt.Patch == "":
 		return Judgement{Admitted: []Step{doubt.Step}}, nil
 	case len(with.missed) == 0:
@@ -97,15 +94,13 @@ func (k *keptSearch) examine(trail *replay.Run) {
 	}
 	k.missed = map[int]miss{}
 	for _, s := range trail.KeptAhead() {
-		if k.missed[s.Number()] = missing; k.conflict != nil && s == k.conflict.Step {
+		if k.missed[s.Number()] = missing; s == k.contested {
 			k.missed[s.Number()] = contested
 		}
 	}
 	for _, s := range trail.Replaceable() {
-		if k.missed[s.Number()] == missing { // the first in the run's order is the last in the list
+		if s != k.contested || trail.Strict { // the first in the run's order is the last in the list
 			k.missedEffect = s
-		} else {
-			k.contestsEffect = trail.Strict
 		}
 	}
 }
