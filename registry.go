@@ -56,6 +56,9 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 	}
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
 	r.t.rt.Edition, r.t.rt.Patient = max(g.edition, engine.Edition1), g.defaultPolicy().Patient
+	if app.codec != nil {
+		r.t.rt.SameValue = app.codec.sameValue
+	}
 	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.instance
 	return r
 }

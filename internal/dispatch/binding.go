@@ -130,6 +130,8 @@ type Type struct {
 	FormerSteps map[string]string
 	// OtherPlaceholders is true if the binding knows OtherPlaceholder.
 	OtherPlaceholders bool
+	// SameValue compares two inputs of an application's own codec, which may write other bytes each time. It is nil without such a codec.
+	SameValue func(x, y []byte) bool
 	// Codec is nil unless the inputs of a workflow's steps need decoding before they are compared.
 	Codec *Codec
 }

@@ -19,6 +19,8 @@ import (
 type standingCall struct {
 	Name  uint64 `json:"name"` // the first half of its id
 	Input uint64 `json:"input"`
+	// Payload is the encoded input if the type has SameValue, and the note has room.
+	Payload []byte `json:"payload,omitempty"`
 	// Value is the result, unless TooLarge is true.
 	Value    []byte `json:"value,omitempty"`
 	TooLarge bool   `json:"too_large,omitempty"`
@@ -26,11 +28,19 @@ type standingCall struct {
 	Stays bool `json:"stays,omitempty"`
 }
 
-// standingValues bounds the bytes of the results in the note, which each caller above keeps in its row.
+// standingValues bounds the bytes of the results in the note, which each caller above keeps in its row. The inputs have as many.
 const standingValues = 256 << 10
 
 func digestOf(r *engine.Request) uint64 {
 	return replay.Input{}.With(r.Payload).To(nameOf(r.Actor, r.Method)).Digest
+}
+
+// hasInputOf reports whether a request repeats the call. SameValue is Type.SameValue, so no mutex may be held.
+func (c *standingCall) hasInputOf(r engine.Request, sameValue func(x, y []byte) bool) bool {
+	if sameValue != nil && c.Payload != nil && sameValue(c.Payload, r.Payload) {
+		r.Payload = c.Payload
+	}
+	return c.Input == digestOf(&r)
 }
 
 // earlierCalls returns the list that an earlier repetition has left. Component.mu is held.
@@ -84,6 +94,7 @@ func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
 		}
 	}
 	plan, room := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Repetition}), standingValues
+	roomForInputs := standingValues
 	for i, point := range attempt.way {
 		p := point.call
 		if p == nil || !p.req.Once || !p.settled.Load() {
@@ -94,6 +105,9 @@ func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
 			c := standingCall{Name: p.id.Hi, Input: digestOf(&p.req), Stays: failed && i < plan.Begin, TooLarge: len(o.Value) > room}
 			if !c.TooLarge {
 				c.Value, room = o.Value, room-len(o.Value)
+			}
+			if in := p.req.Payload; attempt.e.actor.typ.SameValue != nil && len(in) <= roomForInputs {
+				c.Payload, roomForInputs = in, roomForInputs-len(in)
 			}
 			calls = append(calls, c)
 		}
@@ -124,7 +138,7 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 	case s.Fate != rewind.Stay:
 	case earlier.Input == 0:
 		why, s.Unknown = "its result was lost when its caller was ended from outside", true
-	case earlier.Input != digestOf(&p.req):
+	case !earlier.hasInputOf(p.req, attempt.e.actor.typ.SameValue):
 		why, s.Unknown = "it now has another input", declared != rewind.Read && declared != rewind.Repeat
 	case earlier.TooLarge:
 		why, s.Unknown = "its result was too large to keep", declared != rewind.Read && declared != rewind.Repeat
