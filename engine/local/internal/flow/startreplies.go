@@ -14,7 +14,7 @@ import (
 type FoundRun struct {
 	Token, Fingerprint uint64    // of the start that has begun the run
 	IsOver             bool      // the run has ended, has failed or is canceled
-	Ended              time.Time // zero unless it has ended or failed
+	Ended              time.Time // zero unless it has ended or failed, and for a canceled run
 }
 
 // wasOverFor reports whether the run was over when a start was due. The firing of a reminder waits for its turn behind a run in memory, so
@@ -26,7 +26,7 @@ func (x *FoundRun) wasOverFor(start *engine.Request) bool {
 // AsFound describes p, which may be a copy of a stored run.
 func (f *Flow) AsFound(p *Pending) FoundRun {
 	found := FoundRun{Token: p.Request.StartToken, Fingerprint: p.Fingerprint, IsOver: p.Status == Failed || p.Ending != nil || f.CancelOf(p) != nil}
-	if p.Status == Failed && p.End != nil {
+	if p.Status == Failed && p.End != nil && p.CancelMark == nil {
 		found.Ended = p.End.Ended
 	}
 	return found
