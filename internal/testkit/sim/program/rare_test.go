@@ -47,6 +47,7 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"a renewed call has the name of a clean-up":    {randomBooks(4404), program.Record},
 		"a component dies inside a lock":               {randomLives(266), program.Record},
 		"a firing waits behind its run":                {randomTwins(114), program.RunTwins},
+		"a cancel follows such a firing":               {randomTwins(3770), program.RunTwins},
 		"a patch leads to other work with a kept name": {program.WithCanaries(randomRollBacks(2846)), program.Record},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {

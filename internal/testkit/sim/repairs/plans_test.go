@@ -48,6 +48,7 @@ func TestRareSeeds(t *testing.T) {
 		474:  "a canceled branch does not clean up",
 		487:  "a repeated method compares the bytes of a codec with nonces",
 		564:  "a step is refused while its branch goes back",
+		949:  "a cancel leaves a callee whose error another branch has overtaken",
 		1139: "a cancel leaves the callee of a branch",
 		1236: "a dry pass stands at the open step of another branch",
 		1417: "a child before a failed child keeps a result that a clean-up has taken back",
