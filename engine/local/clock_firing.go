@@ -16,6 +16,7 @@ func (e *Engine) fire(w *record.Encoder, r *flow.Reminder, now time.Time) error 
 	var fired time.Time
 	if fires && (r.Misfire == engine.FireAll || !e.lastFiringWaits(r)) {
 		req, fired = r.Firing(now, e.origin), r.Due
+		e.mu.flow.JoinOpenRun(req)
 		w.Request(req, engine.ID{}, false)
 	}
 	w.Advanced(r.Actor, r.Name, due, fired)

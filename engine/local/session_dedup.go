@@ -264,9 +264,6 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		return nil
 	}
 	k.skip[i], k.found = true, &flow.FoundRun{Token: l.StartToken, Fingerprint: l.Finger, IsOver: true}
-	if o := l.Outcome; o != nil && (o.Failure == nil || !o.Failure.Is(engine.ErrCanceled)) {
-		k.found.Ended = l.Ended
-	}
 	if !flow.SameRequest(r, finger, l.Finger) {
 		return keyReused(r)
 	}

@@ -6,30 +6,35 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file has the rules for the answer to a start, and for its start reply (engine.Starter). See decision 222.
 
 // FoundRun describes the run that has the id of a start.
 type FoundRun struct {
-	Token, Fingerprint uint64    // of the start that has begun the run
-	IsOver             bool      // the run has ended, has failed or is canceled
-	Ended              time.Time // zero unless it has ended or failed, and for a canceled run
-}
-
-// wasOverFor reports whether the run was over when a start was due. The firing of a reminder waits for its turn behind a run in memory, so
-// its start comes only after that run's end.
-func (x *FoundRun) wasOverFor(start *engine.Request) bool {
-	return x.IsOver && (start.NotBefore.IsZero() || !start.NotBefore.Before(x.Ended) || !start.Created.Before(x.Ended))
+	Token, Fingerprint uint64 // of the start that has begun the run
+	IsOver             bool   // the run has ended, has failed or is canceled
 }
 
 // AsFound describes p, which may be a copy of a stored run.
 func (f *Flow) AsFound(p *Pending) FoundRun {
-	found := FoundRun{Token: p.Request.StartToken, Fingerprint: p.Fingerprint, IsOver: p.Status == Failed || p.Ending != nil || f.CancelOf(p) != nil}
-	if p.Status == Failed && p.End != nil && p.CancelMark == nil {
-		found.Ended = p.End.Ended
+	return FoundRun{Token: p.Request.StartToken, Fingerprint: p.Fingerprint, IsOver: p.Status == Failed || p.Ending != nil || f.CancelOf(p) != nil}
+}
+
+// JoinOpenRun gives a new firing the start token of the open run that has its id and its input, so that the firing counts as a repetition of
+// that run's start. A firing waits for its turn behind a run in memory, and its start would otherwise be dropped because the run has ended.
+func (f *Flow) JoinOpenRun(firing *engine.Request) {
+	if firing.Method != engine.WorkflowMethod || firing.Repeats {
+		return
 	}
-	return found
+	run := f.Requests[f.Origin.RunID(firing.Actor)]
+	if run == nil || !run.EditionInForce().Has(edition.StartReplies) {
+		return
+	}
+	if found := f.AsFound(run); !found.IsOver && found.Fingerprint == Fingerprint(firing) {
+		firing.StartToken = found.Token
+	}
 }
 
 // AnswerStart returns the answer to a start with a fingerprint, and its start reply. Found is nil if the id is free.
@@ -41,7 +46,7 @@ func AnswerStart(start *engine.Request, finger uint64, found *FoundRun) (engine.
 	switch {
 	case start.Starter == nil: // a client gets the answer
 		r.ForgetReport()
-	case found.wasOverFor(start):
+	case found.IsOver:
 		r.Drop = ledger.RunHasEnded
 	case found.Fingerprint != finger:
 		r.Drop = ledger.OtherInput

@@ -48,6 +48,7 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"a component dies inside a lock":               {randomLives(266), program.Record},
 		"a firing waits behind its run":                {randomTwins(114), program.RunTwins},
 		"a cancel follows such a firing":               {randomTwins(3770), program.RunTwins},
+		"a report is the last work of the twins":       {randomTwins(4752), program.RunTwins},
 		"a patch leads to other work with a kept name": {program.WithCanaries(randomRollBacks(2846)), program.Record},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {

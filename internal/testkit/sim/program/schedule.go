@@ -174,10 +174,15 @@ func (w *world) drained() (bool, error) {
 	if idle, err := w.isIdle(); !idle || err != nil || !w.p.Bank {
 		return idle, err
 	}
-	if quiet, err := w.sweepsAreOver(); !quiet || err != nil {
+	switch quiet, err := w.sweepsAreOver(); {
+	case err != nil:
 		return false, err
+	case quiet:
+		return w.isIdle()
+	case w.p.Calm && len(w.life.gates.Held()) == 0: // a sleep would last until the next moment, which is another one in each twin
+		return w.drained()
 	}
-	return w.isIdle()
+	return false, nil
 }
 
 // isIdle reports whether the clients have ended, and all invocations have ended or are parked.
