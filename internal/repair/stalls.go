@@ -111,14 +111,16 @@ func (r *Record) StalledCalls(why *engine.Failure) []engine.ID {
 }
 
 // GivenUpCalls returns the parked callees that end with a run which has stopped for a reason: the StalledCalls, and all others whose errors
-// the run has passed on, or behind which its code has not gone on.
+// the run has passed on, or behind whose calls its code has not gone on.
 func (r *Record) GivenUpCalls(why *engine.Failure) []engine.ID {
 	stalled := r.StalledCalls(why)
 	if !why.PassesParked() {
 		return stalled
 	}
 	isStalled := engine.SetOf(stalled)
-	isCaught := func(s stall) bool { return s.linkTo(why) != passedOn && r.Trail().HasGoneOnBehind(s.Step.Step) }
+	isCaught := func(s stall) bool {
+		return s.linkTo(why) != passedOn && (s.Kind != replay.Call || r.Trail().HasGoneOnBehind(s.Step.Step))
+	}
 	passed := calleesOf(slices.DeleteFunc(r.stalls(), func(s stall) bool { return s.holder.Renewed || isCaught(s) }))
 	return append(stalled, slices.DeleteFunc(passed, func(id engine.ID) bool { return isStalled[id] })...)
 }

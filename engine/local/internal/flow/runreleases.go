@@ -23,12 +23,12 @@ type TriedRelease struct {
 	Version string // or the result of releaseOfSession
 	Differs bool
 	Step    string // at which the replay differs
-	// HasBug is true if Differs stands for a bug in code that fits, or for a question at the frontier (errmark.AtFrontier).
-	HasBug bool
+	// FitsRecord is true if Differs stands for a bug in code that fits, or for a question at the frontier (errmark.AtFrontier).
+	FitsRecord bool
 }
 
-// bugMark is the record.ProgressOp.Attempt for TriedRelease.HasBug. Release 0.8 ignores it.
-const bugMark = 1
+// fitsMark is the record.ProgressOp.Attempt for TriedRelease.FitsRecord. Release 0.8 ignores it.
+const fitsMark = 1
 
 // fieldTriedRelease is the field of a row for each of them.
 const fieldTriedRelease = 47
@@ -49,20 +49,20 @@ func (p *Pending) FittingRelease(known Releases) string {
 
 func (p *Pending) fittingAmong(tried []TriedRelease, known Releases) TriedRelease {
 	_, begunBy := p.labelsAndRelease()
-	first, withBug := TriedRelease{Version: begunBy}, TriedRelease{}
+	first, fitting := TriedRelease{Version: begunBy}, TriedRelease{}
 	for _, t := range slices.Backward(tried) {
 		if !t.Differs {
 			return t
 		}
-		if t.HasBug {
-			withBug = cmp.Or(withBug, t)
+		if t.FitsRecord {
+			fitting = cmp.Or(fitting, t)
 		}
 		first.Differs = first.Differs || t.Version == begunBy
 	}
 	switch sender := p.Request.Release; {
 	case len(p.Keeps) > 0 && !first.Differs:
-	case withBug.HasBug:
-		return withBug
+	case fitting.FitsRecord:
+		return fitting
 	case slices.Contains(known.Hosting(p.Request.Actor.Type), sender):
 		return TriedRelease{Version: sender, Differs: slices.ContainsFunc(tried, func(t TriedRelease) bool { return t.Version == sender })}
 	}
@@ -125,15 +125,15 @@ func (t TriedRelease) op(run engine.ID) *record.ProgressOp {
 	if t.Differs {
 		x.Workflow = record.DiffersOn
 	}
-	if t.HasBug {
-		x.Attempt = bugMark
+	if t.FitsRecord {
+		x.Attempt = fitsMark
 	}
 	return x
 }
 
 // noteTried applies that op. The row is touched already.
 func (p *Pending) noteTried(x *record.ProgressOp) {
-	tried := p.triedWith(TriedRelease{Version: x.Name, Differs: x.Workflow == record.DiffersOn, Step: x.Method, HasBug: x.Attempt == bugMark})
+	tried := p.triedWith(TriedRelease{Version: x.Name, Differs: x.Workflow == record.DiffersOn, Step: x.Method, FitsRecord: x.Attempt == fitsMark})
 	p.owing().tried = tried
 }
 
@@ -183,8 +183,8 @@ func (f *Flow) fittingHosts(p *Pending) []Hosting {
 	}
 	suited := only(hosts, func(o Hosting) bool { return f.suits(o, p) })
 	if len(suited) == 0 {
-		if withBug := only(hosts, func(o Hosting) bool { return f.fitsWithBug(o, p) }); len(withBug) > 0 {
-			return withBug
+		if fitting := only(hosts, func(o Hosting) bool { return f.fitsWithBug(o, p) }); len(fitting) > 0 {
+			return fitting
 		}
 		return only(hosts, func(o Hosting) bool { return f.admits(o, p) })
 	}
@@ -214,7 +214,7 @@ func (f *Flow) admits(o Hosting, p *Pending) bool {
 func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
 
 func (f *Flow) fitsWithBug(o Hosting, p *Pending) bool {
-	return f.admits(o, p) && slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.HasBug && t.Version == p.releaseOf(o.Member) })
+	return f.admits(o, p) && slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.FitsRecord && t.Version == p.releaseOf(o.Member) })
 }
 
 func (f *Flow) mayGet(m *Member, p *Pending) bool {
@@ -262,7 +262,7 @@ func missesRecord(why *engine.Failure) bool {
 // WriteDiffers adds to the record with which a component parks p that the replay differs on its release, if that is the reason.
 func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) {
 	if step, _ := why.DiffersAt(); f.differs(p, why) {
-		tried := TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step, HasBug: !missesRecord(why) && p.Request.IsRun()}
+		tried := TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
 		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
 	}
 }
@@ -275,7 +275,7 @@ func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
 	present := TriedRelease{Version: p.releaseOf(p.Component), Differs: true}
 	switch fitting := p.fittingAmong(p.triedWith(present), f.Releases); {
 	case fitting.Stated() == "":
-	case fitting.HasBug:
+	case fitting.FitsRecord:
 		return errmark.FitsWithBug.Put(why.Fitting(fitting.Version))
 	case !fitting.Differs && !f.Releases.bars(fitting.Version):
 		return why.Fitting(fitting.Version)
