@@ -3,6 +3,7 @@ package lives
 import (
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 )
 
@@ -145,7 +146,8 @@ type Life struct {
 
 	// Doubtful says that the code leaves Pawl a doubt, so that a wrong world passes if Pawl reports it.
 	Doubtful bool
-	// Guessed says that edition 1 runs a new step without a proof, to learn its result or whether an error is due to it. The run may then fit no release.
+	// Guessed says that a new step runs without a proof, to learn its result or whether an error is due to it. The run may then fit no release.
+	// Edition 1 does that anywhere, and edition 2 only right before the open wait.
 	Guessed bool
 	// Unaided says that no operator resumes the run, since it must go on by itself when a release fits.
 	Unaided bool
@@ -168,7 +170,7 @@ func (l *Life) CodeOf(release int) Code { return l.Code[min(release, len(l.Code)
 
 // GoesOnWhereItFits reports whether the run must go on under each release with the code under which it has last gone on.
 func (l *Life) GoesOnWhereItFits() bool {
-	return l.Unaided && (l.Strict || l.Kinds[0] == edits && !l.Guessed)
+	return l.Unaided && !l.Guessed && (l.Strict || l.Kinds[0] == edits)
 }
 
 // EndsWith reports whether the run may end with a status.
@@ -187,12 +189,13 @@ func NameOf(id string) string {
 	return id
 }
 
-// Programs returns the code of one release by the ids of the runs, with that of their children.
+// Programs returns the code of one release by the ids of the runs, with that of their children. A release that no longer starts a child
+// keeps that child's code, since it may get such a child from the release beside it.
 func Programs(lives []*Life, release int) map[string]Code {
 	programs := map[string]Code{}
 	for _, l := range lives {
 		programs[l.Name] = l.CodeOf(release)
-		for s := range walk(l.CodeOf(release), func(Step) bool { return true }) {
+		for s := range walk(append(slices.Concat(l.Code...), l.CodeOf(release)...), func(Step) bool { return true }) {
 			if s.Verb == Child || s.Verb == Queue {
 				programs[s.Order.What] = s.Blocks
 			}
