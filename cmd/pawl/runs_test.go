@@ -19,6 +19,8 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 const subscription pawl.Workflow[string, string] = "subscription"
@@ -246,4 +248,13 @@ func TestAdviceLeadsToReports(t *testing.T) {
 	s.says("resume a report by its id", "invocations resume --status parked --yes")
 	cause, _ := command(t, "--engine", s.url, "problems", "-o", "id")
 	s.says("parked .*unused_effect", "invocations ls --cause "+strings.Fields(cause)[0])
+}
+
+func TestTheRowOfARunThatDiffersHasTheCauseAndNoRemedy(t *testing.T) {
+	for _, reason := range []replay.Reason{replay.InputDiffers, replay.NotReached, replay.Renamed, replay.Overtaken} {
+		message := (&replay.Conflict{Step: &replay.Step{}, Reason: reason}).Error()
+		if short := wording.WithoutRemedies(message); !strings.Contains(short, "the action") || strings.Contains(short, "--accept") {
+			t.Errorf("%q is shortened to %q", message, short)
+		}
+	}
 }

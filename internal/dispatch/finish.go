@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // ending is how the code of an attempt has ended.
@@ -289,7 +289,7 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	about := []any{"actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message}
 	switch _, differs := f.DiffersAt(); {
 	case differs && r.IsRun() && c.cfg.Version != "":
-		about[len(about)-1], _, _ = strings.Cut(f.Message, ". Deploy code that fits,") // only a parked run needs the remedies
+		about[len(about)-1] = wording.WithoutRemedies(f.Message) // only a parked run needs the remedies
 		c.log.Warn("this release cannot continue a run, which goes to another release or is parked", about...)
 	case r.IsRun():
 		c.log.Error("a run is parked", about...)
