@@ -122,3 +122,12 @@ func TestPagesNameTests(t *testing.T) {
 		t.Errorf("found %d tests in the pages: has their form changed?", named)
 	}
 }
+
+// Where Pawl is not installed, a plain npx downloads and runs whichever package has the name pawl in the registry.
+func TestNoPageLetsNpxFetchPawl(t *testing.T) {
+	for _, page := range filesEndingIn(t, ".md") {
+		if strings.Contains(read(t, page), "npx pawl") {
+			t.Errorf("%s has the command npx pawl: write npx --no-install pawl", page)
+		}
+	}
+}

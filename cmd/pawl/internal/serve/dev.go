@@ -36,7 +36,7 @@ func (c *commands) devCommand() *cobra.Command {
 
 Running methods may finish first, and actors go on from their state. After each start, pawl dev
 reports the recorded fields and the pending methods that the code no longer has.`,
-		Example: "  npx pawl dev -- node shop.mjs\n  pawl dev -- python shop.py",
+		Example: "  npx --no-install pawl dev -- node shop.mjs\n  pawl dev -- python shop.py",
 		RunE: func(cmd *cobra.Command, command []string) error {
 			if c.Engine != "" {
 				return cli.Usagef("pawl dev runs an engine of its own: name its directory with --data")
