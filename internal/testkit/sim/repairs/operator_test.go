@@ -169,7 +169,7 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 		if l.must(err); err != nil {
 			return
 		}
-		if l.endsEarly && from == "" && plan.KeptRefusal != "" { // the operator has canceled that child, and does not want it anew
+		if l.endsEarly && from == "" && keepsARefusal(*plan) { // the operator has canceled that child, and does not want it anew
 			if in := l.info(id); in.Status == engine.StatusParked {
 				l.cancelRun(&in)
 				return
@@ -185,6 +185,11 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 		}
 	}
 	l.expect(false, "no choice ends the questions: %+v", choices)
+}
+
+// keepsARefusal reports whether a plan, or that of a child, says that a step keeps its error.
+func keepsARefusal(plan engine.RedoPlan) bool {
+	return plan.KeptRefusal != "" || slices.ContainsFunc(plan.Children, keepsARefusal)
 }
 
 // retriedCards returns the declined cards that a plan tries again. Edition 2 does not ask about them, so the operator has to notice them.

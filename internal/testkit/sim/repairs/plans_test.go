@@ -68,22 +68,41 @@ func TestRareSeeds(t *testing.T) {
 func TestRareOffers(t *testing.T) {
 	t.Parallel()
 	for seed, fault := range map[uint64]string{
-		8:   "a cancel leaves a callee whose error other steps have followed",
-		41:  "a round takes the kept key of a later round",
-		43:  "a plan says that a canceled child goes on",
-		48:  "a run with a question offers to resume its callee",
-		87:  "the offered redo does not find a kept step",
-		100: "a redo charges a declined card beside its kept fall-back",
-		202: "a round borrows a record behind a repeated clean-up",
-		216: "an outage after going back counts as a replay that differs",
-		320: "the trail hides the round of a closure",
-		350: "a plan with questions leaves out a past clean-up",
-		400: "a dry pass does not look for the owner of a waived record",
-		470: "an accepted step runs again without its server",
-		612: "a closure takes a kept record behind a repeated clean-up",
-		615: "a closure takes the renewed record of a later round",
+		8:    "a cancel leaves a callee whose error other steps have followed",
+		41:   "a round takes the kept key of a later round",
+		43:   "a plan says that a canceled child goes on",
+		48:   "a run with a question offers to resume its callee",
+		87:   "the offered redo does not find a kept step",
+		100:  "a redo charges a declined card beside its kept fall-back",
+		202:  "a round borrows a record behind a repeated clean-up",
+		216:  "an outage after going back counts as a replay that differs",
+		320:  "the trail hides the round of a closure",
+		350:  "a plan with questions leaves out a past clean-up",
+		400:  "a dry pass does not look for the owner of a waived record",
+		470:  "an accepted step runs again without its server",
+		612:  "a closure takes a kept record behind a repeated clean-up",
+		615:  "a closure takes the renewed record of a later round",
+		1668: "the plan of a child says that a canceled grandchild keeps its error",
+		2059: "the error of a canceled run offers a redo",
 	} {
 		t.Run(fault, func(t *testing.T) { settingOf(seed).liveEachWay(t, (*life).repairOrCancel) })
+	}
+}
+
+// The first round of a loop gets past a second bug only after the run has repeated the clean-up of that round in its place.
+func TestANewStepBeforeARepeatedCleanUp(t *testing.T) {
+	t.Parallel()
+	for edition := 2; edition <= 3; edition++ {
+		for _, style := range []style{sharesNames, lacksInput} {
+			round := func(id int, inner ...step) block {
+				return block{{ID: id, Verb: server, Declares: 12, Style: style, Blocks: []block{inner}}}
+			}
+			program := block{{ID: 1, Verb: loop, Blocks: []block{
+				round(2, step{ID: 3, Verb: veto}, step{ID: 4, Verb: migrate, Style: sharesNames}, step{ID: 5, Verb: mistake}),
+				round(6, step{ID: 7, Verb: migrate, Style: sharesNames, Trouble: declined}, step{ID: 8, Verb: sleep}),
+			}}}
+			t.Run(fmt.Sprint(edition, style), func(t *testing.T) { live(t, edition, 2157, program, (*life).repairAll) })
+		}
 	}
 }
 
