@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/internal/times"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -507,7 +508,8 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 // beforeCleanUp explains why a canceled run is parked.
 func beforeCleanUp(fail *engine.Failure) *engine.Failure {
 	explained := *fail
-	explained.Message += ". The run is canceled, and waits for code that can reach its clean-up. To end it without a clean-up, and send its undos, skip it"
+	explained.Message = replay.WithoutRedo(fail.Message) +
+		". The run is canceled, and waits for code that can reach its clean-up. To end it without a clean-up, and send its undos, skip it"
 	return &explained
 }
 

@@ -127,7 +127,7 @@ func (c *Conflict) Error() string {
 	switch c.Reason {
 	case InputDiffers:
 		remedy = "or resume the run with --accept recorded to use the recorded result, or with --accept new to run the step again " +
-			"without undoing it. If the recorded input was wrong, redo the run from this step"
+			"without undoing it" + redoOfStep
 		if c.InDoubt {
 			remedy = "or ask the provider, and settle the action. It may have happened with the recorded input, and one idempotency key has one input"
 		}
@@ -140,7 +140,7 @@ func (c *Conflict) Error() string {
 	case UndoDiffers:
 		remedy = "or resume the run with --accept recorded to keep the result, and to take the undo of the present code"
 	case SubjectDiffers:
-		remedy = "or redo the run from this question to ask again, or resume the run with --accept recorded to let the answer count for the new subject"
+		remedy = redoOfQuestion + "or resume the run with --accept recorded to let the answer count for the new subject"
 	case MayBeReplaced:
 		remedy = "or resume the run with --accept new to run the new step as well. If a patch leads to the new step, --accept recorded takes the way without that patch"
 	case LosesMember:
@@ -157,6 +157,18 @@ func (c *Conflict) Error() string {
 	}
 	cause, advice := c.nondeterminism()
 	return fmt.Sprintf("the replay differs from the run's record: %s%s. Deploy code that fits, %s%s", c.Difference(), cause, remedy, advice)
+}
+
+// The remedies that are a redo. The SDK for Java has the third, for a result that it cannot decode.
+const (
+	redoOfStep     = ". If the recorded input was wrong, redo the run from this step"
+	redoOfQuestion = "or redo the run from this question to ask again, "
+	redoOfAction   = ", or redo the run from this action"
+)
+
+// WithoutRedo takes those remedies out of the message of a canceled run, which cannot be redone.
+func WithoutRedo(message string) string {
+	return strings.NewReplacer(redoOfStep, "", redoOfQuestion, "", redoOfAction, "").Replace(message)
 }
 
 // renamedRemedy names the safe remedies first, since the third repeats an effect.
