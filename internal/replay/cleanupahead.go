@@ -88,6 +88,8 @@ func (r *Run) cleanUpBehindStep(kind Kind, text string, in Input) *Step {
 }
 
 // nextCleanUp returns the first clean-up that the code has not come to, or nil, and the place of the next recorded end.
+// A repeated clean-up has its beginning in its old place and its end behind the later steps, so the cursor may have passed that beginning.
+// If the end of such a clean-up comes next, the code stands in that old place.
 func (r *Run) nextCleanUp() (cleanUp *Step, nextEnd int) {
 	nextEnd = len(r.trail)
 	for _, e := range r.trail[r.cursor:] {
@@ -96,6 +98,11 @@ func (r *Run) nextCleanUp() (cleanUp *Step, nextEnd int) {
 			return cleanUp, nextEnd
 		case e.done || e.step.marks&(spent|waived) != 0:
 		case e.end != nil:
+			if s := e.step; cleanUp == nil && s.repeats > 0 && !s.begin.done && s.takesBack() {
+				if cleanUp = s; e.place < nextEnd && s.formerEnd != nil {
+					return s, s.formerEnd.place
+				}
+			}
 			nextEnd = min(nextEnd, e.place)
 		case cleanUp == nil && e.step.takesBack():
 			cleanUp = e.step
