@@ -118,6 +118,7 @@ func (c *cluster) begin(f Failure) {
 		case f.Trouble == Sever:
 			c.sever()
 		case f.Trouble == Outage:
+			c.awaitHandOvers()
 			c.cutAll(true)
 			time.Sleep(30 * time.Second)
 			c.cutAll(false)
@@ -140,6 +141,23 @@ func (c *cluster) begin(f Failure) {
 			c.w.fail("%s: %w", f.Trouble, err)
 		}
 	})
+}
+
+// awaitHandOvers keeps an outage from meeting a shard that changes its keeper, since that shard would have no keeper until the outage ends.
+// The first hand-over is due after three seconds. An outage in the first second does not wait, since the keeper must then keep its shards.
+func (c *cluster) awaitHandOvers() {
+	for time.Since(c.began) > time.Second && c.w.p.Shards > 1 && c.life.Err() == nil && !c.hasSpread() {
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// hasSpread reports whether each shard has a keeper of its own.
+func (c *cluster) hasSpread() bool {
+	keepers := map[*process]bool{}
+	for shard := range c.w.p.Shards {
+		keepers[c.keeperOf(shard)] = true
+	}
+	return !keepers[nil] && len(keepers) == c.w.p.Shards
 }
 
 func (c *cluster) cutAll(cut bool) {

@@ -357,6 +357,7 @@ func kindOfFailure(err error) string {
 func report(t *testing.T, test string, p *program.Program, r *program.Result, run runner) {
 	t.Helper()
 	kind := kindOfFailure(r.Err)
+	fmt.Fprintf(os.Stderr, "%s: seed %d fails, and is now made smaller, which can outlast the timeout; -shrinks 0 leaves that out: %v\n", test, p.Seed, r.Err)
 	p.MostSteps = 2*r.Steps + 100
 	small := program.Shrink(p, *shrinks, func(p *program.Program) bool {
 		err := run(t, p).Err

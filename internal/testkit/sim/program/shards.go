@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -143,14 +144,18 @@ func (c *cluster) drawShard() int {
 
 // anyKeeper returns the living keeper of a random shard, or else the last process that has opened an engine.
 func (c *cluster) anyKeeper(last *process) *process {
-	shard := c.drawShard()
+	return cmp.Or(c.keeperOf(c.drawShard()), last)
+}
+
+// keeperOf returns the living keeper of a shard, or nil.
+func (c *cluster) keeperOf(shard int) *process {
 	for key := range c.processes.Range {
 		p := key.(*process)
 		if eng := p.engine.Load(); eng != nil && !p.dead.Load() && eng.Keeps(shard) {
 			return p
 		}
 	}
-	return last
+	return nil
 }
 
 // sever stalls a third of the connections between the candidates, some of them for longer than a line waits.
