@@ -102,7 +102,7 @@ func (a *asking) probeLimit(workflow string, tenants []string) {
 // probeSchedule sets a schedule again, for one firing.
 func (a *asking) probeSchedule(s engine.Reminder) {
 	name, full := a.w.turns.newWave(1)
-	s.Every = mostTime
+	s.Every, s.Within = mostTime, 0 // the simulation may hold the run at a point for longer than any deadline
 	a.setSchedule(s, claimInput{Name: name, Role: roleProbe})
 	a.awaitWave(full, "the schedule "+s.Name)
 	a.remind(engine.ReminderChange{Reminder: s, Remove: true})
