@@ -30,6 +30,7 @@ type Guard struct {
 	poisoned atomic.Bool
 	inject   func(errorfs.Op) error
 	pace     pace.Pacer
+	logger   pebble.Logger // of the options of Open; its Fatalf fails the engine
 
 	flushed   atomic.Pointer[error]  // how the last flush ended
 	unflushed atomic.Pointer[error]  // why one has failed
@@ -136,7 +137,7 @@ func (g *Guard) String() string { return "guard" }
 
 // FS returns the file system for the store.
 func (g *Guard) FS() vfs.FS {
-	return manifestFS{errorfs.Wrap(vfs.OnDiskFull(g.inner, g.giveUpBallast), g), g}
+	return manifestFS{blobFS{errorfs.Wrap(vfs.OnDiskFull(g.inner, g.giveUpBallast), g), g}, g}
 }
 
 func (g *Guard) ballast() string { return g.inner.PathJoin(g.Dir, ballastName) }

@@ -12,6 +12,7 @@ import (
 // Pebble's Open writes a new manifest, and repeats a failed write of it for ever. So during Open the guard hides
 // such an error from Pebble, lets no further write reach the disk, and returns the error at the end.
 func (g *Guard) Open(o *pebble.Options) (*pebble.DB, error) {
+	g.logger = o.Logger
 	g.opening.Store(true)
 	db, err := pebble.Open(g.Dir, o)
 	g.opening.Store(false)

@@ -1,0 +1,74 @@
+package storefs
+
+import (
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// Pebble 2.1.7 panics in a goroutine of its own if the last write, the sync or the closing of a blob file fails: blob.FileWriter.Close then
+// aborts a file that is already closed. So the guard hides those errors from Pebble, and fails the engine instead. No manifest can name the
+// incomplete file afterwards, and the next opening takes its values from the journal.
+
+// blobBuffer is the size of Pebble's buffer for a blob file. A larger write is not the last one, so Pebble may see its error, and tries again.
+const blobBuffer = 4096
+
+// blobFS returns a blobFile for each new blob file.
+type blobFS struct {
+	vfs.FS
+	g *Guard
+}
+
+// Create implements vfs.FS.
+func (b blobFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	f, err := b.FS.Create(name, category)
+	if err != nil || !strings.HasSuffix(name, ".blob") {
+		return f, err
+	}
+	return &blobFile{File: f, g: b.g}, nil
+}
+
+// blobFile is a blob file that Pebble writes.
+type blobFile struct {
+	vfs.File
+	g           *Guard
+	isAbandoned bool // Pebble has seen an error, and only closes the file
+}
+
+// hide fails the engine if there is an error, and returns nil. It returns the errors of an abandoned file.
+func (f *blobFile) hide(err error) error {
+	if err == nil || f.isAbandoned {
+		return err
+	}
+	if !f.g.poisoned.Swap(true) {
+		f.g.logger.Fatalf("write a blob file: %v", err)
+	}
+	return nil
+}
+
+// Write implements vfs.File.
+func (f *blobFile) Write(p []byte) (int, error) {
+	n, err := f.File.Write(p)
+	if err != nil && len(p) > blobBuffer {
+		f.isAbandoned = true
+	}
+	if err := f.hide(err); err != nil {
+		return n, err
+	}
+	return len(p), nil
+}
+
+// Sync implements vfs.File.
+func (f *blobFile) Sync() error { return f.hide(f.File.Sync()) }
+
+// SyncData implements vfs.File.
+func (f *blobFile) SyncData() error { return f.hide(f.File.SyncData()) }
+
+// SyncTo implements vfs.File.
+func (f *blobFile) SyncTo(length int64) (fullSync bool, _ error) {
+	fullSync, err := f.File.SyncTo(length)
+	return fullSync, f.hide(err)
+}
+
+// Close implements vfs.File.
+func (f *blobFile) Close() error { return f.hide(f.File.Close()) }
