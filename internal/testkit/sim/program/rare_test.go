@@ -50,6 +50,7 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"a cancel follows such a firing":               {randomTwins(3770), program.RunTwins},
 		"a report is the last work of the twins":       {randomTwins(4752), program.RunTwins},
 		"a patch leads to other work with a kept name": {program.WithCanaries(randomRollBacks(2846)), program.Record},
+		"a redo serves an event after its not_found":   {randomNextRuns(442), program.Record},
 		"the probe of a schedule outlasts a deadline":  {randomTurns(863), program.Record},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {

@@ -61,6 +61,8 @@ func (c *checker) checkDesks() error {
 		case engine.ErrNotFound:
 			if want = []string{"reported"}; t.Kind == engine.OfferRequest {
 				want = nil
+			} else if len(fate) == 1 && fate[0] != want[0] && c.exempt(redoneReport, t.Key, t.knowsOfReport && c.deskRedos > 0) {
+				want = fate
 			}
 		default:
 			c.res.Replies++

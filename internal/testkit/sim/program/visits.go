@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -18,7 +19,8 @@ var desks = []engine.Actor{{Type: deskType, ID: "a"}, {Type: deskType, ID: "b"}}
 // ticket is an event that a client has sent to a desk. Its key is its value.
 type ticket struct {
 	dispatch.Offer
-	outcome string // of its first request: the reply, or the code of the error
+	outcome       string // of its first request: the reply, or the code of the error
+	knowsOfReport bool   // its error has said that operators have a report of the event
 }
 
 // visit sends some events, cancels some runs, and then asks for the reply to each event. It returns false when the world has ended.
@@ -106,6 +108,7 @@ func (a *asking) request(t *ticket) bool {
 			o, err := c.Request(ctx, t.Offer)
 			if err == nil {
 				got = outcomeText(o)
+				t.knowsOfReport = o.Failure != nil && strings.Contains(o.Failure.Message, "operators have a report")
 			}
 			return err
 		}) {
