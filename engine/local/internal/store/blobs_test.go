@@ -12,10 +12,12 @@ import (
 )
 
 // Each write and each sync of a blob file fails in turn, once. The process goes on, and no value is saved that cannot be read.
+// The last write is the only write whose error stops the store.
 func TestAnErrorInABlobFileEndsNoProcess(t *testing.T) {
-	var retried, stopped int
+	var retried, stoppedByWrites int
 	for failing, isReached := int32(1), true; isReached; failing++ {
 		var operations atomic.Int32
+		var wasWrite atomic.Bool
 		files := vfs.NewMem()
 		open := func(inject func(errorfs.Op) error) *Store {
 			s, err := openGuarded(files, inject)
@@ -28,21 +30,22 @@ func TestAnErrorInABlobFileEndsNoProcess(t *testing.T) {
 		s.Store = open(func(op errorfs.Op) error {
 			writes := op.Kind != errorfs.OpCreate && op.Kind != errorfs.OpFilePreallocate && op.Kind.ReadOrWrite() == errorfs.OpIsWrite
 			if writes && strings.HasSuffix(op.Path, ".blob") && operations.Add(1) == failing {
+				wasWrite.Store(op.Kind == errorfs.OpFileWrite)
 				return errorfs.ErrInjected
 			}
 			return nil
 		})
 		key, value := []byte(keyIn(0, 1)), s.message(100<<10)
-		s.save(nil, map[string][]byte{string(key): value})
+		s.save(nil, map[string][]byte{string(key): value, keyIn(0, 2): s.message(100 << 10)}) // the second value fills Pebble's buffer
 		err := s.Flush()
 		isReached = operations.Load() >= failing
 		isStopped := s.Healthy() != nil
 		switch {
 		case isStopped && err == nil:
 			t.Errorf("operation %d: the store has failed, and its flush has not", failing)
-		case isStopped:
-			stopped++
-		case isReached:
+		case isStopped && wasWrite.Load():
+			stoppedByWrites++
+		case isReached && !isStopped:
 			retried++
 			s.must(s.Flush())
 		}
@@ -59,7 +62,7 @@ func TestAnErrorInABlobFileEndsNoProcess(t *testing.T) {
 		}
 		s.must(errors.Join(it.Close(), reopened.Close()))
 	}
-	if retried == 0 || stopped == 0 {
-		t.Errorf("%d errors were retried and %d have stopped the store, want some of each", retried, stopped)
+	if retried == 0 || stoppedByWrites != 1 {
+		t.Errorf("%d errors were retried and %d failed writes have stopped the store, want some and 1", retried, stoppedByWrites)
 	}
 }
