@@ -1,6 +1,7 @@
 package storefs
 
 import (
+	"bytes"
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -8,10 +9,17 @@ import (
 
 // Pebble 2.1.7 panics in a goroutine of its own if the last write, the sync or the closing of a blob file fails: blob.FileWriter.Close then
 // aborts a file that is already closed. So the guard hides those errors from Pebble, and fails the engine instead. No manifest can name the
-// incomplete file afterwards, and the next opening takes its values from the journal.
+// incomplete file afterwards, and the next opening takes its values from the journal. Pebble sees all earlier errors, and writes another file.
 
-// blobBuffer is the size of Pebble's buffer for a blob file. A larger write is not the last one, so Pebble may see its error, and tries again.
-const blobBuffer = 4096
+const (
+	blobBuffer = 4096                               // the size of Pebble's buffer for a blob file
+	blobMagic  = "\xf0\x9f\xaa\xb3\xf0\x9f\xa6\x80" // the end of each blob file
+)
+
+// endsBlobFile reports whether a write can be the last of its file. That write empties the buffer, and each earlier write at least fills it.
+func endsBlobFile(p []byte) bool {
+	return len(p) < blobBuffer || len(p) == blobBuffer && bytes.HasSuffix(p, []byte(blobMagic))
+}
 
 // blobFS returns a blobFile for each new blob file.
 type blobFS struct {
@@ -31,13 +39,13 @@ func (b blobFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, e
 // blobFile is a blob file that Pebble writes.
 type blobFile struct {
 	vfs.File
-	g           *Guard
-	isAbandoned bool // Pebble has seen an error, and only closes the file
+	g        *Guard
+	isEnding bool // the last write has begun
 }
 
-// hide fails the engine if there is an error, and returns nil. It returns the errors of an abandoned file.
+// hide returns err until the last write begins. From then on an error fails the engine, and hide returns nil.
 func (f *blobFile) hide(err error) error {
-	if err == nil || f.isAbandoned {
+	if err == nil || !f.isEnding {
 		return err
 	}
 	if !f.g.poisoned.Swap(true) {
@@ -48,11 +56,8 @@ func (f *blobFile) hide(err error) error {
 
 // Write implements vfs.File.
 func (f *blobFile) Write(p []byte) (int, error) {
-	n, err := f.File.Write(p)
-	if err != nil && len(p) > blobBuffer {
-		f.isAbandoned = true
-	}
-	if err := f.hide(err); err != nil {
+	f.isEnding = f.isEnding || endsBlobFile(p)
+	if n, err := f.File.Write(p); f.hide(err) != nil {
 		return n, err
 	}
 	return len(p), nil
