@@ -228,6 +228,11 @@ func (r *run) request(a Act) dispatch.Call {
 	if a.Verb == Once && (a.Beside || r.try.Run() == nil) {
 		c.Once = fmt.Sprint(a.Script)
 	}
+	// A method that fails with an error of its own is parked at an undeclared call when its caller repeats it (docs/guides/going-back.md).
+	// An ordered program without a bank must never stop, and has no operator, so it declares such calls. The books judge undeclared calls.
+	if p := r.w.p; a.Verb == Once && p.Ordered && !p.Bank && p.stepFails(r.stamp.Script) {
+		c.Declared = dispatch.KeepStep
+	}
 	if a.After > 0 {
 		c.NotBefore = time.Now().Add(a.After)
 	}
