@@ -23,6 +23,7 @@ const (
 	redoneInOtherCode Exemption = "redone in other code"
 	redoneInEdition1  Exemption = "redone in edition 1"
 	redoneLockInDoubt Exemption = "redone lock in doubt"
+	redonePastKept    Exemption = "redone past a kept step"
 	redoneReport      Exemption = "redone report"
 	refusedRepetition Exemption = "refused repetition"
 	guessedInEdition1 Exemption = "guessed in edition 1"
@@ -33,7 +34,7 @@ const (
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
 	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt,
-	redoneReport, refusedRepetition, guessedInEdition1, lostEarlyBegin, untracedRestore,
+	redonePastKept, redoneReport, refusedRepetition, guessedInEdition1, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

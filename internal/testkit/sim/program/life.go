@@ -35,6 +35,7 @@ type component struct {
 	name       string
 	slot       int
 	build      int // of its code, from 0
+	version    string
 	joinedAt   time.Time
 	session    uint64      // its first
 	process    *process    // nil without Keepers
@@ -60,23 +61,22 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	w.mu.Unlock()
 	c := &component{life: l, slot: slot, process: p, joinedAt: time.Now(), name: fmt.Sprintf("c%d-%d", slot+1, number)}
 	var types []*dispatch.Type
-	var version string
 	if p != nil {
 		types = append(types, c.hostProbe())
 	}
 	if slot < len(w.p.Components) {
 		c.build = w.buildOf(slot)
-		version = w.versionOf(c.build)
+		c.version = w.versionOf(c.build)
 		for _, t := range w.p.Components[slot] {
 			types = append(types, c.host(w.p.Types[t]))
 		}
 	} else {
 		c.name = fmt.Sprintf("client%d-%d", slot-len(w.p.Components)+1, number)
 		if w.p.ClientsHaveVersion {
-			version = w.versionOf(0)
+			c.version = w.versionOf(0)
 		}
 	}
-	cfg := dispatch.Config{Name: c.name, Version: version, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger}
+	cfg := dispatch.Config{Name: c.name, Version: c.version, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger}
 	if w.p.Rests {
 		cfg.Sleepers = -1
 	}

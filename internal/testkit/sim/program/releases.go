@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -119,11 +120,18 @@ func (w *world) checkStops() error {
 			v.unfit[b] = v.unfit[b] || has
 			mayFitAnother = mayFitAnother || v.builds[b] && !v.unfit[b]
 		}
-		if w.res.Stops++; !mayFitAnother && !w.exempt(redoneInOtherCode, v.id, v.redone && v.hasSeveralBuilds()) {
+		if w.res.Stops++; !mayFitAnother && !w.exempt(redoneInOtherCode, v.id, v.redone && v.hasSeveralBuilds()) && !w.passesKeptStep(v, in.Why) {
 			return fmt.Errorf("a release: %v has stayed parked under each of its builds: %s", in.Request.Actor, in.Why)
 		}
 	}
 	return err
+}
+
+// passesKeptStep reports whether a run is parked since it does not come to a step that a redo has kept, while a release or a patch
+// may have replaced that step. mu is held.
+func (w *world) passesKeptStep(v *invocation, why string) bool {
+	mayBeReplaced := len(v.versions) > 1 || w.p.Versions == NoVersions || v.patched
+	return w.exempt(redonePastKept, v.id, v.redone && mayBeReplaced && strings.Contains(why, "a trial replay does not come to the kept step"))
 }
 
 // promisesToGoOn is false where edition 1 needs an operator: without versions, and if it runs an added step that may be the cause of
@@ -168,6 +176,9 @@ func (w *world) noteBuild(r *run) {
 		}
 	}
 	v.build, v.builds[build] = build, true
+	if !slices.Contains(v.versions, r.inst.c.version) {
+		v.versions = append(v.versions, r.inst.c.version)
+	}
 }
 
 // holdsPatches reports whether a redo may have kept a step that the present build lacks. No patch then turns true.

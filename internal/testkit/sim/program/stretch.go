@@ -18,8 +18,10 @@ const rejected = "a validation rejects "
 // edited is what the world knows of a run with stretches. world.mu guards it.
 type edited struct {
 	builds   [builds]bool         // of its attempts
+	versions []string             // of its attempts, each once
 	unfit    [builds]bool         // that were up while the run stayed parked for a difference
 	redone   bool                 // by an operator
+	patched  bool                 // it has taken the new way of a patch after a redo
 	wentBack bool                 // a redo or a renewal may have dropped steps of it
 	passed   map[string]time.Time // when an attempt has first left each stretch, by place
 	waived   map[string]bool      // the fees that an attempt has left out before it began an action
@@ -54,6 +56,7 @@ func (r *run) stretch(index int, a Act) *dispatch.Result {
 func (r *run) chargeLine(l Line) *dispatch.Result {
 	debt := r.invocation.name + ":" + r.counted(l.Debt)
 	if l.Patch != "" && r.try.Run().Patched(l.Patch, "") {
+		r.w.notePatch(r)
 		if l.Name = l.Patch; l.Fee {
 			r.waives = append(r.waives, debt)
 			return nil
@@ -71,6 +74,15 @@ func (r *run) chargeLine(l Line) *dispatch.Result {
 		return new(failed("the receipt of " + l.Name + " is empty"))
 	}
 	return res
+}
+
+// notePatch is called when an attempt takes the new way of a patch.
+func (w *world) notePatch(r *run) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if v := r.invocation; r.counts() && v.redone {
+		v.patched = true
+	}
 }
 
 // checkStretches is called for a try of a charge. Edition 1 takes a newer release without a patch for one that adds the fee.
