@@ -280,7 +280,9 @@ func (c *checker) checkBooks() {
 			c.wrong("rule 2: %d charges stand for the debt %s, and none is reported", n, debt)
 		}
 		for i, x := range list {
-			if slices.ContainsFunc(list[:i], func(y *charge) bool { return y.name == x.name }) {
+			// The repetition of a call is another invocation, whose actions have the same names.
+			isSame := func(y *charge) bool { return y.name == x.name && (y.by[0] == x.by[0] || !c.isChosenCall(x.by[0])) }
+			if slices.ContainsFunc(list[:i], isSame) {
 				c.wrong("rule 1: two charges stand for the action %s", x.name)
 			}
 			c.checkAsked(x, list[:i])

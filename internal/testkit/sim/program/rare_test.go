@@ -54,6 +54,7 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"the probe of a schedule outlasts a deadline":  {randomTurns(863), program.Record},
 		"a failed method with a call is repeated":      {program.Random(7638), program.Record},
 		"a redo passes a second card before a patch":   {randomReads(961), program.Record},
+		"an operator repeats a cleanup that is a call": {randomBooks(7578), program.Record},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
