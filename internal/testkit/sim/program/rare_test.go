@@ -44,17 +44,18 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		program *program.Program
 		run     runner
 	}{
-		"a renewed call has the name of a clean-up":    {randomBooks(4404), program.Record},
-		"a component dies inside a lock":               {randomLives(266), program.Record},
-		"a firing waits behind its run":                {randomTwins(114), program.RunTwins},
-		"a cancel follows such a firing":               {randomTwins(3770), program.RunTwins},
-		"a report is the last work of the twins":       {randomTwins(4752), program.RunTwins},
-		"a patch leads to other work with a kept name": {program.WithCanaries(randomRollBacks(2846)), program.Record},
-		"a redo serves an event after its not_found":   {randomNextRuns(442), program.Record},
-		"the probe of a schedule outlasts a deadline":  {randomTurns(863), program.Record},
-		"a failed method with a call is repeated":      {program.Random(7638), program.Record},
-		"a redo passes a second card before a patch":   {randomReads(961), program.Record},
-		"an operator repeats a cleanup that is a call": {randomBooks(7578), program.Record},
+		"a renewed call has the name of a clean-up":     {randomBooks(4404), program.Record},
+		"a component dies inside a lock":                {randomLives(266), program.Record},
+		"a firing waits behind its run":                 {randomTwins(114), program.RunTwins},
+		"a cancel follows such a firing":                {randomTwins(3770), program.RunTwins},
+		"a report is the last work of the twins":        {randomTwins(4752), program.RunTwins},
+		"a patch leads to other work with a kept name":  {program.WithCanaries(randomRollBacks(2846)), program.Record},
+		"a redo serves an event after its not_found":    {randomNextRuns(442), program.Record},
+		"the probe of a schedule outlasts a deadline":   {randomTurns(863), program.Record},
+		"a failed method with a call is repeated":       {program.Random(7638), program.Record},
+		"a redo passes a second card before a patch":    {randomReads(961), program.Record},
+		"an operator repeats a cleanup that is a call":  {randomBooks(7578), program.Record},
+		"a request waits for an event that is reported": {program.RandomDeskLives(2), program.Record},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
