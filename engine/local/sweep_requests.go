@@ -103,7 +103,7 @@ func (s sweeper) admitRequest(o *ledger.Offer, q *ledger.Request, knownKey bool,
 		}
 	}
 	if q = ledger.NewRequest(id, &o.Offer, first); reported {
-		return true, s.closeRequest(q, notReceived(o, "operators have a report of it"), &ledger.Changes{})
+		return true, s.closeRequest(q, notReceived(o, isReported), &ledger.Changes{})
 	}
 	last.OpenRequest(q)
 	return knownKey, s.repeatOutcome(q)
@@ -168,6 +168,9 @@ func requestFails(o *ledger.Offer, code engine.Code, message string) *engine.Out
 	f.Actor = o.Actor.String()
 	return &engine.Outcome{Failure: f}
 }
+
+// isReported tells the sender of a request that its event is not dropped.
+const isReported = "operators have a report of it"
 
 func notReceived(o *ledger.Offer, why string) *engine.Outcome {
 	if o.Kind == engine.OfferStart {

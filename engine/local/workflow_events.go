@@ -151,7 +151,11 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 		if err := s.wakeSender(request); err != nil {
 			return false, err
 		}
-		x.CloseRequest(request, notReceived(o, why), s.e.set.Now().Add(s.e.set.offers))
+		told := why
+		if o.Kind != engine.OfferRequest { // the request has the key of a plain event, which a redo can still give to the run
+			told += ", and " + isReported
+		}
+		x.CloseRequest(request, notReceived(o, told), s.e.set.Now().Add(s.e.set.offers))
 	}
 	w := record.NewEncoder()
 	defer w.Free()
