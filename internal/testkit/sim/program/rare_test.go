@@ -56,6 +56,7 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"a redo passes a second card before a patch":    {randomReads(961), program.Record},
 		"an operator repeats a cleanup that is a call":  {randomBooks(7578), program.Record},
 		"a request waits for an event that is reported": {program.RandomDeskLives(2), program.Record},
+		"a cancel overtakes a park":                     {randomBooks(8706), program.Record},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)

@@ -1,0 +1,58 @@
+package gosdk
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// parkLog is a log that calls a function, once, between a component's decision to park a run and the engine's record.
+type parkLog struct{ beforePark atomic.Pointer[func()] }
+
+func (l *parkLog) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), "a run is parked") {
+		if call := l.beforePark.Swap(nil); call != nil {
+			(*call)()
+		}
+	}
+	return len(line), nil
+}
+
+// The code has stopped before the cancel, so it has had no chance to clean up. The run must end as if the cancel had found it parked.
+func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
+	for edition := 1; edition <= 3; edition++ {
+		for _, by := range []string{"client", "operator"} {
+			t.Run(fmt.Sprintf("edition %d, by the %s", edition, by), func(t *testing.T) {
+				log := &parkLog{}
+				pawltest.Run(t, func(w *pawltest.World) {
+					s := &site{}
+					code := s.rentUntilCanceled(func(ctx context.Context) error {
+						_, err := pawl.Act(ctx, "ship", func(context.Context) (string, error) { panic("a typo") })
+						return err
+					})
+					w.Host(func(app *pawl.App) {
+						pawl.Edition(app, edition)
+						pawl.RegisterUndo(app, takeBack, s.takeBack)
+						pawl.RegisterWorkflow(app, aFlow, code, pawl.Checked())
+					})
+					run := aFlow.Start(w.Context(), "a", 0)
+					log.beforePark.Store(new(func() {
+						waysToCancel[by](w, run)
+						time.Sleep(time.Second) //nolint:forbidigo // the clock of the test's world: the engine spreads the cancel meanwhile
+					}))
+					w.Advance(10 * day)
+					wantCanceled(w, run, 1)
+					s.want(w, "pay", "server", "delete", "-pay")
+					wantReports(w, `the action "ship" may have happened`)
+				}, pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(log, nil))}))
+			})
+		}
+	}
+}
