@@ -128,7 +128,8 @@ type Session interface {
 	// return address, until an operator resumes, answers, skips or cancels it. If an
 	// operator has ended the invocation meanwhile, it ends with the operator's outcome
 	// instead. A run whose replay differs (Failure.DiffersAt) goes to another release if
-	// one is up that has not tried it, and else is resumed when such a release joins.
+	// one is up that has not tried it, and else is resumed when such a release joins. A run
+	// whose code has stopped before its cancel arrived gets another attempt, to clean up.
 	Park(by Attempt, f *Failure) (Position, error)
 
 	// Retry records the failure of an attempt, and when the next one is due. By's

@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/internal/times"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -454,7 +455,10 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 	var x *record.Ending // an operator was first, or a cancel has woken the run
 	var written *record.Encoder
 	var reports []*engine.Request
-	handsOver := false
+	runsAgain, beforeCancel := false, fail != nil && errmark.BeforeCancel.IsOn(fail)
+	if beforeCancel {
+		fail = errmark.BeforeCancel.Strip(fail)
+	}
 	return s.change("park", by, func(w *record.Encoder, p *flow.Pending) error {
 		written = w
 		f := s.e.mu.flow
@@ -462,7 +466,11 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 		cleansUp := m != nil && p.WakesForCancel()
 		switch {
 		case (p.Ending == nil || cleansUp) && f.WriteHandOver(w, p, by, fail):
-			handsOver = true
+			runsAgain = true
+			return nil
+		case cleansUp && beforeCancel: // the cancel has overtaken the park, and would have woken the parked run
+			f.WriteRunsAgain(w, p, by, fail)
+			runsAgain = true
 			return nil
 		case p.Ending == nil && !cleansUp, cleansUp && f.NeedsCleanUp(p):
 			if cleansUp {
@@ -497,7 +505,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			s.e.mu.flow.ApplyOutcome(p, x, at)
 			return
 		}
-		if s.e.mu.flow.ApplyProgress(written, at); !handsOver {
+		if s.e.mu.flow.ApplyProgress(written, at); !runsAgain {
 			s.e.mu.flow.SendUndos(&record.Ending{Undos: reports}, at)
 			s.e.mu.flow.Park(p, by.N, fail, when, at)
 			s.e.lookForFit(p)

@@ -23,6 +23,9 @@ func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
 	}
 	e.cancelMark.Store(&m)
 	if attempt := e.inv.Load(); attempt != nil {
+		if run := attempt.run; run != nil && (run.returned || attempt.over.Load()) {
+			run.missedCancel = true
+		}
 		attempt.interrupt()
 		attempt.interruptActions()
 	}
@@ -69,6 +72,13 @@ func (e *entry) canceled() *engine.Mark {
 		return &engine.Mark{Reason: engine.DeadlineReason, Early: e.d.Request.Step == 1}
 	}
 	return m
+}
+
+// stoppedBeforeCancel reports whether the code of a run has stopped while no cancel held.
+func (r *Run) stoppedBeforeCancel() bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.missedCancel || r.attempt.e.canceled() == nil
 }
 
 func canceledBy(m *engine.Mark, r *engine.Request) *engine.Failure {

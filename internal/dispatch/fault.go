@@ -103,7 +103,11 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	if attempt.confirm() != nil {
 		return c.undone(attempt)
 	}
-	if attempt.run != nil && attempt.e.canceled() != nil { // the engine ends the run instead
+	switch f = errmark.BeforeCancel.Strip(f); { // an engine of format 46 leaves the mark on the error of a callee
+	case attempt.run == nil:
+	case attempt.run.stoppedBeforeCancel(): // if the engine has a cancel by now, the run gets another attempt
+		f = errmark.BeforeCancel.Put(f)
+	default: // the engine may end the run instead
 		attempt.reportCleanUps()
 		if !attempt.awaitLostTries() {
 			return c.abandon(attempt.e)

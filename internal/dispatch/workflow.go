@@ -55,6 +55,7 @@ type Run struct {
 	defaults     []byte               // see Describe
 
 	holdsRequest bool // see TakeHeld
+	missedCancel bool // a cancel has arrived after the code had stopped
 
 	adoptions
 	waivers

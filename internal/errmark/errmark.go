@@ -27,9 +27,11 @@ const (
 	Abandoned Mark = "the code has stopped waiting for the action"
 	// Spent is on the last error of an action or an invocation whose attempts are used up.
 	Spent Mark = "the attempts are used up"
+	// BeforeCancel is on the reason to park a run whose code has stopped while no cancel held. The engine removes the mark.
+	BeforeCancel Mark = "the code has stopped before any cancel"
 )
 
-var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent}
+var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent, BeforeCancel}
 
 func (m Mark) is(cause *engine.Failure) bool {
 	return cause.Message == string(m) && cause.Code == "" && len(cause.Detail) == 0

@@ -101,6 +101,9 @@ func (c *Checker) noted(e *trace.Event) error {
 	}
 	switch e.Op {
 	case trace.OpSuspends:
+		if err := c.restInsteadOfPark(e); err != nil {
+			return err
+		}
 		return c.s.Suspend(spec.ID(e.ID))
 	case trace.OpRedoes:
 		put(c, c.redone, spec.ID(e.ID), true)
@@ -113,6 +116,20 @@ func (c *Checker) noted(e *trace.Event) error {
 		c.s.Wake(spec.ID(e.ID))
 	}
 	return nil
+}
+
+// restInsteadOfPark applies the rule rest to an attempt that is live when its own record suspends its run. The attempt
+// has asked to be parked, and could not know that a cancel gives the run another attempt.
+func (c *Checker) restInsteadOfPark(e *trace.Event) error {
+	p := c.s.Live(spec.ID(e.ID))
+	if p == nil || p.N != int(e.N) {
+		return nil
+	}
+	a := p.Attempt
+	if err := c.collect(a); err != nil {
+		return err
+	}
+	return c.s.Rest(a)
 }
 
 // send applies the rules call, call once and tell, or adds a request from outside.

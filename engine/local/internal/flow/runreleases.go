@@ -289,10 +289,15 @@ func (f *Flow) WriteHandOver(w *record.Encoder, p *Pending, by engine.Attempt, w
 	if !f.differs(p, why) || !p.Request.IsRun() || p.Child != nil || !f.hasUntriedRelease(p) || p.Facts().TriedOnRelease(why) != nil {
 		return false
 	}
+	f.WriteRunsAgain(w, p, by, why)
+	return true
+}
+
+// WriteRunsAgain writes the ops that give the run p another attempt, although the attempt by has asked to park p with why.
+func (f *Flow) WriteRunsAgain(w *record.Encoder, p *Pending, by engine.Attempt, why *engine.Failure) {
 	WriteEdition(w, p)
 	f.WriteDiffers(w, p, why)
 	w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: by.ID, Attempt: by.N, When: f.Now(), Workflow: record.RunsAgain})
-	return true
 }
 
 // hasUntriedRelease reports whether a release is up that has not tried p, besides that of its component.
