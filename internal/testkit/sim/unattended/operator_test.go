@@ -39,7 +39,7 @@ func (l *life) operate() {
 func (l *life) settle(id engine.ID) {
 	in, _ := operatorOf(l.host).Invocation(context.Background(), id)
 	for _, doubt := range in.Doubts {
-		if doubt.Settled {
+		if doubt.Settled || doubt.Unaccepted && doubt.Rejected == "" { // as in the console: the code may stop at another action before it examines a finding
 			continue
 		}
 		l.Advance(lateBy)
