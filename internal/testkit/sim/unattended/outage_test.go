@@ -101,6 +101,9 @@ func TestOutage(t *testing.T) {
 		for _, n := range o.notices {
 			t.Log(n.Text)
 		}
+		if len(o.notices) == 3 && o.notices[0].Event == "failing" && o.notices[0].Count < o.notices[1].Count { // the first notice may come before all runs have failed ten times
+			o.notices = o.notices[1:]
+		}
 		if len(o.notices) != 2 || o.notices[0].Event != "failing" || o.notices[1].Event != "over" || o.notices[1].Step != "charge" {
 			t.Errorf("the notices are %+v", o.notices)
 		}
