@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/probe"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -55,4 +57,27 @@ func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
 			})
 		}
 	}
+}
+
+// The engine refuses the park, and frees the actor. The check of the trace must know that the code has returned.
+func TestAForcedCancelThatOvertakesAParkFreesTheActor(t *testing.T) {
+	log := &parkLog{}
+	pawltest.Run(t, func(w *pawltest.World) {
+		host := w.Host(func(app *pawl.App) {
+			pawl.Edition(app, 3)
+			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) {
+				if err := nap(ctx, 1); err == nil && n == 0 {
+					return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errBusy }, pawl.AtMostOnce)
+				}
+				return "done", nil
+			})
+		})
+		run := aFlow.Start(w.Context(), "a", 0)
+		log.beforePark.Store(new(func() {
+			id, _ := engine.ParseID(run.ID())
+			wantNoError(w, probe.Component(host.App()).Session().Operator().Cancel(w.Context(), id, "enough", true))
+		}))
+		w.Advance(2 * day)
+		wantResult(w, aFlow.Start(w.Context(), "a", 1, pawl.NewRun("second")), 2, "done")
+	}, pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(log, nil))}))
 }
