@@ -305,6 +305,9 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	}
 	if attempt := e.inv.Load(); attempt != nil {
 		attempt.close(errEnded)
+		if err != nil && c.trace != nil { // as in conclude, the attempt does not count
+			attempt.traceKind(trace.Gone)
+		}
 	}
 	return c.leave(e, true)
 }
