@@ -11,6 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/mesh"
 	"github.com/pawl-go/pawl/mesh/gossip"
 )
@@ -84,9 +85,11 @@ func TestJoin(t *testing.T) {
 
 // The seed comes last.
 func TestSeedComesLater(t *testing.T) {
-	first := start(t, "seed", "secret")
-	addr := first.gossip.Addr()
-	first.Close()
+	free, err := ports.Addresses(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	addr := free[0]
 	a := start(t, "a", "secret", addr)
 	b := start(t, "b", "secret", addr)
 	m := gossip.New(gossip.Config{Listen: addr, Secret: []byte("secret"), Logger: quiet})
