@@ -40,15 +40,20 @@ func (c *Checker) attempt(e *trace.Event) error {
 		}
 		return c.collect(a)
 	case trace.Rest:
-		if err := c.collect(a); err != nil {
-			return err
-		}
-		return c.s.Rest(a)
+		return c.rest(a)
 	case trace.Retry:
 		c.retried[a.ID] = a
 		return c.collect(a) // reads the responses of calls that the code has not waited for
 	}
 	return nil
+}
+
+// rest applies the rule rest, after reading the responses of calls that the code has not waited for.
+func (c *Checker) rest(a spec.Attempt) error {
+	if err := c.collect(a); err != nil {
+		return err
+	}
+	return c.s.Rest(a)
 }
 
 // begin applies the rule begin, and checks the conditions of the edges.

@@ -125,11 +125,7 @@ func (c *Checker) restInsteadOfPark(e *trace.Event) error {
 	if p == nil || p.N != int(e.N) {
 		return nil
 	}
-	a := p.Attempt
-	if err := c.collect(a); err != nil {
-		return err
-	}
-	return c.s.Rest(a)
+	return c.rest(p.Attempt)
 }
 
 // send applies the rules call, call once and tell, or adds a request from outside.
