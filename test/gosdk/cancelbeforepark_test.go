@@ -15,16 +15,15 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// parkLog is a log that calls a function, once, between a component's decision to park a run and the engine's record.
-type parkLog struct{ beforePark atomic.Pointer[func()] }
-
-func (l *parkLog) Write(line []byte) (int, error) {
-	if strings.Contains(string(line), "a run is parked") {
-		if call := l.beforePark.Swap(nil); call != nil {
-			(*call)()
+// callBeforePark returns the option for a world that calls a function, once, between a component's decision to park a run and the engine's record.
+func callBeforePark(once *atomic.Pointer[func()]) pawltest.Option {
+	return pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(lineFunc(func(line string) {
+		if strings.Contains(line, "a run is parked") {
+			if call := once.Swap(nil); call != nil {
+				(*call)()
+			}
 		}
-	}
-	return len(line), nil
+	}), nil))})
 }
 
 // The code has stopped before the cancel, so it has had no chance to clean up. The run must end as if the cancel had found it parked.
@@ -32,7 +31,7 @@ func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
 	for edition := 1; edition <= 3; edition++ {
 		for _, by := range []string{"client", "operator"} {
 			t.Run(fmt.Sprintf("edition %d, by the %s", edition, by), func(t *testing.T) {
-				log := &parkLog{}
+				var beforePark atomic.Pointer[func()]
 				pawltest.Run(t, func(w *pawltest.World) {
 					s := &site{}
 					code := s.rentUntilCanceled(func(ctx context.Context) error {
@@ -45,7 +44,7 @@ func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
 						pawl.RegisterWorkflow(app, aFlow, code, pawl.Checked())
 					})
 					run := aFlow.Start(w.Context(), "a", 0)
-					log.beforePark.Store(new(func() {
+					beforePark.Store(new(func() {
 						waysToCancel[by](w, run)
 						time.Sleep(time.Second) //nolint:forbidigo // the clock of the test's world: the engine spreads the cancel meanwhile
 					}))
@@ -53,7 +52,7 @@ func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
 					wantCanceled(w, run, 1)
 					s.want(w, "pay", "server", "delete", "-pay")
 					wantReports(w, `the action "ship" may have happened`)
-				}, pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(log, nil))}))
+				}, callBeforePark(&beforePark))
 			})
 		}
 	}
@@ -61,7 +60,7 @@ func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
 
 // The engine refuses the park, and frees the actor. The check of the trace must know that the code has returned.
 func TestAForcedCancelThatOvertakesAParkFreesTheActor(t *testing.T) {
-	log := &parkLog{}
+	var beforePark atomic.Pointer[func()]
 	pawltest.Run(t, func(w *pawltest.World) {
 		host := w.Host(func(app *pawl.App) {
 			pawl.Edition(app, 3)
@@ -73,11 +72,11 @@ func TestAForcedCancelThatOvertakesAParkFreesTheActor(t *testing.T) {
 			})
 		})
 		run := aFlow.Start(w.Context(), "a", 0)
-		log.beforePark.Store(new(func() {
+		beforePark.Store(new(func() {
 			id, _ := engine.ParseID(run.ID())
 			wantNoError(w, probe.Component(host.App()).Session().Operator().Cancel(w.Context(), id, "enough", true))
 		}))
 		w.Advance(2 * day)
 		wantResult(w, aFlow.Start(w.Context(), "a", 1, pawl.NewRun("second")), 2, "done")
-	}, pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(log, nil))}))
+	}, callBeforePark(&beforePark))
 }
