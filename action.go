@@ -185,13 +185,12 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	}()
 	inner, cancel := a.TryContext(ctx)
 	defer cancel(nil)
-	inner = context.WithValue(inner, actionKey{}, a)
 	for {
 		if err := a.try.Returned(); err != nil && !a.Finishes() {
 			return nil, err
 		}
 		inCode = true
-		v, err := a.once(a.withTurn(inner), f)
+		v, err := a.once(&tryContext{inner, a, a.Turn(), a.NewTryToken()}, f)
 		if inCode = false; err != nil {
 			if stop := a.Interrupted(); stop != nil {
 				return nil, stop
@@ -260,14 +259,6 @@ func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
 type unanswered struct{ error }
 
 func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown} }
-
-type actionKey struct{}
-
-// actionOf returns the action to which ctx belongs, or nil.
-func actionOf(ctx context.Context) *action {
-	a, _ := ctx.Value(actionKey{}).(*action)
-	return a
-}
 
 // refuse returns the error for something that the code of an action must not do.
 func (a *action) refuse(what string) error {

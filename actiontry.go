@@ -13,6 +13,37 @@ import (
 	"github.com/pawl-go/pawl/internal/structcopy"
 )
 
+// tryContext is the context of one try of an action. Code that outlives its try still finds that try here, and not the present one.
+type tryContext struct {
+	context.Context
+	action *action
+	turn   int // see dispatch.Action.Turn
+	token  dispatch.TryToken
+}
+
+type tryKey struct{}
+
+func (c *tryContext) Value(key any) any {
+	if key == (tryKey{}) {
+		return c
+	}
+	return c.Context.Value(key)
+}
+
+// tryOf returns the try to which ctx belongs, or nil outside of actions.
+func tryOf(ctx context.Context) *tryContext {
+	c, _ := ctx.Value(tryKey{}).(*tryContext)
+	return c
+}
+
+// actionOf returns the action to which ctx belongs, or nil.
+func actionOf(ctx context.Context) *action {
+	if c := tryOf(ctx); c != nil {
+		return c.action
+	}
+	return nil
+}
+
 // once makes one try.
 func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
 	if a.noticed.Store(false); a.CountsLate(false) && a.backoff.Timeout+a.backoff.ProgressTimeout > 0 {

@@ -117,21 +117,10 @@ func (c *Log[T]) Preview(ctx context.Context, text string) {
 	if a == nil || a.try.Instance() != c.inst {
 		panic(misuse(ErrNotInMethod, fmt.Errorf("preview %v: %w", c.spec, errNeedsAction)))
 	}
-	turn, _ := ctx.Value(turnKey{}).(int)
-	a.Preview(turn, c.spec.Name, text)
+	a.Preview(tryOf(ctx).turn, c.spec.Name, text)
 }
 
 var errNeedsAction = errors.New("the context is not that of an action of its actor: call Preview inside Act")
-
-type turnKey struct{}
-
-// withTurn returns the context for the present try of an action, whose previews end with it.
-func (a *action) withTurn(ctx context.Context) context.Context {
-	if turn := a.Turn(); turn > 0 {
-		return context.WithValue(ctx, turnKey{}, turn)
-	}
-	return ctx
-}
 
 func (c *logCell) load(rec []byte, _ string) (err error) {
 	if c.head, err = live.ParseHead(rec); err != nil {

@@ -84,7 +84,7 @@ func saveProgress(ctx context.Context, what string, progress any, commit bool) e
 	if err != nil {
 		return badPayload("encode", "progress", progress, err)
 	}
-	turn, _ := ctx.Value(turnKey{}).(int)
+	turn := tryOf(ctx).turn
 	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
 		stall.Reset(a.backoff.ProgressTimeout)
 	}

@@ -78,6 +78,16 @@ func collect(ctx context.Context, cents int) (string, error) {
 	return pawl.ActOn(ctx, "charge", chargeCard, cents, bounded)
 }
 
+// snippet: try-token
+
+func setPrice(ctx context.Context, cents int) (pawl.None, error) {
+	return pawl.None{}, savePrice(ctx, cents, pawl.TryToken(ctx))
+}
+
+func reprice(ctx context.Context, cents int) (pawl.None, error) {
+	return pawl.ActOn(ctx, "set", setPrice, cents, pawl.Backoff{Timeout: 5 * time.Second})
+}
+
 // snippet: progress
 
 func copyRows(ctx context.Context, file string) (int, error) {
@@ -148,6 +158,7 @@ func agent(ctx context.Context, task string) (string, error) {
 
 const (
 	Collect pawl.Workflow[int, string]    = "collect"
+	Reprice pawl.Workflow[int, pawl.None] = "reprice"
 	Load    pawl.Workflow[string, int]    = "load"
 	Video   pawl.Workflow[string, string] = "video"
 	Insist  pawl.Workflow[string, string] = "insist"
@@ -166,6 +177,9 @@ func (s stage) actions() {
 	})
 	s.play("policy", hosting(Collect, collect), func(ctx context.Context, _ *pawltest.World) {
 		Collect.Start(ctx, "1", 2500)
+	})
+	s.play("token", hosting(Reprice, reprice), func(ctx context.Context, _ *pawltest.World) {
+		must(Reprice.Start(ctx, "1", 900).Wait(ctx))
 	})
 	s.play("progress", hosting(Load, load), func(ctx context.Context, _ *pawltest.World) {
 		say(must(Load.Start(ctx, "1", "rows.csv").Wait(ctx)))

@@ -137,6 +137,11 @@ func submitAndPoll(ctx context.Context, video string) (string, error) {
 	return "", errors.Join(pawl.CommitProgress(ctx, "job of "+video), pawl.RetryAfter(errors.New("not done"), time.Minute))
 }
 
+func savePrice(_ context.Context, cents int, token string) error {
+	say(fmt.Sprintf("price %d with a token of %d characters", cents, len(token)))
+	return nil
+}
+
 func stopRendering(_ context.Context, job string) error {
 	say("stop " + job)
 	return nil

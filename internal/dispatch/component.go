@@ -50,7 +50,8 @@ type Component struct {
 	heir      atomic.Pointer[Component]
 	coarse    atomic.Int64 // the time, Unix ns, as of the last sweep
 	sweep     chan struct{}
-	crowded   atomic.Bool // the sweeper has fallen behind; see makeRoom
+	crowded   atomic.Bool   // the sweeper has fallen behind; see makeRoom
+	tries     atomic.Uint64 // see TryToken
 	inline    inlineCallers
 	previews  previews
 

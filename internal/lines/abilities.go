@@ -48,6 +48,7 @@ var Abilities = []string{
 	abilityEndings,
 	abilityPatience,
 	abilityTries,
+	abilityTryToken,
 }
 
 // can reports whether the application has named an ability in its first hello.

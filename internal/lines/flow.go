@@ -151,7 +151,7 @@ func (r *run) actionID(name, key string) string {
 // perform returns the answer that lets the code of an action run.
 func (r *run) perform(m *Message, a *action) *Message {
 	saved, _ := inline("the progress", a.Saved()) // another codec would fail at the input of the run already
-	permit := &Message{Op: "done", N: m.N, Turn: a.Turn(), Value: saved}
+	permit := &Message{Op: "done", N: m.N, Turn: a.Turn(), Fence: a.NewTryToken().String(), Value: saved}
 	if permit.Finishes = a.Finishes() && r.l.can(abilityTries); a.ClosesKey() {
 		permit.ClosesUnless = sqlstate.SetupClasses
 	}

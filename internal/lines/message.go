@@ -32,6 +32,7 @@ type Message struct {
 	Try   int64           `json:"try,omitempty"`
 	Value json.RawMessage `json:"value,omitempty"`
 	Turn  int             `json:"turn,omitempty"`  // see dispatch.Action.Turn
+	Fence string          `json:"fence,omitempty"` // see abilityTryToken
 	Quiet bool            `json:"quiet,omitempty"` // the value of this try may come in an acted without n
 
 	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run, in Unix milliseconds
@@ -159,6 +160,7 @@ func (m *Message) Append(b []byte) []byte {
 	number(`,"try":`, m.Try)
 	value(`,"value":`, m.Value)
 	number(`,"turn":`, int64(m.Turn))
+	text(`,"fence":`, m.Fence)
 	if m.Quiet {
 		b = append(b, `,"quiet":true`...)
 	}

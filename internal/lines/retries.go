@@ -81,6 +81,9 @@ func (t *Type) setBackoffs(to *dispatch.Type) error {
 	return nil
 }
 
+// abilityTryToken has the member fence of a done that allows a try: the text of a dispatch.TryToken.
+const abilityTryToken = "try_token"
+
 // abilityProgress has the op progress, and the saved progress as the value of a done that allows a try.
 const abilityProgress = "progress"
 

@@ -151,6 +151,7 @@ func TestCallMistakes(t *testing.T) {
 	for name, f := range map[string]func(){
 		"StepID":     func() { pawl.StepID(ctx) },
 		"FenceToken": func() { pawl.FenceToken(ctx) },
+		"TryToken":   func() { pawl.TryToken(ctx) },
 		"State":      func() { pawl.State(ctx) },
 		"Self":       func() { pawl.Self(ctx, &counter{}) },
 	} {

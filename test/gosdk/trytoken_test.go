@@ -37,7 +37,7 @@ func (a *accumulator) Incr(ctx context.Context, _ pawl.None) (int, error) {
 
 func (a *accumulator) Set(ctx context.Context, value int) (int, error) {
 	return pawl.Act(ctx, "set", func(ctx context.Context) (int, error) {
-		land := func() bool { return a.store.apply(value, fmt.Sprint(pawl.FenceToken(ctx))) }
+		land := func() bool { return a.store.apply(value, pawl.TryToken(ctx)) }
 		if a.store.lateLand == nil {
 			a.store.lateLand = land
 			<-ctx.Done()

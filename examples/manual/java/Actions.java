@@ -66,6 +66,18 @@ class Collect extends Workflow {
   }
 }
 
+// snippet: try-token
+class Reprice extends Workflow {
+  static boolean setPrice(int cents, String key) {
+    return Partners.savePrice(cents, tryToken());
+  }
+
+  public void run(int cents) {
+    var policy = new Backoff().timeout(Duration.ofSeconds(5));
+    actOn("set", Boolean.class, Reprice::setPrice, cents, null, policy);
+  }
+}
+
 // snippet: progress
 class Load extends Workflow {
   static int copyRows(String file, String key) {
@@ -133,6 +145,7 @@ class Actions {
     play("saga", () -> ref(Trip.class, "1").start(Trip::run, List.of("flight", "hotel", "car")), Trip.class, Unbook.class);
     play("second card", () -> System.out.println(ref(Pay.class, "1").start(Pay::run).result()), Pay.class, Refund.class);
     play("policy", () -> ref(Collect.class, "1").start(Collect::run, 2500), Collect.class);
+    play("token", () -> ref(Reprice.class, "1").start(Reprice::run, 900).result(), Reprice.class);
     play("progress", () -> System.out.println(ref(Load.class, "1").start(Load::run, "rows.csv").result()), Load.class);
     play("stop job", () -> {
       var run = ref(Video.class, "1").start(Video::run, "intro");

@@ -36,6 +36,11 @@ class Partners {
     throw new pawl.Retry("not done", java.time.Duration.ofMinutes(1));
   }
 
+  static boolean savePrice(int cents, String token) {
+    System.out.println("price " + cents + " with a token of " + token.length() + " characters");
+    return true;
+  }
+
   static void stopRendering(String job) { System.out.println("stop " + job); }
 
   static Reply askModel(List<String> messages, String key) {

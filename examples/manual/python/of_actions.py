@@ -11,6 +11,7 @@ from stand_ins import (
     copy_batch,
     play,
     run_tool,
+    save_price,
     stop_rendering,
     submit_and_poll,
 )
@@ -69,6 +70,16 @@ bounded = pawl.backoff(attempts=8, first="1s", on=Busy)
 @pawl.workflow
 async def collect(cents: int) -> str:
     return await pawl.act_on("charge", charge_card, cents, bounded)
+
+
+# snippet: try-token
+async def set_price(cents: int, key: str) -> None:
+    await save_price(cents, pawl.try_token())
+
+
+@pawl.workflow
+async def reprice(cents: int) -> None:
+    await pawl.act_on("set", set_price, cents, pawl.backoff(timeout="5s"))
 
 
 # snippet: progress
@@ -135,6 +146,10 @@ def main() -> None:
     @play("policy", collect)
     def collects() -> None:
         pawl.start(collect.ref("1"), 2500)
+
+    @play("token", reprice)
+    def reprices() -> None:
+        pawl.start(reprice.ref("1"), 900).result()
 
     @play("progress", load)
     def loads() -> None:

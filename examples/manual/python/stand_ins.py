@@ -99,6 +99,10 @@ async def submit_and_poll(video: str, key: str) -> str:
     raise pawl.Retry("not done", after="1m")
 
 
+async def save_price(cents: int, token: str) -> None:
+    print(f"price {cents} with a token of {len(token)} characters")
+
+
 async def stop_rendering(job: str) -> None:
     print("stop", job)
 

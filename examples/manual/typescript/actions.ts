@@ -1,8 +1,8 @@
 // The snippets of the guides to actions, retries and agents.
 
-import { actOn, backoff, Failure, readStep, retry, savedProgress, saveProgress, start, undo, undoFunction, undoneProgress, workflow } from 'pawl'
+import { actOn, backoff, Failure, readStep, retry, savedProgress, saveProgress, start, tryToken, undo, undoFunction, undoneProgress, workflow } from 'pawl'
 import { advance } from 'pawl/testing'
-import { agency, askModel, bank, Busy, chargeCard, copyBatch, play, runTool, saying, stopRendering, submitAndPoll } from './partners.js'
+import { agency, askModel, bank, Busy, chargeCard, copyBatch, play, runTool, savePrice, saying, stopRendering, submitAndPoll } from './partners.js'
 
 // snippet: saga
 const unbook = undoFunction('unbook', (_item: string, key) => agency.cancel(key))
@@ -48,6 +48,13 @@ const bounded = backoff({ attempts: 8, first: '1s', on: e => e instanceof Busy }
 
 const collect = workflow('collect', async (cents: number) => {
   return await actOn('charge', chargeCard, cents, bounded)
+})
+
+// snippet: try-token
+const setPrice = (cents: number) => savePrice(cents, tryToken())
+
+const reprice = workflow('reprice', async (cents: number) => {
+  await actOn('set', setPrice, cents, backoff({ timeout: '5s' }))
 })
 
 // snippet: progress
@@ -99,6 +106,7 @@ export async function main(): Promise<void> {
   await play('saga', [trip, unbook], () => start(trip.ref('1'), ['flight', 'hotel', 'car']))
   await play('second card', [pay, refund], async () => console.log(await pay.ref('1')()))
   await play('policy', [collect], () => start(collect.ref('1'), 2500))
+  await play('token', [reprice], () => reprice.ref('1')(900))
   await play('progress', [load], async () => console.log(await load.ref('1')('rows.csv')))
   await play('stop job', [makeVideo, stopJob], async () => {
     const run = await start(makeVideo.ref('1'), 'intro')

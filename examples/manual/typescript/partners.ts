@@ -38,6 +38,10 @@ export const complete = async (prompt: string): Promise<string> => prompt.toUppe
 export const copyBatch = async (_file: string, row: number): Promise<[number, boolean]> => [row + 100, row + 100 < 300]
 export const askModel = async (messages: string[]): Promise<{ text?: string; tool?: string }> => (messages.length === 1 ? { tool: 'weather' } : { text: 'sunny' })
 
+export async function savePrice(cents: number, token: string): Promise<void> {
+  console.log(`price ${cents} with a token of ${token.length} characters`)
+}
+
 export const stopRendering = saying('stop')
 
 /** Stands for an action whose job never ends. */

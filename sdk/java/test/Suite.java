@@ -49,6 +49,7 @@ public class Suite extends Actor {
           commitProgress(page + 2);
           return page;
         });
+        case "token" -> act("set", String.class, key -> tryToken());
         case "withdraw" -> ref(Flow.class, "b").cancelRunOrWait("withdrawn");
         case "note" -> {
           ref(Flow.class, "b").target(Flow::run, "batch").offerOrStartNext("note", 4, "evt");

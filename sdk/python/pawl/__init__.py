@@ -37,6 +37,7 @@ from ._calls.schedules import (
     unpause_schedule,
 )
 from ._calls.target import Undo
+from ._calls.try_token import try_token
 from ._calls.undo import UndoFunction, finally_, undo, undo_function
 from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
 from ._calls.workflow import Workflow, unique_id, workflow, workflow_id
@@ -177,6 +178,7 @@ __all__ = [
     "tell",
     "timer",
     "trigger_schedule",
+    "try_token",
     "undo",
     "undo_function",
     "undone_id",

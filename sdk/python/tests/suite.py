@@ -427,6 +427,8 @@ def flow(how: str):
                 return page
 
             return pawl.act("copy", copy)
+        case "token":
+            return pawl.act("set", lambda key: pawl.try_token())
         case "withdraw":
             return bool(pawl.cancel_run(flow.ref("b"), "withdrawn", or_wait=True))
         case "note":
@@ -488,6 +490,8 @@ async def async_flow(how: str):
                 return page
 
             return await pawl.act("copy", copy)
+        case "token":
+            return await pawl.act("set", lambda key: pawl.try_token())
         case "withdraw":
             return bool(await pawl.cancel_run(async_flow.ref("b"), "withdrawn", or_wait=True))
         case "note":

@@ -21,6 +21,7 @@ export { delegate, offer, onAll, onAny, type DelegateOptions, type OfferOptions 
 export { map, type LargeMap } from './running/map.js'
 export type { Answer, AskOptions, Question, Result } from './calls/question.js'
 export { commitProgress, savedProgress, saveProgress, undoneProgress } from './calls/progress.js'
+export { tryToken } from './calls/trytoken.js'
 export { receiveBatch, RejectedEvents, type BatchOptions } from './calls/batch.js'
 export { refuseRequests, request, type RequestOptions } from './calls/reply.js'
 export { cleanUp, dropUndos } from './calls/cleanup.js'

@@ -270,6 +270,8 @@ const flow = pawl.workflow('flow', async (how, id) => {
         await pawl.commitProgress(page + 2)
         return page
       })
+    case 'token':
+      return pawl.act('set', () => pawl.tryToken())
     case 'withdraw':
       return pawl.cancelRun(flow.ref('b'), 'withdrawn', { orWait: true })
     case 'note':

@@ -171,6 +171,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 	action.OnCancel(cancel)
 	for {
 		r.w.tryBegins(r, action, a)
+		r.w.checkToken(r, action)
 		r.w.checkStretches(r, debt)
 		if err := r.saveProgress(action, a); err != nil {
 			return nil, err

@@ -50,6 +50,7 @@ func (w *world) runAfterKeep() error {
 	if err != nil {
 		return err
 	}
+	clear(w.tokens) // tokens outrank those that a backup has lost by the wall clock, which counts only from 2025
 	if err = w.replaceData(b); err == nil {
 		err = w.sweep(0)
 	}

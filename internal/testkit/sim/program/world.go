@@ -139,6 +139,7 @@ type world struct {
 	runs           map[int]int                      // counts the invocations of each script that have names of their own
 	happened       map[string]int                   // see run.happens
 	lastTry        map[string]time.Time             // of each key
+	tokens         map[engine.Actor]string          // the greatest token of a try
 	offered        map[string]bool                  // by invocation and question: its offer is committed
 	reported       map[string]bool                  // the keys and delegates that Pawl has reported to operators
 	deferring      map[engine.Actor]*invocation     // the invocation whose deferred method is next on the actor

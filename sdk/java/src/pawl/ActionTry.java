@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 final class ActionTry {
   final long turn; // tells the tries of an action apart
   final String key;
+  private final String token; // null with an engine that has no tokens
   private final Json saved; // null unless an earlier try has saved progress
   volatile long progressedAt = System.nanoTime();
   final boolean finishes; // only its time-out and the end of the attempt interrupt it
@@ -24,6 +25,7 @@ final class ActionTry {
   ActionTry(Message permit) {
     turn = permit.number("turn");
     key = permit.text("key");
+    token = permit.has("fence") ? permit.text("fence") : null;
     closesUnless = permit.has("closes_unless") ? permit.text("closes_unless") : null;
     finishes = permit.has("finishes");
     saved = permit.get("value");
@@ -33,6 +35,12 @@ final class ActionTry {
     var c = Context.get();
     if (c.own() == null) throw new PawlError("not_in_method", use + " works only in an action, on its thread: call it inside act");
     return c;
+  }
+
+  static String token() {
+    var c = running("tryToken");
+    c.run().link.need("try_token");
+    return c.own().token;
   }
 
   static void save(String use, Object progress, boolean commits) {

@@ -229,6 +229,15 @@ public final class Pawl {
     return ActionTry.undone(Codec.of(type));
   }
 
+  /**
+   * In an action, on its thread: returns the fencing token of the present try. It is greater than the token of each try that began earlier on
+   * the same actor or run, whatever the action, method or process. A store that rejects a write whose token is less than that of its last
+   * write is therefore safe from a write that lands after its timeout. A token has 36 characters. Store and compare it as a string.
+   */
+  public static String tryToken() {
+    return ActionTry.token();
+  }
+
   /** The result has a generic type: {@code new TypeOf<List<Receipt>>() {}}. The undo may be null. */
   public static <T> T act(String name, TypeOf<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
     return Actions.perform(name, result.codec(), code, undo, null, options);

@@ -18,7 +18,7 @@ from .._wire.messages import Message
 T = TypeVar("T")
 
 
-def _running_try(what: str) -> tuple[Run, str, Try]:
+def running_try(what: str) -> tuple[Run, str, Try]:
     c = acting_context()
     if not c.run or not c.own:
         raise misuse("not_in_method", f"{what} works only in an action: call it inside act")
@@ -27,7 +27,7 @@ def _running_try(what: str) -> tuple[Run, str, Try]:
 
 def _saving(what: str, progress: object) -> tuple[Run, Message]:
     """Returns the message that saves a value, and restarts the progress_timeout of the try."""
-    run, action, own = _running_try(what)
+    run, action, own = running_try(what)
     run.link.need("progress")
     value = loose("the progress", progress)
     if own.progressed:
@@ -86,7 +86,7 @@ def saved_progress(of: type[T]) -> T | None:
 
     If the value does not fit the type, or would lose a member, the invocation is parked.
     """
-    return _decoded("its saved progress", _running_try("saved_progress")[2].saved, of)
+    return _decoded("its saved progress", running_try("saved_progress")[2].saved, of)
 
 
 def undone_progress(of: type[T]) -> T | None:
@@ -96,7 +96,7 @@ def undone_progress(of: type[T]) -> T | None:
     `saved_progress` has the undo's own progress. If the value does not fit the type, or since edition 2 would lose a
     member, the undo is parked.
     """
-    run = _running_try("undone_progress")[0]
+    run = running_try("undone_progress")[0]
     run.link.need("undone_progress")
     return _decoded("the progress of the undone action", run.message.get("progress"), of)
 

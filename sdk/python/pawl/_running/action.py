@@ -190,7 +190,7 @@ class Action:
         if "finding" in reply:
             reply = await self._acted(verdict_on(reply, self._result, self._run.checked))
         while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
-            self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"))
+            self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"), reply.get("fence", ""))
             own.closes_unless, own.finishes = reply.get("closes_unless", ""), "finishes" in reply
             try:
                 value = await self._one_try(own)

@@ -28,6 +28,7 @@ class Try:
     turn: int  # tells the tries of an action apart
     key: str = ""
     saved: Any = None  # the progress with which it begins, as it is recorded
+    token: str = ""  # see try_token
     closes_unless: str = ""  # if a refusal closes the key of its transaction: the classes of SQLSTATE that are no refusals
     deadline: float = math.inf  # by time.monotonic
     progressed: Callable[[], None] | None = None  # restarts its progress_timeout

@@ -8,7 +8,8 @@ import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 
-function runningTry(what: string): { run: Run; action: string; own: Try; cleansUp?: true } {
+/** @internal */
+export function runningTry(what: string): { run: Run; action: string; own: Try; cleansUp?: true } {
   const { run, action, try: own, cleansUp } = context.getStore()?.try?.continued ?? context.getStore() ?? {}
   if (!run || !action || !own) throw misuse('not_in_method', `${what} works only in an action: call it inside act`)
   return { run, action, own, cleansUp }

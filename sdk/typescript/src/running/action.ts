@@ -143,10 +143,10 @@ export class Action {
     })
   }
 
-  async #try({ key, turn, value: saved, closes_unless: closesUnless, finishes }: Message): Promise<Ending> {
+  async #try({ key, turn, fence: token, value: saved, closes_unless: closesUnless, finishes }: Message): Promise<Ending> {
     const { run, name, policy } = this
     if (run.onDisk) return abandoned(this.#givenUp(false))
-    const own: Try = { turn, key, saved, closesUnless, finishes, progressed: undefined, signal: undefined, listens: false }
+    const own: Try = { turn, key, token, saved, closesUnless, finishes, progressed: undefined, signal: undefined, listens: false }
     const once = (signal?: AbortSignal, progressed?: () => void) => {
       own.signal = signal
       own.progressed = progressed

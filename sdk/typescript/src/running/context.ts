@@ -11,6 +11,7 @@ import { text, type Labels, type Description } from '../wire/messages.js'
 export interface Try {
   turn?: number // tells the tries of an action apart
   key?: string
+  token?: string // see tryToken
   saved?: unknown // the progress with which it begins
   progressed?: () => void // restarts its progressTimeout
   signal?: AbortSignal // if it has a time-out

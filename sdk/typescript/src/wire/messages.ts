@@ -86,6 +86,7 @@ export interface Message extends Target {
   unknown?: boolean
   key?: string
   turn?: number
+  fence?: string // the token of the try that this answer allows
   began?: boolean // the start has begun a run
   run_token?: string // names the run that the start has begun or found
   unique_id?: string // of a run
