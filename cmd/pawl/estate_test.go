@@ -82,6 +82,9 @@ func hasFerries(t *testing.T) bool { return hasCharters(t) && !strings.Contains(
 // hasTankers is hasVoyages for tankers.
 func hasTankers(t *testing.T) bool { return hasFerries(t) && !strings.Contains(t.Name(), "ab6a1a8b") }
 
+// hasLiners is hasVoyages for liners.
+func hasLiners(t *testing.T) bool { return hasTankers(t) && !strings.Contains(t.Name(), "cda0bb5d") }
+
 // bequeath leaves unfinished work of every kind that the test's release has.
 func bequeath(t *testing.T, engineURL, id string) {
 	bequeathEstate(t, engineURL, id)
@@ -96,6 +99,9 @@ func bequeath(t *testing.T, engineURL, id string) {
 	}
 	if hasTankers(t) {
 		bequeathTankers(t, engineURL, id)
+	}
+	if hasLiners(t) {
+		bequeathLiners(t, engineURL, id)
 	}
 }
 
@@ -130,6 +136,9 @@ func inherit(t *testing.T, engineURL string, ids ...string) {
 	}
 	if hasTankers(t) {
 		inheritTankers(t, engineURL, ids...)
+	}
+	if hasLiners(t) {
+		inheritLiners(t, engineURL, ids...)
 	}
 }
 

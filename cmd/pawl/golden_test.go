@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -32,6 +33,9 @@ func TestGoldenData(t *testing.T) {
 }
 
 func readGolden(t *testing.T, dir string) {
+	if blobFiles, _ := filepath.Glob(dir + "/server/state/*.blob"); hasLiners(t) && len(blobFiles) == 0 {
+		t.Error("the checkpoint has no blob file")
+	}
 	prints(t, v1.ExitDone, "restored", "restore", dir+"/backup", "--to", "local:"+dir+"/restored")
 	_, addr := goldenServer(t, dir+"/restored")
 	inherit(t, "pawl://"+addr, "saved", "logged")
@@ -53,10 +57,11 @@ func readGolden(t *testing.T, dir string) {
 }
 
 func writeGolden(t *testing.T, dir string) {
+	server, _ := goldenServer(t, dir+"/server")
+	terminate(server) // the first checkpoint of a store may keep large values in its tables
 	server, addr := goldenServer(t, dir+"/server")
 	bequeath(t, "pawl://"+addr, "saved")
-	server.Apply(system.Terminate)
-	server.Wait()
+	terminate(server)
 	server, addr = goldenServer(t, dir+"/server")
 	bequeath(t, "pawl://"+addr, "logged")
 	prints(t, v1.ExitDone, "orders", "backup", dir+"/backup", "--engine", "pawl://"+addr)
@@ -76,6 +81,12 @@ func writeGolden(t *testing.T, dir string) {
 func goldenServer(t *testing.T, data string) (p *rig.Process, addr string) {
 	p = rig.Start(t, data, nil, "pawl", append([]string{"serve", "--app", "orders", "--data", data, "--listen", "127.0.0.1:0"}, goldenFlags...)...)
 	return p, p.Line(" tcp=")
+}
+
+// terminate ends a server after a checkpoint.
+func terminate(p *rig.Process) {
+	p.Apply(system.Terminate)
+	p.Wait()
 }
 
 func goldenHosts(t *testing.T, dir string) *trio {

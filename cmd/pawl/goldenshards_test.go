@@ -56,6 +56,7 @@ func bequeathShards(t *testing.T, url, backup string, logged func(text []byte) b
 		bequeathCharters(t, url+"keeper=no", tenant)
 		bequeathFerries(t, url+"keeper=no", tenant)
 		bequeathTankers(t, url+"keeper=no", tenant)
+		bequeathLiners(t, url+"keeper=no", tenant)
 	}
 	server := goldenKeeper(t, url)
 	leave(goldenTenants[0])
@@ -91,6 +92,9 @@ func inheritShards(t *testing.T, url, signals string) {
 	}
 	if hasTankers(t) {
 		inheritTankers(t, url+"keeper=no", goldenTenants...)
+	}
+	if hasLiners(t) {
+		inheritLiners(t, url+"keeper=no", goldenTenants...)
 	}
 	f := hostVoyages(t, url+"keeper=no", true)
 	defer f.Close()

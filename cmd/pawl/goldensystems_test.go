@@ -18,7 +18,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
@@ -36,10 +35,10 @@ func TestGoldenSystems(t *testing.T) {
 		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
 		writeKeys(t, dir+"/key", newKey())
 		for _, url := range goldenURLs(dir, pg.URL()+"?", k.url()) {
+			terminate(goldenKeeper(t, url)) // the first checkpoint of a store may keep large values in its tables
 			server := goldenKeeper(t, url)
 			bequeath(t, url+"keeper=no", "saved")
-			server.Apply(system.Terminate)
-			server.Wait()
+			terminate(server)
 			server = goldenKeeper(t, url+"checkpoint_every=1h&")
 			bequeath(t, url+"keeper=no", "logged")
 			if strings.Contains(url, "schema=encrypted") {

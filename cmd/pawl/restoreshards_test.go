@@ -72,5 +72,8 @@ func TestRestoreIntoShards(t *testing.T) {
 		if hasTankers(t) {
 			inheritTankers(t, shards("8"), "saved", "logged")
 		}
+		if hasLiners(t) {
+			inheritLiners(t, shards("8"), "saved", "logged")
+		}
 	})
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
@@ -26,11 +25,6 @@ import (
 func serveWith(t *testing.T, program string, flags ...string) (*rig.Process, string) {
 	p := rig.Start(t, program, nil, program, slices.Concat([]string{"serve", "--app", "orders", "--listen", "127.0.0.1:0"}, flags)...)
 	return p, "pawl://" + p.Line("/ui/ tcp=")
-}
-
-func terminate(p *rig.Process) {
-	p.Apply(system.Terminate)
-	p.Wait()
 }
 
 // endings are the ways in which a canary is taken back, by the data that its successor reads.
