@@ -19,7 +19,7 @@ type leftLives struct {
 }
 
 // TestGoldenLives gives the last release of their programs to the runs that each release of Pawl has left in
-// lives/testdata/LANGUAGE. They are parked, failed, redone, patched, between retries, or in a clean-up. Those of edition 2 also have
+// lives/testdata/LANGUAGE. They are parked, failed, redone, patched, between retries, or in a clean-up. From edition 2 on they also have
 // patient actions, settlements, late steps, skipped sleeps and places.
 //
 //	data/        the directory of a killed player

@@ -65,7 +65,7 @@ var outerClass = regexp.MustCompile(`(?m)^(public )?class `)
 // copyInEdition returns a directory with the Java files of a folder, whose classes declare an edition.
 func copyInEdition(t *testing.T, folder string, edition int) string {
 	dir, annotations := t.TempDir(), fmt.Sprintf("@pawl.Edition(%d)", edition)
-	if folder == programPlayers && edition > 2 {
+	if edition > 2 {
 		annotations += ` @pawl.DefaultPolicy(keyLife = "876000h")` // players/bank.go gives the reason
 	}
 	files, _ := filepath.Glob(folder + "/*.java")

@@ -13,7 +13,7 @@ const (
 // skipped under the last release.
 const Nap = "nap"
 
-// delays are further leavings, for edition 2: patient actions, settlements, late steps, skipped sleeps and places.
+// delays are further leavings, from edition 2 on: patient actions, settlements, late steps, skipped sleeps and places.
 var delays = map[string]leaving{
 	"patient":  {"retrying", func(m *maker) { m.insist(unanswered); m.AttendedFrom = Releases - 1 }},
 	"settling": {"retrying", func(m *maker) { m.insist(found); m.AttendedFrom = Releases - 1 }},

@@ -21,7 +21,7 @@ type leaving struct {
 // leavings are the states in which runs are left, with their statuses. In the style Plain their programs have right results in every
 // release of Pawl that has checked workflows: they only pay, and have a lock only if they meet no bug and no refusal.
 var leavings = map[string]leaving{
-	"parked":   {"parked", func(m *maker) { m.bugAhead(); m.AttendedFrom = Releases - 1 }},
+	"parked":   {"parked", (*maker).parkAtBug},
 	"retrying": {"retrying", func(m *maker) { m.retryAction(); m.AttendedFrom = Releases - 1 }},
 	"failed":   {"failed", func(m *maker) { m.shape, m.AttendedFrom = line, Releases-1; m.redo() }},
 	"redone":   {"waiting", func(m *maker) { m.shape = line; m.redo() }},
@@ -42,8 +42,18 @@ var leavings = map[string]leaving{
 	"canceled": {"waiting", func(m *maker) { m.shape, m.span, m.beforeUnlock, m.CancelUnder = line, overAll, nest(Wait, Hold), 2 }},
 }
 
+// parkAtBug parks a run until the last release. An exact run goes on by itself under a corrected release, so its bug lasts longer.
+func (m *maker) parkAtBug() {
+	releases := mistaken
+	if m.Exact {
+		releases = []int{1, 2}
+	}
+	m.insert(&m.behind.block, nest(Bug, "", nothing).in(releases, nothing))
+	m.AttendedFrom = Releases - 1
+}
+
 // Leave returns a life for each state in which a run can be left, and for each shape of a program. Further lives in the style Taught are
-// left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step. Edition 2 also gets a life for each of the delays.
+// left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step. Editions 2 and 3 also get a life for each of the delays.
 func Leave(setting Setting) (left []Unfinished) {
 	for _, state := range slices.Sorted(maps.Keys(leavings)) {
 		for form := range tailing + 1 {

@@ -4,7 +4,8 @@ import * as pawl from 'pawl'
 
 const edition = Number(process.env.LIVES_EDITION ?? 1)
 const checked = edition < 2
-if (!checked) pawl.edition(edition)
+if (edition > 2) pawl.edition(edition, pawl.backoff({ keyLife: '876000h' })) // serve.go gives the reason
+else if (!checked) pawl.edition(edition)
 
 const programs = await (await fetch(process.env.LIVES)).json()
 const declarations = { read: pawl.readStep, repeat: pawl.repeatStep, keep: pawl.keepStep }

@@ -18,7 +18,9 @@ import pawl
 
 EDITION = int(os.environ.get("LIVES_EDITION", "1"))
 CHECKED = EDITION < 2
-if not CHECKED:
+if EDITION > 2:
+    pawl.edition(EDITION, pawl.backoff(key_life="876000h"))  # serve.go gives the reason
+elif not CHECKED:
     pawl.edition(EDITION)
 
 DECADES = timedelta(days=20000)

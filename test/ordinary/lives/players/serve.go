@@ -53,7 +53,9 @@ func Serve() error {
 	checked := []pawl.TypeOption{pawl.Checked()}
 	if edition, _ := strconv.Atoi(os.Getenv("LIVES_EDITION")); edition > 1 {
 		pawl.Edition(app, edition)
-		checked = nil
+		if checked = nil; edition > 2 { // the keys in golden data grow older each day, and the world forgets none
+			pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: 2 * decades})
+		}
 	}
 	pawl.RegisterError("refused", errRefused)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{} })
