@@ -109,6 +109,7 @@ var releases = []release{
 		"go":         {refusesEdition3InGo},
 		"python":     {refusesEdition3InPython},
 	}},
+	{commit: "c8eb7493", goTests: "test/gosdk"},
 }
 
 // These tests use 3 as the number of an unknown edition.

@@ -24,7 +24,7 @@ import (
 )
 
 // releases are the released commits with several hosts, and their formats.
-var releases = map[string]int{"7d67aab": 37, "624c154e": 40, "a6e1fcd9": 42, "ae02bb2f": 43, "e06e65ad": 44, "ab6a1a8b": 45, "cda0bb5d": 46}
+var releases = map[string]int{"7d67aab": 37, "624c154e": 40, "a6e1fcd9": 42, "ae02bb2f": 43, "e06e65ad": 44, "ab6a1a8b": 45, "cda0bb5d": 46, "c8eb7493": 47}
 
 // eachRelease runs a test for the releases with at least this format.
 func eachRelease(t *testing.T, leastFormat int, test func(t *testing.T, commit string, format int)) {

@@ -1,7 +1,12 @@
 package main
 
+import (
+	"fmt"
+	"strings"
+)
+
 // newestRelease is the last row of the table in docs/compatibility.md.
-const newestRelease = "cda0bb5d"
+const newestRelease = "c8eb7493"
 
 // gate has the tests that .ci/run runs for every commit. The part core is make test.
 var gate = []part{
@@ -14,8 +19,8 @@ var gate = []part{
 	// The part quick has the names of the commands, and the golden data of the embedded engine and of three hosts.
 	{name: "released", tests: []selection{{
 		folders: "test/ordinary cmd/pawl api",
-		names: `TestNamesInGo TestNamesInTypeScript TestNamesInPython TestNamesInJava TestGoldenSystems TestGoldenShards TestGoldenRuns TestGoldenLives
-			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestCanaryOfRuns/go/" + newestRelease + ".zip",
+		names: `TestNamesInGo TestNamesInTypeScript TestNamesInPython TestNamesInJava TestGoldenSystems TestGoldenShards TestGoldenRuns/go TestGoldenLives/go
+			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestCanaryOfRuns/go/" + newestRelease + ".zip" + newestGoldenOfSDKs(),
 	}}},
 	{name: "servers", tests: []selection{{
 		folders: "engine/postgres test/failover test/starts cmd/pawl",
@@ -29,4 +34,17 @@ var gate = []part{
 			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned`,
 	}}},
 	{name: "console", tests: []selection{{folders: "internal/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},
+}
+
+// newestGoldenOfSDKs names the golden runs and lives of the newest release in the three SDKs. Those of the older releases would
+// lengthen the gate with each release, and are in the part ordinary of a release.
+func newestGoldenOfSDKs() string {
+	const editions = 3
+	var names strings.Builder
+	for _, language := range []string{"typescript", "python", "java"} {
+		for edition := 1; edition <= editions; edition++ {
+			fmt.Fprintf(&names, " TestGoldenRuns/%s/edition%d/%s.zip TestGoldenLives/%[1]s/edition%[2]d/%[3]s.zip", language, edition, newestRelease)
+		}
+	}
+	return names.String()
 }

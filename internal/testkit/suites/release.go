@@ -30,6 +30,7 @@ var release = []part{
 	{name: "programs-early", tests: named("sdk", "TestReleases")},
 	{name: "programs-middle", tests: named("sdk", "TestReleases/ae02bb2f TestReleases/e06e65ad")},
 	{name: "programs-late", tests: named("sdk", "TestReleases/ab6a1a8b")},
+	{name: "programs-later", tests: named("sdk", "TestReleases/cda0bb5d")},
 	{name: "programs-newest", tests: named("sdk", "TestReleases/"+newestRelease)},
 
 	{name: "sim", tests: in("internal/testkit/sim")},
