@@ -1,0 +1,122 @@
+package gosdk
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pawl-go/pawl"
+)
+
+// The forms of one struct in the releases around a rename.
+type (
+	namedCents  struct{ Cents int }
+	namedAmount struct{ Amount int }
+	wasCents    struct {
+		Amount int `pawl:",was=Cents"`
+	}
+	knowsAmount struct {
+		Cents int `pawl:",was=Amount"`
+	}
+)
+
+// nestedIn has a struct in each kind of container.
+type nestedIn[T any] struct {
+	Own   T
+	List  []T
+	ByKey map[string][]T
+	Below []nestedIn[T]
+}
+
+func nest[T any](v T) nestedIn[T] {
+	return nestedIn[T]{v, []T{v, v}, map[string][]T{"Cents": {v}}, []nestedIn[T]{{Own: v}}}
+}
+
+func TestARenamedFieldIsReported(t *testing.T) {
+	dir := t.TempDir()
+	deployHolder(t, dir, func(r holderRelease[namedCents]) { r.fill("a", namedCents{500}) })
+	deployHolder(t, dir, func(r holderRelease[namedAmount]) {
+		r.wantRead("a", namedAmount{})
+		r.fill("a", namedAmount{10})
+		for _, id := range r.wantReports("`pawl:\",was=Cents\"`", "value", "entries", "log") {
+			must(t, r.Admin().Skip(r.ctx, id))
+		}
+	})
+	deployHolder(t, dir, func(r holderRelease[wasCents]) { // the declaration comes one release late
+		r.wantRead("a", wasCents{10})
+		r.wantReports(`both "Amount" and "Cents"`, "value", "entries")
+	})
+}
+
+func TestAFieldHasAFormerName(t *testing.T) {
+	dir := t.TempDir()
+	deployHolder(t, dir, func(r holderRelease[nestedIn[namedCents]]) { r.fill("a", nest(namedCents{500})) })
+	deployHolder(t, dir, func(r holderRelease[nestedIn[wasCents]]) {
+		must(t, r.Check(r.ctx))
+		r.wantRead("a", nest(wasCents{500}))
+		for u, err := range pawl.Follow[nestedIn[wasCents]](r.ctx, holderRef("a"), "log", "") {
+			if err != nil || u.Value.Own.Amount != 500 {
+				t.Errorf("a follower gets %+v, %v", u, err)
+			}
+			break
+		}
+		r.fill("a", nest(wasCents{510}))
+		r.wantRead("a", nest(wasCents{510}))
+		r.wantReports("")
+	})
+	deployHolder(t, dir, func(r holderRelease[nestedIn[knowsAmount]]) { // a rollback to the intermediate release
+		r.wantRead("a", nest(knowsAmount{510}))
+		r.fill("a", nest(knowsAmount{520}))
+		r.wantReports("")
+	})
+	deployHolder(t, dir, func(r holderRelease[nestedIn[wasCents]]) {
+		r.wantRead("a", nest(wasCents{520}))
+		r.fill("a", nest(wasCents{530}))
+		r.wantReports("")
+	})
+	deployHolder(t, dir, func(r holderRelease[nestedIn[namedCents]]) { // a rollback to code that has never known the new name
+		r.wantRead("a", nest(namedCents{}))
+		r.wantReports("`pawl:\",was=Amount\"`", "value", "entries", "log")
+	})
+}
+
+func TestAHiddenFormerValueDoesNotReturn(t *testing.T) {
+	type (
+		both    struct{ Amount, Cents int }
+		omitted struct {
+			Amount int `json:",omitempty" pawl:",was=Cents"`
+		}
+	)
+	dir := t.TempDir()
+	deployHolder(t, dir, func(r holderRelease[both]) { r.fill("a", both{10, 500}) })
+	deployHolder(t, dir, func(r holderRelease[omitted]) {
+		r.wantRead("a", omitted{10})
+		r.fill("a", omitted{})
+	})
+	deployHolder(t, dir, func(r holderRelease[omitted]) { r.wantRead("a", omitted{}) })
+}
+
+type takenName struct {
+	Amount int `pawl:",was=Cents"`
+	Cents  int
+}
+
+type decodesItself struct {
+	Amount int `pawl:",was=Cents"`
+}
+
+func (*decodesItself) UnmarshalJSON([]byte) error { return nil }
+
+func TestAFormerNameThatCannotWorkIsAMistake(t *testing.T) {
+	for want, register := range map[string]func(*pawl.App){
+		`the former name "Cents" belongs to two fields`: func(app *pawl.App) { pawl.Register[holdsCells[[]takenName]](app) },
+		"decodes itself": func(app *pawl.App) { pawl.Register[holdsCells[decodesItself]](app) },
+	} {
+		app, err := pawl.Open(t.Context(), engineURL(t.TempDir()), pawl.Config{App: "test"})
+		must(t, err)
+		register(app)
+		if err := app.Start(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+		must(t, app.Close())
+	}
+}
