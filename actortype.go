@@ -31,6 +31,8 @@ type actorType struct {
 
 	tails   sync.Mutex // guards the tail calls of attempts, which other goroutines than that of the method may make too
 	orphans sync.Map   // the state keys and cells whose misfits were logged already
+
+	fieldReports dispatch.FieldReports
 }
 
 func (t *actorType) isWorkflow() bool { return t.rt.Methods[engine.WorkflowMethod] != nil }

@@ -16,6 +16,7 @@ import (
 // the fields of this type in the actor's struct. The value is loaded when the actor is
 // activated, and stored under the name of the field, or under the name in its tag. The tag
 // `pawl:"name,was=old"` also reads values that were stored under the name old.
+// A renamed field of a struct inside T declares its former name in JSON with `pawl:",was=old"`.
 // With `pawl:"name,index"`, [Find] and [Count] can look actors up by the value.
 //
 // A method sees the recorded value and its own changes. The changes are recorded together with
@@ -186,6 +187,7 @@ func (c *Value[T]) decode() error {
 
 // load sets the recorded value, which was found under key.
 func (c *Value[T]) load(rec []byte, key string) error {
+	rec = withPresentNames[T](c.spec, rec)
 	c.setRec(rec)
 	c.flags |= hasRec | present
 	if key != c.spec.Name {
@@ -208,7 +210,7 @@ func (c *Value[T]) bytes() ([]byte, error) {
 		return nil, &Error{Code: ErrBadPayload, Err: fmt.Errorf("encode %v: %w", c.spec, err)}
 	}
 	if c.is(hasRec) && c.inst.t.keepsUnknownMembers(c.spec) {
-		if b, err = withUnknownMembers[T](c.inst.t, c.spec, c.rec(), b); err != nil {
+		if b, err = withUnknownMembers[T](c.inst, c.spec, c.rec(), b); err != nil {
 			return nil, err
 		}
 	}

@@ -110,7 +110,7 @@ func (c *Map[K, V]) withUnknownMembers(ctx context.Context, k K, next []byte) ([
 	if err != nil || !ok {
 		return next, err
 	}
-	return withUnknownMembers[V](c.inst.t, c.spec, rec, next)
+	return withUnknownMembers[V](c.inst, c.spec, withPresentNames[V](c.spec, rec), next)
 }
 
 // Delete removes k. It does nothing if k has no value.
@@ -151,6 +151,7 @@ func (c *Map[K, V]) From(ctx context.Context, k K) iter.Seq2[Entry[K, V], error]
 }
 
 func decodeEntry[V any](c *mapCell, key string, rec []byte) (v V, err error) {
+	rec = withPresentNames[V](c.spec, rec)
 	if err := decode(c.inst.t.codec, rec, &v); err != nil {
 		var none V
 		return none, c.inst.badState(c.spec, len(rec), fmt.Errorf("entry %q: %w", key, err))

@@ -82,6 +82,9 @@ const CodeReplacedRun = "replaced_run"
 // CodeInputDiffers is the code of the report of a run that has used the record of a step with another input.
 const CodeInputDiffers = "input_differs"
 
+// CodeUnknownField is the code of the report of a cell whose stored values have a field that the code lacks.
+const CodeUnknownField = "unknown_field"
+
 // Retryable reports whether a method that returns an error of this code, unwrapped, is
 // run again: the error is not caused by the request itself.
 func (c Code) Retryable() bool {

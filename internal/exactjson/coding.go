@@ -14,6 +14,7 @@ type coding struct {
 	encodes   bool // the type or its pointer has MarshalJSON or MarshalText
 	decodes   bool // its pointer has UnmarshalJSON or UnmarshalText
 	irregular bool // only decoding a value shows whether it comes back
+	renames   bool // a field of the type or of a part has a former name
 	fields    []jsonField
 	flat      []flatField // nil unless marshalFlat can write the type
 }
@@ -34,7 +35,7 @@ func codingOf(t reflect.Type) *coding {
 		if parts = parts[1:]; !seen[part] {
 			seen[part] = true
 			p, more := ownCoding(part)
-			c.safe, c.byAddress = c.safe && p.safe, c.byAddress || p.byAddress
+			c.safe, c.byAddress, c.renames = c.safe && p.safe, c.byAddress || p.byAddress, c.renames || p.renames
 			parts = append(parts, more...)
 		}
 	}
@@ -66,7 +67,7 @@ func ownCoding(t reflect.Type) (c *coding, parts []reflect.Type) {
 				c.safe = c.safe && f.Type.Size() == 0
 				continue
 			}
-			parts = append(parts, f.Type)
+			parts, c.renames = append(parts, f.Type), c.renames || f.was != nil
 			// An embedded pointer may not come back, and the option "string" mixes badly with methods.
 			c.irregular = c.irregular || f.behindPointer || f.Anonymous && !f.IsExported() || f.quoted && !codingOf(f.Type).safe
 		}

@@ -23,9 +23,10 @@ func ownUnmarshaler(t reflect.Type) bool {
 
 // jsonField is a field of a struct, or of a struct embedded in it, as encoding/json sees it.
 type jsonField struct {
-	reflect.StructField        // Index leads from the outer struct to the field
-	member              string // its name in JSON
-	tagged              bool   // the tag gives that name
+	reflect.StructField          // Index leads from the outer struct to the field
+	member              string   // its name in JSON
+	tagged              bool     // the tag gives that name
+	was                 []string // its former names: see WithPresentNames
 	omitEmpty, omitZero bool
 	quoted              bool // by the option "string"
 	behindPointer       bool // an embedded pointer is on the way to it
@@ -68,7 +69,7 @@ func appendJSONFields(fields []jsonField, chain []reflect.Type, index []int, beh
 			continue
 		}
 		fields = append(fields, jsonField{
-			StructField: f, member: cmp.Or(name, f.Name), tagged: name != "", behindPointer: behindPointer,
+			StructField: f, member: cmp.Or(name, f.Name), was: formerNames(f.Tag), tagged: name != "", behindPointer: behindPointer,
 			omitEmpty: slices.Contains(options, "omitempty"), omitZero: slices.Contains(options, "omitzero"),
 			quoted:  slices.Contains(options, "string") && isBasic(inner),
 			dropped: embedded && name == "" || !embedded && !f.IsExported(),

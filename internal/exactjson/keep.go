@@ -71,20 +71,16 @@ func (o object) get(name string) []byte {
 
 func keepMembers(recorded, known, next object) ([]byte, error) {
 	var members [][]byte
-	add := func(name string, value []byte) {
-		key, _ := json.Marshal(name) // a string always encodes
-		members = append(members, slices.Concat(key, []byte(":"), value))
-	}
 	for _, name := range next.names {
 		value, err := Keep(recorded.get(name), known.values[name], next.values[name])
 		if err != nil {
 			return nil, err
 		}
-		add(name, value)
+		members = append(members, member(name, value))
 	}
 	for _, name := range recorded.names {
 		if known.get(name) == nil && next.get(name) == nil {
-			add(name, recorded.values[name])
+			members = append(members, member(name, recorded.values[name]))
 		}
 	}
 	return enclosed("{", members, "}"), nil
@@ -154,6 +150,11 @@ func lacks(recorded, known []byte) bool {
 		}
 	}
 	return false
+}
+
+func member(name string, value []byte) []byte {
+	key, _ := json.Marshal(name) // a string always encodes
+	return slices.Concat(key, []byte(":"), value)
 }
 
 func enclosed(open string, parts [][]byte, closing string) []byte {

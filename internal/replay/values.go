@@ -27,7 +27,7 @@ const (
 // difference is the first place at which two values differ.
 type difference struct {
 	path              string // empty for the values as a whole
-	namedPath         string // the same, with nameInMessage for each name
+	namedPath         string // the same, with NameInMessage for each name
 	recorded, present []byte // nil for a member that is absent
 }
 
@@ -49,7 +49,7 @@ func (d *difference) place() place {
 
 // inMember returns the difference for the objects that have the two values as a member.
 func (d *difference) inMember(name string) *difference {
-	d.path, d.namedPath = "."+name+d.path, "."+nameInMessage(name)+d.namedPath
+	d.path, d.namedPath = "."+name+d.path, "."+NameInMessage(name)+d.namedPath
 	return d
 }
 

@@ -122,10 +122,13 @@ func (r *Cells) addCell(t reflect.Type, prefix string, tag cellTag, path string,
 	for _, c := range cell.Contents {
 		s.Refs = s.Refs || hasReferences(c)
 		if !r.IsJSON {
+			if exactjson.HasFormerNames(c) {
+				r.Mistake("field %s: only the default codec reads the tag was= inside a value: let your codec read the former name", path)
+			}
 			continue
 		}
 		s.Members = HasMembers(c)
-		for _, m := range exactjson.Mistakes(c) {
+		for _, m := range slices.Concat(exactjson.Mistakes(c), exactjson.FormerNameMistakes(c)) {
 			r.Mistake("field %s: %w", path, m)
 		}
 	}

@@ -1,0 +1,113 @@
+package dispatch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/fate"
+	"github.com/pawl-go/pawl/internal/replay"
+)
+
+// Pawl cannot tell whether code that lacks a stored field has edited or replaced its value, or whether a release has renamed the field. So
+// operators get a report. Its id is derived from the type and the cell, so the engine keeps one for all actors and processes.
+// It is the tell of a client, since a read-only method records nothing, and since the report must also stay if the method fails.
+
+// UnknownField is a field in a stored value of a cell that the code lacks.
+type UnknownField struct {
+	Actor  engine.Actor
+	Cell   string
+	Stored string // the name of the field
+	// Own is a field of the code to which the stored one may belong. It is "" if a write has kept the stored field.
+	Own string
+	// Both is true if the code declares Own and Stored as two names of one field, and the value has both. Otherwise it has nothing under Own.
+	Both bool
+	// Path leads from the value to the object with the field, as in ".prices.*". Only languages that declare former names by paths have it.
+	Path     string
+	Language fate.Language
+}
+
+// FieldReports sends the reports of one type's unknown fields, once for each cell. The zero value is ready, and safe for concurrent use.
+type FieldReports struct {
+	retryAt sync.Map // by cell; the zero time while the report is on its way, and after it
+}
+
+// A method waits for at most fieldReportWait. After a failure the next finding tries again, but not within fieldReportPause.
+const fieldReportWait, fieldReportPause = 5 * time.Second, time.Minute
+
+// IsDue reports whether Send would send a report of a cell.
+func (r *FieldReports) IsDue(cell string) bool {
+	v, tried := r.retryAt.Load(cell)
+	at, _ := v.(time.Time)
+	return !tried || !at.IsZero() && time.Now().After(at)
+}
+
+// Send records the report of a finding, if one is due for its cell. It logs an error, which must not fail the method.
+func (r *FieldReports) Send(c *Component, u UnknownField) {
+	if c.rehearsal != nil || !r.IsDue(u.Cell) {
+		return
+	}
+	r.retryAt.Store(u.Cell, time.Time{})
+	ctx, cancel := context.WithTimeout(context.Background(), fieldReportWait)
+	defer cancel()
+	if err := c.newest.Load().reportField(ctx, u); err != nil {
+		r.retryAt.Store(u.Cell, time.Now().Add(fieldReportPause))
+		c.log.Warn("cannot report a stored field that the code lacks", "report", u.message(), "error", err)
+	}
+}
+
+func (c *Component) reportField(ctx context.Context, u UnknownField) error {
+	shard := u.Actor.Shard(max(1, len(c.shards))) // an id must not be in two shards
+	id := engine.Derive(engine.CodeUnknownField, u.Actor.Type, u.Cell, strconv.Itoa(shard))
+	// The engine drops a second report only while it has the first one in memory.
+	if in, err := c.sessionOf(u.Actor).Operator().Invocation(ctx, id); err == nil && !in.Status.Over() {
+		return nil
+	} else if err != nil && !errors.Is(err, engine.ErrNotFound) {
+		return err
+	}
+	subject := strings.ToValidUTF8(u.Cell[:min(len(u.Cell), engine.NameLimit)], "") // in the place of the method, so that lists name the cell
+	f := &engine.Failure{Code: engine.CodeUnknownField, Message: u.message(), Invocation: id.String(), Actor: u.Actor.String(), Method: subject}
+	_, err := c.sendOutside(ctx, &engine.Effects{Requests: []*engine.Request{{
+		Frame: engine.Frame{ID: id, Actor: u.Actor}, Kind: engine.KindTell, Step: 1, Method: subject, Created: time.Now(),
+		Undo: &engine.Undo{Of: id, When: engine.UndoNone}, After: &engine.After{Failure: f},
+	}}})
+	return err
+}
+
+// message has no value, and nothing that differs between actors but the actor, since equal messages share a line of pawl problems.
+func (u UnknownField) message() string {
+	cell, stored, own := u.Actor.Type+"."+u.Cell, replay.NameInMessage(u.Stored), replay.NameInMessage(u.Own)
+	if u.Both {
+		return fmt.Sprintf("a value of %s has both %q and %q, which are two names of one field, for example in %v. The code reads only %[2]q. "+
+			"Set the right value, and remove %[3]q, with pawl state. Then skip this report", cell, own, stored, u.Actor)
+	}
+	finding := fmt.Sprintf("a value of %s has the field %q, which the code lacks, for example in %v. ", cell, stored, u.Actor)
+	if u.Own != "" {
+		finding += fmt.Sprintf("It has nothing under %q. If a release has renamed the field, the code misses the stored value: declare %s, "+
+			"and correct the values that have been written since. ", own, u.declaration(stored, own))
+	} else {
+		finding += "The code has written the cell. "
+	}
+	if u.Language == fate.TypeScript { // it has no types that could drop a field
+		return finding + fmt.Sprintf("If the value is meant to have several forms, set PAWL_CHECK_IGNORE=%s. Then skip this report", cell)
+	}
+	return finding + fmt.Sprintf("A write keeps such a field, even if it resets the value or replaces an element of a list. So after a rollback, "+
+		"check the written values with pawl state before the newer release reads them. Only if no release needs the field again, "+
+		"set PAWL_CHECK_IGNORE=%s, so that writes delete it. Then skip this report", cell)
+}
+
+// declaration returns the code that declares a former name.
+func (u UnknownField) declaration(former, present string) string {
+	switch u.Language {
+	case fate.Go:
+		return fmt.Sprintf("the tag `pawl:\",was=%s\"` on %s", former, present)
+	case fate.Java:
+		return fmt.Sprintf("@Was(%q) on %s", former, present)
+	}
+	return fmt.Sprintf("was = {%q: %q} in the class", u.Cell+u.Path+"."+present, former)
+}

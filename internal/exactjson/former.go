@@ -1,0 +1,111 @@
+package exactjson
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// formerNames returns the names in a field's tag `pawl:",was=newer,was=older"`.
+func formerNames(tag reflect.StructTag) (names []string) {
+	for part := range strings.SplitSeq(tag.Get("pawl"), ",") {
+		if name, ok := strings.CutPrefix(part, "was="); ok && name != "" {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// HasFormerNames reports whether a field of a type, at any depth, declares a former name.
+func HasFormerNames(t reflect.Type) bool { return codingOf(t).renames }
+
+// WithPresentNames returns a JSON value in which each member with a former name of a field of t has the field's present name.
+// If an object has both names, the former one stays as it is, and so becomes a member that t lacks.
+func WithPresentNames(value []byte, t reflect.Type) []byte {
+	if !HasFormerNames(t) || !json.Valid(value) {
+		return value
+	}
+	return renamed(value, t)
+}
+
+func renamed(value []byte, t reflect.Type) []byte {
+	switch kind := kindOf(value); {
+	case !HasFormerNames(t) || !mayHaveFields(t):
+	case t.Kind() == reflect.Pointer:
+		return renamed(value, t.Elem())
+	case kind == '[' && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array):
+		elements := elementsOf(value)
+		for i := range elements {
+			elements[i] = renamed(elements[i], t.Elem())
+		}
+		return enclosed("[", elements, "]")
+	case kind == '{' && t.Kind() == reflect.Map:
+		o, members := membersOf(value), [][]byte(nil)
+		for _, name := range o.names {
+			members = append(members, member(name, renamed(o.values[name], t.Elem())))
+		}
+		return enclosed("{", members, "}")
+	case kind == '{' && t.Kind() == reflect.Struct:
+		return renamedStruct(membersOf(value), codingOf(t).fields)
+	}
+	return value
+}
+
+func renamedStruct(o object, fields []jsonField) []byte {
+	var members [][]byte
+	for _, name := range o.names {
+		value := o.values[name]
+		if i := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && strings.EqualFold(f.nameIn(o), name) }); i >= 0 {
+			name, value = fields[i].member, renamed(value, fields[i].Type)
+		}
+		members = append(members, member(name, value))
+	}
+	return enclosed("{", members, "}")
+}
+
+// nameIn returns the newest of a field's names that an object has, or else its present name.
+func (f *jsonField) nameIn(o object) string {
+	if i := slices.IndexFunc(f.was, func(name string) bool { return o.get(name) != nil }); i >= 0 && o.get(f.member) == nil {
+		return f.was[i]
+	}
+	return f.member
+}
+
+// FormerNameMistakes returns an error for each former name in a type that [WithPresentNames] cannot apply.
+func FormerNameMistakes(t reflect.Type) (mistakes []error) {
+	seen := map[reflect.Type]bool{}
+	for waiting := []reflect.Type{t}; len(waiting) > 0; waiting = waiting[1:] {
+		if t = waiting[0]; seen[t] || !HasFormerNames(t) {
+			continue
+		}
+		if seen[t] = true; ownUnmarshaler(t) {
+			mistakes = append(mistakes, fmt.Errorf("%s decodes itself, so the tag was= has no effect in it: read the former name in its own decoder", TypeLabel(t)))
+			continue
+		}
+		c, parts := ownCoding(t)
+		if name := sharedFormerName(c.fields); name != "" {
+			mistakes = append(mistakes, fmt.Errorf("%s: the former name %q belongs to two fields: give one of them another name in JSON", TypeLabel(t), name))
+		}
+		waiting = append(waiting, parts...)
+	}
+	return mistakes
+}
+
+// sharedFormerName returns a former name of one field that another field has or has had, or "".
+func sharedFormerName(fields []jsonField) string {
+	for i, f := range fields {
+		for j, other := range fields {
+			if k := slices.IndexFunc(f.was, other.hasName); k >= 0 && i != j && !f.dropped && !other.dropped {
+				return f.was[k]
+			}
+		}
+	}
+	return ""
+}
+
+// hasName reports whether a name is the present or a former name of a field, in any case.
+func (f *jsonField) hasName(name string) bool {
+	return strings.EqualFold(f.member, name) || slices.ContainsFunc(f.was, func(was string) bool { return strings.EqualFold(was, name) })
+}

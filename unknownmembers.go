@@ -1,0 +1,105 @@
+package pawl
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/fate"
+	"github.com/pawl-go/pawl/internal/scan"
+)
+
+// The recorded value of a cell may have members that its type lacks: those of a newer release that was rolled back or runs beside this one,
+// or of a renamed field. A write of the value keeps them. Operators get a report of such a write, and of a read that may have missed a renamed field.
+
+// withPresentNames applies the former names of the fields in T to a recorded value of a cell.
+func withPresentNames[T any](s *scan.Cell, rec []byte) []byte {
+	if !s.Members {
+		return rec
+	}
+	return exactjson.WithPresentNames(rec, reflect.TypeFor[T]())
+}
+
+// noteUnknownMembers notes and logs, once for each cell, that v lacks a member of the recorded value
+// from which it was decoded. It reports a member that may be that of a renamed field.
+func noteUnknownMembers[T any](i *instance, s *scan.Cell, rec []byte, v *T) {
+	if !s.Members || len(rec) == 0 {
+		return
+	}
+	_, known := i.t.orphans.Load(s)
+	if known && !i.t.wantsReport(s) {
+		return
+	}
+	if b, err := encode(i.t.codec, *v); err == nil && bytes.Equal(b, rec) {
+		return
+	}
+	err := decodeStrictly(i.t.codec, rec, reflect.TypeFor[T]())
+	if err == nil {
+		return
+	}
+	if !known {
+		i.t.orphans.Store(s, true)
+		i.t.app.cfg.Logger.Warn("a recorded value has a member that its type lacks. Writes keep the member, unless PAWL_CHECK_IGNORE names the cell",
+			"type", i.t.rt.Name, "key", s.Name, "first_seen_at", i.id, "error", err)
+	}
+	if found := exactjson.FindUnknown(rec, reflect.TypeFor[T]()); found.Field != "" {
+		i.reportUnknown(s, found)
+	}
+}
+
+// keepsUnknownMembers reports whether a write of a cell has to look for members that its type lacks.
+func (t *actorType) keepsUnknownMembers(s *scan.Cell) bool {
+	if !s.Members {
+		return false
+	}
+	_, seen := t.orphans.Load(s)
+	return seen && !slices.Contains(changedOnPurpose(), t.rt.Name+"."+s.Name)
+}
+
+// wantsReport reports whether operators have yet to learn of a cell's unknown members. A test has no operator, and would find the report pending.
+func (t *actorType) wantsReport(s *scan.Cell) bool {
+	return t.app.probe == nil && t.fieldReports.IsDue(s.Name) && t.keepsUnknownMembers(s)
+}
+
+func (i *instance) reportUnknown(s *scan.Cell, found exactjson.Unknown) {
+	if c := i.t.app.comp.Load(); c != nil && found.Member != "" && i.t.wantsReport(s) {
+		i.t.fieldReports.Send(c, dispatch.UnknownField{
+			Actor: i.t.actor(i.id), Cell: s.Name, Stored: found.Member, Own: found.Field, Both: found.Both, Language: fate.Go,
+		})
+	}
+}
+
+// withUnknownMembers returns next, the encoding of a T that replaces rec, with the members of rec that
+// T lacks. It returns ErrBadState, which parks the invocation, if their place is unknown.
+func withUnknownMembers[T any](i *instance, s *scan.Cell, rec, next []byte) ([]byte, error) {
+	t := i.t
+	known := recoded[T](t.codec, rec)
+	if known == nil || decodeStrictly(t.codec, rec, reflect.TypeFor[T]()) == nil {
+		return next, nil
+	}
+	kept, err := exactjson.Keep(rec, known, next)
+	if err != nil {
+		return nil, &Error{Code: ErrBadState, Err: fmt.Errorf("%v has a recorded member that its type lacks, and %w: "+
+			"restore the field, or set PAWL_CHECK_IGNORE=%s.%s to drop the member", s, err, t.rt.Name, s.Name)}
+	}
+	if !bytes.Equal(recoded[T](t.codec, withPresentNames[T](s, kept)), recoded[T](t.codec, next)) { // the type's own decoder, or a former name, reads such a member
+		return next, nil
+	}
+	if t.wantsReport(s) {
+		i.reportUnknown(s, exactjson.Unknown{Member: exactjson.FindUnknown(kept, reflect.TypeFor[T]()).Member})
+	}
+	return kept, nil
+}
+
+// recoded returns the encoding of the T that b decodes into, or nil after an error.
+func recoded[T any](c Codec, b []byte) []byte {
+	v, err := decodeAs[T](c, b)
+	if err != nil {
+		return nil
+	}
+	b, _ = encode(c, v)
+	return b
+}
