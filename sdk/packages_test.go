@@ -138,7 +138,7 @@ func (p *project) followPage(file string) (programs int) {
 func (p *project) follow(language string) {
 	file := "../docs/tour/" + language + ".md"
 	guide, programs := p.read(file), p.followPage(file)
-	if programs != 8 {
+	if programs != 9 {
 		p.Errorf("the guide has %d programs", programs)
 	}
 	for _, b := range block.FindAllStringSubmatch(p.read(language+"/README.md"), -1) {

@@ -119,7 +119,7 @@ func TestPages(t *testing.T) {
 		t.Skip("runs the go command, whose inputs the cache of test results does not see")
 	}
 	m := &module{T: t, dir: t.TempDir(), imported: map[string]bool{}}
-	if n := m.follow("docs/tour/go.md"); n != 8 {
+	if n := m.follow("docs/tour/go.md"); n != 9 {
 		t.Errorf("docs/tour/go.md has %d programs", n)
 	}
 	for _, guide := range []string{"retries", "cancel", "many", "live", "agent"} {
