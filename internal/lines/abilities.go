@@ -48,6 +48,7 @@ var Abilities = []string{
 	abilityEndings,
 	abilityPatience,
 	abilityTries,
+	abilityUnknownFields,
 	abilityTryToken,
 }
 

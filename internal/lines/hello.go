@@ -51,6 +51,8 @@ type Type struct {
 	ActionsOnly bool `json:"actions_only,omitempty"`
 
 	conflicts sync.Map // the fields whose conflict of Was has been logged
+
+	fieldReports dispatch.FieldReports
 }
 
 // Cell returns the name under which a field is recorded. A renamed field keeps its cell, so

@@ -28,6 +28,7 @@ type Body struct {
 	IdleOp
 	PatchedOp
 	MembersOp
+	UnknownFieldOp
 	EntriesOp
 	SelectOp
 	FollowOp

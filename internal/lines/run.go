@@ -145,6 +145,8 @@ func (r *run) take(m *Message) error {
 		r.mistake = cmp.Or(r.mistake, r.inst.writeLog(m))
 	case "preview":
 		r.mistake = cmp.Or(r.mistake, r.preview(m))
+	case "unknown_field":
+		r.reportUnknownField(m)
 	case "progress":
 		r.takeProgress(m)
 	case "entries":

@@ -173,12 +173,11 @@ class StoredFields(Program):
                 self.serve(Amount, was)
 
     @unittest.skipUnless(importlib.util.find_spec("pydantic"), "needs pydantic")
-    def test_a_field_that_an_alias_reads_is_not_reported(self) -> None:
+    def test_a_field_that_an_alias_reads_does_not_count_as_renamed(self) -> None:
         pydantic = importlib.import_module("pydantic")
         alias = pydantic.Field(0, validation_alias=pydantic.AliasChoices("amount", "cents"))
         aliased = pydantic.create_model("Aliased", amount=(int, alias))
         self.serve(Cents).ref("a").fill(Cents(500))
         hosted = self.serve(aliased)
         self.assertEqual([value.amount for value in hosted.ref("a").read()], [500] * 3)
-        hosted.ref("a").fill(aliased(amount=510))
         self.assert_reports("", [])

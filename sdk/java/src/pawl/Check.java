@@ -92,7 +92,7 @@ final class Check {
     Codec codec = sample.field == null ? layout.type.named(sample.method).input() : codecOfField(layout, sample);
     Json kept = codec == null ? Json.of(Map.of()) : codec.recode(path, sample.value);
     if (sample.value == null) return;
-    UnknownMembers.find(path, sample.value.tree(), kept.tree(), member -> {
+    UnknownMembers.find(path, (codec == null ? sample.value : codec.asDeclared(sample.value)).tree(), kept.tree(), member -> {
       throw new PawlError("bad_state", member + " would be lost");
     });
   }

@@ -31,6 +31,7 @@ final class Codec {
   final Class<?> type;
   private final Pair pair;
   private boolean ofField;
+  private FormerNames names; // null unless the values are state with renamed fields
 
   /** The table has the codecs that are being made, since a type may contain itself. */
   private Codec(Shape shape, Map<Shape, Codec> made) {
@@ -53,18 +54,29 @@ final class Codec {
     }
   }
 
+  /** Returns the codec of a type whose values are state, in which a field may have a former name. */
+  static Codec ofState(Shape shape, String path) {
+    Codec codec = of(shape, path);
+    try {
+      codec.names = FormerNames.of(shape).orElse(null);
+    } catch (Mismatch e) {
+      throw e.at(path);
+    }
+    return codec;
+  }
+
   /**
    * In a field, an Integer in the place of an Object stays one, so that a restart changes nothing. In other values it
    * arrives as a Long, whichever language has sent it.
    */
   static Codec ofField(Shape shape, String path) {
-    Codec codec = of(shape, path);
+    Codec codec = ofState(shape, path);
     codec.ofField = true;
     return codec;
   }
 
   Json write(String path, Object value) {
-    return text(path, () -> encode(value), ofField);
+    return text(path, () -> names == null ? encode(value) : names.stored(encode(value)), ofField);
   }
 
   /** Encodes a value that has just been decoded, and is recorded already. */
@@ -80,6 +92,16 @@ final class Codec {
   /** Returns a recorded value as this type writes it. */
   Json recode(String path, Json recorded) {
     return writeUncompared(path, read(path, recorded));
+  }
+
+  /** Returns a recorded value, which may be null, with the names that this codec would write. */
+  Json asDeclared(Json recorded) {
+    return names == null || recorded == null ? recorded : Json.of(names.stored(names.present(recorded.tree())), true);
+  }
+
+  /** Returns the former name of a field at any depth, or null. */
+  String formerName(String field) {
+    return names == null ? null : names.pairs.get(field);
   }
 
   /** Encodes a value that has no declared type, by the classes of its parts. */
@@ -108,7 +130,7 @@ final class Codec {
   @SuppressWarnings("unchecked")
   <T> T read(String path, Json json) {
     try {
-      return (T) decode(json == null ? null : json.tree());
+      return (T) decode(json == null ? null : names == null ? json.tree() : names.present(json.tree()));
     } catch (Mismatch e) {
       throw e.at(path);
     } catch (StackOverflowError e) {

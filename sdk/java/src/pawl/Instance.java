@@ -29,6 +29,8 @@ final class Instance {
   private final Set<String> unrecorded = new HashSet<>();
   private final BitSet inexact = new BitSet(0); // the fields whose recorded values would be refused; they pass while unchanged
   private final Map<Integer, Json> fuller = new HashMap<>(0); // the recorded values that have members which their types lack, by field
+  private final Map<Integer, Object> decoded = new HashMap<>(0); // the objects of those fields, to notice one that an equal object replaces
+  private final Map<String, Message> findings = new HashMap<>(0); // of unknown members, by field, until a run takes them
   private List<Object> services; // as the factory has injected them
 
   Instance(Hosted hosted, String id) {
@@ -54,6 +56,7 @@ final class Instance {
       }
       inexact.clear();
       fuller.clear();
+      decoded.clear();
       var loaded = new Json[first.length];
       Arrays.setAll(loaded, i -> loaded(i, state));
       texts = loaded;
@@ -72,8 +75,29 @@ final class Instance {
       text = cell.getUncompared(actor);
       inexact.set(i);
     }
-    if (UnknownMembers.noted(cell.path(), id, state.get(cell.name()), text)) fuller.put(i, state.get(cell.name()));
+    Json recorded = state.get(cell.name());
+    if (UnknownMembers.noted(cell.path(), id, cell.codec(), recorded, text)) {
+      fuller.put(i, recorded);
+      decoded.put(i, cell.object(actor));
+      UnknownField.ofRead(cell.codec(), recorded, text).ifPresent(found -> findings.putIfAbsent(cell.name(), found));
+    }
     return text;
+  }
+
+  /** Passes the findings since the last call to a run. */
+  void reportUnknown(Run run) {
+    findings.forEach(run::reportUnknown);
+    findings.clear();
+  }
+
+  /** Returns the value that a write of a field records. It has the members that the type lacks. */
+  private Json withUnknown(int i, Json next) {
+    if (!fuller.containsKey(i)) return next;
+    var cell = hosted.cells.get(i);
+    Json kept = UnknownMembers.keep(cell.path(), cell.codec(), fuller.get(i), next);
+    UnknownField.ofWrite(kept, next).ifPresent(found -> findings.putIfAbsent(cell.name(), found));
+    decoded.put(i, cell.object(actor));
+    return kept;
   }
 
   private Json encode(int i) {
@@ -105,8 +129,9 @@ final class Instance {
     for (int i = 0; i < now.length; i++) {
       var cell = hosted.cells.get(i);
       boolean changed = !now[i].equals(texts[i]);
+      if (!changed && decoded.containsKey(i) && decoded.get(i) != cell.object(actor)) withUnknown(i, now[i]); // a write that records nothing
       if (!changed && (cell.setting() || !unrecorded.contains(cell.name()))) continue;
-      set.with(cell.name(), fuller.containsKey(i) ? UnknownMembers.keep(cell.path(), cell.codec(), fuller.get(i), now[i]) : now[i]);
+      set.with(cell.name(), withUnknown(i, now[i]));
       due |= changed || !now[i].equals(hosted.blank[i]);
     }
     if (!due) return m.line();
@@ -134,6 +159,7 @@ final class Instance {
   void rollBack() {
     try {
       for (int i = 0; texts != null && i < texts.length; i++) if (!holds(i)) hosted.cells.get(i).set(actor, texts[i]);
+      decoded.replaceAll((i, before) -> hosted.cells.get(i).object(actor));
     } catch (RuntimeException | Error e) { // no method may go on with a part of the changes
       var state = new HashMap<String, Json>();
       for (int i = 0; i < texts.length; i++) state.put(hosted.cells.get(i).name(), fuller.getOrDefault(i, texts[i]));

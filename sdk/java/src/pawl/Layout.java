@@ -17,12 +17,16 @@ class Layout {
       return field.getName();
     }
 
+    Object object(Actor actor) {
+      return Unchecked.call(() -> field.get(actor));
+    }
+
     Json get(Actor actor) {
-      return codec.write(path, Unchecked.call(() -> field.get(actor)));
+      return codec.write(path, object(actor));
     }
 
     Json getUncompared(Actor actor) {
-      return codec.writeUncompared(path, Unchecked.call(() -> field.get(actor)));
+      return codec.writeUncompared(path, object(actor));
     }
 
     void set(Actor actor, Json value) {
@@ -70,8 +74,8 @@ class Layout {
     String path = type.name + "." + field.getName();
     var shape = Shape.of(type.of).resolve(field.getGenericType());
     try {
-      if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.of(shape.argument(1), path), new AtomicBoolean()));
-      else if (shape.raw() == PawlLog.class) logs.add(new LogCell(field, Codec.of(shape.argument(0), path)));
+      if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.ofState(shape.argument(1), path), new AtomicBoolean()));
+      else if (shape.raw() == PawlLog.class) logs.add(new LogCell(field, Codec.ofState(shape.argument(0), path)));
       else cells.add(new Cell(field, path, Codec.ofField(shape, path), Injection.isSetting(field)));
     } catch (PawlError e) {
       throw new PawlError(e.code(), e.getMessage() + ". If the field is not state, make it transient");

@@ -82,7 +82,7 @@ final class LostMembers {
     if (tree instanceof Map<?, ?> map) map.forEach((name, value) -> all.computeIfAbsent(name, first -> new ArrayList<>()).add(value));
   }
 
-  private static boolean isEmpty(Object tree) {
+  static boolean isEmpty(Object tree) {
     if (tree instanceof Map<?, ?> object) return object.values().stream().allMatch(LostMembers::isEmpty);
     return tree == null || tree instanceof Number n && n.doubleValue() == 0 || List.of("", false, List.of()).contains(tree);
   }

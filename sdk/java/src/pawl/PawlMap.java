@@ -43,8 +43,10 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   public void put(K key, V value) {
     Json json = cell.value().write(path(key), Objects.requireNonNull(value));
     Json recorded = cell.unknownMembers().get() ? request(about("get", key)) : null;
-    Message put = about("put", key).with("value", recorded == null ? json : UnknownMembers.keep(field(), cell.value(), recorded, json));
+    Json kept = recorded == null ? json : UnknownMembers.keep(field(), cell.value(), recorded, json);
+    Message put = about("put", key).with("value", kept);
     write(put);
+    UnknownField.ofWrite(kept, json).ifPresent(found -> run().reportUnknown(name, found));
     copies().watch(name, put.text("key"), cell.value(), value, json);
   }
 
@@ -87,7 +89,10 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     V value = cell.value().read(path(key), recorded);
     if (recorded.hasParts() || value instanceof byte[]) {
       Json kept = cell.value().writeUncompared(path(key), value);
-      if (UnknownMembers.noted(field(), owner.id(), recorded, kept)) cell.unknownMembers().set(true);
+      if (UnknownMembers.noted(field(), owner.id(), cell.value(), recorded, kept)) {
+        cell.unknownMembers().set(true);
+        UnknownField.ofRead(cell.value(), recorded, kept).ifPresent(found -> run().reportUnknown(name, found));
+      }
       copies().watch(name, key, cell.value(), value, kept);
     }
     return value;

@@ -210,6 +210,7 @@ final class Run implements Runnable {
       instance.rollBack();
       return failure(Errors.unwrapped(e, method), Sources.stepsOf(e));
     } finally {
+      instance.reportUnknown(this);
       instance.guard.leave();
     }
   }
@@ -287,6 +288,11 @@ final class Run implements Runnable {
 
   void tail(Message members) {
     tail = link.addressed(members, this);
+  }
+
+  /** Tells the engine of a recorded member that the type of a field lacks. The engine reports that to operators. */
+  void reportUnknown(String field, Message finding) {
+    if (link.can("unknown_fields")) writer.add(Message.of("unknown_field").with("run", number).with("name", field).with(finding).line());
   }
 
   /** Sends something that is recorded with the outcome, or in a workflow at once. */

@@ -30,10 +30,10 @@ final class UnknownMembers {
   }
 
   /** Logs the unknown members of a field's value, once for each name, and reports whether writes have to keep any. */
-  static boolean noted(String field, String id, Json recorded, Json known) {
+  static boolean noted(String field, String id, Codec codec, Json recorded, Json known) {
     if (recorded == null || recorded.equals(known)) return false;
     var paths = new ArrayList<String>();
-    find(field, recorded.tree(), known.tree(), paths::add);
+    find(field, codec.asDeclared(recorded).tree(), known.tree(), paths::add);
     if (paths.isEmpty() || Check.changedOnPurpose().contains(field)) return false;
     for (String path : paths) {
       Misuse.logOnce(field + path.substring(path.lastIndexOf('.')),
@@ -44,7 +44,7 @@ final class UnknownMembers {
 
   /** Returns the next value with the unknown members. It throws bad_state, which parks the invocation, if their place is unknown. */
   static Json keep(String field, Codec codec, Json recorded, Json next) {
-    Json kept = Json.of(merge(field, recorded.tree(), codec.recode(field, recorded).tree(), next.tree()), true);
+    Json kept = Json.of(merge(field, codec.asDeclared(recorded).tree(), codec.recode(field, recorded).tree(), next.tree()), true);
     boolean ignored = codec.recode(field, kept).equals(codec.recode(field, next)); // not if Jackson reads a member as an alias
     return ignored ? kept : next;
   }

@@ -16,6 +16,7 @@ from .._running.waiting import block
 from .._values.codec import uncompared
 from .._values.compare import lost
 from .._values.data import Mismatch, at
+from .._values.former import as_declared
 from .._values.quoted import without_values
 from .._values.unknown import changed_on_purpose
 from .._wire.marks import restore
@@ -81,5 +82,6 @@ def _decode_strictly(of: Type, sample: Message) -> None:
     else:
         codec = of.maps[name][1] if name in of.maps else of.logs.get(name) or of.fields[name]
         kept = uncompared(name, codec.whole or codec, at(name, codec.decode, value))
+        value = as_declared(codec, value)
     for path in lost(name, value, kept):
         raise Mismatch(f"{path} would be lost")

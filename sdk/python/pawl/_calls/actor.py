@@ -10,6 +10,7 @@ from .._running.method import method_of
 from .._running.misuse import misuse
 from .._running.state import entry_codec, public_hints
 from .._values.codec import Codec
+from .._values.former import with_former_names
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import Remote
 
@@ -24,8 +25,8 @@ class Actor:
     methods `activate` and `deactivate` run when the actor enters and leaves memory.
 
     The class statement may have the keywords `type`, the name of the type; `was`, the former names
-    of fields and methods by their present ones; `idle`, the time in memory without use;
-    and `indexes`, the fields by whose values `find` and `count` look actors up.
+    of fields and methods by their present ones, also inside a value, as in `{"account.amount": "cents"}`;
+    `idle`, the time in memory without use; and `indexes`, the fields by whose values `find` and `count` look actors up.
     `actions_only` declares that the methods touch the outside world only in actions; a call then
     needs one commit instead of two.
 
@@ -95,7 +96,7 @@ class _Reference:
         function = None if name[0] == "_" else getattr(self._class, name, None)
         if function is None and name[0] != "_" and (entry := entry_codec(public_hints(self._class).get(name))):
             was: dict[str, str] = self._class.__pawl_options__["was"] or {}
-            cell = was.get(name, name)
+            cell, entry = was.get(name, name), with_former_names(entry, name, was)
             setattr(type(self), name, property(lambda ref: RemoteLog([ref.__pawl_type__, ref.id], cell, entry)))
             return getattr(self, name)
         if not inspect.isfunction(function):

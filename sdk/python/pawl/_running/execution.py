@@ -143,6 +143,8 @@ class Execution(Run):
         self.awaitables.clear()
 
     def _end(self, line: bytes, at_once: bool) -> None:
+        while self.instance.state and self.instance.state.findings:
+            self.report_unknown(*self.instance.state.findings.popitem())
         self.ended = True
         if self.guard:
             self.guard.runs.remove(self)

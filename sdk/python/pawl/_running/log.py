@@ -3,7 +3,8 @@
 from collections.abc import AsyncIterator, Iterator
 from typing import Generic, TypeVar
 
-from .._values.codec import Codec, at, to_record
+from .._values.codec import Codec, Mismatch, at, to_record, uncompared
+from .._values.unknown import unknown_of
 from .._wire.marks import restore
 from .._wire.messages import Message
 from .context import acting_context, running
@@ -76,7 +77,18 @@ class Log(Generic[T]):
         page = await self._read(position, _PAGE)
         end = end or int(page["next"])
         found = [(p, at(f"{self._name}[{p}]", self._entry.decode, restore(*v))) for p, *v in page["entries"] if p < end]
+        if found:  # it encodes only the oldest entry again, which a renamed field affects first
+            self._look_for_renamed(found[0][1], restore(*page["entries"][0][1:]))
         return found, found[-1][0] + 1 if found and found[-1][0] + 1 < end else None, end
+
+    def _look_for_renamed(self, value: T, recorded: object) -> None:
+        run = self._run()
+        try:
+            known = uncompared(self._name, self._entry, value)
+        except Mismatch:  # a read needs only the decoder
+            return
+        if unknown := unknown_of(f"{run.type_name}.{self._name}", run.actor.id, self._entry, value, recorded, known):
+            run.report_unknown(self._name, unknown.finding_of_read(value))
 
     async def _last(self, n: int) -> list[T]:
         values: list[T] = []

@@ -43,6 +43,8 @@ class Map(Generic[K, V]):
         unknown = self._copies().unknown.get((self._name, m["key"]))
         m["value"] = unknown.kept_in(plain) if unknown else plain
         self._write(m).watch(self._name, m["key"], self._value, value, plain)
+        if unknown:
+            self._run().report_unknown(self._name, unknown.finding_of_write(m["value"], plain))
 
     def __delitem__(self, key: K) -> None:
         m = self._about("remove", key)
@@ -68,6 +70,7 @@ class Map(Generic[K, V]):
             plain = uncompared(path, self._value, value)
             if unknown := unknown_of(f"{run.type_name}.{self._name}", run.actor.id, self._value, value, recorded, plain):
                 self._copies().unknown[self._name, key] = unknown
+                run.report_unknown(self._name, unknown.finding_of_read(value))
             self._copies().watch(self._name, key, self._value, value, plain)
         return value
 

@@ -13,6 +13,7 @@ from typing import Any
 
 from .._values.codec import as_state, to_record, uncompared
 from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, hints_of, key_codec
+from .._values.former import with_former_names
 from .._values.unknown import Unknown, unknown_of
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
@@ -52,18 +53,21 @@ class Type:
         self.fields: dict[str, Codec] = {}
         self.maps: dict[str, tuple[Codec, Codec, bool]] = {}
         self.logs: dict[str, Codec] = {}
+        was: dict[str, str] = cls.__pawl_options__.get("was") or {}
         for name, hint in public_hints(cls).items():
             try:
                 if typing.get_origin(hint) is Map:
                     key, value = typing.get_args(hint)
-                    self.maps[name] = key_codec(key), as_state(codec(value)), has_integer_keys(key)
+                    self.maps[name] = key_codec(key), with_former_names(as_state(codec(value)), name, was), has_integer_keys(key)
                 elif entry := entry_codec(hint):
-                    self.logs[name] = entry
+                    self.logs[name] = with_former_names(entry, name, was)
                 else:
-                    self.fields[name] = as_state(codec(hint))
+                    self.fields[name] = with_former_names(as_state(codec(hint)), name, was)
             except Mismatch as e:
                 raise Mismatch(f"{self.name}.{name}{e}. If the field is not state, name it _{name}") from None
         self.attributes = {"id", *self.fields, *self.maps, *self.logs}
+        for name in {path.partition(".")[0] for path in was if "." in path} - self.attributes:
+            raise TypeError(f"was of {self.name} has a path that begins with {name}, but the class has no field {name}")
         self.blank = State(self, "blank").first
         policies = {name: policy.members for name, m in self.methods.items() if (policy := policy_of(m.function))}
         plain = [name for name, m in self.methods.items() if not m.is_async]
@@ -77,6 +81,7 @@ class Type:
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
+            **({"was": {name: former for name, former in was.items() if "." not in name}} if was else {}),
             **({"edition": Edition.number} if Rules.ENGINE_KNOWS_EDITION.holds() else {}),
             **({"patient": True} if Edition.is_patient() else {}),
         }
@@ -115,6 +120,8 @@ class State:
         of.cls.__init__(self.actor)
         self._inexact: set[str] = set()  # fields whose recorded values would be refused; they pass while unchanged
         self._unknown: dict[str, Unknown] = {}  # the fields with recorded members that their types lack
+        self._decoded: dict[str, Any] = {}  # the objects of those fields, to notice one that an equal object replaces
+        self.findings: dict[str, Message] = {}  # of unknown members, by field, until a run has sent them
         self.first = self._texts = self._encode_all()
         self._unrecorded = set(of.fields)
 
@@ -155,8 +162,13 @@ class State:
             plain = uncompared(path, field, value)
             self._inexact.add(name)
         if unknown := unknown_of(path, self._values["id"], field, value, recorded, plain):
-            self._unknown[name] = unknown
+            self._unknown[name], self._decoded[name] = unknown, value
+            self._note(name, unknown.finding_of_read(value))
         return text_of(plain)
+
+    def _note(self, name: str, finding: Message | None) -> None:
+        if finding:
+            self.findings.setdefault(name, finding)
 
     def texts(self) -> dict[str, str]:
         return self._encode_all()
@@ -170,6 +182,10 @@ class State:
         First values are recorded with the first change, or at once if they differ from object to object.
         """
         texts = self._encode_all()
+        for name, old in self._unknown.items():
+            if texts[name] == self._texts[name] and self._values[name] is not self._decoded[name]:
+                self._note(name, old.finding_of_write(old.recorded, old.known))
+            self._decoded[name] = self._values[name]
         if texts == self._texts and all(texts[name] == self._type.blank[name] for name in self._unrecorded):
             return line_of(m, "")
         changes: list[str] = []
@@ -180,6 +196,7 @@ class State:
                     known = from_text(text)
                     unknown[name] = unknown[name]._replace(recorded=unknown[name].kept_in(known), known=known)
                     text = text_of(unknown[name].recorded)
+                    self._note(name, unknown[name].finding_of_write(unknown[name].recorded, known))
                 plain, _, marks = text.partition("\n")
                 changes.append(f'"{name}":{plain}')
                 if marks:
@@ -200,3 +217,5 @@ class State:
             except Exception:
                 pass  # it holds something that is not data
             self._values[name] = self._type.fields[name].decode(from_text(text))
+            if name in self._decoded:
+                self._decoded[name] = self._values[name]

@@ -2,12 +2,15 @@
 
 import os
 from collections import defaultdict, deque
+from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from .._wire.errors import PawlError
-from .._wire.messages import dumps
+from .._wire.messages import Message, dumps
 from .codec import Codec, Mismatch, at, uncompared
-from .compare import lost, warn_of_lost
+from .compare import is_dict, is_sequence, lost, warn_of_lost
+from .former import as_declared, former_names_of
+from .members import is_empty
 
 
 class _Ambiguous(Exception):
@@ -35,6 +38,28 @@ class Unknown(NamedTuple):
         except Mismatch:
             return plain
 
+    def finding_of_read(self, value: Any) -> Message | None:
+        """Returns the members of the op unknown_field, if a member may be that of a renamed field. Value is the decoded one."""
+        formers = former_names_of(self.codec)
+        for path, name, recorded, known in _unknown_members("", value, self.recorded, self.known):
+            if formers.get(name) in known:
+                return {"stored": name, "own": formers[name], "both": True}
+            if absent := [field for field in known if field not in recorded]:
+                return None if self._reads_unknown() else {"stored": name, "own": absent[0], "path": path}
+        return None
+
+    def finding_of_write(self, kept: Any, plain: Any) -> Message | None:
+        """Returns the members of that op, if kept_in has added a member to a later value."""
+        return next(({"stored": name} for _, name, _, _ in _unknown_members("", None, kept, plain)), None)
+
+    def _reads_unknown(self) -> bool:
+        """Reports whether an alias or a validator reads such a member. A default that differs each time says nothing."""
+        try:
+            is_stable = self._recoded(self.recorded) == self.known
+            return bool(is_stable and self._recoded(_without_unknown(self.recorded, self.known)) != self.known)
+        except Mismatch:
+            return True
+
     def _recoded(self, plain: Any) -> Any:
         return uncompared("", self.codec, at("", self.codec.decode, plain))
 
@@ -45,11 +70,41 @@ def changed_on_purpose() -> list[str]:
 
 def unknown_of(name: str, id: str, codec: Codec, value: Any, recorded: Any, known: Any) -> Unknown | None:
     """Looks for unknown members in a value that has just been decoded, and logs them."""
-    if recorded == known or not any(lost("", recorded, known)) or name in changed_on_purpose():
+    if recorded == known:
+        return None
+    recorded = as_declared(codec, recorded)
+    if not any(lost("", recorded, known)) or name in changed_on_purpose():
         return None
     recorded = without_computed(codec, value, recorded, known)
     warn_of_lost(name, id, recorded, known)
     return Unknown(name, codec, recorded, known) if any(lost("", recorded, known)) else None
+
+
+def _unknown_members(path: str, value: Any, recorded: Any, known: Any) -> Iterator[tuple[str, str, Any, Any]]:
+    """Yields the path, the name and both forms of the object of each unknown member that is not empty.
+
+    The decoded value, which may be None, tells the keys of a dict from fields: the path has `*` for them.
+    """
+    if recorded.__class__ is known.__class__ is list:
+        items = list(value) if is_sequence(value) and len(value) == len(known) else [None] * len(known)
+        for forms in zip(items, recorded, known, strict=False):
+            yield from _unknown_members(path, *forms)
+    elif recorded.__class__ is known.__class__ is dict:
+        entries = dict(zip(known, value.values(), strict=False)) if is_dict(value) else None
+        for name, member in recorded.items():
+            if name in known:
+                step, part = (name, getattr(value, name, None)) if entries is None else ("*", entries.get(name))
+                yield from _unknown_members(f"{path}.{step}", part, member, known[name])
+            elif not is_empty(member):
+                yield path, name, recorded, known
+
+
+def _without_unknown(recorded: Any, known: Any) -> Any:
+    if recorded.__class__ is known.__class__ is dict:
+        return {name: _without_unknown(member, known[name]) for name, member in recorded.items() if name in known}
+    if recorded.__class__ is known.__class__ is list and len(recorded) == len(known):
+        return list(map(_without_unknown, recorded, known))
+    return recorded
 
 
 def without_computed(codec: Codec, value: Any, recorded: Any, known: Any) -> Any:

@@ -98,6 +98,9 @@ class Type implements Hosted {
     const { object } = this.#blank
     const fields = Object.getOwnPropertyNames(object).filter(name => name !== 'id')
     const logs = fields.filter(name => object[name] instanceof LogField)
+    for (const [name, ...path] of Object.keys(of.was ?? {}).map(key => key.split('.'))) {
+      if (path.length > 0 && !fields.includes(name!)) throw new TypeError(`was of ${this.name} has a path that begins with ${name}, but the class has no field ${name}`)
+    }
     this.description = {
       methods: [...this.methods.keys()],
       readonly: of.readOnly,
@@ -106,7 +109,7 @@ class Type implements Hosted {
       fields: fields.filter(name => !logs.includes(name)),
       logs: logs.length > 0 ? logs : undefined,
       indexes: of.indexes,
-      was: of.was,
+      was: of.was && Object.fromEntries(Object.entries(of.was).filter(([name]) => !name.includes('.'))),
       idle: of.idle && seconds(of.idle),
       park_on_panic: of.parkOnPanic,
       actions_only: of.actionsOnly,
@@ -115,6 +118,6 @@ class Type implements Hosted {
   }
 
   make(id: string): State {
-    return new State(this.name, construct(this.of, id) as unknown as Fields, this.#blank)
+    return new State(this.name, construct(this.of, id) as unknown as Fields, this.#blank, this.of.was)
   }
 }

@@ -2,6 +2,7 @@ import { call } from './request.js'
 import { context } from '../running/context.js'
 import type { Log } from '../running/log.js'
 import { data } from '../values/data.js'
+import { FormerNames } from '../values/former.js'
 import type { Schema } from '../values/shape.js'
 import { misuse } from '../running/misuse.js'
 import type { Backoff } from '../running/backoff.js'
@@ -40,7 +41,7 @@ export interface ActorClass {
   limits?: Record<string, Limit>
   /** Policies for retries, by method. */
   retried?: Record<string, Backoff>
-  /** The former names of fields and methods, by their present ones. */
+  /** The former names of fields and methods, by their present ones. A field inside a value has a path: `{ 'account.amount': 'cents' }`. */
   was?: Record<string, string>
   /** Validators of input, by method. */
   input?: Record<string, Schema>
@@ -137,8 +138,8 @@ export function objectOf(method: Fn, running: object | undefined): object | unde
 }
 
 /** @internal Returns the members of a message for a log of a reference. */
-export function logOf(log: object): { to: Target['to']; map: string } {
+export function logOf(log: object): { to: Target['to']; map: string; names?: FormerNames } {
   const { [target]: named, [owner]: of } = (log ?? {}) as { [target]?: Target; [owner]?: ActorClass }
   if (typeof log !== 'function' || !named || !of || named.method in of.prototype) throw new TypeError('follow needs a log of a reference: write follow(Type.ref(id).field)')
-  return { to: named.to, map: of.was?.[named.method] ?? named.method }
+  return { to: named.to, map: of.was?.[named.method] ?? named.method, names: FormerNames.of(named.method, of.was) }
 }

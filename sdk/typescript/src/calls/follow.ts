@@ -94,8 +94,10 @@ export class Stream<T> implements AsyncIterable<T> {
  * in every process and after every failure. The stream waits while the engine is away.
  */
 export function follow<V>(log: LogRef<V>, after?: string | null): Stream<Update<V>> {
-  return new Stream({ op: 'follow', ...logOf(log), cursor: String(after ?? ''), place: true }, ({ marks, ...sent }) => {
+  const { names, ...named } = logOf(log)
+  return new Stream({ op: 'follow', ...named, cursor: String(after ?? ''), place: true }, ({ marks, ...sent }) => {
     if (sent.kind === 'entry') sent.value = received('the entry', restore(sent.value, marks))
+    if (sent.kind === 'entry' && names) sent.value = names.present(sent.value)
     return (sent.kind === 'preview' ? { action: '', try: 0, text: '', ...sent } : sent) as Update<V>
   })
 }

@@ -17,6 +17,7 @@ import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { handedOver, ownLabels } from './schemas.js'
 import type { Schema } from '../values/shape.js'
 import type { State } from './state.js'
+import { reportUnknown } from './unknownfields.js'
 import { logLine } from '../wire/logging.js'
 import { restored } from '../wire/marks.js'
 import { undoMethod, type Fields, type Fn, type Message } from '../wire/messages.js'
@@ -68,7 +69,7 @@ export class Execution extends Run {
     const { instance, message: m } = this
     const state = instance.state ?? this.type.make(m.to[1])
     if (instance.state) (this.guard = instance.guard)?.enter(this)
-    if (m.state || !instance.state) state.load(m.state ?? instance.recorded)
+    if (m.state || !instance.state) state.load(m.state ?? instance.recorded, (name, found) => reportUnknown(this, name, found))
     if (!instance.state && m.obj) (this.guard = instance.guard = new Guard(state)).enter(this)
     this.#state = state
     this.actor = state.object

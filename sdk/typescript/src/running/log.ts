@@ -1,10 +1,12 @@
 // A field that grows at its end. The engine keeps its bounds.
 
 import { present, received } from '../values/data.js'
+import type { FormerNames } from '../values/former.js'
 import { restore } from '../wire/marks.js'
 import { context, running } from './context.js'
 import { misuse } from './misuse.js'
 import type { Run } from './run.js'
+import { entryOf } from './unknownfields.js'
 
 /** A field to which entries are appended, at the same cost at any length. Entries have positions from 1, and never change. */
 export interface Log<V> extends AsyncIterable<V> {
@@ -46,10 +48,12 @@ function count(what: string, n: number): number {
 export class LogField<V> implements Log<V> {
   #owner?: object
   #name = ''
+  #names?: FormerNames
 
-  bind(owner: object, name: string): void {
+  bind(owner: object, name: string, names?: FormerNames): void {
     this.#owner = owner
     this.#name = name
+    this.#names = names
     Object.defineProperty(owner, name, { enumerable: false, writable: false })
   }
 
@@ -61,7 +65,7 @@ export class LogField<V> implements Log<V> {
   }
 
   append(value: V): void {
-    this.#run().effect({ op: 'append', map: this.#name, value: present(`an entry of ${this.#name}`, value) })
+    this.#run().effect({ op: 'append', map: this.#name, value: present(`an entry of ${this.#name}`, this.#names ? this.#names.stored(value) : value) })
   }
 
   trim(n: number): void {
@@ -116,10 +120,13 @@ export class LogField<V> implements Log<V> {
   /** A negative position counts from the end. */
   async *#from(position: number): AsyncGenerator<[number, V]> {
     for (let end = Infinity; position < end; ) {
-      const page = await this.#run().track(`${this.#name}.entries`, this.#read(position, pageSize))
+      const run = this.#run()
+      const page = await run.track(`${this.#name}.entries`, this.#read(position, pageSize))
       end = Math.min(end, page.next)
       position = (page.entries.at(-1)?.[0] ?? end) + 1
-      for (const [at, plain, marks] of page.entries) if (at < end) yield [at, received(`${this.#name}[${at}]`, restore(plain, marks) as V)]
+      for (const [at, plain, marks] of page.entries) {
+        if (at < end) yield [at, entryOf(run, this.#name, this.#names, received(`${this.#name}[${at}]`, restore(plain, marks) as V))]
+      }
     }
   }
 

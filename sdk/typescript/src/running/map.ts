@@ -1,10 +1,12 @@
 import { running } from './context.js'
 import { Copies } from './copies.js'
 import { present, received } from '../values/data.js'
+import type { FormerNames } from '../values/former.js'
 import { errorOf } from '../wire/errors.js'
 import { restore } from '../wire/marks.js'
 import { misuse } from './misuse.js'
 import type { Run } from './run.js'
+import { entryOf } from './unknownfields.js'
 import { text } from '../wire/messages.js'
 
 /** A field whose entries are read and written one by one, so it can be larger than memory. */
@@ -28,10 +30,12 @@ const page = 256
 export class Entries<V> implements LargeMap<V> {
   #owner?: object
   #name = ''
+  #names?: FormerNames
 
-  bind(owner: object, name: string): void {
+  bind(owner: object, name: string, names?: FormerNames): void {
     this.#owner = owner
     this.#name = name
+    this.#names = names
     Object.defineProperty(owner, name, { enumerable: false, writable: false })
   }
 
@@ -44,7 +48,7 @@ export class Entries<V> implements LargeMap<V> {
   get(key: string): Promise<V | undefined> {
     const run = this.#run()
     const value = run.link.value({ op: 'get', map: this.#name, key: text('a key', key) }, run) as Promise<V | undefined>
-    return run.track('get', value.then(copy => Copies.of(run).watch(this.#name, key, copy)))
+    return run.track('get', value.then(copy => Copies.of(run).watch(this.#name, key, entryOf(run, this.#name, this.#names, copy))))
   }
 
   has(key: string): Promise<boolean> {
@@ -54,7 +58,7 @@ export class Entries<V> implements LargeMap<V> {
   }
 
   set(key: string, value: V): void {
-    this.#write({ op: 'put', key: text('a key', key), value: present(`${this.#name}[${key}]`, value) }).watch(this.#name, key, value)
+    this.#write({ op: 'put', key: text('a key', key), value: present(`${this.#name}[${key}]`, this.#names ? this.#names.stored(value) : value) }).watch(this.#name, key, value)
   }
 
   delete(key: string): void {
@@ -76,7 +80,10 @@ export class Entries<V> implements LargeMap<V> {
     for (;;) {
       const run = this.#run()
       const found = (await run.request({ op: 'scan', map: this.#name, key: String(from), limit: page })) as [string, unknown, string?][]
-      for (const [key, plain, marks] of found) yield [key, Copies.of(run).watch(this.#name, key, received(`${this.#name}[${key}]`, restore(plain, marks) as V))]
+      for (const [key, plain, marks] of found) {
+        const value = entryOf(run, this.#name, this.#names, received(`${this.#name}[${key}]`, restore(plain, marks) as V))
+        yield [key, Copies.of(run).watch(this.#name, key, value)]
+      }
       if (found.length < page) return
       from = `${found[page - 1]![0]}\0`
     }

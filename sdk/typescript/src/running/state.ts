@@ -1,6 +1,7 @@
 // The state of an actor is its fields. Changes are found by comparing them with their recorded text.
 
-import { data, received } from '../values/data.js'
+import { data, isRecord, received } from '../values/data.js'
+import { findRenamed, FormerNames, type UnknownField } from '../values/former.js'
 import { PawlError } from '../wire/errors.js'
 import { LogField } from './log.js'
 import { Entries } from './map.js'
@@ -29,7 +30,9 @@ function valueOf(text: string | undefined): unknown {
 
 interface Field {
   codec?: Codec
+  names?: FormerNames
   first?: string // the text of its first value
+  form?: Fields // in a blank state: that value, if it is an object without a class
   text?: string // as the engine has it, or first
   recorded: boolean
 }
@@ -40,27 +43,30 @@ export class State {
   readonly #fields = new Map<string, Field>()
 
   /** Blank is the state of another new object of the class. */
-  constructor(readonly type: string, readonly object: Fields, readonly blank?: State) {
+  constructor(readonly type: string, readonly object: Fields, readonly blank?: State, was?: Record<string, string>) {
     for (const [name, value] of Object.entries(object)) {
+      const names = was && FormerNames.of(name, was)
       if (value instanceof Entries || value instanceof LogField) {
-        value.bind(object, name)
+        value.bind(object, name, names)
         continue
       }
-      const field: Field = { codec: codecs.find(c => c.is(value)), recorded: false }
+      const field: Field = { codec: codecs.find(c => c.is(value)), names, recorded: false }
       field.first = field.text = this.#encode(name, field)
+      if (!blank && isRecord(value)) field.form = value
       this.#fields.set(name, field)
     }
   }
 
-  #encode(name: string, { codec, first }: Field): string | undefined {
+  #encode(name: string, { codec, names, first }: Field): string | undefined {
     const value = this.object[name]
     if (codec && value != null && !codec.is(value)) throw new PawlError('bad_payload', `${this.type}.${name} must keep the type of its first value, or be null`)
     if (value === undefined && first !== undefined) return 'null\n0u' // unset, it would have its first value again
-    return textOf(data(`${this.type}.${name}`, value, advice, !!codec))
+    return textOf(data(`${this.type}.${name}`, names ? names.stored(value) : value, advice, !!codec))
   }
 
-  #assign(name: string, { codec }: Field, value: unknown): void {
-    this.object[name] = codec && value != null && !codec.is(value) ? codec.in(value) : value
+  #assign(name: string, { codec, names }: Field, stored: unknown, onBoth?: (found: UnknownField) => void): void {
+    const value = codec && stored != null && !codec.is(stored) ? codec.in(stored) : stored
+    this.object[name] = names ? names.present(value, onBoth) : value
   }
 
   /** Also returns the fields that a method has created. */
@@ -69,14 +75,16 @@ export class State {
     return this.#fields
   }
 
-  /** Replaces the fields by the recorded ones. */
-  load(state: Fields): void {
+  /** Replaces the fields by the recorded ones. It passes on the members of their values that the code may miss. */
+  load(state: Fields, report?: (name: string, found: UnknownField) => void): void {
     for (const name in state) if (!(name in this.object)) this.object[name] = undefined
     for (const [name, field] of this.#all()) {
       field.recorded = Object.hasOwn(state, name)
       try {
-        this.#assign(name, field, field.recorded ? received('it', state[name]) : valueOf(field.first))
+        this.#assign(name, field, field.recorded ? received('it', state[name]) : valueOf(field.first), found => report?.(name, found))
         field.text = this.#encode(name, field)
+        const renamed = field.recorded && this.blank && findRenamed(this.blank.#fields.get(name)?.form, this.object[name])
+        if (renamed) report?.(name, renamed)
       } catch (e) {
         throw new PawlError('bad_state', `the recorded ${this.type}.${name} cannot be read: ${(e as Error).message}`)
       }

@@ -14,7 +14,7 @@ export interface LostMember {
   isRenamed: boolean
 }
 
-const isEmpty = (v: unknown): boolean => !v || (Array.isArray(v) && v.length === 0) || (isRecord(v) && Object.values(v).every(isEmpty))
+export const isEmpty = (v: unknown): boolean => !v || (Array.isArray(v) && v.length === 0) || (isRecord(v) && Object.values(v).every(isEmpty))
 
 const membersOf = (v: object): Map<string, unknown> => new Map(Object.entries(v instanceof Map || v instanceof Set ? [...v] : v))
 

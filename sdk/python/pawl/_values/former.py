@@ -1,0 +1,76 @@
+"""The former names of the fields inside a field's value. Such a field stays recorded under its former name."""
+
+import dataclasses
+from typing import Any
+
+from .codec import Codec
+
+
+class FormerNames:
+    """Those at one place of a value, and below it. A list has no place of its own, and `*` stands for each key of a dict."""
+
+    def __init__(self) -> None:
+        self._former: dict[str, str] = {}  # by the present names
+        self._present: dict[str, str] = {}  # by the former names
+        self._below: dict[str, FormerNames] = {}
+
+    def add(self, path: list[str], former: str) -> None:
+        name, *rest = path
+        if rest:
+            self._below.setdefault(name, FormerNames()).add(rest, former)
+            return
+        for taken in {name, former} & {*self._former, *self._present}:
+            raise TypeError(f"was has the name {taken} twice at one place")
+        self._former[name], self._present[former] = former, name
+
+    def pairs(self) -> dict[str, str]:
+        """Returns the former names at any depth, by the present ones."""
+        return {name: former for below in self._below.values() for name, former in below.pairs().items()} | self._former
+
+    def apply(self, plain: Any, stores: bool) -> Any:
+        """Converts JSON to the recorded names, or back. If an object has both names, they swap, so the former one counts."""
+        if plain.__class__ is list:
+            return [self.apply(item, stores) for item in plain]
+        if plain.__class__ is not dict:
+            return plain
+        renamed = {}
+        for name, member in plain.items():
+            # A release without the declaration has recorded the present name alone.
+            stays = not stores and self._former.get(name, name) not in plain
+            other = name if stays else self._former.get(name) or self._present.get(name, name)
+            converted = member
+            for below in filter(None, map(self._below.get, {name if stores else other, "*"})):
+                converted = below.apply(converted, stores)
+            renamed[other] = converted
+        return renamed
+
+
+@dataclasses.dataclass(frozen=True)
+class _Renaming(Codec):
+    names: FormerNames = dataclasses.field(default_factory=FormerNames)
+
+
+def with_former_names(inner: Codec, field: str, was: dict[str, str] | None) -> Codec:
+    """Returns the codec of a field's values under those former names of its class that have paths into the field."""
+    names, paths = FormerNames(), {path: former for path, former in (was or {}).items() if path.startswith(field + ".")}
+    for path, former in paths.items():
+        names.add(path.split(".")[1:], former)
+    if not paths:
+        return inner
+    return _Renaming(
+        lambda value: names.apply(inner.encode(value), stores=True),
+        lambda plain: inner.decode(names.apply(plain, stores=False)),
+        inner.whole and with_former_names(inner.whole, field, was),
+        names,
+    )
+
+
+def as_declared(codec: Codec, recorded: Any) -> Any:
+    """Returns a recorded value with the names that its codec would write."""
+    if isinstance(codec, _Renaming):
+        return codec.names.apply(codec.names.apply(recorded, stores=False), stores=True)
+    return recorded
+
+
+def former_names_of(codec: Codec) -> dict[str, str]:
+    return codec.names.pairs() if isinstance(codec, _Renaming) else {}

@@ -1,0 +1,86 @@
+// The former names of the fields inside a field's value. Such a field stays recorded under its former name.
+
+import { types } from 'node:util'
+import type { Fields } from '../wire/messages.js'
+import { isRecord } from './data.js'
+import { isEmpty } from './members.js'
+
+/** The members of the op unknown_field. */
+export interface UnknownField {
+  stored: string
+  own: string
+  both?: true
+  path?: string
+}
+
+/** Those at one place of a value, and below it. An array or a Set has no place of its own, and `*` stands for each key of an object or a Map. */
+export class FormerNames {
+  readonly #former = new Map<string, string>() // by the present names
+  readonly #present = new Map<string, string>() // by the former names
+  readonly #below = new Map<unknown, FormerNames>()
+
+  /** Returns those former names of a class that have paths into a field, if there are any. */
+  static of(field: string, was: Record<string, string> = {}): FormerNames | undefined {
+    let names: FormerNames | undefined
+    for (const [path, former] of Object.entries(was)) if (path.startsWith(`${field}.`)) (names ??= new FormerNames()).#add(path.split('.').slice(1), former)
+    return names
+  }
+
+  #add([name, ...rest]: string[], former: string): void {
+    if (rest.length > 0) {
+      if (!this.#below.has(name)) this.#below.set(name, new FormerNames())
+      return this.#below.get(name)!.#add(rest, former)
+    }
+    for (const taken of [name!, former]) if (this.#former.has(taken) || this.#present.has(taken)) throw new TypeError(`was has the name ${taken} twice at one place`)
+    this.#former.set(name!, former)
+    this.#present.set(former, name!)
+  }
+
+  /** Returns a copy of a value with the recorded names. */
+  stored<V>(value: V): V {
+    return this.#apply(value, true) as V
+  }
+
+  /** Returns a copy of a recorded value with the present names. If an object has both names, they swap, so the former one counts. */
+  present<V>(recorded: V, onBoth?: (found: UnknownField) => void): V {
+    return this.#apply(recorded, false, onBoth) as V
+  }
+
+  #apply(value: unknown, stores: boolean, onBoth?: (found: UnknownField) => void): unknown {
+    const below = (name: unknown, member: unknown): unknown =>
+      [...new Set([name, '*'])].map(step => this.#below.get(step)).reduce((v, names) => (names ? names.#apply(v, stores, onBoth) : v), member)
+    if (Array.isArray(value)) return value.map(item => this.#apply(item, stores, onBoth))
+    if (types.isSet(value)) return new Set([...value].map(item => this.#apply(item, stores, onBoth)))
+    if (types.isMap(value)) return new Map([...value].map(([key, member]) => [key, below(key, member)]))
+    if (!isRecord(value)) return value
+    const members = Object.entries(value).map(([name, member]) => {
+      const other = this.#otherName(value, name, stores)
+      if (this.#former.get(name) === other && !isEmpty(member)) onBoth?.({ stored: name, own: other, both: true })
+      return [other, below(stores ? name : other, member)]
+    })
+    return Object.setPrototypeOf(Object.fromEntries(members), Object.getPrototypeOf(value))
+  }
+
+  #otherName(object: Fields, name: string, stores: boolean): string {
+    const former = this.#former.get(name)
+    if (former === undefined) return this.#present.get(name) ?? name
+    return stores || Object.hasOwn(object, former) ? former : name // a release without the declaration has recorded the present name alone
+  }
+}
+
+/**
+ * Looks for a field that may have been renamed. Types do not exist at run time, so it compares a recorded value with the first value of its
+ * field: the recorded object lacks a member, and has a further one of the same type. Another form of a union differs in a text such as its kind.
+ */
+export function findRenamed(first: unknown, recorded: unknown, path = ''): UnknownField | undefined {
+  if (!isRecord(first) || !isRecord(recorded)) return undefined
+  const names = Object.keys(first).filter(name => first[name] !== undefined)
+  const shared = names.filter(name => Object.hasOwn(recorded, name))
+  if (shared.some(name => typeof first[name] === 'string' && first[name] && first[name] !== recorded[name])) return undefined
+  for (const own of names.filter(name => !shared.includes(name))) {
+    const mayBeOwn = (name: string) => !Object.hasOwn(first, name) && !isEmpty(recorded[name]) && (first[own] === null || typeof first[own] === typeof recorded[name])
+    const stored = Object.keys(recorded).find(mayBeOwn)
+    if (stored !== undefined) return { stored, own, path }
+  }
+  return shared.map(name => findRenamed(first[name], recorded[name], `${path}.${name}`)).find(Boolean)
+}
