@@ -76,6 +76,8 @@ func undoRepairs(ctx context.Context, cl *client.Client, a *report.Advice) (text
 func repairOfProblem(p *report.Problem) string {
 	a, filter := p.Advice, "--cause "+shell.Word(p.Cause)
 	switch {
+	case isUnknownField(p):
+		return cli.Visible(strings.TrimPrefix(p.Error, p.Report.Code+": ")) + ".\n  pawl invocations skip " + filter
 	case isReport(p):
 		return ""
 	case a == nil:

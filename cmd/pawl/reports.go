@@ -50,8 +50,8 @@ func (c *commands) problemsCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing, are parked or blocked, or may end their process, by their cause", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/problems", nil, func(l *cli.List, all *report.Problems) {
-			if c.Format == "id" { // scripts give these ids to --cause, which selects no blocked work
-				all.Blocked = nil
+			if c.Format == "id" { // scripts give these ids to --cause, which selects neither of these
+				all.Blocked, all.Behind = nil, nil
 			}
 			listProblems(l, all)
 		})
@@ -72,6 +72,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	}
 	for _, p := range all.Blocked {
 		add(p, "blocked", "-", "-")
+	}
+	for _, p := range all.Behind {
+		add(p, "behind", "-", "-")
 	}
 	for _, p := range all.Stalls {
 		add(p, "stalled", "-", "-")
@@ -97,6 +100,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 func adviseOnProblems(l *cli.List, all *report.Problems) {
 	for _, p := range all.Blocked {
 		l.Say("%s: %s\n  %s", p.Cause, cli.Visible(p.Advice.Cause+" "+p.Advice.Text), strings.Join(p.Advice.Commands, "\n  "))
+	}
+	for _, p := range all.Behind {
+		l.Say("%s: %s\n  %s", p.Cause, cli.Visible(describeBehind(p)), strings.Join(p.Advice.Commands, "\n  "))
 	}
 	for _, p := range all.Stalls[:min(len(all.Stalls), 3)] {
 		l.Say("%s/%s (%s): %s", p.Type, p.Actor, p.ID, p.Error)
@@ -128,7 +134,7 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return !isReport(p) && !hasOnlyRuns(p) }) {
 		l.Say("if the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle --cause CAUSE")
 	}
-	if slices.ContainsFunc(all.Items, isReport) {
+	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return isReport(p) && !isUnknownField(p) }) {
 		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +
 			"to take an effect back, if its report has an undo: pawl invocations resume ID\nto keep the effect, or when you have dealt with a report: pawl invocations skip ID")
 	}
@@ -138,6 +144,19 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 func isReport(p *report.Problem) bool {
 	code, _, _ := strings.Cut(p.Error, ":")
 	return p.Report != nil || code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp
+}
+
+func isUnknownField(p *report.Problem) bool {
+	return p.Report != nil && p.Report.Code == engine.CodeUnknownField
+}
+
+// describeBehind returns the finding and the advice for the actors of a type that fall behind.
+func describeBehind(p *report.Problem) string {
+	text := p.Error + ". "
+	if others := slices.DeleteFunc(slices.Clone(p.Actors), func(id string) bool { return id == p.Actor }); len(others) > 0 {
+		text += "Also behind: " + p.Type + "/" + strings.Join(others, ", "+p.Type+"/") + ". "
+	}
+	return text + p.Advice.Cause + " " + p.Advice.Text
 }
 
 // methodsOf returns the method of a problem, or its first methods with their counts.

@@ -21,7 +21,7 @@ type Advice struct {
 	Steps  []string `json:"steps,omitempty"`
 	Callee string   `json:"callee,omitempty"` // with Settle: the invocation to settle, if that is not the run
 	Undos  []string `json:"undos,omitempty"`  // with AwaitUndos: the ids of the ten open undos that run first
-	// Commands has the command lines for blocked work, in the order in which Text mentions their acts.
+	// Commands has the command lines for blocked work and for an actor that falls behind, in the order in which Text mentions their acts.
 	Commands []string `json:"commands,omitempty"`
 }
 

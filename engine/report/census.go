@@ -77,6 +77,7 @@ type Census struct {
 	Runs                  RunCounts
 	Queues                []Queue
 	Overruns              []Overrun
+	LongQueues            []LongQueue
 }
 
 // Queue sums up the runs that wait on disk for one cause.

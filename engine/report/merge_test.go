@@ -124,3 +124,23 @@ func TestMergedSummaryCountsAllRuns(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 }
+
+func TestMergedActorsThatFallBehind(t *testing.T) {
+	at := time.Unix(1000, 0)
+	shard := func(id string, waited time.Duration) *Problems {
+		var lags Lags
+		var c *Census
+		for i := range 2 {
+			head := request("Counter", id, "Add")
+			head.ID = engine.Derive(id, string(rune('a'+i)))
+			c = &Census{At: at.Add(time.Duration(i) * behindAfter), Calls: []Call{{Request: head, On: -1, Stop: &Stop{State: string(engine.StatusRunning)}}}}
+			c.LongQueues = []LongQueue{{Size: 100, Oldest: c.At.Add(-waited)}}
+			lags.Update(c)
+		}
+		return c.Problems()
+	}
+	all := merged[Problems](t, engine.SubjectProblems, shard("warm", time.Minute), shard("hot", time.Hour)).Behind
+	if len(all) != 1 || all[0].Count != 200 || len(all[0].Actors) != 2 || all[0].Error != "Counter/hot falls behind: 100 requests wait, the oldest for 1h0m0s" {
+		t.Errorf("the merged problems are %+v", all)
+	}
+}

@@ -128,7 +128,7 @@ func joinSpells(list, more []Spell) []Spell {
 
 func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 	sum := &Problems{}
-	parked, failing, suspects, stalls, blocked := causes{}, causes{}, causes{}, causes{}, causes{}
+	parked, failing, suspects, stalls, blocked, behind := causes{}, causes{}, causes{}, causes{}, causes{}, causes{}
 	for _, p := range parts {
 		sum.Parked, sum.Reports, sum.Runs, sum.OnDisk = sum.Parked+p.Parked, sum.Reports+p.Reports, sum.Runs+p.Runs, sum.OnDisk+p.OnDisk
 		sum.Retrying, sum.Stalled, sum.Overdue = sum.Retrying+p.Retrying, sum.Stalled+p.Stalled, sum.Overdue+p.Overdue
@@ -140,8 +140,9 @@ func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 		suspects.add(p.Suspects)
 		stalls.add(p.Stalls)
 		blocked.add(p.Blocked)
+		behind.add(p.Behind)
 	}
-	sum.Blocked = largest(blocked)
+	sum.Blocked, sum.Behind = largest(blocked), largest(behind)
 	for _, p := range sum.Blocked { // each names only its oldest invocation
 		p.Actors = []string{p.Actor}
 	}

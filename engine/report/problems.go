@@ -32,6 +32,8 @@ type Problems struct {
 
 	// Blocked has the 100 largest groups of work that has no error and cannot go on: see blocked.go. No filter takes their causes.
 	Blocked []*Problem `json:"blocked,omitempty"`
+	// Behind has the 100 largest types with actors that fall behind: see behind.go. Count counts their queued requests. No filter takes their causes.
+	Behind []*Problem `json:"behind,omitempty"`
 
 	HeldStarts int           `json:"held_starts,omitempty"` // runs that have not begun, and wait on disk until workers and engine keep up
 	HeldFor    time.Duration `json:"held_for_ns,omitempty"` // the wait of the oldest of those
@@ -92,7 +94,7 @@ const MostCauses = 100
 
 // Report describes a parked invocation that has never run, and only asks an operator for a decision: see engine.Request.IsReport.
 type Report struct {
-	Code string `json:"code"` // unused_effect, unused_event, replaced_run, failed_firing, dropped_start, not_cleaned_up or input_differs
+	Code string `json:"code"` // unused_effect, unused_event, replaced_run, failed_firing, dropped_start, unknown_field, not_cleaned_up or input_differs
 	Of   Name   `json:"of"`   // the invocation that has had the effect, or the run that has missed the event
 	// Undo is true if a resume sends the undo of the effect. Otherwise the report can only be skipped.
 	Undo bool `json:"undo"`
@@ -147,7 +149,7 @@ func (c *Census) Problems() *Problems {
 	}
 	c.countHeld(of)
 	c.countDeaths(out)
-	out.Stalls, out.Blocked = largest(stalls), c.blocked()
+	out.Stalls, out.Blocked, out.Behind = largest(stalls), c.blocked(), c.behind()
 	out.Causes, out.Items, out.Failing = len(parked), largest(parked), largest(failing)
 	return out
 }

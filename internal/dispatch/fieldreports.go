@@ -71,7 +71,7 @@ func (c *Component) reportField(ctx context.Context, u UnknownField) error {
 		return err
 	}
 	subject := strings.ToValidUTF8(u.Cell[:min(len(u.Cell), engine.NameLimit)], "") // in the place of the method, so that lists name the cell
-	f := &engine.Failure{Code: engine.CodeUnknownField, Message: u.message(), Invocation: id.String(), Actor: u.Actor.String(), Method: subject}
+	f := &engine.Failure{Code: engine.CodeUnknownField, Message: u.message(), Actor: u.Actor.String(), Method: subject}
 	_, err := c.sendOutside(ctx, &engine.Effects{Requests: []*engine.Request{{
 		Frame: engine.Frame{ID: id, Actor: u.Actor}, Kind: engine.KindTell, Step: 1, Method: subject, Created: time.Now(),
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone}, After: &engine.After{Failure: f},

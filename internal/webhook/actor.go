@@ -122,7 +122,7 @@ func (a *announcer) note(causes map[string]*cause, problems *report.Problems, no
 			delete(causes, name)
 		case present[name] != nil:
 			c.Gone = time.Time{}
-		case isBlocked(name) && !c.Sent: // it has not lasted
+		case mustLast(name) && !c.Sent: // it has not lasted
 			delete(causes, name)
 		case c.Gone.IsZero() && isComplete(problems, name):
 			c.Gone = now
@@ -132,7 +132,7 @@ func (a *announcer) note(causes map[string]*cause, problems *report.Problems, no
 		if causes[name] != nil {
 			continue
 		}
-		if causes[name], added = (&cause{Notice: rand.Text(), Began: now}), true; isBlocked(name) {
+		if causes[name], added = (&cause{Notice: rand.Text(), Began: now}), true; mustLast(name) {
 			causes[name].Retry = now.Add(a.calm())
 		}
 	}

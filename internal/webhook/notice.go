@@ -20,8 +20,8 @@ type Notice struct {
 	ID    string    `json:"id"`   // is the same if the notice is sent again
 	Text  string    `json:"text"` // one message for a chat
 	App   string    `json:"app"`
-	Event string    `json:"event"` // parked, report, failing, over, given_up or blocked
-	Cause string    `json:"cause"` // selects the invocations in a filter, unless they are blocked
+	Event string    `json:"event"` // parked, report, failing, over, given_up, blocked or behind
+	Cause string    `json:"cause"` // selects the invocations in a filter, unless they are blocked or behind
 	Count int       `json:"count"`
 	Held  int       `json:"held,omitempty"` // other requests that wait for these
 	Since time.Time `json:"since"`
@@ -34,7 +34,7 @@ type Notice struct {
 	Error    string `json:"error"`
 
 	mixed  bool           // the invocations have several methods
-	advice *report.Advice // for blocked work
+	advice *report.Advice // for blocked work, and an actor that falls behind
 }
 
 // postTimeout bounds one POST.
@@ -52,6 +52,9 @@ func (a *announcer) noticeOf(id, name string, p *report.Problem) *Notice {
 	}
 	if isBlocked(name) {
 		n.Event, n.advice = eventBlocked, p.Advice
+	} else if isBehind(name) {
+		n.Event, n.advice = eventBehind, p.Advice
+		return n // its oldest invocation has ended by now, and has no step to name
 	}
 	if p.InTrouble > 0 {
 		n.Event, n.Step = eventFailing, p.Action
@@ -79,6 +82,8 @@ func (n *Notice) sentence(r room) string {
 		return n.troubleSentence()
 	case eventBlocked:
 		return n.blockedSentence(r)
+	case eventBehind:
+		return n.behindSentence(r)
 	}
 	noun, state, list := "call", "parked", "invocations"
 	if n.Event == "report" {

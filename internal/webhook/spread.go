@@ -24,12 +24,12 @@ type extent struct {
 	Gap     time.Duration  `json:"gap_ns"` // until the next notice may follow
 }
 
-// reachOf returns the number of invocations that a trouble or a blockage affects. It is 0 for other subjects, and for nil.
+// reachOf returns the number of invocations that a trouble, a blockage or a long queue affects. It is 0 for other subjects, and for nil.
 func reachOf(name string, p *report.Problem) int {
 	switch {
 	case p == nil:
 		return 0
-	case isBlocked(name):
+	case mustLast(name):
 		return p.Count
 	}
 	return p.InTrouble

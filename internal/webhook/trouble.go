@@ -52,6 +52,9 @@ func subjects(problems *report.Problems) map[string]*report.Problem {
 	for _, p := range problems.Blocked {
 		all[blockedPrefix+p.Cause] = p
 	}
+	for _, p := range problems.Behind {
+		all[behindPrefix+p.Cause] = p
+	}
 	for _, p := range problems.Failing {
 		name := actionOf(p).trouble()
 		if sum := all[name]; sum != nil {
@@ -70,6 +73,9 @@ func isComplete(problems *report.Problems, name string) bool {
 	}
 	if isBlocked(name) {
 		return len(problems.Blocked) < report.MostCauses
+	}
+	if isBehind(name) {
+		return len(problems.Behind) < report.MostCauses
 	}
 	return problems.Causes == len(problems.Items)
 }

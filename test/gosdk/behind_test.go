@@ -61,7 +61,10 @@ func (e entrance) staysCalm(d time.Duration) {
 
 func TestAnActorThatFallsBehindIsAProblem(t *testing.T) {
 	atEntrance(t, func(e entrance) {
-		for range 60 { // nobody looks meanwhile
+		for second := range 60 {
+			if second%10 == 0 { // as the engine does by itself, except in a test
+				e.behind()
+			}
 			e.tell("hot", 3, time.Second)
 			e.tell("warm", 2, time.Second)
 			e.tell("calm", 1, time.Second/2)
@@ -72,7 +75,10 @@ func TestAnActorThatFallsBehindIsAProblem(t *testing.T) {
 		if len(behind) != 1 || !want.MatchString(behind[0].Error) || fmt.Sprint(behind[0].Actors) != "[hot warm]" || behind[0].Count < 170 {
 			e.Fatalf("the problems are %+v", behind)
 		}
-		e.Advance(70 * time.Second)
+		for range 7 {
+			e.behind()
+			e.Advance(10 * time.Second)
+		}
 		if behind = e.behind(); len(behind) != 1 || !regexp.MustCompile(`queue shrinks by about [56]\d a minute$`).MatchString(behind[0].Error) {
 			e.Fatalf("after the load, the problems are %+v", behind)
 		}

@@ -28,6 +28,7 @@ func (f *Flow) TakeCensus(census *report.Census, between func()) {
 		default:
 			p.countInMemory(&c.Runs, c.At)
 			c.follow(p)
+			c.addLongQueue(p)
 		}
 		between()
 	}
@@ -99,6 +100,21 @@ func (c *counter) follow(p *Pending) {
 		if !c.has(p) {
 			x.On = int32(len(c.Calls))
 		}
+	}
+}
+
+// addLongQueue notes the queue behind p if p is the first request of its actor, and the queue is long. It looks at two requests.
+func (c *counter) addLongQueue(p *Pending) {
+	if p.Status != InFlow || p.Actor == nil || p.Actor.Line.Len() == 0 || p.Actor.Line.At(0) != p || !c.has(p) {
+		return
+	}
+	line := &p.Actor.Line
+	oldest := time.Unix(0, cmp.Or(line.At(min(1, line.Len()-1)).Since(), c.At.UnixNano()))
+	if c.At.Sub(oldest) < report.LongQueueAge {
+		return
+	}
+	if size := line.Len() - 1 + c.f.Ledger.Backlog.AtLeast(p.Request.Actor); size >= report.LongQueueSize {
+		c.LongQueues = append(c.LongQueues, report.LongQueue{Head: p.counted, Size: size, Oldest: oldest})
 	}
 }
 

@@ -23,6 +23,7 @@ type watch struct {
 	waits    *report.Waits    // is the picture of the census; nil until it is computed
 	problems *report.Problems // are the problems of the census; nil until they are computed
 	past     report.Past
+	lags     report.Lags
 
 	ended  []report.Call      // are the newest invocations that have ended, the newest first
 	places []completed.Listed // are the records of their outcomes
@@ -53,6 +54,7 @@ func (v *Views) census() *report.Census {
 	*c = report.Census{At: v.now(), Calls: c.Calls[:0], Lines: map[string]int{}}
 	w.acts, w.waits, w.problems = acts, nil, nil
 	v.src.TakeCensus(c)
+	w.lags.Update(c)
 	w.finished = v.now()
 	return c
 }

@@ -133,5 +133,5 @@ func (v *Views) ForgetAll() {
 	w := &v.watch
 	w.Lock()
 	defer w.Unlock()
-	w.census, w.past, w.ended, w.places = report.Census{}, report.Past{}, nil, nil
+	w.census, w.past, w.lags, w.ended, w.places = report.Census{}, report.Past{}, report.Lags{}, nil, nil
 }

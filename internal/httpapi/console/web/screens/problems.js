@@ -84,6 +84,19 @@ const Blocked = ({ of }) => html`
     <div class="buttons"><a class="button" href=${link('invocations/' + of.id)}>${of.count > 1 ? 'Show the oldest' : 'Show'}</a></div>
   </article>`
 
+/** The band of the actors of a type that fall behind. It counts their queued requests. */
+const Behind = ({ of }) => html`
+  <article class="cause">
+    <p class="large amber">${number(of.count)}</p>
+    <div>
+      <p>${commas(of.actors.map(actor => html`<${ActorLink} of=${{ ...of, actor }} />`))}</p>
+      <p>${of.error}.</p>
+      <${Advice} of=${of.advice} />
+      <pre tabindex="0">${of.advice.commands.join('\n')}</pre>
+    </div>
+    <div class="buttons"><a class="button" href=${link('waits')}>Show the waits</a></div>
+  </article>`
+
 /** The sentence about all problems. With `to`, its counts are links. */
 export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, dying, stalled, on_disk }, to }) {
   const calls = of.parked - runs - reports
@@ -92,6 +105,7 @@ export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, dy
   return html`
     ${dying && html`${part('Processes keep dying')}.${' '}`}
     ${of.blocked && html`${part('Work is blocked')}.${' '}`}
+    ${of.behind && html`${part(of.behind.length > 1 || of.behind[0].actors.length > 1 ? 'Actors fall behind' : 'An actor falls behind')}.${' '}`}
     ${stalled > 0 && html`${part(many(stalled, 'run is', 'runs are') + ' stalled')}.${' '}`}
     ${retrying > 0 && html`${part(many(retrying, 'call keeps', 'calls keep') + ' failing')}.${' '}`}
     ${runs > 0 && html`${part(many(runs, 'run is', 'runs are') + ' parked')}.${' '}`}
@@ -104,13 +118,14 @@ export function Problems() {
   const [all, error] = useLive('problems', { stale: 0 })
   const bands = list => list?.toSorted((a, b) => time(a.since) - time(b.since)).map(p => html`<${Problem} key=${p.cause + Boolean(p.tries)} of=${p} />`)
   const parked = all && all.parked - (all.reports ?? 0)
-  const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk && !all.blocked
+  const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk && !all.blocked && !all.behind
   const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />
-    <em>${parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : all.blocked ? 'It goes on when you remove the cause.' : 'They are tried again automatically.'}</em>`)
+    <em>${parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : all.blocked ? 'It goes on when you remove the cause.' : all.behind ? 'Nothing is lost, but requests wait longer.' : 'They are tried again automatically.'}</em>`)
   return html`
     <${Screen} title="Problems" say=${say} error=${error}>
       ${all?.suspects?.map(p => html`<${Running} key=${p.cause} of=${p} why="A suspect: its process has died ${many(p.deaths, 'time')} while it ran." />`)}
       ${all?.blocked?.map(p => html`<${Blocked} key=${p.cause} of=${p} />`)}
+      ${all?.behind?.map(p => html`<${Behind} key=${p.cause} of=${p} />`)}
       ${all?.stalls?.map(p => html`<${Running} key=${p.cause} of=${p} why="Stalled: ${p.error}." />`)}
       ${bands(all?.failing)}${bands(all?.items.filter(p => !p.report))}
       ${(all?.causes > 100 || all?.failing?.length === 100) && html`<p class="second">These are the 100 most frequent causes.</p>`}

@@ -1,6 +1,6 @@
 // Reports: effects and events about which Pawl cannot decide. Nothing waits for a report, and its run has gone on or has ended.
 import { Acts } from '../acts.js'
-import { changed, invocationLink, parameters, pick, query } from '../address.js'
+import { actorPath, changed, invocationLink, link, parameters, pick, query } from '../address.js'
 import { useLive } from '../api.js'
 import { Trouble } from '../difference.js'
 import { clock, many, number } from '../format.js'
@@ -11,7 +11,7 @@ const titles = {
   unused_effect: 'an effect that was not used', unused_event: 'an event that no run has received',
   not_cleaned_up: 'something that was not cleaned up', input_differs: 'a step whose input differs',
   replaced_run: 'a failed run that the next run has replaced', failed_firing: 'a scheduled run that has failed',
-  dropped_start: 'a start that has begun no run',
+  dropped_start: 'a start that has begun no run', unknown_field: 'a stored field that the code lacks',
 }
 
 /** Returns the message of a report without its code, its key, and its advice for the command line. The buttons replace that advice. */
@@ -28,7 +28,7 @@ export function ReportButtons({ of, on, calm }) {
   return html`<${Acts} on=${on} count=${of.count} offer=${Object.keys(words)} words=${words} calm=${calm} />`
 }
 
-export const SourceLink = ({ of, look = 'linked' }) => html`<a class=${look} href=${isWorkflow(of) ? runLink(of) : invocationLink(of.id)}>${callName(of)}</a>`
+export const SourceLink = ({ of, look = 'linked' }) => html`<a class=${look} href=${isWorkflow(of) ? runLink(of) : of.id ? invocationLink(of.id) : link(actorPath(of.type, of.actor))}>${callName(of)}</a>`
 
 const Cause = ({ of: p }) => html`
   <article class="cause">
