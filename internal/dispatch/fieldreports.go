@@ -62,8 +62,8 @@ func (r *FieldReports) Send(c *Component, u UnknownField) {
 }
 
 func (c *Component) reportField(ctx context.Context, u UnknownField) error {
-	shard := u.Actor.Shard(max(1, len(c.shards))) // an id must not be in two shards
-	id := engine.Derive(engine.CodeUnknownField, u.Actor.Type, u.Cell, strconv.Itoa(shard))
+	shards := max(1, len(c.shards)) // an id must not be in two shards, also after a restore has divided them and moved the open report
+	id := engine.Derive(engine.CodeUnknownField, u.Actor.Type, u.Cell, strconv.Itoa(u.Actor.Shard(shards)), strconv.Itoa(shards))
 	// The engine drops a second report only while it has the first one in memory.
 	if in, err := c.sessionOf(u.Actor).Operator().Invocation(ctx, id); err == nil && !in.Status.Over() {
 		return nil

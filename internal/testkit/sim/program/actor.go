@@ -160,6 +160,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte)
 	if isOfDigests(i.id.Type) {
 		return i.c.life.w.runDigest(try, func() bool { return !i.c.gone.Load() })
 	}
+	i.reportUnknownField(try)
 	if try.Method() == methodRead {
 		return dispatch.Result{Value: i.c.life.w.nextReading()}
 	}

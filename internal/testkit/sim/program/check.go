@@ -25,6 +25,8 @@ type checker struct {
 	failures     map[engine.ID]*engine.Failure // of the invocations that have ended with one
 	listed       map[engine.Actor]bool         // the actors of all invocations
 	failed, done map[string]bool               // the ids of those, and of the others
+
+	fieldReports map[shardOfType][]engine.ID // the open ones
 }
 
 func (w *world) check() error {

@@ -42,6 +42,8 @@ type component struct {
 	gone       atomic.Bool // it has died or was declared failed
 	drains     atomic.Bool
 	diedInCode atomic.Bool // pass has given a script errDied, which no real code could handle
+
+	fieldReports sync.Map // a *dispatch.FieldReports for each type
 }
 
 // join has a component join for a slot. The caller makes room first.
