@@ -62,7 +62,11 @@ func (c *commands) problemsCommand() *cobra.Command {
 func listProblems(l *cli.List, all *report.Problems) {
 	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "TRIES", "NEXT", "ERROR"}, "nothing is failing or parked"
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
-		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), tries, next, wording.Plain(p.Error))
+		text := p.Error
+		if isUnknownField(p) { // the rest is below the table
+			text, _, _ = strings.Cut(text, ". ")
+		}
+		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), tries, next, wording.Plain(text))
 	}
 	if all.Dying || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
 		l.Empty = ""
