@@ -56,6 +56,19 @@ func delivery(ctx context.Context, customer string) (string, error) {
 	return pawl.ActOn(ctx, "ship", complete, customer)
 }
 
+// snippet: renamed-field
+
+type Money struct {
+	Amount int `pawl:",was=Cents"`
+}
+
+type Wallet struct{ money pawl.Value[Money] }
+
+func (w *Wallet) Add(ctx context.Context, n int) (int, error) {
+	w.money.Edit(ctx, func(m *Money) { m.Amount += n })
+	return w.money.Get(ctx).Amount, nil
+}
+
 // end of snippet
 
 type Meter struct{ total pawl.Value[int] }
@@ -70,6 +83,7 @@ func registerActors(app *pawl.App) {
 	pawl.Register[Account](app)
 	pawl.Register[Chat](app, pawl.ReadOnly((*Chat).Count))
 	pawl.Register[Ticket](app)
+	pawl.Register[Wallet](app)
 	// snippet: one-commit
 	pawl.Register[Meter](app, pawl.ActionsOnly())
 	// snippet: hook
@@ -89,6 +103,7 @@ func (s stage) actors() {
 		// end of snippet
 		say(must(balance, err))
 		say(must(pawl.Call(ctx, pawl.Actor[*Meter]("gas"), (*Meter).Add, 3)))
+		say(must(pawl.Call(ctx, pawl.Actor[*Wallet]("ann"), (*Wallet).Add, 10)))
 		followChat(ctx)
 		findTickets(ctx)
 		findRuns(ctx)

@@ -47,6 +47,18 @@ class Delivery extends Workflow {
   }
 }
 
+// snippet: renamed-field
+record Money(@Was("cents") int amount) {}
+
+class Wallet extends Actor {
+  Money money = new Money(0);
+
+  public int add(int n) {
+    money = new Money(money.amount() + n);
+    return money.amount();
+  }
+}
+
 // snippet: one-commit
 @ActionsOnly
 class Meter extends Actor {
@@ -82,13 +94,14 @@ class Actors {
     // on the class, or on its package in package-info.java:
     serve(Trial.class);
     // end of snippet
-    serve(Account.class, Chat.class, Ticket.class, Meter.class, Delivery.class);
+    serve(Account.class, Chat.class, Ticket.class, Meter.class, Wallet.class, Delivery.class);
     // snippet: account
     // In a handler, a workflow or another actor:
     int balance = ref(Account.class, "ann").call(Account::deposit, 500);
     // end of snippet
     System.out.println(balance);
     System.out.println(ref(Meter.class, "gas").call(Meter::add, 3));
+    System.out.println(ref(Wallet.class, "ann").call(Wallet::add, 10));
     followChat();
     findTickets();
     findRuns();

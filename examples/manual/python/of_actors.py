@@ -4,6 +4,7 @@ import logging
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 
 import pawl
 from of_workflows import trial
@@ -49,6 +50,20 @@ async def delivery(customer: str) -> str:
     return await pawl.act_on("ship", complete, customer)
 
 
+# snippet: renamed-field
+@dataclass
+class Money:
+    amount: int = 0
+
+
+class Wallet(pawl.Actor, was={"money.amount": "cents"}):
+    money: Money = Money()
+
+    def add(self, n: int) -> int:
+        self.money.amount += n
+        return self.money.amount
+
+
 # snippet: one-commit
 class Meter(pawl.Actor, actions_only=True):
     total: int = 0
@@ -92,13 +107,14 @@ def main() -> None:
     pawl.edition(3, pawl.backoff(timeout="10s"))  # above the first workflow
     pawl.serve(trial)
     # end of snippet
-    pawl.serve(Account, Chat, Ticket, Meter, delivery)
+    pawl.serve(Account, Chat, Ticket, Meter, Wallet, delivery)
     # snippet: account
     # In a handler, a workflow or another actor:
     balance = Account.ref("ann").deposit(500)
     # end of snippet
     print(balance)
     print(Meter.ref("gas").add(3))
+    print(Wallet.ref("ann").add(10))
     follow_chat()
     find_tickets()
     find_runs()

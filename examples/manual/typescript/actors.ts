@@ -44,6 +44,16 @@ const delivery = workflow('delivery', async (customer: string) => {
   return await actOn('ship', complete, customer)
 })
 
+// snippet: renamed-field
+class Wallet extends Actor {
+  static was = { 'money.amount': 'cents' }
+  money = { amount: 0 }
+
+  add(n: number): number {
+    return (this.money.amount += n)
+  }
+}
+
 // snippet: one-commit
 class Meter extends Actor {
   static actionsOnly = true
@@ -70,13 +80,14 @@ export async function main(): Promise<void> {
   edition(3, backoff({ timeout: '10s' })) // above the first workflow
   await serve(trial)
   // end of snippet
-  await serve(Account, Chat, Ticket, Meter, delivery)
+  await serve(Account, Chat, Ticket, Meter, Wallet, delivery)
   // snippet: account
   // In a handler, a workflow or another actor:
   const balance = await Account.ref('ann').deposit(500)
   // end of snippet
   console.log(balance)
   console.log(await Meter.ref('gas').add(3))
+  console.log(await Wallet.ref('ann').add(10))
   await followChat()
   await findTickets()
   await findRuns()
