@@ -1,6 +1,9 @@
 package gosdk
 
 import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -119,4 +122,41 @@ func TestAFormerNameThatCannotWorkIsAMistake(t *testing.T) {
 		}
 		must(t, app.Close())
 	}
+}
+
+// TestNoWalkOverReleasesLosesAValueInSilence deploys random releases around a rename. Each one reads what the last one has written, or
+// else operators have a report. A walk between neighbours that declare their names leaves no report.
+func TestNoWalkOverReleasesLosesAValueInSilence(t *testing.T) {
+	type visit func(t *testing.T, dir string, n int) (isRight, isReported bool)
+	releases := []visit{visitHolder[namedCents], visitHolder[knowsAmount], visitHolder[wasCents], visitHolder[namedAmount]}
+	for seed := range uint64(12) {
+		random, dir, isOrderly := rand.New(rand.NewPCG(seed, 0)), t.TempDir(), seed%2 == 0
+		deployHolder(t, dir, func(r holderRelease[namedCents]) { r.fill("a", namedCents{1}) })
+		for n, at := 1, 0; n < 8; n++ {
+			if isOrderly { // each release writes its own name, which only the next and the previous one read
+				at = min(2, max(0, at+2*random.IntN(2)-1))
+			} else {
+				at = random.IntN(len(releases))
+			}
+			if isRight, isReported := releases[at](t, dir, n); !isRight && !isReported || isOrderly && isReported {
+				t.Fatalf("seed %d, deployment %d of release %d: right: %v, reported: %v", seed, n, at, isRight, isReported)
+			}
+		}
+	}
+}
+
+// visitHolder deploys a release, which should read n, and writes n+1.
+func visitHolder[T any](t *testing.T, dir string, n int) (isRight, isReported bool) {
+	t.Helper()
+	with := func(n int) (v T) { reflect.ValueOf(&v).Elem().Field(0).SetInt(int64(n)); return v }
+	deployHolder(t, dir, func(r holderRelease[T]) {
+		got, err := pawl.Call(r.ctx, holderRef("a"), holder.Read, pawl.None{})
+		must(t, err)
+		isRight = got == fmt.Sprint([]T{with(n), with(n), with(n)})
+		for range r.Admin().Invocations(r.ctx, pawl.Query{Status: pawl.StatusParked}) {
+			isReported = true
+		}
+		r.fill("a", with(n+1))
+	})
+	return isRight, isReported
 }

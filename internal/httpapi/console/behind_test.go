@@ -1,0 +1,54 @@
+//go:build packages
+
+package console_test
+
+import (
+	"context"
+	"log/slog"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+)
+
+// Till is slow, and has a field that its stored values do not have.
+type Till struct {
+	drawer pawl.Value[struct{ Amount int }]
+}
+
+func (t *Till) Ring(ctx context.Context, _ pawl.None) (int, error) {
+	time.Sleep(100 * time.Millisecond)
+	return t.drawer.Get(ctx).Amount, nil
+}
+
+func TestAHotActorAndARenamedFieldAreShown(t *testing.T) {
+	t.Parallel() // an actor counts as behind after half a minute
+	s := &shop{T: t}
+	app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "roastery", Logger: slog.New(slog.DiscardHandler)})
+	s.must(err)
+	t.Cleanup(func() { app.Close() })
+	pawl.Register[Till](app)
+	s.must(app.Start(t.Context()))
+	server := httptest.NewServer(app.Console())
+	t.Cleanup(server.Close)
+	s.ctx, s.url = app.Context(t.Context()), server.URL
+
+	s.do("PUT", "actors/Till/front/state/drawer", `{"Cents": 500}`)
+	for range 5000 {
+		s.must(pawl.Tell(s.ctx, pawl.Actor[*Till]("front"), (*Till).Ring, pawl.None{}))
+	}
+	p := s.open("reports")
+	p.Shows(".cause", "Till.drawer: a stored field that the code lacks")
+	p.Shows(".cause", `pawl:",was=Cents"`)
+	picture(p, "reports-field")
+	p.Click(".cause .second a", "Till/front")
+	p.Shows("main", "drawer")
+
+	p.Click("nav a", "Problems")
+	p.Shows(".say", "An actor falls behind.")
+	p.Shows(".cause", "Till/front falls behind")
+	picture(p, "problems-behind")
+	p.Click(".cause a.button", "Show the waits")
+	p.Shows(".say", "Till/front")
+}
