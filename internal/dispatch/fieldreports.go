@@ -11,7 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/fate"
-	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Pawl cannot tell whether code that lacks a stored field has edited or replaced its value, or whether a release has renamed the field. So
@@ -81,7 +81,7 @@ func (c *Component) reportField(ctx context.Context, u UnknownField) error {
 
 // message has no value, and nothing that differs between actors but the actor, since equal messages share a line of pawl problems.
 func (u UnknownField) message() string {
-	cell, stored, own := u.Actor.Type+"."+u.Cell, replay.NameInMessage(u.Stored), replay.NameInMessage(u.Own)
+	cell, stored, own := u.Actor.Type+"."+u.Cell, wording.Member(u.Stored), wording.Member(u.Own)
 	if u.Both {
 		return fmt.Sprintf("a value of %s has both %q and %q, which are two names of one field, for example in %v. The code reads only %[2]q. "+
 			"Set the right value, and remove %[3]q, with pawl state. Then skip this report", cell, own, stored, u.Actor)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -74,16 +73,4 @@ func inBrackets(text string) string {
 		return ""
 	}
 	return " (" + text + ")"
-}
-
-// fieldName matches the usual names of fields.
-var fieldName = regexp.MustCompile(`^[\p{L}_$][\p{L}_-]{0,39}(\d{1,3}[\p{L}_-]{0,20})?$`)
-
-// NameInMessage returns the name of a member, or * if it looks like data. JSON does not tell a field from the key of a map, which may
-// be an address or a token.
-func NameInMessage(name string) string {
-	if fieldName.MatchString(name) {
-		return name
-	}
-	return "*"
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Two JSON values count as equal if one only has further members that are empty: null, false, 0, "", [], Go's zero time, or an object
@@ -27,7 +29,7 @@ const (
 // difference is the first place at which two values differ.
 type difference struct {
 	path              string // empty for the values as a whole
-	namedPath         string // the same, with NameInMessage for each name
+	namedPath         string // the same, with wording.Member for each name
 	recorded, present []byte // nil for a member that is absent
 }
 
@@ -49,7 +51,7 @@ func (d *difference) place() place {
 
 // inMember returns the difference for the objects that have the two values as a member.
 func (d *difference) inMember(name string) *difference {
-	d.path, d.namedPath = "."+name+d.path, "."+NameInMessage(name)+d.namedPath
+	d.path, d.namedPath = "."+name+d.path, "."+wording.Member(name)+d.namedPath
 	return d
 }
 

@@ -120,7 +120,7 @@ export function Problems() {
   const parked = all && all.parked - (all.reports ?? 0)
   const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk && !all.blocked && !all.behind
   const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />
-    <em>${parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : all.blocked ? 'It goes on when you remove the cause.' : all.behind ? 'Nothing is lost, but requests wait longer.' : 'They are tried again automatically.'}</em>`)
+    <em>${parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : all.blocked ? 'It goes on when you remove the cause.' : all.behind ? 'The queued requests still run in their order.' : 'They are tried again automatically.'}</em>`)
   return html`
     <${Screen} title="Problems" say=${say} error=${error}>
       ${all?.suspects?.map(p => html`<${Running} key=${p.cause} of=${p} why="A suspect: its process has died ${many(p.deaths, 'time')} while it ran." />`)}
