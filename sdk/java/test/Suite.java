@@ -157,6 +157,11 @@ public class Suite extends Actor {
   public Object recent(int n) { return List.of(lines.size(), lines.last(n)); }
   public void speak() { act("speak", key -> { lines.preview("hi"); }); }
 
+  public long wipe(int unused) {
+    clearState();
+    return sum;
+  }
+
   public void note(int n) {
     lines.append(n);
     lines.trim(5);

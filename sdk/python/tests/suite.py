@@ -73,6 +73,10 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     def peek(self, n):
         return self.add(n)
 
+    def wipe(self, _: int):
+        pawl.clear_state()
+        return self.sum
+
     def note(self, n: int):
         self.lines.append(n)
         self.lines.trim(5)

@@ -52,6 +52,10 @@ class Suite extends pawl.Actor {
     if (this.id === 'broken') throw errors.refused()
     this.#visits += 100
   }
+  wipe() {
+    pawl.clearState()
+    return this.sum
+  }
   note(n) {
     this.lines.append(n)
     this.lines.trim(5)
