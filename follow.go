@@ -28,7 +28,7 @@ const (
 	UpdatePreview UpdateForm = live.Preview
 	// UpdateReset: clear the texts of all actions. Those that still hold come again, whole.
 	UpdateReset UpdateForm = live.Reset
-	// UpdateGap: entries were trimmed or purged before the client had them. The next one has Position.
+	// UpdateGap: entries were trimmed before the client had them, or the whole log was removed. The next one has Position.
 	UpdateGap UpdateForm = live.Gap
 )
 

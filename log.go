@@ -13,7 +13,7 @@ import (
 
 // Log is a durable list of an actor that grows at its end, such as the messages of a conversation.
 // Appending costs the same at any length, and clients read it as it grows with [Follow]. Entries
-// have positions from 1, which never change.
+// have positions from 1, which never change. Only after [ClearState] or a purge do they begin again.
 //
 // The rules for [Map] also apply to a Log. It has no former names: to rename its field, keep the
 // state key in the tag.
@@ -132,6 +132,13 @@ func (c *logCell) load(rec []byte, _ string) (err error) {
 
 func (c *logCell) isLog() {}
 
+// presence corrects the recorded keys by the changes of the log.
+func (c *logCell) presence(has map[string]bool) {
+	if c.headDirty {
+		has[c.spec.Name] = c.head.ID != ""
+	}
+}
+
 // changedHead returns the bounds to write to. They are dirty from then on.
 func (c *logCell) changedHead() *live.Head {
 	if !c.headDirty {
@@ -149,7 +156,7 @@ type pendingHead struct {
 
 func (p pendingHead) encoded(dst []write) ([]write, []byte, error) {
 	if c := p.log; c.head != c.recordedHead {
-		dst = append(dst, write{Op: engine.Put, Key: engine.Key{Cell: c.spec.Name}, Value: c.head.Encode()})
+		dst = append(dst, c.head.Write(c.spec.Name))
 	}
 	return dst, nil, nil
 }

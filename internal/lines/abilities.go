@@ -50,6 +50,7 @@ var Abilities = []string{
 	abilityTries,
 	abilityUnknownFields,
 	abilityTryToken,
+	abilityClearState,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -79,6 +79,23 @@ func (i *instance) writeLog(m *Message) error {
 	return nil
 }
 
+// abilityClearState has the op clear_state.
+const abilityClearState = "clear_state"
+
+// clearState takes the removal of the fields in m.Unset, and removes all logs. The object has its first values already. If the
+// removal is discarded, the object is therefore ahead, and gets the recorded state again.
+func (i *instance) clearState(m *Message) {
+	i.change(m)
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	for _, cell := range slices.Sorted(maps.Keys(i.mu.logs)) {
+		i.mu.logs[cell].present = live.Head{}
+		w := engine.Write{Op: engine.Clear, Key: engine.Key{Cell: cell, InMap: true}}
+		i.mu.entries = append(i.mu.entries, w)
+		i.overlay(w)
+	}
+}
+
 // logWrites appends the writes of the changed bounds. mu is held.
 func (i *instance) logWrites(dst []engine.Write) []engine.Write {
 	if len(i.mu.logs) == 0 {
@@ -87,7 +104,7 @@ func (i *instance) logWrites(dst []engine.Write) []engine.Write {
 	for _, cell := range slices.Sorted(maps.Keys(i.mu.logs)) {
 		h := i.mu.logs[cell]
 		if h.taken = h.present; h.present != h.recorded {
-			dst = append(dst, engine.Write{Key: engine.Key{Cell: cell}, Value: h.present.Encode()})
+			dst = append(dst, h.present.Write(cell))
 		}
 	}
 	return dst

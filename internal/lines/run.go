@@ -143,6 +143,8 @@ func (r *run) take(m *Message) error {
 		r.mistake = cmp.Or(r.mistake, r.hold(m))
 	case "append", "trim":
 		r.mistake = cmp.Or(r.mistake, r.inst.writeLog(m))
+	case "clear_state":
+		r.inst.clearState(m)
 	case "preview":
 		r.mistake = cmp.Or(r.mistake, r.preview(m))
 	case "unknown_field":

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
 
@@ -22,7 +23,7 @@ const (
 // Head is the flat cell of a log, always as JSON. The entries are in the map of the same name. The zero
 // value is a log to which nothing was appended.
 type Head struct {
-	ID      string `json:"log"`     // drawn at the first append, so that a log after a purge is another one
+	ID      string `json:"log"`     // drawn at the first append, so that a log after its removal is another one
 	First   int64  `json:"first"`   // the position of the oldest entry; they begin at 1
 	Next    int64  `json:"next"`    // the position of the next entry
 	Stored  int64  `json:"stored"`  // the entries from here to First are trimmed, but still in the map
@@ -55,6 +56,14 @@ func isID(text string) bool {
 func (h *Head) Encode() []byte {
 	return fmt.Appendf(nil, `{"log":%q,"first":%d,"next":%d,"stored":%d,"largest":%d,"largest_at":%d,"later":%d}`,
 		h.ID, h.First, h.Next, h.Stored, h.Largest, h.LargestAt, h.Later)
+}
+
+// Write returns the write that stores h in a cell. The zero value, which a removed log has, deletes the cell.
+func (h *Head) Write(cell string) engine.Write {
+	if h.ID == "" {
+		return engine.Write{Op: engine.Delete, Key: engine.Key{Cell: cell}}
+	}
+	return engine.Write{Op: engine.Put, Key: engine.Key{Cell: cell}, Value: h.Encode()}
 }
 
 // Key returns the key of the entry at a position. Keys have the order of their positions.

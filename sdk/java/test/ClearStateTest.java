@@ -65,8 +65,8 @@ class ClearStateTest {
     close();
   }
 
-  static boolean isListed(String id) throws Exception {
-    var list = new ProcessBuilder(System.getenv("PAWL_BIN"), "actors", "ls", "Guestbook", "--engine", engine).start();
+  static boolean isListed(String type, String id) throws Exception {
+    var list = new ProcessBuilder(System.getenv("PAWL_BIN"), "actors", "ls", type, "--engine", engine).start();
     return new String(list.getInputStream().readAllBytes()).contains(id);
   }
 
@@ -78,17 +78,18 @@ class ClearStateTest {
     assertEquals("bo [ann, bo] [ann, bo]", book.call(Guestbook::perform, "back"));
     assertEquals("ed [ed] [ed]", book.call(Guestbook::perform, "di clear ed"));
     assertEquals("ed [ed] [ed]", book.call(Guestbook::peek, ""));
-    assertTrue(isListed("written"));
+    assertTrue(isListed("Guestbook", "written"));
     assertEquals("nobody [] []", book.call(Guestbook::perform, "clear"));
     assertEquals("nobody [] []", book.call(Guestbook::perform, ""));
     assertEquals("nobody [] []", book.call(Guestbook::peek, ""));
-    assertFalse(isListed("written"));
+    assertFalse(isListed("Guestbook", "written"));
   }
 
   @Test
-  void aFirstValueIsMadeAgain() {
-    var secrets = ref(Session.class, "s").call(Session::renew);
+  void aFirstValueIsMadeAgainAndIsNotRecorded() throws Exception {
+    var secrets = ref(Session.class, "renewed").call(Session::renew);
     assertNotEquals(secrets.get(0), secrets.get(1));
+    assertFalse(isListed("Session", "renewed"));
   }
 
   @Test

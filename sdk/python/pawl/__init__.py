@@ -9,6 +9,7 @@ from ._calls.actor import Actor, read_only
 from ._calls.calls import Invocation, Status, WorkflowRef, attach, call, later, once, start, tail, tell
 from ._calls.cancel import cancel, cancel_run, defer
 from ._calls.cleanup import clean_up, drop_undos
+from ._calls.clear_state import clear_state
 from ._calls.database import Database, outbox, outbox_cancel, outbox_offer
 from ._calls.declaration import AT_MOST_ONCE, KEEP_STEP, READ_STEP, REPEAT_STEP, Declaration
 from ._calls.events import arequest, ask_batch, receive_batch, refuse_requests, request
@@ -126,6 +127,7 @@ __all__ = [
     "cancelled",
     "check",
     "clean_up",
+    "clear_state",
     "close",
     "commit_progress",
     "connect",

@@ -62,20 +62,23 @@ class ClearState(unittest.TestCase):
         self.addCleanup(pawl.close)
         pawl.serve(Guestbook, Session, sweeper)
 
-    def is_listed(self) -> bool:
-        return b"written" in subprocess.check_output([os.environ["PAWL_BIN"], "actors", "ls", "Guestbook", "--engine", self.engine])
+    def is_listed(self, type: str) -> bool:
+        return b"written" in subprocess.check_output(
+            [os.environ["PAWL_BIN"], "actors", "ls", type, "--engine", self.engine]
+        )
 
     def test_it_is_a_write_of_its_method(self) -> None:
         self.book.do("ann bo")
         self.assertRaises(pawl.Failure, self.book.do, "clear cy fail")
         self.assertEqual(self.book.do("back"), "bo ['ann', 'bo'] ['ann', 'bo']")
         self.assertEqual([self.book.do("di clear ed"), self.book.peek("")], 2 * ["ed ['ed'] ['ed']"])
-        self.assertTrue(self.is_listed())
+        self.assertTrue(self.is_listed("Guestbook"))
         self.assertEqual([self.book.do("clear"), self.book.do(""), self.book.peek("")], 3 * ["nobody [] []"])
-        self.assertFalse(self.is_listed())
+        self.assertFalse(self.is_listed("Guestbook"))
 
-    def test_a_first_value_is_made_again(self) -> None:
-        self.assertNotEqual(*Session.ref("s").renew())
+    def test_a_first_value_is_made_again_and_is_not_recorded(self) -> None:
+        self.assertNotEqual(*Session.ref("written").renew())
+        self.assertFalse(self.is_listed("Session"))
 
     def test_the_followers_of_a_cleared_log_get_a_gap(self) -> None:
         updates = iter(pawl.follow(self.book.lines))

@@ -54,7 +54,7 @@ const dir = mkdtempSync(join(tmpdir(), 'pawl-'))
 before(() => (pawl.connect({ engine: `local:${dir}?durability=process` }), pawl.serve(Guestbook, Session, sweeper)))
 after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
 
-const isListed = id => execFileSync(process.env.PAWL_BIN, ['actors', 'ls', 'Guestbook', '--engine', `local:${dir}`]).includes(id)
+const isListed = (type, id) => execFileSync(process.env.PAWL_BIN, ['actors', 'ls', type, '--engine', `local:${dir}`]).includes(id)
 
 test('clearState is a write of its method', async () => {
   const book = Guestbook.ref('written')
@@ -63,16 +63,17 @@ test('clearState is a write of its method', async () => {
   assert.equal(await book.do('back'), 'bo bo true ann,bo')
   assert.equal(await book.do('di clear ed'), 'ed ed false ed')
   assert.equal(await book.peek(''), 'ed ed false ed')
-  assert.ok(isListed('written'))
+  assert.ok(isListed('Guestbook', 'written'))
   assert.equal(await book.do('clear'), 'nobody undefined false ')
   assert.equal(await book.do(''), 'nobody undefined false ')
   assert.equal(await book.peek(''), 'nobody undefined false ')
-  assert.ok(!isListed('written'))
+  assert.ok(!isListed('Guestbook', 'written'))
 })
 
-test('a first value is made again', async () => {
-  const [old, next] = await Session.ref('s').renew()
+test('a first value is made again, and is not recorded', async () => {
+  const [old, next] = await Session.ref('renewed').renew()
   assert.notEqual(old, next)
+  assert.ok(!isListed('Session', 'renewed'))
 })
 
 test('the followers of a cleared log get a gap', async () => {

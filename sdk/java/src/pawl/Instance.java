@@ -31,6 +31,7 @@ final class Instance {
   private final Map<Integer, Json> fuller = new HashMap<>(0); // the recorded values that have members which their types lack, by field
   private final Map<Integer, Object> decoded = new HashMap<>(0); // the objects of those fields, to notice one that an equal object replaces
   private final Map<String, Message> findings = new HashMap<>(0); // of unknown members, by field, until a run takes them
+  private boolean cleared; // by the present method, which must not record the new first values unless it changes a field
   private List<Object> services; // as the factory has injected them
 
   Instance(Hosted hosted, String id) {
@@ -47,6 +48,7 @@ final class Instance {
     }
     var state = incoming.get();
     if (state == null) return;
+    cleared = false;
     unrecorded.clear();
     try {
       for (int i = 0; i < first.length; i++) {
@@ -64,6 +66,17 @@ final class Instance {
       throw new PawlError("bad_state", "the recorded " + e.getMessage());
     }
     incoming.compareAndSet(state, null);
+  }
+
+  /** Removes the state. The fields get the first values of a new object, since those of this object may be random, or a time. */
+  void clear(Run run) {
+    Json[] renewed = hosted.encode(hosted.make(id));
+    for (var map : hosted.maps) ((PawlMap<?, ?>) Unchecked.call(() -> map.field().get(actor))).clear();
+    run.effect(Message.of("clear_state").with("unset", hosted.cells.stream().map(Layout.Cell::name).toList()));
+    first = renewed;
+    incoming.set(Map.of());
+    refresh();
+    cleared = true;
   }
 
   private Json loaded(int i, Map<String, Json> state) {
@@ -132,8 +145,9 @@ final class Instance {
       if (!changed && decoded.containsKey(i) && decoded.get(i) != cell.object(actor)) withUnknown(i, now[i]); // a write that records nothing
       if (!changed && (cell.setting() || !unrecorded.contains(cell.name()))) continue;
       set.with(cell.name(), withUnknown(i, now[i]));
-      due |= changed || !now[i].equals(hosted.blank[i]);
+      due |= changed || !cleared && !now[i].equals(hosted.blank[i]);
     }
+    cleared = false;
     if (!due) return m.line();
     byte[] line = m.with("set", set).line();
     texts = now;

@@ -238,6 +238,22 @@ public final class Pawl {
     return ActionTry.token();
   }
 
+  /**
+   * In a method: removes the actor's fields, maps and logs, so that its state is that of a new actor. The fields get their first values at
+   * once. Like any write, the removal is recorded when the method succeeds.
+   *
+   * <p>The positions of a log begin again at 1, and its followers get an {@link Update.Gap}. Transient fields, schedules, subscriptions and
+   * waiting requests stay.
+   */
+  public static void clearState() {
+    Run run = Context.running("clearState");
+    if (run.isWorkflow()) {
+      throw new PawlError("bad_method", "clearState is for actors, and a workflow has no state: use @Keep to limit how long an ended run stays");
+    }
+    run.link.need("clear_state");
+    run.instance.clear(run);
+  }
+
   /** The result has a generic type: {@code new TypeOf<List<Receipt>>() {}}. The undo may be null. */
   public static <T> T act(String name, TypeOf<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
     return Actions.perform(name, result.codec(), code, undo, null, options);

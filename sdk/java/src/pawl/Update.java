@@ -14,6 +14,6 @@ public sealed interface Update<V> {
   /** Clear the texts of all actions. Those that still hold come again, whole. The reason is retry, ended or resumed. */
   record Reset<V>(String cursor, String reason) implements Update<V> {}
 
-  /** Entries were trimmed or purged before the client had them. The next one has this position. */
+  /** Entries were trimmed before the client had them, or the log was removed. The next one has this position. */
   record Gap<V>(String cursor, long position) implements Update<V> {}
 }

@@ -34,7 +34,7 @@ class Update(Generic[T]):
     entry: append `value`. It is committed, and comes once and in order.
     preview: append `text` to the text of `action`. With `cut`, further text is dropped.
     reset: clear the texts of all actions. Those that still hold come again, whole.
-    gap: entries were trimmed or purged before the client had them. The next one has `position`.
+    gap: entries were trimmed before the client had them, or the log was removed. The next one has `position`.
     """
 
     kind: Literal["entry", "preview", "reset", "gap"]

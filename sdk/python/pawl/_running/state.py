@@ -124,6 +124,7 @@ class State:
         self.findings: dict[str, Message] = {}  # of unknown members, by field, until a run has sent them
         self.first = self._texts = self._encode_all()
         self._unrecorded = set(of.fields)
+        self._cleared = False  # by the present method, which must not record the new first values unless it changes a field
 
     def _encode(self, name: str) -> str:
         path = f"{self._type.name}.{name}"
@@ -144,6 +145,7 @@ class State:
 
     def load(self, state: Message) -> None:
         """Replaces the fields by the recorded ones."""
+        self._cleared = False
         try:
             self._inexact.clear()
             self._unknown.clear()
@@ -151,6 +153,12 @@ class State:
         except Mismatch as e:
             raise PawlError("bad_state", f"the recorded {e}") from None
         self._unrecorded = self._type.fields.keys() - state.keys()
+
+    def reset(self) -> None:
+        """Gives the fields the first values of a new object, since those of this object may be random, or a time."""
+        self.first = State(self._type, self._values["id"]).first
+        self.load({})
+        self._cleared = True
 
     def _load(self, name: str, state: Message) -> str:
         path, field = f"{self._type.name}.{name}", self._type.fields[name]
@@ -186,7 +194,8 @@ class State:
             if texts[name] == self._texts[name] and self._values[name] is not self._decoded[name]:
                 self._note(name, old.finding_of_write(old.recorded, old.known))
             self._decoded[name] = self._values[name]
-        if texts == self._texts and all(texts[name] == self._type.blank[name] for name in self._unrecorded):
+        cleared, self._cleared = self._cleared, False
+        if texts == self._texts and (cleared or all(texts[name] == self._type.blank[name] for name in self._unrecorded)):
             return line_of(m, "")
         changes: list[str] = []
         unknown = dict(self._unknown)

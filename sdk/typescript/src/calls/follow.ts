@@ -18,7 +18,7 @@ export type Update<V> = { cursor: string } & (
   | { kind: 'preview'; action: string; try: number; text: string; cut?: true }
   /** Clear the texts of all actions. Those that still hold come again, whole. */
   | { kind: 'reset'; reason: 'retry' | 'ended' | 'resumed' }
-  /** Entries were trimmed or purged before the client had them. The next one has this position. */
+  /** Entries were trimmed before the client had them, or the log was removed. The next one has this position. */
   | { kind: 'gap'; position: number }
 )
 

@@ -41,6 +41,7 @@ const advice = '. If the field is not state, make it private with #'
 
 export class State {
   readonly #fields = new Map<string, Field>()
+  #cleared = false // by the present method, which must not record the new first values unless it changes a field
 
   /** Blank is the state of another new object of the class. */
   constructor(readonly type: string, readonly object: Fields, readonly blank?: State, was?: Record<string, string>) {
@@ -77,6 +78,7 @@ export class State {
 
   /** Replaces the fields by the recorded ones. It passes on the members of their values that the code may miss. */
   load(state: Fields, report?: (name: string, found: UnknownField) => void): void {
+    this.#cleared = false
     for (const name in state) if (!(name in this.object)) this.object[name] = undefined
     for (const [name, field] of this.#all()) {
       field.recorded = Object.hasOwn(state, name)
@@ -89,6 +91,17 @@ export class State {
         throw new PawlError('bad_state', `the recorded ${this.type}.${name} cannot be read: ${(e as Error).message}`)
       }
     }
+  }
+
+  names(): string[] {
+    return [...this.#all().keys()]
+  }
+
+  /** Gives the fields the first values of a new object, since those of this object may be random, or a time. */
+  reset(blank: State): void {
+    for (const [name, field] of this.#all()) field.first = blank.#fields.get(name)?.first
+    this.load({})
+    this.#cleared = true
   }
 
   /** Returns the name of a field that has changed. */
@@ -107,9 +120,10 @@ export class State {
     for (const [name, field] of this.#all()) {
       const text = this.#encode(name, field)
       if (text === field.text && (field.recorded || text === undefined)) continue
-      due ||= text !== field.text || text !== this.blank!.#fields.get(name)?.first
+      due ||= text !== field.text || (!this.#cleared && text !== this.blank!.#fields.get(name)?.first)
       changes.push([name, field, text])
     }
+    this.#cleared = false
     if (!due) return send('')
     let set = ''
     let unset = ''

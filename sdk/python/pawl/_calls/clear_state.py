@@ -1,0 +1,27 @@
+"""The removal of an actor's whole state."""
+
+from typing import cast
+
+from .._running.context import running
+from .._running.execution import Execution
+from .._running.misuse import misuse
+
+
+def clear_state() -> None:
+    """In a method: removes the actor's fields, maps and logs, so that its state is that of a new actor.
+
+    The fields get their first values at once. Like any write, the removal is recorded when the method succeeds.
+
+    The positions of a log begin again at 1, and its followers get a `gap`. Private fields, schedules, subscriptions and
+    waiting requests stay.
+    """
+    run = cast(Execution, running("clear_state"))
+    if run.is_workflow:
+        advice = "use the option keep to limit how long an ended run stays"
+        raise misuse("bad_method", f"clear_state is for actors, and a workflow has no state: {advice}")
+    run.link.need("clear_state")
+    assert run.instance.state
+    for name in run.type.maps:
+        getattr(run.actor, name).clear()
+    run.effect({"op": "clear_state", "unset": list(run.type.fields)})
+    run.instance.state.reset()
