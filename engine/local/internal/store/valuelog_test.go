@@ -197,3 +197,15 @@ func TestDamagedBlobFileIsFound(t *testing.T) {
 		}
 	}
 }
+
+// A checkpoint that writes the whole flow begins with the deletion of a range, whose first key has one byte.
+func TestValuesBehindAShortKeyAreInABlobFile(t *testing.T) {
+	s := openLogged(t)
+	value := s.message(3 << 10)
+	s.save([]string{string(keys.Flow), string(keys.Flow + 1)}, map[string][]byte{keyIn(2, 1): value})
+	s.must(s.Flush())
+	if !s.filesHave(value) {
+		t.Errorf("the blob files %q lack the value", s.blobFiles())
+	}
+	s.check()
+}
