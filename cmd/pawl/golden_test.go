@@ -57,8 +57,6 @@ func readGolden(t *testing.T, dir string) {
 }
 
 func writeGolden(t *testing.T, dir string) {
-	server, _ := goldenServer(t, dir+"/server")
-	terminate(server) // the first checkpoint of a store may keep large values in its tables
 	server, addr := goldenServer(t, dir+"/server")
 	bequeath(t, "pawl://"+addr, "saved")
 	terminate(server)

@@ -35,7 +35,6 @@ func TestGoldenSystems(t *testing.T) {
 		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
 		writeKeys(t, dir+"/key", newKey())
 		for _, url := range goldenURLs(dir, pg.URL()+"?", k.url()) {
-			terminate(goldenKeeper(t, url)) // the first checkpoint of a store may keep large values in its tables
 			server := goldenKeeper(t, url)
 			bequeath(t, url+"keeper=no", "saved")
 			terminate(server)

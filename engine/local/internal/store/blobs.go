@@ -39,10 +39,10 @@ func (p *blobPolicy) configure(o *pebble.Options) {
 	o.Experimental.SpanPolicyFunc = func(first []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
 		inPlace := pebble.SpanPolicy{ValueStoragePolicy: pebble.ValueStorageLowReadLatency}
 		switch {
+		case len(first) == 0 || first[0] < keys.Values:
+			return inPlace, []byte{keys.Values}, nil
 		case len(first) < 2 || first[0] > keys.Values:
 			return inPlace, nil, nil
-		case first[0] < keys.Values:
-			return inPlace, []byte{keys.Values}, nil
 		}
 		return pebble.SpanPolicy{}, keys.After(first[:2]), nil // each map has files of its own, since its values lapse at other times
 	}
