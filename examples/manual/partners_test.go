@@ -74,6 +74,7 @@ func TestSnippets(t *testing.T) {
 	s.controls()
 	s.documents()
 	s.recipes()
+	s.actorRecipes()
 	s.actors()
 	if diff := cmp.Diff(string(must(os.ReadFile("output.txt"))), output.String()); diff != "" {
 		t.Error(diff)

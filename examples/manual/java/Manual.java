@@ -14,6 +14,7 @@ public class Manual {
     Controls.main();
     Documents.main();
     RecipeScenes.main();
+    ActorRecipes.main();
     Actors.main();
   }
 

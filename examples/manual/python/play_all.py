@@ -1,6 +1,7 @@
 """Runs the Python code that the guides show, and prints ../output.txt."""
 
 import of_actions
+import of_actor_recipes
 import of_actors
 import of_controls
 import of_documents
@@ -10,6 +11,17 @@ import of_tries
 import of_workflows
 import recipe_scenes
 
-parts = of_workflows, of_events, of_actions, of_tries, of_slow_bank, of_controls, of_documents, recipe_scenes, of_actors
+parts = (
+    of_workflows,
+    of_events,
+    of_actions,
+    of_tries,
+    of_slow_bank,
+    of_controls,
+    of_documents,
+    recipe_scenes,
+    of_actor_recipes,
+    of_actors,
+)
 for part in parts:
     part.main()
