@@ -1,0 +1,217 @@
+package gosdk
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/pawltest"
+)
+
+// meter is a chain of reminders: each firing sets the next.
+type meter struct {
+	ticks pawl.Value[int]
+	code  meterCode
+}
+
+// meterCode is what Tick does first in one release.
+type meterCode func(context.Context) error
+
+var theMeter = pawl.Actor[*meter]("m")
+
+func (m *meter) Tick(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	if err := m.code(ctx); err != nil {
+		return pawl.None{}, err
+	}
+	m.ticks.Set(ctx, m.ticks.Get(ctx)+1)
+	return m.Arm(ctx, time.Hour)
+}
+
+func (m *meter) Arm(ctx context.Context, in time.Duration) (pawl.None, error) {
+	return pawl.None{}, pawl.Schedule(ctx, theMeter, "tick", (*meter).Tick, pawl.None{}, pawl.After(in))
+}
+
+func (m *meter) Stop(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	return pawl.None{}, pawl.Unschedule(ctx, theMeter, "tick")
+}
+
+func (m *meter) Ticks(ctx context.Context, _ pawl.None) (int, error) { return m.ticks.Get(ctx), nil }
+
+func meterRelease(edition int, code meterCode) func(*pawl.App) {
+	return func(app *pawl.App) {
+		pawl.Edition(app, edition)
+		pawl.RegisterFunc(app, func(string) *meter { return &meter{code: code} })
+	}
+}
+
+func works(context.Context) error  { return nil }
+func panics(context.Context) error { panic("a typo") }
+
+// bills makes an action before the rest of the code, and counts its tries.
+func bills(tries *atomic.Int32, rest meterCode, opts ...pawl.ActOption) meterCode {
+	return func(ctx context.Context) error {
+		if _, err := pawl.Act(ctx, "bill", func(context.Context) (int32, error) { return tries.Add(1), nil }, opts...); err != nil {
+			return err
+		}
+		return rest(ctx)
+	}
+}
+
+func callMeter[In, Out any](w *pawltest.World, m func(*meter, context.Context, In) (Out, error), in In) Out {
+	w.Helper()
+	out, err := pawl.Call(w.Context(), theMeter, m, in)
+	if err != nil {
+		w.Fatal(err)
+	}
+	return out
+}
+
+// breakChain lets the first firing fail on a release.
+func breakChain(w *pawltest.World, version string, release func(*pawl.App)) *pawltest.Component {
+	bad := deploy(w, version, release)
+	callMeter(w, (*meter).Arm, time.Hour)
+	w.Advance(day)
+	return bad
+}
+
+// wantTicks checks the ticks of the next two and a half hours, and ends the chain.
+func wantTicks(w *pawltest.World, want int) {
+	w.Helper()
+	w.Advance(150 * time.Minute)
+	if got := callMeter(w, (*meter).Ticks, pawl.None{}); got != want {
+		w.Errorf("the meter has ticked %d times, want %d", got, want)
+	}
+	callMeter(w, (*meter).Stop, pawl.None{})
+}
+
+func TestAFixedReleaseResumesAChainOfReminders(t *testing.T) {
+	t.Parallel()
+	nothing := func(*pawltest.World) {}
+	for name, c := range map[string]struct {
+		edition   int
+		bug       meterCode
+		meanwhile func(*pawltest.World)
+		ticks     int
+	}{
+		"a panic":         {3, panics, nothing, 3},
+		"a restart":       {3, panics, (*pawltest.World).Crash, 3},
+		"a later request": {3, panics, func(w *pawltest.World) { callMeter(w, (*meter).Ticks, pawl.None{}) }, 3},
+		"a second bad release": {3, panics, func(w *pawltest.World) {
+			worse := deploy(w, "v1.1", meterRelease(3, panics))
+			w.Advance(day)
+			worse.Drain()
+		}, 3},
+
+		"edition 2":        {2, panics, nothing, 0},
+		"a returned error": {3, func(context.Context) error { return errors.New("no quota") }, nothing, 0},
+		"removed by a method": {3, panics, func(w *pawltest.World) {
+			callMeter(w, (*meter).Stop, pawl.None{})
+			w.Crash()
+		}, 0},
+		"removed by a client": {3, panics, func(w *pawltest.World) { _ = pawl.Unschedule(w.Context(), theMeter, "tick") }, 0},
+		"set again":           {3, panics, func(w *pawltest.World) { callMeter(w, (*meter).Arm, 2*time.Hour) }, 1},
+		"purged":              {3, panics, func(w *pawltest.World) { _ = w.Admin().Purge(w.Context(), "meter", "m") }, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				bad := breakChain(w, "v1", meterRelease(c.edition, c.bug))
+				c.meanwhile(w)
+				bad.Drain()
+				deploy(w, "v2", meterRelease(c.edition, works))
+				wantTicks(w, c.ticks)
+			})
+		})
+	}
+}
+
+func TestAChainMovesToTheFixBesideTheBadRelease(t *testing.T) {
+	t.Parallel()
+	for _, versions := range [][2]string{{"v1", "v2"}, {"", ""}} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			var tries atomic.Int32
+			breakChain(w, versions[0], meterRelease(3, func(context.Context) error { panic(tries.Add(1)) }))
+			callMeter(w, (*meter).Ticks, pawl.None{}) // the actor is in the memory of the bad release
+			deploy(w, versions[1], meterRelease(3, works))
+			if wantTicks(w, 3); tries.Load() != 1 {
+				w.Errorf("the bad release has run the firing %d times", tries.Load())
+			}
+		})
+	}
+}
+
+// An older release may not understand the state that the bad one has written.
+func TestAChainWaitsForTheEndOfARollback(t *testing.T) {
+	t.Parallel()
+	for _, end := range []func(*pawltest.World, *pawltest.Component){
+		func(_ *pawltest.World, bad *pawltest.Component) { bad.Drain() },
+		func(_ *pawltest.World, bad *pawltest.Component) { bad.Kill() },
+		func(w *pawltest.World, _ *pawltest.Component) { _ = w.Admin().UseRelease(w.Context(), "v1") },
+		func(w *pawltest.World, _ *pawltest.Component) { _ = w.Admin().Bar(w.Context(), "v2") },
+	} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			deploy(w, "v1", meterRelease(3, works)).Drain()
+			bad := breakChain(w, "v2", meterRelease(3, panics))
+			deploy(w, "v1", meterRelease(3, works))
+			if w.Advance(day); callMeter(w, (*meter).Ticks, pawl.None{}) != 0 {
+				w.Error("the actor has gone back to the older release")
+			}
+			end(w, bad)
+			wantTicks(w, 3)
+		})
+	}
+}
+
+func TestAFiringWithAnActionIsResumedOnlyIfNothingHasPassedIt(t *testing.T) {
+	t.Parallel()
+	undo := pawl.Undo(theMeter, (*meter).Ticks, pawl.None{})
+	for _, opts := range [][]pawl.ActOption{nil, {undo}} {
+		for isPassed, ticks := range map[bool]int{false: 3, true: 0} {
+			pawltest.Run(t, func(w *pawltest.World) {
+				var tries atomic.Int32
+				bad := breakChain(w, "v1", meterRelease(3, bills(&tries, panics, opts...)))
+				if isPassed {
+					callMeter(w, (*meter).Ticks, pawl.None{})
+				}
+				bad.Drain()
+				deploy(w, "v2", meterRelease(3, bills(&tries, works, opts...)))
+				if wantTicks(w, ticks); int(tries.Load()) != max(1, ticks) {
+					w.Errorf("%d ticks have billed %d times", ticks, tries.Load())
+				}
+			})
+		}
+	}
+}
+
+func TestARequestAheadOfTheResumedFiringRemovesIt(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		breakChain(w, "v1", meterRelease(3, panics)).Drain()
+		if err := errors.Join(w.Admin().Pause(w.Context(), "meter", "m"), pawl.Tell(w.Context(), theMeter, (*meter).Stop, pawl.None{})); err != nil {
+			w.Fatal(err)
+		}
+		deploy(w, "v2", meterRelease(3, works))
+		w.Advance(time.Minute)
+		if err := w.Admin().Unpause(w.Context(), "meter", "m"); err != nil {
+			w.Fatal(err)
+		}
+		wantTicks(w, 0)
+	})
+}
+
+// The next firing comes anyway, so the failed ones would only run in a burst.
+func TestTheFailedFiringsOfARepeatingReminderStayParked(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		bad := deploy(w, "v1", meterRelease(3, panics))
+		if err := pawl.Schedule(w.Context(), theMeter, "daily", (*meter).Tick, pawl.None{}, pawl.Every(day)); err != nil {
+			w.Fatal(err)
+		}
+		w.Advance(3*day + time.Hour)
+		bad.Drain()
+		deploy(w, "v2", meterRelease(3, works))
+		wantTicks(w, 0)
+	})
+}
