@@ -7,7 +7,7 @@ SEED   ?=
 ROUNDS ?= 20
 PROGRAMS ?= 10000
 FROM    = 1
-TESTS   = Programs|Books|Twins|Lives|Releases|Lapses|Requests|NextRuns|Starts|Turns|Reads
+TESTS   = Programs|Books|Twins|Lives|Releases|Lapses|Requests|NextRuns|Starts|Chains|Turns|Reads
 FAILOVER = $(GO) run ./test/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
 
 # Tests, demos and linters compile with the same settings, and so share Go's build cache. They leave out DWARF, which only a debugger reads.

@@ -31,7 +31,9 @@ type guarded struct {
 	joined chan struct{}
 	// resumed has the runs that a release has resumed lately.
 	resumed recentActs
-	skipped recentActs // the callees that were skipped with their runs
+	// idleReview is when retryDiffering looks again at the firings whose actors were busy; zero if there are none.
+	idleReview time.Time
+	skipped    recentActs // the callees that were skipped with their runs
 	// releaseTries has the types whose patient actions are to be tried soon.
 	releaseTries releaseTries
 	// swept is closed when a sweep has ended. The first goroutine that waits for that creates the channel.

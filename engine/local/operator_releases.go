@@ -67,36 +67,47 @@ func unknownRelease(known flow.Releases, version string) error {
 	return &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("no release has the version %q; %s", version, hint)}
 }
 
-// retryDiffering resumes the runs that are parked for a replay that differs, once a release is up that has not tried them. It renews
-// no answer. mu is held.
-func (e *Engine) retryDiffering(time.Time) (time.Duration, error) {
+// retryDiffering resumes the runs that are parked for a replay that differs, and the firings that a bug has ended, once a release is up
+// that has not tried them. It renews no answer. mu is held.
+func (e *Engine) retryDiffering(now time.Time) (time.Duration, error) {
 	f := e.mu.flow
-	if !f.Placement.HostsChanged {
+	switch at := e.mu.idleReview; {
+	case f.Placement.HostsChanged:
+	case at.IsZero():
 		return never, nil
+	case now.Before(at):
+		return at.Sub(now), nil
 	}
-	if f.Placement.HostsChanged = false; f.Count[flow.Parked] == 0 {
+	e.mu.idleReview = time.Time{}
+	if f.Placement.HostsChanged = false; f.Count[flow.Parked]+f.Count[flow.Failed] == 0 {
 		return never, nil
 	}
 	var due []*flow.Pending
 	for p := range e.requests {
-		if f.MayFitNow(p) {
+		if f.MayFitNow(p) || f.AwaitsIdleActor(p) {
 			due = append(due, p)
 		}
 	}
 	flow.InOrder(due)
+	next := never
 	for _, p := range due {
-		if err := e.resumeAsItIs(p); err != nil {
+		if f.AwaitsIdleActor(p) {
+			e.mu.idleReview, next = now.Add(idleReviewEvery), idleReviewEvery
+		} else if err := e.resumeAsItIs(p); err != nil {
 			f.Placement.HostsChanged = true
 			return 0, err
 		}
 		e.shareMutex()
 	}
-	return never, nil
+	return next, nil
 }
+
+// idleReviewEvery is how often retryDiffering looks for a moment at which the busy actor of a firing can move to another release.
+const idleReviewEvery = 5 * time.Second
 
 // lookForFit has retryDiffering called if a release is up that has not tried p, which has just been parked. mu is held.
 func (e *Engine) lookForFit(p *flow.Pending) {
-	if f := e.mu.flow; f.MayFitNow(p) {
+	if f := e.mu.flow; f.MayFitNow(p) || f.AwaitsIdleActor(p) {
 		f.Placement.HostsChanged = true
 		f.Alarm()
 	}

@@ -408,6 +408,7 @@ func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x
 		e.logFailed(p, x, undone)
 	}
 	e.mu.flow.ApplyOutcome(p, x, at)
+	e.lookForFit(p)
 	e.applied(at)
 	return at, nil
 }

@@ -111,6 +111,7 @@ func (e *Engine) recordEnd(m *flow.Member, left bool) (abandoned []engine.ID, at
 	}
 	e.drop(m)
 	e.noteReleaseChange(m)
+	e.mu.flow.ReviewFirings()
 	return abandoned, at, nil
 }
 

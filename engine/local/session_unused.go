@@ -12,9 +12,16 @@ import (
 func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Ending, by flow.Ender) {
 	given := x.Outcome
 	leftovers := e.mu.flow.Settle(p, x, by)
-	if w.Asked == 0 || leftovers != nil || x.Undos != nil || x.Finger != 0 || x.Lost != 0 || x.Outcome != given {
+	var bug *record.ProgressOp
+	if x.Flags&record.FlagKept != 0 {
+		bug = e.mu.flow.BugOfFiring(p, x.Outcome.Failure)
+	}
+	if w.Asked == 0 || leftovers != nil || bug != nil || x.Undos != nil || x.Finger != 0 || x.Lost != 0 || x.Outcome != given {
 		if w.Asked != 0 {
 			w.DropOutcome()
+		}
+		if bug != nil {
+			w.Progress(record.OpWorkflow, bug)
 		}
 		for _, u := range leftovers {
 			if w.Books = true; !u.IsReport() {

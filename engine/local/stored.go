@@ -152,12 +152,12 @@ func (e *Engine) storeFailed(time.Time) (time.Duration, error) {
 	}
 	w := record.NewEncoder()
 	defer w.Free()
-	for n := 0; f.Count[flow.Failed] > flow.FailedInMemory; n++ {
+	for n := 0; f.Count[flow.Failed] > flow.FailedInMemory && len(f.Failed) > 0; n++ {
 		p := f.Failed[0]
 		if n == firesPerTick || f.Purging[p.Request.Actor] > 0 {
 			return firePause, nil
 		}
-		if f.HasFailed(p) {
+		if f.HasFailed(p) && !p.AwaitsFix() { // a release finds only the firings in memory
 			w.Reset()
 			w.IDOp(record.OpStored, p.Request.ID)
 			if _, err := e.recordOp(w, func(engine.Position) { f.StoreAway(p) }); err != nil {

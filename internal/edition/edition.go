@@ -46,6 +46,7 @@ const (
 	WholeInAnyCodec               // with a codec of the application, a recorded value loses no member; without this rule only a renamed field counts
 	LosersEnd                     // a wait for any ends when the delegates that have lost it have ended
 	QuietRepeats                  // a step that is safe to repeat leaves no report if it is interrupted, or if the code does not get its value
+	ChainsResume                  // each other release tries the firing of a one-time reminder that a panic has ended
 	rules
 )
 
@@ -87,6 +88,7 @@ var since = [rules]Number{
 	WaitsOutlastParks: 3,
 	LosersEnd:         3,
 	QuietRepeats:      3,
+	ChainsResume:      3,
 }
 
 // Has reports whether the edition has a rule.

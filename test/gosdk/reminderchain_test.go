@@ -3,11 +3,14 @@ package gosdk
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -129,14 +132,15 @@ func TestAFixedReleaseResumesAChainOfReminders(t *testing.T) {
 
 func TestAChainMovesToTheFixBesideTheBadRelease(t *testing.T) {
 	t.Parallel()
-	for _, versions := range [][2]string{{"v1", "v2"}, {"", ""}} {
+	// Without versions each of the three firings may begin on the bad process.
+	for versions, mostTries := range map[[2]string]int32{{"v1", "v2"}: 1, {"", ""}: 3} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			var tries atomic.Int32
 			breakChain(w, versions[0], meterRelease(3, func(context.Context) error { panic(tries.Add(1)) }))
 			callMeter(w, (*meter).Ticks, pawl.None{}) // the actor is in the memory of the bad release
 			deploy(w, versions[1], meterRelease(3, works))
-			if wantTicks(w, 3); tries.Load() != 1 {
-				w.Errorf("the bad release has run the firing %d times", tries.Load())
+			if wantTicks(w, 3); tries.Load() > mostTries {
+				w.Errorf("the bad release has had %d firings", tries.Load())
 			}
 		})
 	}
@@ -213,5 +217,60 @@ func TestTheFailedFiringsOfARepeatingReminderStayParked(t *testing.T) {
 		bad.Drain()
 		deploy(w, "v2", meterRelease(3, works))
 		wantTicks(w, 0)
+	})
+}
+
+// The engine moves its failed tells to disk when it has more than 10,000.
+func TestAFixedReleaseResumesManyChains(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("it has many actors")
+	}
+	const chains = 10_100
+	dir := t.TempDir()
+	release := func(version string, then meterCode) (*pawl.App, context.Context, <-chan struct{}) {
+		var firings atomic.Int32
+		all := make(chan struct{})
+		app, ctx := openIn(t, dir, pawl.Config{Version: version, Logger: slog.New(slog.DiscardHandler)}, meterRelease(3, func(ctx context.Context) error {
+			if firings.Add(1) == chains {
+				close(all)
+			}
+			return then(ctx)
+		}))
+		return app, ctx, all
+	}
+	bad, ctx, allFailed := release("v1", panics)
+	for n := range chains {
+		if err := pawl.Schedule(ctx, pawl.Actor[*meter](strconv.Itoa(n)), "first", (*meter).Tick, pawl.None{}, pawl.After(0)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	<-allFailed
+	if err := bad.Close(); err != nil {
+		t.Fatal(err)
+	}
+	_, _, allResumed := release("v2", works)
+	select {
+	case <-allResumed:
+	case <-time.After(rig.Patience):
+		t.Error("some chains were not resumed")
+	}
+}
+
+func (m *meter) Work(_ context.Context, d time.Duration) (pawl.None, error) {
+	time.Sleep(d)
+	return pawl.None{}, nil
+}
+
+func TestAChainMovesWhenItsActorIsIdleAgain(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		breakChain(w, "v1", meterRelease(3, panics))
+		if err := pawl.Tell(w.Context(), theMeter, (*meter).Work, time.Minute); err != nil {
+			w.Fatal(err)
+		}
+		w.Advance(time.Second)
+		deploy(w, "v2", meterRelease(3, works))
+		wantTicks(w, 3)
 	})
 }

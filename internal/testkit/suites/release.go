@@ -35,7 +35,7 @@ var release = []part{
 
 	{name: "sim", tests: in("internal/testkit/sim")},
 	{name: "sim-programs", make: "sim TESTS=Programs|Requests|NextRuns"},
-	{name: "sim-turns", make: "sim TESTS=Turns|Starts"},
+	{name: "sim-turns", make: "sim TESTS=Turns|Starts|Chains"},
 	{name: "sim-reads", make: "sim TESTS=Reads"},
 	{name: "sim-lapses", make: "sim TESTS=Lapses"},
 	{name: "sim-books-1", make: "sim TESTS=Books PROGRAMS=5000"},

@@ -96,6 +96,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	f.Rows.touch(p)
 	f.release(p, false)
 	f.Reminders.forgetFiring(p)
+	f.Reminders.forgetLast(p)
 	f.countRun(p, false)
 	f.forgetWoken(p)
 	f.leaveIntake(p)
@@ -189,7 +190,10 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	f.keepRun(p, x, at)
 	if x.Flags&record.FlagKept != 0 {
 		f.keepFailed(p, x, at)
-	} else if f.endTickets(p, x.Outcome); !f.Live {
+		return
+	}
+	f.Reminders.forgetLast(p)
+	if f.endTickets(p, x.Outcome); !f.Live {
 		f.spare.give(p)
 	}
 }

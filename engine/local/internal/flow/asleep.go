@@ -39,6 +39,7 @@ func (f *Flow) HasStored(p *Pending) bool {
 
 // store moves p from memory to the ledger.
 func (f *Flow) store(p *Pending) (row []byte) {
+	f.Reminders.forgetLast(p)
 	id, row := p.Request.ID, f.ledgerRow(p)
 	f.Ledger.Stored.Add(id, p.Cursor(), row)
 	f.countStored(p, 1)

@@ -65,6 +65,7 @@ func (f *Flow) settle(p *Pending) {
 	f.withdraw(p, nil)
 	f.forgetCancels(p)
 	f.takeUp(p)
+	f.Reminders.forgetLast(p)
 	delete(f.Requests, p.Request.ID)
 	f.list.remove(p)
 	switch p.Status {

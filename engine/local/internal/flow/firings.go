@@ -46,6 +46,8 @@ func RemovesFirings(c *engine.ReminderChange, old *Reminder, by *Pending) bool {
 // recorded, so a request that is free to begin at its component counts as begun.
 func (f *Flow) cannotHaveBegun(p *Pending) bool {
 	switch {
+	case p.Ending == nil && p.waitsAsNewFiring():
+		return true
 	case p.Attempts > 0 || p.Ending != nil:
 		return false
 	case !p.Actor.Line.Holds(p) || p.IsLone():

@@ -197,7 +197,7 @@ func New(done *completed.Index) *Flow {
 			Actors:         actors.NewTable[*ActorEntry](),
 			Paused:         map[engine.Actor]bool{},
 			Tombs:          map[engine.ID]*Pending{},
-			Reminders:      Reminders{ByActor: map[engine.Actor]map[string]*Reminder{}, firings: map[ReminderKey][]*Pending{}},
+			Reminders:      Reminders{ByActor: map[engine.Actor]map[string]*Reminder{}, firings: map[ReminderKey][]*Pending{}, last: map[ReminderKey]*Pending{}},
 			canceledJoins:  map[engine.ID]*cancelMark{},
 			canceledStarts: map[engine.ID]*record.ProgressOp{},
 			UntoldJoins:    map[engine.ID]struct{}{},

@@ -53,6 +53,8 @@ type Pending struct {
 	// called is true if the invocation has had callees. Their frames point to its request, so a replay must not reuse that
 	// request.
 	called bool
+	// isLastFiring is true for the requests in Reminders.last.
+	isLastFiring bool
 	// Attempts counts the attempts of the step that are on record, and Lost those that have ended with their component since
 	// the last progress (deaths.go).
 	Attempts, Lost uint32

@@ -16,7 +16,10 @@ import (
 type Reminders struct {
 	ByActor  map[engine.Actor]map[string]*Reminder
 	firings  map[ReminderKey][]*Pending // those that are in the flow at their first step, the oldest first
+	last     map[ReminderKey]*Pending   // the last firings that are in memory: see lastfirings.go
 	watchers []*func(*Reminder)
+	// watchedSince is the first record from which on all checkpoints have kept track of the last firings.
+	watchedSince engine.Position
 }
 
 // Get returns a reminder, or nil.
@@ -69,6 +72,7 @@ func (r *Reminder) When() time.Time {
 
 // Remind applies the op reminder.
 func (f *Flow) Remind(c *engine.ReminderChange, at engine.Position) {
+	f.supersedeLastFiring(ReminderKey{c.Actor, c.Name})
 	if old := f.Reminders.Get(c.Actor, c.Name); old != nil {
 		f.forget(old)
 	}
@@ -101,6 +105,9 @@ func (f *Flow) Advance(a engine.Actor, name string, due, fired time.Time, at eng
 		return
 	}
 	if due.IsZero() {
+		if !fired.IsZero() {
+			f.noteLastFiring(r)
+		}
 		f.forget(r)
 		return
 	}

@@ -76,6 +76,7 @@ func (f *Flow) EncodeMarker() []byte {
 	f.Shard.encode(w)
 	w.Overrides(f.Limits.Overrides)
 	f.encodeReleases(w)
+	w.Uint(fieldWatchedSince, uint64(f.Reminders.watchedSince)+1)
 	for _, x := range f.Edits.newest {
 		at := w.Open(12)
 		w.Actor(1, x.actor)
@@ -87,7 +88,7 @@ func (f *Flow) EncodeMarker() []byte {
 
 // DecodeMarker reads the marker of a checkpoint into the empty flow.
 func (f *Flow) DecodeMarker(b []byte) error {
-	d := record.Decoder{Rest: b}
+	d, isWatched := record.Decoder{Rest: b}, false
 	for d.Next() {
 		switch d.Field {
 		case MarkerWriter:
@@ -135,11 +136,16 @@ func (f *Flow) DecodeMarker(b []byte) error {
 			f.KeyedCycles = append(f.KeyedCycles, uint32(d.Num))
 		case record.OpShard:
 			f.Shard, d.Err = decodeShard(d.Body)
+		case fieldWatchedSince:
+			f.Reminders.watchedSince, isWatched = engine.Position(d.Num-1), true
 		case fieldReleases:
 			d.Err = f.decodeRelease(d.Body)
 		case record.OpOverride:
 			d.Err = f.Limits.replay(d.Body)
 		}
+	}
+	if !isWatched {
+		f.Reminders.watchedSince = f.Last + 1
 	}
 	if f.Tokens == 0 {
 		f.Tokens = f.Epoch << record.EarlierTokenBits
@@ -225,6 +231,7 @@ func (p *Taken) Encode() []byte {
 		w.Bytes(fieldTicket, t.Encode())
 	}
 	w.Flag(fieldReopened, p.IsReopened())
+	w.Flag(fieldLastFiring, p.isLastFiring)
 	for _, t := range p.TriedReleases() {
 		w.Progress(fieldTriedRelease, t.op(engine.ID{}))
 	}
@@ -354,6 +361,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().tickets, d.Err = tickets, err
 		case fieldReopened:
 			p.owing().reopened = true
+		case fieldLastFiring:
+			p.isLastFiring = true
 		case fieldEdition:
 			p.owing().edition = engine.Edition(d.Num)
 		case fieldTriedRelease:
@@ -421,6 +430,7 @@ func (f *Flow) AdoptRows(saved []*SavedRequest) error {
 	for _, s := range saved {
 		p := s.p
 		p.Request.Caller = f.savedCaller(s)
+		f.Reminders.adoptLast(p)
 		if p.Status != InFlow && p.Status != Asleep {
 			f.setAside(p, p.Status)
 		}

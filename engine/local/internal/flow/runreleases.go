@@ -84,7 +84,7 @@ func (t TriedRelease) Stated() string {
 
 // releaseOf returns the release as which a component counts for p.
 func (p *Pending) releaseOf(m *Member) string {
-	if m.Version == "" && p.EditionInForce().Has(edition.SessionIsRelease) {
+	if m.Version == "" && (p.firesMethod() || p.EditionInForce().Has(edition.SessionIsRelease)) {
 		return releaseOfSession(m.Number)
 	}
 	return m.Version
@@ -171,7 +171,12 @@ func (f *Flow) hostsFor(p *Pending) []Hosting {
 	if p.Request.IsRun() {
 		hosts = f.withoutRolledBack(hosts, p)
 	}
-	return f.Releases.Preferred(hosts, p.Request.Method, Hosting.has)
+	if hosts = f.Releases.Preferred(hosts, p.Request.Method, Hosting.has); p.isTriedFiring() {
+		if untried := untriedHosts(hosts, p); len(untried) > 0 {
+			return untried
+		}
+	}
+	return hosts
 }
 
 // fittingHosts is hostsFor without regard to the current release. A run goes to a release on which it has differed only if no other is up. An undo
@@ -224,14 +229,17 @@ func (f *Flow) mayGet(m *Member, p *Pending) bool {
 // leaveUnsuited ends the placement of a request that is about to be delivered to a component that hostsFor leaves out. An actor with
 // state moves only while its component has nothing of it but the instance.
 func (f *Flow) leaveUnsuited(p *Pending) {
-	a := p.Actor
-	switch m := a.Component; {
-	case m == nil || m.Gone || a.Line.Len() != 1:
+	a, m := p.Actor, p.Actor.Component
+	if m == nil || m.Gone || a.Line.Len() != 1 {
+		return
+	}
+	mayMove := f.Releases.MayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace || p.isTriedFiring() && !p.Begun && !p.Retrying
+	switch {
 	case f.hasChoice(p):
 		if !f.mayGet(m, p) {
 			f.Unplace(a)
 		}
-	case f.Releases.MayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace && !f.mayGet(m, p):
+	case mayMove && !f.mayGet(m, p):
 		a.Forget()
 		f.Unplace(a)
 	}
@@ -264,6 +272,8 @@ func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) 
 	if step, _ := why.DiffersAt(); f.differs(p, why) {
 		tried := TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
 		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
+	} else if bug := f.BugOfFiring(p, why); bug != nil {
+		w.Progress(record.OpWorkflow, bug)
 	}
 }
 
@@ -309,7 +319,11 @@ func (f *Flow) hasUntriedRelease(p *Pending) bool {
 }
 
 // MayFitNow reports whether p is parked since its replay has differed, and a release is up that has not tried it, or that fits it with a bug.
+// For a firing, see lastfirings.go.
 func (f *Flow) MayFitNow(p *Pending) bool {
+	if p.isLastFiring {
+		return len(f.hostsToResumeOn(p)) > 0 && !f.AwaitsIdleActor(p)
+	}
 	if p.Status != Parked || p.End == nil || !f.hasChoice(p) {
 		return false
 	}

@@ -52,7 +52,7 @@ func (w *world) check() error {
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
-	if err := errors.Join(c.checkDesks(), c.checkDigests(), c.checkFees(), w.unlessKeeperEnds(w.checkEndedRuns())); err != nil {
+	if err := errors.Join(c.checkDesks(), c.checkDigests(), c.checkFees(), c.checkMeters(), w.unlessKeeperEnds(w.checkEndedRuns())); err != nil {
 		return err
 	}
 	if err := c.checkOrders(); err != nil {

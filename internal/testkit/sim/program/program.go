@@ -58,6 +58,8 @@
 //
 // With [WithFees] each kind of start begins runs, whose inputs meet other builds in [WithQuickReleases]. No start and no field is dropped in silence.
 //
+// With [WithMeters] chains of reminders panic on one release. Another release resumes each, unless its reminder was removed meanwhile.
+//
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in all editions,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // [WithEdition] gives any program edition 2, in which the bank also answers with plain errors. [WithNewestEdition] gives most programs edition 3.

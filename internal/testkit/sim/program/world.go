@@ -52,7 +52,8 @@ type Result struct {
 	RequestEnds map[string]bool // has "reply" and the code of each error with which a request of an order has ended
 	DigestCounts
 
-	TurnCases []string // names the cases that runs which take turns have met
+	TurnCases  []string // names the cases that runs which take turns have met
+	MeterCases []string // names the cases that chains of reminders have met
 
 	FailedQueries int // counts the panics that were planted in queries
 	Rehearsed     int // counts the replays of rehearsals
@@ -87,6 +88,7 @@ type world struct {
 	events   events
 	digests  *digestWorld
 	fees     feeWorld
+	meters   meterWorld
 	progress map[string]*progress // by the invocation and the key of an action
 
 	p        *Program
