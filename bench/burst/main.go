@@ -23,6 +23,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/pawl-go/pawl/bench/internal/distance"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
@@ -110,7 +111,7 @@ func (o *options) measure(ctx context.Context, sides []*side) error {
 		return err
 	}
 	defer l.Close()
-	proxy.Go(func() { serveAtDistance(ctx, l, p.Addr(), o.roundTrip/2) })
+	proxy.Go(func() { distance.Serve(ctx, l, p.Addr(), o.roundTrip/2) })
 	server := strings.Replace(p.URL(), p.Addr(), l.Addr().String(), 1)
 	for turn := range o.rounds * len(sides) {
 		s := sides[turn%len(sides)]

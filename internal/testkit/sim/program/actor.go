@@ -151,6 +151,9 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte)
 	if isOfClaims(i.id.Type) {
 		return i.c.life.w.runClaim(try, i.c, i.c.build)
 	}
+	if i.id.Type == inboxType {
+		return i.runInbox(try, string(arg))
+	}
 	if i.id.Type == meterType {
 		return i.runMeter(try, string(arg))
 	}

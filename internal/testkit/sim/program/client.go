@@ -58,6 +58,8 @@ func (a *asking) ask() bool {
 		return a.subscribe()
 	case ChargeFees:
 		return a.chargeFees()
+	case FillInbox:
+		return a.fillInbox()
 	case TendMeters:
 		return a.tendMeters()
 	case Attend:

@@ -16,7 +16,7 @@ var (
 )
 
 // TestKeepers runs random programs on several processes whose keepers fail. Every eighth has workflows and a bank, and half of
-// those run again after the end of Keep:
+// those run again after the end of Keep. Every fourth has an inbox:
 //
 //	go test ./internal/testkit/sim/program -run TestKeepers -clusters 2000
 //
@@ -24,7 +24,7 @@ var (
 // trace of the first that fails.
 func TestKeepers(t *testing.T) {
 	c := &tally{began: time.Now()} //nolint:forbidigo // see tally.String
-	n := uint64(*clusters)
+	n, localReads := uint64(*clusters), 0
 	if testing.Short() {
 		n /= 2
 	}
@@ -37,9 +37,13 @@ func TestKeepers(t *testing.T) {
 		if s%8 == 5 || *workflows {
 			p = program.WithEvents(program.RandomWorkflowKeepers(s))
 		}
+		if s%4 == 2 && !p.Bank {
+			program.WithInbox(p)
+		}
 		p.Lapses = p.Bank && s%16 == 5
 		p.SlowShelf = *slowShelf
 		r := program.Record(t, p)
+		localReads += r.LocalReads
 		if c.add(r); r.Err == nil {
 			continue
 		}
@@ -51,7 +55,10 @@ func TestKeepers(t *testing.T) {
 			t.Fatal(p)
 		}
 	}
-	t.Log(c.summary())
+	t.Logf("%s\n%d reads of new keys have taken no round trip", c.summary(), localReads)
+	if *seed == 0 && !*workflows && c.programs >= 16 && localReads == 0 {
+		t.Error("no component has answered a read from memory")
+	}
 	if *seed == 0 && c.programs >= 16 && c.restores == 0 {
 		t.Error("no cluster was restored")
 	}

@@ -75,6 +75,8 @@
 // finds every write before it. Goroutines do not stop at gates there, so a seed repeats the
 // program and its failures, but not every detail of a run.
 //
+// With [WithInbox] a busy actor drops duplicates by a map, and no read misses a key of that actor or of an operator.
+//
 // [WithShards] gives such a program groups and several logs, whose keepers also lose the lines between them. [RunShardTwins] compares
 // it with the same program on one log, and [RandomCauses] checks that tells come before all that their step has caused. A restore
 // divides the logs, and [WithGrowth] lets a program go from one log to six shards.

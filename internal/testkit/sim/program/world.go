@@ -55,6 +55,8 @@ type Result struct {
 	TurnCases  []string // names the cases that runs which take turns have met
 	MeterCases []string // names the cases that chains of reminders have met
 
+	LocalReads int // counts the reads of new keys that have taken no time
+
 	FailedQueries int // counts the panics that were planted in queries
 	Rehearsed     int // counts the replays of rehearsals
 

@@ -1,4 +1,5 @@
-package main
+// Package distance puts a server of a benchmark far away.
+package distance
 
 import (
 	"bytes"
@@ -8,9 +9,9 @@ import (
 	"time"
 )
 
-// serveAtDistance passes the connections of l on to target, and delays each direction. The delay does not bound the bandwidth.
+// Serve passes the connections of l on to target, and delays each direction. The delay does not bound the bandwidth.
 // It returns when l and all connections are closed.
-func serveAtDistance(ctx context.Context, l net.Listener, target string, oneWay time.Duration) {
+func Serve(ctx context.Context, l net.Listener, target string, oneWay time.Duration) {
 	var directions sync.WaitGroup
 	defer directions.Wait()
 	for {
