@@ -76,6 +76,10 @@ func (c *mapCell) writer(ctx context.Context) *overlay.Map {
 }
 
 // Get returns the value of k. ok is false if k has none.
+//
+// If the engine is in another process, a read takes up to two round trips. A busy actor learns which keys
+// its map has, and then needs none for a new key, so dropping duplicates by their ids is cheap. That holds for
+// entries of up to 1 KiB on average, and for about ten million keys in one process.
 func (c *Map[K, V]) Get(ctx context.Context, k K) (v V, ok bool, err error) {
 	rec, ok, err := c.reader(ctx).get(ctx, string(k))
 	if err != nil || !ok {

@@ -277,6 +277,7 @@ func (attempt *Attempt) sync(ctx context.Context, withTells bool) error {
 		attempt.mu.Unlock()
 		return err
 	}
+	attempt.noteWrites(writes)
 	attempt.inst.Recorded()
 	return attempt.synced(ctx, at)
 }
@@ -305,6 +306,7 @@ func (attempt *Attempt) Write(ctx context.Context, writes []engine.Write) error 
 	if err != nil {
 		return err
 	}
+	attempt.noteWrites(writes)
 	return attempt.c.commit(ctx, at)
 }
 
@@ -326,7 +328,10 @@ func (attempt *Attempt) Load(ctx context.Context) ([]engine.Cell, error) {
 
 // Lookup reads a recorded value of the actor.
 func (attempt *Attempt) Lookup(ctx context.Context, k engine.Key) ([]byte, bool, error) {
-	if err := attempt.mayAsk(); err != nil {
+	if err := attempt.Check(); err != nil || attempt.isNewKey(k) {
+		return nil, false, err
+	}
+	if err := attempt.confirm(); err != nil {
 		return nil, false, err
 	}
 	since := attempt.c.since()
@@ -337,6 +342,9 @@ func (attempt *Attempt) Lookup(ctx context.Context, k engine.Key) ([]byte, bool,
 			cell.Hash = trace.Hash(v)
 		}
 		attempt.traceCells(trace.Read, since, []trace.Cell{cell})
+	}
+	if !ok && err == nil {
+		attempt.learnKeys(ctx, k)
 	}
 	return v, ok, err
 }

@@ -59,6 +59,7 @@ type Component struct {
 		sync.Mutex
 		actors      *actors.Table[*actor]
 		waits       map[engine.ID]*Wait // the waits for outcomes; linked by also
+		known       knownKeys           // see newkeys.go
 		boxes       []*mailbox          // free
 		running     int                 // runners not waiting in the dispatcher
 		runQueue    runQueue            // claimed, no runner yet
@@ -106,6 +107,7 @@ func newIncarnation(cfg Config, l *life) *Component {
 		sweep:    make(chan struct{}, 1),
 	}
 	c.mu.actors = actors.NewTable[*actor]()
+	c.mu.known = newKnownKeys(knownKeysBudget)
 	c.mu.releasing = map[engine.Actor]bool{}
 	c.mu.announcements = map[*entry]chan struct{}{}
 	c.mu.waits = map[engine.ID]*Wait{}

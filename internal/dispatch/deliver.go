@@ -66,7 +66,7 @@ func (c *Component) place(d *engine.Delivery) *actor {
 		if d.Token == a.token {
 			return nil
 		}
-		c.mu.actors.Remove(a)
+		c.removeActor(a)
 		a = nil
 	}
 	if a == nil {
@@ -77,6 +77,7 @@ func (c *Component) place(d *engine.Delivery) *actor {
 	if moved {
 		// The actor was placed again: the instance may be older than the recorded state.
 		a.token, a.misplaced = d.Token, false
+		c.mu.known.forget(a)
 		a.stale.Store(true)
 	}
 	if d.Paused {
@@ -90,6 +91,12 @@ func (c *Component) place(d *engine.Delivery) *actor {
 		a.box.state = nil
 	}
 	return a
+}
+
+// removeActor takes an actor out of the table. mu is held.
+func (c *Component) removeActor(a *actor) {
+	c.mu.actors.Remove(a)
+	c.mu.known.forget(a)
 }
 
 // takesPlace handles the deliveries that take the place of an entry that is
@@ -293,6 +300,7 @@ func (c *Component) Forget(id engine.Actor) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	a := c.mu.actors.Get(id)
+	c.mu.known.forget(a)
 	switch {
 	case a == nil:
 	case a.box == nil:

@@ -13,6 +13,8 @@
 //	deliver.go           Component.Respond: to whoever waits
 //	wait.go              Wait.Outcome: the waiting call goes on
 //
+// newkeys.go saves the round trips of a read of a new key in a map.
+//
 // Actions are in action.go, questions in question.go, and undos in progress.go. history.go has what the attempts
 // of a step have made, announce.go how doubt gets on record, and cancel.go how a cancel ends an invocation.
 //

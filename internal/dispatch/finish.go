@@ -182,6 +182,7 @@ func (c *Component) conclude(attempt *Attempt, v verdict) *entry {
 		return c.unable(attempt.e, attempt.tooLarge(err))
 	}
 	attempt.close(errEnded)
+	attempt.noteWrites(attempt.eff.Writes)
 	attempt.freeEffects()
 	switch {
 	case err != nil:

@@ -90,7 +90,7 @@ func (c *Component) endLeaving(a *actor, givesBack bool) {
 // already: then there is another entry of it. mu is held.
 func (c *Component) dropActor(a *actor) {
 	if c.mu.actors.Get(a.Actor()) == a {
-		c.mu.actors.Remove(a)
+		c.removeActor(a)
 	}
 	if a.box == nil {
 		return

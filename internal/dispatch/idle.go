@@ -165,7 +165,7 @@ func (c *Component) takeIdle(n int, ripe func(*hosted, *actor) bool) []*actor {
 	for _, k := range c.types {
 		for a := k.oldest; a != nil && len(gone) < n && ripe(k, a); a = k.oldest {
 			k.removeIdle(a)
-			c.mu.actors.Remove(a)
+			c.removeActor(a)
 			if l, ok := a.inst.(Leaver); ok {
 				l.Leave()
 			}

@@ -38,6 +38,7 @@ func (c *Component) post(attempt *Attempt, v verdict) (next *entry, over bool) {
 		c.mu.Unlock()
 		return nil, false
 	}
+	c.mu.known.noteWrites(e.actor, attempt.eff.Writes)
 	draft.Post(e.actor.box.post(e), func(a engine.Answer) { c.answered(attempt, v, a) })
 	c.mu.Unlock()
 	attempt.close(errEnded)

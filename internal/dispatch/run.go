@@ -161,6 +161,7 @@ func (c *Component) begin(attempt *Attempt) error {
 		}
 		if len(writes) > 0 {
 			attempt.e.under.inv.Load().repeats.Store(true)
+			attempt.noteWrites(writes)
 			attempt.inst.Recorded()
 		}
 	}
