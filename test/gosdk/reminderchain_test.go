@@ -110,6 +110,10 @@ func TestAFixedReleaseResumesAChainOfReminders(t *testing.T) {
 
 		"edition 2":        {2, panics, nothing, 0},
 		"a returned error": {3, func(context.Context) error { return errors.New("no quota") }, nothing, 0},
+		"a call that would be repeated": {3, func(ctx context.Context) error {
+			_, err := pawl.Call(ctx, pawl.Actor[*meter]("other"), (*meter).Ticks, pawl.None{})
+			panic(err)
+		}, nothing, 0},
 		"removed by a method": {3, panics, func(w *pawltest.World) {
 			callMeter(w, (*meter).Stop, pawl.None{})
 			w.Crash()
