@@ -62,6 +62,8 @@ func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
 // marked returns the failure of a result with the facts that decide how a run ends with it.
 func (attempt *Attempt) marked(res Result) *engine.Failure {
 	switch f, r := res.Failure, attempt.req; {
+	case f != nil && attempt.isFixableFiring(f):
+		return errmark.Fixable.Put(f)
 	case f == nil || !attempt.Edition().Has(edition.DeclaredAnswers) || attempt.run == nil && !r.Nested() && r.Delegation == nil:
 	case attempt.isSpent:
 		return errmark.Spent.Put(f)

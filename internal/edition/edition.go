@@ -46,7 +46,7 @@ const (
 	WholeInAnyCodec               // with a codec of the application, a recorded value loses no member; without this rule only a renamed field counts
 	LosersEnd                     // a wait for any ends when the delegates that have lost it have ended
 	QuietRepeats                  // a step that is safe to repeat leaves no report if it is interrupted, or if the code does not get its value
-	ChainsResume                  // each other release tries the firing of a one-time reminder that a panic has ended
+	ChainsResume                  // each other release tries the firing of a one-time reminder that a bug has ended
 	rules
 )
 

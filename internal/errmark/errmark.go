@@ -29,9 +29,11 @@ const (
 	Spent Mark = "the attempts are used up"
 	// BeforeCancel is on the reason to park a run whose code has stopped while no cancel held. The engine removes the mark.
 	BeforeCancel Mark = "the code has stopped before any cancel"
+	// Fixable is on the bug that has ended a firing of a reminder, if another attempt would repeat nothing.
+	Fixable Mark = "another release may try the firing"
 )
 
-var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent, BeforeCancel}
+var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent, BeforeCancel, Fixable}
 
 func (m Mark) is(cause *engine.Failure) bool {
 	return cause.Message == string(m) && cause.Code == "" && len(cause.Detail) == 0

@@ -5,11 +5,11 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // A method that a reminder fires often sets that reminder again. If a bug ends the method, no further firing comes. So in edition 3 each
-// other release gets such a firing once, as it gets a parked run (runreleases.go).
+// other release gets such a firing once, as it gets a parked run (runreleases.go). The dispatcher marks the failures for which that is safe.
 //
 // A reminder may fire late, so later requests are no obstacle. But the firing must still be wanted: it has to be the *last firing* of a
 // reminder that does not repeat, and that nobody has set or removed since.
@@ -55,18 +55,10 @@ func (rs *Reminders) adoptLast(p *Pending) {
 	}
 }
 
-// isBugOfRelease reports whether other code may get past f: it is a panic, or the code cannot read its input or its state.
-func isBugOfRelease(f *engine.Failure) bool {
-	if f.Is(engine.ErrParked) || f.RenewsNothing() { // a callee or an action waits for an operator
-		return false
-	}
-	return f.Kind == engine.FailurePanic || f.Is(engine.ErrBadPayload) || f.Is(engine.ErrBadState) || slices.ContainsFunc(f.Causes, isBugOfRelease)
-}
-
 // BugOfFiring returns the op which notes that the release of its component has failed the last firing p with a bug. It returns nil for
 // another request or another failure.
 func (f *Flow) BugOfFiring(p *Pending, why *engine.Failure) *record.ProgressOp {
-	if !p.isLastFiring || p.Component == nil || !p.EditionInForce().Has(edition.ChainsResume) || !isBugOfRelease(why) || !f.MayWrite(record.OpWorkflow) {
+	if !p.isLastFiring || p.Component == nil || !errmark.Fixable.IsOn(why) || !f.MayWrite(record.OpWorkflow) {
 		return nil
 	}
 	return TriedRelease{Version: p.releaseOf(p.Component), Differs: true}.op(p.Request.ID)
@@ -82,7 +74,7 @@ func (p *Pending) isTriedFiring() bool { return p.firesMethod() && p.TriedReleas
 
 // AwaitsFix reports whether p is a last firing that waits for another release.
 func (p *Pending) AwaitsFix() bool {
-	return p.isLastFiring && p.isTriedFiring() && p.awaitsOperator() && isBugOfRelease(p.End.Outcome.Failure)
+	return p.isLastFiring && p.isTriedFiring() && p.awaitsOperator() && errmark.Fixable.IsOn(p.End.Outcome.Failure)
 }
 
 // hasRecordedSteps reports whether the next attempt of p would go on from the results of an earlier one.

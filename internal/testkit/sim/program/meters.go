@@ -81,7 +81,7 @@ func (i *instance) runMeter(try *dispatch.Attempt, arg string) dispatch.Result {
 	case arg == "stop":
 		i.dirty[cellStopped], change.Remove = strconv.Itoa(len(i.get(cellTicks))), true
 	case tick > 0 && w.meters.hasBug(i.id, tick, i.c.release()):
-		panic("a typo in tick " + arg)
+		panic(scripted("a typo in tick " + arg))
 	case tick > 0:
 		i.dirty[cellTicks] = i.get(cellTicks) + arg
 	}
