@@ -36,11 +36,11 @@ func noteUnknownMembers[T any](i *instance, s *scan.Cell, rec []byte, v *T) {
 	if b, err := encode(i.t.codec, *v); err == nil && bytes.Equal(b, rec) {
 		return
 	}
-	err := decodeStrictly(i.t.codec, rec, reflect.TypeFor[T]())
-	if err == nil {
-		return
-	}
 	if !known {
+		err := decodeStrictly(i.t.codec, rec, reflect.TypeFor[T]())
+		if err == nil {
+			return
+		}
 		i.t.orphans.Store(s, true)
 		i.t.app.cfg.Logger.Warn("a recorded value has a member that its type lacks. Writes keep the member, unless PAWL_CHECK_IGNORE names the cell",
 			"type", i.t.rt.Name, "key", s.Name, "first_seen_at", i.id, "error", err)

@@ -142,7 +142,9 @@ class StoredFields(Program):
         def new(n: int) -> NestedAmount:
             return NestedAmount(Amount(n), [Amount(n), Amount(1)], {"cents": Amount(n)})
 
-        was = in_each_cell({"own.amount": "cents", "lines": "items", "lines.amount": "cents", "by_key.*.amount": "cents"})
+        was = in_each_cell(
+            {"own.amount": "cents", "lines": "items", "lines.amount": "cents", "by_key.*.amount": "cents"}
+        )
         self.serve(NestedCents).ref("a").fill(old(500))
         hosted = self.serve(NestedAmount, was)
         self.assertEqual(pawl.check(hosted), [])
@@ -168,7 +170,10 @@ class StoredFields(Program):
         self.assert_reports('both "cents" and "amount"', ["entries", "value"])
 
     def test_a_path_that_cannot_work_is_a_mistake(self) -> None:
-        for was, text in ({"valeu.amount": "cents"}, "no field valeu"), ({"value.a": "b", "value.b": "c"}, "name b twice"):
+        for was, text in (
+            ({"valeu.amount": "cents"}, "no field valeu"),
+            ({"value.a": "b", "value.b": "c"}, "name b twice"),
+        ):
             with self.assertRaisesRegex(TypeError, text):
                 self.serve(Amount, was)
 

@@ -39,8 +39,8 @@ class FormerNames:
             stays = not stores and self._former.get(name, name) not in plain
             other = name if stays else self._former.get(name) or self._present.get(name, name)
             converted = member
-            for below in filter(None, map(self._below.get, {name if stores else other, "*"})):
-                converted = below.apply(converted, stores)
+            for step in self._below.keys() & {name if stores else other, "*"}:
+                converted = self._below[step].apply(converted, stores)
             renamed[other] = converted
         return renamed
 
