@@ -13,7 +13,7 @@ func TestAnActorThatStaysBehindIsAnnounced(t *testing.T) {
 		Name: report.Name{Type: "Counter", Actor: "hot", Method: "Add"}, Cause: "c", Count: 500, Error: "Counter/hot falls behind: 500 requests wait",
 		Advice: &report.Advice{Text: "Spread the work.", Commands: []string{"pawl waits"}},
 	}
-	a, causes, now := &announcer{Config: &Config{App: "shop", Interval: time.Second}}, map[string]*cause{}, time.Now()
+	a, causes, now := &announcer{Config: &Config{App: "shop", Interval: time.Second}}, map[string]*cause{}, time.Unix(1000, 0)
 	behind := &report.Problems{Behind: []*report.Problem{hot}}
 	a.note(causes, behind, now)
 	if a.note(causes, &report.Problems{}, now); len(causes) > 0 {

@@ -16,7 +16,7 @@ import (
 type turnstile struct{}
 
 func (*turnstile) Pass(ctx context.Context, d time.Duration) (pawl.None, error) {
-	return pawl.Act(ctx, "pass", func(context.Context) (pawl.None, error) { time.Sleep(d); return pawl.None{}, nil })
+	return pawl.Act(ctx, "pass", func(context.Context) (pawl.None, error) { time.Sleep(d); return pawl.None{}, nil }) //nolint:forbidigo // virtual time
 }
 
 func (t *turnstile) PassLimited(ctx context.Context, d time.Duration) (pawl.None, error) {

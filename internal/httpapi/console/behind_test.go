@@ -18,7 +18,7 @@ type Till struct {
 }
 
 func (t *Till) Ring(ctx context.Context, _ pawl.None) (int, error) {
-	time.Sleep(100 * time.Millisecond)
+	time.Sleep(100 * time.Millisecond) //nolint:forbidigo // the work of the method; the test waits for the page
 	return t.drawer.Get(ctx).Amount, nil
 }
 
