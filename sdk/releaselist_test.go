@@ -11,7 +11,7 @@ const wordingOfTimeline = "the timeline has each step once, and no hint for a lo
 // checkWithoutFactory wants a check to pass that cannot replay the open runs.
 const checkWithoutFactory = "aWorkflowWithServicesIsRehearsedOnlyWithAFactory"
 
-// reworded has the tests that want a payload in the text of an error, with that text and the present one.
+// reworded has the tests of 0.8 and earlier that want a payload in the text of an error, with that text and the present one.
 var reworded = map[string][2]string{
 	"test/gosdk/rehearse_test.go":          {`has the input "b", and is recorded with the input "a"`, "has another input than its record"},
 	"sdk/typescript/test/rehearse.test.js": {"input 250, and is recorded with the input 300", "has another input than its record"},
@@ -109,7 +109,7 @@ var releases = []release{
 		"go":         {refusesEdition3InGo},
 		"python":     {refusesEdition3InPython},
 	}},
-	{commit: "c8eb7493", goTests: "test/gosdk"},
+	{commit: "c8eb7493", goTests: "test/gosdk", hasPresentWording: true},
 }
 
 // These tests use 3 as the number of an unknown edition.

@@ -21,6 +21,8 @@ type release struct {
 	goTests string // the directory of the tests of the Go SDK
 	// converted has pairs of old and new text, for the changes that docs/compatibility.md asks of a Go program.
 	converted []string
+	// hasPresentWording says that the tests of the release need none of the changes in reworded.
+	hasPresentWording bool
 	// leftOut names, by language, the tests that no longer hold, or their files. Only three reasons count: a
 	// test asserts a wrong result that has been corrected, or a strictness that has become a warning, or internals, such as the wording of an error.
 	leftOut map[string][]string
@@ -66,7 +68,7 @@ func (r release) checkOut(t *testing.T) string {
 	run(t, rig.Root(t), nil, "sh", "-c", `git archive -o "$0" "$1" || { echo "this test needs the history: git fetch --unshallow" >&2; exit 1; }`, archive, r.commit)
 	run(t, tree, nil, "tar", "-xf", archive)
 	for file, texts := range reworded {
-		if p := (&project{T: t, dir: tree}); exists(tree, file) {
+		if p := (&project{T: t, dir: tree}); exists(tree, file) && !r.hasPresentWording {
 			p.write(file, strings.ReplaceAll(p.read(filepath.Join(tree, file)), texts[0], texts[1]))
 		}
 	}
