@@ -33,6 +33,18 @@ func newInbox(s *stage) *inbox {
 	}
 	s.On("A.put", put)
 	s.On("A.sync", func(x *enginetest.Scene) dispatch.Result { defer x.Sync(); return put(x) })
+	s.On("A.write", func(x *enginetest.Scene) dispatch.Result {
+		s.must(x.Inv().Write(x.Inv(), []engine.Write{{Key: seenKey(x.Arg()), Value: []byte("1")}}))
+		return enginetest.Value("new")
+	})
+	s.On("A.tail", func(x *enginetest.Scene) dispatch.Result { // its outcome is not posted
+		put(x)
+		return dispatch.Result{Tail: &dispatch.Tail{To: inboxActor, Method: "get"}}
+	})
+	s.On("A.reenter", func(x *enginetest.Scene) dispatch.Result { // its write is recorded when the call begins
+		defer x.Call("A/a", "get", "")
+		return put(x)
+	})
 	s.On("A.once", func(x *enginetest.Scene) dispatch.Result {
 		switch _, isSeen, err := x.Inv().Lookup(x.Inv(), seenKey(x.Arg())); {
 		case err != nil:
@@ -102,7 +114,7 @@ func TestNewKeysCostNoRoundTrip(t *testing.T) {
 			old := b.fill(entries, "1")
 			b.warm()
 			b.hasSeen(old[max(0, entries-200):]...)
-			for _, method := range []string{"once", "put", "sync"} {
+			for _, method := range []string{"once", "put", "sync", "write", "tail", "reenter"} {
 				id := b.newID()
 				b.client.Ask("A/a", method, id)
 				b.hasSeen(id)
