@@ -77,7 +77,7 @@ func (b *inbox) fill(n int, value string) (ids []string) {
 
 // load lets each client make some calls with new ids. It returns the time of a call on the actor, in round trips.
 func (b *inbox) load(method string, each int) float64 {
-	began := time.Now()
+	began := time.Now() //nolint:forbidigo // virtual time
 	var clients sync.WaitGroup
 	for range inboxClients {
 		clients.Go(func() {
@@ -87,7 +87,7 @@ func (b *inbox) load(method string, each int) float64 {
 		})
 	}
 	clients.Wait()
-	return float64(time.Since(began)) / float64(2*latency) / float64(inboxClients*each)
+	return float64(time.Since(began)) / float64(2*latency) / float64(inboxClients*each) //nolint:forbidigo // virtual time
 }
 
 // warm requires that the actor soon reads new keys without a round trip.

@@ -262,7 +262,7 @@ func TestAFixedReleaseResumesManyChains(t *testing.T) {
 }
 
 func (m *meter) Work(_ context.Context, d time.Duration) (pawl.None, error) {
-	time.Sleep(d)
+	time.Sleep(d) //nolint:forbidigo // virtual time
 	return pawl.None{}, nil
 }
 

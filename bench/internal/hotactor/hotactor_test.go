@@ -81,6 +81,8 @@ func serve(b *testing.B, quiet *slog.Logger) string {
 }
 
 // load calls a method with new ids for one period, and returns the calls a second.
+//
+//nolint:forbidigo // it measures time
 func load(ctx context.Context, b *testing.B, method func(*ledger, context.Context, string) (int, error)) float64 {
 	var calls atomic.Int64
 	var all sync.WaitGroup
@@ -101,6 +103,8 @@ func load(ctx context.Context, b *testing.B, method func(*ledger, context.Contex
 
 // BenchmarkNewKeys takes the two methods in turns, so that other load affects them alike. The rounds begin after a warm-up, which ends
 // when the rate with the read has reached half of the plain rate, or after 20 periods.
+//
+//nolint:forbidigo // it measures time
 func BenchmarkNewKeys(b *testing.B) {
 	for _, entries := range []int{0, 100_000, 1_000_000} {
 		b.Run(fmt.Sprint("entries=", entries), func(b *testing.B) {
