@@ -102,7 +102,7 @@ linters:
       - path: ^engine/(tape|keeper|kafka|postgres)/[a-z_]+_test\.go$
         linters: [forbidigo]
       # These run on the virtual time of pawltest or synctest.
-      - path: ^(test/gosdk/(backoff|cancel|due)|internal/testkit/sim/unattended/[a-z]+|bench/large/large|engine/remote/baddays|engine/local/internal/board/board)_test\.go$
+      - path: ^(test/gosdk/(backoff|cancel|due)|internal/testkit/sim/(unattended|wallets)/[a-z]+|bench/large/large|engine/remote/baddays|engine/local/internal/board/board)_test\.go$
         linters: [forbidigo]
       # A runnable example prints; that is its output.
       - path: example(|s|_.*)_test\.go$

@@ -16,7 +16,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-unkind sim-keepers release clean
+.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-unkind sim-wallets sim-keepers release clean
 
 USUAL := build demo shop agent test test-release lint fmt bench packages help-all
 LIST = awk -v usual=" $(USUAL) " 'BEGIN {FS = ":.*\#\# "} /^[a-z0-9-]+:.*\#\# / && (index(usual, " " $$1 " ") > 0) == $(1) {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -202,6 +202,10 @@ sim-careless: ## CARELESS=1000 workflows of edition 3 under careless and patched
 UNKIND ?= 2000
 sim-unkind: ## UNKIND=2000 orders whose requests take time: no undo overtakes its action, and no post happens twice
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unkind -count=1 -timeout 60m -v -programs $(UNKIND) -from $(FROM)
+
+WALLETS ?= 3000
+sim-wallets: ## WALLETS=3000 programs of actors whose methods fail after writes and actions: each payment is whole, or has a report
+	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/wallets -count=1 -timeout 60m -v -programs $(WALLETS) -from $(FROM)
 
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 
 func TestStartsOnServers(t *testing.T) {
 	for name, urlOf := range map[string]func(*testing.T) string{
-		"hosts":    startHosts,
+		"hosts":    func(t *testing.T) string { return rig.Hosts(t, "test") },
 		"postgres": func(t *testing.T) string { return rig.Fleet(t, "postgres").URL("test") },
 		"shards":   func(t *testing.T) string { return rig.Fleet(t, "postgres").URL("test") + "&shards=4" },
 		"kafka":    func(t *testing.T) string { return rig.Fleet(t, "kafka").URL("test") },
@@ -30,22 +30,6 @@ func TestStartsOnServers(t *testing.T) {
 			playTable(siteAt(t, urlOf(t)))
 		})
 	}
-}
-
-func startHosts(t *testing.T) string {
-	hosts, err := rig.Fleet(t, "hosts").Serve(rig.Pawl(t), "test", t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := hosts.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	if _, err := hosts.Keeper(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	return hosts.URL
 }
 
 func siteAt(t *testing.T, url string) *site {

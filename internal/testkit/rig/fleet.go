@@ -19,3 +19,21 @@ func Fleet(t testing.TB, name string) *servers.Fleet {
 	t.Cleanup(e.Close)
 	return e
 }
+
+// Hosts runs pawl serve on three hosts until the test ends, and returns their URL once they have a keeper.
+func Hosts(t testing.TB, app string) string {
+	t.Helper()
+	hosts, err := Fleet(t, "hosts").Serve(Pawl(t), app, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := hosts.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	if _, err := hosts.Keeper(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return hosts.URL
+}

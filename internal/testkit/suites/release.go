@@ -45,6 +45,7 @@ var release = []part{
 	{name: "sim-repairs", make: "sim-repairs"},
 	{name: "sim-careless", make: "sim-careless"},
 	{name: "sim-unkind", make: "sim-unkind"},
+	{name: "sim-wallets", make: "sim-wallets"},
 	{name: "sim-lives", make: "sim TESTS=Lives"},
 	{name: "sim-releases", make: "sim TESTS=Releases"},
 
