@@ -5,7 +5,7 @@
 // reminder, and fails for a while. Before and after it pays, a method meets refusals, plain errors, panics, retries, calls back into its wallet, cancels and deadlines.
 // Instances stay in memory, as in production. The judge compares the bank's ledger with the cells:
 //
-//	TestCalm     each payment has happened whole or not at all, or has a report; no other payment has a report; no opening balance is lost;
+//	TestCalm     each payment has happened whole or not at all, or has a report; no other payment has a report; no opening balance is lost, and no reminder without a report;
 //	             no tell is parked by an Activate; and a wallet is not activated before its last instance is deactivated
 //	TestKilled   the same with kills and drains, except that a payment whose try was cut off may have a needless report
 //	TestEngines  TestKilled on real servers, with workers that close

@@ -36,22 +36,41 @@ var (
 	errOpen           = errors.New("an invocation does not end")
 )
 
+type report struct {
+	text              string
+	namesLostReminder bool
+}
+
 func (l *life) judge(tally map[string]int) error {
-	booked, reports := map[string]int{}, map[string][]string{}
+	booked, reports := map[string]int{}, map[string][]report{}
+	withoutReminder := map[string]bool{} // true until a report says so
 	for _, id := range l.Wallets {
 		entries := l.entriesOf(id)
 		for _, e := range entries {
 			booked[e]++
 			booked[id+e]++
 		}
-		if booked[id+opening] != 1 || booked[id+welcome] != 1 {
+		if booked[id+opening] != 1 || booked[id+welcome] > 1 {
 			l.wrong(errLostState, fmt.Sprint(id, entries))
+		} else if booked[id+welcome] == 0 {
+			withoutReminder[id] = true
 		}
 	}
 	for _, x := range l.unended() {
 		name := l.paymentOf(&x)
-		reports[name] = append(reports[name], x.Why)
 		l.note("report of %s: %s", name, x.Why)
+		r := report{text: x.Why}
+		for id := range withoutReminder {
+			if strings.Contains(x.Why, "the writes on wallet/"+id+" recorded, also those of an Activate, but not the reminders") {
+				withoutReminder[id], r.namesLostReminder = false, true
+			}
+		}
+		reports[name] = append(reports[name], r)
+	}
+	for id, isSilent := range withoutReminder {
+		if isSilent {
+			l.wrong(errLostState, id+" has had no reminder")
+		}
 	}
 	for _, x := range l.Payments {
 		verdict := l.judgePayment(x, booked["-"+x.Name], booked["+"+x.Name]+l.wired(x.Name), reports[x.Name])
@@ -60,7 +79,7 @@ func (l *life) judge(tally map[string]int) error {
 	return errors.Join(l.faults...)
 }
 
-func (l *life) judgePayment(x payment, debited, paid int, reports []string) (verdict string) {
+func (l *life) judgePayment(x payment, debited, paid int, reports []report) (verdict string) {
 	outcome, isKnown := l.outcomes.Load(x.Name)
 	want := 0
 	if outcome == nil && slices.Contains(x.Verbs, debit) {
@@ -76,7 +95,7 @@ func (l *life) judgePayment(x payment, debited, paid int, reports []string) (ver
 		wrong = errWrongOutcome
 	}
 	details := fmt.Sprintf("%s %v by %s: debited %d, paid %d, outcome %v", x.Name, x.Verbs, x.Sending, debited, paid, outcome)
-	isReportedAsPartial := slices.ContainsFunc(reports, func(why string) bool { return strings.Contains(why, "partly_done") })
+	isReportedAsPartial := slices.ContainsFunc(reports, func(r report) bool { return strings.Contains(r.text, "partly_done") && !r.namesLostReminder })
 	mayHaveFailed := !isKnown && debited == 1 && slices.Contains(x.Verbs, callBack)
 	switch {
 	case wrong != nil && reports == nil:

@@ -1,0 +1,239 @@
+import static org.junit.jupiter.api.Assertions.*;
+import static pawl.Pawl.*;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import pawl.*;
+
+/** What a method that fails leaves behind, in memory and in the books. */
+@Edition(3)
+class FailedMethodsTest {
+  static final Ref<Wallet> ANN = ref(Wallet.class, "ann");
+  static volatile List<String> seen;
+  static volatile Instant downUntil;
+
+  @SuppressWarnings("serial")
+  static class OverLimit extends Failure {
+    OverLimit() { super("status 400"); }
+  }
+
+  static class Wallet extends Actor {
+    int legacy = 5000, balance;
+    PawlMap<String, Integer> notes;
+    transient int used;
+
+    @Override
+    protected void activate() {
+      if (now().isBefore(downUntil)) throw new IllegalStateException("the rates are down");
+      seen.add("activate");
+      balance += legacy;
+      legacy = 0;
+      used = 5000 - balance;
+    }
+
+    @Override
+    protected void deactivate() throws InterruptedException {
+      var list = seen;
+      Thread.sleep(20);
+      list.add("deactivate");
+    }
+
+    public int use(int cents) {
+      used += cents;
+      balance = 5000 - used;
+      if (cents > 100) throw new OverLimit();
+      return used;
+    }
+
+    public int decline(String after) {
+      if (after.equals("map")) notes.put("a", 1);
+      if (after.equals("tell")) ref(this).target(Wallet::use, 1).tell();
+      if (after.equals("reminder")) ref(this).target(Wallet::use, 1).schedule("soon", When.every(Duration.ofHours(1)));
+      if (after.equals("field")) used += 1000;
+      throw new OverLimit();
+    }
+
+    public int pay(String declaration) {
+      if (!declaration.equals("no write")) balance -= 100;
+      act("wire", Boolean.class, key -> true, null, Map.of("read", Declaration.READ_STEP, "repeat", Declaration.REPEAT_STEP).getOrDefault(declaration, Declaration.KEEP_STEP));
+      throw new OverLimit();
+    }
+
+    public int withdraw() {
+      balance -= 100;
+      return ref(Wallet.class, "bob").target(Wallet::deposit).tail();
+    }
+
+    public int deposit() {
+      act("notify", Boolean.class, key -> { throw new IOException("no answer"); }, null, Declaration.READ_STEP);
+      return balance += 100;
+    }
+
+    public int buy(String method) {
+      balance -= 100;
+      ref(Shop.class, "s").call(Shop::ask, method);
+      if (method.equals("decline")) return use(1);
+      if (!method.equals("address")) throw new OverLimit();
+      return 0;
+    }
+
+    public void note(String text) { seen.add(text); }
+    public int address() { return balance; }
+    public int show() { return balance; }
+    @ReadOnly public int peek() { return balance; }
+  }
+
+  static class Shop extends Actor {
+    public int ask(String method) {
+      try {
+        return switch (method) {
+          case "decline" -> ANN.call(Wallet::decline, "field");
+          case "address" -> ANN.call(Wallet::address);
+          case "peek" -> ANN.call(Wallet::peek);
+          default -> ANN.call(Wallet::show);
+        };
+      } catch (OverLimit e) {
+        return 0;
+      }
+    }
+  }
+
+  static void play(int failures, Runnable scenario) {
+    Exploration.of(Wallet.class, Shop.class).failures(failures).explore(() -> {
+      seen = new CopyOnWriteArrayList<>();
+      downUntil = Instant.EPOCH;
+      scenario.run();
+    });
+  }
+
+  static String fails(String pattern, int failures, Runnable scenario) {
+    String text = assertThrows(AssertionError.class, () -> play(failures, scenario)).getMessage();
+    assertTrue(text.matches("(?s).*" + pattern + ".*"), text);
+    return text;
+  }
+
+  /** Returns the reports that a scenario leaves. They fail no exploration, and are among the hints of one that fails. */
+  static String reportsOf(Runnable scenario) {
+    play(0, scenario);
+    String text = fails("the end", 0, () -> {
+      scenario.run();
+      fail("the end");
+    });
+    return Pattern.compile("Pawl has left a report: (.*)").matcher(text).results().map(found -> found.group(1)).collect(Collectors.joining());
+  }
+
+  @Test
+  void theWritesOfActivateGoWithTheirObject() {
+    play(0, () -> {
+      assertThrows(OverLimit.class, () -> ANN.call(Wallet::decline, ""));
+      assertEquals(5000, ANN.call(Wallet::show));
+      assertEquals(List.of("activate", "deactivate", "activate"), seen);
+    });
+  }
+
+  @Test
+  void aTransientFieldDoesNotOutliveTheFieldThatItCaches() {
+    play(0, () -> {
+      ANN.call(Wallet::use, 10);
+      assertThrows(OverLimit.class, () -> ANN.call(Wallet::use, 5000));
+      assertEquals(11, ANN.call(Wallet::use, 1));
+    });
+  }
+
+  @Test
+  void onlyAnErrorWithoutWritesKeepsTheObject() {
+    Map.of("nothing", 1, "map", 2, "tell", 2, "reminder", 2).forEach((after, activations) -> play(0, () -> {
+      ANN.call(Wallet::show);
+      assertThrows(OverLimit.class, () -> ANN.call(Wallet::decline, after));
+      ANN.call(Wallet::show);
+      assertEquals(activations, Collections.frequency(seen, "activate"), after);
+    }));
+  }
+
+  @Test
+  void exploreFindsAFieldThatARefusalWithoutAWriteHasChanged() {
+    fails("1011.*hint: Wallet/ann.decline has failed without a write, so its actor stays in memory", 0, () -> {
+      ANN.call(Wallet::use, 10);
+      assertThrows(OverLimit.class, () -> ANN.call(Wallet::decline, "field"));
+      assertEquals(11, ANN.call(Wallet::use, 1));
+    });
+  }
+
+  @Test
+  void exploreFindsAFieldThatAFailedCallBackHasChanged() {
+    fails("1011.*hint: the call back Wallet/ann.decline has failed", 0, () -> {
+      ANN.call(Wallet::use, 10);
+      assertEquals(11, ANN.call(Wallet::buy, "decline"));
+    });
+  }
+
+  @Test
+  void exploreAlsoDropsEachActorAfterEachMethod() {
+    fails("run 2, without any death.*hint: in this run each actor leaves memory after each method", 1, () -> {
+      ANN.call(Wallet::show);
+      ANN.call(Wallet::show);
+      assertEquals(List.of("activate"), seen);
+    });
+  }
+
+  static String reportsOfPayment(String declaration) {
+    return reportsOf(() -> {
+      ANN.call(Wallet::show);
+      assertThrows(OverLimit.class, () -> ANN.call(Wallet::pay, declaration));
+    });
+  }
+
+  @Test
+  void anActionWhoseMethodDiscardsWritesIsReported() {
+    String report = reportsOfPayment("keep");
+    assertTrue(report.matches(".*failed after an effect, and its writes are discarded: .*status 400.*the action \"wire\" has happened.*"), report);
+    for (String declaration : List.of("read", "repeat", "no write")) assertEquals("", reportsOfPayment(declaration), declaration);
+  }
+
+  @Test
+  void aChainThatACancelStopsBetweenTwoActorsIsReported() {
+    String report = reportsOf(() -> {
+      var transfer = ANN.target(Wallet::withdraw).start();
+      Exploration.advance(Duration.ofSeconds(1));
+      transfer.cancel("stop");
+      assertEquals("canceled", assertThrows(PawlError.class, transfer::result).code());
+    });
+    assertTrue(report.contains("its step on Wallet/ann stays, and its step on Wallet/bob has failed"), report);
+  }
+
+  @Test
+  void writesThatACallBackHasHadRecordedAreReported() {
+    String report = reportsOf(() -> assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "show")));
+    assertTrue(report.contains("the call back to show has had the writes on Wallet/ann recorded"), report);
+    assertEquals("", reportsOf(() -> assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "peek"))));
+  }
+
+  @Test
+  void exploreAdvisesAReadOnlyCallBack() {
+    String text = fails("hint: .*Wallet/ann.address was called back.*read-only", 1, () -> {
+      ANN.call(Wallet::buy, "address");
+      assertEquals(4900, ANN.call(Wallet::show));
+    });
+    assertFalse(text.contains("with once"), text);
+  }
+
+  @Test
+  void tellsWaitInTheirOrderForAnActivateThatFails() {
+    play(0, () -> {
+      downUntil = now().plusSeconds(3);
+      for (String text : List.of("1", "2", "3")) ANN.target(Wallet::note, text).start();
+      Exploration.advance(Duration.ofSeconds(4));
+      ANN.target(Wallet::note, "4").start();
+      Exploration.advance(Duration.ofMinutes(1));
+      assertEquals(List.of("activate", "1", "2", "3", "4"), seen);
+    });
+  }
+}

@@ -1,0 +1,211 @@
+"""What a method that fails leaves behind, in memory and in the books."""
+
+import re
+import time
+from contextlib import suppress
+from datetime import timedelta
+from types import SimpleNamespace
+
+import pawl
+from editions import Program, restart
+from pawl.testing import advance, explore
+
+outside = SimpleNamespace(seen=[], down_until=None)
+
+
+class OverLimit(pawl.Failure):
+    pass
+
+
+class Wallet(pawl.Actor):
+    legacy: int = 5000
+    balance: int = 0
+    notes: pawl.Map[str, int]
+
+    def activate(self) -> None:
+        if outside.down_until and pawl.now() < outside.down_until:
+            raise RuntimeError("the rates are down")
+        outside.seen.append("activate")
+        self.balance, self.legacy = self.balance + self.legacy, 0
+        self._used = 5000 - self.balance
+
+    def deactivate(self) -> None:
+        seen = outside.seen
+        time.sleep(0.02)
+        seen.append("deactivate")
+
+    def use(self, cents: int) -> int:
+        self._used += cents
+        self.balance = 5000 - self._used
+        if cents > 100:
+            raise OverLimit
+        return self._used
+
+    def decline(self, after: str) -> None:
+        if after == "map":
+            self.notes["a"] = 1
+        if after == "tell":
+            pawl.tell(self.use, 1)
+        if after == "reminder":
+            pawl.schedule("soon", timedelta(hours=1), self.use, 1)
+        if after == "field":
+            self._used += 1000
+        raise OverLimit
+
+    def pay(self, declaration: str) -> None:
+        if declaration != "no write":
+            self.balance -= 100
+        pawl.act(self, "wire", lambda key: None, *{"read": [pawl.READ_STEP], "repeat": [pawl.REPEAT_STEP]}.get(declaration, []))
+        raise OverLimit("status 400")
+
+    def withdraw(self) -> None:
+        self.balance -= 100
+        return pawl.tail(Wallet.ref("bob").deposit)
+
+    def deposit(self) -> None:
+        pawl.act(self, "notify", lambda key: unavailable(), pawl.READ_STEP)
+        self.balance += 100
+
+    def buy(self, method: str) -> int:
+        self.balance -= 100
+        Shop.ref("s").ask(method)
+        if method not in ("decline", "address"):
+            raise OverLimit
+        return self.use(1) if method == "decline" else 0
+
+    def note(self, n: int) -> None:
+        outside.seen.append(n)
+
+    def address(self) -> int:
+        return self.balance
+
+    def show(self) -> int:
+        return self.balance
+
+    async def show_on_loop(self) -> int:
+        return self.balance
+
+    @pawl.read_only
+    def peek(self) -> int:
+        return self.balance
+
+
+def unavailable():
+    raise ConnectionError
+
+
+class Shop(pawl.Actor):
+    def ask(self, method: str) -> None:
+        with suppress(OverLimit):
+            getattr(Wallet.ref("ann"), method)(*["field"] * (method == "decline"))
+
+
+class FailedMethods(Program):
+    def setUp(self):
+        super().setUp()
+        restart(3)
+        self.ann = Wallet.ref("ann")
+
+    def play(self, scenario, failures=0):
+        def fresh():
+            outside.seen, outside.down_until = [], None
+            scenario()
+
+        explore([Wallet, Shop], fresh, failures=failures)
+
+    def failure_of(self, scenario, failures=0):
+        with self.assertRaises(AssertionError) as raised:
+            self.play(scenario, failures)
+        return str(raised.exception)
+
+    def reports_of(self, scenario):
+        """Returns the reports that a scenario leaves. They fail no exploration, and are among the hints of one that fails."""
+        self.play(scenario)
+        text = self.failure_of(lambda: (scenario(), self.fail("the end")))
+        self.assertIn("the end", text)
+        return " ".join(re.findall("Pawl has left a report: (.*)", text))
+
+    def test_the_writes_of_activate_go_with_their_object(self):
+        for show in (self.ann.show, self.ann.show_on_loop):
+
+            def scenario(show=show):
+                self.assertRaises(OverLimit, self.ann.decline, "")
+                self.assertEqual(pawl.start(show).result(), 5000)
+                self.assertEqual(outside.seen, ["activate", "deactivate", "activate"])
+
+            self.play(scenario)
+
+    def test_a_private_field_does_not_outlive_the_field_that_it_caches(self):
+        def scenario():
+            self.ann.use(10)
+            self.assertRaises(OverLimit, self.ann.use, 5000)
+            self.assertEqual(self.ann.use(1), 11)
+
+        self.play(scenario)
+
+    def test_only_an_error_without_writes_keeps_the_object(self):
+        for after, activations in {"nothing": 1, "map": 2, "tell": 2, "reminder": 2}.items():
+
+            def scenario(after=after, activations=activations):
+                self.ann.show()
+                self.assertRaises(OverLimit, self.ann.decline, after)
+                self.ann.show()
+                self.assertEqual(outside.seen.count("activate"), activations, after)
+
+            self.play(scenario)
+
+    def test_explore_finds_a_field_that_a_refusal_without_a_write_has_changed(self):
+        def scenario():
+            self.ann.use(10)
+            self.assertRaises(OverLimit, self.ann.decline, "field")
+            self.assertEqual(self.ann.use(1), 11)
+
+        self.assertRegex(self.failure_of(scenario), "(?s)1011.*hint: Wallet/ann.decline has failed without a write, so its actor stays in memory")
+
+    def test_explore_finds_a_field_that_a_failed_call_back_has_changed(self):
+        text = self.failure_of(lambda: self.assertEqual((self.ann.use(10), self.ann.buy("decline")), (10, 11)))
+        self.assertRegex(text, "(?s)1011.*hint: the call back Wallet/ann.decline has failed")
+
+    def test_explore_also_drops_each_actor_after_each_method(self):
+        text = self.failure_of(lambda: self.assertEqual((self.ann.show(), self.ann.show(), outside.seen), (5000, 5000, ["activate"])), 1)
+        self.assertRegex(text, "(?s)run 2, without any death.*hint: in this run each actor leaves memory after each method")
+
+    def test_an_action_whose_method_discards_writes_is_reported(self):
+        def pay(declaration):
+            return self.reports_of(lambda: (self.ann.show(), self.assertRaises(OverLimit, self.ann.pay, declaration)))
+
+        self.assertRegex(pay(""), 'failed after an effect, and its writes are discarded: .*status 400.*the action "wire" has happened')
+        self.assertEqual([pay("read"), pay("repeat"), pay("no write")], ["", "", ""])
+
+    def test_a_chain_that_a_cancel_stops_between_two_actors_is_reported(self):
+        def scenario():
+            transfer = pawl.start(self.ann.withdraw)
+            advance("1s")
+            transfer.cancel("stop")
+            self.assertRaisesRegex(pawl.PawlError, "stop", transfer.result)
+
+        self.assertIn("its step on Wallet/ann stays, and its step on Wallet/bob has failed", self.reports_of(scenario))
+
+    def test_writes_that_a_call_back_has_had_recorded_are_reported(self):
+        def buy(method):
+            return self.reports_of(lambda: self.assertRaises(OverLimit, self.ann.buy, method))
+
+        self.assertIn("the call back to show has had the writes on Wallet/ann recorded", buy("show"))
+        self.assertEqual(buy("peek"), "")
+
+    def test_explore_advises_a_read_only_call_back(self):
+        text = self.failure_of(lambda: self.assertEqual((self.ann.buy("address"), self.ann.show()), (0, 4900)), 1)
+        self.assertRegex(text, "(?s)hint: .*Wallet/ann.address was called back.*read-only")
+        self.assertNotIn("with once", text)
+
+    def test_tells_wait_in_their_order_for_an_activate_that_fails(self):
+        def scenario():
+            outside.down_until = pawl.now() + timedelta(seconds=3)
+            for n in (1, 2, 3):
+                pawl.start(self.ann.note, n)
+            advance("4s")
+            pawl.start(self.ann.note, 4)
+            advance("1m")
+            self.assertEqual(outside.seen, ["activate", 1, 2, 3, 4])
+
+        self.play(scenario)
