@@ -25,13 +25,14 @@ type instance struct {
 
 // progress is the changes and decoded values of running methods.
 type progress struct {
-	dirty   []durable // changed since the last Recorded or Discard
-	recs    [][]byte  // encoded values of dirty, from the last Writes
-	decoded []durable // cells whose decoded values the application may have references to
-	loose   *looseState
-	err     error  // why a write could not be encoded, which fails the method
-	depth   int32  // nesting of Invoke
-	version uint32 // rises when state is recorded or discarded, for open iterators
+	dirty            []durable // changed since the last Recorded or Discard
+	recs             [][]byte  // encoded values of dirty, from the last Writes
+	decoded          []durable // cells whose decoded values the application may have references to
+	loose            *looseState
+	err              error  // why a write could not be encoded, which fails the method
+	depth            int32  // nesting of Invoke
+	failedToActivate bool   // the instance is about to be dropped, and gets no Deactivate
+	version          uint32 // rises when state is recorded or discarded, for open iterators
 	// running is the innermost method. It is set only with a probe.
 	running *dispatch.Attempt
 }
@@ -45,7 +46,10 @@ func (i *instance) begin() {
 	}
 }
 
-var _ dispatch.Instance = (*instance)(nil)
+var (
+	_ dispatch.Instance     = (*instance)(nil)
+	_ dispatch.WriteTracker = (*instance)(nil)
+)
 
 // Load creates the actor and sets its cells to the recorded state. It decodes all values, so
 // that Get cannot fail.
@@ -130,26 +134,38 @@ func (i *instance) Activate(try *dispatch.Attempt) error {
 	if !ok {
 		return nil
 	}
+	i.failedToActivate = true // also after a panic
 	err := hook.Activate(try)
 	if t := i.tailOf(try); t != nil {
 		return &dispatch.FailureError{Failure: t.misused("made by Activate, which has no step to end").Failure}
 	}
-	if err == nil {
-		return nil
+	if err != nil {
+		return &dispatch.ResultError{Result: i.t.result(try, err)}
 	}
-	r := i.t.result(try, err)
-	if r.Retry != nil {
-		return &dispatch.RetryError{Retry: *r.Retry}
-	}
-	return &dispatch.FailureError{Failure: r.Failure}
+	i.failedToActivate = false
+	return nil
 }
 
-// Deactivate calls the actor's method Deactivate, if it has one.
+// The two forms of the hook Deactivate.
+type (
+	deactivator            interface{ Deactivate() }
+	deactivatorWithContext interface{ Deactivate(context.Context) }
+)
+
+// hasDeactivate reports whether the type of an actor has that hook.
+func hasDeactivate(t reflect.Type) bool {
+	return t.Implements(reflect.TypeFor[deactivator]()) || t.Implements(reflect.TypeFor[deactivatorWithContext]())
+}
+
+// Deactivate calls the actor's method Deactivate, if it has one and its Activate has succeeded.
 func (i *instance) Deactivate() {
+	if i.progress != nil && i.failedToActivate {
+		return
+	}
 	switch hook := i.actor.(type) {
-	case interface{ Deactivate() }:
+	case deactivator:
 		hook.Deactivate()
-	case interface{ Deactivate(context.Context) }:
+	case deactivatorWithContext:
 		hook.Deactivate(context.Background())
 	}
 }
@@ -211,6 +227,11 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	return i.loose.writes(dst), nil
 }
 
+// HasWrites reports whether there are changes that are not recorded.
+func (i *instance) HasWrites() bool {
+	return i.progress != nil && (len(i.dirty) > 0 || i.loose != nil || i.err != nil)
+}
+
 // failed returns why a write could not be encoded, or nil.
 func (i *instance) failed() error {
 	if i.progress == nil {
@@ -256,10 +277,7 @@ func (i *instance) Settle() {
 		return
 	}
 	i.forget()
-	if i.t.app.probe != nil {
-		i.Deactivate() // tests drop the instance after each outcome
-	}
-	if i.depth == 0 && len(i.dirty) == 0 && i.loose == nil && i.err == nil {
+	if i.depth == 0 && !i.HasWrites() && !i.failedToActivate {
 		progresses.Put(i.progress)
 		i.progress = nil
 	}

@@ -59,6 +59,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 	if app.codec != nil {
 		r.t.rt.SameValue = app.codec.sameValue
 	}
+	r.t.rt.Deactivates = hasDeactivate(p)
 	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.instance
 	return r
 }

@@ -18,7 +18,11 @@ func CauseOf(r *Request, f *Failure) string {
 	if f == nil {
 		return causeName(r.Actor.Type+"."+r.Method, "", "")
 	}
-	return causeName(r.Actor.Type+"."+r.Method, f.Text(), r.Actor.ID)
+	text := f.Text()
+	if f.Code == CodePartlyDone {
+		text, _, _ = strings.Cut(text, DetailsOfPartlyDone)
+	}
+	return causeName(r.Actor.Type+"."+r.Method, text, r.Actor.ID)
 }
 
 // causeName returns the digest of a subject, and of the words of an error's text that are no ids.

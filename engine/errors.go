@@ -73,6 +73,12 @@ const CodeFailedFiring = "failed_firing"
 // a cancel has cut off.
 const CodeNotCleanedUp = "not_cleaned_up"
 
+// CodePartlyDone is the code of the report of a method that has failed, and has left a part of its work behind.
+const CodePartlyDone = "partly_done"
+
+// DetailsOfPartlyDone ends the part of that report's message which names its cause. The rest differs for each invocation.
+const DetailsOfPartlyDone = ". Invocation "
+
 // CodeUnusedEvent is the code of the report of an offer or an answer that no run of its workflow has received.
 const CodeUnusedEvent = "unused_event"
 

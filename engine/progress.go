@@ -29,6 +29,11 @@ type Progress struct {
 	// not send results that the attempt's next Send repeats.
 	Lazy bool
 
+	// LastingCall is a call made once in the same record that is like an action with Result.LastsIn.
+	LastingCall ID `cbor:",omitzero"`
+	// WroteNothing is true if the attempt ends without success and has had no writes, so that its lasting steps need no report.
+	WroteNothing bool `cbor:",omitempty"`
+
 	// The remaining fields belong to the runs of workflows.
 
 	// Awaits lists open questions and joins, for the first of whose answers the attempt now waits, until Session.Detach.
@@ -110,6 +115,9 @@ type Result struct {
 	Unreplied time.Time `cbor:",omitzero"`
 	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.
 	KeyLife time.Duration `cbor:"L,omitempty"` // a short name, since each announcement has the field
+	// LastsIn is the edition of the code, if the action is that of a method, has no undo, and is not declared harmless. If the step
+	// fails after such an action, the engine reports that its writes are discarded (CodePartlyDone).
+	LastsIn Edition `cbor:",omitempty"`
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`
 }

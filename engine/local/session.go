@@ -279,6 +279,9 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (_ engi
 	if err != nil {
 		return 0, s.refused("begin", by, err)
 	}
+	if len(writes) > 0 && p.Request.ID != by.ID {
+		e.mu.flow.WriteCallBack(w, p, e.mu.flow.Requests[by.ID].Request)
+	}
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
@@ -289,6 +292,7 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (_ engi
 		e.mu.flow.Interrupt(p) // as in send
 	}
 	e.mu.flow.Begin(by.ID, by.N)
+	e.mu.flow.ApplyProgress(w, at)
 	e.applied(at)
 	e.catchUp(written)
 	return at, nil
@@ -398,9 +402,16 @@ func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x
 	e := s.e
 	undone := x.Outcome.Failure != nil && slices.ContainsFunc(p.Undos(), func(u *engine.Request) bool { return u.Undo.When != engine.UndoDeferred })
 	e.writeEnding(w, p, x, flow.Ender{Near: true, Attempt: ef.Effects})
+	if x.Outcome.Tail != nil {
+		e.mu.flow.WriteLink(w, p, ef.Effects)
+	}
+	withdrawn := e.mu.flow.WithdrawPartlyDone(w, p, ef.Effects, x.Outcome)
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
+	}
+	for _, report := range withdrawn {
+		e.mu.flow.Discard(report)
 	}
 	e.mu.flow.ApplyProgress(w, at)
 	s.e.mu.flow.ApplyEffects(s.m, p, by, ef, at)

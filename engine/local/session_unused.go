@@ -6,12 +6,13 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // writeEnding settles the ending x of p, and adds it to a record, in place of an outcome that the record has already. mu is held.
 func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Ending, by flow.Ender) {
 	given := x.Outcome
-	leftovers := e.mu.flow.Settle(p, x, by)
+	leftovers := e.withoutLoggedReports(p, e.mu.flow.Settle(p, x, by))
 	var bug *record.ProgressOp
 	if x.Flags&record.FlagKept != 0 {
 		bug = e.mu.flow.BugOfFiring(p, x.Outcome.Failure)
@@ -37,6 +38,20 @@ func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Endin
 	w.Patch(p.Asked, x.Flags)
 }
 
+// withoutLoggedReports logs and leaves out the reports about a method whose edition does not have them. mu is held.
+func (e *Engine) withoutLoggedReports(p *flow.Pending, leftovers []*engine.Request) (rest []*engine.Request) {
+	for _, r := range leftovers {
+		if !r.IsReport() || r.After.Failure.Code != engine.CodePartlyDone || e.mu.flow.EditionOfMethod(p).Has(edition.PartlyDone) {
+			rest = append(rest, r)
+			continue
+		}
+		f := r.After.Failure
+		e.set.Logger.Warn("a method is partly done. In edition 3, pawl problems would list this as a report",
+			"invocation", f.Invocation, "actor", f.Actor, "method", f.Method, "effect", f.Message)
+	}
+	return rest
+}
+
 // sendable logs the undos and reports of unused effects, and returns those that may be recorded now. A host of
 // format 40 would run a report, so the log alone has it until all hosts are upgraded. mu is held.
 func (e *Engine) sendable(requests []*engine.Request, now time.Time) (list []*engine.Request) {
@@ -47,8 +62,11 @@ func (e *Engine) sendable(requests []*engine.Request, now time.Time) (list []*en
 			list = append(list, r)
 			continue
 		}
-		f := r.After.Failure
-		e.set.Logger.Warn("an effect is neither used nor undone", "invocation", f.Invocation, "actor", f.Actor, "method", f.Method,
+		f, text := r.After.Failure, "an effect is neither used nor undone"
+		if f.Code == engine.CodePartlyDone {
+			text = "a method is partly done"
+		}
+		e.set.Logger.Warn(text, "invocation", f.Invocation, "actor", f.Actor, "method", f.Method,
 			"report", r.ID.String(), "effect", f.Message)
 		if e.mayWrite(record.OpBooks) {
 			list = append(list, r)

@@ -143,6 +143,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		attempt.noteCleanUp(a.asCleanUp())
 	}
 	a.declare(ctx)
+	a.noteLasting()
 	if a.isTransaction = isTransaction(ctx); a.Kept == nil {
 		a.inheritDoubt()
 	}

@@ -207,5 +207,6 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 }
 
 func (attempt *Attempt) sendLazily(results []engine.Result) {
+	attempt.markLasting(results)
 	_, _ = attempt.Session().Send(attempt.ref(), effectsOf(engine.Progress{Results: results, Lazy: true})) // it may be lost
 }

@@ -59,6 +59,9 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 		e.Progress = cmp.Or(e.Progress, &engine.Progress{})
 		e.Progress.Adoptions = adoptions
 	}
+	if e.Progress != nil {
+		attempt.markLasting(e.Progress.Results)
+	}
 	at, err := attempt.Session().Send(attempt.ref(), e)
 	if err == nil {
 		attempt.announcing.Store(announced)

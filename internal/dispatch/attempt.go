@@ -32,6 +32,9 @@ type Attempt struct {
 	isSpent      bool // its code has asked for another attempt, and the policy allows none
 	returnsPlain bool // see Result.IsPlain
 
+	isFirstOnInstance bool
+	inActivate        bool // its code has ended in the hook Activate, or is still there
+
 	mu struct {
 		sync.Mutex
 		err     error
@@ -48,6 +51,7 @@ type Attempt struct {
 	}
 	over       atomic.Bool              // mu.err is set
 	repeats    atomic.Bool              // it has recorded something that another attempt would do again
+	lostWrites atomic.Bool              // writes of it were discarded before its end
 	announcing atomic.Uint32            // see announce.go
 	host       atomic.Pointer[any]      // of SetLocal
 	progress   atomic.Pointer[progress] // nil before its first action or question
@@ -55,6 +59,8 @@ type Attempt struct {
 
 	// undosNeedResults is true once the attempt has made a Finally or named an undo function. Its success then has to record its results.
 	undosNeedResults atomic.Bool
+
+	hasLastingCall atomic.Bool // see lasting.go
 
 	// Guarded by Component.mu.
 	out     atomic.Int32  // nested calls without an outcome yet; changed under the lock

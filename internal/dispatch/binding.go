@@ -124,6 +124,7 @@ type Type struct {
 	Linger            time.Duration // of a workflow; 0 for Config.Linger
 	Checked           bool          // see Run.Checked
 	Stateless         bool          // it has no cells, as a workflow, so a new instance reads none
+	Deactivates       bool          // its instances have a hook that Deactivate runs: see deactivate.go
 	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
 
 	// FormerSteps has the former names of a workflow's steps by their present ones. A name that ends in * stands for all that begin so.
@@ -188,6 +189,13 @@ type Instance interface {
 	Deactivate()
 }
 
+// WriteTracker is an optional interface of an Instance whose application may keep copies of its writes in memory, as in a plain field that
+// caches a cell. Discard cannot undo those copies, so such an instance is dropped when the writes, reminders or tells of an attempt are discarded.
+type WriteTracker interface {
+	// HasWrites reports whether the code has written since the last Recorded or Discard, also if the application has undone that by itself.
+	HasWrites() bool
+}
+
 // Leaver is an optional interface of an Instance that represents an object in another
 // process, which outlives it. Every instance that is made and not used any more is told,
 // whatever the reason, and not only an idle one.
@@ -234,6 +242,8 @@ type Retry struct {
 	// Unasked is true if the method has not asked for the retry: its attempt has timed out, or Pawl has had a temporary
 	// error. The next attempt then finds the refusals of this one.
 	Unasked bool
+
+	keepsPlace bool // no request passes, also with Type.PassWhileRetrying
 }
 
 // Call is a request to make, from a method or from outside.

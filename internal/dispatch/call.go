@@ -79,6 +79,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if attempt.run.replaysCall(p) {
 		return p, nil
 	}
+	attempt.noteLastingCall(p, &call, &e.Effects)
 	if !p.req.Once && !p.req.Keyed {
 		if err := attempt.repeat(); err != nil {
 			return nil, err

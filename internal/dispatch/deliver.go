@@ -363,7 +363,7 @@ func (c *Component) leaveLine(e *entry) {
 // settleDown puts an actor among the idle if nothing is left of its requests. mu is held.
 func (c *Component) settleDown(a *actor) {
 	if a.box != nil && a.box.line.Len() == 0 && !a.box.posts.away() {
-		a.box.posts.careful, a.box.state = 0, nil
+		a.box.posts.careful, a.box.state, a.box.activationFailsSince = 0, nil, time.Time{}
 		if len(c.mu.boxes) < 1024 {
 			c.mu.boxes = append(c.mu.boxes, a.box)
 		}

@@ -115,6 +115,7 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 			return c.abandon(attempt.e)
 		}
 	}
+	attempt.noteWroteNothing()
 	attempt.noteProgress()
 	attempt.discard()
 	f = attempt.run.markBug(attempt.run.markDifference(attempt.markAging(attempt.markUnreadableUndo(f))))

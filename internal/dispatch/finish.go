@@ -56,6 +56,9 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	overruling, err := attempt.join()
 	attempt.run.prove()
 	res := attempt.afterCancel(end)
+	if again := attempt.retryOfActivation(res); again != nil {
+		res = Result{Retry: again}
+	}
 	res.Failure = attempt.namingParkedCalls(attempt.run.explainMisfit(res.Failure))
 	res.Failure = attempt.marked(res)
 	attempt.run.conclude(end)
@@ -63,7 +66,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.reportAbandoned(end)
 	attempt.run.noteUnwinding(end)
 	attempt.noteStandingCalls(&res)
-	spoils := end.how != returned || attempt.ahead(res.Failure)
+	spoils := end.how != returned || attempt.inActivate || attempt.ahead(res.Failure)
 	switch fault := cmp.Or(attempt.fault(res.Failure), attempt.run.endsEarly(end), attempt.retriesUnconfirmed(res.Retry)); {
 	case err != nil:
 		attempt.close(errFenced)
@@ -87,6 +90,7 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 		if attempt.confirm() != nil {
 			return c.undone(attempt)
 		}
+		attempt.noteWroteNothing()
 		attempt.noteProgress()
 		return c.again(attempt, res.Retry)
 	case res.Failure != nil:
@@ -110,6 +114,10 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 		return c.abandon(attempt.e)
 	}
 	attempt.run.sendRejections()
+	if v.discards {
+		attempt.noteWroteNothing()
+		v.spoils = v.spoils || attempt.hasWrites()
+	}
 	attempt.eff = newEffects()
 	if !v.discards {
 		if f := attempt.collect(v.Outcome); f != nil {
@@ -215,6 +223,22 @@ func (attempt *Attempt) ahead(f *engine.Failure) bool {
 	}
 	return f == nil || f.Kind == engine.FailurePawl &&
 		(f.Code == string(engine.ErrTooLarge) || f.Code == string(engine.ErrBadPayload))
+}
+
+// hasWrites reports whether the attempt of a WriteTracker has writes, reminders or tells that are not recorded.
+func (attempt *Attempt) hasWrites() bool {
+	tracker, ok := attempt.inst.(WriteTracker)
+	if !ok {
+		return false
+	}
+	wereRefused := attempt.eff != nil && len(attempt.eff.Writes) > 0 // the instance takes posted writes for recorded
+	if wereRefused || attempt.lostWrites.Load() || tracker.HasWrites() {
+		return true
+	}
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	hasOffers := attempt.mu.extras != nil && len(attempt.mu.extras.offers) > 0
+	return hasOffers || len(attempt.mu.rems)+len(attempt.mu.held)+len(attempt.mu.cancels) > 0
 }
 
 // collect gathers the effects of the step, and checks their size.

@@ -33,13 +33,13 @@ func (c *Component) giveBackIfQuiet(a *actor) {
 			return
 		}
 	}
-	if c.beginLeaving(a) {
+	if old, leaves := c.beginLeaving(a); leaves {
 		c.wg.Go(func() {
 			select {
 			case <-c.joined: // an engine may deliver before
-				c.endLeaving(a, true)
+				c.endLeaving(a, old, true)
 			case <-c.ended:
-				c.endLeaving(a, false)
+				c.endLeaving(a, old, false)
 			}
 		})
 	}
@@ -48,29 +48,26 @@ func (c *Component) giveBackIfQuiet(a *actor) {
 // vacate lets go of an actor of a component that has ended, if no code runs on the actor any more.
 func (c *Component) vacate(a *actor) {
 	c.mu.Lock()
-	leaves := c.beginLeaving(a)
+	old, leaves := c.beginLeaving(a)
 	c.mu.Unlock()
 	if leaves {
-		c.endLeaving(a, false)
+		c.endLeaving(a, old, false)
 	}
 }
 
 // beginLeaving returns false if code runs on the actor, or the actor has left. Otherwise the caller must call endLeaving. mu is held.
-func (c *Component) beginLeaving(a *actor) bool {
+func (c *Component) beginLeaving(a *actor) (_ outOfUse, leaves bool) {
 	if a.leaving || c.mu.actors.Get(a.Actor()) != a || a.box != nil && !a.box.quiet() {
-		return false
+		return outOfUse{}, false
 	}
 	a.leaving = true
 	a.typ.removeIdle(a)
-	if l, ok := a.inst.(Leaver); ok {
-		l.Leave()
-	}
-	return true
+	return c.retire(a), true
 }
 
 // endLeaving deactivates the instance. Then the actor may begin elsewhere, or in the incarnation that follows c.
-func (c *Component) endLeaving(a *actor, givesBack bool) {
-	c.deactivate(a.Actor(), a.inst)
+func (c *Component) endLeaving(a *actor, old outOfUse, givesBack bool) {
+	c.deactivate(old)
 	if givesBack {
 		c.sweepLeft() // an instance of the actor may be among them
 		c.mu.Lock()

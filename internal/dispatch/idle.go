@@ -25,6 +25,7 @@ func (c *Component) sweeper() {
 	for {
 		select {
 		case <-c.ended:
+			c.sweepLeft() // the next incarnation does not know them
 			return
 		case <-c.sweep:
 		case <-t.C:
@@ -91,7 +92,7 @@ const sweptAtOnce = 256
 func (c *Component) sweepSome() bool {
 	c.mu.Lock()
 	var halved *hosted // else each further run of a workflow would wake the sweeper, and cost a message
-	gone := c.takeIdle(sweptAtOnce, func(k *hosted, a *actor) bool {
+	gone, instances := c.takeIdle(sweptAtOnce, func(k *hosted, a *actor) bool {
 		surplus := k.MaxLive > 0 && k.idle > k.MaxLive
 		if surplus && k.Stateless {
 			halved = k
@@ -100,8 +101,8 @@ func (c *Component) sweepSome() bool {
 	})
 	c.mu.retiring = gone
 	c.mu.Unlock()
-	for _, a := range gone {
-		c.deactivate(a.Actor(), a.inst)
+	for _, old := range instances {
+		c.deactivate(old)
 	}
 	c.release(gone)
 	return len(gone) == sweptAtOnce
@@ -132,59 +133,16 @@ func (c *Component) release(gone []*actor) {
 	}
 }
 
-// outOfUse is an instance that letGo has taken from its actor.
-type outOfUse struct {
-	id   engine.Actor
-	inst Instance
-}
-
-// letGo takes an actor's instance out of use. mu is held.
-func (c *Component) letGo(a *actor) {
-	if l, ok := a.inst.(Leaver); ok {
-		l.Leave()
-		c.mu.left = append(c.mu.left, outOfUse{a.Actor(), a.inst})
-		c.wakeSweeper()
-	}
-	a.inst = nil
-}
-
-// sweepLeft deactivates the instances that letGo took out of use.
-func (c *Component) sweepLeft() {
-	c.mu.Lock()
-	left := c.mu.left
-	c.mu.left = nil
-	c.mu.Unlock()
-	for _, l := range left {
-		c.deactivate(l.id, l.inst)
-	}
-}
-
-// takeIdle takes up to n idle actors out of the table, oldest first. mu is held.
-func (c *Component) takeIdle(n int, ripe func(*hosted, *actor) bool) []*actor {
-	var gone []*actor
+// takeIdle takes up to n idle actors out of the table, oldest first, and retires their instances. mu is held.
+func (c *Component) takeIdle(n int, ripe func(*hosted, *actor) bool) (gone []*actor, instances []outOfUse) {
 	for _, k := range c.types {
 		for a := k.oldest; a != nil && len(gone) < n && ripe(k, a); a = k.oldest {
 			k.removeIdle(a)
 			c.removeActor(a)
-			if l, ok := a.inst.(Leaver); ok {
-				l.Leave()
-			}
-			gone = append(gone, a)
+			gone, instances = append(gone, a), append(instances, c.retire(a))
 		}
 	}
-	return gone
-}
-
-func (c *Component) deactivate(id engine.Actor, inst Instance) {
-	if inst == nil {
-		return
-	}
-	defer func() {
-		if v := recover(); v != nil {
-			c.log.Error("Deactivate panicked", "actor", id, "panic", v)
-		}
-	}()
-	inst.Deactivate()
+	return gone, instances
 }
 
 // Live lists the ids of a type's actors that are in memory here, in byte order.
@@ -199,17 +157,4 @@ func (c *Component) Live(typ string) (ids []string) {
 	c.mu.Unlock()
 	slices.Sort(ids)
 	return ids
-}
-
-// Deactivate drops every idle instance. Call it before Close if the deactivation hooks need
-// the component: Close runs them after the session has ended.
-func (c *Component) Deactivate() {
-	c = c.newest.Load()
-	c.sweepLeft()
-	c.mu.Lock()
-	gone := c.takeIdle(1<<62, func(*hosted, *actor) bool { return true })
-	c.mu.Unlock()
-	for _, a := range gone {
-		c.deactivate(a.Actor(), a.inst)
-	}
 }

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/chain"
@@ -26,6 +27,8 @@ type mailbox struct {
 	state *engine.State
 	// givenBack is true once the engine may have placed the actor elsewhere.
 	givenBack bool
+	// activationFailsSince is zero unless the last attempts have failed in Activate.
+	activationFailsSince time.Time
 }
 
 // next selects the entry that gets the turn now, and gives it the turn: the innermost attempt

@@ -13,7 +13,8 @@ import (
 
 // progress is the state of an attempt that has actions or questions. Component.mu guards it.
 type progress struct {
-	named map[engine.ID]bool   // the actions and questions so far
+	// named has the actions and questions so far, by ID.Hi. The value is true for a lasting action: see lasting.go.
+	named map[uint64]bool
 	asked map[engine.ID]string // the questions that are recorded, with their names
 	size  int                  // of the results
 	// sawErrors has the questions whose errors Question.Wait has returned in this attempt.
@@ -58,7 +59,7 @@ type progress struct {
 func (attempt *Attempt) progressing() *progress {
 	g := attempt.progress.Load()
 	if g == nil {
-		g = &progress{named: map[engine.ID]bool{}, open: map[engine.ID]openAction{}, canceled: make(chan struct{})}
+		g = &progress{named: map[uint64]bool{}, open: map[engine.ID]openAction{}, canceled: make(chan struct{})}
 		attempt.progress.Store(g)
 	}
 	return g
@@ -75,7 +76,7 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 	if known := attempt.e.history.reach(m.ID); known != nil {
 		m = known.Made
 	}
-	switch _, used := g.named[m.ID]; {
+	switch _, used := g.named[m.ID.Hi]; {
 	case g.fault != nil:
 		return m, attempt.errorf(engine.ErrParked, "%s", g.fault.Message)
 	case name == "":
@@ -87,7 +88,7 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 	case m.Result != nil:
 		g.size += len(m.Result.Value)
 	}
-	g.named[m.ID] = true
+	g.named[m.ID.Hi] = false
 	if what != "question" && attempt.run == nil { // a run has its trail
 		attempt.way = append(attempt.way, waypoint{id: m.ID})
 	}

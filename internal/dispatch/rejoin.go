@@ -43,8 +43,9 @@ type life struct {
 	mu     sync.Mutex // orders last and the change of newest
 	crowd  Crowd      // shows the run queue
 
-	untraced atomic.Bool // see EndWithLostAttempts
-	declared declarations
+	untraced      atomic.Bool // see EndWithLostAttempts
+	declared      declarations
+	deactivations deactivations
 }
 
 func newLife() *life {

@@ -34,7 +34,7 @@ func (c *Component) again(attempt *Attempt, r *Retry) *entry {
 	e.actor.stale.Store(true)
 	e.actor.box.yield(e)
 	c.drop(e.actor)
-	postpone := e.actor.typ.PassWhileRetrying && !attempt.req.InPlace
+	postpone := e.actor.typ.PassWhileRetrying && !attempt.req.InPlace && !r.keepsPlace
 	if postpone {
 		e.phase = postponing
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -145,6 +144,7 @@ func (c *Component) begin(attempt *Attempt) error {
 		if writes, err = attempt.inst.Writes(nil); err != nil {
 			// The writes of the outer method cannot be recorded: that is its own failure.
 			attempt.inst.Discard()
+			attempt.e.under.inv.Load().lostWrites.Store(true)
 			c.fail(attempt.e.under, err)
 			writes = nil
 		}
@@ -294,59 +294,6 @@ func (attempt *Attempt) exited() {
 	})
 }
 
-// activate makes the instance and gives it the recorded state.
-func (attempt *Attempt) activate() (Result, bool) {
-	c, a := attempt.c, attempt.e.actor
-	cells, err := attempt.firstCells()
-	if err != nil {
-		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
-	}
-	inst := a.typ.New(a.id)
-	if err := inst.Load(cells); err != nil {
-		return Result{Failure: badState(attempt.req, err)}, false
-	}
-	attempt.inst = inst
-	c.mu.Lock()
-	a.inst = inst
-	c.mu.Unlock()
-	if err := inst.Activate(attempt); err != nil {
-		if again, ok := errors.AsType[*RetryError](err); ok {
-			return Result{Retry: &again.Retry}, false
-		}
-		return Result{Failure: failureOf(err)}, false
-	}
-	return Result{}, true
-}
-
-// firstCells reads the cells for a new instance.
-func (attempt *Attempt) firstCells() ([]engine.Cell, error) {
-	if attempt.e.actor.typ.Stateless {
-		return nil, nil
-	}
-	var cells []engine.Cell
-	var err error
-	since := attempt.c.since()
-	if s := attempt.takeDeliveredState(); s != nil {
-		cells, since = s.Cells, min(since, attempt.e.d.At)
-	} else {
-		cells, err = attempt.Load(attempt)
-	}
-	if err == nil && attempt.c.trace != nil {
-		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
-	}
-	return cells, err
-}
-
-// takeDeliveredState returns the state that has come with the actor's placement, or nil. Only the first instance gets it.
-func (attempt *Attempt) takeDeliveredState() (s *engine.State) {
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	if box := attempt.e.actor.box; box != nil && !attempt.read {
-		s, box.state = box.state, nil
-	}
-	return s
-}
-
 // failureOf encodes an error of ours that the dispatcher makes an outcome of.
 func failureOf(err error) *engine.Failure {
 	if f, ok := errors.AsType[*FailureError](err); ok {
@@ -354,22 +301,6 @@ func failureOf(err error) *engine.Failure {
 	}
 	return engine.FailureOf(err)
 }
-
-// badState returns the failure of a request whose instance cannot load the recorded state.
-func badState(r *engine.Request, err error) *engine.Failure {
-	f := engine.Fail(engine.ErrBadState, engine.FailureOf(err).Message)
-	f.Actor, f.Method = r.Actor.String(), r.Method
-	return f
-}
-
-// RetryError lets a binding's Activate ask for another attempt.
-type RetryError struct{ Retry Retry }
-
-// Error gives the cause's message.
-func (e *RetryError) Error() string { return e.Retry.Cause.Error() }
-
-// Unwrap gives the cause.
-func (e *RetryError) Unwrap() error { return e.Retry.Cause }
 
 // FailureError lets a binding hand over an error that it has already encoded.
 type FailureError struct{ Failure *engine.Failure }

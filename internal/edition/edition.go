@@ -47,6 +47,8 @@ const (
 	LosersEnd                     // a wait for any ends when the delegates that have lost it have ended
 	QuietRepeats                  // a step that is safe to repeat leaves no report if it is interrupted, or if the code does not get its value
 	ChainsResume                  // each other release tries the firing of a one-time reminder that a bug has ended
+	PatientActivation             // an undeclared error of Activate is retried for some minutes, if it would park the request
+	PartlyDone                    // a method that fails and leaves a part of its work behind is reported, and not only logged
 	rules
 )
 
@@ -89,6 +91,8 @@ var since = [rules]Number{
 	LosersEnd:         3,
 	QuietRepeats:      3,
 	ChainsResume:      3,
+	PatientActivation: 3,
+	PartlyDone:        3,
 }
 
 // Has reports whether the edition has a rule.

@@ -35,6 +35,8 @@ type instance struct {
 		logs   map[string]*logHead // by cell
 		// Adopted has the fields that were found under their present name, and not in their cell.
 		adopted []string
+		// rolledBack is true if the application has undone changes of its fields since the last Discard.
+		rolledBack bool
 		// Writes has returned so many of fields. Entries has the writes of entries since then.
 		taken   int
 		entries []engine.Write
@@ -100,6 +102,7 @@ func (i *instance) fresh(try *dispatch.Attempt) (map[string]json.RawMessage, err
 func (i *instance) change(m *Message) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+	i.mu.rolledBack = i.mu.rolledBack || m.Discarded
 	for name, value := range m.Set {
 		i.mu.fields = append(i.mu.fields, engine.Write{Key: engine.Key{Cell: i.typ.Cell(name)}, Value: value})
 	}
@@ -133,6 +136,18 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	return dst, nil
 }
 
+// HasWrites implements dispatch.WriteTracker.
+func (i *instance) HasWrites() bool {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	for _, h := range i.mu.logs {
+		if h.present != h.recorded {
+			return true
+		}
+	}
+	return i.mu.rolledBack || len(i.mu.fields)+len(i.mu.maps) > 0
+}
+
 // Recorded implements dispatch.Instance. A method that waits for a call may have written
 // since Writes, in another branch of its code.
 func (i *instance) Recorded() {
@@ -154,7 +169,7 @@ func (i *instance) Discard() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.ahead = i.ahead || len(i.mu.fields) > 0
-	i.mu.fields, i.mu.taken, i.mu.maps, i.mu.entries = nil, 0, nil, nil
+	i.mu.fields, i.mu.taken, i.mu.maps, i.mu.entries, i.mu.rolledBack = nil, 0, nil, nil, false
 	for _, h := range i.mu.logs {
 		h.present, h.taken = h.recorded, h.recorded
 	}

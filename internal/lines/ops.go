@@ -106,6 +106,9 @@ type RunOp struct {
 
 // EndOp has the member of end, with which the application ends an attempt.
 type EndOp struct {
+	Discarded  bool `json:"discarded,omitempty"`   // with an error: the application has undone changes of its fields
+	InActivate bool `json:"in_activate,omitempty"` // the error is that of the hook activate
+
 	Tail *Target `json:"tail,omitempty"`
 }
 

@@ -52,6 +52,9 @@ func (m *Message) limits() (uses []dispatch.Use) {
 // does and the method's policy allows one, or after a temporary error of Pawl.
 func (r *run) failed(m *Message) dispatch.Result {
 	p := m.Error
+	if m.InActivate {
+		r.try.FailedInActivate()
+	}
 	if temporary := p.Pawl && engine.Code(p.Code).Retryable(); m.Retry || temporary {
 		if again := r.try.Retry(&dispatch.FailureError{Failure: r.l.withSource(p.setback(), p)}, m.wait(), !temporary); again != nil {
 			return dispatch.Result{Retry: again}

@@ -155,12 +155,11 @@ func (f *forgetful) Call(ctx context.Context, end string) (int, error) {
 
 func (f *forgetful) Kept(ctx context.Context, _ pawl.None) (int, error) { return f.kept.Get(ctx), nil }
 
-// An application error rolls back durable cells only; a panic and RetryAfter drop
-// what is in memory, too.
+// An error after a write, a panic and RetryAfter drop what is in memory.
 func TestPlainFields(t *testing.T) {
 	_, ctx := open(t, func(app *pawl.App) { pawl.Register[forgetful](app) })
 	for end, want := range map[string]struct{ next, kept int }{
-		"error": {3, 1},
+		"error": {1, 1},
 		"panic": {1, 1},
 		"retry": {2, 1}, // its second attempt was the first call of a new instance
 	} {

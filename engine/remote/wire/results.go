@@ -39,6 +39,7 @@ const (
 	resultRan       = "\x63Ran"
 	resultNext      = "\x64Next"
 	resultNote      = "\x64Note"
+	resultLastsIn   = "\x67LastsIn"
 	resultDoubt     = "\x65Doubt" + cborTrue
 	resultKeyLife   = "\x61L"
 	resultUsualLife = resultKeyLife + "\x20" // -1
@@ -88,7 +89,7 @@ func isPlainProgress(g *engine.Progress) bool {
 	return (len(g.Results) > 0 || g.Ask != nil) && (g.Ask == nil || isPlainAsk(g.Ask)) && g.Undo == nil && g.Abandoned.IsZero() &&
 		!g.Hastens && g.Close.IsZero() && g.Idle == 0 &&
 		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero() && !g.AwaitsLosers && g.Stay == nil && !g.Shielded && g.DropUndos == nil &&
-		g.Adoptions == nil && g.AwaitsUndo.IsZero() && g.WakeAt.IsZero() && g.Refuses == ""
+		g.Adoptions == nil && g.AwaitsUndo.IsZero() && g.WakeAt.IsZero() && g.Refuses == "" && g.LastingCall.IsZero() && !g.WroteNothing
 }
 
 func appendPlainProgress(b []byte, g *engine.Progress) []byte {
@@ -110,6 +111,9 @@ func appendPlainProgress(b []byte, g *engine.Progress) []byte {
 			b = appendHead(b, resultKeyLife, cborNumber, uint64(r.KeyLife))
 		} else if r.KeyLife < 0 {
 			b = append(b, resultUsualLife...)
+		}
+		if r.LastsIn != 0 {
+			b = appendHead(b, resultLastsIn, cborNumber, uint64(r.LastsIn))
 		}
 		if r.Note != 0 {
 			b = appendHead(b, resultNote, cborNumber, uint64(r.Note))
@@ -184,9 +188,10 @@ func (in *plainReader) result() (r engine.Result, ok bool) {
 	if r.KeyLife = time.Duration(life); !isStated && in.skip(resultUsualLife) {
 		r.KeyLife = -1
 	}
+	lastsIn, _ := in.head(resultLastsIn, cborNumber)
 	note, _ := in.head(resultNote, cborNumber)
-	r.Note = engine.Note(note)
-	return r, note <= math.MaxUint8 && max(ran, life) <= math.MaxInt64 && in.skip(cborClose)
+	r.LastsIn, r.Note = engine.Edition(lastsIn), engine.Note(note)
+	return r, max(lastsIn, note) <= math.MaxUint8 && max(ran, life) <= math.MaxInt64 && in.skip(cborClose)
 }
 
 func (in *plainReader) skip(part string) (ok bool) {

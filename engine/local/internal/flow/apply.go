@@ -73,6 +73,7 @@ func (f *Flow) Begin(id engine.ID, n uint32) {
 		p.Attempts, p.Begun, p.idle, p.Timing.waited = n, true, 0, 0
 		p.Announced, p.Retrying = 0, false
 		p.endStay()
+		p.beginPartialAgain()
 		f.release(p, true)
 	}
 }
@@ -110,6 +111,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	t.KeyScope, t.CleansUp = p.Request.KeyScope, p.Request.CleansUp // a component of format 40 does not know these
 	t.Shielded = p.Request.Shielded
 	p.closeStep()
+	p.closePartialStep()
 	p.forgetTried()
 	p.forgetAside(t)
 	p.endStay()

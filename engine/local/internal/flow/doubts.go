@@ -67,8 +67,8 @@ func (f *Flow) leftBehindUndos(p *Pending, undos []*engine.Request) (reports []*
 }
 
 // leftByMethod is leftInDoubt for a failed method whose keys no run will judge: a delegate, or a call that was parked.
-func (f *Flow) leftByMethod(p *Pending) (reports []*engine.Request) {
-	if p.Request.Delegation == nil && p.parkedCall() == nil || !p.EditionInForce().Has(edition.TriesFinish) && !p.holdsAtMostOnce() {
+func (f *Flow) leftByMethod(p *Pending, o *engine.Outcome) (reports []*engine.Request) {
+	if o.Failure == nil || p.Request.Delegation == nil && p.parkedCall() == nil || !p.EditionInForce().Has(edition.TriesFinish) && !p.holdsAtMostOnce() {
 		return nil
 	}
 	all := keyFact{call: true, below: mergeKeys(p.knownKeys(), p.stepKeys())}

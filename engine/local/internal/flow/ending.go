@@ -57,8 +57,8 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	reports := f.leftBehindUndos(p, x.Undos)
 	if p.Request.IsRun() {
 		reports = slices.Concat(reports, f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x), f.leftUnseen(p, x.Outcome), f.leftByFiring(p, x))
-	} else if x.Outcome.Failure != nil {
-		reports = append(reports, f.leftByMethod(p)...)
+	} else {
+		reports = slices.Concat(reports, f.leftByMethod(p, x.Outcome), f.leftPartlyDone(p, x, by))
 	}
 	for _, r := range reports {
 		if !slices.ContainsFunc(leftovers, func(known *engine.Request) bool { return known.ID == r.ID }) {

@@ -36,6 +36,7 @@ type Kept struct {
 	final bool
 	// atMostOnce is true for such an action, and for a call that has begun one: see atmostonce.go.
 	atMostOnce bool
+	lastsIn    engine.Edition // see engine.Result
 
 	failing   *setback      // the last failed try of an action that has no other outcome; of a sleep, only its end
 	saved     []byte        // see engine.Made.Saved
@@ -141,7 +142,7 @@ func (f *Flow) keep(p *Pending, k Kept) {
 	i := p.positionOf(k.ID)
 	if i >= 0 {
 		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback
-		k.atMostOnce = k.atMostOnce || p.Keeps[i].atMostOnce
+		k.atMostOnce, k.lastsIn = k.atMostOnce || p.Keeps[i].atMostOnce, max(k.lastsIn, p.Keeps[i].lastsIn)
 		k.failedTries += p.Keeps[i].failedTries
 		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
 			k.failedTries++
@@ -327,6 +328,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Flag(62, k.atMostOnce)
 	w.Uint(63, uint64(k.unreplied))
 	w.Flag(64, k.isNotDone())
+	w.Uint(65, uint64(k.lastsIn))
 	w.Uint(100, uint64(k.keyLife))
 	w.Uint(record.FieldOmitted, uint64(k.omitted))
 	if !k.succeeded() || !w.WriteCompressed(k.compressed, k.Outcome.Value) {
@@ -382,6 +384,8 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.unreplied = int64(d.Num)
 		case 64:
 			k.doubt = false
+		case 65:
+			k.lastsIn = engine.Edition(d.Num)
 		case 100:
 			k.keyLife = time.Duration(d.Num)
 		case record.FieldOmitted:

@@ -15,6 +15,8 @@ import (
 type Placement struct {
 	// Hosts lists the living components of each actor type.
 	Hosts map[string][]Hosting
+	// lastEditions has the edition of each type's newest host, also when that host has left.
+	lastEditions map[string]engine.Edition
 	// builds lists the versions in the order in which this process has seen them.
 	builds []*Build
 	// releases is Flow.Releases.
@@ -229,6 +231,7 @@ func (pl *Placement) Add(m *Member, sessions map[uint64]record.JoinedOp) {
 	for i := range m.Types {
 		t := &m.Types[i]
 		pl.Hosts[t.Name] = append(pl.Hosts[t.Name], m.hosting(t))
+		pl.lastEditions[t.Name] = t.Edition
 	}
 }
 

@@ -209,6 +209,7 @@ func (p *Taken) Encode() []byte {
 	encodeKeys(w, fieldKey, p.ownKeys())
 	p.parkedCall().encode(w)
 	p.aside().encode(w)
+	p.partial().encode(w)
 	if p.CancelMark != nil {
 		p.CancelMark.encode(w)
 	}
@@ -341,6 +342,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().parked, d.Err = decodeParkedCall(d.Body)
 		case fieldAside:
 			p.owing().aside, d.Err = decodeAside(d.Body)
+		case fieldPartial:
+			p.owing().partial, d.Err = decodePartial(d.Body)
 		case fieldStay:
 			x, err := record.DecodeProgress(d.Body)
 			p.setStay(x)

@@ -66,6 +66,8 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
 		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)
+	case record.CallLasts, record.WroteNothing, record.WritesEarly, record.EndsLink:
+		p.notePartial(x)
 	case record.Refuses:
 		f.refuse(p, x.Name)
 	case record.DropsUndos:

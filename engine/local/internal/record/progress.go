@@ -30,7 +30,7 @@ type ProgressOp struct {
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
-	Tries      uint32 // see engine.Result, as for the next eight
+	Tries      uint32 // see engine.Result, as for the next ten
 	NamedWaits uint32
 	Unexpected uint32
 	Streak     uint32
@@ -40,6 +40,7 @@ type ProgressOp struct {
 	AtMostOnce bool
 	Unreplied  time.Time
 	KeyLife    time.Duration
+	LastsIn    engine.Edition
 	Attempt    uint32 // the attempt that sleeps, rests or announces
 }
 

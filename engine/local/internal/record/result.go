@@ -48,7 +48,7 @@ func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
 	x.Streak, x.OnRelease, x.Since, x.KeyLife = r.Streak, r.OnRelease, r.Since, r.KeyLife
-	x.NotDone, x.AtMostOnce, x.Unreplied = r.NotDone, r.AtMostOnce, r.Unreplied
+	x.NotDone, x.AtMostOnce, x.Unreplied, x.LastsIn = r.NotDone, r.AtMostOnce, r.Unreplied, r.LastsIn
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
 		flags.idle = idleWithdrawn
@@ -111,6 +111,7 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Flag(27, x.AtMostOnce)
 	w.Time(28, x.Unreplied)
 	w.Uint(29, protowire.EncodeZigZag(int64(x.KeyLife)))
+	w.Uint(30, uint64(x.LastsIn))
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -144,5 +145,7 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 		x.Unreplied = d.Time()
 	case 29:
 		x.KeyLife = time.Duration(protowire.DecodeZigZag(d.Num))
+	case 30:
+		x.LastsIn = engine.Edition(d.Num)
 	}
 }

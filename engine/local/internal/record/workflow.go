@@ -97,6 +97,19 @@ const (
 	SetsTicket
 )
 
+// The kinds that say what the failure of a method would leave behind. Attempt has the edition of its code. They only serve a
+// report, so a build of format 44 or later may skip them.
+const (
+	// CallLasts has engine.Progress.LastingCall in ID.
+	CallLasts WorkflowKind = iota + 90
+	// WroteNothing is engine.Progress.WroteNothing.
+	WroteNothing
+	// WritesEarly: the record has the writes of an attempt so far, since a call back to Method begins.
+	WritesEarly
+	// EndsLink: a step with Actor and Method ends with a tail call. Shielded is true if that step has had an effect.
+	EndsLink
+)
+
 // GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
 func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 

@@ -121,6 +121,8 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	return dst, nil
 }
 
+func (i *instance) HasWrites() bool { return len(i.dirty)+len(i.marks)+len(i.entries) > 0 }
+
 func (i *instance) Recorded() {
 	maps.Copy(i.recorded, i.dirty)
 	i.Discard()

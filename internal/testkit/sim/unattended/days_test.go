@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"regexp"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -28,6 +30,7 @@ type days struct {
 type end struct {
 	Result       string
 	Ledger, Open []string
+	PartlyDone   []string // the reports of clerks that give up after a payment, as they also do on a calm day
 	States       [clerks]string
 }
 
@@ -130,6 +133,8 @@ func (l *life) release(way int, overlap time.Duration) {
 	old.Kill()
 }
 
+var keys = regexp.MustCompile(`(Invocation|key) [\w-]+`)
+
 // observe waits until only parked invocations are left that nobody repairs, and notes the end.
 func (l *life) observe() {
 	goesOn := func(x pawl.Invocation) bool { return l.hasOperator || x.Status != pawl.StatusParked }
@@ -140,6 +145,12 @@ func (l *life) observe() {
 	for _, x := range l.Pending() {
 		l.end.Open = append(l.end.Open, fmt.Sprintf("%s/%s is %s: %s", x.Type, x.Actor, x.Status, x.Why))
 	}
+	for x := range l.Admin().Invocations(l.Context(), pawl.Query{Status: pawl.StatusParked}) {
+		if strings.HasPrefix(x.Why, "partly_done") {
+			l.end.PartlyDone = append(l.end.PartlyDone, x.Actor+" "+keys.ReplaceAllString(x.Why, ""))
+		}
+	}
+	slices.Sort(l.end.PartlyDone)
 	ctx, cancel := context.WithTimeout(l.Context(), time.Minute)
 	defer cancel()
 	story, err := order.Attach(ctx, "ann").Wait(ctx)
