@@ -45,7 +45,8 @@
 // # Defaults that find mistakes
 //
 // An actor is dropped from memory after each outcome ([KeepInstances] turns that
-// off), so that state in a plain field is lost and the test notices. Changing the
+// off), so that state in a plain field is lost and the test notices. [Explore] also
+// keeps actors in memory, so that a plain field outlasts a failed method. Changing the
 // value of a cell in place fails the run. Every argument is encoded and decoded,
 // also within a process. Goroutines that are ready continue in an order selected by
 // the seed.

@@ -44,6 +44,10 @@ func Run(t *testing.T, scenario func(w *World), opts ...Option) {
 // scenario must pass in every run. The first schedule for which they do not fails
 // the test, with a timeline, the command that repeats it, and a hint.
 //
+// These runs drop each actor from memory after each outcome, so that state in a plain
+// field is lost. If an actor gets several requests, further runs keep it in memory, as
+// production does: without a failure, and with one at each step.
+//
 // In edition 3, one further run replays each workflow after each of its steps, also
 // after the last one. The clock does not move for that; the command pawlvet finds
 // the workflows that read it. A run that is parked because its replay differs fails
@@ -84,7 +88,10 @@ type explorer struct {
 	left     int   // number of schedules not run because of the limits
 	skipped  bool
 	exact    bool   // the scenario has a run with exact replays
+	reuses   bool   // an actor of the scenario gets several requests
+	kept     int    // number of the schedules run that keep instances
 	warning  string // about the first run whose handler a lost answer has skipped
+	report   string // a warning about the first run that has left a method partly done
 }
 
 func newExplorer(t *testing.T, cfg config, scenario func(*World)) *explorer {
@@ -97,14 +104,14 @@ const orders = 4
 
 // explore returns the first world that failed, or nil.
 func (e *explorer) explore() *World {
-	first, choice, bad := e.plain(e.cfg.seed)
+	first, choice, bad := e.plain(schedule{seed: e.cfg.seed})
 	if bad != nil || e.skipped {
 		return bad
 	}
 	layer := first
 	if choice {
 		for n := range uint64(orders - 1) {
-			more, _, bad := e.plain(e.cfg.seed + n + 1)
+			more, _, bad := e.plain(schedule{seed: e.cfg.seed + n + 1})
 			if bad != nil {
 				return bad
 			}
@@ -115,6 +122,13 @@ func (e *explorer) explore() *World {
 		if w := e.try(schedule{seed: e.cfg.seed, replays: true}); w.Failed() {
 			return w
 		}
+	}
+	if e.reuses && !e.cfg.keep {
+		more, _, bad := e.plain(schedule{seed: e.cfg.seed, keeps: true})
+		if bad != nil {
+			return bad
+		}
+		layer = append(layer, more...)
 	}
 	for range e.cfg.failures + e.cfg.cancels + e.cfg.lostAnswers {
 		next, bad := e.layer(layer)
@@ -128,8 +142,8 @@ func (e *explorer) explore() *World {
 
 // plain runs the scenario without a failure, and returns the schedules with one
 // failure.
-func (e *explorer) plain(seed uint64) (next []schedule, choice bool, bad *World) {
-	w := e.try(schedule{seed: seed})
+func (e *explorer) plain(s schedule) (next []schedule, choice bool, bad *World) {
+	w := e.try(s)
 	if w.Failed() {
 		return nil, false, w
 	}
@@ -145,7 +159,7 @@ func (e *explorer) plain(seed uint64) (next []schedule, choice bool, bad *World)
 		w.Errorf("LostAnswers(%d) has nothing to lose: no action of the scenario returns a value", e.cfg.lostAnswers)
 		return nil, false, w
 	}
-	e.exact = e.exact || w.mu.exact
+	e.exact, e.reuses = e.exact || w.mu.exact, e.reuses || w.mu.memory.reuses
 	return w.more(), w.mu.choice, nil
 }
 
@@ -166,7 +180,9 @@ func (e *explorer) layer(schedules []schedule) (next []schedule, bad *World) {
 		if w.Failed() {
 			return nil, w
 		}
-		next = append(next, w.more()...)
+		if !s.keeps { // a death drops the instances too, so pairs of failures would double the time and add little
+			next = append(next, w.more()...)
+		}
 	}
 	return next, nil
 }
@@ -176,7 +192,12 @@ func (e *explorer) try(s schedule) *World {
 	for len(e.tried) <= len(s.failures) {
 		e.tried = append(e.tried, 0)
 	}
-	e.tried[len(s.failures)]++
+	if e.tried[len(s.failures)]++; s.keeps {
+		e.kept++
+	}
+	if w.reports != nil && !w.Failed() && e.report == "" {
+		e.report = fmt.Sprintf("\nwarning: in the schedule '%v', %s", s, w.reports[0])
+	}
 	if text := w.skippedHandler.Load(); text != nil && e.warning == "" {
 		e.warning = fmt.Sprintf("\nwarning: in the schedule '%v', %s", s, *text)
 	}
@@ -231,10 +252,13 @@ func (e *explorer) tally() string {
 	}
 	text := fmt.Sprintf("explored %d schedules in %v: %s",
 		e.total(), time.Since(e.began).Round(time.Millisecond), strings.Join(parts, ", "))
+	if e.kept > 0 {
+		text += fmt.Sprintf("; %d of them with instances kept in memory", e.kept)
+	}
 	if e.left > 0 {
 		text += fmt.Sprintf("; left %d (see Schedules and Within)", e.left)
 	}
-	return text + e.warning
+	return text + e.warning + e.report
 }
 
 // replay runs one schedule and shows its timeline, whether it fails or not.

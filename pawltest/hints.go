@@ -2,7 +2,6 @@ package pawltest
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,9 +14,11 @@ import (
 // that ran again.
 func (w *World) hints() []string {
 	w.mu.Lock()
-	events, lost := w.mu.events, w.mu.memory.lost()
+	events := w.mu.events
+	ofMemory := w.memoryHints(events)
 	w.mu.Unlock()
-	list := slices.Concat(callsMadeTwice(events), plainFields(lost), lostAnswers(events), unconfirmedActions(events), replayHints(events))
+	early := earlyWrites(events)
+	list := slices.Concat(early, callsMadeTwice(events, early != nil), ofMemory, lostAnswers(events), unconfirmedActions(events), replayHints(events))
 	if len(list) > 0 {
 		return list
 	}
@@ -30,6 +31,27 @@ type stepOf struct {
 	step uint32
 }
 
+func (a *attempt) step() stepOf { return stepOf{a.ID, a.Step} }
+
+// earlyWrites returns hints for the writes that a call back has had recorded, if their attempt has not succeeded.
+func earlyWrites(events []event) (hints []string) {
+	for i, e := range events {
+		if e.callBack == nil || e.by == nil {
+			continue
+		}
+		succeeds := func(later event) bool {
+			return later.kind == ended && later.by.step() == e.by.step() && later.by.n == e.by.n && later.outcome.Failure == nil
+		}
+		hint := fmt.Sprintf("%s was called back while %s waited, so Pawl has recorded the writes of that method so far. They stay if the method fails, "+
+			"and count twice if it runs again. If %[3]s only reads, register its type with pawl.ReadOnly((*%[4]s).%[3]s); otherwise write after the call.",
+			nameOf(e.callBack.Request), nameOf(e.by.Request), e.callBack.Method, e.callBack.Actor.Type)
+		if !slices.ContainsFunc(events[i:], succeeds) && !slices.Contains(hints, hint) {
+			hints = append(hints, hint)
+		}
+	}
+	return hints
+}
+
 // made is a request of an attempt, and whether it was run.
 type made struct {
 	by     *attempt
@@ -39,11 +61,14 @@ type made struct {
 }
 
 // callsMadeTwice returns hints for nested calls and tells that two attempts of one
-// step made, if both were run.
-func callsMadeTwice(events []event) []string {
+// step made, if both were run. With onlyChanging, another hint explains the failure, and
+// Once for a call that changes nothing would be wrong advice.
+func callsMadeTwice(events []event, onlyChanging bool) []string {
 	var hints []string
 	for _, pair := range repeated(requests(events)) {
-		hints = append(hints, pair.hint())
+		if pair.first.writes || !onlyChanging {
+			hints = append(hints, pair.hint())
+		}
 	}
 	return hints
 }
@@ -93,7 +118,7 @@ func repeated(list []*made) []twice {
 		if !m.begun {
 			continue
 		}
-		k := key{stepOf{m.by.ID, m.by.Step}, m.req.Actor, m.req.Method, 0}
+		k := key{m.by.step(), m.req.Actor, m.req.Method, 0}
 		of := fmt.Sprint(k, m.by.n)
 		k.nth = count[of]
 		count[of]++
@@ -127,19 +152,6 @@ func (t twice) hint() string {
 		"or, if it is the last that the step does, end the step with it: pawl.TailCall.",
 		nameOf(t.first.by.Request), nameOf(r), args, t.first.by.n, t.second.by.n,
 		strings.ToLower(r.Method))
-}
-
-// plainFields returns hints for changed fields that are not cells.
-func plainFields(lost []changedField) []string {
-	slices.SortFunc(lost, func(a, b changedField) int {
-		return cmp.Or(cmp.Compare(a.field, b.field), cmp.Compare(a.method, b.method))
-	})
-	var hints []string
-	for _, c := range lost {
-		hints = append(hints, fmt.Sprintf("%s is a plain field: what %s wrote into it is gone when the actor leaves memory, "+
-			"which here it does after each outcome. If it is state, make it a pawl.Value.", c.field, c.method))
-	}
-	return hints
 }
 
 // runAgain returns hints for methods that ran more than once.

@@ -24,8 +24,7 @@ func (o observer) Begins(try *dispatch.Attempt, actor any) {
 	o.w.mu.Lock()
 	defer o.w.mu.Unlock()
 	o.w.noteBuild(try, s.c)
-	o.w.mu.seen[try] = now
-	o.w.mu.memory.begins(actor, now)
+	o.w.mu.memory.begins(try, run, actor, now)
 }
 
 // Ended implements probe.Probe.
@@ -33,10 +32,7 @@ func (o observer) Ended(try *dispatch.Attempt, actor any) {
 	now := fieldsOf(actor)
 	o.w.mu.Lock()
 	defer o.w.mu.Unlock()
-	if before, ok := o.w.mu.seen[try]; ok {
-		o.w.mu.memory.ended(try.Self().Type+"."+try.Method(), before, now)
-		delete(o.w.mu.seen, try)
-	}
+	o.w.mu.memory.ended(try, now)
 }
 
 // Acts implements probe.Probe.

@@ -87,8 +87,8 @@ func Seed(n uint64) Option { return optionFunc(func(c *config) { c.seed = n }) }
 func Config(cfg pawl.Config) Option { return optionFunc(func(c *config) { c.app = cfg }) }
 
 // KeepInstances keeps actors in memory after an outcome, as in production. By
-// default they are dropped each time, so that a test notices state in a plain
-// field.
+// default [Run] drops them each time, so that a test notices state in a plain
+// field, and [Explore] tries both.
 func KeepInstances() Option { return optionFunc(func(c *config) { c.keep = true }) }
 
 // Rests lets a method leave memory whenever its action waits for a try or a limit, as it does in

@@ -114,7 +114,7 @@ func onlyAnnounces(e *engine.Effects) bool {
 func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine.Position, error) {
 	at, err := s.Session.Begin(by, under, writes)
 	if err == nil && len(writes) > 0 {
-		s.c.w.noteEffects(s.run(under), &engine.Effects{Writes: writes})
+		s.c.w.note(event{kind: sent, by: s.run(under), effects: engine.Effects{Writes: slices.Clone(writes)}, callBack: s.run(by)})
 	}
 	return at, err
 }
@@ -128,7 +128,7 @@ func (s *session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome
 		return at, err
 	}
 	s.c.w.note(event{kind: ended, by: run, effects: *e, outcome: o})
-	if !s.c.w.cfg.keep {
+	if !s.c.w.keepsInstances() {
 		s.handler.Forget(run.Actor)
 	}
 	s.reach(AfterOutcome, run)

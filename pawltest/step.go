@@ -100,6 +100,7 @@ type schedule struct {
 	seed     uint64
 	failures []failure
 	replays  bool // see eachstep.go
+	keeps    bool // see instances.go
 }
 
 // failure is a fault at a place.
@@ -145,6 +146,9 @@ func (s schedule) String() string {
 	if s.replays {
 		b.WriteString(replaysMark)
 	}
+	if s.keeps {
+		b.WriteString(keepsMark)
+	}
 	for _, f := range s.failures {
 		b.WriteString("@" + string(f.fault) + f.at)
 	}
@@ -154,12 +158,13 @@ func (s schedule) String() string {
 // parseSchedule parses the form that String returns.
 func parseSchedule(text string) (schedule, error) {
 	parts := strings.Split(text, "@")
-	number, replays := strings.CutSuffix(parts[0], replaysMark)
+	number, keeps := strings.CutSuffix(parts[0], keepsMark)
+	number, replays := strings.CutSuffix(number, replaysMark)
 	seed, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
 		return schedule{}, fmt.Errorf("schedule %q: it must begin with a number: copy the whole line that Explore has printed", text)
 	}
-	s := schedule{seed: seed, replays: replays}
+	s := schedule{seed: seed, replays: replays, keeps: keeps}
 	for _, p := range parts[1:] {
 		f := failure{at: p}
 		for _, marked := range []fault{deathAlone, cancel, loss, refusal} {

@@ -31,6 +31,7 @@ type event struct {
 	when       time.Duration // virtual, since the run began
 	kind       kind
 	by         *attempt // nil: the client, or the world
+	callBack   *attempt // whose beginning has had the writes recorded
 	at         *place   // of a death, nil if the scenario asked for it
 	effects    engine.Effects
 	outcome    *engine.Outcome

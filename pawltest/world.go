@@ -81,8 +81,7 @@ type World struct {
 		moves      int  // number of moves since the scenario last continued
 		components []*Component
 		events     []event
-		seen       map[*dispatch.Attempt]fields // plain fields at the beginning of each running method
-		onlyBuild  map[engine.ID]build          // of each run; zero if the run has had several, or is not exact
+		onlyBuild  map[engine.ID]build // of each run; zero if the run has had several, or is not exact
 		memory     memory
 		ending     bool
 	}
@@ -137,7 +136,6 @@ func newWorld(t testing.TB, cfg config, s schedule) *World {
 	w.first = w.trace.Life()
 	close(w.up)
 	w.mu.ordinals = map[string]int{}
-	w.mu.seen = map[*dispatch.Attempt]fields{}
 	w.mu.onlyBuild = map[engine.ID]build{}
 	w.mu.memory = newMemory()
 	w.client = &client{w: w}
@@ -262,7 +260,7 @@ func (w *World) Settle() {
 func (w *World) Admin() *pawl.Admin { return w.client.app.Admin() }
 
 // Pending lists the invocations that have not ended, newest first: parked and
-// delayed ones too.
+// delayed ones too. It leaves out the reports of methods that are partly done, which [World.Admin] lists.
 func (w *World) Pending() []pawl.Invocation {
 	w.Helper()
 	var list []pawl.Invocation
@@ -270,7 +268,7 @@ func (w *World) Pending() []pawl.Invocation {
 		if err != nil {
 			w.Fatalf("Pending: %v", err)
 		}
-		if !inv.Status.Over() {
+		if !inv.Status.Over() && !isPartlyDone(&inv) {
 			list = append(list, inv)
 		}
 	}

@@ -10,6 +10,7 @@ const (
 	loss                 // of the answer to a try of an action
 	refusal              // a loss, after which the next try is refused
 	cancel               // of an invocation that the scenario has started
+	drop                 // of each actor after each method; it has the point 0
 )
 
 // schedule lists the faults of a run in their order. Users pass it back, so each is a plain number: the
@@ -28,6 +29,8 @@ func (f fault) at(point int) int {
 
 func (s schedule) has(f fault, point int) bool { return slices.Contains(s, f.at(point)) }
 
+func (s schedule) dropsActors() bool { return s.has(drop, 0) }
+
 // tally returns the number of faults of some kinds, and the point of the last of them.
 func (s schedule) tally(kinds ...fault) (n, last int) {
 	for _, number := range s {
@@ -43,12 +46,20 @@ func (s schedule) tally(kinds ...fault) (n, last int) {
 }
 
 // successors returns the schedules with one fault more, after those of this run. Another fault may
-// follow a cancel at the same point.
+// follow a cancel at the same point. A run that drops its actors has at most one further fault.
 func (w *world) successors(o Options) (next []schedule) {
 	with := func(f fault, point int) { next = append(next, append(slices.Clone(w.schedule), f.at(point))) }
 	deaths, lastDeath := w.schedule.tally(death)
 	losses, lastLoss := w.schedule.tally(loss, refusal)
 	cancels, lastCancel := w.schedule.tally(cancel)
+	if w.schedule.dropsActors() && len(w.schedule) > 1 {
+		return nil
+	}
+	if w.schedule.dropsActors() { // a death drops the actors anyway
+		deaths = o.Failures
+	} else if len(w.schedule) == 0 && o.Failures > 0 && w.story.instances.reused {
+		with(drop, 0)
+	}
 	first := max(lastDeath+1, lastLoss+1, lastCancel)
 	for _, p := range w.cancelPoints {
 		if cancels < o.Cancels && p >= first && p > lastCancel {

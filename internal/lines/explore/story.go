@@ -32,6 +32,7 @@ type story struct {
 	attempts  map[int64]*attempt // of workflows, by run
 	steps     map[string]*step   // of workflows
 	replays   *replays
+	instances instances
 	doubts    []string // see life.doubts
 	parked    error    // names an invocation that was parked when the scenario failed; or nil
 }
@@ -39,7 +40,7 @@ type story struct {
 func newStory() story {
 	return story{
 		clock: time.Now(), runs: map[int64]*lines.Message{}, asked: map[int64]*lines.Message{}, made: map[string]int64{},
-		attempts: map[int64]*attempt{}, steps: map[string]*step{}, replays: &replays{},
+		attempts: map[int64]*attempt{}, steps: map[string]*step{}, replays: &replays{}, instances: newInstances(),
 	}
 }
 
@@ -63,6 +64,7 @@ func (s *story) event(text string) { s.lines = append(s.lines, [2]string{"", tex
 func (s *story) died(when string) {
 	s.dead = true
 	s.replays.due.Clear()
+	s.instances.forget()
 	s.event("the process dies " + when + ", and starts again")
 }
 
@@ -108,11 +110,13 @@ func (s *story) sent(m *lines.Message) (repeated bool) {
 	if a := s.attempts[m.Run]; a != nil {
 		return s.sentByWorkflow(a, m)
 	}
+	s.instances.sent(m, s.runs[m.Run])
 	if text := describe(m); text != "" {
 		s.add(m.Run, text, m.Where)
 	}
 	switch {
 	case isWorkflow(&m.Target): // a second start finds the run
+	case m.Op == "call" && len(s.instances.calledBack) > 0: // once would not keep the changes from counting twice
 	case m.Op == "call" && m.Name == "":
 		s.twice(m, "calls "+name(&m.Target), "", "If that call changes something, make it with once, or end the method with it: tail.")
 	case m.Op == "start" && m.Key == "":
@@ -166,6 +170,7 @@ func (s *story) received(m *lines.Message) {
 // begin notes a run message.
 func (s *story) begin(m *lines.Message) {
 	s.runs[m.Run] = m
+	s.instances.begin(m)
 	delete(s.attempts, m.Run) // the numbers begin anew after a death
 	s.hasFields = s.hasFields || !isWorkflow(&m.Target)
 	key := fmt.Sprint(m.Inv, m.Step)
@@ -295,11 +300,11 @@ func (s *story) write(w io.Writer, failure error) {
 	if s.parked != nil {
 		fmt.Fprintf(w, "\nhint: %v\n", s.parked)
 	}
-	for _, hint := range slices.Concat(s.doubts, s.hints) {
+	for _, hint := range slices.Concat(s.doubts, s.hints, s.instances.allHints()) {
 		fmt.Fprintf(w, "\nhint: %s\n", hint)
 	}
 	switch {
-	case len(s.hints) > 0, len(s.doubts) > 0:
+	case len(s.hints) > 0, len(s.doubts) > 0, len(s.instances.calledBack) > 0:
 	case len(s.again) > 0 && isWorkflow(s.again[0]):
 		fmt.Fprintf(w, "\nhint: %s ran again from its top. Use the network, the clock and random numbers only in act, and keep its state in local variables.\n", name(s.again[0]))
 	case len(s.again) > 0:

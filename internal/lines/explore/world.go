@@ -42,6 +42,7 @@ type world struct {
 	alarms         map[int64]time.Time // the ends of requests to advance
 	delays         map[int64]int64     // the runs of those requests that actions have sent
 	mayHaveRows    bool                // code of the application has run since the last look at the outbox
+	partlyDone     string              // describes the first such report of a run that has passed
 	passed         bool                // the scenario has ended without an error
 }
 
@@ -85,6 +86,7 @@ func (w *world) run() error {
 			err = w.relay()
 		case w.passed:
 			losses, _ := w.schedule.tally(loss, refusal)
+			w.partlyDone = w.life.partlyDone()
 			return w.parkedAtEnd(losses > 0)
 		default:
 			w.sleep()
@@ -172,6 +174,7 @@ func (w *world) pass() error {
 			w.life.give(m)
 			return nil
 		}
+		w.dropAfter(m)
 	}
 	repeated, root := w.story.sent(m), w.cancellable(m.Run)
 	if m.Op == "end" || m.Op == "acted" {
