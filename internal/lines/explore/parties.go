@@ -16,7 +16,7 @@ type party struct {
 	actions  int     // whose code runs
 	delays   []int64 // the requests to advance for which some of those actions wait; see delays.go
 	stalled  bool    // it was busy for longer than patience
-	owes     bool    // it has to answer an idle, or to end since it goes to disk
+	owes     bool    // it has to answer an idle or a flush, or to end since it goes to disk
 
 	// outside holds the unanswered requests without a run that came while its code ran, by number.
 	// Its code may wait for them, and is known to if awaits is true.
@@ -53,7 +53,7 @@ func (ps parties) sent(m *lines.Message) {
 	switch p := ps.byRun[m.Run]; {
 	case m.Op == "end" || m.Op == "decoded" || m.Op == "verdict":
 		delete(ps.byRun, m.Run)
-	case p != nil && m.Op == "idle":
+	case p != nil && (m.Op == "idle" || m.Op == "changes"):
 		p.owes = false
 	case p != nil && m.Op == "park": // its code waits for the cancel
 		p.awaits = true
@@ -94,7 +94,7 @@ func (ps parties) received(m *lines.Message) {
 	switch p := ps.byRequest[m.N]; {
 	case m.Op == "run" || m.Op == "decode":
 		ps.byRun[m.Run] = &party{}
-	case m.Op == "idle" || m.Op == "cancel" && m.Suspended:
+	case m.Op == "idle" || m.Op == "flush" || m.Op == "cancel" && m.Suspended:
 		if asked := ps.byRun[m.Run]; asked != nil {
 			asked.owes, asked.stalled = true, false
 		}
