@@ -169,10 +169,15 @@ final class Instance {
     }
   }
 
-  /** Undoes the changes since the last commit. Unchanged fields keep their objects, which a waiting method may use. */
-  void rollBack() {
+  /** Undoes the changes since the last commit, and reports whether there were any. Unchanged fields keep their objects, which a waiting method may use. */
+  boolean rollBack() {
+    boolean changed = false;
     try {
-      for (int i = 0; texts != null && i < texts.length; i++) if (!holds(i)) hosted.cells.get(i).set(actor, texts[i]);
+      for (int i = 0; texts != null && i < texts.length; i++) {
+        if (holds(i)) continue;
+        changed = true;
+        hosted.cells.get(i).set(actor, texts[i]);
+      }
       decoded.replaceAll((i, before) -> hosted.cells.get(i).object(actor));
     } catch (RuntimeException | Error e) { // no method may go on with a part of the changes
       var state = new HashMap<String, Json>();
@@ -180,6 +185,7 @@ final class Instance {
       state.keySet().removeAll(unrecorded);
       incoming.compareAndSet(null, state);
     }
+    return changed;
   }
 
   private boolean holds(int i) {

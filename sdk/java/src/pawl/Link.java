@@ -16,7 +16,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -41,7 +40,7 @@ class Link {
   final Map<Long, Instance> instances = new HashMap<>();
   final Map<Long, Map<String, Hosted>> rehearsals = new ConcurrentHashMap<>(); // types that the engine may run without any effect
   private final Map<String, Hosted> types = new LinkedHashMap<>();
-  private final Set<CompletableFuture<?>> deactivations = ConcurrentHashMap.newKeySet();
+  final Deactivations deactivations = new Deactivations();
   private final Set<String> needed = new LinkedHashSet<>(); // while the abilities of the engine are unknown
   private LineWriter writer; // null without a connection
   private int hellos; // unanswered
@@ -205,8 +204,7 @@ class Link {
       why = e instanceof PawlError known ? known : new PawlError("unavailable", "the connection to the engine has failed: " + e);
     }
     fail(why);
-    CompletableFuture.allOf(deactivations.toArray(CompletableFuture<?>[]::new))
-        .exceptionally(e -> null).completeOnTimeout(null, App.GRACE.toSeconds(), TimeUnit.SECONDS).join();
+    deactivations.awaitAll(App.GRACE);
     threads.shutdown();
     engineLog.close();
     closed.complete(null);
@@ -352,9 +350,6 @@ class Link {
   }
 
   private void deactivate(Instance instance) {
-    if (!instance.hosted.deactivates) return;
-    var work = CompletableFuture.runAsync(instance::deactivate, threads);
-    deactivations.add(work);
-    work.whenComplete((nothing, e) -> deactivations.remove(work));
+    if (instance.hosted.deactivates) deactivations.begin(instance, threads);
   }
 }

@@ -35,7 +35,7 @@ final class Run implements Runnable {
   volatile boolean rests; // it is over since its workflow goes to disk
   private int ignoredEnds; // counts the uses of Pawl by a workflow that is over
   private Message tail;
-  private boolean ended;
+  private boolean ended, failedInActivate;
 
   Run(Link link, LineWriter writer, Instance instance, Message message) {
     this.link = link;
@@ -202,13 +202,14 @@ final class Run implements Runnable {
       instance.guard.enter();
       check();
       method = type().named(message.text("method"));
+      if (!instance.active && message.has("obj")) link.deactivations.await(instance);
       instance.refresh();
       if (!instance.active && message.has("obj")) activate();
       Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message));
       return success(value);
     } catch (Throwable e) {
-      instance.rollBack();
-      return failure(Errors.unwrapped(e, method), Sources.stepsOf(e));
+      var end = Message.of("end").with("run", number).with("discarded", instance.rollBack() ? true : null).with("in_activate", failedInActivate ? true : null);
+      return failure(end, Errors.unwrapped(e, method), Sources.stepsOf(e));
     } finally {
       instance.reportUnknown(this);
       instance.guard.leave();
@@ -221,6 +222,7 @@ final class Run implements Runnable {
       instance.actor.activate();
     } catch (Throwable e) {
       instance.active = false;
+      failedInActivate = true;
       throw e;
     }
   }
@@ -244,7 +246,7 @@ final class Run implements Runnable {
     return m.line();
   }
 
-  private byte[] failure(Throwable e, List<Object> steps) {
+  private byte[] failure(Message end, Throwable e, List<Object> steps) {
     boolean noOutcome = over || e instanceof InterruptedException || e instanceof OutOfMemoryError;
     Message ending = noOutcome ? Errors.again(e) : Errors.ending(e, method);
     var error = new Message().with(ending.<Message>get("error")).with("steps", steps);
@@ -254,7 +256,7 @@ final class Run implements Runnable {
     if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own tries
     String where = link.where(e);
     if (where == null && !message.has("dry") && !message.has("rehearsal") && !ending.has("retry") && ending.<Message>get("error").has("stack")) logBug(e);
-    return Message.of("end").with("run", number).with(ending).with("where", where).line();
+    return end.with(ending).with("where", where).line();
   }
 
   private void logBug(Throwable e) {

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from .._running.context import context
+from .._running.deactivations import Deactivations
 from .._running.edition import Rules
 from .._running.execution import Execution, Instance
 from .._running.idle import IdleRuns, answers_itself
@@ -66,7 +67,7 @@ class Link:
         self._hellos = 0  # unanswered
         self._abilities: list[str] | None = None  # of the engine; None until it has answered on this connection
         self._needed: list[str] = []  # while those are unknown
-        self._deactivating = 0
+        self.deactivations = Deactivations(self.workers)
 
     def start(self) -> None:
         threading.Thread(target=self._live, name="pawl link", daemon=True).start()
@@ -257,7 +258,7 @@ class Link:
                 self._settle(n, why)
             self.workers.wake()
             self._changed.notify_all()
-            self._changed.wait_for(lambda: self._deactivating == 0, _DEACTIVATE_SECONDS)
+        self.deactivations.wait_for_all(_DEACTIVATE_SECONDS)
         self._engine_log.flush(_LOG_SECONDS)
         self.workers.close()
         self.closed.set()
@@ -368,7 +369,7 @@ class Link:
         assert self._writer
         instance = self._instances.get(m.get("obj", 0))
         if instance is None:
-            instance = Instance(m.get("state", {}))
+            instance = Instance("/".join(m["to"]), m.get("state", {}))
             if "obj" in m:
                 self._instances[m["obj"]] = instance
         types = self.rehearsals[m["rehearsal"]] if "rehearsal" in m else self.types
@@ -462,17 +463,7 @@ class Link:
         if instance and instance.guard:
             instance.guard.close()
         if instance and instance.state and (hook := getattr(instance.state.actor, "deactivate", None)):
-            with self._lock:
-                self._deactivating += self.workers.in_thread(lambda: self._deactivate(hook))
-
-    def _deactivate(self, hook: Callable[[], object]) -> None:
-        try:
-            block(self.finish(hook()))
-        except Exception:
-            log.exception("deactivate has raised")
-        with self._lock:
-            self._deactivating -= 1
-            self._changed.notify_all()
+            self.deactivations.begin(instance.actor, lambda: block(self.finish(hook())))
 
     def leave(self, within: float) -> None:
         """Asks the engine to end the link when the running methods have ended, or after so many seconds."""

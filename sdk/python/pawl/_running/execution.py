@@ -35,6 +35,7 @@ from .waiting import Work, block, running_loop
 class Instance:
     """An actor in memory."""
 
+    actor: str  # its type and id
     recorded: Message  # the state for another try, if activate has failed
     state: State | None = None  # None until it has been activated
     guard: Guard | None = None  # of the state
@@ -46,6 +47,7 @@ class Execution(Run):
         self.type, self.instance = of, instance
         self.guard: Guard | None = None
         self._begun = False
+        self._left: Message = {}  # the members of a failed end that say what the failure leaves behind
         if "seed" in message:
             edition = max(of.description.get("edition", 1), message.get("edition", 1))  # a run keeps its edition
             self.replay = Replay(message, "checked" in of.description or Rules.CHECKED_REPLAYS.holds(edition))
@@ -158,6 +160,8 @@ class Execution(Run):
 
     async def _activate(self) -> None:
         instance, new = self.instance, self.instance.state is None
+        if new and "obj" in self.message:
+            await self.link.deactivations.wait_for(instance.actor)
         state = instance.state or State(self.type, self.message["to"][1])
         state.load(self.message.get("state", instance.recorded))
         instance.state, self.actor = state, state.actor
@@ -168,7 +172,8 @@ class Execution(Run):
             try:
                 await self.link.finish(await self._call_activate())
             except BaseException:
-                instance.state = None
+                self._roll_back()
+                instance.state, self._left["in_activate"] = None, True
                 raise
 
     async def _call_activate(self) -> object:
@@ -197,9 +202,12 @@ class Execution(Run):
             return line_of(m)
         return self._state().commit(m, line_of)
 
+    def _roll_back(self) -> None:
+        if self.instance.state and self.instance.state.roll_back():
+            self._left["discarded"] = True
+
     def _failure(self, e: BaseException, steps: list[str]) -> bytes:
-        if self.instance.state:
-            self.instance.state.roll_back()
+        self._roll_back()
         where = self.link.where(e)
         if isinstance(e, (asyncio.CancelledError, KeyboardInterrupt, SystemExit, GeneratorExit)):
             e = Retry(f"the method was interrupted by {type(e).__name__}")  # the end of a program is no outcome
@@ -212,7 +220,7 @@ class Execution(Run):
             end["error"]["message"] = without_values(end["error"]["message"])
         if steps:
             end["error"]["steps"] = steps
-        return line_of({"op": "end", "run": self.message["run"], **end, **where})
+        return line_of({"op": "end", "run": self.message["run"], **end, **where, **self._left})
 
     def _selects(self, e: BaseException) -> bool:
         """Reports whether the method's policy tries an exception again. An action in doubt has had its own tries."""

@@ -14,6 +14,7 @@ from .._wire.marks import with_marks
 from .._wire.messages import Message, dumps
 from .._wire.reading import messages_of
 from .._wire.transport import Writer, running_loop
+from .deactivations import Deactivations
 from .edition import Rules
 from .method import UNDO, WORKFLOW, Method
 from .misuse import log_once, misuse
@@ -46,6 +47,7 @@ class Host(Protocol):
     """The part of a link that its runs use."""
 
     workers: Workers
+    deactivations: Deactivations
     explores: bool
 
     @property

@@ -215,9 +215,10 @@ class State:
         self._unrecorded.clear()
         return line
 
-    def roll_back(self) -> None:
-        """Undoes the changes since the last commit."""
-        for name in self._strays():
+    def roll_back(self) -> bool:
+        """Undoes the changes since the last commit, and reports whether there were any."""
+        changed = bool(strays := self._strays())
+        for name in strays:
             del self._values[name]
         for name, text in self._texts.items():
             try:
@@ -225,6 +226,7 @@ class State:
                     continue
             except Exception:
                 pass  # it holds something that is not data
-            self._values[name] = self._type.fields[name].decode(from_text(text))
+            self._values[name], changed = self._type.fields[name].decode(from_text(text)), True
             if name in self._decoded:
                 self._decoded[name] = self._values[name]
+        return changed

@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { context } from '../running/context.js'
+import { Deactivations } from '../running/deactivations.js'
 import { placeholder } from '../running/placeholder.js'
 import { valueOf } from '../values/data.js'
 import { suspendAfter } from '../wire/duration.js'
@@ -19,7 +20,7 @@ import { problemOf } from '../values/problem.js'
 import { parsed } from '../values/shape.js'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from '../wire/timers.js'
 import type { Connection, Dial, Receiver } from '../wire/transport.js'
-import { workflowMethod, type Fields, type Fn, type Labels, type Message, type Target } from '../wire/messages.js'
+import { workflowMethod, type Fields, type Labels, type Message, type Target } from '../wire/messages.js'
 
 interface Wait {
   run?: Run
@@ -48,7 +49,7 @@ export class Link implements Receiver, Host {
   protected connection?: Connection
 
   readonly #keys = randomUUID()
-  readonly #deactivating = new Set<Promise<void>>()
+  readonly #deactivations = new Deactivations()
   #greetings: Pick<Wait, 'resolve' | 'reject'>[] = []
   #hellos = 0 // unanswered
   #abilities?: string[] // of the engine; undefined until it has answered on this connection
@@ -252,7 +253,8 @@ export class Link implements Receiver, Host {
   #begin(m: Message): void {
     let instance = this.instances.get(m.obj!)
     if (!instance) {
-      instance = { recorded: m.state ?? {} }
+      const actor = m.to.join('/')
+      instance = { actor, recorded: m.state ?? {}, after: m.obj ? this.#deactivations.of(actor) : undefined }
       if (m.obj) this.instances.set(m.obj, instance)
     }
     const types = m.rehearsal ? this.rehearsals.get(m.rehearsal)! : this.types
@@ -317,12 +319,9 @@ export class Link implements Receiver, Host {
   }
 
   #drop(obj: number): void {
-    const actor = this.instances.get(obj)?.state?.object
+    const instance = this.instances.get(obj)
     this.instances.delete(obj)
-    if (!actor?.['deactivate']) return
-    const done = (async () => void (await (actor['deactivate'] as Fn)()))().catch(err => logLine('error', 'deactivate has thrown', { err }))
-    this.#deactivating.add(done)
-    void done.then(() => this.#deactivating.delete(done))
+    if (instance?.state) this.#deactivations.begin(instance.actor, instance.state.object)
   }
 
   closed(why: Error): void {
@@ -364,6 +363,6 @@ export class Link implements Receiver, Host {
       if (!this.connection) this.closed(new Error('closed'))
     }
     await this.#leaving
-    await Promise.all(this.#deactivating)
+    await this.#deactivations.all()
   }
 }

@@ -26,6 +26,8 @@ import { setImmediate } from '../wire/timers.js'
 
 /** An actor in memory. */
 export interface Instance {
+  readonly actor: string // its type and id
+  after?: Promise<void> // the deactivation of the actor's last object, for which the first run waits
   state?: State // undefined until it has been activated
   guard?: Guard // of the state
   recorded: Fields // the state for another try, if activate has failed
@@ -47,6 +49,7 @@ export class Execution extends Run {
   declare readonly type: Hosted
   declare guard?: Guard
   #state?: State
+  #failedInActivate = false
 
   constructor(link: Host, type: Hosted, readonly instance: Instance, message: Message) {
     super(link, type, message)
@@ -56,8 +59,10 @@ export class Execution extends Run {
 
   /** Runs the method, and sends its end. */
   begin(): void {
+    const { after } = this.instance
+    this.instance.after = undefined
     try {
-      const result = context.run({ run: this, labels: ownLabels(this.message) }, () => this.#activate())
+      const result = context.run({ run: this, labels: ownLabels(this.message) }, () => (after ? after.then(() => this.#activate()) : this.#activate()))
       if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') return this.#end(result)
       Promise.resolve(result).then(value => this.#end(value), e => this.#fail(e))
     } catch (e) {
@@ -80,6 +85,7 @@ export class Execution extends Run {
       () => this.#validate(),
       e => {
         instance.state = undefined
+        this.#failedInActivate = true
         throw e
       },
     )
@@ -169,7 +175,7 @@ export class Execution extends Run {
     this.reach('failed')
     if (this.#waitsFor(work => work.action, () => this.#fail(thrown))) return this.interrupt(new PawlError('ended', `${this.name} has failed`))
     const e = meaningOf(thrown)
-    this.#state?.rollBack()
+    const left = { discarded: this.#state?.rollBack() || undefined, in_activate: this.#failedInActivate || undefined }
     const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own tries
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     noteFailure(this, e)
@@ -177,7 +183,7 @@ export class Execution extends Run {
     if (!again && !this.over && !this.message.dry && !this.message.rehearsal && !this.link.where) this.#logBug(e)
     const problem = problemOf(e)
     if (this.message.replays && problem.code === 'bad_payload') problem.message = withoutValues(problem.message)
-    this.link.send({ op: 'end', run: this.message.run, error: { ...problem, steps: stepsOf(thrown) }, where: this.link.where?.(e), ...again })
+    this.link.send({ op: 'end', run: this.message.run, error: { ...problem, steps: stepsOf(thrown) }, where: this.link.where?.(e), ...again, ...left })
     this.link.ended(this)
   }
 

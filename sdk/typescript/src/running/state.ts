@@ -140,8 +140,9 @@ export class State {
     }
   }
 
-  /** Undoes the changes since the last commit. */
-  rollBack(): void {
+  /** Undoes the changes since the last commit, and reports whether there were any. */
+  rollBack(): boolean {
+    let changed = false
     for (const [name, field] of this.#all()) {
       try {
         if (this.#encode(name, field) === field.text) continue
@@ -149,6 +150,8 @@ export class State {
         // It holds something that is not data.
       }
       this.#assign(name, field, valueOf(field.text))
+      changed = true
     }
+    return changed
   }
 }
