@@ -76,8 +76,11 @@ func undoRepairs(ctx context.Context, cl *client.Client, a *report.Advice) (text
 func repairOfProblem(p *report.Problem) string {
 	a, filter := p.Advice, "--cause "+shell.Word(p.Cause)
 	switch {
-	case isUnknownField(p):
+	case isReportOf(p, engine.CodeUnknownField):
 		return cli.Visible(strings.TrimPrefix(p.Error, p.Report.Code+": ")) + ".\n  pawl invocations skip " + filter
+	case isReportOf(p, engine.CodePartlyDone): // each report needs its own correction, so no command skips them all
+		_, details, _ := strings.Cut(p.Error, engine.DetailsOfPartlyDone)
+		return cli.Visible("the oldest is about the invocation "+details) + ".\n  pawl invocations ls " + filter + "\n  pawl invocations skip ID"
 	case isReport(p):
 		return ""
 	case a == nil:

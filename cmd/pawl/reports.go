@@ -63,8 +63,11 @@ func listProblems(l *cli.List, all *report.Problems) {
 	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "TRIES", "NEXT", "ERROR"}, "nothing is failing or parked"
 	add := func(p *report.Problem, status engine.Status, tries, next string) {
 		text := p.Error
-		if isUnknownField(p) { // the rest is below the table
+		switch { // the rest of these texts is below the table
+		case isReportOf(p, engine.CodeUnknownField):
 			text, _, _ = strings.Cut(text, ". ")
+		case isReportOf(p, engine.CodePartlyDone):
+			text, _, _ = strings.Cut(text, engine.DetailsOfPartlyDone)
 		}
 		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), tries, next, wording.Plain(text))
 	}
@@ -138,7 +141,7 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return !isReport(p) && !hasOnlyRuns(p) }) {
 		l.Say("if the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle --cause CAUSE")
 	}
-	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return isReport(p) && !isUnknownField(p) }) {
+	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return isReport(p) && repairOfProblem(p) == "" }) {
 		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +
 			"to take an effect back, if its report has an undo: pawl invocations resume ID\nto keep the effect, or when you have dealt with a report: pawl invocations skip ID")
 	}
@@ -150,8 +153,8 @@ func isReport(p *report.Problem) bool {
 	return p.Report != nil || code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp
 }
 
-func isUnknownField(p *report.Problem) bool {
-	return p.Report != nil && p.Report.Code == engine.CodeUnknownField
+func isReportOf(p *report.Problem, code string) bool {
+	return p.Report != nil && p.Report.Code == code
 }
 
 // describeBehind returns the finding and the advice for the actors of a type that fall behind.

@@ -110,8 +110,11 @@ func (p *Pending) partReportID(kind partKind, shared bool) engine.ID {
 	return engine.Derive(engine.CodePartlyDone, string(kind), of, strconv.FormatUint(uint64(step), 10))
 }
 
-// quotedError bounds the error that a report quotes, in bytes.
-const quotedError = 800
+// The bounds, in bytes, of the error that a report quotes and of the input that it keeps. Up to 10,000 reports are in memory.
+const (
+	quotedError = 800
+	keptInput   = 4 << 10
+)
 
 // partReport returns a report. Fail is nil if the method has succeeded in a later attempt.
 func partReport(of *engine.Request, id engine.ID, kind partKind, fail *engine.Failure, details string) *engine.Request {
@@ -121,6 +124,9 @@ func partReport(of *engine.Request, id engine.ID, kind partKind, fail *engine.Fa
 	}
 	r := newReport(of, nil, of.ID, "", "")
 	r.ID, r.After.Failure.Code = id, engine.CodePartlyDone
+	if len(of.Payload) <= keptInput { // an operator needs the amount, also when the history no longer has the invocation
+		r.Payload = of.Payload
+	}
 	r.After.Failure.Message = fmt.Sprintf("%s%s%v: %s. %s", texts.headline, engine.DetailsOfPartlyDone, of.ID, details, texts.advice)
 	return r
 }

@@ -12,6 +12,7 @@ const titles = {
   not_cleaned_up: 'something that was not cleaned up', input_differs: 'a step whose input differs',
   replaced_run: 'a failed run that the next run has replaced', failed_firing: 'a scheduled run that has failed',
   dropped_start: 'a start that has begun no run', unknown_field: 'a stored field that the code lacks',
+  partly_done: 'a method that is partly done',
 }
 
 /** Returns the message of a report without its code, its key, and its advice for the command line. The buttons replace that advice. */
@@ -66,6 +67,6 @@ export function Reports() {
         <${Table} class="stack reports" columns=${['About', 'Report', ['Value', 'wide'], ['Since', 'right wide'], '']}>${rows.map(x => html`<${Row} key=${x.id} of=${x} />`)}<//></section>`}
       <${Pages} next=${page?.next} />
       ${counts?.total === 0 && html`<${Empty} title="Reports appear here" command="pawl invocations ls --only reports">
-        Pawl reports an effect that its run has not used, an event that no run has received, and a clean-up that has failed.<//>`}
+        Pawl reports an effect that its run has not used, a method that is partly done, an event that no run has received, and a clean-up that has failed.<//>`}
     <//>`
 }
