@@ -31,12 +31,14 @@ func (f typeFunc) typeOption(r *registration) { f(r) }
 //	func (a *T) M(ctx context.Context, in In) (Out, error)
 //
 // Fields of type [Value], [Map] and [Log], also in nested structs, are the durable state. Other fields
-// are kept in memory only, and are lost after a failure and when the actor is idle. Three
-// methods are optional:
+// are kept in memory only, and are lost with the instance: after a crash, when the writes of a
+// method are discarded, and when the actor is idle. Three methods are optional:
 //
 //   - Activate(context.Context) error runs when an instance was created and its state loaded,
-//     as part of the first invocation.
-//   - Deactivate() or Deactivate(context.Context) runs before an instance is dropped.
+//     as part of the first invocation. If that fails, the writes of Activate are discarded
+//     with the instance. See docs/guides/failing-methods.md.
+//   - Deactivate() or Deactivate(context.Context) runs when an instance is dropped. The
+//     actor's next Activate in this process waits for it, for up to 5 seconds.
 //   - ActorType() string returns the name of the type. It must not depend on the receiver.
 //
 // [App.Start] returns all mistakes in registered types. Register is not safe for concurrent

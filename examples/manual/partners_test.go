@@ -75,6 +75,7 @@ func TestSnippets(t *testing.T) {
 	s.documents()
 	s.recipes()
 	s.actorRecipes()
+	s.failures()
 	s.actors()
 	if diff := cmp.Diff(string(must(os.ReadFile("output.txt"))), output.String()); diff != "" {
 		t.Error(diff)

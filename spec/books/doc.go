@@ -1,4 +1,4 @@
-// Package books models the five rules of the books (docs/internals/books.md) together, for the cases in which
+// Package books models the first five rules of the books (docs/internals/books.md) together, for the cases in which
 // they meet. [model.Explore] takes every path of a model.
 // This package is part of Pawl's machinery, and not meant for applications.
 //

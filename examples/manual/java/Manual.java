@@ -15,6 +15,7 @@ public class Manual {
     Documents.main();
     RecipeScenes.main();
     ActorRecipes.main();
+    Failures.main();
     Actors.main();
   }
 

@@ -12,6 +12,8 @@ class Partners {
   }
 
   static void remind(String email, String key) { say("remind", email); }
+  static void wireMoney(int cents, String key) { say("wire", cents); }
+  static void mailReceipt(int cents, String key) { say("receipt for", cents); }
   static void sendCoupon(String customer, String key) { say("coupon for", customer); }
   static void pick(String shelf, String key) { say("pick", shelf); }
   static void lock(String table, String key) { say("lock", table); }

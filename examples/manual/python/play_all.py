@@ -6,6 +6,7 @@ import of_actors
 import of_controls
 import of_documents
 import of_events
+import of_failures
 import of_slow_bank
 import of_tries
 import of_workflows
@@ -21,6 +22,7 @@ parts = (
     of_documents,
     recipe_scenes,
     of_actor_recipes,
+    of_failures,
     of_actors,
 )
 for part in parts:

@@ -9,6 +9,7 @@ import * as controls from './controls.js'
 import * as documents from './documents.js'
 import * as recipes from './recipescenes.js'
 import * as actorRecipes from './actorrecipes.js'
+import * as failures from './failures.js'
 import * as actors from './actors.js'
 
-for (const part of [workflows, events, actions, tries, slowBank, controls, documents, recipes, actorRecipes, actors]) await part.main()
+for (const part of [workflows, events, actions, tries, slowBank, controls, documents, recipes, actorRecipes, failures, actors]) await part.main()
