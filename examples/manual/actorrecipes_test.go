@@ -112,6 +112,9 @@ var actorRecipes = []struct {
 		must(pawl.Call(ctx, card, (*GiftCard).Fill, 50))
 		w.Advance(time.Hour) // the actor leaves memory
 		seen = append(seen, balance())
+		if _, err := pawl.Call(ctx, card, (*GiftCard).Spend, 9000); !errors.Is(err, ErrNoFunds) {
+			w.Errorf("the first request ends with %v", err)
+		}
 		return append(seen, balance(), must(pawl.Call(ctx, card, (*GiftCard).Spend, 150)), balance())
 	}},
 	{"drop duplicates", func(ctx context.Context, w *pawltest.World) (seen []any) {

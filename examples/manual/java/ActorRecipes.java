@@ -91,7 +91,11 @@ class ActorRecipes {
       card.call(FilledGiftCard::fill, 50);
       advance(Duration.ofHours(1)); // the actor leaves memory
       int before = card.call(GiftCard::balance);
-      System.out.println(before + " " + card.call(GiftCard::balance) + " " + card.call(GiftCard::spend, 150) + " " + card.call(GiftCard::balance));
+      try {
+        card.call(GiftCard::spend, 9000);
+      } catch (Failure declined) {
+        System.out.println(before + " " + card.call(GiftCard::balance) + " " + card.call(GiftCard::spend, 150) + " " + card.call(GiftCard::balance));
+      }
     }, FilledGiftCard.class);
     play("drop duplicates", () -> {
       var totals = new StringJoiner(" ");

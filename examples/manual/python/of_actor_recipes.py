@@ -86,7 +86,10 @@ def main() -> None:
         card.fill(50)
         advance("1h")  # the actor leaves memory
         before = card.balance()
-        print(before, card.balance(), card.spend(150), card.balance())
+        try:
+            card.spend(9000)
+        except pawl.Failure:
+            print(before, card.balance(), card.spend(150), card.balance())
 
     @play("drop duplicates", Revenue)
     def _() -> None:

@@ -1,5 +1,6 @@
 // The recipes for actors, and their scenes.
 
+import assert from 'node:assert/strict'
 import { Actor, clearState, Failure, later, log, map, schedule } from 'pawl'
 import { advance } from 'pawl/testing'
 import { play } from './partners.js'
@@ -83,6 +84,7 @@ export async function main(): Promise<void> {
     await card.fill(50)
     await advance('1h') // the actor leaves memory
     const before = await card.balance()
+    await assert.rejects(card.spend(9000), Failure)
     console.log(before, await card.balance(), await card.spend(150), await card.balance())
   })
   await play('drop duplicates', [Revenue], async () => {
