@@ -21,6 +21,11 @@ var reworded = map[string][2]string{
 	"sdk/java/test/ReleaseTest.java":       {"has the input 2", "has another input"},
 }
 
+// correctedResults has pairs of a wrong result that a Go test of 0.9 and earlier wants, and the right result.
+var correctedResults = []string{
+	`"error": {3, 1}`, `"error": {1, 1}`, // TestPlainFields stores a plain field that has counted a refused call, whose write is discarded
+}
+
 // releases lists the released commits for TestReleases, with the reason for each test that is left out.
 var releases = []release{
 	{commit: "aaaa089", goTests: ".", converted: []string{"inv.Status != status", "string(inv.Status) != status"}, leftOut: map[string][]string{

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -99,7 +100,7 @@ func anyOf(names []string) string {
 // testGo runs the tests that use the SDK from outside, and the tutorial.
 func (r release) testGo(t *testing.T, tree string, leftOut []string) {
 	p := &project{T: t, dir: tree}
-	runGoTests(p, r.goTests, strings.NewReplacer(r.converted...), "-test.short", "-test.timeout=20m", "-test.skip", "^"+anyOf(leftOut)+"$")
+	runGoTests(p, r.goTests, strings.NewReplacer(slices.Concat(r.converted, correctedResults)...), "-test.short", "-test.timeout=20m", "-test.skip", "^"+anyOf(leftOut)+"$")
 	if dir := "examples/tutorial"; exists(tree, dir) {
 		p.copy("../go.mod", "../go.sum") // it makes a module from these, which must require this checkout
 		runGoTests(p, dir, strings.NewReplacer(`filepath.Abs("../..")`, fmt.Sprintf("filepath.Abs(%q)", rig.Root(t)),

@@ -23,8 +23,8 @@ var gate = []part{
 			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestCanaryOfRuns/go/" + newestRelease + ".zip" + newestGoldenOfSDKs(),
 	}}},
 	{name: "servers", tests: []selection{{
-		folders: "engine/postgres test/failover test/starts cmd/pawl",
-		names: `TestConformance TestFailOver TestKills/kafka TestStartsOnServers
+		folders: "engine/postgres test/failover test/starts cmd/pawl internal/testkit/sim/wallets",
+		names: `TestConformance TestFailOver TestKills/kafka TestStartsOnServers TestEngines
 			TestEncryptedDataShowNoMarker TestPlainDataShowAllMarkers TestAWrongKeyChangesNoByte TestEncryptionGuide`,
 	}}},
 	// The rollouts unversioned and together are those of edition 3, embedded and on PostgreSQL. The rollout late has edition 2.
