@@ -33,6 +33,7 @@ var (
 	errNeedlessReport = errors.New("a payment has a report, although its books are right")
 	errParkedByOutage = errors.New("a short outage of Activate has parked a request")
 	errTwoInstances   = errors.New("a wallet is activated before its last instance is deactivated")
+	errStatement      = errors.New("the log of a wallet differs from its entries")
 	errOpen           = errors.New("an invocation does not end")
 )
 

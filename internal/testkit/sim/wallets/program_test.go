@@ -3,6 +3,7 @@ package wallets
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 )
 
 type verb string
@@ -19,6 +20,7 @@ const (
 	credit       verb = "credit"
 
 	// Statements that move no money.
+	rebuild  verb = "rebuild"   // the method clears the state, and writes it again from its cache
 	read     verb = "read"      // a ReadStep
 	lock     verb = "lock"      // a RepeatStep
 	callBack verb = "call back" // a shop calls a method of the wallet
@@ -108,7 +110,7 @@ func randomVerbs(r *rand.Rand) []verb {
 		return list
 	}
 	way := pick(r, wire, wire, undoableWire, callPayee, tellPayee, tailCall, tailCall)
-	verbs := append(append(append([]verb{debit}, trouble()...), way), trouble()...)
+	verbs := slices.Concat(pick(r, []verb{debit}, []verb{debit}, []verb{debit, rebuild}), trouble(), []verb{way}, trouble())
 	if way == tailCall {
 		verbs = append(verbs, credit)
 	}

@@ -30,12 +30,21 @@ type process struct {
 }
 
 // oldWallet is the wallet of the first release.
-type oldWallet struct{ legacy pawl.Value[[]string] }
+type oldWallet struct {
+	legacy pawl.Value[oldAccount]
+}
+
+type (
+	oldAccount struct{ Lines []string }
+	account    struct {
+		Entries []string `pawl:",was=Lines"`
+	}
+)
 
 func (*oldWallet) ActorType() string { return "wallet" }
 
 func (w *oldWallet) Open(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	w.legacy.Set(ctx, []string{opening})
+	w.legacy.Set(ctx, oldAccount{[]string{opening}})
 	return pawl.None{}, nil
 }
 
@@ -60,9 +69,10 @@ type wallet struct {
 	process *process
 	id      string
 
-	legacy  pawl.Value[[]string]
-	entries pawl.Value[[]string]
-	cached  []string // of entries
+	legacy    pawl.Value[account]
+	entries   pawl.Value[[]string]
+	statement pawl.Log[string] // has the entries too
+	cached    []string         // of entries
 }
 
 func (w *wallet) Activate(ctx context.Context) error {
@@ -78,7 +88,7 @@ func (w *wallet) Activate(ctx context.Context) error {
 		return nil
 	}
 	w.legacy.Delete(ctx)
-	w.book(ctx, old...)
+	w.book(ctx, old.Entries...)
 	return pawl.Schedule(ctx, pawl.Actor[*wallet](w.id), welcome, (*wallet).Book, welcome, pawl.After(w.process.tick))
 }
 
@@ -90,6 +100,16 @@ func (w *wallet) Deactivate() {
 func (w *wallet) book(ctx context.Context, entries ...string) {
 	w.cached = slices.Concat(w.cached, entries)
 	w.entries.Set(ctx, w.cached)
+	for _, entry := range entries {
+		w.statement.Append(ctx, entry)
+	}
+}
+
+func (w *wallet) rebuild(ctx context.Context) {
+	entries := w.cached
+	pawl.ClearState(ctx)
+	w.cached = nil
+	w.book(ctx, entries...)
 }
 
 func (w *wallet) Book(ctx context.Context, entry string) (pawl.None, error) {
@@ -98,7 +118,12 @@ func (w *wallet) Book(ctx context.Context, entry string) (pawl.None, error) {
 }
 
 func (w *wallet) Entries(ctx context.Context, _ pawl.None) ([]string, error) {
-	return w.entries.Get(ctx), nil
+	entries := w.entries.Get(ctx)
+	lines, err := w.statement.Last(ctx, len(entries)+1)
+	if err == nil && !slices.Equal(lines, entries) {
+		w.process.wrong(errStatement, fmt.Sprint(w.id, " has ", lines, " for ", entries))
+	}
+	return entries, err
 }
 
 func (w *wallet) Peek(ctx context.Context, _ pawl.None) ([]string, error) {
@@ -146,6 +171,8 @@ func (w *wallet) do(ctx context.Context, x payment, v verb, name string) (err er
 	switch v {
 	case debit:
 		w.book(ctx, "-"+x.Name)
+	case rebuild:
+		w.rebuild(ctx)
 	case credit:
 		w.book(ctx, "+"+x.Name)
 	case wire:
