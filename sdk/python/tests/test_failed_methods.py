@@ -55,7 +55,12 @@ class Wallet(pawl.Actor):
     def pay(self, declaration: str) -> None:
         if declaration != "no write":
             self.balance -= 100
-        pawl.act(self, "wire", lambda key: None, *{"read": [pawl.READ_STEP], "repeat": [pawl.REPEAT_STEP]}.get(declaration, []))
+        pawl.act(
+            self,
+            "wire",
+            lambda key: None,
+            *{"read": [pawl.READ_STEP], "repeat": [pawl.REPEAT_STEP]}.get(declaration, []),
+        )
         raise OverLimit("status 400")
 
     def withdraw(self) -> None:
@@ -160,21 +165,31 @@ class FailedMethods(Program):
             self.assertRaises(OverLimit, self.ann.decline, "field")
             self.assertEqual(self.ann.use(1), 11)
 
-        self.assertRegex(self.failure_of(scenario), "(?s)1011.*hint: Wallet/ann.decline has failed without a write, so its actor stays in memory")
+        self.assertRegex(
+            self.failure_of(scenario),
+            "(?s)1011.*hint: Wallet/ann.decline has failed without a write, so its actor stays in memory",
+        )
 
     def test_explore_finds_a_field_that_a_failed_call_back_has_changed(self):
         text = self.failure_of(lambda: self.assertEqual((self.ann.use(10), self.ann.buy("decline")), (10, 11)))
         self.assertRegex(text, "(?s)1011.*hint: the call back Wallet/ann.decline has failed")
 
     def test_explore_also_drops_each_actor_after_each_method(self):
-        text = self.failure_of(lambda: self.assertEqual((self.ann.show(), self.ann.show(), outside.seen), (5000, 5000, ["activate"])), 1)
-        self.assertRegex(text, "(?s)run 2, without any death.*hint: in this run each actor leaves memory after each method")
+        text = self.failure_of(
+            lambda: self.assertEqual((self.ann.show(), self.ann.show(), outside.seen), (5000, 5000, ["activate"])), 1
+        )
+        self.assertRegex(
+            text, "(?s)run 2, without any death.*hint: in this run each actor leaves memory after each method"
+        )
 
     def test_an_action_whose_method_discards_writes_is_reported(self):
         def pay(declaration):
             return self.reports_of(lambda: (self.ann.show(), self.assertRaises(OverLimit, self.ann.pay, declaration)))
 
-        self.assertRegex(pay(""), 'failed after an effect, and its writes are discarded: .*status 400.*the action "wire" has happened')
+        self.assertRegex(
+            pay(""),
+            'failed after an effect, and its writes are discarded: .*status 400.*the action "wire" has happened',
+        )
         self.assertEqual([pay("read"), pay("repeat"), pay("no write")], ["", "", ""])
 
     def test_a_chain_that_a_cancel_stops_between_two_actors_is_reported(self):

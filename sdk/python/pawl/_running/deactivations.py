@@ -57,7 +57,11 @@ class Deactivations:
     def _block_for(self, actor: str) -> None:
         with self._changed:
             if not self._changed.wait_for(lambda: actor not in self._open, _LONGEST_WAIT):
-                log.warning("deactivate of %s has not ended after %d seconds, and the actor is activated again beside it", actor, _LONGEST_WAIT)
+                log.warning(
+                    "deactivate of %s has not ended after %d seconds, and the actor is activated again beside it",
+                    actor,
+                    _LONGEST_WAIT,
+                )
 
     def wait_for_all(self, seconds: float) -> None:
         with self._changed:
