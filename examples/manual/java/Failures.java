@@ -13,7 +13,7 @@ class Purse extends Actor {
     if (amount > cents) throw new Failure("not enough funds");
     actOn("wire", Partners::wireMoney, amount);
     cents -= amount;
-    // The money is gone, so what can still fail is a request of its own.
+    // The money has left. The mail can still fail, so it gets a request of its own.
     ref(this).tell(Purse::sendReceipt, amount);
   }
 

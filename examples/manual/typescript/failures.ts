@@ -14,7 +14,7 @@ class Purse extends Actor {
     if (cents > this.cents) throw new Failure('not enough funds')
     await actOn(this, 'wire', wireMoney, cents)
     this.cents -= cents
-    // The money is gone, so what can still fail is a request of its own.
+    // The money has left. The mail can still fail, so it gets a request of its own.
     await tell(this.sendReceipt, cents)
   }
 

@@ -11,8 +11,8 @@ import (
 )
 
 // A method's writes are all or none, but three things outlast its failure: its actions and calls, the writes that a call back has had recorded
-// early, and the earlier steps of its chain of tail calls. This file records those facts, so that any ending can report what is
-// left (partlydonereports.go), also an ending for which no code runs.
+// early, and the earlier steps of its chain of tail calls. This file records those facts, so that any ending can report the parts that
+// stay (partlydonereports.go), also an ending for which no code runs.
 
 // partial is what the failure of a method would leave behind. A change makes a new value, since a checkpoint may have taken it.
 type partial struct {
