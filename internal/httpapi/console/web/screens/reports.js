@@ -15,8 +15,11 @@ const titles = {
   partly_done: 'a method that is partly done',
 }
 
-/** Returns the message of a report without its code, its key, and its advice for the command line. The buttons replace that advice. */
-export const reportText = message => plain(message).replace(/^\w+: /, '').replace(/ \(key [^()]*\)/, '').replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/, clock)
+/**
+ * Returns the message of a report without its code, its key, and its advice for the command line. The buttons replace that advice.
+ * The report of a method that is partly done keeps its keys, which follow the id of the invocation and are shown nowhere else.
+ */
+export const reportText = message => plain(message).replace(/^\w+: /, '').replace(/(?<!\. Invocation .*) \(key [^()]*\)/s, '').replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/, clock)
   .replace(/\. (Resume this report|It has no undo|Its value is the input|Its input and its events|Clean up by hand).*/s, '.').replace(/^./, first => first.toUpperCase())
 
 /** The buttons of reports. `of` is one of them, or their cause. */
