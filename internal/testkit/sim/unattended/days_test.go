@@ -133,7 +133,8 @@ func (l *life) release(way int, overlap time.Duration) {
 	old.Kill()
 }
 
-var keys = regexp.MustCompile(`(Invocation|key) [\w-]+`)
+// ownWords matches the parts of a report in which twins may differ: ids, and the remark of the operator who has settled a refusal.
+var ownWords = regexp.MustCompile(`(Invocation|key) [\w-]+|: by the ledger`)
 
 // observe waits until only parked invocations are left that nobody repairs, and notes the end.
 func (l *life) observe() {
@@ -147,7 +148,7 @@ func (l *life) observe() {
 	}
 	for x := range l.Admin().Invocations(l.Context(), pawl.Query{Status: pawl.StatusParked}) {
 		if strings.HasPrefix(x.Why, "partly_done") {
-			l.end.PartlyDone = append(l.end.PartlyDone, x.Actor+" "+keys.ReplaceAllString(x.Why, ""))
+			l.end.PartlyDone = append(l.end.PartlyDone, x.Actor+" "+ownWords.ReplaceAllString(x.Why, ""))
 		}
 	}
 	slices.Sort(l.end.PartlyDone)
