@@ -150,6 +150,27 @@ func TestAChainMovesToTheFixBesideTheBadRelease(t *testing.T) {
 	}
 }
 
+// The bug ends after 20 tries, so that a firing that returns to a bad release for ever fails the test.
+func TestAChainMovesToTheFixBesideASecondBadRelease(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		breakChain(w, "v1", meterRelease(3, panics)).Drain()
+		var tries atomic.Int32
+		deploy(w, "v2", meterRelease(3, func(context.Context) error {
+			if tries.Add(1) < 20 {
+				panic("another typo")
+			}
+			return nil
+		}))
+		w.Advance(day)
+		callMeter(w, (*meter).Ticks, pawl.None{}) // the actor is in the memory of the second bad release
+		deploy(w, "v3", meterRelease(3, works))
+		if wantTicks(w, 3); tries.Load() != 1 {
+			w.Errorf("the second bad release has had %d tries", tries.Load())
+		}
+	})
+}
+
 // An older release may not understand the state that the bad one has written.
 func TestAChainWaitsForTheEndOfARollback(t *testing.T) {
 	t.Parallel()

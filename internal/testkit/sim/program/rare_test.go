@@ -57,6 +57,7 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"an operator repeats a cleanup that is a call":  {randomBooks(7578), program.Record},
 		"a request waits for an event that is reported": {program.RandomDeskLives(2), program.Record},
 		"a cancel overtakes a park":                     {randomBooks(8706), program.Record},
+		"a resumed firing fails on the host it is on":   {randomMeters(59), recordInEdition3},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
