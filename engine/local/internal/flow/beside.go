@@ -175,7 +175,7 @@ func (p *Pending) restartAs(r *engine.Request, stay []engine.ID) {
 	if p.End != nil { // else p is reopened, and may never have begun
 		p.Attempts = max(1, p.Attempts)
 	}
-	p.End, p.Lost = nil, 0
+	p.End, p.Lost, p.Begun = nil, 0, false
 	p.failures, p.namedWaits, p.Retrying, p.Announced = 0, 0, false, 0
 	p.renewAllBut(stay)
 	p.endStay()
