@@ -33,7 +33,7 @@ class FormerNames:
             return [self.apply(item, stores) for item in plain]
         if plain.__class__ is not dict:
             return plain
-        renamed = {}
+        renamed: dict[Any, Any] = {}
         for name, member in plain.items():
             # A release without the declaration has recorded the present name alone.
             stays = not stores and self._former.get(name, name) not in plain
