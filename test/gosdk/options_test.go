@@ -155,7 +155,7 @@ func (f *forgetful) Call(ctx context.Context, end string) (int, error) {
 
 func (f *forgetful) Kept(ctx context.Context, _ pawl.None) (int, error) { return f.kept.Get(ctx), nil }
 
-// An error after a write, a panic and RetryAfter drop what is in memory.
+// An error after a write, a panic and RetryAfter each drop the instance with its plain fields.
 func TestPlainFields(t *testing.T) {
 	_, ctx := open(t, func(app *pawl.App) { pawl.Register[forgetful](app) })
 	for end, want := range map[string]struct{ next, kept int }{

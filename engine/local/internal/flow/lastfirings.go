@@ -12,7 +12,7 @@ import (
 // other release gets such a firing once, as it gets a parked run (runreleases.go). The dispatcher marks the failures for which that is safe.
 //
 // A reminder may fire late, so later requests are no obstacle. But the firing must still be wanted: it has to be the *last firing* of a
-// reminder that does not repeat, and that nobody has set or removed since.
+// reminder that does not repeat, and that has not been set or removed since.
 
 // The fields of a row for Pending.isLastFiring, and of the marker for Reminders.watchedSince. Release 0.9 skips both.
 const (

@@ -18,7 +18,7 @@ import (
 //
 //   - The ticks count in order, and each once.
 //   - No tick counts after a method has removed the reminder, also if that tick had panicked before.
-//   - A chain that nobody has stopped reaches its end without an operator, unless only the release with the bug is up.
+//   - A chain that the client has not stopped reaches its end without an operator, unless only the release with the bug is up.
 
 // TendMeters is the verb of the client that starts, reads and stops meters.
 const TendMeters Verb = "tend meters"
