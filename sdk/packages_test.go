@@ -4,7 +4,6 @@ package sdk
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -19,11 +18,8 @@ import (
 // uses it there as its guide says. The projects know no engine but the one in the package.
 func TestPackages(t *testing.T) {
 	t.Parallel()
-	sources(t)
-	packages, tools := t.TempDir(), filepath.Join(rig.Root(t), "sdk", "typescript", "node_modules")
-	version := fmt.Sprint("0.0.", rand.Int32()) // Maven never reads a version again
-	rig.Maven(t, "java/spring")
-	run(t, "", []string{quickJVMs}, rig.Build(t, "./sdk/pack"), "--version", version, "--binary", rig.Pawl(t), "--out", packages)
+	packages, version := buildPackages(t)
+	tools := filepath.Join(rig.Root(t), "sdk", "typescript", "node_modules")
 	inParallel(t, "npm", func(t *testing.T) {
 		p := newProject(t, "node_modules/.bin", tools+"/.bin")
 		p.sh("npm i --offline --no-audit --no-fund --cache ../cache " + packages + "/*.tgz && npm pkg set type=module")

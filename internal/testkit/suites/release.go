@@ -27,6 +27,7 @@ var release = []part{
 	{name: "python", tests: named("sdk", "TestPython")},
 	{name: "java", tests: named("sdk", "TestJava")},
 	{name: "packages", tests: named("sdk", "TestPackages TestInstallFromGit")},
+	{name: "toolchains", tests: named("sdk", "TestToolchains")},
 	{name: "images", tests: named("sdk", "TestInitImages")},
 	{name: "agents", tests: named("sdk", "TestAgentFrameworks TestAgentVersions")},
 	{name: "agents-newest", tests: named("sdk", "TestNewestAgentFrameworks")},
