@@ -249,7 +249,7 @@ func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error)
 func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
 	value, err := encode(a.app.cfg.Codec, v)
 	if err != nil {
-		return nil, a.try.Fault(a.Name(), badPayload("encode", "result", v, err))
+		return nil, a.LoseResult(badPayload("encode", "result", v, err))
 	}
 	o := &engine.Outcome{Value: value}
 	return o, cmp.Or(a.End(o), a.Withhold(ctx), a.try.Check(), a.try.Returned())

@@ -73,6 +73,10 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return differing(step, f)
 	case errmark.Unconfirmed.IsOn(f) && f.RenewsNothing():
 		return adviseUnconfirmed()
+	case calleeWithoutResult(f) != "" || errmark.Unrecorded.IsOn(f):
+		a := adviseUnrecorded()
+		a.Callee = calleeWithoutResult(f)
+		return a
 	case f.AwaitsRelease() && errmark.Undeclared.IsOn(f):
 		return &Advice{
 			Act: Resume, Cause: "A step has failed with an error that the code neither declares nor handles.",
@@ -129,6 +133,9 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 	if x.Status == engine.StatusParked && x.Error != nil && x.Error.RejectionOf(nil) != "" {
 		return adviseRejected()
 	}
+	if x.Status == engine.StatusParked && x.Error != nil && !x.Request.IsRun() && !x.Request.IsReport() && errmark.Unrecorded.IsOn(x.Error) {
+		return adviseUnrecorded()
+	}
 	a := Advise(x.Request, x.Status, x.Error)
 	if !isOutage || a != nil && a.Act != Resume {
 		return a
@@ -152,6 +159,32 @@ func adviseUnconfirmed() *Advice {
 		Act: Settle, Cause: "An action that must happen at most once may have happened.",
 		Text: "Look at its provider whether it has happened, and settle the action. A resume does not try it again.",
 	}
+}
+
+func adviseUnrecorded() *Advice {
+	return &Advice{
+		Act: Settle, Cause: "An action has happened, and Pawl could not record its result.",
+		Text: "A resume or the next release runs the action again, with the same idempotency key. " +
+			"If that would repeat its effect, settle the action with its result before you deploy the correction.",
+	}
+}
+
+// calleeWithoutResult returns the id of the parked callee whose action has no recorded result, or "" if f passes on no such error.
+func calleeWithoutResult(f *engine.Failure) string {
+	for _, cause := range f.Causes {
+		if id := calleeWithoutResult(cause); id != "" {
+			return id
+		}
+	}
+	if f.Is(engine.ErrParked) && wrapsUnrecorded(f) {
+		return f.Invocation
+	}
+	return ""
+}
+
+// wrapsUnrecorded finds the mark at any depth, since the code of a caller may have wrapped the error in others with codes.
+func wrapsUnrecorded(f *engine.Failure) bool {
+	return errmark.Unrecorded.IsOn(f) || slices.ContainsFunc(f.Causes, wrapsUnrecorded)
 }
 
 func advisePassed(how engine.Passed) *Advice {

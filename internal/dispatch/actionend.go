@@ -172,7 +172,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		engine.CheckSize("the result of the action "+a.name, len(o.Value), c.cfg.PayloadLimit),
 		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
 	if err != nil {
-		return attempt.Fault(a.name, err)
+		return a.LoseResult(err)
 	}
 	var results []engine.Result
 	if o.Failure != nil {
@@ -191,7 +191,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	if lazy {
 		attempt.sendLazily(results)
 	} else if err := attempt.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
-		return attempt.Fault(a.name, err)
+		return a.LoseResult(err)
 	} else if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
@@ -18,22 +19,49 @@ type ActionFault struct{ Err error }
 func (f *ActionFault) Error() string { return f.Err.Error() }
 func (f *ActionFault) Unwrap() error { return f.Err }
 
-// Fault reports an [ActionFault], or that an action has happened and the code cannot record or read its result.
+// Fault reports an [ActionFault], or that the code cannot read the recorded result of an action.
 // The invocation is parked with its undos, whatever its method returns, so that a corrected release
 // can go on. Fault returns err.
 func (attempt *Attempt) Fault(action string, err error) error {
+	attempt.noteFault(faultOf(action, err))
+	return err
+}
+
+// LoseResult is [Attempt.Fault] for an action that has just happened, and whose result cannot be recorded. The action stays in doubt,
+// so the error says what a further attempt will do with it.
+func (a *Action) LoseResult(err error) error {
+	f := faultOf(a.name, err)
+	isRepetitionHarmless := a.Declared == ReadStep || a.Declared == RepeatStep || a.isTransaction
+	switch {
+	case isRepetitionHarmless || f.Is(engine.ErrBadMethod):
+	case a.AtMostOnce:
+		f.Message = strings.TrimSuffix(f.Message, ".") + ". To go on, settle the action with its result"
+	default:
+		f.Message = strings.TrimSuffix(f.Message, ".") + ". A resume or the next release runs the action again, with the same idempotency key. " +
+			"To prevent that, first settle the action with its result: pawl problems has the command"
+		f = errmark.Unrecorded.Put(f)
+	}
+	a.attempt.noteFault(f)
+	return err
+}
+
+func faultOf(action string, err error) *engine.Failure {
 	f := *failureOf(err)
 	what := "has happened, but its result cannot be kept"
 	if f.Is(engine.ErrBadMethod) {
 		what = "cannot go on"
 	}
 	f.Message = fmt.Sprintf("the action %q %s: %s", action, what, f.Message)
+	return &f
+}
+
+// noteFault keeps the first fault of an attempt.
+func (attempt *Attempt) noteFault(f *engine.Failure) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	if g := attempt.progress.Load(); g != nil && g.fault == nil {
-		g.fault = &f
+		g.fault = f
 	}
-	return err
 }
 
 // fault returns the reason to park an invocation whose code has returned, or nil: the rule fault.

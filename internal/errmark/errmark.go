@@ -31,9 +31,11 @@ const (
 	BeforeCancel Mark = "the code has stopped before any cancel"
 	// Fixable is on the bug that has ended a firing of a reminder, if another attempt would repeat nothing.
 	Fixable Mark = "another release may try the firing"
+	// Unrecorded is on the reason to park an invocation whose action has happened without a record of its result, and would happen again.
+	Unrecorded Mark = "the result of an action is not recorded"
 )
 
-var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent, BeforeCancel, Fixable}
+var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent, BeforeCancel, Fixable, Unrecorded}
 
 func (m Mark) is(cause *engine.Failure) bool {
 	return cause.Message == string(m) && cause.Code == "" && len(cause.Detail) == 0

@@ -203,9 +203,11 @@ func (r *run) keepValue(m *Message) error {
 
 // acted takes the end of an action's code.
 func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message) {
-	if m.Happened && m.Error != nil { // also for a recorded result, whose action does not run
-		_ = r.try.Fault(m.Name, &dispatch.FailureError{Failure: m.Error.failure()})
-		if a != nil {
+	if m.Happened && m.Error != nil {
+		if err := (&dispatch.FailureError{Failure: m.Error.failure()}); a == nil { // a recorded result, whose action does not run
+			_ = r.try.Fault(m.Name, err)
+		} else {
+			_ = a.LoseResult(err)
 			a.Close()
 		}
 		return done(m.N, nil, nil)
