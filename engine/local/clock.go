@@ -184,7 +184,7 @@ func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 			if n := f.Placement.NeedOf(p.Actor); n.Method != "" {
 				why = fmt.Sprintf("no component has had %s for %v", wording.Code(n.Type, n.Method), e.set.MissingTimeout)
 			}
-			fail := flow.FailureOf(p, engine.ErrNoHost, why)
+			fail := flow.FailureOf(p, engine.ErrNoHost, why+e.set.inDirectory())
 			if _, err := e.conclude(p, &engine.Outcome{Failure: fail}, 0); err != nil {
 				return 0, err
 			}

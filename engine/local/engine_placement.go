@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 )
 
 // placeWaiting delivers the requests that have waited for a host like m. mu is held.
@@ -127,10 +128,19 @@ func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
 		}
 		x.Logged = true
 		r := x.Actors[i].Next().Request
-		e.set.Logger.Warn("requests wait: no component has "+n.String(),
+		e.set.Logger.Warn("requests wait: no component has "+n.String()+e.set.inDirectory(),
 			"actor", r.Actor.String(), "method", r.Method, "invocation", r.ID.String())
 	}
 	return next, nil
+}
+
+// inDirectory returns the end of a message about a missing host, or "" for an engine that is more than a directory. The usual cause is a
+// relative path: a script in another folder has opened another ./data than the service.
+func (s *settings) inDirectory() string {
+	if _, isOnDisk := s.disk.Files.(storefs.OwnersFS); !isOnDisk || s.shared != nil || s.copies.on {
+		return ""
+	}
+	return " (the engine is the directory " + s.dir + ")"
 }
 
 // tellCallers tells the components that have waited for long enough for a missing type or

@@ -76,7 +76,7 @@ func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*flow.Mem
 		case <-late.C:
 			return nil, &engine.Error{
 				Code: engine.ErrNoHost, Actor: r.Actor.String(), Method: r.Method,
-				Err: fmt.Errorf("no component has hosted %q for %v", r.Actor.Type, s.e.set.MissingTimeout),
+				Err: fmt.Errorf("no component has hosted %q for %v%s", r.Actor.Type, s.e.set.MissingTimeout, s.e.set.inDirectory()),
 			}
 		}
 		m, joined, err = s.reader(r)
