@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -25,6 +26,7 @@ import (
 	"github.com/pawl-go/pawl/internal/live"
 	"github.com/pawl-go/pawl/internal/member"
 	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/testengine"
 	"github.com/pawl-go/pawl/internal/webhook"
 )
 
@@ -107,6 +109,8 @@ var revision = sync.OnceValue(func() (commit string) {
 type App struct {
 	misuses sync.Map // the lines of the application whose misuse has been logged
 
+	engineURL string // as Open has opened it
+
 	cfg   Config
 	codec *customCodec // nil for the default codec
 	eng   engine.Engine
@@ -142,11 +146,13 @@ type App struct {
 //	pawl://h1:7070,h2:7070,h3:7070  the engine of pawl serve on three hosts
 //
 // Packages engine/local and engine/remote describe all parameters. If the URL names a server
-// that does not run yet, Open waits for it until ctx ends, and logs that it waits.
+// that does not run yet, Open waits for it until ctx ends, and logs that it waits. In the tests
+// of a package with the fixture pawltest.Main, Open opens the engine of those tests instead.
 func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("open app: %w", err)
 	}
+	engineURL = testengine.For(cfg.App, engineURL)
 	switch scheme, rest, _ := strings.Cut(engineURL, ":"); scheme { // as the command line and the other languages name a server
 	case "unix":
 		engineURL = "pawl+unix:" + rest
@@ -168,7 +174,9 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open app %s: %w", cfg.App, err)
 	}
-	return newApp(eng, cfg), nil
+	app := newApp(eng, cfg)
+	app.engineURL = engineURL
+	return app, nil
 }
 
 func newApp(eng engine.Engine, cfg Config) *App {
@@ -223,6 +231,10 @@ func (a *App) start(ctx context.Context) error {
 	} else { // a test sends no notice, and would repeat the warning at each restart
 		cfg.Webhook = os.Getenv(webhook.Variable)
 		dispatch.WarnOfEdition(a.cfg.Logger, types)
+		if len(types) > 0 && testing.Testing() && testengine.MayHoldRealWork(a.engineURL) {
+			a.cfg.Logger.Warn("a test hosts workflows or actors on the engine " + engine.Redact(a.engineURL) + ", so it may take real work and run it against its mocks. " +
+				"Give the tests their own engine: func TestMain(m *testing.M) { pawltest.Main(m) }")
+		}
 	}
 	if slices.ContainsFunc(types, func(t *dispatch.Type) bool { return t.Methods[engine.WorkflowMethod] != nil }) {
 		a.codec.warnAtStart()

@@ -24,6 +24,9 @@
 //     run that fails a check as a timeline, with the command that repeats it and a
 //     hint.
 //
+// [Main] belongs into the TestMain of each package whose tests may reach pawl.Open. It keeps
+// them away from the engine of a real deployment.
+//
 // The guide is docs/guides/testing.md.
 //
 // # How it works

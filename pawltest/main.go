@@ -1,0 +1,39 @@
+package pawltest
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/encryption"
+	"github.com/pawl-go/pawl/internal/testengine"
+	"github.com/pawl-go/pawl/internal/webhook"
+)
+
+// productionVariables lead to the systems of a real deployment, or only fit its engine.
+var productionVariables = []string{"PAWL_OUTBOX", "PAWL_TOKEN", webhook.Variable, encryption.Variable}
+
+// Main runs the tests of a package with an engine of their own, so that no test takes real work, and no real process takes the work of a test:
+//
+//	func TestMain(m *testing.M) { pawltest.Main(m) }
+//
+// pawl.Open then opens an engine in a temporary directory, whatever its URL names. All tests of the package share that engine, on real time.
+// Only the engines of [Run] and [Explore], and those in a directory that a test has made with TempDir, are opened as named.
+// For child processes, Main sets PAWL_ENGINE to its engine, and removes PAWL_OUTBOX, PAWL_TOKEN, PAWL_WEBHOOK and PAWL_ENCRYPTION_KEY.
+// It does not replace the application's own database.
+//
+// Main removes the directory at the end, and returns the result of m.Run.
+func Main(m *testing.M) int {
+	dir, err := os.MkdirTemp("", "pawltest")
+	if err == nil {
+		defer os.RemoveAll(dir)
+		err = os.Setenv("PAWL_ENGINE", testengine.Isolate(dir, os.Getenv("PAWL_ENGINE")))
+	}
+	if err != nil {
+		panic(fmt.Errorf("give the tests their own engine: %w", err)) // TestMain may ignore the result
+	}
+	for _, name := range productionVariables {
+		_ = os.Unsetenv(name) // Setenv has worked
+	}
+	return m.Run()
+}
