@@ -210,22 +210,37 @@ func (c *cell[M]) initialised() {
 
 // answer handles a call.
 func (c *cell[M]) answer(e *envelope[M]) error {
-	if e.req.expired() {
-		c.expire(e)
-		return nil
-	}
 	c.ctx.begin(e.req)
 	err := c.handler(c.ctx, e.msg)
 	c.ctx.settle()
 	return err
 }
 
-// expire drops a call whose caller no longer waits.
-func (c *cell[M]) expire(e *envelope[M]) {
-	c.mu.Lock()
-	c.dropped++
-	c.mu.Unlock()
-	c.node.drop(ReasonExpired, c.letter(e))
+// take counts a message as taken from the mailbox. It returns false for a call whose
+// caller no longer waits, which it drops.
+func (c *cell[M]) take(e *envelope[M]) bool {
+	c.tookN++
+	expired := e.req != nil && e.req.expired()
+	if expired {
+		// Both counts change at once: their difference is Counters.Handled, which must never fall.
+		c.mu.Lock()
+		c.taken.Store(c.tookN)
+		c.dropped++
+		c.mu.Unlock()
+	} else {
+		c.taken.Store(c.tookN)
+	}
+	if e.size > 0 {
+		c.takenSize.Add(int64(e.size))
+	}
+	if c.attention.Load()&wantRoom != 0 { // after taken: see awaitRoom
+		c.passRoom()
+	}
+	if expired {
+		c.node.drop(ReasonExpired, c.letter(e))
+		*e = envelope[M]{}
+	}
+	return !expired
 }
 
 func (c *cell[M]) letter(e *envelope[M]) DeadLetter {
@@ -236,7 +251,7 @@ func (c *cell[M]) letter(e *envelope[M]) DeadLetter {
 	return l
 }
 
-// next takes the next message. Its envelope is valid until the next call.
+// next takes the next message that has not expired. Its envelope is valid until the next call.
 func (c *cell[M]) next() (*envelope[M], error) {
 	for {
 		if c.attention.Load()&^wantRoom != 0 {
@@ -251,13 +266,8 @@ func (c *cell[M]) next() (*envelope[M], error) {
 			c.atMost = max(c.atMost-1, -1)
 			e := &c.batch.slots[c.pos]
 			c.pos++
-			c.tookN++
-			c.taken.Store(c.tookN)
-			if e.size > 0 {
-				c.takenSize.Add(int64(e.size))
-			}
-			if c.attention.Load()&wantRoom != 0 { // after taken: see awaitRoom
-				c.passRoom()
+			if !c.take(e) {
+				continue
 			}
 			return e, nil
 		}
