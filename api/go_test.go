@@ -27,7 +27,7 @@ const module = "github.com/pawl-go/pawl"
 var forUsers = []string{
 	"", "pawltest", "database", "outbox", "engine/kafka", "engine/postgres", "service",
 	"queue", "queue/disk", "queue/memfs", "queue/replica", "queue/replica/config", "queue/replica/gauges",
-	"mesh", "mesh/gossip", "mesh/meshtest",
+	"mesh", "mesh/gauges", "mesh/gossip", "mesh/meshtest",
 }
 
 // isMachinery reports whether a package that is not for users can be imported all the same.

@@ -58,6 +58,7 @@ type Counters struct {
 	Malformed         uint64 `json:"malformed"`          // frames that could not be parsed
 	HandshakesRefused uint64 `json:"handshakes_refused"` // by this node
 	Pending           int    `json:"pending"`            // calls that wait for another node or a ReplyTo
+	Waiting           int    `json:"waiting"`            // messages in the mailboxes of this node's actors
 	Actors            int    `json:"actors"`
 }
 
@@ -118,9 +119,9 @@ func (n *Node) Counters() Counters {
 		HandshakesRefused:    n.counts.handshakes.Load(),
 		Pending:              n.calls.len(),
 	}
-	sent, handled, actors := n.actors.counted()
+	sent, handled, waiting, actors := n.actors.counted()
 	c.Sent += sent
-	c.Handled, c.Actors = handled, actors
+	c.Handled, c.Waiting, c.Actors = handled, waiting, actors
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	c.Sent += n.counts.pastSent
@@ -130,10 +131,10 @@ func (n *Node) Counters() Counters {
 	return c
 }
 
-// counted returns how many messages of this node were sent to the actor, and how
-// many it has begun.
-func (c *core) counted() (sent, handled uint64) {
+// counted returns how many messages of this node were sent to the actor, how
+// many it has begun, and how many wait for it.
+func (c *core) counted() (sent, handled uint64, waiting int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.local, c.taken.Load() - c.dropped
+	return c.local, c.taken.Load() - c.dropped, c.waiting()
 }

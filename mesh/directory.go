@@ -60,7 +60,7 @@ func (d *directory) remove(a anyActor) {
 	c := a.base()
 	s := &d.shards[hashName(c.name)%16]
 	s.mu.Lock()
-	sent, handled := c.counted()
+	sent, handled, _ := c.counted()
 	s.sent += sent
 	s.handled += handled
 	delete(s.byName, c.name)
@@ -93,23 +93,24 @@ func (d *directory) close() <-chan struct{} {
 }
 
 // counted returns how many messages of this node were sent to actors here so far, how
-// many were begun, and how many actors there are. An actor that ends meanwhile is
-// counted once.
-func (d *directory) counted() (sent, handled uint64, actors int) {
+// many were begun, how many wait, and how many actors there are. An actor that ends
+// meanwhile is counted once.
+func (d *directory) counted() (sent, handled uint64, waiting, actors int) {
 	for i := range d.shards {
 		s := &d.shards[i]
 		s.mu.RLock()
 		sent += s.sent
 		handled += s.handled
 		for _, a := range s.byName {
-			sentTo, begun := a.base().counted()
+			sentTo, begun, backlog := a.base().counted()
 			sent += sentTo
 			handled += begun
+			waiting += backlog
 		}
 		actors += len(s.byName)
 		s.mu.RUnlock()
 	}
-	return sent, handled, actors
+	return sent, handled, waiting, actors
 }
 
 // all returns the actors in no particular order.

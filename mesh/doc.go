@@ -42,7 +42,7 @@
 //   - A connection that is lost, and a member that leaves or fails, ends the calls and
 //     monitors that were bound to it, at once.
 //   - Every message that was sent is handled, refused, or dropped, and counted as
-//     exactly one of these; see [Counters].
+//     exactly one of these; see [Counters], and package mesh/gauges for Prometheus.
 //
 // # Not promised
 //
