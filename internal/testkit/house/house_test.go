@@ -96,6 +96,7 @@ var arrows = map[string][]string{
 	"database":                 {"", "internal/dispatch", "internal/exactjson", "internal/sqlstate"},
 	"examples/database":        {"", "database", "outbox"},
 	"examples/replicated":      {"queue", "queue/replica", "queue/replica/config"},
+	"examples/prices":          {"mesh"},
 	"examples/chat":            {"mesh", "mesh/gossip"}, // the mesh stands alone
 	"bench":                    {"", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/testkit/servers", "internal/sys/system", "internal/httpapi/web", "mesh", "queue/...", "bench/..."},
 
