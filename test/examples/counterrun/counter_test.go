@@ -51,35 +51,20 @@ func TestKilledAtTheBadMoment(t *testing.T) {
 // when its process dies. It arrives after the retry's write and one more increment, and
 // must be refused.
 func TestALingeringWriteIsRefused(t *testing.T) {
-	job := crash.Job{
-		App: "counter", Dir: filepath.Join(t.TempDir(), "counter"), Durability: "process",
-		Units: 1, Window: 1, Variant: string(Tail),
+	job, late, err := DelayWrite(t.Context(), t.TempDir())
+	if err != nil || late.Value != 2 {
+		t.Fatalf("the delayed write is %+v, %v; want the value 2", late, err)
 	}
-	store := OpenStore(job)
-	name := nameOf(0)
-
-	job.Units, job.StopAt = 1+counters, "before set 2" // the second of counter 0
-	if err := killAt(t.Context(), job); err != nil {
-		t.Fatal(err)
-	}
-	before, err := store.Get(name)
-	if err != nil || before.Value != 1 {
-		t.Fatalf("the store has %+v, %v before the second write; want 1", before, err)
-	}
-
-	job.Units, job.StopAt = 1+2*counters, ""
-	if err := finish(t.Context(), job); err != nil {
-		t.Fatal(err)
-	}
+	store, name := OpenStore(job), late.Key
 	after, err := store.Get(name)
 	if err != nil || after.Value != 3 {
 		t.Fatalf("the store has %+v, %v after three increments", after, err)
 	}
-	if after.Token <= before.Token {
-		t.Fatalf("token %d after %d: it must increase with each placement", after.Token, before.Token)
+	if after.Token <= late.Token {
+		t.Fatalf("token %d after %d: it must increase with each placement", after.Token, late.Token)
 	}
 
-	if err := store.Set(name, 2, before.Token); !errors.Is(err, counter.ErrStale) {
+	if err := store.Set(name, 2, late.Token); !errors.Is(err, counter.ErrStale) {
 		t.Errorf("the delayed write: %v, want ErrStale", err)
 	}
 	if e, err := store.Get(name); e.Value != 3 || err != nil {

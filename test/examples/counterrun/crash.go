@@ -110,6 +110,31 @@ func KillAt(ctx context.Context, dir, durability string, v Variant, point string
 	return e.Value, err
 }
 
+// Write is a write to the store that has not arrived.
+type Write struct {
+	Key string
+	counter.Entry
+}
+
+// DelayWrite kills a child as it is about to write 2 to a counter, and lets the next
+// life increment that counter to 3. It returns the job, and the write of the killed
+// child with that child's token, for the caller to deliver late.
+func DelayWrite(ctx context.Context, dir string) (crash.Job, Write, error) {
+	job := crash.Job{
+		App: "counter", Dir: filepath.Join(dir, "counter"), Durability: "process", Window: 1, Variant: string(Tail),
+		Units: 1 + counters, StopAt: "before set 2", // the second increment of counter 0
+	}
+	if err := killAt(ctx, job); err != nil {
+		return job, Write{}, err
+	}
+	last, err := OpenStore(job).Get(nameOf(0)) // the same placement has written it, so it has the child's token
+	if err != nil {
+		return job, Write{}, err
+	}
+	job.Units, job.StopAt = 1+2*counters, ""
+	return job, Write{nameOf(0), counter.Entry{Value: last.Value + 1, Token: last.Token}}, finish(ctx, job)
+}
+
 // killAt runs a child up to its point, and kills it there.
 func killAt(ctx context.Context, job crash.Job) error {
 	life, err := crash.Start(ctx, job)
