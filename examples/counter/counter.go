@@ -19,6 +19,8 @@ type Counter struct {
 	Reached func(ctx context.Context, point string)
 }
 
+// snippet: kar-accumulator
+
 // Incr adds one and returns the new value. It is correct: reading and writing are two
 // steps, each of which can be repeated, and the actor's lock is kept between them.
 func (c *Counter) Incr(ctx context.Context, _ pawl.None) (int64, error) {
@@ -34,6 +36,8 @@ func (c *Counter) Incr(ctx context.Context, _ pawl.None) (int64, error) {
 func (c *Counter) Set(ctx context.Context, value int64) (int64, error) {
 	return value, c.set(ctx, value)
 }
+
+// snippet: kar-wrong-accumulators
 
 // IncrInOne is wrong: after a failure between the write and the record of the outcome,
 // it runs again as a whole, and reads its own write.
@@ -57,6 +61,8 @@ func (c *Counter) IncrNested(ctx context.Context, _ pawl.None) (int64, error) {
 	c.Reached(ctx, fmt.Sprintf("called for %d", value))
 	return value, err
 }
+
+// end of snippet
 
 // set writes to the store. If the store cannot be reached, the attempt is repeated. If
 // the token is old, the attempt is repeated too, but then another attempt has replaced

@@ -106,7 +106,7 @@ func TestPagesNameTests(t *testing.T) {
 	for _, file := range filesEndingIn(t, "_test.go") {
 		tests.WriteString(read(t, file))
 	}
-	mayName := regexp.MustCompile(`^(SECURITY|CONTRIBUTING|docs/(architecture|compatibility|internals/.*|decisions/.*))\.md$`)
+	mayName := regexp.MustCompile(`^(SECURITY|CONTRIBUTING|docs/(architecture|compatibility|coming-from/.*|internals/.*|decisions/.*))\.md$`)
 	named := 0
 	for _, page := range filesEndingIn(t, ".md") {
 		for _, m := range testName.FindAllStringSubmatch(prose(t, page), -1) {

@@ -124,7 +124,7 @@ var editionContrast = regexp.MustCompile(`(?i)\beditions?\s+[12]\b|\b(older|earl
 
 // The pages that teach Pawl describe the newest edition alone.
 func TestGuidesDescribeOneEdition(t *testing.T) {
-	teaches := regexp.MustCompile(`^docs/((guides|concepts|operate|tour)/.*|operating|recipes|coming-from|go|(reference/)?(typescript|python|java)|reference/(sdks|agents|database|records))\.md$`)
+	teaches := regexp.MustCompile(`^docs/((guides|concepts|operate|tour|coming-from)/.*|operating|recipes|coming-from|go|(reference/)?(typescript|python|java)|reference/(sdks|agents|database|records))\.md$`)
 	for _, page := range filesEndingIn(t, ".md") {
 		if !teaches.MatchString(page) {
 			continue
