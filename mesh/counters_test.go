@@ -10,6 +10,12 @@ import (
 
 // Prometheus takes a counter that falls for a restart, so an expired call must not count as handled even for a moment.
 func TestExpiredCallsAreNeverCountedAsHandled(t *testing.T) {
+	for range 20 { // a round can see the fault only while the actor and the reader have a processor each
+		readCountersWhileCallsExpire(t)
+	}
+}
+
+func readCountersWhileCallsExpire(t *testing.T) {
 	const calls = 20_000
 	n := exampleNode("a")
 	defer n.Close()
