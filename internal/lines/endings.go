@@ -3,6 +3,7 @@ package lines
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -32,6 +33,8 @@ type Ending struct {
 
 	Class string `json:"class,omitempty"` // with fate.Listed: the code that the error has as a refusal
 	Text  string `json:"text,omitempty"`  // stands for the error in the record of a failed try
+
+	Thrown json.RawMessage `json:"thrown,omitempty"` // comes back as Problem.LastThrown if the try spends the attempts
 }
 
 func (s *Seconds) optional() *time.Duration {
@@ -75,6 +78,9 @@ func (r *run) failedTry(ctx context.Context, m *Message, a *action) *Message {
 	}
 	if e.Text != "" {
 		cause = &engine.Failure{Message: e.Text}
+	}
+	if f.Form == fate.GivenUp && e.Thrown != nil {
+		cause = cause.Because(&engine.Failure{Message: lastThrown, Detail: e.Thrown})
 	}
 	if r.release(); f.Next == fate.TryAgain && r.l.can(abilityEndings) {
 		r.l.send(&Message{Op: "again", Run: r.number, Key: a.Key()})

@@ -24,6 +24,8 @@ type Problem struct {
 	Unknown bool            `json:"unknown,omitempty"` // an action may have happened
 	Thrown  json.RawMessage `json:"thrown,omitempty"`  // from which the SDK makes the same exception again
 
+	LastThrown json.RawMessage `json:"last_thrown,omitempty"` // see Ending.Thrown
+
 	Undeclared  bool   `json:"undeclared,omitempty"` // see package errmark, as for Unconfirmed
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Key         string `json:"key,omitempty"` // see dispatch.KeyInDoubt
@@ -35,6 +37,9 @@ type Problem struct {
 
 // asThrown is the message of the cause whose detail is Problem.Thrown.
 const asThrown = "the exception as it was thrown"
+
+// lastThrown is the message of the cause whose detail is Problem.LastThrown. It is a cause of the last try's error.
+const lastThrown = "the exception of the last try as it was thrown"
 
 func errorf(code engine.Code, format string, args ...any) error {
 	return &engine.Error{Code: code, Err: fmt.Errorf(format, args...)}
@@ -99,6 +104,13 @@ func problemOf(f *engine.Failure) *Problem {
 	}
 	if len(f.Causes) > 0 && f.Causes[0].Code == "" && f.Causes[0].Message == asThrown {
 		p.Thrown, _ = inline("", f.Causes[0].Detail) // as for Detail below
+	}
+	if len(f.Causes) > 0 {
+		for _, cause := range f.Causes[0].Causes {
+			if cause.Code == "" && cause.Message == lastThrown {
+				p.LastThrown, _ = inline("", cause.Detail)
+			}
+		}
 	}
 	switch {
 	case f.Kind == engine.FailurePanic:
