@@ -110,7 +110,7 @@ def advance(by: Duration = 0) -> Done:
 
 
 class _Exploration(Link):
-    explores = True
+    explores = is_of_test = True
 
     def __init__(self, flags: list[str], outbox: str) -> None:
         super().__init__(lambda: child(flags, PAWL_OUTBOX=outbox))

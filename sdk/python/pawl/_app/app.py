@@ -11,14 +11,16 @@ from typing import Any
 from .._calls.actor import Actor
 from .._calls.link import Link
 from .._calls.process import Process, link
+from .._calls.sending import wait_for_answers
 from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
-from .._running.context import Context, context
 from .._running.run import log
 from .._running.state import Type
 from .._running.waiting import Done, running_loop
 from .._wire.messages import Duration, seconds
+from .action_results import log_undefined_results
 from .check import warn_of_misfits
+from .forks import Handlers, watch_forks
 
 _GRACE = 10  # seconds
 
@@ -59,6 +61,7 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
             os.kill(os.getpid(), signal.SIGTERM)  # also wakes the main thread
 
     own.on_dismissal = terminate
+    log_undefined_results(types)
     warn_of_misfits(own, types)
 
 
@@ -82,12 +85,11 @@ def wait() -> Done:
 
     async def work() -> None:
         numbers = {signal.SIGTERM, signal.SIGINT, getattr(signal, "SIGBREAK", signal.SIGTERM)}  # Windows has Ctrl-Break
-        before = {number: signal.signal(number, leave) for number in numbers}
+        Handlers.before_wait = {number: signal.signal(number, leave) for number in numbers}
         try:
             await _closed(own)
         finally:
-            for number, handler in before.items():
-                signal.signal(number, handler)
+            Handlers.restore()
         if own.failure and not own.leaving.is_set():
             raise own.failure
 
@@ -99,6 +101,7 @@ def close(within: Duration = _GRACE) -> Done:
     if (own := Process.link) is None:
         return Done()
     own.on_dismissal = None
+    wait_for_answers(seconds(within))
     own.leave(seconds(within))
     return Done("close", _closed(own))
 
@@ -108,14 +111,5 @@ async def _closed(own: Link) -> None:
         await asyncio.to_thread(own.closed.wait, 0.2) if running_loop() else own.closed.wait(0.2)
 
 
-def _after_fork() -> None:
-    """The child has none of the threads. It connects anew, and hosts nothing until it calls serve."""
-    if Process.link and Process.link.connection:
-        Process.link.connection.release()
-    Process.link, Process.lock = None, threading.Lock()
-    context.set(Context())
-
-
 atexit.register(close)
-if sys.platform != "win32":
-    os.register_at_fork(after_in_child=_after_fork)
+watch_forks()

@@ -6,13 +6,14 @@ from .._running.context import hooked, maybe_running, replay_here, running
 from .._running.edition import Rules
 from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
-from .._running.waiting import Done, Work, block, tracked
+from .._running.waiting import Done, Pending, Work, block, tracked
 from .._values.data import Codec, at, codec
 from .._values.models import Adapter
 from .._wire.errors import PawlError
 from .._wire.messages import Duration, Message, moment, seconds, text
 from .declaration import Declaration, declared_members
 from .process import link
+from .sending import sending
 from .target import Target, Undo, target_of, undo_members
 
 I = TypeVar("I")
@@ -196,7 +197,7 @@ class Invocation(Done, Generic[R]):
     a later run has the id.
     """
 
-    def __init__(self, id: Work[str] | str, result: Codec, what: str = "start") -> None:
+    def __init__(self, id: Work[str] | Pending | str, result: Codec, what: str = "start") -> None:
         super().__init__(what, None if isinstance(id, str) else id)
         self._value, self._result = self._value or id, result
         self._start: Message | None = None  # the request with which a workflow has started the invocation
@@ -269,7 +270,7 @@ class Invocation(Done, Generic[R]):
         It does not wait for the end, and does nothing after it. In a method it is recorded with the outcome.
         """
         link().need("cancel")
-        return Done("cancel", stop([self.id], reason, **self._own_run()))
+        return Done("cancel", sending("cancel", stop([self.id], reason, **self._own_run())))
 
 
 After = Duration | datetime | None
@@ -305,7 +306,8 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
         link().need("new_run")
         m |= {"key": text("the key in new_run", new_run), "new_run": True}
     answer: Message = {}
-    started: Invocation[Any] = Invocation(request(m, answer=answer), target.method.result)
+    work = sending("start", request(m, answer=answer), waits_for_code=new_run is not None)
+    started: Invocation[Any] = Invocation(work, target.method.result)
     started._answer, started._undecided = answer, new_run is not None and maybe_running("start") is not None  # pyright: ignore[reportPrivateUsage]
     started._start = m if replay_here() else None  # pyright: ignore[reportPrivateUsage]
     return started

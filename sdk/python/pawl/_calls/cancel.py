@@ -10,6 +10,7 @@ from .._wire.messages import Message, text
 from .actor import Actor
 from .calls import WorkflowRef, request, stop
 from .process import link
+from .sending import sending
 from .target import target_of
 
 
@@ -18,7 +19,7 @@ def cancel(actor: Actor | WorkflowRef[..., Any], reason: str = "") -> Done:
 
     It does nothing if there is none: for a run, `cancel_run` says so. Requests that are queued behind the holder still run.
     """
-    return Done("cancel", _cancel_holders(actor, reason, waits=False))
+    return Done("cancel", sending("cancel", _cancel_holders(actor, reason, waits=False)))
 
 
 class Canceled(Done):
@@ -36,7 +37,7 @@ def cancel_run(run: WorkflowRef[..., Any], reason: str = "", *, or_wait: bool = 
     """
     if or_wait:
         link().need("replies")
-    return Canceled("cancel_run", _cancel_holders(run, reason, waits=or_wait))
+    return Canceled("cancel_run", sending("cancel_run", _cancel_holders(run, reason, waits=or_wait)))
 
 
 def _cancel_holders(actor: Actor | WorkflowRef[..., Any], reason: str, *, waits: bool) -> Work[bool]:

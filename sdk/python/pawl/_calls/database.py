@@ -8,6 +8,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args, overload
 
+from .._running.callers import caller, place_of
 from .._running.context import context
 from .._running.drivers import driver_of, execute, has_autocommitted
 from .._running.edition import Rules
@@ -16,7 +17,7 @@ from .._running.pruned import check_not_pruned
 from .._running.readings import lost_by
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
-from .._values.data import Codec, at, codec, hints_of, loose
+from .._values.data import Codec, at, codec, hint_in, loose
 from .._values.structure import copy_of
 from .._wire.errors import ActionFault, PawlError
 from .._wire.marks import from_recorded, recorded
@@ -26,6 +27,7 @@ from .calls import WorkflowRef
 from .flow import TRANSACTION, Option, act, act_on, undone_id
 from .many import start_members
 from .process import Process
+from .sending import Unsent
 from .target import target_of
 
 P = ParamSpec("P")
@@ -92,7 +94,7 @@ class Database(Generic[Tx]):
         as in `act`. The options are those of `act`; the method that an undo names should call `revert`.
         """
         actor, name, code, options = _parts(args)
-        returns = _hints(code).get("return", Any) if returns is None else returns
+        returns = _hint(code, "return") if returns is None else returns
         work = _committing(name, returns, code)
 
         def try_once(key: str) -> Any:
@@ -116,15 +118,14 @@ class Database(Generic[Tx]):
         actor, name, code, rest = _parts(args)
         if not rest:
             raise TypeError(f'the transaction "{name}" needs an input: write db.transact_on(name, code, input)')
-        hints = _hints(code)
-        returns = hints.get("return", Any) if returns is None else returns
+        returns = _hint(code, "return") if returns is None else returns
         work = _committing(name, returns, code)
 
         def try_once(input: object, key: str) -> Any:
             return self._try(key, lambda tx: work(tx, input))
 
         one_try = self._code(try_once, with_input=True)
-        one_try.__annotations__ = {"_input": hints.get(_second_parameter(code), Any)}  # act_on may need it to encode
+        one_try.__annotations__ = {"_input": _hint(code, _second_parameter(code))}  # act_on may need it to encode
         return _act_on(*actor, name, one_try, *rest, TRANSACTION, returns=returns)
 
     @overload
@@ -141,7 +142,7 @@ class Database(Generic[Tx]):
         """
         actor, name, code, options = _parts(args)
         what = f'the result that "{name}" takes back'
-        kind: Codec = at(what, codec, _hints(code).get(_second_parameter(code), Any))
+        kind: Codec = at(what, codec, _hint(code, _second_parameter(code)))
 
         async def work(receipt: Transaction, action: str, undo: Message) -> None:
             if receipt.state == "committed" and receipt.result != action:
@@ -228,8 +229,8 @@ def _parts(args: tuple[Any, ...]) -> tuple[tuple[Any, ...], str, Callable[..., A
     return args[:first], args[first], args[first + 1], args[first + 2 :]
 
 
-def _hints(code: Callable[..., Any]) -> dict[str, Any]:
-    return hints_of(code) if inspect.isroutine(code) else {}
+def _hint(code: Callable[..., Any], name: str) -> Any:
+    return hint_in(code, name) if inspect.isroutine(code) else Any
 
 
 def _result_of(tx: Transaction) -> Any:
@@ -298,7 +299,7 @@ def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
             await insert()
 
     if inspect.isawaitable(first):
-        return Done(what, finish())
+        return Done(what, finish() if context.get().run else Unsent(what, place_of(caller()), finish()))
     check(first)
     if probes:
         insert()

@@ -9,6 +9,7 @@ from .._running.backoff import Backoff, merged
 from .._running.context import context, running, within
 from .._running.edition import Edition, Rules
 from .._running.guard import context_of
+from .._running.key_parameter import check_key_parameter
 from .._running.limit import Limit, limit_members
 from .._running.losers import note_answer
 from .._running.method import UNDO, Answer, decode_answer
@@ -32,6 +33,7 @@ from .actor import Actor
 from .calls import WorkflowRef, request
 from .declaration import Declaration, Hint, declared_members_of_action
 from .process import link
+from .sending import sending
 from .target import Undo, described, target_of, undo_members
 
 T = TypeVar("T")
@@ -137,6 +139,7 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
     run, what = running("act"), f'the action "{text("the name of an action", name)}"'
     if not callable(code):
         raise TypeError(f"{what} needs a function: write act(self, name, lambda key: ...)")
+    check_key_parameter(run, what, code, len(input))
     if returns is None:
         returns = result_type(code)
     begin: Message = {"op": "act", "name": name}
@@ -351,4 +354,4 @@ def answer(of: str | Actor | WorkflowRef[..., Any], /, *rest: object) -> Done:
             id = (await link().request(find, run))["value"]
         await link().request({"op": "answer", "inv": text("an id", id), "value": value}, run)
 
-    return Done("answer", work())
+    return Done("answer", sending("answer", work()))

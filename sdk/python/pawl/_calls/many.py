@@ -13,6 +13,7 @@ from .calls import After, WorkflowRef, deadline_members, request
 from .declaration import Declaration, declared_members
 from .flow import Delegated, Question, wait_for
 from .process import link
+from .sending import sending
 from .target import Undo, target_of, undo_members
 
 I = TypeVar("I")
@@ -50,7 +51,7 @@ def offer(
         "replies" if next_run else "events" if unless_ended or or_start is not None else "offers"
     )
     if not run:
-        return Done("offer", request(m))
+        return Done("offer", sending("offer", request(m)))
     run.effect(m | declared_members(run, declared))
     return Done()
 

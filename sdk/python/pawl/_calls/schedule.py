@@ -13,6 +13,7 @@ from .._wire.messages import Duration, Message, moment, seconds, text
 from .actor import Actor
 from .calls import WorkflowRef, request
 from .process import link
+from .sending import sending
 from .target import target_of
 
 E = TypeVar("E")
@@ -23,7 +24,7 @@ def _change(m: Message) -> Done:
     if run := maybe_running(m["op"]):
         run.effect(m)
         return Done()
-    return Done(m["op"], request(m))
+    return Done(m["op"], sending(m["op"], request(m)))
 
 
 def _need(ability: str) -> None:

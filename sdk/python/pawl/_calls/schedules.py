@@ -12,6 +12,7 @@ from .actor import Actor
 from .calls import WorkflowRef
 from .process import link
 from .runs import read
+from .sending import sending
 from .schedule import Overlap
 from .workflow import Workflow
 
@@ -93,12 +94,14 @@ def pause_schedule(name: str, actor: Actor | WorkflowRef[..., Any]) -> Done:
 
     It raises `not_found` if there is no such schedule. On an event loop, await it.
     """
-    return Done("pause_schedule", _operate("pause_schedule", _named(name, actor) | {"paused": True}))
+    work = _operate("pause_schedule", _named(name, actor) | {"paused": True})
+    return Done("pause_schedule", sending("pause_schedule", work))
 
 
 def unpause_schedule(name: str, actor: Actor | WorkflowRef[..., Any]) -> Done:
     """Lets a paused schedule go on with its next time. On an event loop, await it."""
-    return Done("unpause_schedule", _operate("pause_schedule", _named(name, actor) | {"paused": False}))
+    work = _operate("pause_schedule", _named(name, actor) | {"paused": False})
+    return Done("unpause_schedule", sending("unpause_schedule", work))
 
 
 def trigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: str | None = None) -> str:

@@ -17,6 +17,7 @@ from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
 from .edition import Rules
 from .endings import STANDS_FOR, describe, for_older_engine, is_unexplained, with_wait_of_server
+from .exits import as_failed_try
 from .finding import verdict_on
 from .guard import Watch
 from .idle import answers_itself
@@ -272,6 +273,8 @@ class Action:
         is_recorded = run.replay or (isinstance(e, Failure) and run.link.can("replay"))
         if is_recorded and "pawl" not in problem and not isinstance(e, Retry):
             problem |= thrown_of(e)
+        if self._policy and "attempts" in self._policy.members and not isinstance(e, (Failure, Retry)):
+            described |= {"thrown": problem["thrown"]} if "thrown" in problem else thrown_of(e)  # the try may be the last
         return {"error": problem, "ending": described} | older
 
     def _succeeded(self, result: Message, quiet: bool) -> Awaitable[Message]:
@@ -324,7 +327,7 @@ class Action:
             with hooked("action", run.message["to"], self._name):
                 value = await self._call(own.key)
         except BaseException as e:
-            if not isinstance(error := meaning_of(e), (Exception, asyncio.CancelledError)):
+            if not isinstance(error := as_failed_try(meaning_of(e)), (Exception, asyncio.CancelledError)):
                 raise
         finally:
             context.reset(outer)

@@ -3,8 +3,10 @@
 Each function is a coroutine for plain and async drivers alike. With a plain driver it never suspends.
 """
 
+import contextlib
 import importlib
 import inspect
+import logging
 import re
 from contextlib import AsyncExitStack
 from typing import Any, Protocol
@@ -12,6 +14,7 @@ from typing import Any, Protocol
 from .._values.sqlstate import causes, state_of
 from .binds import main_engine, route_to_transaction
 from .django import outermost_atomic
+from .misuse import log_once, misuse
 
 Parameters = dict[str, str | None]
 
@@ -99,8 +102,18 @@ class SQLAlchemy:
     def __init__(self, sessions: Any) -> None:
         self._sessions = sessions
         self.is_async = inspect.iscoroutinefunction(sessions.class_.commit)
+        with contextlib.suppress(TypeError):  # the sessionmaker may get its engine later
+            if problem := self._other_database():
+                log_once(logging.ERROR, problem)  # a program that runs no transaction works all the same
+
+    def _other_database(self) -> str:
+        name = main_engine(self._sessions).dialect.name
+        advice = "use PostgreSQL, also in tests, or write with a plain action that is idempotent"
+        return "" if name == "postgresql" else f"Database needs PostgreSQL, and its sessionmaker is for {name}: {advice}"
 
     async def begin(self, stack: AsyncExitStack) -> Any:
+        if problem := self._other_database():
+            raise misuse("bad_method", problem)
         connection = await _enter(stack, main_engine(self._sessions).begin())
         if getattr(getattr(connection, "sync_connection", connection).connection, "autocommit", False) is True:
             raise TypeError("the engine has the isolation level AUTOCOMMIT: give Database an engine with transactions")

@@ -3,7 +3,7 @@
 import logging
 from typing import Protocol
 
-from .._values.thrown import raised_by
+from .._values.thrown import raised_by, with_last_try
 from .._wire.errors import (
     KEY_IN_DOUBT,
     PROBLEM,
@@ -32,6 +32,8 @@ def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exce
         log_once(logging.ERROR, str(error))
     if not (is_of_action and "undeclared" in problem and "code" in problem):  # else only an adapter gets the error
         error = _without_doubtful_failure(error, problem)
+    if is_of_action and "last_thrown" in problem:
+        error = with_last_try(error, problem["last_thrown"])
     if "undeclared" in problem:
         vars(error)[UNDECLARED] = True
     if "unconfirmed" in problem:

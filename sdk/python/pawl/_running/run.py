@@ -49,6 +49,7 @@ class Host(Protocol):
     workers: Workers
     deactivations: Deactivations
     explores: bool
+    is_of_test: bool
 
     @property
     def runs(self) -> Mapping[int, "Run"]: ...

@@ -32,7 +32,7 @@ def public_hints(cls: type) -> dict[str, Any]:
     hints: dict[str, Any] = {}
     for base in reversed(cls.__mro__):
         public = {name: hint for name, hint in inspect.get_annotations(base).items() if name[0] != "_" and name != "id"}
-        hints |= hints_of(type("Fields", (), {"__annotations__": public}), vars(sys.modules[base.__module__]))
+        hints |= hints_of(type(base.__name__, (), {"__annotations__": public}), vars(sys.modules[base.__module__]))
     return {name: hint for name, hint in hints.items() if (typing.get_origin(hint) or hint) not in (typing.ClassVar, typing.Final)}
 
 

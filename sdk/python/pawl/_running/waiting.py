@@ -5,8 +5,6 @@ Reply blocks instead, so the coroutine runs to its end in one step, and needs no
 """
 
 import asyncio
-import os
-import sys
 import threading
 from collections.abc import Callable, Coroutine, Generator
 from typing import Any, TypeVar
@@ -14,6 +12,7 @@ from typing import Any, TypeVar
 from .._wire.errors import PawlError
 from .._wire.messages import Message
 from .._wire.transport import running_loop as running_loop
+from .callers import caller, place_of
 from .context import context
 from .misuse import misuse
 from .run import Run
@@ -21,8 +20,6 @@ from .run import Run
 T = TypeVar("T")
 D = TypeVar("D", bound="Done")
 Work = Coroutine[Any, Any, T]
-
-_OWN_FILES = os.path.dirname(os.path.dirname(__file__)) + os.sep
 
 # A thread of a run calls these with the op of each request for whose answer it is about to block. They may raise.
 before_blocking: list[Callable[[Run, str], None]] = []
@@ -85,20 +82,31 @@ def block(work: Work[T], instead: str = "") -> T:
 def tracked(what: str, work: Work[T]) -> Work[T]:
     """Returns work, and fails the running method if that never awaits it."""
     if run := context.get().run:
-        frame = sys._getframe(1)  # pyright: ignore[reportPrivateUsage]
-        while frame.f_back and frame.f_code.co_filename.startswith(_OWN_FILES):
-            frame = frame.f_back
-        run.awaitables.append((what, f"{frame.f_code.co_filename}:{frame.f_lineno}", work))
+        run.awaitables.append((what, place_of(caller()), work))
     return work
 
 
-class Done:
-    """Work that is complete when the function returns. On an event loop, await it instead."""
+class Pending:
+    """The request of a client on an event loop."""
 
-    def __init__(self, what: str = "", work: Work[Any] | None = None) -> None:
-        self._work: Work[Any] | None = None
+    may_block = False  # whether `result` works
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        raise NotImplementedError
+
+    def result(self) -> Any:
+        raise NotImplementedError
+
+
+class Done:
+    """Work that is complete when the function returns. In an `async def`, await it instead."""
+
+    def __init__(self, what: str = "", work: Work[Any] | Pending | None = None) -> None:
+        self._work: Work[Any] | Pending | None = None
         self._value: object = None
-        if work and running_loop():
+        if isinstance(work, Pending):
+            self._work = work
+        elif work and running_loop():
             self._work = tracked(what, work)
         elif work:
             self._value = block(work)
@@ -110,6 +118,8 @@ class Done:
         return self
 
     def _awaited(self, what: str) -> Any:
+        if isinstance(self._work, Pending) and self._work.may_block:
+            self._value, self._work = self._work.result(), None
         if self._work:
             raise PawlError("bad_method", f"on an event loop, {what} must be awaited: add await")
         return self._value

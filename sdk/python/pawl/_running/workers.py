@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import logging
 import queue
 import threading
 from collections.abc import Callable
@@ -81,8 +82,13 @@ class Workers:
 
 
 def _run_loop(loop: asyncio.AbstractEventLoop) -> None:
+    """A task's SystemExit leaves run_forever. It must not stop the other tasks, and only the main thread can end the program."""
     with contextlib.closing(loop):
-        loop.run_forever()
+        while True:
+            try:
+                return loop.run_forever()
+            except (SystemExit, KeyboardInterrupt) as e:
+                logging.getLogger("pawl").exception("a task on Pawl's event loop has raised %r; the other tasks go on", e)
 
 
 def _run_batch(batch: list[Job]) -> None:

@@ -4,6 +4,7 @@ import base64
 import collections
 import dataclasses
 import enum
+import inspect
 import math
 import threading
 import types
@@ -187,7 +188,7 @@ def _build(hint: Any) -> Codec:
     if tuple in getattr(hint, "__mro__", ()) and hasattr(hint, "_fields"):
         return containers.fixed_tuple(hint, list(_fields(hint, hint._fields).values()))
     if hasattr(hint, "__required_keys__"):
-        return containers.typed_dict(hint, _fields(hint, typing.get_type_hints(hint)), ANY)
+        return containers.typed_dict(hint, _fields(hint, hints_of(hint)), ANY)
     if hasattr(hint, "__dataclass_fields__"):
         return containers.dataclass(hint, _fields(hint, [f.name for f in dataclasses.fields(hint)]))
     if adapter := adapter_for(hint):
@@ -195,10 +196,28 @@ def _build(hint: Any) -> Codec:
     raise Mismatch(f" has the type {getattr(hint, '__name__', hint)}, which is not data: use a dataclass, a list or a dict")
 
 
+class UndefinedType(NameError):
+    """An annotation names a type that does not exist at run time."""
+
+
 def hints_of(owner: Any, names: dict[str, Any] | None = None) -> dict[str, Any]:
     """Returns the annotations of a class or a function. Of the extras in Annotated, only an adapter counts."""
-    plain, whole = typing.get_type_hints(owner, names), typing.get_type_hints(owner, names, include_extras=True)
+    try:
+        plain, whole = typing.get_type_hints(owner, names), typing.get_type_hints(owner, names, include_extras=True)
+    except NameError as e:
+        advice = "Pawl converts values by their types, so import or define it at the top of the module, outside of `if TYPE_CHECKING:`"
+        raise UndefinedType(f"an annotation of {getattr(owner, '__qualname__', owner)} cannot be resolved: {e}. {advice}") from None
     return {name: whole[name] if _has_adapter(whole[name]) else hint for name, hint in plain.items()}
+
+
+def hint_in(function: Any, name: str) -> Any:
+    """Returns one annotation of a function, or Any. The types of the others may be imported for the type checker only."""
+    try:
+        return hints_of(function).get(name, Any)
+    except UndefinedType:
+        own = {name: function.__annotations__.get(name, Any)}
+        alone = types.SimpleNamespace(__annotations__=own, __qualname__=function.__qualname__)
+        return hints_of(alone, inspect.unwrap(function).__globals__)[name]
 
 
 def _has_adapter(hint: Any) -> bool:

@@ -7,7 +7,7 @@ import weakref
 from types import FunctionType
 from typing import Any
 
-from .data import Mismatch, at, codec, hints_of, loose
+from .data import Mismatch, at, codec, hint_in, hints_of, loose
 from .hints import is_json
 
 # The types of results by function, since resolving annotations is slow.
@@ -15,7 +15,7 @@ _declared = weakref.WeakKeyDictionary[Any, object]()
 _inferred = weakref.WeakKeyDictionary[Any, object]()
 
 
-def _function_of(code: Any) -> Any:
+def function_of(code: Any) -> Any:
     """Returns the function behind a partial or a callable object."""
     while issubclass(code.__class__, functools.partial):
         code = code.func
@@ -24,7 +24,7 @@ def _function_of(code: Any) -> Any:
 
 def result_type(code: Any) -> object:
     """Returns the annotation of the result."""
-    function = _function_of(code)
+    function = function_of(code)
     if "return" not in getattr(function, "__annotations__", ()):
         return Any
     known, resolve = (_declared, _declared_type) if function is code else (_inferred, _inferred_type)
@@ -37,13 +37,13 @@ def result_type(code: Any) -> object:
 
 
 def _declared_type(function: Any) -> object:
-    return hints_of(function).get("return", Any)
+    return hint_in(function, "return")
 
 
 def _inferred_type(function: Any) -> object:
     """A partial or an object may return plain JSON, whatever a library has annotated."""
     with contextlib.suppress(NameError, TypeError):
-        codec(hint := _declared_type(function))
+        codec(hint := hints_of(function).get("return", Any))
         return Any if is_json(hint) else hint
     return Any
 
@@ -54,6 +54,6 @@ def encode_input(what: str, code: Any, value: object) -> Any:
         return loose(what, value)
     except Mismatch:
         first = next(iter(inspect.signature(code).parameters), "")
-        if (hint := hints_of(_function_of(code)).get(first)) is None:
+        if (hint := hint_in(function_of(code), first)) is Any:
             raise
     return at(what, at(what, codec, hint).encode, value)

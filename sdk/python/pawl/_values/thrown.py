@@ -100,6 +100,30 @@ def raised_by(problem: Message, exact: bool) -> Exception:
     return e
 
 
+def with_last_try(given_up: Exception, thrown: Message) -> Exception:
+    """Returns the error of an action whose attempts are spent, also as an instance of the last try's exception, which is its cause."""
+    with contextlib.suppress(Exception):  # another language has recorded the try, or the two classes do not combine
+        last = _exception(thrown["python"], None)
+        if isinstance(last, Failure):  # its class is gone, and no handler of a refusal may get the error
+            return given_up
+        classes: tuple[Any, Any] = type(last), type(given_up)
+        both = _also(*classes)
+        e = _filled(both.__new__(both, *last.args), thrown["python"])
+        vars(e).update({PROBLEM: {"message": str(given_up)}, _TEXT: str(given_up)} | vars(given_up))
+        e.__cause__ = last
+        return e
+    return given_up
+
+
+@functools.cache
+def _also(cls: type, kind: type) -> Any:
+    if kind is Failure:
+        return _with_recorded_text(cls, True)
+    bases = (kind,) if cls is Exception else (cls, kind)
+    members = {"__str__": lambda e: vars(e).get(_TEXT, ""), "__module__": cls.__module__, "__qualname__": cls.__qualname__}
+    return type(cls.__name__, bases, members)
+
+
 def _part(plain: Any) -> Any:
     form = plain[0] if plain.__class__ is list else ""
     with contextlib.suppress(Exception):  # a release has changed the class of this part

@@ -1,0 +1,91 @@
+"""The requests by which a client changes something, such as a start, on an event loop.
+
+An `async def` sends its request by awaiting it. A plain function cannot await, so its request leaves at once, from a loop in
+another thread. The function may return the result for its caller to await, so it blocks only if it discards or reads that result.
+"""
+
+import asyncio
+import concurrent.futures
+import threading
+from collections.abc import Generator
+from typing import Any
+
+from .._running.callers import caller, can_await, discards_result, place_of
+from .._running.context import context
+from .._running.run import log
+from .._running.waiting import Pending, Work, running_loop
+from .._running.workers import Workers
+from .process import Process
+
+
+class Sender:
+    workers = Workers()
+    unanswered: set["concurrent.futures.Future[Any]"] = set()  # noqa: RUF012 - one for the process
+
+
+def sending(what: str, work: Work[Any], *, waits_for_code: bool = False) -> Work[Any] | Pending:
+    """Returns the work for a `Done`. A request that waits for methods must never block the loop on which they may run."""
+    if not running_loop() or context.get().run:
+        return work
+    frame = caller()
+    if can_await(frame):
+        return Unsent(what, place_of(frame), work)
+    is_explored_here = Process.exploration and Process.exploration.workers.loop() is running_loop()
+    sent = _Sent(what, place_of(frame), work, may_block=not (waits_for_code or is_explored_here))
+    if sent.may_block and discards_result(frame):
+        sent.result()
+    return sent
+
+
+def wait_for_answers(seconds: float) -> None:
+    """Waits for the requests that plain functions have sent, since a link that leaves would drop them."""
+    concurrent.futures.wait(Sender.unanswered.copy(), seconds)
+
+
+class Unsent(Pending):
+    """Work that begins when it is awaited."""
+
+    def __init__(self, what: str, place: str, work: Work[Any]) -> None:
+        self._what, self._place, self._work, self._begun = what, place, work, False
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        self._begun = True
+        return self._work.__await__()
+
+    def __del__(self) -> None:
+        if not self._begun:
+            self._work.close()
+            log.error("%s: %s was never awaited, so nothing was sent: add await", self._place, self._what)
+
+
+class _Sent(Pending):
+    def __init__(self, what: str, place: str, work: Work[Any], may_block: bool) -> None:
+        self._what, self._place, self.may_block, self._taken = what, place, may_block, False
+        queued = threading.Event()
+
+        async def send() -> Any:
+            asyncio.get_running_loop().call_soon(queued.set)
+            return await work
+
+        self._future = asyncio.run_coroutine_threadsafe(send(), Sender.workers.loop())
+        Sender.unanswered.add(self._future)
+        self._future.add_done_callback(Sender.unanswered.discard)
+        queued.wait()  # so that no later request of the caller overtakes this one
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        self._taken = True
+        return (yield from asyncio.wrap_future(self._future).__await__())
+
+    def result(self) -> Any:
+        self._taken = True
+        return self._future.result()
+
+    def __del__(self) -> None:
+        what, place = self._what, self._place
+
+        def log_error(future: "concurrent.futures.Future[Any]") -> None:
+            if not future.cancelled() and (error := future.exception()):
+                log.error("%s: %s has failed, and nothing awaits its result: %s", place, what, error)
+
+        if not self._taken:
+            self._future.add_done_callback(log_error)
