@@ -91,8 +91,11 @@ class PlainHelpers(Program):
         pawl.close()
         pawl.connect(f"unix:{self.data}/nobody.sock")
 
+        def helper() -> pawl.Done:
+            return pawl.start(self.ref)
+
         async def handler() -> None:
-            await asyncio.wait_for((lambda: pawl.start(self.ref))(), 0.01)
+            await asyncio.wait_for(helper(), 0.01)
 
         self.assertRaises(asyncio.TimeoutError, asyncio.run, handler())
 
