@@ -79,7 +79,7 @@ func (l language) graph(t *testing.T) map[string][]string {
 func TestLayers(t *testing.T) {
 	t.Parallel()
 	for _, l := range []language{
-		{"python/pawl", ".py", []string{"__init__.py", "__main__.py", "testing.py"}, pythonImports},
+		{"python/pawl", ".py", []string{"__init__.py", "__main__.py", "pytest_plugin.py", "testing.py"}, pythonImports},
 		{"typescript/src", ".ts", []string{"index.ts", "cli.ts", "next.ts", "testing.ts", "vercel-ai.ts"}, scriptImports},
 	} {
 		graph, acyclic := l.graph(t), map[string]bool{}

@@ -1,6 +1,7 @@
 """Tests on the real engine, in memory and on virtual time. They work with every test runner."""
 
 import asyncio
+import contextlib
 import importlib
 import inspect
 import os
@@ -10,14 +11,16 @@ import sys
 import sysconfig
 import threading
 import traceback
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Generator, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple, cast
 
+from ._app.isolation import isolate_test_cases, new_engine
 from ._app.slips.search import Search
 from ._calls.actor import Actor
 from ._calls.link import Link
 from ._calls.process import Process
+from ._calls.process import link as own_link
 from ._calls.undo import UndoFunction
 from ._calls.workflow import Workflow
 from ._running.context import Clock
@@ -30,11 +33,12 @@ from ._wire.errors import PawlError
 from ._wire.messages import Duration, Message, seconds
 from ._wire.transport import child
 
-__all__ = ["Report", "advance", "explore"]
+__all__ = ["Report", "advance", "explore", "isolate", "virtual_time"]
 
 _one_at_a_time = threading.Lock()
 _LIBRARIES = (os.path.dirname(__file__) + os.sep, sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"))
 _STUCK_SECONDS = 2
+_ALIVE_SECONDS = 20  # the engine ends an exploration after a silent minute
 _TURNS = 16  # of the event loop, after which the tasks of a gather have all sent their requests
 
 
@@ -104,9 +108,33 @@ def _outbox_url(outbox: object) -> str:
 
 def advance(by: Duration = 0) -> Done:
     """Lets virtual time pass, and waits for all tells and timers until then."""
-    if Process.exploration is None:
-        raise RuntimeError("advance works only in the scenario of explore")
-    return Done("advance", Process.exploration.request({"op": "advance", "within": seconds(by)}))
+    if not (Process.exploration or Process.virtual):
+        raise RuntimeError("advance works only in the scenario of explore, and in a test with virtual_time")
+    return Done("advance", own_link().request({"op": "advance", "within": seconds(by)}))
+
+
+def isolate() -> None:
+    """Gives each test of unittest an empty engine of its own, whatever PAWL_ENGINE and `connect` say. Its child processes share it.
+
+    Call it before the tests import the application. pytest has `-p pawl.pytest_plugin` instead, and Django
+    `pawl.django.testing.Runner`.
+    """
+    isolate_test_cases()
+
+
+@contextlib.contextmanager
+def virtual_time() -> Generator[None, None, None]:
+    """Gives a block or a plain test an empty engine in memory, whose time `advance` moves. pytest has the fixture of this name.
+
+    Runs go on only while the test waits for Pawl, and child processes do not share this engine.
+    """
+    if not Process.test_engine:
+        raise RuntimeError("virtual_time needs isolated tests: call pawl.testing.isolate() first")
+    try:
+        with new_engine(_VirtualTime):
+            yield
+    finally:
+        Clock.virtual = None
 
 
 class _Exploration(Link):
@@ -207,3 +235,38 @@ class _Exploration(Link):
             loop.call_soon(self._pong, max(turns - 1, 0))
         else:
             self.send({"op": "pong"})
+
+
+class _VirtualTime(_Exploration):
+    """An exploration with one run, whose scenario is the test."""
+
+    def __init__(self) -> None:
+        super().__init__(["--explore", "--failures=0"], "")
+
+    def start(self) -> None:
+        super().start()
+        threading.Thread(target=self._stay_alive, name="pawl test", daemon=True).start()
+
+    def _stay_alive(self) -> None:
+        """A test may do other work for long, or stand at a breakpoint."""
+        while not self.closed.wait(_ALIVE_SECONDS):
+            self.send({"op": "pong"})
+
+    def leave(self, within: float) -> None:
+        self.leaving.set()
+        if self.connection:
+            self.connection.interrupt()
+
+    def _opened(self) -> None:
+        if self.leaving.is_set():
+            raise ConnectionError
+
+    def _take(self, m: Message) -> None:
+        if m["op"] == "report" and "error" in m and not self.leaving.is_set():
+            log.error("the engine of the test has ended: %s", m["error"]["message"])
+            raise PawlError("bad_method", m["error"]["message"])
+        if m["op"] == "scenario":  # the test has begun already, so its requests stay
+            Clock.virtual = codec(datetime).decode(m["at"])
+            Link._opened(self)
+        else:
+            super()._take(m)

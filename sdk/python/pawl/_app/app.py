@@ -15,12 +15,14 @@ from .._calls.sending import wait_for_answers
 from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.run import log
+from .._running.sessions import watch_sessions
 from .._running.state import Type
 from .._running.waiting import Done, running_loop
 from .._wire.messages import Duration, seconds
 from .action_results import log_undefined_results
 from .check import warn_of_misfits
 from .forks import Handlers, watch_forks
+from .runners import warn_of_shared_engine
 
 _GRACE = 10  # seconds
 
@@ -50,8 +52,11 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
     If it is called on an event loop, async methods run on that loop. It logs the recorded data that the classes
     do not understand, as `check` finds them.
     """
+    warn_of_shared_engine()
+    watch_sessions()
     own = link(types := [Type(cls) for cls in classes])
-    own.greeted()
+    if not own.explores:  # that engine answers only while the test waits for a request
+        own.greeted()
 
     def terminate() -> None:  # a process that has stopped hosting must not look healthy
         log.warning("this process hosts no actors any more, and ends: %s", "it was drained" if own.leaving.is_set() else own.failure)
@@ -60,9 +65,10 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
         else:
             os.kill(os.getpid(), signal.SIGTERM)  # also wakes the main thread
 
-    own.on_dismissal = terminate
+    if not (own.explores or Process.test_engine):  # the data of a test are new, and its runner must go on
+        own.on_dismissal = terminate
+        warn_of_misfits(own, types)
     log_undefined_results(types)
-    warn_of_misfits(own, types)
 
 
 def ready() -> bool:
@@ -70,6 +76,10 @@ def ready() -> bool:
 
     It is false before `serve` has joined, while the connection to the engine is lost, and from the beginning of `close` or of a drain.
     """
+    if Process.test_engine and not Process.exploration:  # the engine of a test starts at its first use
+        if Process.virtual or not Process.served:
+            return bool(Process.served)
+        link().greeted()
     return (own := Process.link) is not None and own.takes_work()
 
 
@@ -98,7 +108,11 @@ def wait() -> Done:
 
 def close(within: Duration = _GRACE) -> Done:
     """Lets running methods end, and disconnects. Methods that take longer run again, later or elsewhere."""
+    Process.served, Process.served_on = {}, None
     if (own := Process.link) is None:
+        return Done()
+    if own.explores:  # its data are in memory, and the test may still read them
+        own.workers.programs_loop = None
         return Done()
     own.on_dismissal = None
     wait_for_answers(seconds(within))

@@ -55,6 +55,7 @@ def _in_child() -> None:
     if Process.link and Process.link.connection:
         Process.link.connection.release()
     Process.link, Process.lock = None, threading.Lock()
+    Process.test_engine, Process.served_on, Process.virtual = "", None, None  # the environment keeps it isolated
     Sender.workers, Sender.unanswered = Workers(), set()
     context.set(Context())
 

@@ -14,6 +14,7 @@ from .calls import WorkflowRef
 from .calls import request as send
 from .declaration import Declaration, declared_members
 from .flow import Question, ask_members
+from .in_transaction import warn_in_transaction
 from .many import offer_members
 from .process import link
 from .target import Undo, undo_members
@@ -80,6 +81,7 @@ def request(
     run has received the request, the wait goes on. A method makes a request inside `act`, with the key of the action.
     """
     m = offer_members(run, name, value, key, or_start, next_run)
+    warn_in_transaction("request")
     return block(_request(m, reply, timeout, undo, declared), "await pawl.arequest(...)")
 
 
@@ -98,6 +100,7 @@ def arequest(
 ) -> Work[T]:
     """Is `request` for async code."""
     m = offer_members(run, name, value, key, or_start, next_run)
+    warn_in_transaction("request")
     return tracked("arequest", _request(m, reply, timeout, undo, declared))
 
 

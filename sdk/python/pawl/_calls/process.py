@@ -1,13 +1,17 @@
 """The one link of this process."""
 
+import asyncio
 import os
 import threading
+from collections.abc import Callable
 
 from .._running.context import context
 from .._running.state import Type
 from .._running.waiting import running_loop
-from .._wire.transport import dial, directory_of
+from .._wire.transport import dial, dial_test_engine, directory_of
 from .link import Link
+
+TEST_ENGINE = "PAWL_TEST_ENGINE"  # the variable by which the child processes of a test learn its directory
 
 
 class Process:
@@ -19,6 +23,25 @@ class Process:
     link: Link | None = None
     exploration: Link | None = None  # replaces link meanwhile
     lock = threading.Lock()
+    test_engine = ""  # the directory that replaces the engine, once the tests are isolated
+    virtual: Callable[[], Link] | None = None  # makes the link of a test on virtual time
+    served: dict[str, Type] = {}  # from serve until close, since the engine of each further test hosts them too
+    served_on: asyncio.AbstractEventLoop | None = None
+
+
+def engine_of_tests() -> str:
+    return Process.test_engine or os.environ.get(TEST_ENGINE, "")
+
+
+def _new_link() -> Link:
+    version = Process.version or os.environ.get("PAWL_APP_VERSION", "")
+    if Process.virtual:
+        return Process.virtual()
+    if directory := engine_of_tests():
+        own = Link(lambda: dial_test_engine(directory), Process.runs, version)
+        own.is_of_test = True
+        return own
+    return Link(lambda: dial(Process.engine, Process.token, Process.outbox), Process.runs, version)
 
 
 def link(types: list[Type] | None = None) -> Link:
@@ -31,14 +54,15 @@ def link(types: list[Type] | None = None) -> Link:
         own = Process.exploration or Process.link
         new = own is None or own.failure is not None and own is Process.link
         if own is None or new:
-            own = Link(
-                lambda: dial(Process.engine, Process.token, Process.outbox),
-                Process.runs,
-                Process.version or os.environ.get("PAWL_APP_VERSION", ""),
-            )
+            own = _new_link()
+            if Process.test_engine and Process.served:
+                own.workers.programs_loop = Process.served_on
+                own.host(list((Process.served | {t.name: t for t in types or ()}).values()))
         if types is not None:
             own.workers.programs_loop = running_loop() or own.workers.programs_loop
             own.host(types)
+            if own is not Process.exploration:
+                Process.served, Process.served_on = Process.served | {t.name: t for t in types}, own.workers.programs_loop
         if new:
             Process.link = own
             own.start()
@@ -47,7 +71,7 @@ def link(types: list[Type] | None = None) -> Link:
 
 def missing_directory() -> str | None:
     """Returns the data directory that `link` would create, or None."""
-    if Process.exploration or Process.link and not Process.link.failure:
+    if Process.exploration or Process.virtual or Process.link and not Process.link.failure:
         return None
-    directory = directory_of(Process.engine)
+    directory = engine_of_tests() or directory_of(Process.engine)
     return os.path.abspath(directory) if directory and not os.path.exists(directory) else None

@@ -15,7 +15,8 @@ from .._running.context import context
 from .._running.run import log
 from .._running.waiting import Pending, Work, running_loop
 from .._running.workers import Workers
-from .process import Process
+from .in_transaction import warn_in_transaction
+from .process import link
 
 
 class Sender:
@@ -25,12 +26,15 @@ class Sender:
 
 def sending(what: str, work: Work[Any], *, waits_for_code: bool = False) -> Work[Any] | Pending:
     """Returns the work for a `Done`. A request that waits for methods must never block the loop on which they may run."""
+    warn_in_transaction(what)
     if not running_loop() or context.get().run:
         return work
     frame = caller()
     if can_await(frame):
         return Unsent(what, place_of(frame), work)
-    is_explored_here = Process.exploration and Process.exploration.workers.loop() is running_loop()
+    is_explored_here = (
+        own := link()
+    ).explores and own.workers.loop() is running_loop()  # its engine waits for this loop
     sent = _Sent(what, place_of(frame), work, may_block=not (waits_for_code or is_explored_here))
     if sent.may_block and discards_result(frame):
         sent.result()

@@ -10,6 +10,7 @@ from .._running.edition import Edition
 from .._running.limit import Limit, limit_members
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
+from .._running.sessions import watch_sessions
 from .._running.waiting import Work, block, tracked
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import WorkflowRef
@@ -30,6 +31,7 @@ class Workflow(RunQueries, Generic[P, R]):
         self._function = function
         self.name = function.__name__ if name is None else text("the name of a workflow", name)
         Edition.use(f"the workflow {self.name}")
+        watch_sessions()
         members = {"__pawl_type__": self.name, "__pawl_options__": options, WORKFLOW: function}
         self._class = type(self.name, (), members)
 

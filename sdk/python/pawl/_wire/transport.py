@@ -124,13 +124,13 @@ class Writer:
             self._connection = None
 
 
-def _or_default(engine: str | None) -> str:
+def or_default(engine: str | None) -> str:
     return engine or os.environ.get("PAWL_ENGINE") or "./data"
 
 
 def directory_of(engine: str | None) -> str | None:
     """Returns the data directory that `dial` would open, or None for a server or a shared engine."""
-    engine = _or_default(engine)
+    engine = or_default(engine)
     if engine.startswith("local:"):
         return urllib.parse.unquote(engine.removeprefix("local:").partition("?")[0])
     return None if re.match(r"[^/]{2,}:", engine) else engine
@@ -138,7 +138,7 @@ def directory_of(engine: str | None) -> str | None:
 
 def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Connection:
     """Connects once. After a PawlError, another try is useless."""
-    engine = _or_default(engine)
+    engine = or_default(engine)
     token = (token or os.environ.get("PAWL_TOKEN", "")).strip()
     if not engine.startswith(("unix:", "http:", "https:")):
         outbox = outbox or os.environ.get("PAWL_OUTBOX", "")
@@ -156,6 +156,12 @@ def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Co
             _upgrade(sock, url.netloc, token)
         on_error.pop_all()
     return Connection(sock)
+
+
+def dial_test_engine(directory: str) -> Connection:
+    """The program may have set these variables again, as from a file .env."""
+    engine = f"local:{urllib.parse.quote(directory)}?durability=process"
+    return child([], PAWL_ENGINE=engine, PAWL_TOKEN="", PAWL_OUTBOX="", PAWL_WEBHOOK="", PAWL_EMBED_STAYS="1")
 
 
 def child(flags: list[str], **variables: str) -> Connection:

@@ -1,0 +1,28 @@
+"""The test runner for `manage.py test`. Add `TEST_RUNNER = "pawl.django.testing.Runner"` to the settings."""
+
+from typing import Any
+
+from django.test.runner import DiscoverRunner, ParallelTestSuite  # type: ignore[import-untyped]
+
+from .._app.isolation import isolate_test_cases
+
+__all__ = ["Runner"]
+
+
+def _set_up_worker(*_: object) -> None:
+    """A worker that is spawned inherits only the environment."""
+    isolate_test_cases()
+
+
+class _ParallelSuite(ParallelTestSuite):  # type: ignore[misc]
+    process_setup = _set_up_worker
+
+
+class Runner(DiscoverRunner):  # type: ignore[misc]
+    """Gives each test an empty engine of its own, whatever PAWL_ENGINE and the setting PAWL say, also with --parallel."""
+
+    parallel_test_suite = _ParallelSuite
+
+    def setup_test_environment(self, **options: Any) -> None:
+        isolate_test_cases()
+        super().setup_test_environment(**options)
