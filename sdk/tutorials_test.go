@@ -106,7 +106,7 @@ func (r *reader) withFreePorts() *strings.Replacer {
 func (r *reader) followBlocks(page string) {
 	for _, b := range block.FindAllStringSubmatch(page, -1) {
 		switch b[1] {
-		case "go", "ts", "python", "java", "xml", "properties":
+		case "go", "ts", "python", "java", "ini", "xml", "properties":
 			file := strings.Fields(b[2])[1]
 			r.sh("mkdir -p " + filepath.Dir(file))
 			r.write(file, b[2])

@@ -8,6 +8,7 @@ ROOT_URLCONF = "tickets.views"
 WSGI_APPLICATION = "tickets.wsgi.application"
 DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql", "NAME": os.environ.get("PGDATABASE", "tickets")}}
 DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
+TEST_RUNNER = "pawl.django.testing.Runner"
 # snippet: django-settings
 INSTALLED_APPS = ["pawl.django", "tickets"]
 PAWL = {"SERVE": ["tickets.actors.Show", "tickets.actors.checkout"], "OUTBOX": "default"}

@@ -15,7 +15,7 @@ var update = flag.Bool("update", false, "write the folder generated from the tut
 
 var (
 	// program matches a block of code, whose first line is a comment with the name of its file.
-	program = regexp.MustCompile("(?s)```(?:go|ts|python|java|xml|properties)\n\\S+ (\\S+)[^\n]*\n(.*?)```")
+	program = regexp.MustCompile("(?s)```(?:go|ts|python|java|ini|xml|properties)\n\\S+ (\\S+)[^\n]*\n(.*?)```")
 	// repair matches the diff that corrects the tutorial's deliberate bug. The programs after that diff are optional extras.
 	repair = regexp.MustCompile("Correct the line:\n\n```diff\n-(.*\n)\\+(.*\n)```")
 )
