@@ -43,7 +43,7 @@ def disconnect() -> None:
     """Stops all runs at once. The next use of Pawl connects again, and hosts the code that the program still serves."""
     if (own := Process.link) is not None:
         own.on_dismissal = None
-        own.leave(0)
+        own.leave(0.001)  # the engine takes 0 for its default
         own.closed.wait()
         Process.link = None
 
