@@ -87,6 +87,54 @@ class PlainHelpers(Program):
         asyncio.run(handler())
         self.assertEqual((self.tally.read(), self.lines()), (5, []))
 
+    def test_a_returned_start_waits_for_the_await_of_its_variable(self) -> None:
+        def place(id: str) -> pawl.Done:
+            return pawl.start(self.order.ref(id))
+
+        def helper(id: str) -> pawl.Done:
+            return place(id)
+
+        async def handler(id: str, commits: bool) -> None:
+            pending = helper(id)
+            await pawl.call(self.tally.add)
+            self.assertNotIn(id, [run.id for run in await asyncio.to_thread(self.order.runs)])
+            if commits:
+                await pending
+
+        asyncio.run(handler("committed", True))
+        asyncio.run(handler("rolled back", False))
+        self.assertRegex(self.logged("start was never awaited").getMessage(), r"test_plain_helpers.py:\d+")
+        self.assertEqual([run.id for run in self.order.runs()], ["committed"])
+
+    def test_a_returned_start_that_the_handler_does_not_await_is_sent(self) -> None:
+        def helper() -> pawl.Invocation[None]:
+            return pawl.start(self.tally.add)
+
+        async def handler() -> int:
+            helper()
+            kept = helper()
+            self.effects.append(kept)
+            self.assertTrue(helper().id)
+            return await pawl.call(self.tally.read)
+
+        self.assertEqual(asyncio.run(handler()), 3)
+
+    def test_requests_of_several_messages_keep_their_order(self) -> None:
+        def steps(key: str) -> list[pawl.Done]:
+            return [pawl.cancel_run(self.ref), pawl.start(self.ref, new_run=key)]
+
+        def withdrawn(id: str) -> list[pawl.Done]:
+            return [pawl.start(self.order.ref(id)), pawl.cancel_run(self.order.ref(id))]
+
+        async def handler() -> None:
+            await pawl.start(self.ref)
+            for key in "abcde":
+                found, started = [await step for step in steps(key)]
+                self.assertTrue(found and started.began)
+                self.assertTrue([await step for step in withdrawn(key)][1])
+
+        asyncio.run(handler())
+
     def test_a_returned_start_leaves_the_loop_free_in_an_outage(self) -> None:
         pawl.close()
         pawl.connect(f"unix:{self.data}/nobody.sock")

@@ -9,7 +9,6 @@ from typing import Any, ClassVar
 from .._calls.process import Process
 from .._calls.sending import Sender
 from .._running.context import Context, context
-from .._running.workers import Workers
 
 # The packages whose handler of SIGTERM only asks their server to stop. The child of an action runs no server.
 _SERVERS = "asyncio", "gunicorn", "uvicorn", "uvloop"
@@ -56,7 +55,7 @@ def _in_child() -> None:
         Process.link.connection.release()
     Process.link, Process.lock = None, threading.Lock()
     Process.test_engine, Process.served_on, Process.virtual = "", None, None  # the environment keeps it isolated
-    Sender.workers, Sender.unanswered = Workers(), set()
+    Sender.current = Sender()
     context.set(Context())
 
 

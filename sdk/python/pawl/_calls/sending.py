@@ -2,15 +2,17 @@
 
 An `async def` sends its request by awaiting it. A plain function cannot await, so its request leaves at once, from a loop in
 another thread. The function may return the result for its caller to await, so it blocks only if it discards or reads that result.
+A result that goes straight to an `await` is left to that await, which may follow a commit.
 """
 
 import asyncio
 import concurrent.futures
+import contextlib
 import threading
 from collections.abc import Generator
-from typing import Any
+from typing import Any, ClassVar
 
-from .._running.callers import caller, can_await, discards_result, place_of
+from .._running.callers import caller, can_await, discards_result, place_of, returns_to_await
 from .._running.context import context
 from .._running.run import log
 from .._running.waiting import Pending, Work, running_loop
@@ -18,10 +20,36 @@ from .._running.workers import Workers
 from .in_transaction import warn_in_transaction
 from .process import link
 
+# The engine records these in the order of their lines. The others are operations, or take several messages.
+_ORDERED = "start", "offer", "publish"
+
 
 class Sender:
-    workers = Workers()
-    unanswered: set["concurrent.futures.Future[Any]"] = set()  # noqa: RUF012 - one for the process
+    """Sends the requests of plain functions in the order of their calls."""
+
+    current: ClassVar["Sender"]
+
+    def __init__(self) -> None:
+        self.workers = Workers()
+        self.unanswered: set[concurrent.futures.Future[Any]] = set()
+        self._turn = asyncio.Lock()  # it is fair
+        self._ordered: set[asyncio.Task[Any]] = set()  # the tasks whose ordered requests are under way
+
+    async def send(self, what: str, work: Work[Any], waits_for_code: bool) -> Any:
+        """A request that the engine does not order goes alone. It does not wait for a request that waits for code."""
+        with contextlib.closing(work):  # the task may be canceled before its turn
+            async with self._turn:
+                if what not in _ORDERED:
+                    if self._ordered:
+                        await asyncio.wait(self._ordered)
+                    return await work
+            if not waits_for_code and (task := asyncio.current_task()):
+                self._ordered.add(task)
+                task.add_done_callback(self._ordered.discard)
+            return await work
+
+
+Sender.current = Sender()
 
 
 def sending(what: str, work: Work[Any], *, waits_for_code: bool = False) -> Work[Any] | Pending:
@@ -30,12 +58,9 @@ def sending(what: str, work: Work[Any], *, waits_for_code: bool = False) -> Work
     if not running_loop() or context.get().run:
         return work
     frame = caller()
-    if can_await(frame):
+    if can_await(frame) or returns_to_await(frame):
         return Unsent(what, place_of(frame), work)
-    is_explored_here = (
-        own := link()
-    ).explores and own.workers.loop() is running_loop()  # its engine waits for this loop
-    sent = _Sent(what, place_of(frame), work, may_block=not (waits_for_code or is_explored_here))
+    sent = _Sent(what, place_of(frame), work, waits_for_code)
     if sent.may_block and discards_result(frame):
         sent.result()
     return sent
@@ -43,7 +68,7 @@ def sending(what: str, work: Work[Any], *, waits_for_code: bool = False) -> Work
 
 def wait_for_answers(seconds: float) -> None:
     """Waits for the requests that plain functions have sent, since a link that leaves would drop them."""
-    concurrent.futures.wait(Sender.unanswered.copy(), seconds)
+    concurrent.futures.wait(Sender.current.unanswered.copy(), seconds)
 
 
 class Unsent(Pending):
@@ -63,18 +88,21 @@ class Unsent(Pending):
 
 
 class _Sent(Pending):
-    def __init__(self, what: str, place: str, work: Work[Any], may_block: bool) -> None:
-        self._what, self._place, self.may_block, self._taken = what, place, may_block, False
-        queued = threading.Event()
+    def __init__(self, what: str, place: str, work: Work[Any], waits_for_code: bool) -> None:
+        self._what, self._place, self._taken = what, place, True  # until it is sent
+        own, sender, queued = link(), Sender.current, threading.Event()
+        is_explored_here = own.explores and own.workers.loop() is running_loop()  # its engine waits for this loop
+        self.may_block = not (waits_for_code or is_explored_here)
 
         async def send() -> Any:
             asyncio.get_running_loop().call_soon(queued.set)
-            return await work
+            return await sender.send(what, work, waits_for_code)
 
-        self._future = asyncio.run_coroutine_threadsafe(send(), Sender.workers.loop())
-        Sender.unanswered.add(self._future)
-        self._future.add_done_callback(Sender.unanswered.discard)
-        queued.wait()  # so that no later request of the caller overtakes this one
+        self._future = asyncio.run_coroutine_threadsafe(send(), sender.workers.loop())
+        self._taken = False
+        sender.unanswered.add(self._future)
+        self._future.add_done_callback(sender.unanswered.discard)
+        queued.wait()  # so that no later request of the caller overtakes a start or an offer
 
     def __await__(self) -> Generator[Any, None, Any]:
         self._taken = True

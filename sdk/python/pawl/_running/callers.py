@@ -1,14 +1,18 @@
 """The code of the application that has called into Pawl."""
 
 import dis
+import functools
 import inspect
+import itertools
 import os
 import sys
-from types import FrameType
+from types import CodeType, FrameType
 
 _OWN_FILES = os.path.dirname(os.path.dirname(__file__)) + os.sep
 _COMPREHENSIONS = "<listcomp>", "<setcomp>", "<dictcomp>", "<genexpr>"
 _ASYNC = inspect.CO_COROUTINE | inspect.CO_ITERABLE_COROUTINE | inspect.CO_ASYNC_GENERATOR
+_AWAIT = "GET_AWAITABLE"
+_VARIABLES = "LOAD_FAST", "LOAD_DEREF", "STORE_FAST_LOAD_FAST"
 
 
 def caller() -> FrameType:
@@ -32,5 +36,31 @@ def can_await(frame: FrameType) -> bool:
 
 def discards_result(frame: FrameType) -> bool:
     """Reports whether the call that a frame is making is a statement of its own."""
-    following = (dis.opname[op] for op in frame.f_code.co_code[frame.f_lasti + 2 :: 2])
-    return next((name for name in following if name != "CACHE"), "") == "POP_TOP"
+    return _use_of_result(frame.f_code, frame.f_lasti) == "POP_TOP"
+
+
+def returns_to_await(frame: FrameType) -> bool:
+    """Reports whether the result of a frame's call is returned to code that awaits it, directly or by its variable."""
+    while (use := _use_of_result(frame.f_code, frame.f_lasti)) == "RETURN_VALUE" and frame.f_back:
+        if frame.f_code.co_flags & _ASYNC:  # the caller awaits this coroutine, and not its result
+            break
+        frame = frame.f_back
+    return use == _AWAIT
+
+
+@functools.lru_cache(maxsize=1024)
+def _use_of_result(code: CodeType, call: int) -> str:
+    """Returns the instruction that takes the result of the call at an offset. A variable that is awaited counts as that await."""
+    steps = [step for step in dis.get_instructions(code) if step.offset > call and step.opname != "EXTENDED_ARG"]
+    if not steps:
+        return ""
+    if steps[0].opname.startswith(("STORE_FAST", "STORE_DEREF")):
+        awaited = (step for step, following in itertools.pairwise(steps) if following.opname == _AWAIT)
+        if any(step.opname.startswith(_VARIABLES) and _names(step)[-1] == _names(steps[0])[0] for step in awaited):
+            return _AWAIT
+    return steps[0].opname
+
+
+def _names(step: dis.Instruction) -> tuple[str, ...]:
+    """Since Python 3.13 one instruction may store or load two variables."""
+    return tuple(step.argval) if isinstance(step.argval, tuple) else (step.argval,)
