@@ -107,9 +107,11 @@ class SQLAlchemy:
                 log_once(logging.ERROR, problem)  # a program that runs no transaction works all the same
 
     def _other_database(self) -> str:
-        name = main_engine(self._sessions).dialect.name
+        dialect = main_engine(self._sessions).dialect
+        if any(base.__name__ == "PGDialect" for base in type(dialect).__mro__):  # a derived dialect has another name
+            return ""
         advice = "use PostgreSQL, also in tests, or write with a plain action that is idempotent"
-        return "" if name == "postgresql" else f"Database needs PostgreSQL, and its sessionmaker is for {name}: {advice}"
+        return f"Database needs PostgreSQL, and its sessionmaker is for {dialect.name}: {advice}"
 
     async def begin(self, stack: AsyncExitStack) -> Any:
         if problem := self._other_database():

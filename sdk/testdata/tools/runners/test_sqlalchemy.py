@@ -66,6 +66,13 @@ async def test_an_async_session_is_seen_too(session: Session, caplog: pytest.Log
     assert named(caplog) == 1
 
 
+def test_a_dialect_that_derives_from_that_of_postgresql_is_accepted(caplog: pytest.LogCaptureFixture) -> None:
+    engine = create_engine("postgresql+psycopg://")
+    engine.dialect.name = "derived"
+    pawl.Database(sessionmaker(engine))
+    assert caplog.text == ""
+
+
 def test_a_database_on_sqlite_is_named_before_any_run(caplog: pytest.LogCaptureFixture) -> None:
     db = pawl.Database(sessionmaker(create_engine("sqlite://")))
     assert "Database needs PostgreSQL" in caplog.text
