@@ -33,9 +33,8 @@ def warn_of_shared_engine() -> None:
             return
         engine = str(path)
     else:
-        engine = re.sub(
-            r"//.*@", "//", or_default(Process.engine).partition("?")[0]
-        )  # a parameter may be a password too
+        without_parameters = or_default(Process.engine).partition("?")[0]  # one of them may be a password too
+        engine = re.sub(r"//.*@", "//", without_parameters)
     text = f"a test hosts workflows or actors on the engine {engine}, so it may take real work and run it against its mocks"
     log_once(logging.WARNING, f"{text}. Give the tests their own engine: {fixture}")
 

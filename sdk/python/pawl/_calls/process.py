@@ -4,6 +4,7 @@ import asyncio
 import os
 import threading
 from collections.abc import Callable
+from typing import ClassVar
 
 from .._running.context import context
 from .._running.state import Type
@@ -25,7 +26,7 @@ class Process:
     lock = threading.Lock()
     test_engine = ""  # the directory that replaces the engine, once the tests are isolated
     virtual: Callable[[], Link] | None = None  # makes the link of a test on virtual time
-    served: dict[str, Type] = {}  # from serve until close, since the engine of each further test hosts them too
+    served: ClassVar[dict[str, Type]] = {}  # from serve until close: the engine of each further test hosts them too
     served_on: asyncio.AbstractEventLoop | None = None
 
 
@@ -62,7 +63,8 @@ def link(types: list[Type] | None = None) -> Link:
             own.workers.programs_loop = running_loop() or own.workers.programs_loop
             own.host(types)
             if own is not Process.exploration:
-                Process.served, Process.served_on = Process.served | {t.name: t for t in types}, own.workers.programs_loop
+                Process.served = Process.served | {t.name: t for t in types}
+                Process.served_on = own.workers.programs_loop
         if new:
             Process.link = own
             own.start()

@@ -12,8 +12,8 @@ from .actor import Actor
 from .calls import WorkflowRef
 from .process import link
 from .runs import read
-from .sending import sending
 from .schedule import Overlap
+from .sending import sending
 from .workflow import Workflow
 
 

@@ -274,7 +274,8 @@ class Action:
         if is_recorded and "pawl" not in problem and not isinstance(e, Retry):
             problem |= thrown_of(e)
         if self._policy and "attempts" in self._policy.members and not isinstance(e, (Failure, Retry)):
-            described |= {"thrown": problem["thrown"]} if "thrown" in problem else thrown_of(e)  # the try may be the last
+            # This try may be the last.
+            described |= {"thrown": problem["thrown"]} if "thrown" in problem else thrown_of(e)
         return {"error": problem, "ending": described} | older
 
     def _succeeded(self, result: Message, quiet: bool) -> Awaitable[Message]:
