@@ -93,10 +93,9 @@ class Isolation(unittest.TestCase):
 
     def python(self, program: str, *arguments: str, **variables: str) -> str:
         (self.folder / "test_shop.py").write_text(program)
-        env = (
-            os.environ | {"TMPDIR": str(self.folder / "tmp"), "SHOP_ENGINE": "real", "PAWL_ENGINE": "real"} | variables
-        )
-        line = [sys.executable, "-B", *arguments]
+        env = os.environ | {"TMPDIR": str(self.folder / "tmp"), "PYTHONDONTWRITEBYTECODE": "1"}
+        env |= {"SHOP_ENGINE": "real", "PAWL_ENGINE": "real"} | variables
+        line = [sys.executable, *arguments]
         done = subprocess.run(line, cwd=self.folder, env=env, capture_output=True, text=True, timeout=300, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stderr

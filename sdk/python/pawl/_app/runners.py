@@ -29,14 +29,20 @@ def warn_of_shared_engine() -> None:
     if Process.exploration or engine_of_tests() or not (fixture := _missing_fixture()):
         return
     if directory := directory_of(Process.engine):
-        if (path := Path(directory).resolve()).is_relative_to(Path(tempfile.gettempdir()).resolve()):
+        if _is_temporary(path := Path(directory).resolve()):
             return
         engine = str(path)
     else:
         without_parameters = or_default(Process.engine).partition("?")[0]  # one of them may be a password too
         engine = re.sub(r"//.*@", "//", without_parameters)
+        if engine.startswith("unix:") and _is_temporary(Path(engine.removeprefix("unix:")).resolve().parent):
+            return
     text = f"a test hosts workflows or actors on the engine {engine}, so it may take real work and run it against its mocks"
     log_once(logging.WARNING, f"{text}. Give the tests their own engine: {fixture}")
+
+
+def _is_temporary(folder: Path) -> bool:
+    return Path(tempfile.gettempdir()).resolve() in folder.parents
 
 
 def _missing_fixture() -> str:
