@@ -44,10 +44,15 @@ func JavaCommand(ctx context.Context, dir string, libraries ...string) ([]string
 	return slices.Clip(slices.Concat([]string{"java"}, QuickJVM, []string{"-cp", path})), err
 }
 
-// javac compiles the sources below dir if they, or further files, have changed.
+// javac compiles the sources below dir if they, or further files, have changed. It leaves out the projects of Maven below dir.
 func javac(ctx context.Context, dir string, further []string, flags ...string) error {
 	var sources []string
-	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { // other processes install there; javac reports missing sources
+	_ = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, _ error) error { // other processes install there; javac reports missing sources
+		if path != dir && entry.IsDir() {
+			if _, err := os.Stat(filepath.Join(path, "pom.xml")); err == nil {
+				return fs.SkipDir
+			}
+		}
 		if filepath.Ext(path) == ".java" {
 			sources = append(sources, path)
 		}
