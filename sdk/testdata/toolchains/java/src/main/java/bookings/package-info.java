@@ -1,0 +1,3 @@
+@pawl.Edition(3)
+@pawl.DefaultPolicy(timeout = "10s")
+package bookings;
