@@ -134,4 +134,19 @@ class CodecTest {
       assertTrue(text.startsWith(path + " is ") && !text.contains("ann") && !text.contains("bob"), text);
     }
   }
+
+  /** Lombok's @Value makes such a class. */
+  static final class Immutable {
+    final String street;
+
+    Immutable(String street) { this.street = street; }
+  }
+
+  @Test
+  void aTypeThatIsNotDataGetsAdvice() {
+    String ofClass = assertThrows(PawlError.class, () -> Codec.of(Immutable.class)).getMessage();
+    assertTrue(ofClass.contains("a constructor without parameters") && ofClass.contains("add @NoArgsConstructor(force = true) and @AllArgsConstructor"), ofClass);
+    String ofJdk = assertThrows(PawlError.class, () -> Codec.of(java.io.InputStream.class)).getMessage();
+    assertTrue(ofJdk.endsWith("which is not data: use a record with the values that you need"), ofJdk);
+  }
 }
