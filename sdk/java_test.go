@@ -5,7 +5,9 @@ package sdk
 import (
 	"flag"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,6 +32,23 @@ func TestJava(t *testing.T) {
 		conform(t, "", env, append(jvm, "Suite")...)
 		run(t, "", env, append(jvm, "org.junit.platform.console.ConsoleLauncher", "execute", "--scan-classpath", "--fail-if-no-tests", "--disable-ansi-colors")...)
 	})
+}
+
+// TestJavaFixture runs plain JUnit with the fixture, in an environment that names other engines. TestToolchains has the fixture with Spring.
+func TestJavaFixture(t *testing.T) {
+	t.Parallel()
+	rig.Java(t, "java/fixture/src", rig.Maven(t, "java/spring"))
+	fixture := filepath.Join(rig.Root(t), "sdk", "java", "fixture")
+	jvm := rig.Java(t, "java/fixture/test", rig.Maven(t, "java"), filepath.Join(fixture, "src", spawn.Classes), filepath.Join(fixture, "resources"))
+	dir := t.TempDir()
+	env := []string{"PAWL_BIN=" + rig.Pawl(t), "PAWL_ENGINE=production", "PAWL_OUTBOX=no database", "PAWL_WEBHOOK=no address"}
+	junit := slices.Concat(jvm, []string{"org.junit.platform.console.ConsoleLauncher", "execute", "--fail-if-no-tests", "--disable-ansi-colors"})
+	run(t, dir, env, append(slices.Clip(junit), "--select-class", "FixtureTest")...)
+	run(t, dir, env, append(junit, "--select-package", "parallel",
+		"--config", "junit.jupiter.execution.parallel.enabled=true", "--config", "junit.jupiter.execution.parallel.config.dynamic.factor=4")...)
+	if left, err := os.ReadDir(dir); len(left) > 0 || err != nil {
+		t.Errorf("the tests have left %v (%v)", left, err)
+	}
 }
 
 func TestKotlin(t *testing.T) {
@@ -68,7 +87,7 @@ func (p *project) mavenPackage(packages, version string, tests int) {
 
 func testJars(t *testing.T, packages string) {
 	p := newJavaProject(t)
-	p.sh("mkdir lib bin && cp " + packages + "/maven/io/github/pawl-go/*/*/*.jar lib && rm -f lib/*-sources.jar lib/*spring*")
+	p.sh("mkdir lib bin && cp " + packages + "/maven/io/github/pawl-go/*/*/*.jar lib && rm -f lib/*-sources.jar lib/*spring* lib/pawl-test*")
 	p.env = append(p.env, "CLASSPATH=lib/*")
 	p.follow("java")
 	p.sh(`ln -s "$XDG_CACHE_HOME"/pawl/*/pawl bin`)

@@ -23,7 +23,7 @@ var (
 )
 
 // foreignTests are the folders with tests in other languages, which the tests of package sdk run.
-var foreignTests = []string{"sdk/python/tests", "sdk/typescript/test", "sdk/java/test", "sdk/java/spring/test", "sdk/java/spring/jpa", "examples/spring/src/test"}
+var foreignTests = []string{"sdk/python/tests", "sdk/typescript/test", "sdk/java/test", "sdk/java/fixture/test", "sdk/java/spring/test", "sdk/java/spring/jpa", "examples/spring/src/test"}
 
 var foreignTest = regexp.MustCompile(`(^test_.*\.py|\.test\.[cm]?[jt]s|Tests?\.java)$`)
 

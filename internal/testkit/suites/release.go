@@ -25,7 +25,7 @@ var release = []part{
 	{name: "lives", tests: named("test/ordinary", "TestLives")},
 	{name: "sdks", tests: in("sdk")},
 	{name: "python", tests: named("sdk", "TestPython")},
-	{name: "java", tests: named("sdk", "TestJava")},
+	{name: "java", tests: named("sdk", "TestJava TestJavaFixture")},
 	{name: "packages", tests: named("sdk", "TestPackages TestInstallFromGit")},
 	{name: "toolchains", tests: named("sdk", "TestToolchains")},
 	{name: "images", tests: named("sdk", "TestInitImages")},
