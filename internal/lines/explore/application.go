@@ -27,8 +27,9 @@ type application struct {
 	ask chan struct{}
 	got chan received
 
-	silences int             // since the last message
-	awaited  map[string]bool // see parties.rest
+	unbounded bool            // see Options.Unbounded
+	silences  int             // since the last message
+	awaited   map[string]bool // see parties.rest
 }
 
 type received struct {
@@ -65,7 +66,7 @@ func (a *application) next() (*lines.Message, error) {
 	r := <-a.got
 	if a.silences++; r.m != nil || r.err != nil {
 		a.silences = 0
-	} else if a.silences >= mostSilences {
+	} else if a.silences >= mostSilences && !a.unbounded {
 		return nil, errSilent
 	}
 	return r.m, r.err

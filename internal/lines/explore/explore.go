@@ -26,6 +26,9 @@ type Options struct {
 	Runs        int   // runs, at most; schedules with fewer deaths come first
 	Schedule    []int // if not nil, the only run, as a report names it
 
+	// Unbounded lets a run take any number of steps, and lets the application be silent for any time, as at a breakpoint.
+	Unbounded bool
+
 	Outbox *sql.DB // if not nil, the runs relay its outbox
 
 	patience time.Duration // for tests
@@ -35,6 +38,7 @@ type Options struct {
 // only to make bubbles.
 func Run(t *testing.T, conn lines.Conn, o Options) {
 	app := newApplication(conn, cmp.Or(o.patience, patience))
+	app.unbounded = o.Unbounded
 	defer conn.Close()
 	outbox := newOutbox(o.Outbox)
 	start := time.Now().UTC().Truncate(time.Second).Add(time.Millisecond) // never a time of a cron expression

@@ -31,6 +31,30 @@ func play(t *testing.T, answers map[string]string) string {
 	return <-report
 }
 
+func TestUnboundedRunOutlastsABreakpoint(t *testing.T) {
+	const patience = time.Millisecond
+	here, there := net.Pipe()
+	defer here.Close()
+	report := make(chan *lines.Message, 1)
+	go func() {
+		for in := bufio.NewScanner(here); in.Scan(); {
+			switch m, _ := lines.Decode(in.Bytes()); m.Op {
+			case "scenario":
+				<-time.After(20 * mostSilences * patience) // the silence is the subject
+				io.WriteString(here, `{"op":"hello","v":1}`+"\n"+`{"op":"verdict"}`+"\n")
+			case "ping":
+				io.WriteString(here, `{"op":"pong"}`+"\n")
+			case "report":
+				report <- m
+			}
+		}
+	}()
+	Run(t, lines.NewConn(there), Options{Runs: 1, Unbounded: true, patience: patience})
+	if m := <-report; m.Error != nil {
+		t.Error(m.Error.Message)
+	}
+}
+
 func TestCodeThatNeverEnds(t *testing.T) {
 	const (
 		call     = `{"op":"call","n":1,"to":["A","a"],"method":"m"}`

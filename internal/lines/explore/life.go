@@ -27,6 +27,7 @@ import (
 type life struct {
 	eng    engine.Engine
 	client *dispatch.Component // nil before the hello
+	hellos int                 // those that have made a component
 	in     chan *lines.Message
 	wake   chan struct{} // out has a message
 	ctx    context.Context
@@ -52,6 +53,9 @@ func newLife(disk *memdisk.Disk, rests bool, onReplay func(engine.ID), log *slog
 		c := dispatch.Config{
 			Name: "test", Answers: h.Answers, Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers, Linger: dispatch.LingerInTests,
 			Jitter: func(time.Duration) time.Duration { return 0 }, OnTestReplay: onReplay, ShowsValues: true,
+		}
+		if l.hellos++; l.hellos > 1 { // a component with the same name would wait for the end of the earlier one
+			c.Name = fmt.Sprint("test-", l.hellos)
 		}
 		if err = c.SetGroups(os.Getenv(dispatch.ShardsVariable)); err == nil {
 			l.client, err = dispatch.New(c)

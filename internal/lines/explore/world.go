@@ -69,7 +69,7 @@ func (w *world) run() error {
 		switch {
 		case w.mistakes.first.Load() != nil:
 			return errors.New(*w.mistakes.first.Load())
-		case steps == maxSteps || time.Since(w.start) >= horizon:
+		case steps == maxSteps && !w.app.unbounded || time.Since(w.start) >= horizon:
 			w.story.waiting(w.parties)
 			w.story.doubts = w.life.doubts()
 			return errors.New("the scenario does not end: it waits for something that never happens")
@@ -163,6 +163,10 @@ func (w *world) pass() error {
 			w.story.doubts, w.story.parked = w.life.doubts(), w.parkedAtEnd(true)
 			return errors.New(m.Error.Message)
 		}
+		return nil
+	case "hello": // it has further types
+		w.hello = m
+		w.life.give(m)
 		return nil
 	case "advance":
 		if _, repeated := w.alarms[m.N]; !repeated {

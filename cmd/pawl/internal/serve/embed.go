@@ -77,6 +77,7 @@ With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 	f.BoolVar(&o.Rests, "rests", false, "with --explore: a method leaves memory whenever its action waits")
 	f.BoolVar(&relays, "relay", false, "with --explore: relay the outbox that PAWL_OUTBOX names")
 	f.IntVar(&o.Runs, "runs", 2000, "with --explore: runs, at most")
+	f.BoolVar(&o.Unbounded, "unbounded", false, "with --explore: limit neither the steps of a run nor the silences of the parent")
 	f.IntSliceVar(&o.Schedule, "schedule", nil, "with --explore: make only the run that a report names")
 	return cmd
 }
