@@ -24,7 +24,10 @@ import (
 //go:embed pom.xml.tmpl
 var pomTemplate string
 
-const starter = "pawl-spring-boot-starter"
+const (
+	starter = "pawl-spring-boot-starter"
+	fixture = "pawl-test"
+)
 
 func classifier(system string) string { return strings.ReplaceAll(system, "/", "-") }
 
@@ -42,15 +45,21 @@ func (p *packer) javaSDK(ctx context.Context, names []string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := spawn.Java(ctx, filepath.Join(spring, "src"), libraries); err != nil {
-		return err
+	for _, dir := range []string{"spring", "fixture"} {
+		if _, err := spawn.Java(ctx, filepath.Join(p.root, "sdk", "java", dir, "src"), libraries); err != nil {
+			return err
+		}
 	}
+	listeners := files{}
 	resources := files{"META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports": []byte("pawl.spring.PawlAutoConfiguration\n")}
 	return errors.Join(
 		p.library(ctx, "pawl", "sdk/java/src", "pawl", libraries, files{}),
 		p.add(resources, "META-INF/", path.Join("sdk/java/spring/src", spawn.Classes, "META-INF/*.json")),
 		p.library(ctx, starter, "sdk/java/spring/src", "pawl/spring", libraries, resources),
-		p.pom(ctx, "pawl", names), p.pom(ctx, "pawl-engine", nil), p.pom(ctx, starter, nil))
+		p.add(listeners, "META-INF/", "sdk/java/fixture/resources/META-INF/spring.factories"),
+		p.add(listeners, "META-INF/services/", "sdk/java/fixture/resources/META-INF/services/*"),
+		p.library(ctx, fixture, "sdk/java/fixture/src", "pawl/test", libraries, listeners),
+		p.pom(ctx, "pawl", names), p.pom(ctx, "pawl-engine", nil), p.pom(ctx, starter, nil), p.pom(ctx, fixture, nil))
 }
 
 // library writes the classes of a package with its resources, its sources and its documentation.

@@ -29,7 +29,7 @@ func TestJarsHaveWhatCentralRequires(t *testing.T) {
 		t.Fatal(err)
 	}
 	library := []string{".pom", ".jar", "-sources.jar", "-javadoc.jar"}
-	for artifact, suffixes := range map[string][]string{"pawl": library, starter: library, "pawl-engine": {".pom", "-linux-amd64.jar"}} {
+	for artifact, suffixes := range map[string][]string{"pawl": library, starter: library, fixture: library, "pawl-engine": {".pom", "-linux-amd64.jar"}} {
 		base := filepath.Join(p.out, "maven/io/github/pawl-go", artifact, "0.0.0", artifact+"-0.0.0")
 		for _, suffix := range suffixes {
 			gpg("--verify", base+suffix+".asc")

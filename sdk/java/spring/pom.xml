@@ -1,4 +1,4 @@
-<!-- The libraries against which sdk/pack compiles the starter. Its tests are in test, jpa and examples/spring. -->
+<!-- The libraries against which sdk/pack compiles the starter and the fixture. The starter's tests are in test, jpa and examples/spring. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
@@ -26,6 +26,14 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-orm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -33,14 +33,20 @@ final class App {
     return link != null && (link.failure == null || link != own) ? link : link(List.of());
   }
 
-  /** Returns the link, which then also hosts the types. After the end of one it starts the next. */
+  /** Returns the link if its engine has virtual time, and otherwise null. */
+  static VirtualLink virtual() {
+    VirtualLink link = exploring;
+    return link == null && own instanceof TestLink ofTest && !ofTest.leaving ? ofTest : link;
+  }
+
+  /** Returns the link, which then also hosts the types. After the end of one it starts the next, but a test keeps an engine that has failed. */
   private static synchronized Link link(List<Hosted> types) {
-    if (own != null && (!own.closed.isDone() || exiting)) {
+    if (own != null && (!own.closed.isDone() || exiting || own instanceof TestLink && !own.leaving)) {
       own.host(types);
       return own;
     }
     Options o = options;
-    var link = new Link(() -> Dialer.dial(o.engine, o.token.strip(), o.outbox), o);
+    var link = TestScope.isUsed() ? TestScope.newLink(o) : new Link(() -> Dialer.dial(o.engine, o.token.strip(), o.outbox), o);
     link.host(types);
     link.start();
     return own = link;
@@ -48,7 +54,7 @@ final class App {
 
   /** Returns the data directory that link would create, or null. */
   static synchronized Path missingDirectory() {
-    if (exploring != null || own != null && own.failure == null) return null;
+    if (exploring != null || TestScope.isUsed() || own != null && own.failure == null) return null;
     String directory = Dialer.directoryOf(options.engine);
     return !directory.isEmpty() && Files.notExists(Path.of(directory)) ? Path.of(directory).toAbsolutePath().normalize() : null;
   }
@@ -60,8 +66,13 @@ final class App {
   }
 
   static void serve(List<Hosted> types) {
+    if (!types.isEmpty() && !TestScope.isUsed()) TestRunners.checkHosting(options.engine);
     Link link = link(types);
     link.awaitGreeting();
+    if (link instanceof TestLink) { // its engine has no older data to check, and its end must not end the JVM
+      TestScope.noteHosted(types);
+      return;
+    }
     link.closed.thenRun(() -> { // a process that has stopped hosting must not look healthy
       if (link.watched || exiting) return;
       Log.warn("this process hosts no actors any more, and ends: " + (link.leaving ? "it was drained" : link.failure.getMessage()));
@@ -79,6 +90,11 @@ final class App {
   }
 
   static void close(Duration within) {
+    TestScope.forgetHosted();
+    disconnect(within);
+  }
+
+  static void disconnect(Duration within) {
     Link link = own;
     if (link == null) return;
     link.watched = true;
@@ -87,6 +103,7 @@ final class App {
   }
 
   static Pawl.Status status() {
+    if (TestScope.hasHosted()) link(List.of()).awaitGreeting(); // the engine of a test starts at its first use
     Link link = own;
     return link == null ? new Pawl.Status(false, 0, 0, 0) : link.status();
   }

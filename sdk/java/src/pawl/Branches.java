@@ -34,7 +34,7 @@ final class Branches<I, O> {
 
   /** Returns or throws only when all branches have ended, so no code of an attempt outlives it. */
   List<O> run(Workflow.Arrival<I, O, ?> each) {
-    if (run.link instanceof ExploringLink exploring) exploring.concurrent = true;
+    if (run.link instanceof VirtualLink virtual) virtual.concurrent = true;
     startMore();
     try {
       for (Integer i; (i = nextResult()) != null && !run.over; ) each.accept(items.get(i), results.get(i));

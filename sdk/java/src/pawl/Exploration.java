@@ -111,9 +111,11 @@ public final class Exploration {
     }
   }
 
-  /** Lets virtual time pass, and waits for all tells and timers until then. */
+  /** Lets virtual time pass, and waits for all tells and timers until then. It works in a scenario, and in a {@link TestScope}. */
   public static void advance(Duration by) {
-    if (App.exploring == null) throw new IllegalStateException("advance works only in the scenario of explore");
-    Context.request(Message.of("advance").with("within", by), null).await();
+    if (App.exploring == null && !TestScope.isUsed()) {
+      throw new IllegalStateException("advance works only in the scenario of explore, or in a test with the dependency io.github.pawl-go:pawl-test");
+    }
+    ((VirtualLink) App.link()).advance(by);
   }
 }

@@ -1,21 +1,12 @@
 package pawl;
 
-import java.io.EOFException;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** The link to pawl embed --explore, which plays a scenario with deaths on virtual time. */
-final class ExploringLink extends Link {
-  private static final long REST_PATIENCE = TimeUnit.SECONDS.toNanos(5);
-
-  volatile Instant now;
-  volatile boolean concurrent; // code goes on while its requests are unanswered, which the engine cannot see
+final class ExploringLink extends VirtualLink {
   private final BlockingQueue<Message> cues = new LinkedBlockingQueue<>();
   private int scenarios; // begun, and without a verdict
   private Thread playing; // while the scenario runs
@@ -23,7 +14,7 @@ final class ExploringLink extends Link {
   private PawlError stray; // a misuse on a thread that is neither the scenario nor a method
 
   ExploringLink(List<String> flags, String outbox) {
-    super(() -> Dialer.child(flags, Map.of("PAWL_OUTBOX", outbox)), new Options());
+    super(flags, outbox, new Options());
     closed.thenRun(() -> cues.add(Message.of("bye")));
   }
 
@@ -67,10 +58,6 @@ final class ExploringLink extends Link {
     return Thread.currentThread() == playing;
   }
 
-  synchronized List<Run> runs() {
-    return List.copyOf(runs.values());
-  }
-
   private synchronized void failIfStrayed() {
     if (stray != null) throw stray;
   }
@@ -87,28 +74,12 @@ final class ExploringLink extends Link {
     return Place.of(e == null ? new Throwable() : e);
   }
 
-  /** The engine speaks first. */
   @Override
-  void opened() throws IOException {
-    if (leaving) throw new EOFException();
-  }
-
-  @Override
-  void pause(IOException why) throws IOException {
-    throw why;
-  }
-
-  @Override
-  void take(Message m) throws IOException {
-    if (m.has("at")) now = Instant.parse(m.text("at"));
+  void handle(Message m) throws IOException {
     switch (m.text("op")) {
       case "scenario", "died" -> restart(m);
       case "report" -> report(m);
-      case "ping" -> {
-        for (long began = System.nanoTime(); concurrent && !atRest() && System.nanoTime() - began < REST_PATIENCE; ) LockSupport.parkNanos(50_000);
-        super.take(m);
-      }
-      default -> super.take(m);
+      default -> super.handle(m);
     }
   }
 
@@ -120,11 +91,12 @@ final class ExploringLink extends Link {
       scenarios++;
       cues.add(m);
     }
-    super.opened();
+    greet();
   }
 
   /** Reports whether the scenario and all methods wait for answers. */
-  private synchronized boolean atRest() {
+  @Override
+  synchronized boolean atRest() {
     long waiting = replies.values().stream().filter(reply -> (reply.run() == null || !reply.run().isWorkflow()) && reply.done().getNumberOfDependents() > 0).count();
     long idleWorkflows = runs.values().stream().filter(run -> run.isWorkflow() && run.turns.allWait()).count();
     return waiting + idleWorkflows >= runs.size() + scenarios;

@@ -121,6 +121,10 @@ class Link {
     return new Pawl.Status(writer != null && hellos == 0 && !leaving, instances.size(), runs.size(), replies.size());
   }
 
+  synchronized List<Run> runs() {
+    return List.copyOf(runs.values());
+  }
+
   /** Reports whether no other thread is about to send. */
   synchronized boolean quiet() {
     return replies.size() + runs.size() <= 1;

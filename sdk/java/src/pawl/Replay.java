@@ -48,8 +48,8 @@ final class Replay {
   }
 
   private static Instant present() {
-    var exploring = App.exploring;
-    return exploring == null || exploring.now == null ? Instant.now() : exploring.now;
+    var virtual = App.virtual();
+    return virtual == null || virtual.now == null ? Instant.now() : virtual.now;
   }
 
   static double random(String name) {

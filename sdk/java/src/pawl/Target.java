@@ -250,8 +250,8 @@ public final class Target<O, X extends Exception> {
   }
 
   private Pending<O, X> go(Message m) {
-    var exploring = App.exploring;
-    if (exploring != null) exploring.concurrent = true;
+    var virtual = App.virtual();
+    if (virtual != null) virtual.concurrent = true;
     Reply reply = Context.request(m);
     return () -> Hooks.around(Hook.Kind.CALL, to, method.name(), () -> reply.value(method.result(), method));
   }

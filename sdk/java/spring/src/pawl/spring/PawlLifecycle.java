@@ -22,6 +22,7 @@ import pawl.Pawl;
 /**
  * Configures Pawl before any bean can use it, and hosts actors from before the web server starts until after it has
  * stopped. A JVM has one connection: among the contexts that tests keep, it belongs to the one that has started last.
+ * The fixture finds this bean by its name, and starts it again before each test of its context.
  */
 final class PawlLifecycle implements BeanFactoryPostProcessor, SmartLifecycle, DisposableBean {
   private static final int BEFORE_THE_WEB_SERVER = DEFAULT_PHASE - 4096;

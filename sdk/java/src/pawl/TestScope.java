@@ -1,0 +1,86 @@
+package pawl;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The time of one test, or of a group of tests. The dependency pawl-test opens the scopes for JUnit; another runner needs a hook that does so.
+ *
+ * <p>From the first scope until its end, the JVM uses only engines in memory, whatever PAWL_ENGINE and {@link Options} say. The start and the
+ * end of each scope discard all runs and actors. {@link Pawl#serve} hosts its classes until the end of the innermost open scope. The engine's
+ * clock runs at the real pace. It jumps at {@link Exploration#advance}, and when the thread that has opened the scope waits for a timer of Pawl.
+ */
+public final class TestScope implements AutoCloseable {
+  private static final List<TestScope> OPEN = new ArrayList<>(); // outermost first; guarded by itself, as the fields of the scopes
+  private static volatile boolean used;
+
+  private final TestScope outer; // or null
+  private final Thread thread = Thread.currentThread();
+  private final List<Hosted> hosted = new ArrayList<>();
+  private boolean overlapped; // it has been open beside a scope that is neither around nor inside it
+
+  private TestScope(TestScope outer) {
+    this.outer = outer;
+  }
+
+  /** Opens a scope inside another, which may be null. If scopes are open side by side, as for parallel tests, Pawl refuses to work in them. */
+  public static TestScope open(TestScope outer) {
+    var scope = new TestScope(outer);
+    synchronized (OPEN) {
+      used = true;
+      for (var other : OPEN) if (!scope.isInside(other)) other.overlapped = scope.overlapped = true;
+      OPEN.add(scope);
+    }
+    App.disconnect(App.GRACE);
+    return scope;
+  }
+
+  private boolean isInside(TestScope other) {
+    return outer != null && (outer == other || outer.isInside(other));
+  }
+
+  /** Interrupts the methods that still run, and discards the engine. */
+  @Override
+  public void close() {
+    synchronized (OPEN) {
+      OPEN.remove(this);
+    }
+    App.disconnect(App.GRACE);
+  }
+
+  static boolean isUsed() {
+    return used;
+  }
+
+  /** Returns a link to a new engine, which hosts the classes of the open scopes. The link is not started. */
+  static Link newLink(Options options) {
+    synchronized (OPEN) {
+      if (OPEN.stream().anyMatch(scope -> scope.overlapped)) {
+        throw new PawlError("bad_method", "a JVM has one engine at a time, and other tests run beside this one: "
+            + "mark the classes of tests that use Pawl with @Isolated, or run tests in parallel in several JVMs, as with Surefire's forkCount");
+      }
+      var link = new TestLink(options, OPEN.isEmpty() ? null : OPEN.get(OPEN.size() - 1).thread);
+      OPEN.forEach(scope -> link.host(scope.hosted));
+      return link;
+    }
+  }
+
+  /** Notes classes that the later engines of the innermost scope host too. */
+  static void noteHosted(List<Hosted> types) {
+    synchronized (OPEN) {
+      if (!OPEN.isEmpty()) OPEN.get(OPEN.size() - 1).hosted.addAll(types);
+    }
+  }
+
+  static boolean hasHosted() {
+    synchronized (OPEN) {
+      return OPEN.stream().anyMatch(scope -> !scope.hosted.isEmpty());
+    }
+  }
+
+  static void forgetHosted() {
+    synchronized (OPEN) {
+      OPEN.forEach(scope -> scope.hosted.clear());
+    }
+  }
+}
