@@ -48,7 +48,7 @@ public final class Database {
     /** Returns the connection of this thread's open transaction on a source. The caller does not close it. */
     Optional<Connection> connection(DataSource source);
 
-    /** Returns an object that stands for this thread's open transaction, or null if there is none that can write. */
+    /** Returns an object that stands for this thread's open transaction, or null if there is none that can write and can still be rolled back. */
     Object current();
 
     /** Call it right after the commit. It throws a {@link Retry} if PostgreSQL has warned that no synchronous replica has the commit. */

@@ -1,15 +1,23 @@
 package pawl;
 
+import static java.util.Map.entry;
+
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
  * Reports actions and waits inside a transaction of the application's framework. A suspension or a crash rolls that transaction
- * back, while the actions stay recorded, so the next attempt skips their statements.
+ * back, while the actions stay recorded, so the next attempt skips their statements. It also reports the work that a client sends
+ * inside such a transaction, since a rollback does not take that work back.
  */
 final class OpenTransactions {
   private static final String ADVICE = "remove @Transactional from the code around it, and put the statements into Database.transact";
+
+  /** The words for the requests that change something, by their op, or for the op operate by their name. Target checks its calls. */
+  private static final Map<String, String> WORK = Map.ofEntries(entry("start", "start"), entry("offer", "offer"), entry("answer", "answer"), entry("stop", "cancel"),
+      entry("publish", "publication"), entry("subscribe", "subscription"), entry("unsubscribe", "unsubscription"), entry("schedule", "schedule"),
+      entry("unschedule", "removal"), entry("pause_schedule", "pause"), entry("trigger_schedule", "trigger"), entry("backfill_schedule", "backfill"), entry("redo", "redo"));
 
   /** The name of an action that a replay has skipped, by open transaction. */
   private static final Map<Object, String> SKIPPED = Collections.synchronizedMap(new WeakHashMap<>());
@@ -29,6 +37,22 @@ final class OpenTransactions {
     String message = "the " + kind + " \"" + name + "\" is inside a transaction of the database, which a long wait or a crash rolls back: " + ADVICE;
     if (run.isChecked()) Waivers.parkUnlessWaived(run, "a step in a transaction", message + ". Then resume the run");
     else Misuse.suspected(run, "transaction " + run, new PawlError("bad_method", message));
+  }
+
+  /** Checks a request that is about to be sent. */
+  static void checkRequest(Message request) {
+    boolean operates = request.text("op").equals("operate");
+    String work = WORK.get(request.text(operates ? "name" : "op"));
+    if (work != null && !(operates && request.<Message>get("input").has("dry_run"))) checkWork(request.has("cancels") ? "cancel" : work);
+  }
+
+  /** Warns once for each line of a client. The work is still sent, since the result is right whenever the transaction commits. */
+  static void checkWork(String work) {
+    if (Context.get().run() != null || current() == null) return;
+    var caller = Place.frameIn(new Throwable().getStackTrace());
+    Misuse.logOnce("in a transaction " + caller, caller.map(frame -> Place.of(frame) + ": ").orElse("") + "the " + work + " is sent inside a transaction of the database, "
+        + "and a rollback does not take it back. Send it after the commit, from a @TransactionalEventListener or an afterCommit, "
+        + "or make it a part of the transaction with Outbox.tell, Outbox.offer or Outbox.cancel");
   }
 
   /** Notes that an action has returned its recorded result. */

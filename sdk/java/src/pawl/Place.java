@@ -1,5 +1,6 @@
 package pawl;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -11,8 +12,15 @@ final class Place {
 
   /** Returns file and line, or "". */
   static String of(Throwable e) {
-    return Stream.of(e.getStackTrace()).filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches())
-        .findFirst().map(frame -> frame.getFileName() + ":" + frame.getLineNumber()).orElse("");
+    return frameIn(e.getStackTrace()).map(Place::of).orElse("");
+  }
+
+  static String of(StackTraceElement frame) {
+    return frame.getFileName() + ":" + frame.getLineNumber();
+  }
+
+  static Optional<StackTraceElement> frameIn(StackTraceElement[] stack) {
+    return Stream.of(stack).filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches()).findFirst();
   }
 
   /** Returns the place in brackets, for a message, or "". */

@@ -246,12 +246,19 @@ public final class Target<O, X extends Exception> {
   }
 
   private O call(Message m) {
+    checkTransaction();
     return Hooks.around(Hook.Kind.CALL, to, method.name(), () -> Context.request(m).value(method.result(), method));
+  }
+
+  /** Comes before the hooks, whose code would otherwise pass for the caller. */
+  private void checkTransaction() {
+    if (OpenTransactions.framework != null && !method.reflected().isAnnotationPresent(ReadOnly.class)) OpenTransactions.checkWork("call");
   }
 
   private Pending<O, X> go(Message m) {
     var virtual = App.virtual();
     if (virtual != null) virtual.concurrent = true;
+    checkTransaction();
     Reply reply = Context.request(m);
     return () -> Hooks.around(Hook.Kind.CALL, to, method.name(), () -> reply.value(method.result(), method));
   }

@@ -67,7 +67,17 @@ final class SpringTransactions implements Database.Framework {
 
   @Override
   public Object current() {
-    return isActualTransactionActive() && isSynchronizationActive() && !isCurrentTransactionReadOnly() ? Witness.ofCurrent() : null;
+    if (!isActualTransactionActive() || !isSynchronizationActive() || isCurrentTransactionReadOnly()) return null;
+    return hasCommitted() || TestTransactions.isAlone() ? null : Witness.ofCurrent();
+  }
+
+  /**
+   * Spring calls a transaction active while its afterCommit callbacks run, so only the stack shows the commit. A new transaction inside
+   * such a callback has its own synchronizations. A TransactionalEventListener runs later, when synchronization has ended.
+   */
+  private static boolean hasCommitted() {
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).walk(frames -> frames.anyMatch(
+        frame -> frame.getMethodName().equals("afterCommit") && getSynchronizations().stream().anyMatch(frame.getDeclaringClass()::isInstance)));
   }
 
   @Override
