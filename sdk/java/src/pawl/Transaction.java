@@ -76,14 +76,27 @@ record Transaction(DataSource source, String isolation, String key) {
     }
   }
 
-  private <T> T run(Connection connection, Work<T> work) throws Exception {
-    if (isolation != null) {
-      try (var set = connection.createStatement()) {
-        set.execute("SET TRANSACTION ISOLATION LEVEL " + isolation);
+  /** Sends Pawl's first statements. Another database than PostgreSQL rejects them in each try, so its error parks the invocation. */
+  private KeyRow begin(Connection connection, Loan loan) throws SQLException {
+    try {
+      if (isolation != null) {
+        try (var set = connection.createStatement()) {
+          set.execute("SET TRANSACTION ISOLATION LEVEL " + isolation);
+        }
       }
+      return KeyRow.claim(connection, loan, key);
+    } catch (SQLException e) {
+      if (Network.caused(e) || SqlState.classOf(e) != SqlState.FINAL || connection.isClosed()) throw e;
+      String product = connection.getMetaData().getDatabaseProductName();
+      if (product.equals("PostgreSQL")) throw e;
+      throw new PawlError("bad_method", "a Database needs PostgreSQL, and its DataSource is of " + product + ": use PostgreSQL, also in tests, "
+          + "or write to this database in a plain action that is safe to repeat (" + e.getMessage().lines().findFirst().orElse("") + ")");
     }
+  }
+
+  private <T> T run(Connection connection, Work<T> work) throws Exception {
     var loan = new Loan();
-    T value = work.run(KeyRow.claim(connection, loan, key));
+    T value = work.run(begin(connection, loan));
     if (loan.refusal != null) throw loan.refusal;
     if (Pawl.cancelled()) throw new Retry("the transaction was stopped before its commit"); // drivers ignore interrupts
     connection.clearWarnings();

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import javax.sql.DataSource;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
@@ -11,6 +12,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import pawl.Database;
@@ -23,6 +25,12 @@ public class PawlAutoConfiguration {
   @Bean
   static PawlLifecycle pawlLifecycle() {
     return new PawlLifecycle();
+  }
+
+  @Bean
+  @ConditionalOnBooleanProperty(name = "pawl.host", matchIfMissing = true)
+  TableCheck pawlTableCheck(ConfigurableApplicationContext context) {
+    return new TableCheck(context);
   }
 
   @Configuration(proxyBeanMethods = false)
