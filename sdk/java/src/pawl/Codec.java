@@ -39,7 +39,15 @@ final class Codec {
     Function<Shape, Codec> part = s -> made.containsKey(s) ? made.get(s) : new Codec(s, made);
     type = shape.raw();
     pair = Jackson.of(shape).or(() -> Scalars.of(type)).or(() -> Containers.of(shape, part)).or(() -> Structs.of(shape, part))
-        .orElseThrow(() -> new Mismatch(" has the type " + type.getName() + ", which is not data" + Futures.advice(type)));
+        .orElseThrow(() -> new Mismatch(" has the type " + type.getName() + ", which is not data" + advice(type)));
+  }
+
+  /** Returns the end of the error for a type that is not data. */
+  private static String advice(Class<?> type) {
+    if (Futures.isUnfinished(type)) return Futures.advice(type);
+    if (!Structs.lacksConstructor(type)) return ": use a record with the values that you need";
+    return ": make it a record, or give it a constructor without parameters, which may be private. "
+        + "To Lombok's @Value or @Builder, add @NoArgsConstructor(force = true) and @AllArgsConstructor";
   }
 
   static Codec of(Class<?> c) {

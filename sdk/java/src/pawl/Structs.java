@@ -78,6 +78,11 @@ final class Structs {
     }, decoder));
   }
 
+  /** Reports whether a class of the application has fields, and no constructor with which a decoder could begin. */
+  static boolean lacksConstructor(Class<?> type) {
+    return !Modifier.isAbstract(type.getModifiers()) && !Shape.of(type).fields().isEmpty() && constructor(type, List.of()).isEmpty();
+  }
+
   /** Reports whether the values of a class have the member TAG. */
   static boolean isTagged(Class<?> type) {
     return type != null && (type.isSealed() || Stream.of(type.getInterfaces()).anyMatch(Class::isSealed) || isTagged(type.getSuperclass()));
