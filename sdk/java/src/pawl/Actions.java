@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Runs the code of an action, and converts its end. */
@@ -86,7 +87,7 @@ final class Actions {
       Throwable e = Errors.unwrapped(thrown, null);
       if (e instanceof AttemptOver) run.check(); // it is no ending of the try
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
-      return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && (own.finishes || !run.interrupted)));
+      return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && (own.finishes || !run.interrupted)), policy);
     }
     Message end = acted().with("value", encode(value));
     return permit.has("quiet") ? orThrow(exchange.report(end)) : request(end);
@@ -116,12 +117,18 @@ final class Actions {
   }
 
   /** Returns the report of a failed try. The code and the detail of a refusal describe all but its cause. */
-  private Message acted(Ending ending, Throwable e) {
+  private Message acted(Ending ending, Throwable e, Backoff policy) {
     var error = new Message().with(Errors.ending(Errors.inDoubt(e, false), null).<Message>get("error"));
     boolean needed = e instanceof Failure f ? f.problem == null && f.getCause() != null : run.isWorkflow() && !(e instanceof Retry);
     if (needed && run.link.can("replay")) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
-    Message acted = acted().with("error", error).with("ending", ending.members());
+    Message acted = acted().with("error", error).with("ending", ending.members().with("thrown", lastThrown(ending, policy)));
     return run.link.can("endings") ? acted : acted.with(ending.forOlderEngine(run.type().has(Rule.DECLARED_REFUSALS)));
+  }
+
+  /** Returns the cause that the code gets if this try spends the attempts, or null. A Failure is none, since it would pass for a refusal. */
+  private Json lastThrown(Ending ending, Backoff policy) {
+    if (!policy.members.has("attempts") || ending.error() instanceof Failure) return null;
+    return Thrown.encode(ending.own().timedOut ? new TimeoutException(ending.error().getMessage()) : ending.error(), run.type().of.getClassLoader());
   }
 
   private Message request(Message m) {
@@ -130,9 +137,9 @@ final class Actions {
 
   private Message orThrow(Message answer) {
     if (!(answer.get("error") instanceof Message problem)) return answer;
-    if (problem.has("unconfirmed")) throw new InDoubt(problem);
+    if (problem.has("unconfirmed")) throw new InDoubt(problem, run.type());
     // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
-    if (problem.has("unknown") && !problem.has("pawl") && run.type().has(Rule.DECLARED_REFUSALS) && !answer.has("replays")) throw new InDoubt(problem);
+    if (problem.has("unknown") && !problem.has("pawl") && run.type().has(Rule.DECLARED_REFUSALS) && !answer.has("replays")) throw new InDoubt(problem, run.type());
     Throwable e = Sources.note(exception(problem), problem);
     if (problem.has("undeclared")) Errors.UNDECLARED.add(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);
     throw Unchecked.rethrow(Errors.inDoubt(e, problem.has("unknown")));
@@ -199,7 +206,7 @@ final class Actions {
   }
 
   /** Reports the exception of a try. Returns the answer that permits the next try, or throws the error that the method gets. */
-  private Message failed(Ending ending) {
+  private Message failed(Ending ending, Backoff policy) {
     Throwable e = ending.error();
     if (run.type().has(Rule.DECLARED_REFUSALS) && ending.isUnexplained()) {
       if (logged != e.getClass() && !run.over && !run.interrupted && !(run.link instanceof ExploringLink)) log(e);
@@ -209,7 +216,7 @@ final class Actions {
       e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
     }
     try {
-      Message answer = request(acted(ending, e));
+      Message answer = request(acted(ending, e, policy));
       if (answer.has("key")) return answer;
       throw Unchecked.rethrow(Errors.inDoubt(declarable(e), answer.has("unknown")));
     } catch (Throwable forMethod) {

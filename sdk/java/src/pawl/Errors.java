@@ -133,7 +133,7 @@ final class Errors {
     Run run = Context.get().run();
     ActorType type = run != null ? run.type() : callee == null ? null : callee.owner();
     boolean bare = e instanceof Failure f && f.problem != null && f.code().isEmpty() && !f.problem.has("stack") && !f.problem.has("thrown");
-    return bare && doubted(e) && type != null && type.has(Rule.DECLARED_REFUSALS) ? new InDoubt(((Failure) e).problem) : e;
+    return bare && doubted(e) && type != null && type.has(Rule.DECLARED_REFUSALS) ? new InDoubt(((Failure) e).problem, type) : e;
   }
 
   /** Reports whether an error is one of Pawl that only a change of the code ends. */

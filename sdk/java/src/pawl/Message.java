@@ -26,7 +26,7 @@ record Message(Map<String, Object> members) {
 
   private static Message read(JsonReader in, boolean outer) {
     return new Message(in.object(name -> switch (name) {
-      case "input", "value", "progress", "detail", "thrown" -> in.raw();
+      case "input", "value", "progress", "detail", "thrown", "last_thrown" -> in.raw();
       case "answers", "ahead" -> in.list(() -> Marked.restored(read(in, true)));
       case "state" -> in.object(field -> in.raw());
       case "error" -> outer ? read(in, false) : in.raw();

@@ -26,7 +26,16 @@ record Thrown(String javaClass, String message, Map<String, String> fields, Sql 
 
   /** It is empty if the error has no such member, or that of another language. */
   static Optional<Thrown> of(Message problem) {
-    return Optional.ofNullable(problem.<Json>get("thrown")).filter(json -> json.tree() instanceof Map<?, ?> members && members.containsKey("javaClass"))
+    return in(problem, "thrown");
+  }
+
+  /** Returns the exception of the last try, in the error of an action whose attempts are spent. */
+  static Optional<Thrown> ofLastTry(Message problem) {
+    return in(problem, "last_thrown");
+  }
+
+  private static Optional<Thrown> in(Message problem, String member) {
+    return Optional.ofNullable(problem.<Json>get(member)).filter(json -> json.tree() instanceof Map<?, ?> members && members.containsKey("javaClass"))
         .map(json -> Codec.of(Thrown.class).read("the exception", json));
   }
 
