@@ -18,6 +18,7 @@ final class App {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> {
         exiting = true;
+        if (own != null) own.runs().forEach(Exits::report);
         if (options.closeAtExit) close(GRACE);
       }));
     } catch (IllegalStateException e) {

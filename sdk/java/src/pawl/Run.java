@@ -132,6 +132,10 @@ final class Run implements Runnable {
     }
   }
 
+  synchronized List<Thread> threads() {
+    return List.copyOf(threads);
+  }
+
   /** Parks the run of a workflow, and ends its code without an exception that it could handle. */
   RuntimeException park(String why) {
     report(Message.of("park").with("error", new Message().with("message", why)));
