@@ -9,7 +9,9 @@ const dir = mkdtempSync(join(tmpdir(), 'pawl'))
 const file = join(dir, 'node_modules', 'library.mjs')
 mkdirSync(join(dir, 'node_modules'))
 writeFileSync(file, `
-  export const today = () => new Date().toISOString().slice(0, 10)
+  import http from 'node:http'
+  export const now = () => Date.now()
+  export const post = url => Promise.resolve().then(() => void http.request(url, { method: 'POST' }, answer => answer.resume()).end())
   export const span = () => ({ at: Date.now(), took: performance.now(), id: Math.random(), trace: crypto.randomUUID() })
   export const isDate = value => value.constructor === Date
   export const flushLater = () => void setTimeout(() => {}, 1).unref()

@@ -1,7 +1,9 @@
 // Date, Math.random, crypto.randomUUID and fetch in edition 3, on the real engine.
 
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
@@ -130,6 +132,22 @@ test('a timer warns once', async () => {
   const [first, replayed] = await twice(() => pause(1).then(() => Math.random()))
   assert.equal(replayed, first)
   assert.equal(lines.filter(line => /starts a timer .*repeatable\.test\.js:\d+/.test(line)).length, 1)
+})
+
+test('a request through a library warns once, unless it is in an action', async t => {
+  const web = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
+  t.after(() => web.close().closeAllConnections())
+  await once(web, 'listening')
+  const url = `http://127.0.0.1:${web.address().port}`
+  const warnings = () => lines.filter(line => line.includes(`flow${workflows} uses the network`))
+  await twice(() => pawl.act('post', () => library.post(url)))
+  assert.deepEqual(warnings(), [])
+  t.mock.method(globalThis, 'fetch', async () => new Response())
+  for (const send of [library.post, library.send]) {
+    await twice(async () => void (await send(url)))
+    assert.equal(warnings().length, 1)
+    assert.match(warnings()[0], /repeatable\.test\.js:\d+/)
+  }
 })
 
 test('a loop that waits for the clock throws', () => {
