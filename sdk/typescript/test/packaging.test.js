@@ -42,8 +42,16 @@ const newEngine = () => join(project, `data${++engines}`)
 const output = async (...command) => (await promisify(execFile)(command[0], command.slice(1), { timeout: 120_000 })).stdout
 const release = async (file, data, option = '', id = 'all') => JSON.parse(await output(process.execPath, file, data, id, option))
 
+const operator = write('operator.mjs', `
+  import { execFileSync } from 'node:child_process'
+  import { close, connect, serve } from 'pawl'
+  connect({ engine: process.argv[2] })
+  await serve()
+  execFileSync(process.env.PAWL_BIN, ['problems', '--engine', process.argv[2], '-o', 'json'], { stdio: 'inherit' })
+  await close()`)
+
 async function problemsOf(data) {
-  const { items } = JSON.parse(await output(process.env.PAWL_BIN, 'problems', '--engine', data, '-o', 'json'))
+  const { items } = JSON.parse(await output(process.execPath, operator, data))
   return items.map(p => `${p.count} ${p.type} ${p.report?.code}`)
 }
 
