@@ -94,6 +94,9 @@ const CodeInputDiffers = "input_differs"
 // CodeUnknownField is the code of the report of a cell whose stored values have a field that the code lacks.
 const CodeUnknownField = "unknown_field"
 
+// CodeMachineClock is the code of the report of a workflow whose bundled code reads the machine's clock.
+const CodeMachineClock = "machine_clock"
+
 // Retryable reports whether a method that returns an error of this code, unwrapped, is
 // run again: the error is not caused by the request itself.
 func (c Code) Retryable() bool {

@@ -76,7 +76,7 @@ func undoRepairs(ctx context.Context, cl *client.Client, a *report.Advice) (text
 func repairOfProblem(p *report.Problem) string {
 	a, filter := p.Advice, "--cause "+shell.Word(p.Cause)
 	switch {
-	case isReportOf(p, engine.CodeUnknownField):
+	case isReportOf(p, engine.CodeUnknownField), isReportOf(p, engine.CodeMachineClock):
 		return cli.Visible(strings.TrimPrefix(p.Error, p.Report.Code+": ")) + ".\n  pawl invocations skip " + filter
 	case isReportOf(p, engine.CodePartlyDone): // each report needs its own correction, so no command skips them all
 		_, details, _ := strings.Cut(p.Error, engine.DetailsOfPartlyDone)

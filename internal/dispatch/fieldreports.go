@@ -49,31 +49,43 @@ func (r *FieldReports) IsDue(cell string) bool {
 
 // Send records the report of a finding, if one is due for its cell. It logs an error, which must not fail the method.
 func (r *FieldReports) Send(c *Component, u UnknownField) {
-	if c.rehearsal != nil || !r.IsDue(u.Cell) {
+	r.send(c, finding{engine.CodeUnknownField, u.Actor, u.Cell, u.message()}, "cannot report a stored field that the code lacks")
+}
+
+// finding is the report of a fault in the code of a type. The engine keeps one for each code, type and subject.
+type finding struct {
+	code    string
+	actor   engine.Actor
+	subject string
+	message string
+}
+
+func (r *FieldReports) send(c *Component, f finding, failure string) {
+	if c.rehearsal != nil || !r.IsDue(f.subject) {
 		return
 	}
-	r.retryAt.Store(u.Cell, time.Time{})
+	r.retryAt.Store(f.subject, time.Time{})
 	ctx, cancel := context.WithTimeout(context.Background(), fieldReportWait)
 	defer cancel()
-	if err := c.newest.Load().reportField(ctx, u); err != nil {
-		r.retryAt.Store(u.Cell, time.Now().Add(fieldReportPause))
-		c.log.Warn("cannot report a stored field that the code lacks", "report", u.message(), "error", err)
+	if err := c.newest.Load().reportFinding(ctx, f); err != nil {
+		r.retryAt.Store(f.subject, time.Now().Add(fieldReportPause))
+		c.log.Warn(failure, "report", f.message, "error", err)
 	}
 }
 
-func (c *Component) reportField(ctx context.Context, u UnknownField) error {
+func (c *Component) reportFinding(ctx context.Context, u finding) error {
 	shards := max(1, len(c.shards)) // an id must not be in two shards, also after a restore has divided them and moved the open report
-	id := engine.Derive(engine.CodeUnknownField, u.Actor.Type, u.Cell, strconv.Itoa(u.Actor.Shard(shards)), strconv.Itoa(shards))
+	id := engine.Derive(u.code, u.actor.Type, u.subject, strconv.Itoa(u.actor.Shard(shards)), strconv.Itoa(shards))
 	// The engine drops a second report only while it has the first one in memory.
-	if in, err := c.sessionOf(u.Actor).Operator().Invocation(ctx, id); err == nil && !in.Status.Over() {
+	if in, err := c.sessionOf(u.actor).Operator().Invocation(ctx, id); err == nil && !in.Status.Over() {
 		return nil
 	} else if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		return err
 	}
-	subject := strings.ToValidUTF8(u.Cell[:min(len(u.Cell), engine.NameLimit)], "") // in the place of the method, so that lists name the cell
-	f := &engine.Failure{Code: engine.CodeUnknownField, Message: u.message(), Actor: u.Actor.String(), Method: subject}
+	subject := strings.ToValidUTF8(u.subject[:min(len(u.subject), engine.NameLimit)], "") // in the place of the method, so that lists name the cell
+	f := &engine.Failure{Code: u.code, Message: u.message, Actor: u.actor.String(), Method: subject}
 	_, err := c.sendOutside(ctx, &engine.Effects{Requests: []*engine.Request{{
-		Frame: engine.Frame{ID: id, Actor: u.Actor}, Kind: engine.KindTell, Step: 1, Method: subject, Created: time.Now(),
+		Frame: engine.Frame{ID: id, Actor: u.actor}, Kind: engine.KindTell, Step: 1, Method: subject, Created: time.Now(),
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone}, After: &engine.After{Failure: f},
 	}}})
 	return err

@@ -51,6 +51,7 @@ var Abilities = []string{
 	abilityUnknownFields,
 	abilityTryToken,
 	abilityClearState,
+	abilityMachineClock,
 }
 
 // can reports whether the application has named an ability in its first hello.

@@ -149,6 +149,8 @@ func (r *run) take(m *Message) error {
 		r.mistake = cmp.Or(r.mistake, r.preview(m))
 	case "unknown_field":
 		r.reportUnknownField(m)
+	case "machine_clock":
+		r.reportMachineClock()
 	case "progress":
 		r.takeProgress(m)
 	case "entries":

@@ -108,7 +108,7 @@ class Exploration extends Link {
         break
       case 'report':
         this.#finish()
-        return m.error ? this.reject(new Error(m.error.message, this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
+        return m.error ? this.reject(new Error([m.error.message, ...this.slips.clockReads].join('\n\nhint: '), this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
     }
     super.take(m)
   }

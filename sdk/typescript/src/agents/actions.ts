@@ -120,7 +120,7 @@ export class AgentActions {
   #inherits = false // the release a6e1fcd9 has recorded the last answer, and may have begun its tools
   #fault?: PawlError // an error of Pawl in a tool, which the framework would only show to the model
   #prompt = ''
-  #lastId: string = randomUUID()
+  #lastId: string = unrepeated(randomUUID)
   #first: AgentActions = this // of the runs that share one result of durable
   #latest: AgentActions = this // of those runs; only the first has it
   #identity?: Identity // in a workflow

@@ -1,4 +1,5 @@
 import { Backoff, setDefaultPolicy } from '../running/backoff.js'
+import { declareRunClock } from '../running/clocks.js'
 import { interceptFunctions } from '../running/globals.js'
 import { declareEdition, firstDefined, hasRule } from '../wire/edition.js'
 
@@ -10,6 +11,9 @@ let givenPolicy: Backoff | undefined
  *
  * `edition(3, backoff({ timeout: '10s' }))` also gives all actions a default policy. Without one, a try has no time-out. The backoff
  * of an action overrides the members that it sets.
+ *
+ * `edition(3, policy, { runClock: true })` gives all code in a workflow the run's time, outside of its actions and of `outside`. Without it,
+ * libraries and bundles have the machine's clock. A run keeps the clocks with which it has begun.
  *
  * Use edition 3 for new programs:
  *
@@ -27,7 +31,9 @@ let givenPolicy: Backoff | undefined
  *
  * A program without this call has edition 1. docs/reference/editions.md describes the older editions.
  */
-export function edition(number: 1 | 2 | 3, policy?: Backoff): void {
+export function edition(number: 1 | 2 | 3, policy?: Backoff, { runClock = false, ...unknown }: { runClock?: boolean } = {}): void {
+  for (const other in unknown) throw new TypeError(`edition has no option ${other}: use runClock`)
+  if (runClock && !hasRule('exactRuns', number)) throw new TypeError('the option runClock needs edition 3')
   if (policy !== undefined && !(policy instanceof Backoff && hasRule('declared', number))) {
     throw new TypeError(`a default policy needs edition 2 or 3, and a backoff: write edition(3, backoff({ timeout: '10s' }))`)
   }
@@ -35,6 +41,7 @@ export function edition(number: 1 | 2 | 3, policy?: Backoff): void {
     throw new TypeError(`the default policy of edition ${number} is patient: give patient: false or attempts to single actions`)
   }
   declareEdition(number)
+  if (runClock) declareRunClock()
   if (policy) notePolicy(withRules(policy))
   if (givenPolicy || hasRule('patient')) setDefaultPolicy(givenPolicy ?? withRules(new Backoff({})))
   if (hasRule('exactRuns')) interceptFunctions() // before the module can keep a reference to one

@@ -57,6 +57,7 @@ function workflowType(workflow: Workflow): Hosted {
   return {
     name,
     of,
+    file: workflow.file,
     checked: checked || hasRule('checkedRuns'),
     errors: errors ?? (checked || hasRule('checkedRuns') ? [] : undefined),
     methods: new Map([[workflowMethod, method]]),

@@ -8,6 +8,7 @@ import { redoRun, type RedoChoices, type RedoPlan } from './redo.js'
 import { pageOf, type RunPage, type RunPageFilter } from './runpages.js'
 import { operate, runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
 import { Backoff } from '../running/backoff.js'
+import { noteDefinition } from '../running/caller.js'
 import { context } from '../running/context.js'
 import { Limit } from '../running/limit.js'
 import { misuse } from '../running/misuse.js'
@@ -88,11 +89,14 @@ export class Workflow<I = any, O = unknown> {
   readonly code: Fn | undefined
   /** @internal */
   readonly options: WorkflowOptions
+  /** @internal The file that defines the function. */
+  readonly file: string | undefined
 
   /** @internal */
-  constructor(readonly name: string, code: Fn | undefined, options: WorkflowOptions) {
+  constructor(readonly name: string, code: Fn | undefined, options: WorkflowOptions, file?: string) {
     this.code = code
     this.options = options
+    this.file = file
   }
 
   /** Refers to the run with this id: `await start(trial.ref('ann'), input)`. */
@@ -178,7 +182,7 @@ export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOp
     noteDefined(`the workflow ${name}`)
     watchRaces()
   }
-  return new Workflow(name, code, { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was })
+  return new Workflow(name, code, { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was }, code && noteDefinition(workflow))
 }
 
 /** @internal Returns the `this` of a workflow's function, which refuses every use. */

@@ -53,7 +53,7 @@ export class Action {
       // The engine orders the ends of a workflow's steps, unless no other code of the run can have gone on since the act.
       const alone = !replay || (run.requests.length === requestsIfAlone && !replay.hasTimer && !replay.validating)
       if (reply.quiet && alone && !members['error']) {
-        reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now: replay?.endQuietly() }, run)
+        reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now: replay?.endQuietly(unrepeated(() => Date.now())) }, run)
         break
       }
       if (reply.finishes && run.inWorkflow && run.returned && !members['error']) members['unused'] = 'unawaited'

@@ -5,27 +5,32 @@ import { dirname, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Fn } from '../wire/messages.js'
 
-/** The kind of a file. A bundle has both the application and its libraries. */
-export type Source = 'application' | 'library' | 'bundle' | 'node' | 'pawl'
+/**
+ * The kind of a file. A bundle has both the application and its libraries. A package is in node_modules, and counts as the application:
+ * it defines a workflow, or is a library for dates.
+ */
+export type Source = 'application' | 'package' | 'library' | 'bundle' | 'node' | 'pawl'
 
 const callSites = (_: Error, sites: NodeJS.CallSite[]): NodeJS.CallSite[] => sites
 
-/** Returns the files of the frames below a function, the nearest first. Built-in functions have none. */
-function filesBelow(top: Fn, depth: number): string[] {
+/** Returns the frames below a function, the nearest first, without those of built-in functions. */
+function sitesBelow(top: Fn, depth: number): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error
   const holder: { stack?: NodeJS.CallSite[] } = {}
   try {
     Error.stackTraceLimit = depth
     Error.prepareStackTrace = callSites
     Error.captureStackTrace(holder, top)
-    return Array.isArray(holder.stack) ? holder.stack.filter(site => !site.isAsync()).map(site => site.getFileName() ?? '').filter(Boolean) : []
+    return Array.isArray(holder.stack) ? holder.stack.filter(site => site.getFileName()) : []
   } finally {
     Error.stackTraceLimit = stackTraceLimit
     Error.prepareStackTrace = prepareStackTrace
   }
 }
 
-const pathOf = (file: string): string => (file.startsWith('file:') ? fileURLToPath(file) : file)
+const filesBelow = (top: Fn, depth: number): string[] => sitesBelow(top, depth).filter(site => !site.isAsync()).map(site => site.getFileName()!)
+
+export const pathOf = (file: string): string => (file.startsWith('file:') ? fileURLToPath(file) : file)
 
 /** Returns the text of a file, which is empty if the file cannot be read. */
 export function textOfFile(path: string): string {
@@ -46,26 +51,59 @@ function isBundle(path: string): boolean {
   return marksOfBundlers.test(text) || text.split('\n').some(isMinified)
 }
 
+/** Returns the folder of the installed package that has a file, or undefined outside of node_modules. */
+const packageOf = (path: string): string | undefined => /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(path)?.[0]
+
+const librariesForDates = /node_modules[\\/](dayjs|luxon|moment|moment-timezone|date-fns|date-fns-tz|@date-fns[\\/][^\\/]+)$/
+const packagesWithWorkflows = new Set<string>()
+
+/** Reports whether a path is that of a package which defines no workflow. */
+export const isOfLibrary = (path: string): boolean => /(^|[\\/])node_modules[\\/]/.test(path) && !packagesWithWorkflows.has(packageOf(path) ?? '')
+
 function classify(file: string): Source {
   if (file.startsWith('node:') || file === 'native') return 'node'
-  const [path, ownPath] = [pathOf(file), pathOf(filesBelow(filesBelow, 1)[0] ?? '')]
+  const [path, ownPath] = [pathOf(file), pathOf(filesBelow(sitesBelow, 1)[0] ?? '')]
   const isPawlBundled = !/running[\\/]caller\.[jt]s$/.test(ownPath)
   if (!isPawlBundled && path.startsWith(dirname(dirname(ownPath)) + sep)) return 'pawl'
-  if (/[\\/]node_modules[\\/]/.test(path)) return 'library'
-  return isPawlBundled || isBundle(path) ? 'bundle' : 'application'
+  const folder = packageOf(path)
+  if (folder && isOfLibrary(path)) return librariesForDates.test(folder) ? 'package' : 'library'
+  if (isPawlBundled || isBundle(path)) return 'bundle'
+  return folder ? 'package' : 'application'
 }
 
 const sources = new Map<string, Source>()
 
-const sourceOf = (file: string): Source => sources.get(file) ?? sources.set(file, classify(file)).get(file)!
+export const sourceOf = (file: string): Source => sources.get(file) ?? sources.set(file, classify(file)).get(file)!
 
-/** Returns the source of the code that has called a function, perhaps through a built-in function such as `map`. */
-export const callerOf = (top: Fn): Source => sourceOf(filesBelow(top, 1)[0] ?? filesBelow(top, 4)[0] ?? 'native')
+const isCalling = (site: NodeJS.CallSite): boolean => !site.isAsync()
+
+/** Returns the frame that has called a function, perhaps through a built-in function such as `map`. */
+export const siteOfCaller = (top: Fn): NodeJS.CallSite | undefined => sitesBelow(top, 1).find(isCalling) ?? sitesBelow(top, 4).find(isCalling)
+
+/** Returns the source of that frame. */
+export const callerOf = (top: Fn): Source => sourceOf(siteOfCaller(top)?.getFileName() ?? 'native')
+
+/** Notes that the caller of a function defines a workflow, and returns its file. */
+export function noteDefinition(top: Fn): string | undefined {
+  const file = siteOfCaller(top)?.getFileName() ?? undefined
+  const folder = file && packageOf(pathOf(file))
+  if (folder && !packagesWithWorkflows.has(folder)) {
+    packagesWithWorkflows.add(folder)
+    sources.clear()
+  }
+  return file
+}
+
+export const isApplication = (source: Source | undefined): boolean => source === 'application' || source === 'package'
 
 const deepest = 40
 
 /** Returns the sources of the calls that have led to a function, the nearest first, without those of Node. */
 export const callersOf = (top: Fn): Source[] => filesBelow(top, deepest).map(sourceOf).filter(source => source !== 'node')
+
+/** Returns the source of the nearest code that calls or awaits a function through libraries. */
+export const originOf = (top: Fn): Source | undefined =>
+  sitesBelow(top, deepest).map(site => sourceOf(site.getFileName()!)).find(source => source !== 'node' && source !== 'library')
 
 /** Returns an error whose stack reaches as far as callersOf. */
 export function deepStack(): Error {

@@ -87,7 +87,7 @@ export function exactRun(): Run | undefined {
   return c?.run?.message.exact && !c.action && !c.unrepeated && !c.run.over ? c.run : undefined
 }
 
-/** @internal Runs code that only some attempts of a run come to, such as a hook. Its draws would shift the run's random values. */
+/** @internal Runs code that only some attempts of a run come to, such as a hook. Its draws would shift the run's random values. So would Pawl's own, in a bundle. */
 export function unrepeated<T>(code: () => T): T {
   return exactRun() ? context.run({ ...context.getStore(), unrepeated: true }, code) : code()
 }

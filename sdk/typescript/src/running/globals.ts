@@ -1,14 +1,16 @@
 // Gives the application's code in an exact run a repeatable Date, Math.random and crypto.randomUUID, and stops its fetch.
-// That follows the run and not the program's edition, so a replay sees the same kind of values on each release.
+// clocks.ts says which code that is. It follows the run and not the program's edition, so a replay sees the same kind of values on each release.
 
 import nodeCrypto from 'node:crypto'
-import { syncBuiltinESMExports } from 'node:module'
+import nodeModule, { createRequire } from 'node:module'
 import type { Fn } from '../wire/messages.js'
 import { callerOf, type Source } from './caller.js'
+import { getsDraws, getsTime, noteMachineTime, recordReach, warnOfMachineValue } from './clocks.js'
 import { exactRun } from './context.js'
+import { useOfDate } from './dateuse.js'
 import { fractionOf, uuidOf } from './draws.js'
 import type { Run } from './run.js'
-import { stopFetch, warnOfBundle } from './slips.js'
+import { stopFetch, warnOfRequest } from './slips.js'
 
 /** A call in the code of an exact run. */
 export interface Call {
@@ -18,13 +20,16 @@ export interface Call {
   callee: Fn
 }
 
-function noteCaller(run: Run, callee: Fn): Source {
-  const caller = callerOf(callee)
-  if (caller === 'bundle') warnOfBundle(run)
-  return caller
-}
-
 const wrappers = new WeakSet<object>()
+let httpModules: object[] | undefined // the first exact run loads them
+
+function updateImports(): void {
+  try {
+    nodeModule.syncBuiltinESMExports()
+  } catch {
+    // Deno 2.7 has not implemented it, so named imports keep the original functions there.
+  }
+}
 
 /** Wraps a function unless it is wrapped. In an exact run it returns the result of `instead`, unless that is undefined. */
 export function intercept(owner: object | undefined, name: string, instead: (call: Call) => unknown): void {
@@ -32,29 +37,34 @@ export function intercept(owner: object | undefined, name: string, instead: (cal
   if (typeof original !== 'function' || wrappers.has(original)) return
   function wrapper(this: unknown, ...args: unknown[]): unknown {
     const run = exactRun()
-    return (run && instead({ run, caller: noteCaller(run, wrapper), self: this, callee: wrapper })) ?? Reflect.apply(original as Fn, this, args)
+    return (run && instead({ run, caller: callerOf(wrapper), self: this, callee: wrapper })) ?? Reflect.apply(original as Fn, this, args)
   }
   Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } })
   wrappers.add(Object.setPrototypeOf(wrapper, original)) // a mock keeps its members
-  if (Reflect.set(owner!, name, wrapper) && (owner === nodeCrypto || owner === process)) syncBuiltinESMExports()
+  if (Reflect.set(owner!, name, wrapper) && (owner === nodeCrypto || owner === process || httpModules?.includes(owner!))) updateImports()
 }
 
 /** Returns the time that a caller gets, or undefined for that of the machine. */
-function timeFor({ run, caller }: Pick<Call, 'run' | 'caller'>): number | undefined {
-  if (caller === 'application') return run.replay!.readClock()
-  return caller === 'library' ? run.link.slips?.movedClock(run) : undefined
+function timeFor({ run, caller, callee }: Omit<Call, 'self'>): number | undefined {
+  if (getsTime(run, caller)) return run.replay!.readClock()
+  if (isOwn(caller)) return undefined
+  if (run.link.slips) return run.link.slips.machineTime(run, callee)
+  noteMachineTime(run, caller)
+  return undefined
 }
+
+const isOwn = (caller: Source): boolean => caller === 'node' || caller === 'pawl'
 
 /** Returns a Date for which the present time is that of timeFor. */
 function dateFor(caller: Source, original: DateConstructor): DateConstructor {
-  const present = (): number => {
+  const present = (callee: Fn): number => {
     const run = exactRun()
-    return (run && timeFor({ run, caller })) ?? original.now()
+    return (run && timeFor({ run, caller, callee })) ?? original.now()
   }
-  const proxy: DateConstructor = new Proxy(original, {
-    apply: () => new original(present()).toString(),
-    construct: (_, args, subclass) => Reflect.construct(original, args.length > 0 ? args : [present()], subclass === proxy ? original : subclass),
-  })
+  const apply = (): string => new original(present(apply)).toString()
+  const construct = (_: unknown, args: unknown[], subclass: Function): object =>
+    Reflect.construct(original, args.length > 0 ? args : [present(construct)], subclass === proxy ? original : subclass)
+  const proxy: DateConstructor = new Proxy<DateConstructor>(original, { apply, construct })
   return proxy
 }
 
@@ -64,22 +74,38 @@ const setDate = (value: unknown): void => void Reflect.defineProperty(globalThis
 function interceptDate(): void {
   if (wrappers.has(Object.getOwnPropertyDescriptor(globalThis, 'Date')?.get ?? {})) return
   const original = Date
-  const [ofApplication, ofLibraries] = [dateFor('application', original), dateFor('library', original)]
+  const proxies: Partial<Record<Source, DateConstructor>> = {}
+  const proxyFor = (caller: Source) => (proxies[caller] ??= dateFor(caller, original))
   function get(): DateConstructor {
     const run = exactRun()
     if (!run) return original
-    const caller = noteCaller(run, get)
-    if (caller === 'application') return ofApplication
-    return caller === 'library' && run.link.slips ? ofLibraries : original
+    const caller = callerOf(get)
+    if (caller === 'application') return proxyFor(caller)
+    if (isOwn(caller)) return original
+    if (getsTime(run, caller) || run.link.slips) return useOfDate(get) === 'comparison' ? original : proxyFor(caller)
+    if (caller !== 'library' && useOfDate(get) === 'clock') noteMachineTime(run, caller)
+    return original
   }
   wrappers.add(get)
   Reflect.defineProperty(globalThis, 'Date', { get, set: setDate, configurable: true })
 }
 
-// Each function draws under its own name, so its calls shift no other values.
-const random = ({ run, caller }: Call): unknown => (caller === 'application' ? fractionOf(run.replay!.draw('Math.random')) : undefined)
-const uuid = ({ run, caller }: Call): unknown => (caller === 'application' ? uuidOf(run.replay!.draw('crypto.randomUUID')) : undefined)
-const fetching = ({ run, caller, callee }: Call): unknown => (caller === 'application' ? stopFetch(run) : run.link.slips?.noteNetwork(run, callee))
+/** Each function draws under its own name, so its calls shift no other values. */
+const drawing = (name: string, valueOf: (bytes: Buffer) => unknown) => ({ run, caller }: Call): unknown =>
+  getsDraws(run, caller) ? valueOf(run.replay!.draw(name)) : warnOfMachineValue(run, caller)
+
+const random = drawing('Math.random', fractionOf)
+const uuid = drawing('crypto.randomUUID', uuidOf)
+
+const requesting = ({ run, callee }: Call): unknown => (run.link.slips ? run.link.slips.noteNetwork(run, callee) : warnOfRequest(run, callee))
+
+/** Only the application's own files are stopped. A fetch in a bundle may be that of a tracer, and an installed package is not the user's to change. */
+const fetching = (call: Call): unknown => (call.caller === 'application' ? stopFetch(call.run) : requesting(call))
+
+function interceptRequests(): void {
+  httpModules ??= ['node:http', 'node:https'].map(name => createRequire(process.execPath)(name) as object)
+  for (const module of httpModules) for (const name of ['request', 'get']) intercept(module, name, requesting)
+}
 
 export function interceptFunctions(): void {
   intercept(Date, 'now', timeFor)
@@ -100,8 +126,10 @@ let isUnderTest: boolean | undefined
 export function interceptGlobals(run: Run): void {
   isUnderTest ??= String(Reflect.get(process, 'moduleLoadList')).includes('test_runner/harness')
   if (isUnderTest) attemptsInTest.add(run)
+  recordReach(run)
   interceptDate()
   interceptFunctions()
+  interceptRequests()
 }
 
 /** Is called after each attempt. */

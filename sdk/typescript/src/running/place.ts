@@ -1,5 +1,6 @@
 import { dirname, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { isOfLibrary } from './caller.js'
 
 const frames = (error: unknown): [file: string, line: string][] =>
   [...String((error as Error | null)?.stack).matchAll(/^\s+at (?:async )?(?:.*\()?(.+):(\d+):\d+\)?$/gm)].map(([, file, line]) => [
@@ -11,7 +12,7 @@ const ownFolder = dirname(dirname(frames(new Error())[0]?.[0] ?? ''))
 
 /** Returns the application's file and line in the stack of an error. In a bundle there is none. */
 export function placeOf(error: unknown): string | undefined {
-  const found = frames(error).find(([file]) => !file.startsWith(ownFolder.endsWith(sep) ? ownFolder : ownFolder + sep) && !/^node:|^native$|node_modules/.test(file))
+  const found = frames(error).find(([file]) => !file.startsWith(ownFolder.endsWith(sep) ? ownFolder : ownFolder + sep) && !/^node:|^native$/.test(file) && !isOfLibrary(file))
   return found && `${relative('.', found[0])}:${found[1]}`
 }
 

@@ -69,9 +69,9 @@ export class Replay {
   }
 
   /** Ends an action whose value gets no answer, and returns the new time. */
-  endQuietly(): number {
+  endQuietly(machineTime: number): number {
     this.open--
-    this.#wake({ now: Math.max(this.now, Date.now()) })
+    this.#wake({ now: Math.max(this.now, machineTime) })
     return this.now
   }
 

@@ -14,8 +14,8 @@ import { Waivers } from './waivers.js'
 
 /** The part of a SlipFinder that the globals use. */
 export interface SlipFinding {
-  /** Returns the time for a library, which moves with each replay. */
-  movedClock(run: Run): number
+  /** Returns the time for a caller that has the machine's clock in production, and names that read. */
+  machineTime(run: Run, callee: Fn): number
   /** Names the application's call that has led to a function of the network. */
   noteNetwork(run: Run, callee: Fn): void
 }
@@ -43,6 +43,8 @@ export interface Signature {
   readonly name: string
   readonly methods: Map<string, Fn>
   readonly checked?: boolean
+  /** The file that defines a workflow. */
+  readonly file?: string
   /** Undefined unless the type is a workflow that gets the exceptions of its actions as they were thrown. */
   readonly errors?: readonly ErrorClass[]
 }
@@ -142,8 +144,9 @@ export abstract class Run {
   }
 
   get waivers(): Waivers {
+    // A run can come before the engine's hello. An engine with exact runs has waivers.
     const send = (name: string) => void (this.over || this.link.send({ op: 'waive', run: this.message.run, name }))
-    return (this.#waivers ??= new Waivers(this.message, this.link.can('waivers') ? send : undefined))
+    return (this.#waivers ??= new Waivers(this.message, this.message.exact || this.link.can('waivers') ? send : undefined))
   }
 
   get name(): string {

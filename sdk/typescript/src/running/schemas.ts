@@ -5,6 +5,7 @@ import { randomUUID } from 'node:crypto'
 import { converts, type Schema } from '../values/shape.js'
 import { PawlError } from '../wire/errors.js'
 import type { Labels, Message } from '../wire/messages.js'
+import { unrepeated } from './context.js'
 import type { Run, Signature } from './run.js'
 
 /** By the decoder of a shape, or by a step and the name of its answer. The oldest are forgotten. */
@@ -23,7 +24,7 @@ function remember(key: string, schema: Schema): string {
 /** Returns the name under which the engine can ask a host to try an answer. */
 export function decoderOf(type: Signature, schema: Schema): string {
   const method = Object.keys(type.of.input ?? {}).find(name => type.of.input![name] === schema)
-  return method ? `${type.name}.${method}` : remember(randomUUID(), schema)
+  return method ? `${type.name}.${method}` : remember(unrepeated(randomUUID), schema)
 }
 
 /** Is the reverse of decoderOf. */

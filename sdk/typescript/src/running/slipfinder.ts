@@ -3,23 +3,22 @@
 import { createHook, executionAsyncResource, type AsyncHook } from 'node:async_hooks'
 import nodeCrypto from 'node:crypto'
 import { Socket } from 'node:net'
+import { logOnce } from '../wire/logging.js'
 import type { Fn } from '../wire/messages.js'
-import { callersOf, deepStack } from './caller.js'
-import { exactRun } from './context.js'
+import { callerOf, callersOf, deepStack, isApplication } from './caller.js'
+import { setRunClock } from './clocks.js'
+import { clock, exactRun, unrepeated } from './context.js'
 import { intercept, type Call } from './globals.js'
 import type { Run, SlipFinding } from './run.js'
-import { reportSlip } from './slips.js'
+import { reportSlip, textOfSlip } from './slips.js'
 
 const useAction = 'move that into an action'
 
 /** By the types of Node's async resources. */
 const deeds: Record<string, string> = { WORKER: 'starts a thread', PROCESSWRAP: 'starts a process', FSREQCALLBACK: 'uses a file', FSREQPROMISE: 'uses a file' }
 
-/** A day, an hour, a minute, a second and a millisecond, so that a time differs in each format. */
-const millisPerReplay = 90_061_001
-
 function nameCalls(owner: object, names: string[], deed: string, remedy: string): void {
-  for (const name of names) intercept(owner, name, ({ run, caller }) => (caller === 'application' && run.link.slips ? reportSlip(run, deed, remedy) : undefined))
+  for (const name of names) intercept(owner, name, ({ run, caller }) => (isApplication(caller) && run.link.slips ? reportSlip(run, deed, remedy) : undefined))
 }
 
 function noteSocket({ run, self, callee }: Call): void {
@@ -32,6 +31,8 @@ export class SlipFinder implements SlipFinding {
   readonly #replays = new Map<string, number>() // by invocation
   readonly #hook: AsyncHook
   #scenarios = 0
+  /** Names the reads of the machine's clock in the present scenario. They fail no test, since those of a logger are harmless. */
+  readonly clockReads = new Set<string>()
 
   constructor() {
     const init = (_id: number, type: string, _trigger: number, resource: object): void => {
@@ -39,7 +40,7 @@ export class SlipFinder implements SlipFinding {
       if (run?.link.slips !== this || (type === 'PROMISE' && this.#scenarios > 1)) return // a stack for each promise is too slow for all schedules
       const origin = this.#originOf(init)
       if (origin) this.#origins.set(resource, origin)
-      if (deeds[type] && callersOf(init)[0] === 'application') reportSlip(run, deeds[type], useAction)
+      if (deeds[type] && isApplication(callersOf(init)[0])) reportSlip(run, deeds[type], useAction)
     }
     this.#hook = createHook({ init })
   }
@@ -47,6 +48,7 @@ export class SlipFinder implements SlipFinding {
   beginScenario(): void {
     this.#scenarios++
     this.#replays.clear()
+    this.clockReads.clear()
   }
 
   /** Is called before each attempt of an exact run. */
@@ -65,8 +67,16 @@ export class SlipFinder implements SlipFinding {
     this.#hook.disable()
   }
 
-  movedClock(run: Run): number {
-    return run.replay!.now + (this.#replays.get(run.message.inv) ?? 0) * millisPerReplay
+  /** Virtual time stands still during a replay, and the machine's does not. So each replay adds a millisecond. */
+  machineTime(run: Run, callee: Fn): number {
+    const origin = callerOf(callee) === 'bundle' ? deepStack() : this.#originOf(callee)
+    unrepeated(() => {
+      const text = origin && textOfSlip(run, "reads the machine's clock through a library or a bundle", setRunClock, origin)
+      if (!text) return
+      this.clockReads.add(text)
+      logOnce('warn', text)
+    })
+    return Math.max(run.replay!.now, unrepeated(() => Date.parse(clock.virtual!))) + (this.#replays.get(run.message.inv) ?? 0)
   }
 
   noteNetwork(run: Run, callee: Fn): void {
@@ -78,6 +88,6 @@ export class SlipFinder implements SlipFinding {
   #originOf(callee: Fn): Error | undefined {
     const nearest = callersOf(callee).find(source => source !== 'library')
     if (nearest === undefined) return this.#origins.get(executionAsyncResource())
-    return nearest === 'application' ? deepStack() : undefined
+    return isApplication(nearest) ? deepStack() : undefined
   }
 }

@@ -3,7 +3,7 @@
 import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fn } from '../wire/messages.js'
-import { callersOf, deepStack, textOfFile } from './caller.js'
+import { callersOf, deepStack, isApplication, originOf, textOfFile } from './caller.js'
 import { exactRun, unrepeated } from './context.js'
 import { at, placeOf } from './place.js'
 import type { Run } from './run.js'
@@ -21,21 +21,26 @@ function isIgnored(place: string): boolean {
   return ignoredPlaces.get(place)!
 }
 
-/** Names a slip with its place. In `explore` that parks the run, which fails the test. Otherwise it is a warning. */
+/** Returns the text that names a slip with its place, or undefined if the slip is ignored. */
+export function textOfSlip(run: Run, deed: string, remedy: string, stack: Error): string | undefined {
+  const place = placeOf(stack)
+  if (!hasRule('slipsNamed') || (place && isIgnored(place))) return undefined
+  return `${run.name} ${deed} outside of an action${at(stack)}, and each replay does so again: ${remedy}. If that is harmless, add the comment "pawl:ignore" with a reason`
+}
+
+/** Names a slip. In `explore` that parks the run, which fails the test. Otherwise it is a warning. */
 export function reportSlip(run: Run, deed: string, remedy: string, stack: Error = deepStack()): void {
   unrepeated(() => {
-    const place = placeOf(stack)
-    if (!hasRule('slipsNamed') || (place && isIgnored(place))) return
-    const text = `${run.name} ${deed} outside of an action${at(stack)}, and each replay does so again: ${remedy}. If that is harmless, add the comment "pawl:ignore" with a reason`
-    if (run.link.where) void run.park(text)
-    else logOnce('warn', text)
+    const text = textOfSlip(run, deed, remedy, stack)
+    if (text && run.link.where) void run.park(text)
+    else if (text) logOnce('warn', text)
   })
 }
 
 /** Is called by an async hook for each new timer. */
 export function noteTimer(hook: Fn): void {
   const run = exactRun()
-  if (run && callersOf(hook)[0] === 'application') reportSlip(run, 'starts a timer', 'wait with sleep')
+  if (run && isApplication(callersOf(hook)[0])) reportSlip(run, 'starts a timer', 'wait with sleep')
 }
 
 /** Parks a run whose code calls fetch. It returns undefined if the request may go out. */
@@ -44,6 +49,8 @@ export function stopFetch(run: Run): Promise<never> | undefined {
   return run.park(`${run.name} calls fetch outside of an action${at(deepStack())}, so each replay would send the request again. It was not sent: move the call into an action, and resume the run`)
 }
 
-export function warnOfBundle(run: Run): void {
-  logOnce('warn', `${run.name} is in a bundle, where Pawl cannot tell its calls from those of libraries. So Date, Math.random and crypto.randomUUID are not repeatable, and fetch is not stopped: use now(), random(), uuid() and actions, or keep packages out of the bundle`)
+/** Names a request that the application sends or awaits through a library. A tracer's own export has no such origin. */
+export function warnOfRequest(run: Run, callee: Fn): void {
+  const origin = originOf(callee)
+  if (isApplication(origin) || origin === 'bundle') reportSlip(run, 'uses the network', 'move that into an action')
 }

@@ -24,16 +24,17 @@ export class Waivers {
 
   /** Reports whether the run goes on, and waives a cause that an operator has just accepted. */
   passes(cause: string): boolean {
-    if (this.#accepts) this.#waive(cause)
+    if (this.#accepts) this.note(cause)
     return this.has(cause)
   }
 
   /** Tells a release that lacks a member that the member has had its default. */
   noteDefault(cause: string): void {
-    if (this.#causes.size < roomForDefaults && cause.length < longestCause) this.#waive(cause)
+    if (this.#causes.size < roomForDefaults && cause.length < longestCause) this.note(cause)
   }
 
-  #waive(cause: string): void {
+  /** Keeps a fact for the later attempts. */
+  note(cause: string): void {
     if (!this.send || this.has(cause)) return
     this.#causes.add(shortened(cause))
     this.send(shortened(cause))

@@ -13,6 +13,7 @@ const titles = {
   replaced_run: 'a failed run that the next run has replaced', failed_firing: 'a scheduled run that has failed',
   dropped_start: 'a start that has begun no run', unknown_field: 'a stored field that the code lacks',
   partly_done: 'a method that is partly done', skipped_firing: 'firings that were skipped during a backfill',
+  machine_clock: "a bundled workflow that reads the machine's clock",
 }
 
 /**
