@@ -1,17 +1,14 @@
 // Tests on the real engine, in memory and on virtual time. They work with every test runner.
 
 import './index.js'
+import { beginTest, endTest, installFixture } from './app/fixture.js'
+import { KitLink } from './app/kitlink.js'
 import { typeOf, type Servable } from './app/type.js'
-import { exploration } from './calls/process.js'
+import { exploration, fixture as installed } from './calls/process.js'
 import { clock } from './running/context.js'
 import type { Hosted } from './running/execution.js'
 import { hasRule } from './wire/edition.js'
 import { PawlError } from './wire/errors.js'
-import { Link } from './calls/link.js'
-import { releaseGlobals } from './running/globals.js'
-import { placeOf } from './running/place.js'
-import { SlipFinder } from './running/slipfinder.js'
-import { setImmediate } from './wire/timers.js'
 import { child, type Connection } from './wire/transport.js'
 import { seconds, type Duration, type Message } from './wire/messages.js'
 
@@ -44,9 +41,6 @@ export interface Report {
   complete: boolean
 }
 
-/** Of the event loop, after which a method that has given up its open actions has sent its end. */
-const turns = 4
-
 let previous: Promise<unknown> = Promise.resolve()
 
 /**
@@ -72,20 +66,28 @@ export function explore(classes: Servable[], scenario: () => unknown, options: E
 
 /** Lets virtual time pass, and waits for all tells and timers until then. */
 export async function advance(by: Duration = 0): Promise<void> {
-  if (!exploration.link) throw new Error('advance works only in the scenario of explore')
-  await exploration.link.request({ op: 'advance', within: seconds(by) })
+  const link = exploration.link ?? installed.engines?.link()
+  if (!link) throw new Error('advance works only in the scenario of explore, and in a test with the fixture: see pawl/vitest and pawl/node-test')
+  await link.request({ op: 'advance', within: seconds(by) })
 }
 
-class Exploration extends Link {
-  readonly slips = new SlipFinder()
+/**
+ * Gives each test an empty engine in memory, with virtual time, whatever `PAWL_ENGINE` and `connect` say. Call it with the hooks of Jest or
+ * Mocha, in a file that runs before the tests. Vitest has `setupFiles: ['pawl/vitest']`, and Node `--import pawl/node-test`.
+ */
+export function fixture(beforeEach: (hook: () => void) => unknown, afterEach: (hook: () => void) => unknown): void {
+  installFixture()
+  beforeEach(beginTest)
+  afterEach(endTest)
+}
+
+class Exploration extends KitLink {
   #thrown: unknown
 
   constructor(flags: string[], outbox: string, types: Hosted[], readonly scenario: () => unknown, readonly resolve: (r: Report) => void, readonly reject: (e: Error) => void) {
     super(child(flags, { PAWL_OUTBOX: outbox }))
     for (const type of types) this.types.set(type.name, type)
   }
-
-  override where = (error: unknown = new Error()): string | undefined => placeOf(error)
 
   override opened(connection: Connection): void {
     this.connection = connection
@@ -101,26 +103,11 @@ class Exploration extends Link {
         return void this.#play()
       case 'died':
         return this.#restart()
-      case 'ping':
-        return this.#pong(turns)
-      case 'run':
-        if (m.exact) this.slips.beginAttempt(m.inv)
-        break
       case 'report':
-        this.#finish()
-        return m.error ? this.reject(new Error([m.error.message, ...this.slips.clockReads].join('\n\nhint: '), this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
+        this.finish()
+        return m.error ? this.reject(new Error(this.explain(m.error), this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
     }
     super.take(m)
-  }
-
-  #finish(): void {
-    this.slips.close()
-    this.runs.forEach(releaseGlobals)
-  }
-
-  #pong(left: number): void {
-    if (left > 0) setImmediate(() => this.#pong(left - 1))
-    else this.send({ op: 'pong' })
   }
 
   /** The methods of a dead process never go on, not even in a catch or a finally. */
@@ -145,7 +132,7 @@ class Exploration extends Link {
   }
 
   override closed(why: Error): void {
-    this.#finish()
+    this.finish()
     this.reject(new PawlError('unavailable', `the engine of the exploration has failed: ${why.message}`))
   }
 }

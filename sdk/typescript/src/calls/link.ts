@@ -47,10 +47,10 @@ export class Link implements Receiver, Host {
   /** Has the types that the engine may run without any effect. */
   readonly rehearsals = new Map<number, Map<string, Hosted>>()
   protected connection?: Connection
+  protected readonly greetings: Pick<Wait, 'resolve' | 'reject'>[] = []
 
   readonly #keys = randomUUID()
   readonly #deactivations = new Deactivations()
-  #greetings: Pick<Wait, 'resolve' | 'reject'>[] = []
   #hellos = 0 // unanswered
   #serves = false
   #abilities?: string[] // of the engine; undefined until it has answered on this connection
@@ -88,7 +88,7 @@ export class Link implements Receiver, Host {
     if (this.connection) this.#hello()
     if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')
     if (types.some(type => type.checked || type.errors)) this.need('replay')
-    return new Promise((resolve, reject) => this.#greetings.push({ resolve, reject }))
+    return new Promise((resolve, reject) => this.greetings.push({ resolve, reject }))
   }
 
   /** Reports whether the engine knows the hosted types, and may send work. */
@@ -120,9 +120,14 @@ export class Link implements Receiver, Host {
     return !!this.#abilities?.includes(ability)
   }
 
+  /** Reports whether the process must stay although it waits for no answer. */
+  protected keepsProcess(): boolean {
+    return this.types.size > 0
+  }
+
   /** A process that only calls may end as soon as it has its answers. */
   #hold(): void {
-    const on = this.types.size + this.waits.size + this.#hellos > 0 || !!this.#leaving
+    const on = this.keepsProcess() || this.waits.size + this.#hellos > 0 || !!this.#leaving
     if (on !== this.#held) this.connection?.hold((this.#held = on))
   }
 
@@ -246,7 +251,7 @@ export class Link implements Receiver, Host {
         this.#lostAt = undefined
         this.#abilities = m.can ?? []
         this.#needed.clear()
-        if (--this.#hellos === 0) for (const greeting of this.#greetings.splice(0)) greeting.resolve(m)
+        if (--this.#hellos === 0) for (const greeting of this.greetings.splice(0)) greeting.resolve(m)
         return this.#hold()
       case 'drain':
         return void this.leave(m.within).then(() => process.emit('SIGTERM', 'SIGTERM'))
@@ -343,7 +348,7 @@ export class Link implements Receiver, Host {
     if (this.failure) return
     if (this.#leaving) return this.#end(new PawlError('outcome_unknown', 'the connection was closed before the answer; the request may still run'))
     if (this.#refusal || why instanceof PawlError) return this.#end(this.#refusal ?? why)
-    if (this.types.size + this.waits.size + this.#greetings.length === 0) return this.#end(why) // the next request makes a new link
+    if (this.types.size + this.waits.size + this.greetings.length === 0) return this.#end(why) // the next request makes a new link
     if (!this.#lostAt) logLine('warn', `no connection to the engine (${why.message}); trying again for 5 minutes`)
     const lost = Date.now() - (this.#lostAt ??= Date.now())
     if (lost > reconnectFor) return this.#end(new PawlError('outcome_unknown', `no connection to the engine for 5 minutes: ${why.message}`))
@@ -353,9 +358,9 @@ export class Link implements Receiver, Host {
   #end(why: Error): void {
     this.failure = why
     clearTimeout(this.#redial)
-    const unnoticed = !this.#leaving && this.types.size > 0 && this.#greetings.length === 0
+    const unnoticed = !this.#leaving && this.types.size > 0 && this.greetings.length === 0
     for (const wait of this.waits.values()) wait.reject(why)
-    for (const greeting of this.#greetings) this.#leaving ? greeting.resolve({} as Message) : greeting.reject(why)
+    for (const greeting of this.greetings) this.#leaving ? greeting.resolve({} as Message) : greeting.reject(why)
     this.waits.clear()
     this.#left?.()
     if (unnoticed) throw why // a process that has stopped hosting must not look healthy

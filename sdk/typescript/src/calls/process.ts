@@ -3,8 +3,9 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { context, unrepeated } from '../running/context.js'
-import { setLogger } from '../wire/logging.js'
+import { logOnce, setLogger } from '../wire/logging.js'
 import type { Options } from '../wire/messages.js'
+import { warningOfTests } from '../wire/runners.js'
 import { dialer, directoryOf } from '../wire/transport.js'
 import { Link } from './link.js'
 
@@ -14,20 +15,37 @@ let own: Link | undefined
 /** @internal The link of an exploration, which replaces that of the process meanwhile. */
 export const exploration: { link?: Link } = {}
 
+/** @internal The engines of tests, which replace that of the process for good. */
+export interface Fixture {
+  link(): Link
+  hosts(): boolean
+  leave(): void
+}
+
+/** @internal */
+export const fixture: { engines?: Fixture } = {}
+
 /** @internal */
 export function link(): Link {
   const run = context.getStore()?.run
   if (run?.message.rehearsal) return run.link as Link
   if (exploration.link) return exploration.link
+  if (fixture.engines) return fixture.engines.link()
   if (!own || own.failure) own = new Link(dialer(options), options.runs, options.version ?? process.env['PAWL_APP_VERSION'])
   return own
 }
 
 /** @internal Returns the data directory that `link` would create, if any. */
 export function missingDirectory(): string | undefined {
-  if (exploration.link || (own && !own.failure)) return undefined
+  if (exploration.link || fixture.engines || (own && !own.failure)) return undefined
   const directory = directoryOf(options)
   return directory && !existsSync(directory) ? resolve(directory) : undefined
+}
+
+/** @internal Is called when the process begins to host. */
+export function warnOfRealWork(): void {
+  const warning = !exploration.link && warningOfTests(options)
+  if (warning) logOnce('warn', warning)
 }
 
 /** Says where the engine is, if `PAWL_ENGINE` does not, and where log lines go. Call it before any other use of Pawl. */
@@ -43,8 +61,8 @@ export function connect(where: Options): void {
  * to the engine is lost, and from the beginning of `close` or of a drain. It does not ask the database.
  */
 export function ready(): boolean {
-  return own?.takesWork() ?? false
+  return fixture.engines?.hosts() ?? own?.takesWork() ?? false
 }
 
 /** @internal Ends the link, if there is one. */
-export const leave = (within: number): Promise<void> | undefined => own?.leave(within)
+export const leave = (within: number): Promise<void> | void => (fixture.engines ?? own)?.leave(within)

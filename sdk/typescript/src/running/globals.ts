@@ -4,6 +4,7 @@
 import nodeCrypto from 'node:crypto'
 import nodeModule, { createRequire } from 'node:module'
 import type { Fn } from '../wire/messages.js'
+import { hasNodeTest } from '../wire/runners.js'
 import { callerOf, type Source } from './caller.js'
 import { getsDraws, getsTime, noteMachineTime, recordReach, warnOfMachineValue } from './clocks.js'
 import { exactRun } from './context.js'
@@ -124,7 +125,7 @@ let isUnderTest: boolean | undefined
 
 /** Is called before each attempt of an exact run, since a tracer or a test may have replaced a global. */
 export function interceptGlobals(run: Run): void {
-  isUnderTest ??= String(Reflect.get(process, 'moduleLoadList')).includes('test_runner/harness')
+  isUnderTest ??= hasNodeTest()
   if (isUnderTest) attemptsInTest.add(run)
   recordReach(run)
   interceptDate()

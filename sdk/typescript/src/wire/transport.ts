@@ -55,15 +55,24 @@ function warnOfDataInBuild(engine: string): void {
   }
 }
 
-const defaultEngine = (): string => process.env['PAWL_ENGINE'] || './data'
+/** The fixture sets this variable, so that it also overrides `connect` in the processes that a test starts. */
+export const engineOfTests = (): string | undefined => process.env['PAWL_TEST_ENGINE'] || undefined
+
+/** Clears the variables by which an engine would take or announce real work. */
+export const withoutRealWork = { PAWL_OUTBOX: '', PAWL_WEBHOOK: '', PAWL_TOKEN: '' }
+
+export const engineOf = ({ engine = process.env['PAWL_ENGINE'] || './data' }: Options): string => engineOfTests() ?? engine
 
 /** Returns the data directory that a dialer would open, unless the engine is a server or shared. */
-export function directoryOf({ engine = defaultEngine() }: Options): string | undefined {
+export function directoryOf(options: Options): string | undefined {
+  const engine = engineOf(options)
   if (engine.startsWith('local:')) return unescape(engine.replace(/^local:|\?.*/g, ''))
   return /^[^/]{2,}:/.test(engine) ? undefined : engine
 }
 
-export function dialer({ engine = defaultEngine(), token = process.env['PAWL_TOKEN'], outbox }: Options): Dial {
+export function dialer(options: Options): Dial {
+  const [engine, { token = process.env['PAWL_TOKEN'], outbox }] = [engineOf(options), options]
+  if (engineOfTests()) return child([], { ...withoutRealWork, PAWL_ENGINE: engine, PAWL_EMBED_STAYS: '1' })
   const isServer = /^(unix|https?):/.test(engine)
   if (isServer && outbox) throw new PawlError('bad_method', 'the option outbox is for an engine that this process starts: give --outbox to pawl serve')
   if (isServer) return server(engine, token?.trim())
