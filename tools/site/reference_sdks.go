@@ -89,7 +89,7 @@ func typeScriptNames(tree fs.FS) (all []entry, _ error) {
 		return nil, err
 	}
 	exports := re(`\{ (.*) \} from '(.*)\.js'`).FindAllStringSubmatch(string(index), -1)
-	for _, export := range append(exports, []string{"", "explore, advance, ExploreOptions, Report", "testing"}) {
+	for _, export := range append(exports, []string{"", "explore, advance, fixture, ExploreOptions, Report", "testing"}) {
 		for name := range strings.SplitSeq(strings.ReplaceAll(export[1], "type ", ""), ", ") {
 			overloads, err := typeScriptExport(tree, path.Join(dir, export[2]), name)
 			if err != nil {
@@ -108,7 +108,7 @@ func typeScriptExport(tree fs.FS, module, name string) (all []entry, _ error) {
 		return nil, err
 	}
 	for _, d := range declarations(string(code), "") {
-		if submatch(`^export (?:declare )?(?:abstract )?\w+ (\w+)`, d.text) == name {
+		if submatch(`^export (?:declare )?(?:abstract )?\w+ (\w+)`, d.text) == name && !onlyRefuses(d) {
 			all = append(all, typeScriptEntry(name, d))
 		}
 	}
@@ -122,12 +122,15 @@ func typeScriptExport(tree fs.FS, module, name string) (all []entry, _ error) {
 	return all, nil
 }
 
+// onlyRefuses reports whether a declaration is an overload that only causes a compile error.
+func onlyRefuses(d declaration) bool { return strings.HasSuffix(d.text, "DecimalResult<T>;") }
+
 func typeScriptEntry(name string, d declaration) entry {
 	e := entry{name: name, signature: re(`^export (declare )?|;$`).ReplaceAllString(d.text, ""), comment: d.comment}
 	if first, body, ok := strings.Cut(e.signature, " {\n"); ok && submatch(`^(abstract class|class|interface) `, first) != "" {
 		e.signature = first
 		for _, m := range declarations(strings.TrimSuffix(body, "}"), "    ") {
-			if name := submatch(`^(?:(?:static|readonly|get|protected) )*(\w+)[?:(<]`, m.text); name != "" && !ofTheEngine.MatchString(m.text) {
+			if name := submatch(`^(?:(?:static|readonly|get|protected) )*(\w+)[?:(<]`, m.text); name != "" && !ofTheEngine.MatchString(m.text) && !onlyRefuses(m) {
 				e.members = append(e.members, typeScriptEntry(name, m))
 			}
 		}

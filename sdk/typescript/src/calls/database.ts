@@ -2,7 +2,8 @@
 
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
-import { act, actOnCopies, isOwner, transaction, undoneId, type ActOption as Option, type Owner } from './flow.js'
+import { act, actOnCopies, isOwner, transaction, undoneId, type ActOption as Option, type Owner, type WithDecimal } from './flow.js'
+import type { DecimalResult } from '../values/decimal.js'
 import { startOf } from './many.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
@@ -34,6 +35,9 @@ export class Database<C> {
     this.#isolation = isolation
   }
 
+  /** Makes a result with a Decimal a compile error. */
+  transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: WithDecimal<T>): DecimalResult<T>
+  transact<T>(name: string, code: (tx: C) => T, ...options: WithDecimal<T>): DecimalResult<T>
   /**
    * Runs code in a transaction, as the action with this name. Its statements commit once, together with its result,
    * however often the action is tried. If they have committed before, the stored result is returned instead.
@@ -49,6 +53,9 @@ export class Database<C> {
     return actWith([...args, transaction], (name, code, key) => this.#commitOnce(name, code, key))
   }
 
+  /** Makes a result with a Decimal a compile error. */
+  transactOn<I, T>(name: string, code: (tx: C, input: I) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
+  transactOn<I, T>(owner: Owner, name: string, code: (tx: C, input: I) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
   /**
    * Is `transact` with an input, which must be data: `transactOn('status', setStatus, 'paid')` calls `setStatus(tx, 'paid')`.
    * Prefer it in a workflow, whose replay then finds the transaction by its name and its input, as with `actOn`.

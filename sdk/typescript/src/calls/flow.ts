@@ -13,6 +13,7 @@ import { context, inMethodOf, running } from '../running/context.js'
 import { inputOfTries } from '../running/inputs.js'
 import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
+import type { DecimalResult, IfDecimal } from '../values/decimal.js'
 import { hasRule } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
 import { Backoff, defaultPolicy, withDefaults } from '../running/backoff.js'
@@ -34,6 +35,9 @@ export function actionKey(): string {
 
 export type ActOption = Undo | Limit | Backoff | Schema | Declaration | undefined
 
+/** The options of an action whose result has a Decimal. A schema may convert that. */
+export type WithDecimal<T> = IfDecimal<T, Exclude<ActOption, Schema>[]>
+
 /** @internal The option with which `transact` marks its action. */
 export const transaction = {} as ActOption
 
@@ -46,6 +50,9 @@ export type Owner = Actor | WorkflowRun
 /** @internal */
 export const isOwner = (first: unknown): first is Owner => first instanceof Actor || first instanceof WorkflowRun
 
+/** Makes a result with a Decimal a compile error. */
+export function act<T>(owner: Owner, name: string, code: (key: string) => T, ...options: WithDecimal<T>): DecimalResult<T>
+export function act<T>(name: string, code: (key: string) => T, ...options: WithDecimal<T>): DecimalResult<T>
 /**
  * Does something outside of Pawl, and records the result: a later attempt of the method gets that
  * result instead. If the process dies in between, the code runs again with the same key.
@@ -78,6 +85,9 @@ export function act(...args: unknown[]): Promise<unknown> {
   return withOwner('act', args, begin)
 }
 
+/** Makes a result with a Decimal a compile error. */
+export function actOn<I, T>(name: string, code: (input: I, key: string) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
+export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: string) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
 /**
  * Is `act` with an input, which must be data: `actOn('charge', charge, order)` calls `charge(order, key)`. A replay finds the
  * record by the name and the input, and parks the run instead of using the result for another input.
