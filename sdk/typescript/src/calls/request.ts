@@ -1,4 +1,6 @@
-import { hooked, maybeRunning } from '../running/context.js'
+import { context, hooked, maybeRunning } from '../running/context.js'
+import { at } from '../running/place.js'
+import { logOnce } from '../wire/logging.js'
 import type { Fields, Message, Target } from '../wire/messages.js'
 import { link } from './process.js'
 
@@ -9,10 +11,20 @@ export function call(m: Fields & Target): Promise<unknown> {
   return run ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
 }
 
+/** By the ops that no rollback takes back. */
+const sendings: Record<string, string> = { start: 'a start', offer: 'an offer', publish: 'an event', request: 'a request', answer: 'an answer', stop: 'a cancel' }
+
+/** Pawl sees only its own transactions, whose code can send through `outside`. */
+function warnOfTransaction(op: string): void {
+  if (!sendings[op] || !context.getStore()?.originTry?.inTransaction) return
+  logOnce('warn', `${sendings[op]}${at(new Error())} is sent inside a transaction, and a rollback does not take it back: send it after the commit, or through the outbox`)
+}
+
 /** Makes a request, from a method or from outside. `see` gets the whole answer. */
 export function request<T>(m: Fields, convert = (value: unknown): T | Promise<T> => value as T, see?: (answer: Message) => void): Promise<T> {
   const what = String(m['op'])
   const run = maybeRunning(what)
+  warnOfTransaction(what)
   const result = (run?.link ?? link()).value(m, run, see).then(convert)
   return run ? run.track(what, result) : result
 }

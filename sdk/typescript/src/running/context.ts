@@ -18,6 +18,7 @@ export interface Try {
   finishes?: boolean // see Message
   listens?: boolean // its code has taken the signal
   closesUnless?: string // see Message
+  inTransaction?: boolean // its code runs in an open transaction
   facts?: Partial<Description> // that a transaction or an agent adds to its ending
   // The adapter for agents sets these two.
   leave?: () => void // ends the action, whose code goes on as code of the method
@@ -28,6 +29,7 @@ export interface Try {
 export interface Context {
   run?: Run
   origin?: Run // the method that has begun this code with outside
+  originTry?: Try // the try that has done so
   action?: string
   try?: Try
   labels?: Labels
@@ -163,8 +165,8 @@ export const countsLate = (own: Try): boolean => !own.listens && hasRule('lateEn
 
 /** Runs code that belongs to no method, such as a timer that a method starts. */
 export function outside<T>(code: () => T): T {
-  const { run, origin = run } = context.getStore() ?? {}
-  return context.run({ origin }, code)
+  const { run, origin = run, try: own, originTry = own } = context.getStore() ?? {}
+  return context.run({ origin, originTry }, code)
 }
 
 /** Returns a label of the request, such as `traceparent` or a tenant. */

@@ -81,7 +81,8 @@ export async function tryTransaction<Tx, T>(source: Source<Tx>, isolation: Isola
   const notedWork: Work<Tx, T> = (loan, row) => {
     worked = true
     facts.key_closed = (isKeyOfAction && row.state === 'closed') || undefined
-    return work(loan, row)
+    thisTry!.inTransaction = true
+    return work(loan, row).finally(() => (thisTry!.inTransaction = false))
   }
   try {
     return await runPastConflicts(source, isolation, key, notedWork)
