@@ -2,8 +2,35 @@
 
 package sdk
 
-import "testing"
+import (
+	"path/filepath"
+	"testing"
 
-func testTypeScriptToolchains(t *testing.T, _ string) {
-	t.Fatal("testdata/toolchains/typescript has no application")
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+)
+
+// testTypeScriptToolchains builds a workspace of pnpm in three ways. Its workflow has a package of its own. Each server runs away from the workspace.
+func testTypeScriptToolchains(t *testing.T, packages string) {
+	tools := filepath.Join(rig.Root(t), "sdk", "testdata", "tools")
+	rig.NPM(t, tools)
+	p := newProject(t, "server/node_modules/.bin", tools+"/node_modules/.bin")
+	p.copyBookings("typescript")
+	p.env = append(p.env, "NEXT_TELEMETRY_DISABLED=1", "HOSTNAME=127.0.0.1", "npm_config_update_notifier=false")
+	p.sh(`printf 'overrides:\n  pawl: file:%s\n  "@pawl-go/%s": file:%s\n' ` + packages + `/pawl-0*.tgz $(node -p 'process.platform + "-" + process.arch') ` +
+		packages + `/pawl-go-*.tgz >>pnpm-workspace.yaml && pnpm install --prefer-offline --no-frozen-lockfile`)
+	step := func(name string, test func(p *project, image string)) {
+		t.Run(name, func(t *testing.T) { test(&project{t, p.dir, p.env}, t.TempDir()) })
+	}
+	step("pnpm-deploy", func(p *project, image string) {
+		p.sh("pnpm deploy --prefer-offline --filter server --prod " + image)
+		p.booksCorrectly("env WITHOUT_RUN_CLOCK=1 node "+image+"/main.js", "(cd server && vitest run && test ! -e data)")
+	})
+	step("tsup", func(p *project, image string) {
+		p.sh("pnpm deploy --prefer-offline --filter server --prod " + image + " && cd server && tsup --out-dir " + image + "/dist")
+		p.booksCorrectly("node "+image+"/dist/main.js", "")
+	})
+	step("nextjs", func(p *project, image string) {
+		p.sh("cd web && pnpm exec next build && mv .next/standalone " + image)
+		p.booksCorrectly("node "+image+"/standalone/web/server.js", "")
+	})
 }

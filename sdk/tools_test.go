@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
-// testTools uses the package for npm with the bundler, package manager, runtime, test runner, loggers and clients of testdata/tools.
+// testTools uses the package for npm with the bundler, package manager, runtimes, test runner, loggers and clients of testdata/tools.
 func testTools(t *testing.T, packages string) {
 	dir := filepath.Join(rig.Root(t), "sdk", "testdata", "tools")
 	rig.NPM(t, dir)
@@ -19,7 +19,7 @@ func testTools(t *testing.T, packages string) {
 	if err := os.Symlink(dir+"/node_modules", filepath.Join(p.dir, "..", "node_modules")); err != nil {
 		t.Fatal(err)
 	}
-	p.copy(dir+"/minified.mjs", dir+"/timers.test.mjs", dir+"/trackers.test.mjs", "typescript/test/races.test.js")
+	p.copy(dir+"/minified.mjs", dir+"/timers.test.mjs", dir+"/trackers.test.mjs", dir+"/clocks.test.mjs", "typescript/test/races.test.js")
 	p.write("hello.mjs", p.firstExample("docs/tour/typescript.md", "// hello.mjs"))
 	step := func(name string, test func(p *project)) {
 		t.Run(name, func(t *testing.T) { test(&project{t, p.dir, p.env}) })
@@ -32,8 +32,14 @@ func testTools(t *testing.T, packages string) {
 	step("races", func(p *project) { p.sh("node --test-name-pattern='behind then' races.test.js") })
 	step("vitest", func(p *project) { p.sh("vitest run timers.test.mjs") })
 	step("trackers", func(p *project) { p.sh("node trackers.test.mjs") })
+	step("clocks", func(p *project) { p.sh("DATABASE_URL=" + rig.Postgres(p.T, "", "fsync=off").URL() + " node clocks.test.mjs") })
+	p.write("order.ts", p.firstExample("docs/tour/typescript.md", "// order.ts"))
+	step("deno", func(p *project) {
+		const deno = "DENO_NO_UPDATE_CHECK=1 DENO_DIR=../deno PAWL_ENGINE=deno deno run -A "
+		p.prints(deno+"order.ts", "charged 2500\nshipped\ncharged 2500\nrefunded 2500\nout of stock\n")
+		p.prints("! PAWL_BIN=./missing "+deno+"hello.mjs 2>&1", "cannot start the engine")
+	})
 	step("bun", func(p *project) {
-		p.write("order.ts", p.firstExample("docs/tour/typescript.md", "// order.ts"))
 		p.write("subscription.ts", p.firstExample("docs/tour/typescript.md", "// subscription.ts"))
 		p.prints("PAWL_ENGINE=bun bun --no-install hello.mjs 2>&1", "1\n")
 		p.prints("bun --no-install order.ts", "charged 2500\nshipped\ncharged 2500\nrefunded 2500\nout of stock\n")

@@ -1,0 +1,2 @@
+packages: [flows, server, web]
+injectWorkspacePackages: true

@@ -1,0 +1,3 @@
+import { withPawl } from 'pawl/next'
+
+export default withPawl({ output: 'standalone' })
