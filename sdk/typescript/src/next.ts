@@ -1,7 +1,7 @@
 // The entry point `pawl/next`, for next.config.js.
 
 import { relative, sep } from 'node:path'
-import { packagedBinary } from './wire/transport.js'
+import { binaryToCopy } from './wire/transport.js'
 
 interface Config {
   serverExternalPackages?: string[] | undefined
@@ -17,7 +17,7 @@ const allRoutes = '/**'
 export function withPawl<C extends object>(config: C): C {
   if (typeof config !== 'object') throw new TypeError('withPawl needs the object of a configuration: in a function, write return withPawl({ ... })')
   const { serverExternalPackages = [], outputFileTracingIncludes = {} }: Config = config
-  const program = packagedBinary()
+  const program = binaryToCopy()
   const engine = program ? [relative('.', program).replaceAll(sep, '/')] : []
   return {
     ...config,

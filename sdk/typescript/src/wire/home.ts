@@ -1,7 +1,8 @@
 // Where this package is: as a module, as CommonJS or in a bundle. Only the first has import.meta.
 
+import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { isAbsolute, resolve } from 'node:path'
+import { isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 function thisFile(): string {
@@ -19,7 +20,8 @@ const file = thisFile()
 
 function resolved(name: string, from: string): string | undefined {
   try {
-    return createRequire(from).resolve(name)
+    const path = createRequire(from).resolve(name)
+    return existsSync(path) ? path : undefined // Deno resolves an exported path without looking for its file
   } catch {
     return undefined
   }
@@ -30,6 +32,9 @@ export function installed(...names: string[]): string | undefined {
   const places = [file, resolved('pawl', file) ?? file]
   return places.flatMap(from => names.flatMap(name => resolved(name, from) ?? []))[0]
 }
+
+/** Returns the path by which this package finds a file of a dependency. Unlike `installed`, it keeps the links of pnpm in that path. */
+export const pathOfDependency = (name: string): string | undefined => createRequire(file).resolve.paths(name)?.map(folder => join(folder, name)).find(existsSync)
 
 /** Returns the version of a package of the application, unless a bundle has left its files behind. A linked pawl does not see these packages. */
 export function versionOf(name: string): string | undefined {

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net'
 import { resolve, sep } from 'node:path'
 import { unescape } from 'node:querystring'
 import { PawlError } from './errors.js'
-import { installed } from './home.js'
+import { installed, pathOfDependency } from './home.js'
 import { logLine } from './logging.js'
 import type { Options } from './messages.js'
 import { setImmediate, setTimeout } from './timers.js'
@@ -33,11 +33,13 @@ export type Dial = (receiver: Receiver) => void
 
 const platformPackage = `@pawl-go/${process.platform}-${process.arch}`
 
+const program = process.platform === 'win32' ? 'pawl.exe' : 'pawl'
+
 /** Returns the engine's program in this package, or that of the package for this platform. */
-export function packagedBinary(): string | undefined {
-  const program = process.platform === 'win32' ? 'pawl.exe' : 'pawl'
-  return installed(`pawl/bin/${program}`, `${platformPackage}/${program}`)
-}
+export const packagedBinary = (): string | undefined => installed(`pawl/bin/${program}`, `${platformPackage}/${program}`)
+
+/** Is packagedBinary for a tool that copies files. Its copy would lack the link that leads to the real path. */
+export const binaryToCopy = (): string | undefined => installed(`pawl/bin/${program}`) ?? pathOfDependency(`${platformPackage}/${program}`) ?? packagedBinary()
 
 export const binary = (): string | undefined => process.env['PAWL_BIN'] || packagedBinary()
 
@@ -105,14 +107,14 @@ function readLines(from: Socket, receiver: Receiver): void {
 
 export const child = (flags: string[], env: object = {}): Dial => receiver => {
   const engine = spawn(binary() ?? 'pawl', ['embed', ...flags], { stdio: ['pipe', 'pipe', 'inherit'], env: { ...process.env, ...env }, windowsHide: true })
+  const cannotStart = (e: Error) => receiver.closed(new PawlError('no_app', `cannot start the engine (${e.message}): ${noBinary}`))
+  if (engine.pid === undefined) return void engine.once('error', cannotStart) // in Deno such a process has no streams, and its methods throw
   const [to, from] = [engine.stdin as Socket, engine.stdout as Socket]
-  let why: Error | undefined
-  engine.on('error', e => (why = new PawlError('no_app', `cannot start the engine (${e.message}): ${noBinary}`)))
   from.on('close', () => {
     engine.unref() // it may go on for other processes
     to.destroy()
     const end = engine.signalCode ?? engine.exitCode
-    receiver.closed(why ?? new Error(`its process has ended${end === null ? '' : ` with ${end}`}`))
+    receiver.closed(new Error(`its process has ended${end === null ? '' : ` with ${end}`}`))
   })
   to.on('error', () => {}) // close follows
   readLines(from, receiver)
