@@ -15,22 +15,24 @@ func testTypeScriptToolchains(t *testing.T, packages string) {
 	rig.NPM(t, tools)
 	p := newProject(t, "server/node_modules/.bin", tools+"/node_modules/.bin")
 	p.copyBookings("typescript")
-	p.env = append(p.env, "NEXT_TELEMETRY_DISABLED=1", "HOSTNAME=127.0.0.1", "npm_config_update_notifier=false")
+	p.env = append(p.env, "NEXT_TELEMETRY_DISABLED=1", "HOSTNAME=127.0.0.1", "npm_config_update_notifier=false", "npm_config_store_dir="+t.TempDir())
 	p.sh(`printf 'overrides:\n  pawl: file:%s\n  "@pawl-go/%s": file:%s\n' ` + packages + `/pawl-0*.tgz $(node -p 'process.platform + "-" + process.arch') ` +
 		packages + `/pawl-go-*.tgz >>pnpm-workspace.yaml && pnpm install --prefer-offline --no-frozen-lockfile`)
-	step := func(name string, test func(p *project, image string)) {
-		t.Run(name, func(t *testing.T) { test(&project{t, p.dir, p.env}, t.TempDir()) })
+	image := t.TempDir() // as deep as the workspace, since pnpm keeps the paths of the packed files relative
+	p.sh("pnpm deploy --prefer-offline --filter server --prod " + image)
+	step := func(name string, test func(p *project)) {
+		t.Run(name, func(t *testing.T) { test(&project{t, p.dir, p.env}) })
 	}
-	step("pnpm-deploy", func(p *project, image string) {
-		p.sh("pnpm deploy --prefer-offline --filter server --prod " + image)
-		p.booksCorrectly("env WITHOUT_RUN_CLOCK=1 node "+image+"/main.js", "(cd server && vitest run && test ! -e data)")
+	step("pnpm-deploy", func(p *project) {
+		p.booksCorrectly("env WITHOUT_RUN_CLOCK=1 node "+image+"/main.js", "cd server && vitest run && test ! -e data")
 	})
-	step("tsup", func(p *project, image string) {
-		p.sh("pnpm deploy --prefer-offline --filter server --prod " + image + " && cd server && tsup --out-dir " + image + "/dist")
+	step("tsup", func(p *project) {
+		p.sh("cd server && tsup --out-dir " + image + "/dist")
 		p.booksCorrectly("node "+image+"/dist/main.js", "")
 	})
-	step("nextjs", func(p *project, image string) {
-		p.sh("cd web && pnpm exec next build && mv .next/standalone " + image)
-		p.booksCorrectly("node "+image+"/standalone/web/server.js", "")
+	step("nextjs", func(p *project) {
+		web := p.TempDir()
+		p.sh("cd web && pnpm exec next build && mv .next/standalone " + web)
+		p.booksCorrectly("node "+web+"/standalone/web/server.js", "")
 	})
 }

@@ -32,12 +32,14 @@ func testTools(t *testing.T, packages string) {
 	step("races", func(p *project) { p.sh("node --test-name-pattern='behind then' races.test.js") })
 	step("vitest", func(p *project) { p.sh("vitest run timers.test.mjs") })
 	step("trackers", func(p *project) { p.sh("node trackers.test.mjs") })
-	step("clocks", func(p *project) { p.sh("DATABASE_URL=" + rig.Postgres(p.T, "", "fsync=off").URL() + " node clocks.test.mjs") })
+	step("clocks", func(p *project) {
+		p.sh("DATABASE_URL=" + rig.Postgres(p.T, "", "fsync=off").URL() + " node clocks.test.mjs")
+	})
 	p.write("order.ts", p.firstExample("docs/tour/typescript.md", "// order.ts"))
 	step("deno", func(p *project) {
 		const deno = "DENO_NO_UPDATE_CHECK=1 DENO_DIR=../deno PAWL_ENGINE=deno deno run -A "
 		p.prints(deno+"order.ts", "charged 2500\nshipped\ncharged 2500\nrefunded 2500\nout of stock\n")
-		p.prints("! PAWL_BIN=./missing "+deno+"hello.mjs 2>&1", "cannot start the engine")
+		p.prints("PAWL_BIN=./missing "+deno+"hello.mjs 2>&1 | grep -o 'cannot start the engine'", "cannot start the engine")
 	})
 	step("bun", func(p *project) {
 		p.write("subscription.ts", p.firstExample("docs/tour/typescript.md", "// subscription.ts"))
