@@ -15,7 +15,9 @@ import (
 // of the checkout take the place of the README's blocks of sh, which need registries.
 func testInit(t *testing.T, packages string) {
 	t.Run("go", func(t *testing.T) { newGoReader(t).followInit("pawl init go") })
-	t.Run("typescript", func(t *testing.T) { newTypeScriptReader(t, packages).followInit("pawl init typescript") })
+	t.Run("typescript", func(t *testing.T) {
+		newTypeScriptReader(t, packages).followInit("pawl init typescript && grep '^npm pkg set' README.md | sh")
+	})
 	t.Run("python", func(t *testing.T) {
 		p := newProject(t, "venv/bin")
 		p.installWheel(packages)

@@ -4,7 +4,7 @@ import { and, eq, gte, sql } from 'drizzle-orm'
 import { backoff, database, edition, sleep, workflow } from 'pawl'
 import { accounts, orm, payments, products, purchases } from '@/db'
 
-edition(3, backoff({ timeout: '10s' }))
+edition(3, backoff({ timeout: '10s' }), { runClock: true })
 
 // snippet: orm-checkout
 const db = database(orm)
