@@ -36,6 +36,11 @@ test('without the fixture, a test that hosts is warned once, unless its engine i
   assert.equal(warnings(join(temporary, 'data')), null)
 })
 
+test('a server is temporary only if its socket has a temporary directory of its own', () => {
+  assert.equal(warningOfTests({ engine: `unix:${join(root, 'pawl.sock')}` }), undefined)
+  for (const engine of [`unix:${join(tmpdir(), 'pawl.sock')}`, 'unix:/run/pawl/pawl.sock']) assert.match(warningOfTests({ engine }), /a test hosts/)
+})
+
 test('the warning shows no password', () => {
   for (const engine of ['postgres://shop:secret@db/shop', 'postgres://db/shop?password=secret', 'postgres://shop:se/cr@et@db/shop']) {
     assert.match(warningOfTests({ engine }), / the engine postgres:\/\/db\/shop, so /)

@@ -1,7 +1,7 @@
 // Test runners, and the warning for their tests that host code on an engine which may have real work.
 
 import { tmpdir } from 'node:os'
-import { isAbsolute, relative, resolve } from 'node:path'
+import { dirname, isAbsolute, relative, resolve } from 'node:path'
 import type { Options } from './messages.js'
 import { directoryOf, engineOf, engineOfTests } from './transport.js'
 
@@ -21,13 +21,14 @@ function lineOfFixture(): string | undefined {
 
 function isTemporary(directory: string): boolean {
   const path = relative(tmpdir(), resolve(directory))
-  return !path.startsWith('..') && !isAbsolute(path)
+  return path !== '' && !path.startsWith('..') && !isAbsolute(path)
 }
 
 /** Returns the warning for a process that begins to host, or undefined if none is due. */
 export function warningOfTests(options: Options): string | undefined {
-  const [line, directory] = [lineOfFixture(), directoryOf(options)]
-  if (!line || engineOfTests() || (directory && isTemporary(directory))) return undefined
-  const engine = directory ? resolve(directory) : engineOf(options).replace(/\/\/.*@/s, '//').replace(/\?.*/s, '')
+  const [line, address, directory] = [lineOfFixture(), engineOf(options), directoryOf(options)]
+  const place = address.startsWith('unix:') ? dirname(address.slice('unix:'.length)) : directory
+  if (!line || engineOfTests() || (place && isTemporary(place))) return undefined
+  const engine = directory ? resolve(directory) : address.replace(/\/\/.*@/s, '//').replace(/\?.*/s, '')
   return `a test hosts workflows or actors on the engine ${engine}, so it may take real work and run it against its mocks. Give the tests their own engine: ${line}`
 }
