@@ -80,7 +80,7 @@ func TestLayers(t *testing.T) {
 	t.Parallel()
 	for _, l := range []language{
 		{"python/pawl", ".py", []string{"__init__.py", "__main__.py", "pytest_plugin.py", "testing.py"}, pythonImports},
-		{"typescript/src", ".ts", []string{"index.ts", "cli.ts", "next.ts", "testing.ts", "vercel-ai.ts"}, scriptImports},
+		{"typescript/src", ".ts", []string{"index.ts", "cli.ts", "next.ts", "node-test.ts", "testing.ts", "vercel-ai.ts", "vitest.ts"}, scriptImports},
 	} {
 		graph, acyclic := l.graph(t), map[string]bool{}
 		if len(graph[l.entries[0]]) == 0 {
