@@ -7,6 +7,7 @@ import (
 	"math"
 	"sync"
 
+	"github.com/pawl-go/pawl/internal/progress"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -27,6 +28,9 @@ type input struct {
 
 	pos *queue.Position // nil: none is kept
 	set queue.Index     // that pos was set to
+
+	copy    progress.Copy    // nil unless the service shares its progress on this input with other hosts
+	receipt progress.Receipt // of the last shared position; nil once it is waited for
 }
 
 // behind returns the index at which to continue after i.
@@ -116,6 +120,14 @@ func (in *input) trouble(err error) (message, error) {
 		err = fmt.Errorf("%w; set HoldBack to keep inputs until they are handled; FromStart begins with the oldest entry that is left", err)
 	}
 	return message{}, fmt.Errorf("read input %d behind %s: %w", in.ID, in.done, err)
+}
+
+// awaitSafe waits until the entries up to i may have effects.
+func (in *input) awaitSafe(ctx context.Context, i queue.Index) error {
+	if err := in.acknowledge(ctx, i); err != nil {
+		return err
+	}
+	return in.awaitReceipt(ctx, i)
 }
 
 // acknowledge waits until the input is acknowledged up to i.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/pawl-go/pawl/internal/progress"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -36,7 +37,7 @@ func (s *Service) flush(ctx context.Context) error {
 	}
 	if len(s.group) > 0 {
 		for _, in := range s.ins {
-			if err := in.acknowledge(ctx, in.done); err != nil {
+			if err := in.awaitSafe(ctx, in.done); err != nil {
 				return err
 			}
 		}
@@ -49,7 +50,7 @@ func (s *Service) flush(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.movePositions()
+	return s.movePositions(ctx)
 }
 
 // write appends a record, and its letter if it has one.
@@ -59,7 +60,9 @@ func (s *Service) write(ctx context.Context, r record) error {
 		if err != nil {
 			return fmt.Errorf("write the outputs of %s: %w", r.cause, err)
 		}
-		s.last = first + queue.Index(n-1)
+		if s.last = first + queue.Index(n-1); r.isFull {
+			s.fullAt = first
+		}
 		s.stats.sent.Add(int64(r.outputs))
 	}
 	if err := s.at(stepAppended); err != nil {
@@ -91,10 +94,11 @@ func (s *Service) commit(ctx context.Context) error {
 }
 
 // holding is the next move of the HoldBack positions: to the inputs' positions at
-// an output, once that output is durable.
+// an output, once that output is safe.
 type holding struct {
 	at        queue.Index // of the output; 0: none is awaited
 	positions []Hop
+	fullAt    queue.Index // the last record with positions up to there
 }
 
 // openPositions opens the positions with the service's name on its inputs.
@@ -104,7 +108,11 @@ func (s *Service) openPositions() error {
 	}
 	for _, in := range s.ins {
 		var err error
-		in.pos, err = in.Queue.OpenPosition(s.cfg.Name, queue.PositionOptions{HoldBack: s.cfg.HoldBack})
+		if in.copy != nil {
+			err = s.openSharedPosition(in)
+		} else {
+			in.pos, err = in.Queue.OpenPosition(s.cfg.Name, queue.PositionOptions{HoldBack: s.cfg.HoldBack})
+		}
 		if err != nil {
 			return fmt.Errorf("open the position on input %d: %w", in.ID, err)
 		}
@@ -113,35 +121,53 @@ func (s *Service) openPositions() error {
 }
 
 // movePositions moves the positions past entries that a start no longer needs.
-func (s *Service) movePositions() error {
+func (s *Service) movePositions(ctx context.Context) error {
 	switch {
 	case s.cfg.Start == Named:
-		return s.moveTo(s.positions())
+		if s.home != nil && len(s.group) > 0 { // a takeover must not find the position without the outputs
+			if err := s.commit(ctx); err != nil {
+				return err
+			}
+		}
+		return s.moveTo(s.positions(), progress.Basis{})
 	case !s.cfg.HoldBack || !s.cfg.Stateless: // with a state, its snapshots move them
 		return nil
 	case s.held.at == 0:
 		if len(s.runs) == 0 && s.last != 0 {
-			s.held = holding{s.last, s.positions()}
+			s.held = holding{s.last, s.positions(), s.fullAt}
 		}
 		return nil
-	case s.cfg.Output.Queue.Durable() >= s.held.at:
-		err := s.moveTo(s.held.positions)
+	case s.safeOutput() >= s.held.at:
+		held := s.held
 		s.held = holding{}
-		return err
+		return s.release(held.positions, held.fullAt, progress.Basis{Copy: s.home, At: held.at})
 	}
 	return nil
 }
 
+// release lets retention delete the inputs through their positions, and a replicated output before an entry.
+func (s *Service) release(done []Hop, output queue.Index, basis progress.Basis) error {
+	if s.holdsOutput() {
+		s.home.Hold(s.cfg.Name, before(output), basis)
+	}
+	return s.moveTo(done, basis)
+}
+
 // moveTo moves the positions to the entries after those in done.
-func (s *Service) moveTo(done []Hop) error {
+func (s *Service) moveTo(done []Hop, basis progress.Basis) error {
 	for _, h := range done {
 		in := s.byID[h.Source]
 		next := behind(h.Index)
-		if in == nil || in.pos == nil || next == in.set {
+		if in == nil || next == in.set {
 			continue
 		}
-		if err := in.pos.Set(next); err != nil {
-			return fmt.Errorf("move the position on input %d: %w", in.ID, err)
+		if in.pos != nil {
+			if err := in.pos.Set(next); err != nil {
+				return fmt.Errorf("move the position on input %d: %w", in.ID, err)
+			}
+		}
+		if in.copy != nil {
+			s.share(in, h.Index, basis)
 		}
 		in.set = next
 	}

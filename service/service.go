@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"sync/atomic"
 
+	"github.com/pawl-go/pawl/internal/progress"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -29,6 +30,12 @@ type Service struct {
 	last  queue.Index // entry of the last record on the output queue
 	group []record    // records to write; their messages are in the arena
 
+	fullAt queue.Index // entry of the last record with positions
+
+	// home is the copy with whose source the service moves between hosts; nil: the service stays on this host.
+	home          progress.Copy
+	followsSource bool // RunFile runs the service, and so on one host at a time
+
 	snaps  snapshots
 	held   holding
 	letter Hop // cause of the last dead letter
@@ -45,6 +52,7 @@ type Service struct {
 type record struct {
 	from, to mark // its entries in the arena
 	outputs  int  // messages among them
+	isFull   bool // it has positions
 	letter   []byte
 	cause    Hop // input of the letter
 }
@@ -167,7 +175,7 @@ func (s *Service) step(ctx context.Context) (int, error) {
 // take handles one live input.
 func (s *Service) take(ctx context.Context, in *input, m message) error {
 	if s.c.mute { // external effects too must wait for the acknowledgement
-		if err := in.acknowledge(ctx, m.index); err != nil {
+		if err := in.awaitSafe(ctx, m.index); err != nil {
 			return err
 		}
 	}
@@ -278,6 +286,7 @@ func (s *Service) order() {
 
 // add puts a record into the group; its entries are in the arena.
 func (s *Service) add(r record) {
+	r.isFull = s.full
 	s.group = append(s.group, r)
 	s.runs, s.untold = s.runs[:0], 0
 	s.sinceFull++

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/pawl-go/pawl/internal/progress"
 )
 
 const snapshotSuffix = ".snapshot"
@@ -18,7 +20,8 @@ type snapshots struct {
 	cfg   Snapshots
 	name  string
 	log   *slog.Logger
-	since int // inputs since the last one
+	since int           // inputs since the last one
+	home  progress.Copy // nil: no other host gets the snapshots
 }
 
 // fileName returns the name of snapshot n, with enough digits that names sort by number.
@@ -46,6 +49,9 @@ func (ss *snapshots) load(fits func(*snapshot) (problem string, err error)) (*sn
 		return nil, nil
 	}
 	sn, err := ss.newest(fits)
+	if err == nil && ss.home != nil {
+		sn, err = ss.exchange(sn, fits)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("load snapshot from %s: %w", ss.cfg.Dir, err)
 	}
@@ -86,9 +92,9 @@ func (ss *snapshots) newest(fits func(*snapshot) (problem string, err error)) (*
 }
 
 // write adds a snapshot and removes the oldest ones beyond Keep. It returns the
-// positions of the oldest one left, or nil if there are fewer than Keep or it is
+// oldest one left, or nil if there are fewer than Keep or it is
 // not valid.
-func (ss *snapshots) write(sn *snapshot, before func() error) (oldest []Hop, err error) {
+func (ss *snapshots) write(sn *snapshot, before func() error) (oldest *snapshot, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("write snapshot to %s: %w", ss.cfg.Dir, err)
@@ -110,7 +116,7 @@ func (ss *snapshots) write(sn *snapshot, before func() error) (oldest []Hop, err
 	if err := writeFile(d, ss.fileName(next), sn.encode(), before); err != nil {
 		return nil, err
 	}
-	ns = append(ns, next)
+	sn.path, ns = ss.cfg.Dir+"/"+ss.fileName(next), append(ns, next)
 	for len(ns) > ss.cfg.Keep {
 		if err := d.Remove(ss.fileName(ns[0])); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
@@ -128,7 +134,7 @@ func (ss *snapshots) write(sn *snapshot, before func() error) (oldest []Hop, err
 	if old.decode(b) != nil {
 		return nil, nil // the next load sets it aside
 	}
-	return old.positions, nil
+	return &old, nil
 }
 
 // snapshotIfDue writes a snapshot after Snapshots.Every inputs.
@@ -171,13 +177,16 @@ func (s *Service) snapshot(ctx context.Context) error {
 		sn.check = checkOf(p)
 	}
 	oldest, err := s.snaps.write(sn, func() error { return s.at(stepSnapshot) })
+	if err == nil && s.home != nil {
+		err = s.snaps.share(sn)
+	}
 	if err != nil {
 		return err
 	}
 	s.snaps.since = 0
 	s.cfg.Logger.Debug("snapshot written", "output", sn.output, "bytes", len(state))
-	if s.cfg.HoldBack {
-		return s.moveTo(oldest)
+	if s.cfg.HoldBack && oldest != nil {
+		return s.release(oldest.positions, min(oldest.output, s.fullAt), progress.Basis{Copy: s.home, At: sn.output, IsSnapshot: true})
 	}
 	return nil
 }

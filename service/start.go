@@ -12,7 +12,10 @@ import (
 
 // start restores the state and the positions at which the service continues.
 func (s *Service) start(ctx context.Context) error {
-	err := s.openPositions()
+	err := s.joinHosts(ctx)
+	if err == nil {
+		err = s.openPositions()
+	}
 	if err == nil {
 		err = s.lastLetter()
 	}
@@ -69,7 +72,7 @@ func (s *Service) writeBegin(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("write the begin: %w", err)
 	}
-	s.last, s.sinceFull = i, 0
+	s.last, s.fullAt, s.sinceFull = i, i, 0
 	return s.commit(ctx)
 }
 
@@ -137,7 +140,7 @@ func (s *Service) startLastWritten(ctx context.Context) error {
 	if err := s.placeAt(from, positions); err != nil {
 		return err
 	}
-	s.last = s.cfg.Output.Queue.Last()
+	s.last, s.fullAt = s.cfg.Output.Queue.Last(), e.fullAt
 	if err := s.replay(ctx, from); err != nil {
 		return err
 	}

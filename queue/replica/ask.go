@@ -90,7 +90,7 @@ func (c *conn) ask(ctx context.Context, q *Queue) (Report, error) {
 	}
 }
 
-// takeStatus answers a question of the peer, or takes its answer.
+// takeStatus answers a question of the peer, or takes its answer or a notice.
 func (c *conn) takeStatus(q *Queue, body []byte) error {
 	m, err := wire.DecodeStatus(body)
 	if err != nil {
@@ -98,6 +98,9 @@ func (c *conn) takeStatus(q *Queue, body []byte) error {
 	}
 	if !m.Told {
 		return c.tell(q, m.ID)
+	}
+	if m.ID == 0 && m.Version == wire.StatusVersion {
+		return c.takeNotice(q, m.Report)
 	}
 	one := c.asks.take(m.ID)
 	switch {

@@ -40,6 +40,8 @@ type conn struct {
 	// delivering: received data waits for this host, so that silence is no sign of death.
 	heard      atomic.Bool
 	delivering atomic.Bool
+	// readsNotices: the peer has said hello, which release 0.9 does not.
+	readsNotices atomic.Bool
 
 	out struct {
 		sync.Mutex
@@ -140,6 +142,12 @@ func (c *conn) idle() bool {
 	c.out.Lock()
 	defer c.out.Unlock()
 	return c.out.bytes == 0 && !c.out.closed
+}
+
+func (c *conn) isClosed() bool {
+	c.out.Lock()
+	defer c.out.Unlock()
+	return c.out.closed
 }
 
 // close ends the connection; reader and writer end with it.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pawl-go/pawl/internal/progress"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica/core"
 )
@@ -282,6 +283,7 @@ func (q *Queue) takeOut(first queue.Index, reason string, forget func() error) e
 }
 
 func (q *Queue) closeInner() error {
+	progress.Forget(q.mu.q)
 	var err error
 	if q.holdBack != nil {
 		err = q.holdBack.Close()

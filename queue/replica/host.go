@@ -25,6 +25,7 @@ type Host struct {
 	queues   map[string]*Queue
 	links    map[HostID]*link
 	members  *members // nil without Config.Identify
+	sharing  *sharing
 	listener net.Listener
 	conns    atomic.Uint64 // numbers given so far
 
@@ -49,6 +50,7 @@ func Open(cfg Config) (*Host, error) {
 		strangers: make(chan struct{}, maxStrangers), quit: make(chan struct{}),
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
+	h.sharing = newSharing(h)
 	h.told.Go(func() { h.tell.run(h.quit) })
 	err := h.open()
 	if err != nil {
@@ -87,6 +89,7 @@ func (h *Host) open() error {
 	if h.listener != nil {
 		h.owned.Go(h.accept)
 	}
+	h.owned.Go(h.sharing.run)
 	h.owned.Go(h.tick)
 	return nil
 }

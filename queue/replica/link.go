@@ -59,6 +59,7 @@ func (l *link) stand(c *conn) {
 	l.mu.heard, l.mu.why = time.Now(), ""
 	l.step(core.LinkUp{Conn: c.id})
 	l.h.tell.tell(Event{Kind: EventUp, Peer: c.peer, Text: "a connection stands"})
+	l.h.sharing.greet(c)
 	l.h.owned.Go(c.write)
 	l.h.owned.Go(c.read)
 }

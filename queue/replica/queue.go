@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/progress"
 	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue"
@@ -139,7 +140,7 @@ func openQueue(h *Host, cfg QueueConfig) (*Queue, error) {
 	}
 	if cfg.Automatic {
 		if q.automatic, err = newAutomatic(q); err != nil {
-			return fail(errors.Join(err, q.mu.q.Close(), q.mu.readers.file.Close(), dir.Close()))
+			return fail(errors.Join(err, q.closeInner(), q.mu.readers.file.Close(), dir.Close()))
 		}
 	}
 	for _, id := range cfg.Replica.Hosts {
@@ -212,6 +213,7 @@ func (q *Queue) reopen() (core.Log, error) {
 		return core.Log{}, err
 	}
 	q.mu.q = inner
+	progress.Register(inner, openCopy{q, inner})
 	q.owned.Go(func() { q.watch(inner) })
 	if err := inner.Bar(q.quit, "this host is not the source"); err != nil {
 		return core.Log{}, err
@@ -470,6 +472,7 @@ func (q *Queue) stop() error {
 	q.in.close()
 	q.owned.Wait()
 	q.bell.Close()
+	progress.Forget(q.mu.q)
 	var err error
 	if q.holdBack != nil {
 		err = q.holdBack.Close()

@@ -12,7 +12,8 @@ import (
 // stands for everything below. Arrows point down only.
 var arrows = map[string][]string{
 	"queue":                    {"queue/..."},
-	"service":                  {"queue/..."},
+	"service":                  {"internal/progress", "queue/..."},
+	"internal/progress":        {"queue"},
 	"mesh":                     {"internal/sys/handshake", "internal/sys/socket", "mesh/..."},
 	"engine":                   {"internal/shell", "internal/human", "engine/chain", "engine/shape", "engine/trace", "internal/wording"},
 	"engine/shape":             {},
@@ -103,7 +104,7 @@ var arrows = map[string][]string{
 	"engine/keeper/keepertest": {"internal/encryption", "", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/sys/system", "queue/replica/faultnet", "spec/check"}, // its tests are programs
 	"queue/replica/config":     {"internal/human", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "queue/..."},
 	"internal/sys/handshake":   {},
-	"queue/replica":            {"internal/shell", "internal/sys/handshake", "internal/sys/socket", "queue/..."},
+	"queue/replica":            {"internal/progress", "internal/shell", "internal/sys/handshake", "internal/sys/socket", "queue/..."},
 	"internal/chaos":           {"internal/chaos", "internal/human", "internal/testkit/spawn", "internal/sys/system", "spec/check"},
 	"examples/shipping":        {"", "engine/kafka", "engine/postgres", "examples/shipping/...", "internal/..."}, // it is the evaluation too
 	"queue/replica/control":    {"internal/sys/socket", "queue/..."},
