@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -118,6 +119,7 @@ type life struct {
 	service *service.Service
 	stop    context.CancelFunc
 	ended   chan error
+	waits   atomic.Bool // its start waits for the copy of the input
 	// The handler halts before its live input with the number haltAt, closes halted, and goes on without effects when dead is closed.
 	handled, haltAt atomic.Int64
 	halted, dead    chan struct{}
@@ -178,7 +180,7 @@ func (m *market) run() {
 		m.moves++
 		m.awaitCopies(m.source)
 	}
-	last := m.begin()
+	last := m.beginOnALateCopy()
 	m.place(5)
 	m.awaitTrade(last)
 	if m.holding {
@@ -226,12 +228,60 @@ func (m *market) live(kills bool, away replica.HostID) {
 	<-l.ended
 }
 
-// begin starts the service on the source as the manual says, and waits until it is live.
+// beginOnALateCopy moves the output to a host that lacks the last inputs, and starts the service before the input has a source.
+func (m *market) beginOnALateCopy() *life {
+	l := m.begin()
+	if !m.hasOutput {
+		return l
+	}
+	late, lost := m.otherThan(m.source), m.source
+	m.kill(late)
+	m.place(200)
+	m.awaitTrade(l)
+	m.place(1) // its effect waits until a second host has the position behind the others
+	m.awaitTrade(l)
+	m.end(l)
+	m.kill(lost)
+	m.open(late)
+	out := m.up[late].Queue("sent")
+	_, err := out.TakeOver(m.ctx, false)
+	m.must(err)
+	_, err = out.Tenure(m.ctx)
+	m.must(err)
+	m.source = late
+	l = m.launch()
+	m.eventually(out, "the service starts or waits", func() bool { return l.hasBegun() || l.waits.Load() })
+	m.takeOver(late, false)
+	m.open(lost)
+	m.awaitCopies(late)
+	m.eventually(out, "the service starts", l.hasBegun)
+	return l
+}
+
+func (l *life) hasBegun() bool { return l.service.Stats().Live || len(l.ended) > 0 }
+
+// Write takes the log of the service.
+func (l *life) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), "the start waits") {
+		l.waits.Store(true)
+	}
+	return len(line), nil
+}
+
+// begin starts the service on the source, and waits until it is live.
 func (m *market) begin() *life {
+	l := m.launch()
+	m.eventually(m.up[m.source].Queue("trades"), "the service starts", l.hasBegun)
+	return l
+}
+
+// launch starts the service on the source as the manual says.
+func (m *market) launch() *life {
+	l := &life{m: m, ended: make(chan error, 1), halted: make(chan struct{}), dead: make(chan struct{})}
 	host := m.up[m.source]
 	in, out := host.Queue("trades"), host.Queue("sent")
 	cfg := service.Config{
-		Name: "trader", Start: m.start, Stateless: m.stateless, HoldBack: m.holding, Logger: quiet(),
+		Name: "trader", Start: m.start, Stateless: m.stateless, HoldBack: m.holding, Logger: slog.New(slog.NewTextHandler(l, nil)),
 		Inputs: []service.Input{{ID: 1, Queue: in.Local(), Acknowledged: in.WaitReplicated, Type: "Trade"}},
 	}
 	if m.hasOutput {
@@ -240,7 +290,6 @@ func (m *market) begin() *life {
 	if m.snaps {
 		cfg.Snapshots = service.Snapshots{Dir: "snapshots", FS: m.disks[m.source], Every: 40, Keep: 1 + m.r.IntN(2)}
 	}
-	l := &life{m: m, ended: make(chan error, 1), halted: make(chan struct{}), dead: make(chan struct{})}
 	handler, err := service.Handle(&trader{life: l, Padding: m.padding})
 	m.must(err)
 	l.service, err = service.New(cfg, handler)
@@ -248,7 +297,6 @@ func (m *market) begin() *life {
 	var ctx context.Context
 	ctx, l.stop = context.WithCancel(m.ctx)
 	go func() { l.ended <- l.service.Run(ctx) }()
-	m.eventually(in, "the service starts", func() bool { return l.service.Stats().Live || len(l.ended) > 0 })
 	return l
 }
 
