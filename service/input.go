@@ -29,8 +29,9 @@ type input struct {
 	pos *queue.Position // nil: none is kept
 	set queue.Index     // that pos was set to
 
-	copy    progress.Copy    // nil unless the service shares its progress on this input with other hosts
-	receipt progress.Receipt // of the last shared position; nil once it is waited for
+	isReplicated bool             // Queue was the open copy of a replicated queue when the service was made
+	copy         progress.Copy    // nil unless the service shares its progress on this input with other hosts
+	receipt      progress.Receipt // of the last shared position; nil once it is waited for
 }
 
 // behind returns the index at which to continue after i.
@@ -135,7 +136,11 @@ func (in *input) acknowledge(ctx context.Context, i queue.Index) error {
 	if in.Acknowledged == nil || i <= in.acked || imagined(i) {
 		return nil
 	}
-	if err := in.Acknowledged(ctx, i); err != nil {
+	err := in.Acknowledged(ctx, i)
+	if err == nil && in.isReplicated && progress.Of(in.Queue) == nil {
+		err = queue.ErrSetAside // the copy has been closed, so the acknowledgement may be that of another entry with this index
+	}
+	if err != nil {
 		return fmt.Errorf("wait until input %d is acknowledged to %s: %w", in.ID, i, err)
 	}
 	in.acked = i

@@ -80,7 +80,7 @@ func New(cfg Config, h *Handler) (*Service, error) {
 	s.c.self = reflect.ValueOf(s.c)
 	s.snaps = snapshots{cfg: cfg.Snapshots, name: cfg.Name, log: cfg.Logger}
 	for _, in := range cfg.Inputs {
-		s.ins = append(s.ins, &input{Input: in})
+		s.ins = append(s.ins, &input{Input: in, isReplicated: progress.Of(in.Queue) != nil})
 		s.byID[in.ID] = s.ins[len(s.ins)-1]
 	}
 	return s, nil
@@ -149,6 +149,9 @@ func (s *Service) step(ctx context.Context) (int, error) {
 	n := 0
 	for _, in := range s.ins {
 		for range burst {
+			if s.followsSource && ctx.Err() != nil { // another host may run the service by now
+				return n, errors.Join(ctx.Err(), s.flush(ctx))
+			}
 			m, ok, err := in.next()
 			if err == nil && ok {
 				n++

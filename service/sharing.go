@@ -49,7 +49,6 @@ func (s *Service) joinHosts(ctx context.Context) (err error) {
 		return err
 	}
 	s.snaps.home = s.home
-	copies := []progress.Copy{s.home}
 	for _, in := range s.ins {
 		switch in.copy = progress.Of(in.Queue); {
 		case in.copy == nil:
@@ -59,16 +58,51 @@ func (s *Service) joinHosts(ctx context.Context) (err error) {
 		case s.cfg.HoldBack:
 			in.copy.Hold(s.cfg.Name, 0, progress.Basis{})
 		}
-		if in.copy != s.home {
-			copies = append(copies, in.copy)
-		}
 	}
 	if s.holdsOutput() {
 		s.home.Hold(s.cfg.Name, 0, progress.Basis{})
 	}
-	for _, c := range copies {
-		if err := c.Refresh(ctx); err != nil {
-			return fmt.Errorf("ask the other hosts for the progress: %w", err)
+	if err := s.refresh(ctx); err != nil {
+		return fmt.Errorf("ask the other hosts for the progress: %w", err)
+	}
+	return nil
+}
+
+func (s *Service) refresh(ctx context.Context) error {
+	for _, in := range s.ins {
+		if in.copy == nil {
+			continue
+		}
+		lacks, err := in.copy.Refresh(ctx, s.cfg.Name)
+		if err == nil && lacks != 0 {
+			if err = s.awaitCopies(ctx, []Hop{{in.ID, lacks}}); err == nil {
+				_, err = in.copy.Refresh(ctx, s.cfg.Name)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if s.c.mute {
+		return nil
+	}
+	_, err := s.home.Refresh(ctx, s.cfg.Name)
+	return err
+}
+
+// awaitCopies waits until this host has the inputs that the service has handled on other hosts. The source of the output may be
+// a host whose copy of an input is behind.
+func (s *Service) awaitCopies(ctx context.Context, handled []Hop) error {
+	for _, h := range handled {
+		in := s.byID[h.Source]
+		if in == nil || in.copy == nil || imagined(h.Index) || in.copy.Counted() >= h.Index {
+			continue
+		}
+		if !in.copy.IsSource() {
+			s.cfg.Logger.Info("the start waits until this host has copied an input, which needs a source for that queue", "input", h)
+		}
+		if err := in.copy.CatchUp(ctx, h.Index); err != nil {
+			return fmt.Errorf("wait for the copy of input %s: %w", h, err)
 		}
 	}
 	return nil

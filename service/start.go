@@ -28,10 +28,7 @@ func (s *Service) start(ctx context.Context) error {
 	case Named:
 		err = s.startNamed(ctx)
 	case FromEnd:
-		for _, in := range s.ins {
-			in.atEnd()
-		}
-		err = s.startAnew(ctx)
+		err = s.startAtEnd(ctx)
 	case FromStart:
 		err = s.startAtStart(ctx)
 	}
@@ -43,6 +40,21 @@ func (s *Service) start(ctx context.Context) error {
 func (s *Service) startAtStart(ctx context.Context) error {
 	for _, in := range s.ins {
 		in.atStart()
+	}
+	return s.startAnew(ctx)
+}
+
+// startAtEnd calls startAnew with all inputs behind their last entries.
+func (s *Service) startAtEnd(ctx context.Context) error {
+	if s.home != nil {
+		if e, _ := s.readEnd(); e != nil { // this start accepts any output queue
+			if err := s.awaitCopies(ctx, e.handled); err != nil {
+				return err
+			}
+		}
+	}
+	for _, in := range s.ins {
+		in.atEnd()
 	}
 	return s.startAnew(ctx)
 }
@@ -128,6 +140,9 @@ func (s *Service) startLastWritten(ctx context.Context) error {
 	if e == nil {
 		return s.startAtStart(ctx)
 	}
+	if err := s.awaitCopies(ctx, e.handled); err != nil {
+		return err
+	}
 	if s.begin = e.full.begin; s.begin == 0 {
 		s.begin = e.fullAt
 	}
@@ -175,10 +190,11 @@ func (s *Service) welcome(ctx context.Context, full *frame) error {
 
 // outputEnd holds the last records of the output queue.
 type outputEnd struct {
-	head   frame // first entry of the last record
-	headAt queue.Index
-	full   frame // last one with positions
-	fullAt queue.Index
+	head    frame // first entry of the last record
+	headAt  queue.Index
+	full    frame // last one with positions
+	fullAt  queue.Index
+	handled []Hop // the inputs that the records from full on name
 }
 
 // readEnd reads the output queue backwards to the last entry with positions. It
@@ -203,12 +219,15 @@ func (s *Service) readEnd() (*outputEnd, error) {
 		if err := f.decode(p); err != nil {
 			return nil, &ForeignError{i, err.Error()}
 		}
+		if f.has(hasOrder) {
+			e.handled = append(append(e.handled, f.cause()), f.runs...)
+		}
 		if e.headAt == 0 && f.has(hasOrder) {
 			e.headAt = i
 			_ = e.head.decode(bytes.Clone(p)) // cannot fail: p was decoded above
 		}
 		if f.has(hasPositions) {
-			e.fullAt = i
+			e.fullAt, e.handled = i, append(e.handled, f.positions...)
 			return &e, nil
 		}
 		seen = i

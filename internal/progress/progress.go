@@ -17,8 +17,12 @@ type Copy interface {
 	// Counted returns the last entry that is known to count.
 	Counted() queue.Index
 
+	// CatchUp returns when an entry is known to count, or when the source of the queue turns out not to have that entry.
+	CatchUp(ctx context.Context, to queue.Index) error
+
 	// Refresh returns when this host has applied its own earlier calls, and the progress that the connected hosts have.
-	Refresh(ctx context.Context) error
+	// If they report an entry as handled that this copy lacks, it returns the last such entry.
+	Refresh(ctx context.Context, service string) (lacks queue.Index, err error)
 
 	// Position returns the first entry that no host is known to have handled, or 0.
 	Position(service string) (queue.Index, error)

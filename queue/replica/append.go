@@ -26,6 +26,11 @@ func (q *Queue) Append(ctx context.Context, p []byte) (queue.Index, error) {
 // Readers at all hosts see all of them or none. An empty batch does nothing and
 // returns 0. Errors are those of Append.
 func (q *Queue) AppendBatch(ctx context.Context, ps ...[]byte) (first queue.Index, err error) {
+	return q.appendBatch(ctx, nil, ps)
+}
+
+// appendBatch appends in a tenure, or in any if that is nil.
+func (q *Queue) appendBatch(ctx context.Context, in *Tenure, ps [][]byte) (first queue.Index, err error) {
 	if len(ps) == 0 {
 		return 0, nil
 	}
@@ -33,6 +38,10 @@ func (q *Queue) AppendBatch(ctx context.Context, ps ...[]byte) (first queue.Inde
 		return 0, fmt.Errorf("append to replicated queue %s: %w", q.cfg.Name, err)
 	}
 	q.mu.Lock()
+	if in != nil && q.mu.tenure != in {
+		q.mu.Unlock()
+		return 0, in.ended()
+	}
 	first, last, err := q.append(len(ps), queue.Size(ps), func() (queue.Index, error) { return q.mu.q.AppendBatch(ps...) })
 	if err != nil {
 		q.mu.Unlock()

@@ -2,9 +2,7 @@ package replica
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/pawl-go/pawl/queue/replica/core"
@@ -85,40 +83,6 @@ func (q *Queue) Switch(ctx context.Context, to HostID) error {
 		return fmt.Errorf("switch queue %s to host %d: %w", q.cfg.Name, to, err)
 	}
 	return nil
-}
-
-// RequestSwitch is Switch for any host of the queue: it asks the source to hand the queue over, and waits until this host follows the
-// new source, or is that source. It returns nil at once if the host is the source already. The source logs why a switch has failed,
-// and RequestSwitch then waits until ctx ends.
-func (q *Queue) RequestSwitch(ctx context.Context, to HostID) error {
-	source := q.Stats().Source
-	c := q.host.connNow(source)
-	var err error
-	switch {
-	case source == to:
-		return nil
-	case source == q.host.cfg.Self:
-		return q.Switch(ctx, to)
-	case !slices.Contains(q.cfg.Replica.Hosts, to):
-		err = fmt.Errorf("%w: it is no host of the queue", ErrTarget)
-	case c == nil:
-		err = errors.New("this host follows no source: if the source is lost, take over")
-	case !c.readsNotices.Load():
-		err = fmt.Errorf("its source, host %d, runs an earlier release: switch the queue there", source)
-	default:
-		c.notify(q, notice{Kind: noticeSwitch, To: to})
-		err = q.WaitStats(ctx, func(s Stats) bool { return s.Source == to && (s.Host != to || s.Locked == "") })
-	}
-	if err != nil {
-		return fmt.Errorf("switch queue %s to host %d: %w", q.cfg.Name, to, err)
-	}
-	return nil
-}
-
-func (q *Queue) switchOnRequest(from, to HostID) {
-	if err := q.Switch(q.quit, to); err != nil && q.quit.Err() == nil {
-		q.event(Event{Kind: EventRefuse, Peer: from, Text: "the switch that this host has asked for has failed", Err: err})
-	}
 }
 
 // TakeOver makes this host the source, also in place of one that lives, once enough hosts have promised it, and

@@ -22,9 +22,10 @@ type notice struct {
 	Mark     core.Mark `json:"mark,omitzero"`
 	HoldBack bool      `json:"holdBack,omitempty"`
 	Basis    basis     `json:"basis,omitzero"`
-	ID       uint64    `json:"id,omitempty"`     // pairs a list with its end
-	To       HostID    `json:"to,omitempty"`     // of a switch
-	IsLast   bool      `json:"isLast,omitempty"` // of a part
+	ID       uint64    `json:"id,omitempty"`      // pairs a request with its answer
+	Problem  string    `json:"problem,omitempty"` // why a switch has failed
+	To       HostID    `json:"to,omitempty"`      // of a switch
+	IsLast   bool      `json:"isLast,omitempty"`  // of a part
 	data     []byte    // of a part
 }
 
@@ -49,6 +50,7 @@ const (
 	noticeFetch    noticeKind = "fetch"    // asks for that snapshot
 	noticePart     noticeKind = "part"     // the next bytes of its file
 	noticeSwitch   noticeKind = "switch"   // asks the source to hand the queue over
+	noticeSwitched noticeKind = "switched" // answers that request
 )
 
 // The prefixes of the files that a service has in the directory of a replicated queue.
@@ -110,7 +112,9 @@ func (c *conn) takeNotice(q *Queue, body []byte) error {
 	case n.Kind == noticeHello:
 		c.readsNotices.Store(true)
 	case n.Kind == noticeSwitch:
-		c.h.owned.Go(func() { q.switchOnRequest(c.peer, n.To) })
+		c.h.owned.Go(func() { q.switchOnRequest(c, n) })
+	case n.Kind == noticeSwitched:
+		q.takeSwitchAnswer(c, n)
 	default:
 		c.h.sharing.do(func() { c.h.sharing.take(c, q, n) })
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"time"
 
 	"github.com/pawl-go/pawl/internal/progress"
 	"github.com/pawl-go/pawl/queue"
@@ -26,7 +27,49 @@ func (c openCopy) IsSource() bool {
 
 func (c openCopy) Counted() queue.Index { return c.q.Counted() }
 
-func (c openCopy) Refresh(ctx context.Context) error { return c.q.host.sharing.refresh(ctx, c.q) }
+func (c openCopy) CatchUp(ctx context.Context, to queue.Index) error {
+	for askedIn := ""; ; {
+		var now Stats
+		err := c.q.WaitStats(ctx, func(s Stats) bool {
+			now = s
+			hasSource := s.Source != 0 && (s.Source != s.Host || s.Locked == "")
+			return s.Counted >= to || hasSource && s.Epoch != askedIn
+		})
+		if err != nil || now.Counted >= to || now.Source == now.Host {
+			return err
+		}
+		if source := c.q.host.connNow(now.Source); source != nil {
+			if there, err := source.ask(ctx, c.q); err == nil && there.Locked == "" && there.Last < to {
+				return nil
+			} else if err == nil && there.Locked == "" {
+				askedIn = now.Epoch
+			}
+		}
+		select {
+		case <-time.After(retryAfter):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}
+
+func (c openCopy) Refresh(ctx context.Context, service string) (queue.Index, error) {
+	s := c.q.host.sharing
+	if err := s.refresh(ctx, c.q); err != nil {
+		return 0, err
+	}
+	var lacks queue.Index
+	err := s.await(ctx, nil, func(done func()) {
+		for _, m := range s.moves[shared{c.q, fileOf(donePrefix, service)}] {
+			lacks = max(lacks, m.Mark.Index)
+		}
+		done()
+	})
+	if err != nil {
+		return 0, err
+	}
+	return lacks, nil
+}
 
 func (c openCopy) Position(service string) (queue.Index, error) {
 	all, err := c.local.Positions()

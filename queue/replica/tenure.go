@@ -80,6 +80,12 @@ func (t *Tenure) Append(parts ...[]byte) (queue.Index, error) {
 	return i, nil
 }
 
+// AppendBatch is Queue.AppendBatch for this tenure only. Once the tenure has ended it appends nothing, also if this host is
+// the source again, and its error matches ErrTenureOver.
+func (t *Tenure) AppendBatch(ctx context.Context, ps ...[]byte) (first queue.Index, err error) {
+	return t.q.appendBatch(ctx, t, ps)
+}
+
 func (t *Tenure) ended() error {
 	return fmt.Errorf("replicated queue %s: %w", t.q.cfg.Name, ErrTenureOver)
 }
