@@ -87,7 +87,7 @@ var arrows = map[string][]string{
 	"spec":                     {"spec/..."},
 	"spec/check":               {"engine/trace", "spec"},
 	"":                         {"engine", "engine/chain", "engine/local", "engine/remote", "engine/report", "internal/..."},
-	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/...", "database", "outbox"},
+	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/...", "database", "outbox", "service"},
 	"pawltest":                 {"", "engine/...", "internal/edition", "internal/errmark", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testengine", "internal/encryption", "internal/webhook", "internal/testkit/sim", "queue", "spec/check", "internal/shell", "internal/wording"}, // a test kit: it may look inside
 	"test":                     {"", "engine", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},

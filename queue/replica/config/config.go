@@ -21,8 +21,8 @@ type File struct {
 	Hosts       []Host // by id
 	ReplicaSets []ReplicaSet
 	Queues      []Queue // in the order of the file
-	// Services are there in the form with services only; they are left to the
-	// program, and Unused names them.
+	// Services are there in the form with services only; service.RunFile
+	// reads and runs them.
 	Services []Service
 }
 

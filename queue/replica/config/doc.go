@@ -56,7 +56,7 @@
 //	  retain               ageMs, bytes, entries: the retention of each host; all unless set
 //	  holdForSinks         retention also keeps what a sink has not got, connected or not
 //	  countFlushed         an entry is held only once it is on the disk
-//	services.NAME          left to the program; a host warns that it does not run them
+//	services.NAME          any mapping; service.RunFile describes the keys that it runs
 //
 // All but the last eleven of queues, secretFile and tls are those of Chronicle
 // Queue Enterprise, by name and structure. In paths $hostId stands for the id of

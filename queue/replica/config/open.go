@@ -38,6 +38,8 @@ type Options struct {
 // OpenHost is a running host with its control socket. All methods may be called concurrently.
 type OpenHost struct {
 	*replica.Host
+	// Options are those of Open. service.RunFile uses them for its log, and for the queues that are not replicated.
+	Options    Options
 	endControl func() error
 }
 
@@ -73,7 +75,7 @@ func (f *File) Open(nameOrID string, o Options) (*OpenHost, error) {
 	}
 	served := make(chan error, 1)
 	go func() { served <- serve(ctx, listener, host) }()
-	return &OpenHost{Host: host, endControl: sync.OnceValue(func() error {
+	return &OpenHost{Host: host, Options: o, endControl: sync.OnceValue(func() error {
 		cancel()
 		return <-served
 	})}, nil

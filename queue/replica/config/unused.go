@@ -7,11 +7,10 @@ import (
 )
 
 // Unused describes the parts of the file, and the queues on the disk, that a host does not use:
-// services, the queues that a service names and the file lacks, and copies that no queue of the file leads to.
+// the queues that a service names and the file lacks, and copies that no queue of the file leads to.
 // Open logs each text as a warning.
 func (f *File) Unused(host Host) (notes []string) {
 	for _, s := range f.Services {
-		notes = append(notes, fmt.Sprintf("line %d: service %s is not started from this file: a Go program runs it, with package service", s.Line, s.Name))
 		for _, name := range s.queueNames() {
 			if _, ok := f.Queue(name.Value); !ok {
 				notes = append(notes, fmt.Sprintf("line %d: service %s names the queue %q, which is not among the queues", name.Line, s.Name, name.Value))

@@ -66,6 +66,9 @@ func (s *queueServeFlags) run(c *cobra.Command) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, host.Close()) }()
+	for _, service := range file.Services {
+		options.Logger.Warn(fmt.Sprintf("line %d: service %s is not started by this command: a Go program runs it, with service.RunFile", service.Line, service.Name))
+	}
 	metrics := ""
 	if s.metrics != "" {
 		at, end, err := serveMetrics(c.Context(), s.metrics, s.hosts, host.Host)
