@@ -96,6 +96,13 @@ func (e *estate) stop(id core.HostID) string {
 	return h.log.String()
 }
 
+// wipe deletes the files of a stopped host.
+func (e *estate) wipe(id core.HostID) {
+	if err := os.RemoveAll(filepath.Join(e.dir, fmt.Sprint("machine", id))); err != nil {
+		e.t.Fatal(err)
+	}
+}
+
 func (e *estate) stopAll() {
 	for id := range e.running {
 		e.stop(id)
