@@ -53,7 +53,7 @@ func (c *Client) Status(ctx context.Context) (Status, error) {
 	return s, c.do(ctx, http.MethodGet, "/v1/queues", nil, &s)
 }
 
-// Switch hands a queue over from the host to another; the host waits no longer than
+// Switch hands a queue over from its source to another host; the host waits no longer than
 // the limit, 0 for none. See replica.Queue.
 func (c *Client) Switch(ctx context.Context, queue string, to replica.HostID, limit time.Duration) error {
 	req := switchRequest{To: to, limit: limitOf(limit)}

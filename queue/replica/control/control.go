@@ -116,7 +116,7 @@ func handler(h *replica.Host, appends bool) http.Handler {
 		command(w, r, h, &req, maxBody, func(q *replica.Queue) (any, error) {
 			ctx, cancel := req.context(r.Context())
 			defer cancel()
-			return struct{}{}, q.Switch(ctx, req.To)
+			return struct{}{}, q.RequestSwitch(ctx, req.To)
 		})
 	})
 	mux.HandleFunc("POST /v1/queues/{queue}/takeover", func(w http.ResponseWriter, r *http.Request) {

@@ -34,16 +34,20 @@ func (e *entries) prepare() error {
 
 // printed is an entry, for programs. One that was set aside has an offset and no index.
 type printed struct {
-	Index   string `json:"index,omitempty"`
-	Offset  int64  `json:"offset,omitempty"`
-	Bytes   int    `json:"bytes"`
-	Payload []byte `json:"payload"`
-	Lost    bool   `json:"lost,omitempty"` // given up by a repair
+	Index   string   `json:"index,omitempty"`
+	Offset  int64    `json:"offset,omitempty"`
+	Bytes   int      `json:"bytes"`
+	Payload []byte   `json:"payload"`
+	Lost    bool     `json:"lost,omitempty"`    // given up by a repair
+	Message *message `json:"message,omitempty"` // the payload, if a service can read it
 }
 
 // print prints an entry, with -o json too as an object on a line of its own.
 func (e *entries) print(p *printed) (err error) {
 	at := cmp.Or(p.Index, fmt.Sprint(p.Offset))
+	if !e.raw {
+		p.Message = messageOf(p.Payload)
+	}
 	switch {
 	case e.Format == "id":
 		_, err = fmt.Fprintln(e.Out, at)
@@ -54,6 +58,8 @@ func (e *entries) print(p *printed) (err error) {
 		_, err = fmt.Fprintf(e.Out, "%s\tlost: given up by a repair\n", at)
 	case e.raw:
 		_, err = fmt.Fprintf(e.Out, "%s\n", p.Payload)
+	case p.Message != nil:
+		_, err = fmt.Fprintf(e.Out, "%s\t%d\t%s\n", at, p.Bytes, p.Message.text(e.width))
 	default:
 		more, shown := "", p.Payload
 		if e.width > 0 && len(shown) > e.width {

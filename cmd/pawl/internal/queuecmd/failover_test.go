@@ -15,9 +15,9 @@ func TestAPairLosesAHost(t *testing.T) {
 			e.wipe(1)
 			e.start(1)
 		},
-		"whenOver: flush": func(e *estate) {
+		"strategy: any, whenOver: flush": func(e *estate) {
 			e.stop(2)
-			e.text = strings.Replace(e.text, "acknowledge: true", "acknowledge: true, whenOver: flush", 1)
+			e.text = strings.Replace(e.text, "acknowledge: true", "acknowledge: true, strategy: any, whenOver: flush", 1)
 			e.start(2)
 			if out := e.must(2, "is now the source", "", "replication", "takeover", "queue-2", "--force", "--yes"); strings.Contains(out, "appends") {
 				e.t.Errorf("a warning without a cause:\n%s", out)

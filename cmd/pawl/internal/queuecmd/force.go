@@ -3,7 +3,6 @@ package queuecmd
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/queue"
@@ -14,17 +13,16 @@ import (
 
 // confirmForce asks before a take-over by force overrules a host that has, or may have, more entries.
 func (q *queues) confirmForce(ctx context.Context, client *control.Client, name string) error {
-	all, err := client.Overview(ctx, 0)
-	k := slices.IndexFunc(all.Queues, func(o replica.Overview) bool { return o.Queue == name })
-	if err != nil || k < 0 {
+	o, err := fetchOverview(ctx, client, name)
+	if o == nil {
 		return err // the take-over reports an unknown queue
 	}
-	overruled, unknown := weighForce(&all.Queues[k])
+	overruled, unknown := weighForce(o)
 	switch {
 	case overruled != "":
-		return q.Confirm(overruled + " Take over?")
+		return q.Confirm(overruled + " Take over " + name + "?")
 	case unknown != "":
-		return q.Caution(unknown, "Take over?")
+		return q.Caution(unknown, "Take over "+name+"?")
 	}
 	return nil
 }

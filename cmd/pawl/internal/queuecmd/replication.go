@@ -24,18 +24,24 @@ func (q *queues) replication() *cobra.Command {
 }
 
 func (q *queues) replicationSwitch() *cobra.Command {
-	var w where
+	var w selection
 	var limit time.Duration
 	var target string
 	c := &cobra.Command{
-		Use:   "switch QUEUE --to HOST",
-		Short: "Make another host the source of a queue",
-		Long: "Make another host the source of a queue, in place of the running host: that stops appending, waits\n" +
-			"until the other host has all entries, and follows it. If that fails it remains the source.",
-		Args: cli.Args(1, 1),
+		Use:   "switch [QUEUE] --to HOST",
+		Short: "Make another host the source of a queue, or of a replica set",
+		Long: "Make another host the source of a queue. The source stops appending, waits until the other host has all\n" +
+			"entries, and follows it. If that fails it remains the source. Any host of the queue takes the command.\n\n" +
+			"With --set, each queue of the set is switched, wherever its source is. If some fail, repeat the command.",
+		Example: "  pawl queue replication switch --set prod --to two -c file.yaml --host one",
+		Args:    cli.Args(0, 1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if target == "" {
 				return cli.Usagef("name the host that becomes the source (--to HOST)")
+			}
+			names, err := w.names(args)
+			if err != nil {
+				return err
 			}
 			to, err := w.hostID(target)
 			if err != nil {
@@ -45,15 +51,17 @@ func (q *queues) replicationSwitch() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			began := time.Now()
-			if err := client.Switch(c.Context(), args[0], to, limit); err != nil {
-				return err
-			}
-			took := time.Since(began).Round(time.Millisecond)
-			l := &cli.List{All: switched{Queue: args[0], Source: to, TookMS: took.Milliseconds()}}
-			l.Row(args[0])
-			l.Say("host %d is now the source of %s, after %v", to, args[0], took)
-			return q.Show(l)
+			return q.forEach(&w, names, func(name string) (*cli.List, error) {
+				began := time.Now()
+				if err := client.Switch(c.Context(), name, to, limit); err != nil {
+					return nil, err
+				}
+				took := time.Since(began).Round(time.Millisecond)
+				l := &cli.List{All: switched{Queue: name, Source: to, TookMS: took.Milliseconds()}}
+				l.Row(name)
+				l.Say("host %d is now the source of %s, after %v", to, name, took)
+				return l, nil
+			})
 		},
 	}
 	w.add(c)
@@ -70,32 +78,46 @@ type switched struct {
 }
 
 func (q *queues) replicationTakeOver() *cobra.Command {
-	var w where
+	var w selection
 	var limit time.Duration
 	var force, yes bool
 	c := &cobra.Command{
-		Use:   "takeover QUEUE",
+		Use:   "takeover [QUEUE]",
 		Short: "Make a running host the source of a queue whose source has failed",
 		Long: "Make the running host the source of a queue: it waits for the promises of enough hosts, and copies\n" +
 			"the entries that it lacks from them. With --force it continues with the hosts that it can reach:\n" +
 			"entries that counted and that only other hosts have are lost. The state of each host is printed.\n" +
-			"If that would overrule a host with more entries, it names their number and asks.",
-		Args: cli.Args(1, 1),
+			"If that would overrule a host with more entries, it names their number and asks.\n" +
+			"If too few hosts are left for an entry to count, it says so, and names the ways on.",
+		Args: cli.Args(0, 1),
 		RunE: func(c *cobra.Command, args []string) error {
+			names, err := w.names(args)
+			if err != nil {
+				return err
+			}
 			client, err := w.client()
 			if err != nil {
 				return err
 			}
-			if force && !yes {
-				if err := q.confirmForce(c.Context(), client, args[0]); err != nil {
+			for _, name := range names {
+				if !force || yes {
+					break
+				}
+				if err := q.confirmForce(c.Context(), client, name); err != nil {
 					return err
 				}
 			}
-			t, err := client.TakeOver(c.Context(), args[0], force, limit)
-			if err != nil {
-				return err
-			}
-			return q.Show(takenOverList(args[0], t))
+			return q.forEach(&w, names, func(name string) (*cli.List, error) {
+				t, err := client.TakeOver(c.Context(), name, force, limit)
+				if err != nil {
+					return nil, err
+				}
+				result := takenOver{Queue: name, TakenOver: t}
+				if o, _ := fetchOverview(c.Context(), client, name); o != nil { // the takeover is done, whatever the host answers
+					result.Warning = whyAppendsWait(o)
+				}
+				return takenOverList(result), nil
+			})
 		},
 	}
 	w.add(c)
@@ -105,9 +127,19 @@ func (q *queues) replicationTakeOver() *cobra.Command {
 	return c
 }
 
-func takenOverList(name string, t control.TakenOver) *cli.List {
-	l := &cli.List{All: t, Note: fmt.Sprintf("this host is now the source of %s", name)}
-	l.Row(name)
+// takenOver is the JSON output of the command.
+type takenOver struct {
+	Queue string `json:"queue"`
+	control.TakenOver
+	Warning string `json:"warning,omitempty"`
+}
+
+func takenOverList(t takenOver) *cli.List {
+	l := &cli.List{All: t, Note: fmt.Sprintf("this host is now the source of %s", t.Queue)}
+	l.Row(t.Queue)
+	if t.Warning != "" {
+		l.Say("but %s", t.Warning)
+	}
 	if len(t.Holds) == 0 {
 		return l
 	}

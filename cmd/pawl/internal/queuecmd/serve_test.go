@@ -133,9 +133,7 @@ func TestServeSwitchTakeOver(t *testing.T) {
 		}
 	}
 	mustRun("orders: source host 2", "status", "-c", file, "--host", "two")
-	if _, err := inQueue(t, "", "replication", "switch", "orders", "--to", "2", "-c", file, "--host", "one"); err == nil || !strings.Contains(err.Error(), "not the source") {
-		t.Fatalf("switch at a sink: %v", err)
-	}
+	mustRun("host 2 is now the source", "switch", "orders", "--to", "2", "-c", file, "--host", "one") // at a sink, and a second time
 	if _, err := inQueue(t, "", "replication", "takeover", "others", "-c", file, "--host", "one"); err == nil || !strings.Contains(err.Error(), "no such queue") {
 		t.Fatalf("takeover of a queue that does not exist: %v", err)
 	}

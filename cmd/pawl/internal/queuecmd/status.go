@@ -2,7 +2,9 @@ package queuecmd
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -74,7 +76,44 @@ func overviewList(o *replica.Overview) *cli.List {
 	for _, text := range o.Warnings {
 		l.Say("%s", text)
 	}
+	if why := whyAppendsWait(o); why != "" {
+		l.Say("%s", why)
+	}
 	return l
+}
+
+// fetchOverview returns nil if the host has no such queue.
+func fetchOverview(ctx context.Context, client *control.Client, name string) (*replica.Overview, error) {
+	all, err := client.Overview(ctx, 0)
+	k := slices.IndexFunc(all.Queues, func(o replica.Overview) bool { return o.Queue == name })
+	if err != nil || k < 0 {
+		return nil, err
+	}
+	return &all.Queues[k], nil
+}
+
+// whyAppendsWait names the ways on if the source of a queue has too few hosts for an entry to count, and else returns "".
+func whyAppendsWait(o *replica.Overview) string {
+	var away []string
+	for _, h := range o.Hosts {
+		isHeardByOthers := slices.ContainsFunc(h.HeardBy, func(id replica.HostID) bool { return id != o.Asked })
+		if h.Reached || isHeardByOthers {
+			continue
+		}
+		if h.Host == o.Source {
+			return ""
+		}
+		away = append(away, h.Name)
+	}
+	goesOnAlone := o.Promises == len(o.Hosts) // without acknowledge, or with whenOver: flush
+	if o.Source == 0 || goesOnAlone || len(o.Hosts)-len(away) >= o.Need {
+		return ""
+	}
+	return fmt.Sprintf("appends to %[1]s wait: an entry counts once %[2]d hosts hold it, and %[3]s cannot be reached. To go on:\n"+
+		"  - start %[3]s again, with an empty directory if the disk is lost; or\n"+
+		"  - let entries count on one disk: give the queue `strategy: any, whenOver: flush` and no automaticTakeOver in the\n"+
+		"    file of each host, restart those that run, and run `pawl queue replication takeover %[1]s --force` on the source",
+		o.Queue, o.Need, strings.Join(away, " and "))
 }
 
 func role(h *replica.HostOverview) string {

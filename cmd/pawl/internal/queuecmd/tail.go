@@ -22,7 +22,7 @@ func (q *queues) tail() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tail DIR",
 		Short: "Print the last entries of a queue, and with -f new ones",
-		Long: "Print the last entries of a queue, and with -f new ones.\n\n" +
+		Long: "Print the last entries of a queue, and with -f new ones. A message of a service is shown as its\ntype and its payload.\n\n" +
 			"With --name the position is stored under that name: the command continues where the last one\n" +
 			"with that name has ended, or begins with the first entry if there was none. It commits an entry\n" +
 			"once it is printed.",
