@@ -2,82 +2,39 @@ package billing
 
 import (
 	"context"
+	_ "embed"
 	"errors"
+	"io"
 	"log/slog"
-	"path/filepath"
 
-	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/queue/replica/config"
 	"github.com/pawl-go/pawl/service"
 )
 
-// The ids of the queues in histories.
-const (
-	OrdersID       = 1
-	reservationsID = 2
-)
+// Hosts is the configuration of all three hosts, with the words DIR and ADDRESS still to be replaced.
+//
+//go:embed hosts.yaml
+var Hosts string
 
-// Serve runs both services on the queues in dir until ctx ends. Another process writes
-// the queue of orders.
-func Serve(ctx context.Context, dir string, log *slog.Logger) (err error) {
-	cfg := queue.Config{Logger: log}
-	in, err := queue.OpenReader(filepath.Join(dir, "orders"), cfg)
+// Serve runs one host of the file until ctx ends. Each service runs on the host that is the source of its queue.
+func Serve(ctx context.Context, file *config.File, name string, customers io.Writer, log *slog.Logger) error {
+	host, err := file.Open(name, config.Options{AcceptAppends: true, Logger: log}) // orders come through the control socket
 	if err != nil {
 		return err
 	}
-	defer in.Close()
-	reservations, err := queue.Open(filepath.Join(dir, "reservations"), cfg)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, reservations.Close()) }()
-	invoices, err := queue.Open(filepath.Join(dir, "invoices"), cfg)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, invoices.Close()) }()
-
-	snapshots := service.Snapshots{Dir: filepath.Join(dir, "snapshots"), Every: 1000}
-	stock, err := build(NewStock(), service.Config{
-		Name:      "stock",
-		Inputs:    []service.Input{{ID: OrdersID, Queue: in}},
-		Output:    service.Output{Queue: reservations},
-		Snapshots: snapshots,
-		Logger:    log,
+	err = service.RunFile(ctx, file, host, map[string]func(*service.Config) any{
+		"stock": func(c *service.Config) any {
+			c.Snapshots.Every, c.HoldBack = 500, true
+			return NewStock()
+		},
+		"billing": func(c *service.Config) any {
+			c.Snapshots.Every, c.HoldBack = 500, true
+			return &Billing{}
+		},
+		"mail": func(c *service.Config) any {
+			c.Stateless, c.HoldBack = true, true
+			return Mail{From: name, To: customers}
+		},
 	})
-	if err != nil {
-		return err
-	}
-	billing, err := build(&Billing{}, service.Config{
-		Name:      "billing",
-		Inputs:    []service.Input{{ID: reservationsID, Queue: reservations}},
-		Output:    service.Output{Queue: invoices},
-		Snapshots: snapshots,
-		Logger:    log,
-	})
-	if err != nil {
-		return err
-	}
-	return both(ctx, stock, billing)
-}
-
-func build(handler any, cfg service.Config) (*service.Service, error) {
-	h, err := service.Handle(handler)
-	if err != nil {
-		return nil, err
-	}
-	return service.New(cfg, h)
-}
-
-// both runs two services until ctx or one of them ends.
-func both(ctx context.Context, a, b *service.Service) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	errs := make(chan error, 1)
-	go func() {
-		defer cancel()
-		errs <- a.Run(ctx)
-	}()
-	err := b.Run(ctx)
-	cancel()
-	return errors.Join(err, <-errs)
+	return errors.Join(err, host.Close())
 }

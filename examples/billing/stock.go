@@ -24,7 +24,7 @@ type Refused Order
 type Stock struct{ Left map[string]int }
 
 // PerItem is the initial number of each item.
-const PerItem = 1000
+const PerItem = 2500
 
 // NewStock returns a full stock.
 func NewStock() *Stock { return &Stock{Left: map[string]int{}} }

@@ -91,7 +91,7 @@ var arrows = map[string][]string{
 	"pawltest":                 {"", "engine/...", "internal/edition", "internal/errmark", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testengine", "internal/encryption", "internal/webhook", "internal/testkit/sim", "queue", "spec/check", "internal/shell", "internal/wording"}, // a test kit: it may look inside
 	"test":                     {"", "engine", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
-	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue", "service"},
+	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue/replica/config", "service"},
 	"examples/orders":          {"", "engine/postgres", "examples/orders/...", "test/examples/ordersrun", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/servers", "internal/httpapi/web", "outbox"},
 	"outbox":                   {"", "engine", "internal/dispatch", "internal/exactjson", "internal/probe"},
 	"database":                 {"", "internal/dispatch", "internal/exactjson", "internal/sqlstate"},
@@ -110,6 +110,7 @@ var arrows = map[string][]string{
 	"queue/replica/control":    {"internal/sys/socket", "queue/..."},
 	"queue/replica/soak":       {"internal/testkit/spawn", "internal/sys/system", "queue/..."},
 	"mesh/soak":                {"internal/testkit/spawn", "mesh"},
+	"test/examples/billingrun": {"examples/billing", "test/crash", "internal/sys/ports", "internal/testkit/spawn", "queue", "queue/replica", "queue/replica/config", "queue/replica/control", "service"},
 	"test/crash/hosts":         {"test/crash", "internal/sys/ports", "internal/sys/system", "queue/replica", "queue/replica/config", "queue/replica/control"}, // it is the operator
 
 	"internal/testkit/suites": {},

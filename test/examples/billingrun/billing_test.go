@@ -1,18 +1,14 @@
 package billingrun
 
 import (
+	"fmt"
 	"io"
-	"log/slog"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/examples/billing"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
-	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/service"
 )
 
 func TestMain(m *testing.M) {
@@ -20,42 +16,40 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func quiet() *slog.Logger { return slog.New(slog.DiscardHandler) }
-
 func TestOrdeal(t *testing.T) {
-	o := Ordeal{Dir: t.TempDir(), Orders: 3000, Kills: 5, Seed: rand.Uint64(), Out: io.Discard, Log: quiet()}
+	dir, err := os.MkdirTemp("", "shop") //nolint:usetesting // t.TempDir may be too long for a socket
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(dir)
+	o := Ordeal{Dir: dir, Orders: 5000, Kills: 4, Seed: rand.Uint64(), Out: io.Discard}
 	t.Logf("seed %d", o.Seed)
 	r, err := o.Run(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Orders != 3000 || r.Refused == 0 || r.Reserved == 0 {
+	if r.Orders != 5000 || r.Invoices == 0 || r.Invoices == r.Orders {
 		t.Fatalf("%+v", r)
 	}
 }
 
-// TestCheckFindsMistakes: Check detects wrong results.
-func TestCheckFindsMistakes(t *testing.T) {
-	dir := t.TempDir()
-	if err := Publish(dir, 2, 1, quiet()); err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range []string{"reservations", "invoices"} {
-		q, err := queue.Open(filepath.Join(dir, name), queue.Config{Logger: quiet()})
-		if err != nil {
-			t.Fatal(err)
+func TestJudgeFindsMistakes(t *testing.T) {
+	mails := func(from, to int) (text string) {
+		for n := from; n <= to; n++ {
+			text += fmt.Sprintf("invoice %d for order %d from one\n", n, n)
 		}
-		defer q.Close()
-		// Only the services may write these queues: the messages here have no history.
-		if name == "reservations" {
-			for range 3 {
-				if _, err := service.NewPublisher(q, service.PublisherConfig{}).Publish(billing.Reserved{}); err != nil {
-					t.Fatal(err)
-				}
-			}
-		}
+		return text
 	}
-	if _, err := Check(dir); err == nil || !strings.Contains(err.Error(), "2 orders have 3 decisions") {
-		t.Fatal(err)
+	if r, err := judge(mails(1, 100)+mails(37, 101), 200); err != nil || r.Invoices != 101 || r.Repeated != 64 {
+		t.Errorf("%+v, %v", r, err)
+	}
+	for text, want := range map[string]string{
+		mails(1, 2) + mails(4, 5):               "invoice 4 follows invoice 2",
+		mails(1, 2) + "invoice 3 for order 2\n": "the wrong order",
+		mails(1, 100) + mails(36, 101):          "in a row are repeated",
+	} {
+		if _, err := judge(text, 200); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
 	}
 }

@@ -1,96 +1,84 @@
 package billingrun
 
 import (
-	"encoding/json"
+	"context"
+	"errors"
 	"fmt"
-	"path/filepath"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"strings"
 
 	"github.com/pawl-go/pawl/examples/billing"
-	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/service"
 )
 
-// Report holds the counts of Check.
-type Report struct{ Orders, Reserved, Refused, Invoices int }
+// underWay is the number of invoices that one failure may repeat.
+const underWay = 64
 
-// Check reads the three queues in dir and compares them: each order must have exactly
-// one decision, the correct one and in order; each reservation must have exactly one
-// invoice, with numbers without gaps. All orders must have been processed.
-func Check(dir string) (Report, error) {
-	var r Report
-	decisions, err := read(dir, "reservations")
+// Report holds the counts of Check.
+type Report struct{ Orders, Invoices, Repeated int }
+
+// order returns the order with an id, which is the same in each run.
+func order(id int) billing.Order {
+	items, r := []string{"book", "lamp", "desk", "chair", "clock"}, rand.New(rand.NewPCG(uint64(id), 0))
+	return billing.Order{ID: id, Item: items[r.IntN(len(items))], Count: 1 + r.IntN(5)}
+}
+
+// filled returns the ids of those among the first n orders that the stock can fill.
+func filled(n int) (ids []int) {
+	taken := map[string]int{}
+	for id := 1; id <= n; id++ {
+		if o := order(id); taken[o.Item]+o.Count <= billing.PerItem {
+			taken[o.Item] += o.Count
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// Check compares the mails that the customers have got with the orders. All orders must have been processed.
+func (s *Shop) Check(ctx context.Context) (Report, error) {
+	_, orders, err := s.placed(ctx)
 	if err != nil {
-		return r, err
+		return Report{}, err
 	}
-	invoices, err := read(dir, "invoices")
-	if err != nil {
-		return r, err
+	r, err := s.mailed(orders)
+	if want := len(filled(orders)); err == nil && r.Invoices != want {
+		err = fmt.Errorf("%d orders have %d invoices, want %d", orders, r.Invoices, want)
 	}
-	orders, err := read(dir, "orders")
-	if err != nil {
-		return r, err
+	return r, err
+}
+
+// mailed checks the mails so far.
+func (s *Shop) mailed(orders int) (Report, error) {
+	mails, err := os.ReadFile(s.customers())
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return Report{}, err
 	}
-	if r.Orders = len(orders); len(decisions) != r.Orders {
-		return r, fmt.Errorf("%d orders have %d decisions", r.Orders, len(decisions))
-	}
-	left := map[string]int{}
-	for k, d := range decisions {
-		var o, was billing.Order
-		if err := decode(d, &o, orders[k], &was); err != nil {
-			return r, err
+	return judge(string(mails), orders)
+}
+
+// judge requires the right invoice for each order, in order, and few repetitions in a row.
+func judge(mails string, orders int) (Report, error) {
+	r, want, inARow := Report{Orders: orders}, filled(orders), 0
+	for line := range strings.Lines(mails[:strings.LastIndex(mails, "\n")+1]) {
+		var number, id int
+		if _, err := fmt.Sscanf(line, "invoice %d for order %d", &number, &id); err != nil {
+			return r, fmt.Errorf("read the mail %q: %w", line, err)
 		}
-		if o != was || d.History[0] != (service.Hop{Source: billing.OrdersID, Index: orders[k].Index}) {
-			return r, fmt.Errorf("decision %s is of order %d by input %s, want order %d", d.Index, o.ID, d.History[0], was.ID)
+		switch {
+		case number > r.Invoices+1:
+			return r, fmt.Errorf("invoice %d follows invoice %d", number, r.Invoices)
+		case number < 1 || number > len(want) || id != want[number-1]:
+			return r, fmt.Errorf("invoice %d is for the wrong order, %d", number, id)
+		case number > r.Invoices:
+			r.Invoices, inARow = number, 0
+		default:
+			r.Repeated++
+			if inARow++; inARow > underWay {
+				return r, fmt.Errorf("more than %d invoices in a row are repeated, up to invoice %d", underWay, number)
+			}
 		}
-		if _, ok := left[o.Item]; !ok {
-			left[o.Item] = billing.PerItem
-		}
-		if want := map[bool]string{true: "Reserved", false: "Refused"}[o.Count <= left[o.Item]]; d.Type != want {
-			return r, fmt.Errorf("order %d is %s, want %s: %d of %s were left", o.ID, d.Type, want, left[o.Item], o.Item)
-		}
-		if d.Type == "Refused" {
-			r.Refused++
-			continue
-		}
-		left[o.Item] -= o.Count
-		if r.Reserved++; r.Reserved > len(invoices) {
-			return r, fmt.Errorf("order %d has no invoice", o.ID)
-		}
-		var v billing.Invoice
-		if err := json.Unmarshal(invoices[r.Reserved-1].Payload, &v); err != nil {
-			return r, err
-		}
-		if v.Number != r.Reserved || v.Order != o.ID {
-			return r, fmt.Errorf("invoice %d of order %d, want %d of %d", v.Number, v.Order, r.Reserved, o.ID)
-		}
-	}
-	if r.Invoices = len(invoices); r.Invoices != r.Reserved {
-		return r, fmt.Errorf("%d reservations have %d invoices", r.Reserved, r.Invoices)
 	}
 	return r, nil
-}
-
-func decode(a service.Entry, to *billing.Order, b service.Entry, and *billing.Order) error {
-	if err := json.Unmarshal(a.Payload, to); err != nil {
-		return err
-	}
-	return json.Unmarshal(b.Payload, and)
-}
-
-// read returns the messages of a queue.
-func read(dir, name string) ([]service.Entry, error) {
-	q, err := queue.OpenReadOnly(filepath.Join(dir, name), queue.Config{})
-	if err != nil {
-		return nil, err
-	}
-	defer q.Close()
-	var all []service.Entry
-	for e, err := range service.Messages(q, 0) {
-		if err != nil {
-			return nil, err
-		}
-		e.Payload = append([]byte(nil), e.Payload...)
-		all = append(all, e)
-	}
-	return all, nil
 }

@@ -5,125 +5,113 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 
-	"github.com/pawl-go/pawl/examples/billing"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
-	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/service"
 	"github.com/pawl-go/pawl/test/crash"
 )
 
-// Ordeal is a run in which the process of the services is killed.
+// Ordeal is a run in which the sources of the queues are killed.
 type Ordeal struct {
-	Dir    string // directory of the queues
-	Orders int    // number of orders to publish
+	Dir    string // directory of the hosts
+	Orders int    // number of orders to place
 	Kills  int
 	Seed   uint64
 	Out    io.Writer // receives a line for each kill
-	Log    *slog.Logger
 }
 
 // Roles must be passed to spawn.Main by a program that runs an ordeal.
 var Roles = spawn.Roles{"serve": crash.Role(func(ctx context.Context, args []string) error {
-	fmt.Printf("ready {\"pid\":%d}\n", os.Getpid())
-	return billing.Serve(ctx, args[0], slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
-})}
-
-var items = []string{"book", "lamp", "desk", "chair", "clock"}
-
-// Run publishes the orders, kills the process at times that depend on the seed, lets it
-// complete its work, and checks the result.
-func (o *Ordeal) Run(ctx context.Context) (Report, error) {
-	in, err := queue.Open(filepath.Join(o.Dir, "orders"), queue.Config{Logger: o.Log})
-	if err != nil {
-		return Report{}, err
-	}
-	defer in.Close()
-	// The process also creates these queues; Run creates them before, to watch them.
-	for _, name := range []string{"reservations", "invoices"} {
-		q, err := queue.Open(filepath.Join(o.Dir, name), queue.Config{Logger: o.Log})
-		if err == nil {
-			err = q.Close()
-		}
-		if err != nil {
-			return Report{}, err
-		}
-	}
-	services := &crash.Member{Name: "the services", Command: crash.Self("serve", o.Dir)}
-	cast := &crash.Cast{Members: []*crash.Member{services}, Kills: o.Kills, Seed: o.Seed, Unit: "orders", Units: o.Orders, Out: o.Out}
-	cast.Work = func(ctx context.Context) error {
-		return crash.All(ctx,
-			func(ctx context.Context) error {
-				return publish(in, o.Orders, o.Seed, func(unit int) error { return cast.Admit(ctx, unit) })
-			},
-			func(ctx context.Context) error {
-				types, err := o.await(ctx, "reservations", o.Orders, cast.Advance)
-				if err == nil {
-					_, err = o.await(ctx, "invoices", types["Reserved"], func() {})
-				}
-				return err
-			})
-	}
-	// The services must also end without an error when they are asked to.
-	cast.Audit = func(ctx context.Context) error { return services.Replace(ctx, services.Command) }
-	if _, err := cast.Run(ctx); err != nil {
-		return Report{}, err
-	}
-	return Check(o.Dir)
-}
-
-// Publish appends n orders to the queue in dir.
-func Publish(dir string, n int, seed uint64, log *slog.Logger) error {
-	q, err := queue.Open(filepath.Join(dir, "orders"), queue.Config{Logger: log})
+	shop, err := Open(args[0])
 	if err != nil {
 		return err
 	}
-	return errors.Join(publish(q, n, seed, func(int) error { return nil }), q.Close())
-}
-
-// publish appends n orders. It calls admit before each, with the number of earlier orders.
-func publish(q *queue.Queue, n int, seed uint64, admit func(int) error) error {
-	p, r := service.NewPublisher(q, service.PublisherConfig{}), rand.New(rand.NewPCG(seed, 0))
-	for id := 1; id <= n; id++ {
-		if err := admit(id - 1); err != nil {
-			return err
-		}
-		if _, err := p.Publish(billing.Order{ID: id, Item: items[r.IntN(len(items))], Count: 1 + r.IntN(5)}); err != nil {
-			return err
-		}
+	for shop.isKeptDown(args[1]) && crash.Pause(ctx, askAgainAfter) {
 	}
-	return nil
+	fmt.Printf("ready {\"pid\":%d}\n", os.Getpid())
+	return shop.Serve(ctx, args[1])
+})}
+
+// downFile keeps a killed host from returning before another has taken over.
+func (s *Shop) downFile(host string) string { return filepath.Join(s.dir, host+".down") }
+
+func (s *Shop) isKeptDown(host string) bool {
+	_, err := os.Stat(s.downFile(host))
+	return err == nil
 }
 
-// await reads a queue until it has n messages, calls each for every message, and returns
-// their number by type.
-func (o *Ordeal) await(ctx context.Context, name string, n int, each func()) (map[string]int, error) {
-	q, err := queue.OpenReadOnly(filepath.Join(o.Dir, name), queue.Config{Logger: o.Log})
+// Run places the orders, kills hosts at times that depend on the seed, lets the services complete their work, and checks the result.
+func (o *Ordeal) Run(ctx context.Context) (r Report, err error) {
+	if err := Init(o.Dir); err != nil {
+		return r, err
+	}
+	shop, err := Open(o.Dir)
 	if err != nil {
-		return nil, err
+		return r, err
 	}
-	defer q.Close()
-	t := q.NewTailer(0)
-	defer t.Close()
-	types := map[string]int{}
-	for seen := 0; seen < n; {
-		_, p, err := t.Next(ctx)
-		if err != nil {
-			return nil, err
+	cast := &crash.Cast{Kills: o.Kills, Seed: o.Seed, Unit: "orders", Units: o.Orders, Out: o.Out}
+	for _, h := range shop.file.Hosts {
+		cast.Members = append(cast.Members, &crash.Member{Name: h.Name, Command: crash.Self("serve", o.Dir, h.Name)})
+	}
+	for _, q := range shop.file.Queues {
+		cast.Victims = append(cast.Victims, crash.Victim{
+			Name: "the source of " + q.Name, Kill: func(ctx context.Context) error { return shop.failOver(ctx, q.Name, cast.Members) },
+		})
+	}
+	cast.Work = func(ctx context.Context) error {
+		for id := 1; id <= o.Orders; id++ {
+			err := cast.Admit(ctx, id-1)
+			if isEndOfBatch := id%20 == 0 || id == o.Orders; err == nil && isEndOfBatch {
+				err = shop.orderThrough(ctx, id)
+			}
+			if err != nil {
+				return err
+			}
+			cast.Advance()
 		}
-		e, err := service.Decode(p)
-		if err != nil {
-			return nil, err
+		return shop.awaitMails(ctx, o.Orders)
+	}
+	cast.Audit = func(ctx context.Context) error {
+		if r, err = shop.Check(ctx); err != nil {
+			return err
 		}
-		if e.Kind == service.Message {
-			types[e.Type]++
-			seen++
-			each()
+		return cast.Members[0].Replace(ctx, cast.Members[0].Command) // a host must also end without an error when it is asked to
+	}
+	_, failure := cast.Run(ctx)
+	return r, failure
+}
+
+// failOver kills the source of a queue, and lets it return when each queue has a source again.
+func (s *Shop) failOver(ctx context.Context, name string, hosts []*crash.Member) error {
+	source, err := s.source(ctx, name)
+	if err != nil {
+		return err
+	}
+	victim := hosts[slices.IndexFunc(hosts, func(m *crash.Member) bool { return m.Name == source.Name })]
+	if err := errors.Join(os.WriteFile(s.downFile(source.Name), nil, 0o600), victim.Kill(ctx)); err != nil {
+		return err
+	}
+	for _, q := range s.file.Queues {
+		for next := source; next == source; { // the victim may answer once more
+			if next, err = s.source(ctx, q.Name); err != nil {
+				return err
+			}
 		}
 	}
-	return types, nil
+	if err := os.Remove(s.downFile(source.Name)); err != nil {
+		return err
+	}
+	_, err = victim.Wait(ctx)
+	return err
+}
+
+func (s *Shop) awaitMails(ctx context.Context, orders int) error {
+	for want := len(filled(orders)); crash.Pause(ctx, askAgainAfter); {
+		if r, err := s.mailed(orders); err != nil || r.Invoices == want {
+			return err
+		}
+	}
+	return context.Cause(ctx)
 }

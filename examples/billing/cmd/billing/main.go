@@ -1,9 +1,10 @@
-// Command billing runs the shop of package billing and kills it.
+// Command billing runs the shop of package billing on three hosts, and kills them.
 //
-//	billing                    # publish 5,000 orders, kill the services 20 times, check
-//	billing --dir d serve      # only run the services on d, until interrupted
-//	billing --dir d order 100  # only publish orders to d
-//	billing --dir d check      # only check
+//	billing                     # place 5,000 orders, kill a source 10 times, check
+//	billing --dir d init        # write d/hosts.yaml and a secret
+//	billing --dir d serve one   # run one host, until interrupted
+//	billing --dir d order 100   # place further orders
+//	billing --dir d check       # check the invoices
 package main
 
 import (
@@ -11,14 +12,12 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"os"
 	"os/signal"
 	"strconv"
 	"syscall"
 
-	"github.com/pawl-go/pawl/examples/billing"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/test/examples/billingrun"
 )
@@ -34,46 +33,52 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	dir := flag.String("dir", "", "directory of the queues (default a temporary one)")
-	count := flag.Int("orders", 5000, "orders to publish")
-	kills := flag.Int("kills", 20, "number of times to kill the services")
-	seed := flag.Uint64("seed", rand.Uint64(), "seed for the orders and the times of the kills")
+	dir := flag.String("dir", "", "directory of the hosts (default a temporary one)")
+	count := flag.Int("orders", 5000, "orders to place")
+	kills := flag.Int("kills", 10, "number of times to kill a host")
+	seed := flag.Uint64("seed", rand.Uint64(), "seed for the times and the victims of the kills")
 	flag.Parse()
-	log := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	verb := flag.Arg(0)
-	if verb != "" && *dir == "" {
+	switch {
+	case verb == "":
+		return ordeal(ctx, *dir, *count, *kills, *seed)
+	case *dir == "":
 		return fmt.Errorf("%s needs --dir", verb)
+	case verb == "init":
+		return billingrun.Init(*dir)
+	}
+	shop, err := billingrun.Open(*dir)
+	if err != nil {
+		return err
 	}
 	switch verb {
-	case "":
-		return ordeal(ctx, *dir, *count, *kills, *seed, log)
 	case "serve":
-		return billing.Serve(ctx, *dir, log)
+		return shop.Serve(ctx, flag.Arg(1))
 	case "order":
 		n, err := strconv.Atoi(flag.Arg(1))
 		if err != nil {
 			return errors.New("order needs a number of orders")
 		}
-		return billingrun.Publish(*dir, n, *seed, log)
+		return shop.Order(ctx, n)
 	case "check":
-		return verdict(billingrun.Check(*dir))
+		return verdict(shop.Check(ctx))
 	}
-	return fmt.Errorf("there is no command %q: use serve, order, check, or none", verb)
+	return fmt.Errorf("there is no command %q: use init, serve, order, check, or none", verb)
 }
 
-func ordeal(ctx context.Context, dir string, count, kills int, seed uint64, log *slog.Logger) error {
+func ordeal(ctx context.Context, dir string, count, kills int, seed uint64) error {
 	if kills < 1 || count < kills {
 		return errors.New("there must be at least one kill, and an order for each")
 	}
 	if dir == "" {
 		var err error
-		if dir, err = os.MkdirTemp("", "orders"); err != nil {
+		if dir, err = os.MkdirTemp("", "shop"); err != nil {
 			return err
 		}
 		defer func() { _ = os.RemoveAll(dir) }()
 	}
 	fmt.Printf("seed %d\n", seed)
-	o := billingrun.Ordeal{Dir: dir, Orders: count, Kills: kills, Seed: seed, Out: os.Stdout, Log: log}
+	o := billingrun.Ordeal{Dir: dir, Orders: count, Kills: kills, Seed: seed, Out: os.Stdout}
 	return verdict(o.Run(ctx))
 }
 
@@ -81,7 +86,7 @@ func verdict(r billingrun.Report, err error) error {
 	if err != nil {
 		return fmt.Errorf("wrong result: %w", err)
 	}
-	fmt.Printf("correct: %d orders, each decided once: %d reserved, %d refused; invoices 1 to %d without gaps\n",
-		r.Orders, r.Reserved, r.Refused, r.Invoices)
+	fmt.Printf("correct: %d orders, %d of them refused; invoices 1 to %d without gaps; %d mails were repeated\n",
+		r.Orders, r.Orders-r.Invoices, r.Invoices, r.Repeated)
 	return nil
 }
