@@ -69,6 +69,8 @@
 //	starts and replay                start.go replay.go
 //	snapshots                        snapshot.go snapshotfile.go
 //	dead letters                     dead.go
+//	progress on replicated queues    sharing.go sharing_snapshots.go
+//	the services of a file           file.go file_*.go
 //	publishing and reading           publisher.go messages.go
 //
 // # Invariants
@@ -82,6 +84,8 @@
 //  4. A Dead entry is committed before its letter is appended, and the letter is
 //     committed before anything else is appended: at most the last record can lack
 //     its letter.
+//  5. On replicated queues, a position is shared only after its outputs count, and no
+//     input has an effect before a takeover would find the position of the step before.
 //
 // # Limits
 //

@@ -1,6 +1,7 @@
 package service_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,8 @@ type hosts struct {
 	tune   func(*replica.QueueConfig)
 	disks  map[replica.HostID]*memfs.FS
 	up     map[replica.HostID]*replica.Host
+	// silence is the time for which a takeover by force waits, on the hosts that open next; 0: a minute.
+	silence time.Duration
 
 	mu    sync.Mutex
 	addrs map[replica.HostID]string // of the hosts that can be reached
@@ -77,6 +80,7 @@ func (h *hosts) open(id replica.HostID) {
 			Name: name, Dir: name, Queue: queue.Config{FS: h.disks[id], CycleBytes: 16 << 10},
 			Replica: core.Config{Hosts: h.ids, Master: 1, Acknowledge: true, Strategy: core.Majority()},
 		}
+		q.Replica.HeartbeatInterval, q.Replica.HeartbeatTimeout = cfg.HeartbeatInterval, cmp.Or(h.silence, cfg.HeartbeatTimeout)
 		if h.tune != nil {
 			h.tune(&q)
 		}

@@ -72,4 +72,17 @@ func TestTenureKnowsOnlyItsOwn(t *testing.T) {
 	if _, err := tenure.Append(nil); !errors.Is(err, replica.ErrTenureOver) {
 		t.Errorf("append when it is over: %v", err)
 	}
+	if _, err := first.TakeOver(ctx, false); err != nil {
+		t.Fatal(err)
+	}
+	again, err := first.Tenure(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := tenure.AppendBatch(ctx, []byte("stale")); !errors.Is(err, replica.ErrTenureOver) {
+		t.Errorf("append a batch in a later tenure: %v", err)
+	}
+	if _, err := again.AppendBatch(ctx, []byte("a"), []byte("b")); err != nil {
+		t.Error(err)
+	}
 }
