@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -151,6 +152,13 @@ func (h *hosts) awaitCopies(source replica.HostID) {
 			last := h.up[source].Queue(q.Name()).Last()
 			h.must(q.WaitStats(h.ctx, func(s replica.Stats) bool { return s.Source == source && s.Counted >= last && s.Trust == "whole" }))
 		}
+	}
+	for _, q := range h.up[source].Queues() { // a switch goes by what the source knows
+		h.must(q.WaitStats(h.ctx, func(s replica.Stats) bool {
+			return !slices.ContainsFunc(s.Sinks, func(sink replica.SinkStats) bool {
+				return h.up[sink.Host] != nil && (sink.State != "live" || sink.Trust != "whole")
+			})
+		}))
 	}
 }
 

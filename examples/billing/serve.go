@@ -18,6 +18,7 @@ var Hosts string
 
 // Serve runs one host of the file until ctx ends. Each service runs on the host that is the source of its queue.
 func Serve(ctx context.Context, file *config.File, name string, customers io.Writer, log *slog.Logger) error {
+	// snippet: run-file
 	host, err := file.Open(name, config.Options{AcceptAppends: true, Logger: log}) // orders come through the control socket
 	if err != nil {
 		return err
@@ -36,5 +37,6 @@ func Serve(ctx context.Context, file *config.File, name string, customers io.Wri
 			return Mail{From: name, To: customers}
 		},
 	})
+	// end of snippet
 	return errors.Join(err, host.Close())
 }

@@ -38,6 +38,9 @@
 // one: without it cycles are read again. In replica.committed the host tells readers in
 // other processes (queue.OpenReader) how far the entries count.
 //
+// The positions and snapshots of services are the files pawl.*, which the hosts copy to each other
+// in notices: see sharing.go.
+//
 // # Guarantees
 //
 // The guarantees of package core hold for entries that count. In addition:

@@ -33,7 +33,7 @@ type sharing struct {
 	offers  map[shared][]offer  // snapshots of other hosts that are later than the one here
 	fetches map[shared]*fetch   // at most one for each snapshot
 	holds   map[shared]notice   // the last move of each service that has run here, for hosts that connect later
-	lists   map[uint64]func()   // what to do at the end of a list
+	lists   map[uint64]func()   // the functions to call at the ends of lists
 	lastID  atomic.Uint64       // of a list
 	waiting map[*Queue][]func() // calls of Refresh that wait for fetches
 
