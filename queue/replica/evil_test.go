@@ -186,7 +186,7 @@ func TestPeerThatTellsNonsense(t *testing.T) {
 					if err != nil {
 						return
 					}
-					if f.Type == wire.Status && attack.answer != nil {
+					if m, _ := wire.DecodeStatus(f.Body); f.Type == wire.Status && !m.Told && attack.answer != nil {
 						copy(attack.answer[2:10], f.Body[2:10]) // the id of the question
 						say(attack.answer)
 						return
