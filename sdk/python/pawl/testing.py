@@ -19,7 +19,7 @@ from ._app.isolation import isolate_test_cases, new_engine
 from ._app.slips.search import Search
 from ._calls.actor import Actor
 from ._calls.link import Link
-from ._calls.process import Process
+from ._calls.process import Process, engine_of_tests
 from ._calls.process import link as own_link
 from ._calls.undo import UndoFunction
 from ._calls.workflow import Workflow
@@ -138,10 +138,11 @@ def virtual_time() -> Generator[None, None, None]:
 
 
 class _Exploration(Link):
-    explores = is_of_test = True
+    explores = True
 
     def __init__(self, flags: list[str], outbox: str) -> None:
         super().__init__(lambda: child(flags, PAWL_OUTBOX=outbox))
+        self.is_of_test = bool(engine_of_tests())
         self._cues: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
         self._interrupt: Callable[[], object] | None = None  # ends the scenario, while it runs
         self._stuck = False

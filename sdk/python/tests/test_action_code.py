@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import functools
+import os
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
+from unittest import mock
 
 import pawl
 from editions import Program, restart
@@ -132,8 +134,12 @@ class KeyInADefault(Program):
             async def embed(self, text: str, retries: int = 0) -> None: ...
 
         for code, *input in [(embed, "a"), (functools.partial(embed, "a"),), (Client().embed, "a"), (lambda n=1: n,)]:
-            with self.assertRaisesRegex(AssertionError, "gets its idempotency key as"):
+            with mock.patch.dict(os.environ, PAWL_TEST_ENGINE="isolated"), self.assertRaisesRegex(AssertionError, "idempotency key as"):
                 self.explore(code, *input)
+
+    def test_a_released_test_without_the_fixture_passes(self) -> None:
+        self.explore(lambda text, reference="none": text, "a")
+        self.logged("idempotency key as reference")
 
     def test_an_optional_key_is_right(self) -> None:
         self.explore(lambda text, key="none", model="small": model, "a")
@@ -142,5 +148,6 @@ class KeyInADefault(Program):
         self.assertEqual(self.lines(), [])
 
     def test_a_parameter_that_may_be_an_optional_key_only_warns(self) -> None:
-        self.explore(lambda text, request_id=None: text, "a")
+        with mock.patch.dict(os.environ, PAWL_TEST_ENGINE="isolated"):
+            self.explore(lambda text, request_id=None: text, "a")
         self.logged("idempotency key as request_id")

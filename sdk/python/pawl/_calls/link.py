@@ -43,7 +43,7 @@ class Link:
     """One thread connects and reads, and runs no code of the application. Any thread may send."""
 
     explores = False
-    is_of_test = False  # its engine is the test kit's
+    is_of_test = False  # the tests have Pawl's fixture. Released tests lack it, so new checks only warn there
 
     def __init__(self, dial: Callable[[], Connection], max_runs: int | None = None, version: str = "") -> None:
         self.workers = Workers()
