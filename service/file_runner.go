@@ -50,7 +50,10 @@ func (r *runner) runTenure(ctx context.Context) error {
 	if err = s.Run(ctx); err != nil && !r.hasMoved(s, held) {
 		return err
 	}
-	s.cfg.Logger.Info("service has stopped on this host", "cause", err)
+	if err != nil {
+		s.cfg.Logger.Info("a queue of the service has changed its source", "error", err)
+	}
+	s.cfg.Logger.Info("service has stopped on this host")
 	return nil
 }
 

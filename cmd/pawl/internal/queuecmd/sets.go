@@ -74,7 +74,11 @@ func (q *queues) forEach(s *selection, names []string, do func(name string) (*cl
 		default:
 			shown.Row(names[k])
 			shown.Items = append(shown.Items, result.All)
-			shown.Below = append(shown.Below, result)
+			if len(result.Below) == 0 {
+				shown.Say("%s", result.Note)
+			} else {
+				shown.Below = append(shown.Below, result)
+			}
 		}
 	}
 	if len(shown.Rows) > 0 {
