@@ -77,9 +77,9 @@ func TestDrainMovesARetryThatWaitsForASlot(t *testing.T) {
 		next := w.connect(0, oneSlot)
 		synctest.Wait()
 		fmt.Fprintln(old, `{"op":"leave","within":30}`)
-		abandoned := old.gets("done")
-		if abandoned.Key != "" {
-			t.Fatalf("a try begins in the drain: %s", abandoned.Append(nil))
+		old.in.Scan() // the answer and the cancel come in any order
+		if m, err := Decode(old.in.Bytes()); err != nil || m.Op != "cancel" && (m.Op != "done" || m.Key != "") {
+			t.Fatalf("the retry is not halted: %s, %v", old.in.Text(), err)
 		}
 		old.ends(failing)
 		if m := next.gets("run"); m.To[1] != "a" {
