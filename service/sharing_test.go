@@ -180,3 +180,18 @@ func TestAnInputThatForceHasLostIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// With the manual's recipe for two hosts, the source goes on alone, also with a backlog and no further append.
+func TestAServiceGoesOnWithoutTheSinkOfAPair(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t, kind{start: service.Named, stateless: true}, 0)
+	m.hosts = newHosts(t, 2, func(q *replica.QueueConfig) { q.Replica.Strategy = core.Any().OrFlush(0) }, "trades", "sent")
+	m.awaitCopies(1)
+	m.place(200)
+	m.awaitCopies(1)
+	m.kill(2)
+	l := m.begin()
+	m.awaitTrade(l)
+	m.end(l)
+	m.judge()
+}

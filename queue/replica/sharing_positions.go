@@ -161,8 +161,12 @@ func (s *sharing) awaitReceipts(ctx context.Context, key shared, mark core.Mark,
 		status, queueChanged, fail := q.mu.core.Status(), q.change(), q.mu.fail
 		q.mu.Unlock()
 		hosts, receiptsChanged := s.countReceipts(key, mark)
+		need := status.Need
+		if goesOnAlone := status.Promises == len(q.cfg.Replica.Hosts); goesOnAlone { // whenOver: flush, under which a takeover asks all hosts
+			need = min(need, 1+len(q.conns()))
+		}
 		switch noOtherMayTakeOver := status.Single != 0; {
-		case hosts >= status.Need || next > status.Counted || noOtherMayTakeOver:
+		case hosts >= need || next > status.Counted || noOtherMayTakeOver:
 			return nil
 		case fail != nil:
 			return fail
