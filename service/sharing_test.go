@@ -1,6 +1,8 @@
 package service_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -115,14 +117,16 @@ func TestAPositionOfAnotherHistorySkipsNothing(t *testing.T) {
 	t.Parallel()
 	m := newMarket(t, kind{start: service.Named, stateless: true}, 0)
 	m.hosts = newHosts(t, 2, func(q *replica.QueueConfig) {
-		q.Replica.Acknowledge, q.Replica.Strategy, q.Queue.CycleBytes = false, core.Strategy{}, 1<<20
+		q.Replica.Acknowledge, q.Replica.Strategy = false, core.Strategy{}
 	}, "trades", "sent")
 	l := m.begin()
 	m.place(10)
 	m.awaitTrade(l)
 	m.awaitCopies(1)
 	m.cut(1)
-	m.place(100)
+	for range 10 { // beyond the cycle that the takeover begins
+		m.place(200)
+	}
 	m.awaitTrade(l)
 	m.end(l)
 
@@ -194,4 +198,24 @@ func TestAServiceGoesOnWithoutTheSinkOfAPair(t *testing.T) {
 	m.awaitTrade(l)
 	m.end(l)
 	m.judge()
+}
+
+// A copy is opened anew when entries are set aside. An acknowledgement from then on is that of another entry with the same index.
+func TestAnAcknowledgementOfAnotherEntryHasNoEffect(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t, kind{}, 0)
+	m.place(1)
+	in := m.up[1].Queue("trades").Local()
+	handler, err := service.Handle(sender{m.exchange})
+	m.must(err)
+	s, err := service.New(service.Config{Name: "sender", Start: service.FromStart, Logger: quiet(), Inputs: []service.Input{{
+		ID: 1, Queue: in, Type: "Trade", Acknowledged: func(context.Context, queue.Index) error {
+			progress.Forget(in)
+			return nil
+		},
+	}}}, handler)
+	m.must(err)
+	if err := s.Run(m.ctx); !errors.Is(err, queue.ErrSetAside) || len(m.exchange.list()) > 0 {
+		t.Errorf("%v; the exchange has %v", err, m.exchange.list())
+	}
 }
