@@ -137,8 +137,12 @@ func (in *input) acknowledge(ctx context.Context, i queue.Index) error {
 		return nil
 	}
 	err := in.Acknowledged(ctx, i)
-	if err == nil && in.isReplicated && progress.Of(in.Queue) == nil {
-		err = queue.ErrSetAside // the copy has been closed, so the acknowledgement may be that of another entry with this index
+	// After a takeover, two entries may have had this index. The service needs the answer for the entry that it has read.
+	switch open := progress.Of(in.Queue); {
+	case err == nil && in.isReplicated && open == nil:
+		err = queue.ErrSetAside
+	case errors.Is(err, queue.ErrSetAside) && open != nil:
+		err = open.AwaitCounted(ctx, i)
 	}
 	if err != nil {
 		return fmt.Errorf("wait until input %d is acknowledged to %s: %w", in.ID, i, err)

@@ -17,6 +17,8 @@ type Copy interface {
 	// Counted returns the last entry that is known to count.
 	Counted() queue.Index
 
+	// AwaitCounted returns when an entry of this opening counts, or with queue.ErrSetAside when the copy has been opened anew.
+	AwaitCounted(ctx context.Context, i queue.Index) error
 	// CatchUp returns when an entry is known to count, or when the source of the queue turns out not to have that entry.
 	CatchUp(ctx context.Context, to queue.Index) error
 

@@ -27,6 +27,14 @@ func (c openCopy) IsSource() bool {
 
 func (c openCopy) Counted() queue.Index { return c.q.Counted() }
 
+func (c openCopy) AwaitCounted(ctx context.Context, i queue.Index) error {
+	err := c.q.WaitStats(ctx, func(s Stats) bool { return s.Counted >= i || c.q.inner() != c.local })
+	if err == nil && c.q.inner() != c.local {
+		return queue.ErrSetAside
+	}
+	return err
+}
+
 func (c openCopy) CatchUp(ctx context.Context, to queue.Index) error {
 	for askedIn := ""; ; {
 		var now Stats
