@@ -148,7 +148,12 @@ func TestAPeerThatIsCutOff(t *testing.T) {
 		a, _ := c.Start("a"), c.Start("b")
 		c.WaitForMembers(2)
 		c.Partition()
-		for sent := 0; !errors.Is(at(a, "b", "x").TryCast(strings.Repeat("x", 10_000)), mesh.SendFull); sent++ {
+		isFull := func() bool { return errors.Is(at(a, "b", "x").TryCast(strings.Repeat("x", 10_000)), mesh.SendFull) }
+		staysFull := func() bool { // the writer empties the lane until the connection is full too
+			c.Sleep(time.Millisecond)
+			return isFull()
+		}
+		for sent := 0; !isFull() || !staysFull(); sent++ {
 			if sent > 10_000 {
 				t.Fatal("the lane is never full")
 			}
