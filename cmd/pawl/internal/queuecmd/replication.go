@@ -36,12 +36,12 @@ func (q *queues) replicationSwitch() *cobra.Command {
 		Example: "  pawl queue replication switch --set prod --to two -c file.yaml --host one",
 		Args:    cli.Args(0, 1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if target == "" {
-				return cli.Usagef("name the host that becomes the source (--to HOST)")
-			}
 			names, err := w.names(args)
 			if err != nil {
 				return err
+			}
+			if target == "" {
+				return cli.Usagef("name the host that becomes the source (--to HOST)")
 			}
 			to, err := w.hostID(target)
 			if err != nil {
