@@ -39,7 +39,7 @@ func (r *runner) runTenure(ctx context.Context) error {
 	held, err := r.awaitTenures(ctx, stop)
 	if err != nil {
 		if ctx.Err() != nil {
-			return nil //nolint:nilerr // the first tenure has ended during the wait for the second
+			return nil // the first tenure has ended during the wait for the second
 		}
 		return fmt.Errorf("service %s: %w", r.name, err)
 	}
