@@ -185,7 +185,7 @@ class EngineTest {
   @Test
   void mistakesSayWhatToDo() {
     Map.<String, Executable>of(
-        "Db.pool has the type java.net.Socket, which is not data: use a record with the values that you need. If the field is not state, make it transient", () -> serve(Db.class),
+        "Db.pool has the type java.net.Socket, which is not data. If the field is not state, make it transient", () -> serve(Db.class),
         "take a record", () -> serve(Two.class),
         "is overloaded", () -> serve(Twice.class),
         "static if it is nested", () -> serve(Inner.class),

@@ -44,8 +44,7 @@ final class Codec {
 
   /** Returns the end of the error for a type that is not data. */
   private static String advice(Class<?> type) {
-    if (Futures.isUnfinished(type)) return Futures.advice(type);
-    if (!Structs.lacksConstructor(type)) return ": use a record with the values that you need";
+    if (Futures.isUnfinished(type) || !Structs.lacksConstructor(type)) return Futures.advice(type);
     return ": make it a record, or give it a constructor without parameters, which may be private. "
         + "To Lombok's @Value or @Builder, add @NoArgsConstructor(force = true) and @AllArgsConstructor";
   }

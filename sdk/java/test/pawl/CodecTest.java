@@ -147,6 +147,6 @@ class CodecTest {
     String ofClass = assertThrows(PawlError.class, () -> Codec.of(Immutable.class)).getMessage();
     assertTrue(ofClass.contains("a constructor without parameters") && ofClass.contains("add @NoArgsConstructor(force = true) and @AllArgsConstructor"), ofClass);
     String ofJdk = assertThrows(PawlError.class, () -> Codec.of(java.io.InputStream.class)).getMessage();
-    assertTrue(ofJdk.endsWith("which is not data: use a record with the values that you need"), ofJdk);
+    assertTrue(ofJdk.endsWith("which is not data"), ofJdk);
   }
 }
