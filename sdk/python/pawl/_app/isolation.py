@@ -8,11 +8,10 @@ import shutil
 import tempfile
 import unittest
 import uuid
-from collections.abc import Callable, Generator
-from typing import Any
+from collections.abc import Generator
+from typing import Any, cast
 
-from .._calls.link import Link
-from .._calls.process import TEST_ENGINE, Process, engine_of_tests
+from .._calls.process import TEST_ENGINE, LinkMaker, Process, engine_of_tests
 
 _ROADS_TO_REAL_WORK = "PAWL_OUTBOX", "PAWL_WEBHOOK", "PAWL_TOKEN", "PAWL_MESH"
 
@@ -33,7 +32,7 @@ def _remove(folder: str, owner: int) -> None:
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def _use(directory: str, virtual: Callable[[], Link] | None) -> None:
+def _use(directory: str, virtual: LinkMaker | None) -> None:
     disconnect()
     Process.test_engine, Process.virtual = directory, virtual
     os.environ["PAWL_ENGINE"] = os.environ[TEST_ENGINE] = directory
@@ -49,7 +48,7 @@ def disconnect() -> None:
 
 
 @contextlib.contextmanager
-def new_engine(virtual: Callable[[], Link] | None = None) -> Generator[None, None, None]:
+def new_engine(virtual: LinkMaker | None = None) -> Generator[None, None, None]:
     """Lets a block use empty data. The engine starts at the first use of Pawl, so other tests cost nothing."""
     directory = os.path.join(isolate_process(), uuid.uuid4().hex[:12])
     outer, outer_virtual = engine_of_tests(), Process.virtual
@@ -72,4 +71,4 @@ def isolate_test_cases() -> None:
         with new_engine():
             return run(*args, **kwargs)
 
-    unittest.TestCase.run = run_on_new_engine  # type: ignore[method-assign]
+    cast(Any, unittest.TestCase).run = run_on_new_engine

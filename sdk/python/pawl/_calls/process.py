@@ -3,8 +3,7 @@
 import asyncio
 import os
 import threading
-from collections.abc import Callable
-from typing import ClassVar
+from typing import ClassVar, Protocol
 
 from .._running.context import context
 from .._running.state import Type
@@ -13,6 +12,12 @@ from .._wire.transport import dial, dial_test_engine, directory_of
 from .link import Link
 
 TEST_ENGINE = "PAWL_TEST_ENGINE"  # the variable by which the child processes of a test learn its directory
+
+
+class LinkMaker(Protocol):
+    """A type checker would take a `Callable` that is a member of a class for a method."""
+
+    def __call__(self) -> Link: ...
 
 
 class Process:
@@ -25,7 +30,7 @@ class Process:
     exploration: Link | None = None  # replaces link meanwhile
     lock = threading.Lock()
     test_engine = ""  # the directory that replaces the engine, once the tests are isolated
-    virtual: Callable[[], Link] | None = None  # makes the link of a test on virtual time
+    virtual: LinkMaker | None = None  # makes the link of a test on virtual time
     served: ClassVar[dict[str, Type]] = {}  # from serve until close: the engine of each further test hosts them too
     served_on: asyncio.AbstractEventLoop | None = None
 

@@ -63,4 +63,5 @@ def _use_of_result(code: CodeType, call: int) -> str:
 
 def _names(step: dis.Instruction) -> tuple[str, ...]:
     """Since Python 3.13 one instruction may store or load two variables."""
-    return tuple(step.argval) if isinstance(step.argval, tuple) else (step.argval,)
+    names: str | tuple[str, ...] = step.argval
+    return names if isinstance(names, tuple) else (names,)

@@ -120,11 +120,11 @@ def _also(cls: type, kind: type) -> Any:
     if kind is Failure:
         return _with_recorded_text(cls, True)
     bases = (kind,) if cls is Exception else (cls, kind)
-    members = {
-        "__str__": lambda e: vars(e).get(_TEXT, ""),
-        "__module__": cls.__module__,
-        "__qualname__": cls.__qualname__,
-    }
+
+    def text(e: BaseException) -> str:
+        return str(vars(e).get(_TEXT, ""))
+
+    members: dict[str, object] = {"__str__": text, "__module__": cls.__module__, "__qualname__": cls.__qualname__}
     return type(cls.__name__, bases, members)
 
 
