@@ -134,7 +134,10 @@ class KeyInADefault(Program):
             async def embed(self, text: str, retries: int = 0) -> None: ...
 
         for code, *input in [(embed, "a"), (functools.partial(embed, "a"),), (Client().embed, "a"), (lambda n=1: n,)]:
-            with mock.patch.dict(os.environ, PAWL_TEST_ENGINE="isolated"), self.assertRaisesRegex(AssertionError, "idempotency key as"):
+            with (
+                mock.patch.dict(os.environ, PAWL_TEST_ENGINE="isolated"),
+                self.assertRaisesRegex(AssertionError, "idempotency key as"),
+            ):
                 self.explore(code, *input)
 
     def test_a_released_test_without_the_fixture_passes(self) -> None:
