@@ -126,11 +126,11 @@ func (h *hosts) cut(id replica.HostID) {
 	h.addrs[id], h.conns[id] = "", nil
 }
 
-// kill ends a host without a word to the others, and without a further write to its disk.
+// kill ends a host without a word to the others. Later writes of its service do not reach the disk that the host gets next.
 func (h *hosts) kill(id replica.HostID) {
 	h.cut(id)
+	_ = h.up[id].Close() // first, since a copy of mapped files that are being written is no state that a kill can leave
 	h.disks[id] = h.disks[id].Kill()
-	_ = h.up[id].Close() // its disk is gone
 	delete(h.up, id)
 }
 
