@@ -26,7 +26,7 @@ var productionVariables = []string{"PAWL_OUTBOX", "PAWL_TOKEN", webhook.Variable
 func Main(m *testing.M) int {
 	dir, err := os.MkdirTemp("", "pawltest")
 	if err == nil {
-		defer func() { _ = os.RemoveAll(dir) }() // the system cleans up what is left
+		defer func() { _ = os.RemoveAll(dir) }() // a leftover temporary directory must not fail the tests
 		err = os.Setenv("PAWL_ENGINE", testengine.Isolate(dir, os.Getenv("PAWL_ENGINE")))
 	}
 	if err != nil {

@@ -33,7 +33,8 @@ func (s *Service) start(ctx context.Context) error {
 		err = s.startAtStart(ctx)
 	}
 	s.snaps.since = int(s.stats.replayed.Load()) // write a snapshot soon, so that the next replay is shorter
-	if s.holdsOutput() && s.snaps.since > 0 {    // under release 0.9, or while they were away, other hosts may have deleted what was replayed
+	// Another host may have deleted the replayed inputs, if that host ran release 0.9 or was down. It then needs a later snapshot.
+	if s.holdsOutput() && s.snaps.since > 0 {
 		s.snaps.since = s.cfg.Snapshots.Every
 	}
 	return err

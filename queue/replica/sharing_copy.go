@@ -47,9 +47,11 @@ func (c openCopy) CatchUp(ctx context.Context, to queue.Index) error {
 			return err
 		}
 		if source := c.q.host.connNow(now.Source); source != nil {
-			if there, err := source.ask(ctx, c.q); err == nil && there.Locked == "" && there.Last < to {
-				return nil
-			} else if err == nil && there.Locked == "" {
+			there, err := source.ask(ctx, c.q)
+			if hasAllEntries := err == nil && there.Locked == ""; hasAllEntries {
+				if there.Last < to {
+					return nil
+				}
 				askedIn = now.Epoch
 			}
 		}
