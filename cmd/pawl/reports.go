@@ -50,8 +50,8 @@ func (c *commands) problemsCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing, are parked or blocked, or may end their process, by their cause", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/problems", nil, func(l *cli.List, all *report.Problems) {
-			if c.Format == "id" { // scripts give these ids to --cause, which selects neither of these
-				all.Blocked, all.Behind = nil, nil
+			if c.Format == "id" { // scripts give these ids to --cause, which selects none of these
+				all.Faults, all.Blocked, all.Behind = nil, nil, nil
 			}
 			listProblems(l, all)
 		})
@@ -73,6 +73,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 	}
 	if all.Dying || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
 		l.Empty = ""
+	}
+	for _, f := range all.Faults {
+		l.Add(f, f.Cause, cli.Red, f.Cause, "engine", strconv.Itoa(max(f.Count, 1)), "-", cli.Ago(f.Since), "-", "-", f.Error)
 	}
 	for _, p := range all.Suspects {
 		add(p, "suspect", fmt.Sprint(p.Deaths), "-")
@@ -105,6 +108,9 @@ func listProblems(l *cli.List, all *report.Problems) {
 
 // adviseOnProblems adds the notes below the table of the problems.
 func adviseOnProblems(l *cli.List, all *report.Problems) {
+	for _, f := range all.Faults {
+		l.Say("%s: %s", f.Cause, cli.Visible(f.Text()))
+	}
 	for _, p := range all.Blocked {
 		l.Say("%s: %s\n  %s", p.Cause, cli.Visible(p.Advice.Cause+" "+p.Advice.Text), strings.Join(p.Advice.Commands, "\n  "))
 	}

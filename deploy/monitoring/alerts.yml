@@ -16,6 +16,13 @@ groups:
         annotations:
           summary: "At {{ $value | humanizeTimestamp }} the engine continued without acknowledged work."
           description: "pawl doctor names the cause. Compare the work before that time with your outside records."
+      - alert: PawlEngineFault
+        expr: max by (job) (pawl_engine_faults) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The engine or its storage has {{ $value }} faults. Calls may still be served, but a restart may fail."
+          description: "pawl problems names each fault and its remedy. Deploy nothing until then."
       - alert: PawlCallsWaitLong
         expr: max by (job) (pawl_longest_wait_seconds) > 60
         for: 2m

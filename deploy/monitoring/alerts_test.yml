@@ -6,6 +6,7 @@ tests:
       - {series: 'up{job="pawl"}', values: 1x10 0x30}
       - {series: 'pawl_longest_wait_seconds{job="pawl"}', values: 1x10 60+60x30}
       - {series: 'pawl_last_loss_timestamp_seconds{job="pawl"}', values: 0x10 660x30}
+      - {series: 'pawl_engine_faults{job="pawl"}', values: 0x10 1x30}
       - {series: 'pawl_parked{job="pawl"}', values: 0x10 1x30}
       - {series: 'pawl_retrying_tries{job="pawl"}', values: 2x10 5+5x30}
       - {series: 'pawl_retrying_in_trouble{job="pawl"}', values: 0x10 3x30}
@@ -24,6 +25,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="PawlDown"}', value: 1}
           - {labels: '{alertname="PawlLostWork"}', value: 1}
+          - {labels: '{alertname="PawlEngineFault"}', value: 1}
           - {labels: '{alertname="PawlCallsWaitLong"}', value: 1}
           - {labels: '{alertname="PawlNeedsAPerson"}', value: 1}
           - {labels: '{alertname="PawlKeepsFailing"}', value: 1}

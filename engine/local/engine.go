@@ -86,6 +86,8 @@ type Engine struct {
 
 	// examineServer returns the findings of the server that offers this engine; nil without a server.
 	examineServer atomic.Pointer[func() []engine.Finding]
+	// faults lists the conditions of the engine that need an operator.
+	faults faultList
 	// strangers lists the components that refuse this engine, since they have known other data.
 	strangers strangers
 

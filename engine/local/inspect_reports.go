@@ -86,11 +86,11 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.views.WaitsAt(q.At)
 	case engine.SubjectTotals:
 		t := e.views.Totals(e.readMeter)
-		t.Limits = e.limits().Items
+		t.Limits, t.Faults = e.limits().Items, len(e.listFaults())
 		t.Replicated = e.set.durabilityName() == "replicated"
 		return t, nil
 	case engine.SubjectProblems:
-		return e.views.RecentProblems(), nil
+		return e.problems(), nil
 	case engine.SubjectActors:
 		return e.views.ActorsWith(ctx, &q.Query, q.From)
 	}

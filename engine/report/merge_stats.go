@@ -93,6 +93,7 @@ func mergeTotals(_ *engine.Inquiry, parts []Totals) *Totals {
 		sum.Methods = joinMethods(sum.Methods, p.Methods)
 		sum.Waiting, sum.Retrying, sum.Unhosted = sum.Waiting+p.Waiting, sum.Retrying+p.Retrying, sum.Unhosted+p.Unhosted
 		sum.Tries, sum.InTrouble, sum.Longest = max(sum.Tries, p.Tries), sum.InTrouble+p.InTrouble, max(sum.Longest, p.Longest)
+		sum.Faults += p.Faults
 		r := &sum.Runs
 		r.Sleeping, r.Waiting, r.Retrying, r.Overdue = r.Sleeping+p.Runs.Sleeping, r.Waiting+p.Runs.Waiting, r.Retrying+p.Runs.Retrying, r.Overdue+p.Runs.Overdue
 		r.Held, r.HeldFor = r.Held+p.Runs.Held, max(r.HeldFor, p.Runs.HeldFor)

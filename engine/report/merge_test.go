@@ -144,3 +144,14 @@ func TestMergedActorsThatFallBehind(t *testing.T) {
 		t.Errorf("the merged problems are %+v", all)
 	}
 }
+
+func TestMergedFaults(t *testing.T) {
+	older, newer := Fault{Cause: "state_full", Error: "shard 1", Since: start}, Fault{Cause: "state_full", Error: "shard 0", Since: start.Add(time.Second)}
+	got := merged[Problems](t, engine.SubjectProblems, Problems{Faults: []Fault{newer}}, Problems{Faults: []Fault{older}}, Problems{})
+	if diff := cmp.Diff([]Fault{older, newer}, got.Faults); diff != "" {
+		t.Error(diff)
+	}
+	if sum := merged[Totals](t, engine.SubjectTotals, Totals{Faults: 1}, Totals{Faults: 2}); sum.Faults != 3 {
+		t.Errorf("the shards have %d faults, want 3", sum.Faults)
+	}
+}

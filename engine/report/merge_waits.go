@@ -141,7 +141,9 @@ func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 		stalls.add(p.Stalls)
 		blocked.add(p.Blocked)
 		behind.add(p.Behind)
+		sum.Faults = append(sum.Faults, p.Faults...) // each names its shard
 	}
+	SortFaults(sum.Faults)
 	sum.Blocked, sum.Behind = largest(blocked), largest(behind)
 	for _, p := range sum.Blocked { // each names only its oldest invocation
 		p.Actors = []string{p.Actor}

@@ -35,6 +35,9 @@ type Problems struct {
 	// Behind has the 100 largest types with actors that fall behind: see behind.go. Count counts their queued requests. No filter takes their causes.
 	Behind []*Problem `json:"behind,omitempty"`
 
+	// Faults has the conditions of the engine itself, the oldest first. They concern no single invocation.
+	Faults []Fault `json:"faults,omitempty"`
+
 	HeldStarts int           `json:"held_starts,omitempty"` // runs that have not begun, and wait on disk until workers and engine keep up
 	HeldFor    time.Duration `json:"held_for_ns,omitempty"` // the wait of the oldest of those
 }

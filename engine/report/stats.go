@@ -182,6 +182,7 @@ type Totals struct {
 	Tries      uint32 // the largest Problem.InARow
 	InTrouble  int    // see Problem
 	Dying      bool   // see Problems
+	Faults     int    // see Problems
 	Limits     []Limit
 	Unhosted   int // calls that are held up because no component has a type or method
 	Longest    time.Duration

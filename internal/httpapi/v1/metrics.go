@@ -80,6 +80,7 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		gauge{"pawl_runs_held", "Runs of workflows that have not begun, and wait on disk until workers and engine keep up.", float64(t.Runs.Held)},
 		gauge{"pawl_runs_held_seconds", "Wait of the oldest of those runs.", t.Runs.HeldFor.Seconds()},
 		gauge{"pawl_dying", "1 if processes die repeatedly: three times during one request, or five times in 10 minutes.", dying},
+		gauge{"pawl_engine_faults", "Conditions of the engine or its storage that need an operator, although calls may still be served.", float64(t.Faults)},
 		gauge{"pawl_unhosted_calls", "Calls that wait because no component has a type or method.", float64(t.Unhosted)},
 	)
 	var hosts []Keeper

@@ -97,7 +97,7 @@ const Brand = () => html`
 function Rail({ current }) {
   const [problems] = useLive('problems', { every: 5 })
   const reports = problems?.reports ?? 0
-  const trouble = problems && problems.parked - reports + (problems.retrying ?? 0) + (problems.on_disk ?? 0) + (problems.stalled ?? 0) + (problems.blocked?.length ?? 0) + (problems.behind?.length ?? 0) + (problems.dying ? 1 : 0)
+  const trouble = problems && problems.parked - reports + (problems.retrying ?? 0) + (problems.on_disk ?? 0) + (problems.stalled ?? 0) + (problems.faults?.length ?? 0) + (problems.blocked?.length ?? 0) + (problems.behind?.length ?? 0) + (problems.dying ? 1 : 0)
   const { name, cookie } = session.value
   const logOut = () => attempt(() => request('DELETE', 'session').then(() => (session.value = null)))
   useEffect(() => void document.querySelector('nav [aria-current=page]')?.scrollIntoView({ block: 'nearest', inline: 'center' }), [current])

@@ -10,7 +10,7 @@ import { HolderStatus } from './waits.js'
 
 function Sentence({ waits: { waiting, holders: [first] }, problems }) {
   const share = first?.held === waiting ? ' ' : first?.held > waiting / 2 ? ', most of them ' : `, ${number(first?.held)} of them `
-  const trouble = problems.parked > 0 || problems.retrying > 0 || problems.dying || problems.stalled > 0 || problems.on_disk > 0 || Boolean(problems.blocked ?? problems.behind)
+  const trouble = problems.parked > 0 || problems.retrying > 0 || problems.dying || problems.stalled > 0 || problems.on_disk > 0 || Boolean(problems.faults ?? problems.blocked ?? problems.behind)
   return html`
     <${ProblemsSentence} of=${problems} to=${link('problems')} />
     ${waiting > 0 && html`<a href=${link('waits')}>${many(waiting, 'call waits', 'calls wait')}</a>${share}for <${ActorLink} of=${first} />.${' '}`}

@@ -97,12 +97,24 @@ const Behind = ({ of }) => html`
     <div class="buttons"><a class="button" href=${link('waits')}>Show the waits</a></div>
   </article>`
 
+/** The band of a fault of the engine or of its storage. */
+const Fault = ({ of }) => html`
+  <article class="cause">
+    <p class="large red">${number(of.count ?? 1)}</p>
+    <div>
+      <p><b>${of.cause}</b> <span class="third"> since ${clock(of.since)}</span></p>
+      <pre tabindex="0">${of.error}</pre>
+      <p>${of.remedy}</p>
+    </div>
+  </article>`
+
 /** The sentence about all problems. With `to`, its counts are links. */
 export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, dying, stalled, on_disk }, to }) {
   const calls = of.parked - runs - reports
   const causes = of.causes - of.items.filter(p => p.report || (p.methods ?? [p]).every(isWorkflow)).length
   const part = text => (to ? html`<a href=${to}>${text}</a>` : text)
   return html`
+    ${of.faults && html`${part('The engine needs an operator')}.${' '}`}
     ${dying && html`${part('Processes keep dying')}.${' '}`}
     ${of.blocked && html`${part('Work is blocked')}.${' '}`}
     ${of.behind && html`${part(of.behind.length > 1 || of.behind[0].actors.length > 1 ? 'Actors fall behind' : 'An actor falls behind')}.${' '}`}
@@ -118,11 +130,12 @@ export function Problems() {
   const [all, error] = useLive('problems', { stale: 0 })
   const bands = list => list?.toSorted((a, b) => time(a.since) - time(b.since)).map(p => html`<${Problem} key=${p.cause + Boolean(p.tries)} of=${p} />`)
   const parked = all && all.parked - (all.reports ?? 0)
-  const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk && !all.blocked && !all.behind
+  const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk && !all.blocked && !all.behind && !all.faults
   const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />
-    <em>${parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : all.blocked ? 'It goes on when you remove the cause.' : all.behind ? 'The queued requests still run in their order.' : 'They are tried again automatically.'}</em>`)
+    <em>${all.faults ? 'Act before you restart or deploy.' : parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : all.blocked ? 'It goes on when you remove the cause.' : all.behind ? 'The queued requests still run in their order.' : 'They are tried again automatically.'}</em>`)
   return html`
     <${Screen} title="Problems" say=${say} error=${error}>
+      ${all?.faults?.map(f => html`<${Fault} key=${f.cause + f.error} of=${f} />`)}
       ${all?.suspects?.map(p => html`<${Running} key=${p.cause} of=${p} why="A suspect: its process has died ${many(p.deaths, 'time')} while it ran." />`)}
       ${all?.blocked?.map(p => html`<${Blocked} key=${p.cause} of=${p} />`)}
       ${all?.behind?.map(p => html`<${Behind} key=${p.cause} of=${p} />`)}
