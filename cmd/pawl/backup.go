@@ -40,17 +40,12 @@ without a key.`,
 		if keep < 0 {
 			return cli.Usagef("--keep %d is negative", keep)
 		}
-		named := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE"))
 		if verify {
-			c.WarnIgnored(cmd, "pawl backup --verify", cli.ApplicationFlags...)
-			named = ""
+			return c.verifyCopies(cmd, args[0], keyFile)
 		}
-		keys, err := backupKeys(cmd, keyFile, named)
+		keys, err := backupKeys(cmd, keyFile, c.namedEngine())
 		if err != nil {
 			return err
-		}
-		if verify {
-			return c.verifyCopies(args[0], keys)
 		}
 		return c.With(cmd, func(cl *client.Client) error {
 			all, err := cl.Components(cmd.Context())
@@ -66,7 +61,7 @@ without a key.`,
 				return adviseOnKey(err)
 			}
 			if b.Repaired > 0 {
-				fmt.Fprintf(c.Errs, "damaged parts were written again (%d): check the disk, and run %s\n", b.Repaired, shell.Command("pawl backup", "--verify", args[0]))
+				fmt.Fprintf(c.Errs, "damaged parts were written again (%d): check the disk, and run %s\n", b.Repaired, verifyCommand(args[0], cmp.Or(keyFile, keyFileOf(c.namedEngine()))))
 			}
 			if keep > 0 {
 				if err := backup.Keep(args[0], keep, now); err != nil {
@@ -83,8 +78,16 @@ without a key.`,
 }
 
 // verifyCopies lists the copies in dir if all can be restored.
-func (c *commands) verifyCopies(dir string, keys *encryption.Keys) error {
+func (c *commands) verifyCopies(cmd *cobra.Command, dir, keyFile string) error {
+	if keyFile != "" || keyFileOf(c.Engine) == "" {
+		c.WarnIgnored(cmd, "pawl backup --verify", "engine")
+	}
+	c.WarnIgnored(cmd, "pawl backup --verify", "app", "token-file")
 	all, err := backup.List(dir)
+	if err != nil {
+		return err
+	}
+	keys, err := c.keysToRead(cmd, keyFile, "", all)
 	if err != nil {
 		return err
 	}
@@ -93,6 +96,8 @@ func (c *commands) verifyCopies(dir string, keys *encryption.Keys) error {
 	}
 	if err := backup.Verify(all, keys); errors.Is(err, backup.ErrNeedsKey) {
 		return adviseOnKey(err)
+	} else if errors.Is(err, encryption.ErrOtherKey) {
+		return &cli.Failure{Exit: v1.ExitFound, Text: err.Error(), Next: otherKeyAdvice(keys)}
 	} else if err != nil {
 		return &cli.Failure{Exit: v1.ExitFound, Text: err.Error(), Next: shell.Command("pawl backup", "", dir)}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/backup"
 	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 const backupKeyAdvice = "name the file of the key with --encryption-key-file, or set " + encryption.Variable
@@ -28,6 +29,40 @@ func backupKeys(cmd *cobra.Command, file, engineURL string) (*encryption.Keys, e
 	}
 	keys, err := encryption.Load(cmp.Or(file, keyFileOf(engineURL)))
 	return keys, adviseOnKey(err)
+}
+
+// keysToRead returns the keys for reading some copies: those of backupKeys for the target of a restore, which may be empty. Without the flag
+// it adds the file in the URL of the application, since pawl backup has encrypted the copies with that file.
+func (c *commands) keysToRead(cmd *cobra.Command, file, target string, copies []*backup.Copy) (*encryption.Keys, error) {
+	keys, err := backupKeys(cmd, file, target)
+	own := keyFileOf(c.namedEngine())
+	if err != nil || file != "" || own == "" || own == keyFileOf(target) || !slices.ContainsFunc(copies, (*backup.Copy).IsEncrypted) {
+		return keys, err
+	}
+	switch more, err := encryption.Load(own); {
+	case err == nil:
+		return encryption.Join(more, keys), nil
+	case keys == nil:
+		return nil, &cli.Failure{Exit: v1.ExitUsage, Text: err.Error(), Next: backupKeyAdvice}
+	}
+	return keys, nil // the machine with the copies may have the application's URL, and not its file
+}
+
+// namedEngine returns the engine of the flag or the variable, or "".
+func (c *commands) namedEngine() string { return cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE")) }
+
+// otherKeyAdvice says how to read a copy whose key is missing. It must not change the present keys, whose first key wraps the live data.
+func otherKeyAdvice(keys *encryption.Keys) string {
+	return fmt.Sprintf("put the keys of the copies into a new file, in any order, and repeat the command with --encryption-key-file FILE. "+
+		"Leave %s as it is: if an application uses it, another first key would rotate its data", keys)
+}
+
+// verifyCommand returns the command that verifies the copies in dir. keyFile may be empty.
+func verifyCommand(dir, keyFile string) string {
+	if keyFile == "" {
+		return shell.Command("pawl backup", "--verify", dir)
+	}
+	return shell.Command("pawl backup", "--verify --encryption-key-file "+shell.Word(keyFile), dir)
 }
 
 func keyFileOf(engineURL string) string {

@@ -20,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/internal/backup"
+	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/shell"
 )
@@ -63,7 +64,7 @@ PAWL_ENCRYPTION_KEY gives a key. --encryption-key-file only opens the copy.`,
 		if to, err = c.restoreTarget(to); err != nil {
 			return err
 		}
-		keys, err := backupKeys(cmd, keyFile, to)
+		keys, err := c.keysToRead(cmd, keyFile, to, all)
 		if err != nil {
 			return err
 		}
@@ -71,7 +72,9 @@ PAWL_ENCRYPTION_KEY gives a key. --encryption-key-file only opens the copy.`,
 			if name != "" && name != b.Name {
 				continue
 			}
-			if err := b.Unlock(keys); err != nil {
+			if err := b.Unlock(keys); errors.Is(err, encryption.ErrOtherKey) {
+				return &cli.Failure{Exit: v1.ExitUsage, Text: err.Error(), Next: otherKeyAdvice(keys)}
+			} else if err != nil {
 				return adviseOnKey(err)
 			}
 			return c.restore(cmd.Context(), b, to, dryRun)
@@ -83,9 +86,9 @@ PAWL_ENCRYPTION_KEY gives a key. --encryption-key-file only opens the copy.`,
 
 // restoreTarget returns the URL of the engine to fill. Like every command, restore takes a directory for --engine and PAWL_ENGINE.
 func (c *commands) restoreTarget(to string) (string, error) {
-	named := cmp.Or(c.Engine, c.Getenv("PAWL_ENGINE"), cli.StandardData)
+	named := cmp.Or(c.namedEngine(), cli.StandardData)
 	if to != "" {
-		if c.Engine != "" && c.Engine != to {
+		if c.Engine != "" && c.Engine != to && keyFileOf(c.Engine) == "" { // its file may open the copy
 			fmt.Fprintln(c.Errs, "pawl: --engine has no effect on pawl restore with --to")
 		}
 		return to, nil

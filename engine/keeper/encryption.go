@@ -67,7 +67,8 @@ func examineKey(keys *encryption.Keys, key *encryption.DataKey) engine.Finding {
 	case err != nil:
 		return engine.Found(encryptionCheck, engine.Warning, "%v", err)
 	case !isFirst:
-		return engine.Found(encryptionCheck, engine.Warning, "the key %s wraps the data key, and is not the first one in %s: keep it until the keeper has the same first key", key.WrappedBy(), keys)
+		return engine.Found(encryptionCheck, engine.Warning, "the key %s wraps the data key, and is not the first one in %s. "+
+			"If you are replacing that key, keep it until the keeper has the same first key. Otherwise put it first, since a keeper rotates the data to its first key", key.WrappedBy(), keys)
 	}
 	return engine.Found(encryptionCheck, engine.Fine, "the first key wraps the data key; its id is %s", key.WrappedBy())
 }

@@ -37,7 +37,7 @@ func (c *Copy) Unlock(keys *encryption.Keys) error {
 	if keys == nil {
 		return fmt.Errorf("copy %s is encrypted, and %w", c.Name, ErrNeedsKey)
 	}
-	key, err := keys.Unwrap(c.WrappedKey)
+	key, err := keys.UnwrapCopy(c.WrappedKey)
 	if err != nil {
 		return fmt.Errorf("copy %s: %w", c.Name, err)
 	}

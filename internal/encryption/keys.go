@@ -2,6 +2,8 @@ package encryption
 
 import (
 	"crypto/rand"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -47,9 +49,19 @@ func (k *Keys) remember(data *secret, w *wrapping) *DataKey {
 	return d
 }
 
-// Unwrap returns the data key of a wrapping. It returns the same pointer for all wrappings of a data key, and needs the user's
+// Unwrap returns the data key of an engine's wrapping. It returns the same pointer for all wrappings of a data key, and needs the user's
 // key only for the first of them. Nil Keys return the error for a missing key.
 func (k *Keys) Unwrap(wrapped []byte) (*DataKey, error) {
+	key, err := k.UnwrapCopy(wrapped)
+	if errors.Is(err, ErrOtherKey) {
+		return nil, keyError("%v. %s", err, orderAdvice)
+	}
+	return key, err
+}
+
+// UnwrapCopy is Unwrap for a backup. An error that matches ErrOtherKey has no advice: a copy may need a key that must not return to
+// the file of a running application.
+func (k *Keys) UnwrapCopy(wrapped []byte) (*DataKey, error) {
 	if len(wrapped) != WrappedSize {
 		return nil, keyError("the wrapped data key has %d bytes, not %d: use a newer Pawl, or restore a backup", len(wrapped), WrappedSize)
 	}
@@ -73,8 +85,9 @@ func (k *Keys) Unwrap(wrapped []byte) (*DataKey, error) {
 	return nil, err
 }
 
-// orderAdvice does not say to add the key: behind a wrong or an old key, that would begin a rotation to that key.
-const orderAdvice = "Put that key first. Put it second only if you are replacing it, since the keeper rotates to its first key"
+// orderAdvice leaves the order to the user, since only the user knows which key is the newer one. Other shards and applications may
+// have the same file, so either order can undo a rotation.
+const orderAdvice = "If you have retired that key or are replacing it, add it at the end. Otherwise put it first, since the keeper rotates the data to its first key"
 
 func (k *Keys) unwrap(w *wrapping) (*secret, error) {
 	list, err := k.present()
@@ -91,7 +104,7 @@ func (k *Keys) unwrap(w *wrapping) (*secret, error) {
 	if slices.Contains(ids, w.keyID()) {
 		return nil, keyError("the key %s is in %s, and the data key that it wraps was altered: put back an intact copy of the data", w.keyID(), k.source)
 	}
-	return nil, keyError("the data are encrypted with another key: they need the key with the id %s, and %s has %s. %s", w.keyID(), k.source, strings.Join(ids, ", "), orderAdvice)
+	return nil, &KeyError{fmt.Sprintf("%v: they need the key with the id %s, and %s has %s", ErrOtherKey, w.keyID(), k.source, strings.Join(ids, ", ")), ErrOtherKey}
 }
 
 // IsFirst reports whether the first key wraps a data key. The error says that none of the present keys does.

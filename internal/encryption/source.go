@@ -3,6 +3,7 @@ package encryption
 import (
 	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -45,6 +46,18 @@ func From(source string, read func() (string, error)) *Keys {
 	return &Keys{source: source, read: read, known: map[dataID]*DataKey{}}
 }
 
+// Join returns the keys of a and then those of b, which may be nil.
+func Join(a, b *Keys) *Keys {
+	if b == nil {
+		return a
+	}
+	return From(a.source+" with "+b.source, func() (string, error) {
+		first, errA := a.read()
+		second, errB := b.read()
+		return first + "\n" + second, errors.Join(errA, errB)
+	})
+}
+
 const keyAdvice = "a key is 32 random bytes in base64 or hex, as openssl rand -base64 32 prints them"
 
 // present reads the user's keys. Line ends, spaces and commas separate them, and # begins a comment. No error quotes a key.
@@ -79,8 +92,16 @@ func parseKey(word string) (*secret, bool) {
 }
 
 // KeyError reports that the user's keys are missing or malformed, or do not fit the data. The data are not damaged.
-type KeyError struct{ text string }
+type KeyError struct {
+	text string
+	kind error // may be nil
+}
+
+// ErrOtherKey is matched when UnwrapCopy needs a key that the user's keys lack.
+var ErrOtherKey = errors.New("the data are encrypted with another key")
+
+func (e *KeyError) Unwrap() error { return e.kind }
 
 func (e *KeyError) Error() string { return e.text }
 
-func keyError(format string, args ...any) error { return &KeyError{fmt.Sprintf(format, args...)} }
+func keyError(format string, args ...any) error { return &KeyError{text: fmt.Sprintf(format, args...)} }
