@@ -9,6 +9,10 @@
 //   - No offered command is refused, each ends the stop for which it was offered, and the order comes to its end.
 //   - No effect stands twice, no work is done without its server and firewall, and nothing is left behind.
 //
+// TestApprovals has programs of all editions in which an agent's loop leads to an approval and a payment (desk_test.go). After a careless
+// release it follows each sequence of offered commands to the end of the run. The sum that is paid must have been approved, and a release
+// that keeps the sum must not cost a further stop.
+//
 // TestOneWord replaces all messages of the application by one word, and expects the same advice and plans.
 //
 // The scenes have fixed programs. Run more random programs with make sim-repairs, and one with -from SEED -programs 1.
