@@ -46,7 +46,7 @@ type RedoPlan struct {
 	Run string `json:"run"` // its workflow and its id, as in "order/ann"
 	// From is the step at which the redo begins. It is empty if the run goes on where it is.
 	From string `json:"from,omitempty"`
-	// Why gives the reason if From is not the step that the operator has named.
+	// Why gives the reason if From is not the step that the operator has named, and the new result if the plan is about an old answer.
 	Why string `json:"why,omitempty"`
 	// KeptRefusal names the last refusal that stays, if the error of a failed run names no step. If the code has made that error from the
 	// refusal without wrapping it, only a redo from this step helps. Otherwise it names a canceled child that only such a redo starts anew.

@@ -256,7 +256,7 @@ func (c *commands) resumeCommand() *cobra.Command {
 		many: func() v1.Many { return v1.Many{Resume: in} },
 	})
 	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for runs whose replay differs from their record: a step with another input gets the recorded result (recorded), or runs as a new step (new); a step in the place of a recorded one runs only with new; --dry-run shows the plan")
-	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "for runs that ask about undeclared steps: a step that keeps its result; may be repeated; --dry-run shows the plan")
+	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "for runs that ask about undeclared steps or an old answer: a step that keeps its result; may be repeated; --dry-run shows the plan")
 	cmd.Flags().StringArrayVar(&in.Repeat, "repeat", nil, "for such runs: a step that runs again; may be repeated")
 	clearProgressFlag(cmd, &in.ClearProgress)
 	cmd.PreRunE = func(*cobra.Command, []string) error {

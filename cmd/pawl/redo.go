@@ -196,6 +196,8 @@ func addOpenChoices(names map[string]bool, plan *engine.RedoPlan) {
 func describePlan(plan *engine.RedoPlan, indent string) string {
 	var b strings.Builder
 	switch {
+	case plan.From == "" && plan.Why != "":
+		fmt.Fprintf(&b, ": replayed up to the present step, since %s\n", cli.Visible(plan.Why))
 	case plan.From == "":
 		b.WriteString(": replayed up to the present step\n")
 	case plan.Why == "":

@@ -173,6 +173,8 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 func checkDecided(plan *engine.RedoPlan) error {
 	if names := plan.Undecided(); names != nil && asksAboutCause(*plan) {
 		return fmt.Errorf("the record does not say with which error the run has failed, so these steps need a choice: %q. Pass --keep or --repeat for each", names)
+	} else if isAboutAnswer := plan.From == "" && plan.Why != ""; names != nil && isAboutAnswer {
+		return fmt.Errorf("the answers to these questions may be about something else: %q. Pass --repeat to ask again, or --keep to let an answer count", names)
 	} else if names != nil {
 		return fmt.Errorf("these steps have happened, and have neither an undo nor a declaration: %q. Pass --keep or --repeat for each", names)
 	}

@@ -57,6 +57,11 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return &Advice{Act: Parent, Cause: "The run has failed, and its parent has got the error.", Text: "Repair the parent, which resumes this run."}
 	case status == engine.StatusFailed:
 		return &Advice{Act: Redo, Cause: "The run has failed, and has sent its undos.", Text: "Remove the cause, and redo the run. The steps that were undone happen again."}
+	case names != nil && errmark.OldAnswer.IsOn(f):
+		return &Advice{
+			Act: Choose, Steps: names, Cause: "An added step has returned a new result since the run asked " + quoted(names) + ", so the answer may be about something else.",
+			Text: "Read that result in the plan, and choose whether the question is asked again or keeps its answer.",
+		}
 	case names != nil:
 		return &Advice{
 			Act: Choose, Steps: names, Cause: "The run has to go back, and the code does not say whether these steps must happen again: " + quoted(names) + ".",

@@ -44,6 +44,9 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	}
 	step, unique, err := attempt.run.begin(replay.Question, stepNameOf(name, batch), nil)
 	if err == nil {
+		err = attempt.run.checkAnswer(step)
+	}
+	if err == nil {
 		err = attempt.run.compareSubject(step, subject)
 	}
 	if err == nil {

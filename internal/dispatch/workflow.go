@@ -247,6 +247,10 @@ func (r *Run) compareSubject(s *replay.Step, value []byte) error {
 		subject.Defaults = r.defaults
 		err = r.replay.Subject(s, subject)
 	}
+	if errors.Is(err, replay.ErrAsksAgain) {
+		r.c.mu.Unlock()
+		return r.replaceQuestion(s)
+	}
 	if err != nil {
 		r.halt(err)
 	}
@@ -273,7 +277,7 @@ func (r *Run) halt(why error) {
 	var f *engine.Failure
 	if !errors.Is(why, replay.ErrAgain) && !r.attempt.over.Load() {
 		if c, ok := errors.AsType[*replay.Conflict](why); ok {
-			c.InDoubt = r.isInDoubt(c.Step)
+			c.InDoubt, r.asksOperator = r.isInDoubt(c.Step), r.asksOperator || c.FollowsAcceptance()
 		}
 		r.c.rehearsal.Halts(why)
 		r.noteDifference(why)

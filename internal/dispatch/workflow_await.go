@@ -244,11 +244,13 @@ func (w *Awaiting) leave(got bool) {
 		switch q.step.Close(); {
 		case won:
 			q.taken, _ = q.outcome()
+			q.step.SetResult(q.taken)
 			q.noteReceipt(true)
 			w.answers = append(w.answers, engine.Answered{Name: q.Name(), Outcome: *q.forCode(q.taken)})
 		case !got && !w.known && w.answers != nil: // the end has crossed the abandonment
 			q.noteReceipt(false)
 			q.taken = nil
+			q.step.SetResult(nil)
 		}
 		if !q.sleep && !q.IsDelegate() {
 			q.attempt.run.setLost(q, q.taken == nil && !q.closed)

@@ -158,7 +158,7 @@ func (g *Reading) Await(read func(context.Context) (*engine.Outcome, error)) Pen
 				g.note.Result, err = g.learn(ctx, read)
 			}
 			end := g.run.endOf(g.note.ID, nil, stored)
-			if err != nil {
+			if end.Result = g.note.Result; err != nil {
 				end.How, end.Failure = replay.Failed, engine.FailureOf(err)
 			}
 			return end, err

@@ -402,7 +402,7 @@ func (h *Handover) Abandon() {
 
 // endOf returns the end of a wait for the outcome of an action, a call, a question or a note. Component.mu is not held.
 func (r *Run) endOf(id engine.ID, o *engine.Outcome, stored bool) (end replay.End) {
-	if !stored {
+	if end.Result = o; !stored {
 		end.Happened = time.Now()
 	} else {
 		r.c.mu.Lock()

@@ -33,9 +33,11 @@ const (
 	Fixable Mark = "another release may try the firing"
 	// Unrecorded is on the reason to park an invocation whose action has happened without a record of its result, and would happen again.
 	Unrecorded Mark = "the result of an action is not recorded"
+	// OldAnswer is on the reason to park a run at a question that was asked before a late step returned a new result.
+	OldAnswer Mark = "the answer may be about another result"
 )
 
-var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent, BeforeCancel, Fixable, Unrecorded}
+var all = []Mark{Undeclared, Unconfirmed, Plain, FitsWithBug, AtFrontier, Abandoned, Spent, BeforeCancel, Fixable, Unrecorded, OldAnswer}
 
 func (m Mark) is(cause *engine.Failure) bool {
 	return cause.Message == string(m) && cause.Code == "" && len(cause.Detail) == 0

@@ -12,15 +12,16 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// A rehearsal that meets new steps before the frontier judges them by up to three dry passes. The check before a deployment and a
+// A rehearsal that meets new steps before the frontier judges them by up to three of these dry passes. The check before a deployment and a
 // worker's own replay both use this file, so they cannot disagree.
 //
 //	emptyResults   each new step gets an empty placeholder. If the code then fits the record, the steps were added
 //	otherResults   each gets another placeholder. If the code fits, they were added. If it meets the same difference as before,
 //	               and the binding has not seen a placeholder used, that difference does not depend on the new steps
 //	lentResults    each borrows the first record that the code has not reached. If the code then fits, steps were renamed
+//	earlierResults a further round before a question gets the result of the earlier round. If the code then asks, the round is a further check
 //
-// If no pass decides, the code needs a real result. In edition 2 the replay then differs, and the third pass only improves the message.
+// If no pass decides, the code needs a real result. In edition 2 the replay then differs, and the pass lentResults only improves the message.
 // In edition 1 the new steps up to the first one with a result run, and the next new step is judged with that result.
 //
 // Under a cancel no new step runs but a clean-up. The passes then decide only whether the run goes to another release first.
@@ -30,6 +31,7 @@ const (
 	emptyResults passKind = iota
 	otherResults
 	lentResults
+	earlierResults
 )
 
 // findings is what a pass has found about the new steps.
@@ -125,7 +127,7 @@ func (x *Rehearser) judgeByPlaceholders(first *Pass, pass func(passKind) (*Pass,
 		}
 	}
 	if first.mayMisdirectAnswer(second) {
-		return misfitOf(first.round).judgement(), nil
+		return x.judgeRound(first, pass)
 	}
 	if second.fits && second.passedWait == nil {
 		first.passedWait = nil
@@ -155,6 +157,23 @@ func (x *Rehearser) judgeByPlaceholders(first *Pass, pass func(passKind) (*Pass,
 		return notShownToFit(first), nil
 	}
 	return Judgement{Forecast: first.result(), Admitted: slices.Concat(first.met[:cmp.Or(first.decisive, len(first.met))], first.unjudged)}, nil
+}
+
+// judgeRound decides on a further round whose result leads the code to a question or away from it. A further check runs, and the question
+// keeps its answer only if the real result equals the earlier result too.
+func (x *Rehearser) judgeRound(first *Pass, pass func(passKind) (*Pass, error)) (Judgement, error) {
+	if !first.isOfAgent {
+		p, err := pass(earlierResults)
+		if err != nil {
+			return Judgement{}, err
+		}
+		if p.isFurtherCheck() {
+			j := x.added(p)
+			j.Bypassed = p.round.Step
+			return j, nil
+		}
+	}
+	return misfitOf(first.round).judgement(), nil
 }
 
 // notShownToFit returns the judgement for a new step behind which no dry pass has come to all that has happened.

@@ -1,9 +1,11 @@
 package rehearsal
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -43,6 +45,29 @@ func (p *Pass) mayMisdirectAnswer(second *Pass) bool {
 	}
 	takesOneWay := second.round == nil || reached == reachedInSecond && slices.Equal(p.met, second.met) && second.forecast.Kind == GoesOn
 	return p.isOfAgent || p.forecast.Kind != GoesOn || !takesOneWay
+}
+
+// isFurtherCheck reports whether the code comes to the question if the round returns what the earlier round has returned. That is so for a
+// second screening. An agent's loop has gone on because of that very result, so it goes on again.
+func (p *Pass) isFurtherCheck() bool { return p.fits && p.round != nil && p.round.Step.IsReached() }
+
+// earlierResult returns the recorded outcome of the round before a new step, or nil.
+func (p *Pass) earlierResult(s *replay.Step) *engine.Outcome {
+	earlier := p.trail.EarlierRound(s)
+	if earlier == nil {
+		return nil
+	}
+	m := p.run.Find(earlier.FirstID(p.saved.Origin, p.run.Request()))
+	if m == nil {
+		return nil
+	}
+	return cmp.Or(m.Result, p.calls[m.ID])
+}
+
+// ChecksAnswers reports whether the pass, which may be nil, stops at an old answer as a real attempt does. A pass for an attempt leaves that
+// stop to the attempt, which then has all results.
+func (p *Pass) ChecksAnswers() bool {
+	return p == nil || !p.isProof && p.survey == nil && p.search == nil
 }
 
 // namingPassedWait adds that wait to the forecast of a run that goes on.

@@ -2,6 +2,7 @@ package rehearsal
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -57,6 +58,8 @@ func (p *Pass) fill(s *replay.Step, id engine.ID) {
 	o := placeholders[EmptyPlaceholder]
 	if p.kind == otherResults {
 		o = placeholders[OtherPlaceholder]
+	} else if p.kind == earlierResults {
+		o = cmp.Or(p.earlierResult(s), o)
 	}
 	switch s.Kind {
 	case replay.Sleep:

@@ -13,6 +13,9 @@ import (
 // accept adds an operator's decision to the plan of a resume. An empty decision ends an earlier acceptance.
 func (p *Plan) accept(a engine.Acceptance) error {
 	r := p.Record
+	if err := r.checkOldAnswer(a); err != nil {
+		return err
+	}
 	if acceptsInput := a != "" && r.differsAtInput(); !r.hasTrail() && !acceptsInput {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 type trailEdits struct {
 	accepts                               *replay.Acceptance
 	goesOnBefore, from                    *replay.Step
+	keptAnswers, askedAgain               []*replay.Step
 	loose                                 map[*replay.Step]bool
 	passedOver, released, spent, repeated []*replay.Step
 	awaited, unreceived                   []engine.ID
@@ -26,6 +27,8 @@ func (p *Plan) CutPage(now time.Time) (page engine.Result, ok bool) {
 	if e.goesOnBefore != nil {
 		trail.GoOnBefore(e.goesOnBefore)
 	}
+	each(e.keptAnswers, trail.KeepAnswer)
+	each(e.askedAgain, trail.RepeatQuestion)
 	each(e.passedOver, trail.Drop)
 	each(e.released, trail.Release)
 	each(e.awaited, trail.AwaitUndo)

@@ -67,6 +67,13 @@ var runFacts = map[string]func(b *builder, text string){
 	"parks":            func(b *builder, reason string) { b.stop(Parked, b.failureFor(reason)) },
 	"awaits a release": func(b *builder, reason string) { b.stop(Parked, b.failureFor(reason).AwaitingRelease()) },
 	"asks about":       func(b *builder, names string) { b.stop(Parked, b.failureFor("").Asking(strings.Split(names, ", "))) },
+	"doubts the answer to": func(b *builder, names string) {
+		questions := strings.Split(names, ", ")
+		for _, name := range questions {
+			b.writer.Bypass(b.byName[name].Number())
+		}
+		b.Status, b.Why = Parked, errmark.OldAnswer.Put(b.failureFor("").Asking(questions[:1]))
+	},
 	"differs": func(b *builder, differences string) {
 		var plan engine.AcceptPlan
 		b.check(json.Unmarshal([]byte(differences), &plan))

@@ -73,6 +73,10 @@ func (o *order) planRun(r *Record, from string) (*Plan, error) {
 	if err := cmp.Or(r.checkRedo(from), x.readChildren(from)); err != nil {
 		return nil, err
 	}
+	if question, isDoubted := r.doubtedQuestion(); isDoubted && from == "" {
+		x.decideOnAnswers(question)
+		return x.plan, nil
+	}
 	if err := x.beginAtName(from); err != nil {
 		return nil, err
 	}

@@ -24,6 +24,8 @@ import (
 //	sent     time              the engine.Request.Created of the start of another run
 //	reached                    a fitting replay has come to the step again: see due.go
 //	awaited                    the code has begun to wait for the step
+//	kept                       an operator lets the answer to the question count for the late results so far
+//	again                      an operator has chosen to ask the question again
 //	sealed   form              the decoded form of the step's input, or of its subject: see decoded.go
 const (
 	annotationMark    = "\x00"
@@ -41,7 +43,9 @@ const (
 	annotationSent    = "t"
 	annotationReached = "g"
 	annotationAwaited = "w"
+	annotationKept    = "k"
 
+	annotationAsksAgain     = "a"
 	annotationSealedInput   = "V"
 	annotationSealedSubject = "S"
 )
@@ -146,6 +150,10 @@ func (l *loader) readPatch(name string, n int) {
 		l.steps[n].seen = l.sighting()
 	case kind == annotationAwaited:
 		l.steps[n].seenWaiting = l.sighting()
+	case kind == annotationKept:
+		l.steps[n].marks &^= bypassed | behindAccepted
+	case kind == annotationAsksAgain:
+		l.steps[n].asksAgain = true
 	case kind == annotationDecoded:
 		l.readReading(&l.steps[n].reading, body)
 	case kind == annotationResent:

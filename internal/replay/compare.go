@@ -111,7 +111,7 @@ func (r *Run) mayHaveChanged(s *Step) bool { return r.Strict || r.Checked && s.r
 // HasNewUndo reports whether the code gives a step an undo, and the step was recorded without one.
 func (s *Step) HasNewUndo() bool { return s.newUndo }
 
-// Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict. Programs of edition 1 have
+// Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict or ErrAsksAgain. Programs of edition 1 have
 // subjects with the time in them, so there only a checked run under another release is parked. Otherwise the difference is reported.
 func (r *Run) Subject(s *Step, in Input) error {
 	if len(in.value) == 0 {
@@ -130,7 +130,7 @@ func (r *Run) Subject(s *Step, in Input) error {
 		case AsRecorded:
 			r.accepted = append(r.accepted, c)
 		case AsNew:
-			return r.askAnew(s)
+			return ErrAsksAgain
 		case 0:
 			if r.mayHaveChanged(s) {
 				return c
@@ -148,13 +148,6 @@ func (r *Run) Subject(s *Step, in Input) error {
 		s.decodedSubject = storable(in.value, r.HasRoomForValues())
 	}
 	return nil
-}
-
-// askAnew gives the record of a question a digest that no input has, and returns ErrAgain.
-func (r *Run) askAnew(s *Step) error {
-	r.rebind(s, Input{Digest: 1})
-	r.mark(s, reserved|waived)
-	return ErrAgain
 }
 
 // SameSubject reports whether a question has no other subject on record.

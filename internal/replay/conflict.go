@@ -16,7 +16,8 @@ type Conflict struct {
 	InDoubt  bool
 	place    place
 	member   string // of LosesMember
-	other    string // the name of the new step, for Renamed, OwnerUnknown, MayBeReplaced and Overtaken
+	other    string // the name of the new step, for Renamed, OwnerUnknown, MayBeReplaced, Overtaken and AskedEarlier
+	result   []byte // of that step, for AskedEarlier; nil if a codec may hide it
 	isWait   bool   // the code begins the step, and lacks only the wait for it
 	isUnread bool   // no code has read the member of LosesMember
 	parks    bool   // even if the run is not checked
@@ -41,7 +42,7 @@ const (
 	MayBeReplaced  // a new step comes before a step that a redo has kept, and no dry pass comes to the kept step
 	LosesMember    // see Run.Decoded
 	Overtaken      // a new step comes before a record that the code must reach first
-	AskedEarlier   // see Run.Bypass
+	AskedEarlier   // a late step has returned a new result since the question was asked
 	noDifference
 )
 
@@ -75,7 +76,7 @@ func (c *Conflict) Difference() string {
 		}
 		return fmt.Sprintf("%v %s before a redo, and the new step %q may do the same work, since a trial replay does not come to the kept step", c.Step, happened, c.other)
 	case AskedEarlier:
-		return fmt.Sprintf("%v was asked before a release added a step, whose result now leads to that question, so its answer may be about something else", c.Step)
+		return fmt.Sprintf("%v was asked before the added step %q returned a new result, so its answer may be about something else", c.Step, c.other)
 	case Overtaken:
 		return fmt.Sprintf("the code comes to the new step %q before %s, which the run has already reached", c.other, c.record())
 	}
@@ -110,7 +111,7 @@ func (c *Conflict) Summary() string {
 	case Renamed:
 		return "the code has a step with another name in its place"
 	case AskedEarlier:
-		return "the code comes to it only by the result of a later step"
+		return "an added step has returned a new result since it was asked"
 	case Overtaken:
 		return "the code has a new step before it, or in its place"
 	case MayBeReplaced:
@@ -150,7 +151,8 @@ func (c *Conflict) Error() string {
 	case Renamed:
 		remedy = c.renamedRemedy()
 	case AskedEarlier:
-		remedy = "or resume the run with --accept new to ask again, or with --accept recorded to let the answer count"
+		return fmt.Sprintf("the replay differs from the run's record: %s. Resume the run with --repeat for %[2]q to ask again, "+
+			"or with --keep for %[2]q to let the answer count. The plan of that resume shows the result", c.Difference(), c.Step.Unique)
 	case Overtaken:
 		remedy = "with each added or removed step under a patch. If a step is only renamed, declare its former name: " + FormerNameOptions +
 			". A resume with --accept recorded runs an added step now; --accept new also repeats each renamed or changed step"
@@ -196,7 +198,12 @@ func (c *Conflict) Advice() string {
 }
 
 // NewStep returns the name of the new step that the conflict is about, or "".
-func (c *Conflict) NewStep() string { return c.other }
+func (c *Conflict) NewStep() string {
+	if c.Reason == AskedEarlier { // that step has run
+		return ""
+	}
+	return c.other
+}
 
 // Missing reports whether the conflict is about a record that the code does not reach, and not about a changed one.
 func (c *Conflict) Missing() bool {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // The message of a failure reaches logs, notices, the output of a check and the role monitor. Only viewers and operators can read its
@@ -17,9 +18,15 @@ type differingValues struct {
 	Difference string `json:"difference"`
 }
 
+// shownResultBytes bounds a result in that detail. An operator decides by it, so it is longer than the excerpt of an input.
+const shownResultBytes = 1000
+
 // Values says what differs, with the beginnings of both values. It is empty if the conflict is about no value, or if the
 // application's codec may hide the values.
 func (c *Conflict) Values() string {
+	if c.result != nil {
+		return fmt.Sprintf("the step %q has returned %s after %v was asked", c.other, excerptOf(c.result, shownResultBytes), c.Step)
+	}
 	if c.Step == nil || c.Input.encoded != nil || c.Step.Input.encoded != nil || c.Step.decodedSubject != nil {
 		return ""
 	}
@@ -41,7 +48,9 @@ func (c *Conflict) Values() string {
 func Parking(why error) *engine.Failure {
 	f := engine.Fail(engine.ErrBadState, why.Error())
 	if c, ok := errors.AsType[*Conflict](why); ok {
-		f.Detail = DetailWith(c.Values())
+		if f.Detail = DetailWith(c.Values()); c.Reason == AskedEarlier {
+			f = errmark.OldAnswer.Put(f.Asking([]string{c.Step.Unique}))
+		}
 	}
 	return f
 }

@@ -104,7 +104,7 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 	if r.close(w); isWait && w.step.begin != nil {
 		r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
 	}
-	w.step.got = w.end.How == Ended
+	w.step.got, w.step.result = w.end.How == Ended, w.end.Result
 	if isWait {
 		r.refusedByWait = len(r.refused)
 	} else if w.end.isRefusal() {

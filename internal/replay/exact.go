@@ -138,6 +138,7 @@ func (r *Run) addEarly(kind Kind, text string, in Input) (*Step, error) {
 	s, err := r.record(kind, text, in, nil)
 	if err == nil {
 		s.added, s.isEarly = false, true
+		r.markQuestionsAhead()
 	}
 	return s, err
 }

@@ -49,12 +49,17 @@ func (in Input) add(value []byte) Input {
 	}
 	in.Digest = max(1, mix(in.Digest*prime+digest))
 	if in.Excerpt == "" {
-		in.Excerpt = strings.ToValidUTF8(string(value[:min(len(value), excerptBytes)]), "")
-		if len(value) > excerptBytes {
-			in.Excerpt += "..."
-		}
+		in.Excerpt = excerptOf(value, excerptBytes)
 	}
 	return in
+}
+
+func excerptOf(value []byte, most int) string {
+	text := strings.ToValidUTF8(string(value[:min(len(value), most)]), "")
+	if len(value) > most {
+		text += "..."
+	}
+	return text
 }
 
 // To adds the id of the actor that gets the input.

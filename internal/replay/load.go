@@ -44,7 +44,7 @@ type Run struct {
 	proof
 	owners
 	exactness
-	openWaits
+	rounds
 	agentRuns
 	receipts
 	records

@@ -9,7 +9,7 @@ const UnrepeatableInput = "No code fits a recorded input with the machine's time
 // Corrected code cannot repeat a recorded time, so a deployment alone does not end such a difference.
 func (c *Conflict) nondeterminism() (cause, advice string) {
 	switch {
-	case c.Reason == LosesMember || c.Reason == MayBeReplaced || c.Reason == AskedEarlier:
+	case c.Reason == LosesMember || c.Reason == MayBeReplaced:
 		return "", ""
 	case c.Step.isOfEarlierResults:
 		return ". The run has gone back since that record, so an earlier step may now have another result", ""

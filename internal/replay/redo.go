@@ -173,7 +173,7 @@ func (l *loader) readRedo() {
 		for _, p := range l.patches {
 			p.isRecent = false
 		}
-		s.voidUpTo, s.ends, s.beganAgainAfter, s.refusedInPlace = len(l.events), nil, 0, false
+		s.voidUpTo, s.ends, s.beganAgainAfter, s.refusedInPlace, s.asksAgain = len(l.events), nil, 0, false, false
 		s.name.redone = append(s.name.redone, redone{s, s.voidUpTo})
 		if s.traits&cleansUp != 0 && s.marks&replaced == 0 {
 			l.placeKeptBehind(s)

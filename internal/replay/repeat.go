@@ -39,7 +39,7 @@ func (l *loader) readRepeat() {
 	}
 	first := strings.TrimSuffix(s.Unique, "@"+strconv.Itoa(s.repeats+1))
 	s.repeats++
-	s.Unique, s.ends, s.added = first+"@"+strconv.Itoa(s.repeats+1), nil, true
+	s.Unique, s.ends, s.added, s.asksAgain = first+"@"+strconv.Itoa(s.repeats+1), nil, true, false
 	s.marks |= spent
 	l.noteIfPassable(s)
 }

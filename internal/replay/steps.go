@@ -35,6 +35,9 @@ type Step struct {
 	isEarly        bool // see exact.go
 	sightings
 
+	asksAgain bool            // an operator has chosen to ask the question again, and no attempt has done that yet
+	result    *engine.Outcome // that the code has got in this attempt, or nil; a late result must not use an old answer
+
 	release            string // the version of the code that has recorded the input
 	isOfThisVersion    bool   // that is the present version, and no other version has recorded a step since
 	isOfEarlierResults bool   // a step before it has run again since the input was recorded
@@ -135,9 +138,7 @@ func (r *Run) Begin(kind Kind, text string, in Input) (s *Step, err error) {
 	if n != nil {
 		s, err = r.match(n, kind, in)
 	}
-	if s != nil && s.marks&bypassed != 0 {
-		err = r.checkBypassed(s)
-	} else if s != nil && s.renewed {
+	if s != nil && s.renewed {
 		err = r.checkRenewed(s)
 	}
 	if s == nil && err == nil && r.Renames != nil {
@@ -311,7 +312,7 @@ func (r *Run) add(kind Kind, text string, in Input) (*Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.bypassIfAbandoned(s)
+	r.markQuestionsAhead()
 	if s.added = added; !added && !r.LacksRecord() && !isHidden(kind, text) {
 		r.settleEqualLoans()
 		r.leaveErrorsBehind(s)
@@ -414,7 +415,7 @@ func (r *Run) Spend(s *Step) { r.mark(s, spent) }
 func (r *Run) Unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.asEncoded().Excerpt}) }
 
 func (s *Step) rebind(in Input, release string) {
-	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^(spent|unseen|bypassed), false
+	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^(spent|unseen|bypassed|behindAccepted), false
 	s.decodedSubject, s.sealedSubject = nil, ""
 }
 

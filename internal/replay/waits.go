@@ -28,6 +28,8 @@ type End struct {
 	Refusal engine.ID       // of the refused action, call or question, or of a join with a failed delegate
 	Also    []engine.ID     // the further such joins of the wait
 	Failure *engine.Failure // for Failed
+	// Result is the outcome of an action, a call or a read, or nil. It is not recorded.
+	Result *engine.Outcome
 	// TimedOut is true for Abandoned if the deadline of a context has ended the wait, and not its cancel.
 	TimedOut bool
 	// Happened and then Order sort the new ends that are ready together.
@@ -166,7 +168,7 @@ func (r *Run) Taken(w *Wait, now time.Time) {
 // Abandon ends a wait that its code has given up. The end may have been handed over, if the two have crossed.
 func (r *Run) Abandon(w *Wait) error {
 	if r.close(w); w.step != nil {
-		w.step.got = false
+		w.step.got, w.step.result = false, nil
 	}
 	switch e := w.recorded; {
 	case w.step == nil:

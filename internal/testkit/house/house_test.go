@@ -57,7 +57,7 @@ var arrows = map[string][]string{
 	"internal/testkit/rig":     {"internal/testkit/spawn", "internal/testkit/servers", "internal/sys/system", "internal/sys/ports"},
 	"conformance":              {"spec/check", "internal/testkit/rig"},
 	"internal/repair":          {"engine", "internal/errmark", "internal/human", "internal/replay", "internal/rewind", "internal/shell", "internal/testkit/mutant"},
-	"internal/replay":          {"internal/fate", "engine", "internal/args", "internal/rewind", "internal/wording"},
+	"internal/replay":          {"internal/fate", "engine", "internal/args", "internal/errmark", "internal/rewind", "internal/wording"},
 	"internal/rehearsal":       {"engine", "internal/replay"},
 	"internal/rewind":          {},
 	"internal/errmark":         {"engine"},

@@ -263,6 +263,8 @@ func (c *claim) judge() {
 		c.harm = fmt.Sprintf("the payments are %v", paid)
 	case !c.approved[paid[0]] && !c.isUnguarded():
 		c.harm = fmt.Sprintf("%d is paid without an approval, after %q", paid[0], c.given)
+	case slices.ContainsFunc(c.given[:max(len(c.given), 1)-1], func(x command) bool { return x == askAgain }):
+		c.harm = fmt.Sprintf("the run has stopped again after it has asked again: %q", c.given)
 	case c.Change.keepsSum() && len(c.given) > neededStops:
 		c.harm = fmt.Sprintf("the sum is the same, and the run has needed %q", c.given)
 	}
