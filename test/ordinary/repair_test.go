@@ -35,6 +35,11 @@ func (o *operator) repair(ctx context.Context, inv v1.Invocation) (bool, error) 
 	if l.Accepts && o.release >= fixedFrom && inv.Accept != nil && inv.Status == engine.StatusParked && o.repairs[inv.ID] < mostRepairs {
 		return true, o.accept(ctx, l, inv)
 	}
+	if l.Accepts && asksForChoices(inv) && strings.Contains(inv.Why, "returned a new result") { // no added step of a life decides on a sum
+		o.note(l.Name, "OPERATOR keeps the answer: %s", inv.Why)
+		_, err := o.api.Resume(ctx, inv.ID, v1.Resume{Keep: inv.Advice.Steps})
+		return true, unlessOver(err)
+	}
 	if l.Unaided || o.release < l.AttendedFrom || o.repairs[inv.ID] == mostRepairs {
 		return false, nil
 	}
