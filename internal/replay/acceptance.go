@@ -37,6 +37,12 @@ func (r *Run) noteSecondInput(s *Step, in Input) {
 	}
 }
 
+// abandon records that the run goes on without a record by that decision, and gives the record further marks.
+func (r *Run) abandon(c *Conflict, marks mark) {
+	r.mark(c.Step, marks|waived)
+	r.accepted = append(r.accepted, c)
+}
+
 // Resent returns the steps that have got Step.Resent in this attempt.
 func (r *Run) Resent() []*Step { return r.resent }
 

@@ -130,22 +130,42 @@ func (r *Run) hasActionsBehind(adapter string, s *Step) bool {
 // isDoubtful is false for a loan that an earlier attempt has settled.
 func (c *Conflict) isDoubtful() bool { return c.Step.marks&misused == 0 }
 
-// settleAgentLoans is called when the code has come to all recorded runs. A run keeps its borrowed record if no other run could own
-// that record. Released programs have prompts with the time in them, so in edition 1 a doubt parks only a checked run under another release.
-// Otherwise the doubt is reported.
-func (r *Run) settleAgentLoans() error {
-	loans := slices.DeleteFunc(r.agentLoans, func(c *Conflict) bool { return !c.isDoubtful() })
-	r.agentLoans = loans
+// doubtfulAgentLoans returns the loans that no attempt has settled.
+func (r *Run) doubtfulAgentLoans() []*Conflict {
+	return slices.DeleteFunc(slices.Clone(r.agentLoans), func(c *Conflict) bool { return !c.isDoubtful() })
+}
+
+// isContested reports whether another run could own the record of one of those loans, and no operator has decided.
+func (r *Run) isContested(c *Conflict, loans []*Conflict) bool {
+	return r.acceptsChanged(c.Step) == 0 && r.hasRival(c, loans)
+}
+
+// refusedAgentLoan returns the first loan for which the run is parked, or nil. Released programs have prompts with the time in them, so in
+// edition 1 a doubt parks only a checked run under another release.
+func (r *Run) refusedAgentLoan() *Conflict {
+	loans := r.doubtfulAgentLoans()
 	for _, c := range loans {
-		switch {
-		case r.acceptsChanged(c.Step) != 0 || !r.hasRival(c, loans):
-		case r.mayHaveChanged(c.Step):
+		if r.mayHaveChanged(c.Step) && r.isContested(c, loans) {
 			return c
-		default:
+		}
+	}
+	return nil
+}
+
+// settleAgentLoans is called when the code has come to all recorded runs. A run keeps its borrowed record, with a report if that record is
+// contested. The error is the refusedAgentLoan.
+func (r *Run) settleAgentLoans() error {
+	refused := r.refusedAgentLoan()
+	r.agentLoans = r.doubtfulAgentLoans()
+	for _, c := range r.agentLoans {
+		if c == refused {
+			return c
+		}
+		if r.isContested(c, r.agentLoans) {
 			r.report = cmp.Or(r.report, c)
 		}
 	}
-	for _, c := range loans {
+	for _, c := range r.agentLoans {
 		r.mark(c.Step, misused)
 	}
 	r.agentLoans = nil

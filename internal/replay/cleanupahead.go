@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/rewind"
@@ -14,77 +13,73 @@ import (
 // takesBack reports whether the step is a clean-up that may have happened.
 func (s *Step) takesBack() bool { return s.Entry().TakesBack() }
 
-// askBeforeCleanUp is checkCleanUpAhead, but lets a dry pass go on.
-func (r *Run) askBeforeCleanUp(kind Kind, name string, in Input, isDry bool) error {
-	if !isDry {
-		return r.checkCleanUpAhead(kind, name, in)
+// askBeforeCleanUp asks if a new effect begins where an earlier attempt has cleaned up, or before a clean-up that an error has followed.
+// A dry pass goes on, and keeps its first question.
+func (m *matcher) askBeforeCleanUp() decision {
+	if hasQuestion := m.isDry && m.wouldAsk != nil; hasQuestion || !m.Strict || !kinds[m.kind].effect {
+		return decision{}
 	}
-	if r.wouldAsk == nil {
-		r.wouldAsk = r.checkCleanUpAhead(kind, name, in)
+	cleanUp := m.cleanUpBehindStep()
+	if cleanUp == nil {
+		return decision{}
 	}
-	return nil
+	names := m.possibleLocks()
+	if names == nil {
+		return decision{}
+	}
+	m.wantTraits(cleanUp, cleanUp.traits&^unwound|asked)
+	c := &CleanedUp{CleanUp: cleanUp, Steps: names, Parks: true, MayBeAdded: !m.hasErrorAhead(), next: m.inWords(), strict: true}
+	if m.isDry {
+		m.want(edit{op: postponesQuestion, question: c})
+		return decision{}
+	}
+	return stop(asksOperator, c)
 }
 
-// checkCleanUpAhead returns a *CleanedUp if a new effect begins where an earlier attempt has cleaned up, or before a clean-up that an error
-// has followed.
-func (r *Run) checkCleanUpAhead(kind Kind, name string, in Input) error {
-	if !r.Strict || !kinds[kind].effect {
-		return nil
-	}
-	cleanUp := r.cleanUpBehindStep(kind, name, in)
-	if cleanUp == nil {
-		return nil
-	}
-	var names []string
+// possibleLocks returns the sorted names of the steps so far that a clean-up may take back, or nil.
+func (r *Run) possibleLocks() (names []string) {
 	for _, s := range r.liveSteps() {
 		e := r.Describe(s)
+		isEarlierWork := s.begin.done && e.Stands() && !e.CleanUp
 		mayBeLock := e.Declared == rewind.Repeat || e.Declared == rewind.Undeclared && !e.HasUndo
-		if s.begin.done && e.Stands() && !e.CleanUp && mayBeLock {
+		if isEarlierWork && mayBeLock {
 			names = append(names, s.NameInQuestion())
 		}
 	}
-	if names == nil {
-		return nil
-	}
 	slices.Sort(names)
-	r.setTraits(cleanUp, cleanUp.traits&^unwound|asked)
-	return &CleanedUp{
-		CleanUp: cleanUp, Steps: slices.Compact(names), Parks: true, MayBeAdded: !r.hasErrorAhead(),
-		next: fmt.Sprintf("the %v %q", kind, name), strict: true,
-	}
+	return slices.Compact(names)
 }
 
 // cleanUpBehindStep returns the clean-up for that question, or nil. A step that would take a later record of its name counts as new, since
 // that record may belong to another branch.
-func (r *Run) cleanUpBehindStep(kind Kind, text string, in Input) *Step {
-	next, n := r.ahead(), r.names[nameKey{kind.String(), text}]
+func (m *matcher) cleanUpBehindStep() *Step {
+	next := m.nextEvent()
 	if next == nil {
 		return nil
 	}
-	if next.step.name == n && next.end == nil && !r.runsAnew(next.step, in) {
+	if isInOrder := next.step.name == m.name && next.end == nil; isInOrder && !m.runsAnew(next.step, m.in) || m.hasOwnRecord() {
 		return nil
 	}
-	var records []*Step
-	if n != nil {
-		records = n.records
-	}
-	isOwn := func(s *Step) bool {
-		return !s.begin.done && (in.Digest != 0 && s.Input.Digest == in.Digest || r.Unordered())
-	}
-	if slices.ContainsFunc(records, isOwn) || n != nil && slices.ContainsFunc(n.byInput[in.Digest], isOwn) {
-		return nil
-	}
-	free := slices.IndexFunc(records, (*Step).isFree)
-	cleanUp, nextEnd := r.nextCleanUp()
+	free := m.name.firstFree()
+	cleanUp, nextEnd := m.nextCleanUp()
 	switch {
-	case free >= 0 && r.runsAnew(records[free], in) && records[free].traits&cleansUp == 0:
+	case free != nil && m.runsAnew(free, m.in) && free.traits&cleansUp == 0:
 		return cleanUp
-	case cleanUp == nil, free < 0 && r.needsProof(kind, text), free >= 0 && records[free].begin.place < nextEnd:
+	case cleanUp == nil, free == nil && m.needsProof(m.kind, m.text), free != nil && free.begin.place < nextEnd:
 		return nil
-	case cleanUp.begin.place < nextEnd, free < 0 && r.hasErrorAhead():
+	case cleanUp.begin.place < nextEnd, free == nil && m.hasErrorAhead():
 		return cleanUp
 	}
 	return nil
+}
+
+// hasOwnRecord reports whether a record is left that is clearly the step's own. In an unordered run that is each record with its name.
+func (m *matcher) hasOwnRecord() bool {
+	isOwn := func(s *Step) bool {
+		hasInput := m.in.Digest != 0 && s.Input.Digest == m.in.Digest
+		return !s.begin.done && (hasInput || m.Unordered())
+	}
+	return m.name != nil && (slices.ContainsFunc(m.name.records, isOwn) || slices.ContainsFunc(m.name.byInput[m.in.Digest], isOwn))
 }
 
 // nextCleanUp returns the first clean-up that the code has not come to, or nil, and the place of the next recorded end.
@@ -96,9 +91,10 @@ func (r *Run) nextCleanUp() (cleanUp *Step, nextEnd int) {
 		switch {
 		case cleanUp != nil && nextEnd < e.place:
 			return cleanUp, nextEnd
-		case e.done || e.step.marks&(spent|waived) != 0:
+		case e.isPassed():
 		case e.end != nil:
-			if s := e.step; cleanUp == nil && s.repeats > 0 && !s.begin.done && s.takesBack() {
+			s := e.step
+			if isRepeatedAhead := s.repeats > 0 && !s.begin.done; cleanUp == nil && isRepeatedAhead && s.takesBack() {
 				if cleanUp = s; e.place < nextEnd && s.formerEnd != nil {
 					return s, s.formerEnd.place
 				}
@@ -154,7 +150,7 @@ func (r *Run) AskedCleanUp() *Step {
 	return r.FirstUnwound()
 }
 
-// IsAskedAhead reports whether a step, which may be nil, is the clean-up about which checkCleanUpAhead has asked.
+// IsAskedAhead reports whether a step, which may be nil, is the clean-up about which askBeforeCleanUp has asked.
 func (s *Step) IsAskedAhead() bool { return s != nil && s.traits&(asked|unwound) == asked }
 
 // GoOnBefore lets new steps run before such a clean-up. An operator has found that it takes nothing back that they need.

@@ -63,30 +63,22 @@ func sameDigest(recorded, value []byte) bool {
 	return bytes.Contains(recorded, []byte(encodedDigestMark)) || Input{}.With(recorded).Digest == Input{}.With(value).Digest
 }
 
-// withEqualInput is name.withInput for the records whose inputs count as equal. It lends the record that it returns as own.
-func (r *Run) withEqualInput(n *name, kind Kind, in Input) (own, lent *Step) {
-	if in.own == 0 || n.byInput == nil {
-		return nil, nil
+// withEqualInput is name.withInput for the records whose inputs count as equal. The step borrows the record own, with the returned loan.
+func (m *matcher) withEqualInput() (own, lent *Step, loan *Conflict) {
+	if m.in.own == 0 || len(m.name.byPlain) == 0 {
+		return nil, nil, nil
 	}
-	if n.byPlain == nil {
-		n.byPlain = map[uint64][]*Step{}
-		for _, s := range n.records {
-			if value := s.Input.recordedValue(); value != nil && s.Kind != Action {
-				n.byPlain[plainDigest(value)] = append(n.byPlain[plainDigest(value)], s)
-			}
+	own, lent = oldestIn(m.name.byPlain, plainDigest(m.in.value))
+	if own != nil && own.Kind == m.kind && own.marks&spent == 0 {
+		if c := m.compare(own, m.in); c.Reason == noDifference {
+			return own, nil, c
 		}
 	}
-	own, lent = oldestIn(n.byPlain, plainDigest(in.value))
-	switch {
-	case own != nil && own.Kind == kind && own.marks&spent == 0:
-		if c := r.compare(own, in); c.Reason == noDifference {
-			r.lend(c)
-			return own, nil
-		}
-	case lent != nil && lent.marks&reserved == 0 && r.isBorrowedByOther(lent) && r.compare(lent, in).Reason == noDifference:
-		return nil, lent
+	isMislent := lent != nil && lent.marks&reserved == 0 && m.isBorrowedByOther(lent)
+	if isMislent && m.compare(lent, m.in).Reason == noDifference {
+		return nil, lent, nil
 	}
-	return nil, nil
+	return nil, nil, nil
 }
 
 // isBorrowedByOther reports whether a step with a different input has a record.

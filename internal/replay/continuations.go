@@ -86,6 +86,6 @@ func (r *Run) rebindKeptContinuation(head *Step, in Input) {
 		return
 	}
 	if s := head.name.predecessor(in.Digest); slices.Contains(r.KeptAhead(), s) && s.mayContinue(head) {
-		s.Input = in // takeLoose records it
+		s.Input = in // beginAgain records it
 	}
 }

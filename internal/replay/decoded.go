@@ -111,17 +111,6 @@ func (r *Run) DecodeRecords(c *Codec) {
 	}
 }
 
-// inFormOfRecords returns the input of a step in the form that the records with its name have.
-func (r *Run) inFormOfRecords(kind Kind, text string, in Input) Input {
-	if in.encoded == nil {
-		return in
-	}
-	if n := r.names[nameKey{kind.String(), text}]; n != nil && n.isEncoded {
-		return *in.encoded
-	}
-	return in
-}
-
 // subjectDifference returns nil if a question has an equal subject on record.
 func (s *Step) subjectDifference(subject Input) *difference {
 	d := differenceOf(s.subject, subject.asEncoded().value, subject.Defaults)

@@ -127,25 +127,62 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 	r.writeEnd(w)
 }
 
-// ahead returns the first event that the replay has neither reached nor passed over, or nil.
-func (r *Run) ahead() *event {
-	for ; r.cursor < len(r.trail); r.cursor++ {
-		if e := r.trail[r.cursor]; !e.done && e.step.marks&(spent|waived) == 0 {
-			return e
-		}
+// isPassed reports whether the replay has reached the event, or passes over it.
+func (e *event) isPassed() bool { return e.done || e.step.marks&(spent|waived) != 0 }
+
+// nextPlace returns the place of the first event that is not passed, or the length of the trail.
+func (r *Run) nextPlace() int {
+	place := r.cursor
+	for place < len(r.trail) && r.trail[place].isPassed() {
+		place++
+	}
+	return place
+}
+
+// nextEvent returns that event, or nil.
+func (r *Run) nextEvent() *event {
+	if place := r.nextPlace(); place < len(r.trail) {
+		return r.trail[place]
 	}
 	return nil
 }
 
-// catchingUp reports whether the replay still has a recorded end or effect before it. An accepted step must also end in its
-// place if only a due wait follows, or the frontier would come before that wait.
-func (r *Run) catchingUp() bool {
-	for r.ahead(); r.lastDue > r.cursor; r.lastDue-- {
-		if e := r.trail[r.lastDue-1]; !e.done && (e.end != nil || e.step.stands()) && e.step.marks&waived == 0 {
-			return true
+// ahead is nextEvent, and moves the cursor there.
+func (r *Run) ahead() *event {
+	if r.cursor = r.nextPlace(); r.cursor < len(r.trail) {
+		return r.trail[r.cursor]
+	}
+	return nil
+}
+
+// dueUpTo returns the place behind the last recorded end or effect that lies ahead of a place. Without one it returns at most that place.
+func (r *Run) dueUpTo(from int) int {
+	end := r.lastDue
+	for ; end > from; end-- {
+		e := r.trail[end-1]
+		if isOpen := !e.done && e.step.marks&waived == 0; isOpen && (e.end != nil || e.step.stands()) {
+			break
 		}
 	}
-	return r.Accepts() && r.LacksRecord()
+	return end
+}
+
+func (r *Run) skipPassedEvents() {
+	r.cursor = r.nextPlace()
+	r.lastDue = r.dueUpTo(r.cursor)
+}
+
+// isCatchingUp reports whether the replay still has a recorded end or effect before it. An accepted step must also end in its
+// place if only a due wait follows, or the frontier would come before that wait.
+func (r *Run) isCatchingUp() bool {
+	next := r.nextPlace()
+	return r.dueUpTo(next) > next || r.Accepts() && r.lacksRecord()
+}
+
+// catchingUp is isCatchingUp, and moves the cursors.
+func (r *Run) catchingUp() bool {
+	r.skipPassedEvents()
+	return r.lastDue > r.cursor || r.Accepts() && r.LacksRecord()
 }
 
 // NeedsIdle reports whether Next may depend on the code being idle.

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"errors"
 	"strings"
 )
@@ -30,11 +29,11 @@ var ErrHeld = errors.New("a new step is held")
 type exactness struct {
 	EarlySteps EarlySteps
 
-	isCanceled    func() bool
-	landmarks     []landmark // in the order of the trail, from the first that may be missing
-	forgone       []landmark // that an operator's decision covers
-	withdrawnFrom int        // the first place at which this attempt has withdrawn an event
-	firstHeld     *Step      // which is not in the trail; nil for none
+	isCanceled    func() bool // a canceled run begins no step, so no record is due
+	landmarks     []landmark  // in the order of the trail, from the first that may be missing
+	forgone       []landmark  // that an operator's decision covers
+	withdrawnFrom int         // the first place at which this attempt has withdrawn an event
+	firstHeld     *Step       // which is not in the trail; nil for none
 }
 
 // IsExact reports whether the run has begun under an edition with exact replays.
@@ -62,18 +61,39 @@ func isHidden(kind Kind, text string) bool {
 	return kind == Read && (strings.HasPrefix(text, NotePrefix) || strings.HasPrefix(text, agentRunPrefix))
 }
 
-// LacksRecord reports whether the code has yet to reach a due record.
-func (r *Run) LacksRecord() bool {
-	for ; len(r.landmarks) > 0; r.landmarks = r.landmarks[1:] {
-		switch m := r.landmarks[0]; {
-		case m.isReached() || !r.isDue(m):
-		case r.acceptsMissing(m.step):
-			r.forgone = append(r.forgone, m)
-		default:
-			return !r.isCanceled()
+// firstLacked returns the first due landmark that the code has yet to reach, or nil. A canceled run lacks none.
+func (r *Run) firstLacked() *landmark {
+	for i, m := range r.landmarks {
+		if r.isMissing(m) && !r.acceptsMissing(m.step) {
+			if r.isCanceled() {
+				break
+			}
+			return &r.landmarks[i]
 		}
 	}
-	return false
+	return nil
+}
+
+func (r *Run) isMissing(m landmark) bool { return !m.isReached() && r.isDue(m) }
+
+func (r *Run) lacksRecord() bool { return r.firstLacked() != nil }
+
+// skipReachedLandmarks removes the landmarks before the first that is lacked, and remembers those that an acceptance covers.
+func (r *Run) skipReachedLandmarks() {
+	for ; len(r.landmarks) > 0; r.landmarks = r.landmarks[1:] {
+		if m := r.landmarks[0]; r.isMissing(m) {
+			if !r.acceptsMissing(m.step) {
+				return
+			}
+			r.forgone = append(r.forgone, m)
+		}
+	}
+}
+
+// LacksRecord reports whether the code has yet to reach a due record.
+func (r *Run) LacksRecord() bool {
+	r.skipReachedLandmarks()
+	return len(r.landmarks) > 0 && !r.isCanceled()
 }
 
 // LackedRecord returns the conflict for the first such record, or nil.
@@ -94,9 +114,8 @@ func (r *Run) checkDue() error {
 		return c
 	}
 	for _, m := range r.forgone {
-		if s := m.step; !m.isReached() && r.isDue(m) {
-			r.mark(s, waived)
-			r.accepted = append(r.accepted, &Conflict{Step: s, Reason: NotReached, isWait: m.isWait})
+		if r.isMissing(m) {
+			r.abandon(&Conflict{Step: m.step, Reason: NotReached, isWait: m.isWait}, 0)
 		}
 	}
 	r.forgone = nil
@@ -118,41 +137,21 @@ func (r *Run) dueWait() *Step {
 
 // isEarly is called for a new step. A plan lists only named steps, so it covers the reads and the waits for several as well.
 func (r *Run) isEarly(kind Kind, text string) bool {
-	if r.EarlySteps == InPlace || !r.LacksRecord() || isHidden(kind, text) {
+	if r.EarlySteps == InPlace || !r.lacksRecord() || isHidden(kind, text) {
 		return false
 	}
 	return !r.acceptsNew(kind, text) && (!r.Accepts() || (&Step{Kind: kind}).IsNamed())
 }
 
-// addEarly is add for an early step. Its beginning stands at the end of the trail.
-func (r *Run) addEarly(kind Kind, text string, in Input) (*Step, error) {
-	if err := r.checkNamesakes(kind, text, in); err != nil {
-		return nil, err
-	}
-	if err := r.holdEarly(kind, text); err != nil {
-		return nil, err
-	}
-	if err := r.checkReplacement(kind, text, in); err != nil {
-		return nil, err
-	}
-	s, err := r.record(kind, text, in, nil)
-	if err == nil {
-		s.added, s.isEarly = false, true
-		r.markQuestionsAhead()
-	}
-	return s, err
-}
-
-// holdEarly returns the error of Begin for an early step, or nil if the step may begin.
-func (r *Run) holdEarly(kind Kind, text string) error {
-	switch r.EarlySteps {
+// holdEarly is undecided if an early step may begin.
+func (m *matcher) holdEarly() decision {
+	switch m.EarlySteps {
 	case Unjudged:
-		return ErrUnproven
+		return stop(needsDryPass, ErrUnproven)
 	case HeldForGood:
-		r.firstHeld = cmp.Or(r.firstHeld, &Step{Kind: kind, Name: text})
-		return ErrHeld
+		return stop(isHeld, ErrHeld)
 	}
-	return nil
+	return decision{}
 }
 
 // FirstHeld returns the first step for which Begin has returned ErrHeld, or nil.

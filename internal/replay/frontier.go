@@ -1,9 +1,6 @@
 package replay
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // tryFrontier ends the replay if no recorded end is to come. No open wait has one.
 func (r *Run) tryFrontier(code Code) error {
@@ -38,28 +35,6 @@ func (r *Run) Finish() error {
 	return nil
 }
 
-// settleLoans is called before anything new happens.
-func (r *Run) settleLoans() error {
-	for ; len(r.loans) > 0 && r.Mutant != LoansUnsettled; r.loans = r.loans[1:] {
-		switch c := r.loans[0]; {
-		case r.acceptsChanged(c.Step) != 0:
-			c.Step.corrects, r.accepted = true, append(r.accepted, c)
-			if c.Reason == InputDiffers {
-				r.noteSecondInput(c.Step, c.Input)
-			}
-			r.Unbind(c.Step)
-		case c.parks || r.Checked:
-			return c
-		default:
-			if kinds[c.Step.Kind].result {
-				r.mark(c.Step, misused)
-			}
-			r.report = cmp.Or(r.report, c)
-		}
-	}
-	return nil
-}
-
 // TakeReport returns the conflict with which a run has gone on, or nil. A run has at most one report, which must be recorded
 // with the next page.
 func (r *Run) TakeReport() *Conflict {
@@ -69,28 +44,38 @@ func (r *Run) TakeReport() *Conflict {
 	return nil
 }
 
-// checkReached returns a Conflict if a checked run has not reached an effect before a place of the trail.
+// skippedRecord returns the conflict of a run whose code has left out a record before a place of the trail, or nil.
+func (r *Run) skippedRecord(place int) *Conflict {
+	if c := r.refusedAgentLoan(); c != nil || !r.Checked {
+		return c
+	}
+	for _, e := range r.trail[:place] {
+		if e.isSkippedEffect() && !r.acceptsMissing(e.step) {
+			return &Conflict{Step: e.step, Reason: NotReached}
+		}
+	}
+	return nil
+}
+
+// checkReached records that the code goes on without the unreached records before a place of the trail. The error is the skippedRecord.
 func (r *Run) checkReached(place int) error {
+	skipped := r.skippedRecord(place)
 	if err := r.settleAgentLoans(); err != nil {
 		return err
 	}
-	var first *Step
 	for _, e := range r.trail[:place] {
 		switch s := e.step; {
-		case e.end == nil && !e.done && s.unbegun && s.traits&cleansUp != 0:
+		case !e.isUnreachedStep():
+		case s.unbegun && s.traits&cleansUp != 0:
 			r.forget(s)
-		case e.end == nil && !e.done && s.unbegun:
+		case s.unbegun:
 			r.mark(s, spent)
-		case !e.isSkippedEffect():
-		case r.acceptsMissing(s):
-			r.mark(s, waived)
-			r.accepted = append(r.accepted, &Conflict{Step: s, Reason: NotReached})
-		case r.Checked:
-			first = cmp.Or(first, s)
+		case e.isSkippedEffect() && r.acceptsMissing(s):
+			r.abandon(&Conflict{Step: s, Reason: NotReached}, 0)
 		}
 	}
-	if first != nil {
-		return &Conflict{Step: first, Reason: NotReached}
+	if skipped != nil {
+		return skipped
 	}
 	r.forgetUnseenRefusals(place)
 	return nil
@@ -116,9 +101,12 @@ func (r *Run) NoteUnbegun(isRecorded func(*Step) bool) {
 	}
 }
 
-// isSkippedEffect reports whether the event begins an effect that stands, and that the code has not come to.
+// isUnreachedStep reports whether the event begins a step that the code has not come to.
+func (e *event) isUnreachedStep() bool { return e.end == nil && !e.done }
+
+// isSkippedEffect reports whether that step is an effect that stands.
 func (e *event) isSkippedEffect() bool {
-	return e.end == nil && !e.done && e.step.marks&waived == 0 && e.step.stands()
+	return e.isUnreachedStep() && e.step.marks&waived == 0 && e.step.stands()
 }
 
 // Unreached returns the next recorded step that the replay has before it, or nil. An error of the code is then a bug,

@@ -16,9 +16,11 @@ var ErrMayReplace = errors.New("a new step may replace a step that a redo has ke
 
 // KeptAhead returns the loose steps to which the code has not come, and which no operator has waived.
 func (r *Run) KeptAhead() []*Step {
-	r.kept = slices.DeleteFunc(r.kept, func(s *Step) bool { return s.marks&(loose|dropped|replaced|waived) != loose })
+	r.kept = slices.DeleteFunc(r.kept, func(s *Step) bool { return !s.isKeptAhead() })
 	return r.kept
 }
+
+func (s *Step) isKeptAhead() bool { return s.marks&(loose|dropped|replaced|waived) == loose }
 
 // Number identifies a step in all replays of its run.
 func (s *Step) Number() int { return s.number }
@@ -26,7 +28,7 @@ func (s *Step) Number() int { return s.number }
 // Replaceable returns the steps of KeptAhead that keep their effects, and that the code may have replaced since it has run them. In
 // edition 2 that includes the actions and calls in doubt, whose keys protect only a step with their name.
 func (r *Run) Replaceable() (list []*Step) {
-	if len(r.KeptAhead()) == 0 {
+	if len(r.kept) == 0 {
 		return nil
 	}
 	turned := false
@@ -34,7 +36,9 @@ func (r *Run) Replaceable() (list []*Step) {
 		turned = turned || p.from > 0 && p.isRecent
 	}
 	for _, s := range r.kept {
-		if (s.keepsEffect || r.Strict && s.Kind <= Call) && (turned || r.Checked && s.release != r.Version || r.Strict && r.Version == "") {
+		mayHaveEffect := s.keepsEffect || r.Strict && s.Kind <= Call
+		isOfOtherRelease, lacksVersions := r.Checked && s.release != r.Version, r.Strict && r.Version == ""
+		if mayBeOtherCode := turned || isOfOtherRelease || lacksVersions; s.isKeptAhead() && mayHaveEffect && mayBeOtherCode {
 			list = append(list, s)
 		}
 	}
@@ -54,27 +58,29 @@ func (s *Step) isKeptEffect() bool {
 	return true
 }
 
-// checkReplacement is called for a new step at the frontier.
-func (r *Run) checkReplacement(kind Kind, text string, in Input) error {
-	if !kinds[kind].effect || kind == DropUndos || r.Proven == nil || len(r.kept) == 0 {
-		return nil
+// checkReplacement is undecided unless a new step at the frontier needs such a dry pass.
+func (m *matcher) checkReplacement() decision {
+	if !m.kind.mayReplaceWork() || m.Proven == nil || len(m.kept) == 0 {
+		return decision{}
 	}
-	steps := r.Replaceable()
-	if n := r.names[nameKey{kind.String(), text}]; n != nil {
-		s := n.predecessor(in.Digest)
-		isOtherWork, err := r.hasLaterOwner(s, kind, in)
-		if isSuccessor := !isOtherWork && hasStoodBeside(s, steps); isSuccessor || !r.Strict || err != nil {
-			return err
+	steps := m.Replaceable()
+	if m.name != nil {
+		s := m.name.predecessor(m.in.Digest)
+		switch c := m.claimOnKept(s); {
+		case c == needsJudgement:
+			return m.needOwners(s)
+		case c == granted && hasStoodBeside(s, steps), !m.Strict:
+			return decision{}
 		}
 	}
-	accepted := r.acceptsNew(kind, text)
-	if len(steps) > 0 && !accepted && !r.Proven(kind, (&Step{Kind: kind, Name: text}).CommonName()) {
-		return ErrMayReplace
+	if m.acceptsNew(m.kind, m.text) {
+		for _, s := range steps {
+			m.wantMarks(s, waived)
+		}
+	} else if len(steps) > 0 && !m.Proven(m.kind, (&Step{Kind: m.kind, Name: m.text}).CommonName()) {
+		return stop(needsDryPass, ErrMayReplace)
 	}
-	for i := 0; i < len(steps) && accepted; i++ {
-		r.mark(steps[i], waived)
-	}
-	return nil
+	return decision{}
 }
 
 // hasStoodBeside reports whether a redone step, which may be nil, was in the trail together with some kept steps, and so replaces none of

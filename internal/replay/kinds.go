@@ -47,3 +47,9 @@ var kinds = [...]struct {
 
 // String returns the word for a kind. The ids of stored notes are derived from it.
 func (k Kind) String() string { return kinds[k].word }
+
+// lacksInput reports whether only their order tells two steps of the kind with one name apart.
+func (k Kind) lacksInput() bool { return k == Action || k == Sleep || k == Question }
+
+// mayReplaceWork reports whether a step of the kind has an effect that an earlier step with another name could have had.
+func (k Kind) mayReplaceWork() bool { return kinds[k].effect && k != DropUndos }

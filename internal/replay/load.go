@@ -125,7 +125,7 @@ func (l *loader) readPage(page []byte) {
 func (l *loader) readEntry() {
 	switch l.number() {
 	case tagBegins:
-		s := l.newStep(Kind(l.below(len(kinds))), l.text(), l.input())
+		s := l.newRecord(Kind(l.below(len(kinds))), l.text(), l.input())
 		s.begin, s.release = &event{step: s, time: l.redoneAt}, l.writer
 		l.add(s.begin)
 	case tagAwaitsUndo:

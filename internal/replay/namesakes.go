@@ -1,28 +1,34 @@
 package replay
 
+import "slices"
+
 // An action without an input finds its record by its position among the actions with its name. If a release adds such an
 // action before the frontier, nothing shows which of them is the new one. In edition 2 the replay differs. Programs of edition 1 may
 // have been right, so the run goes on with the last one as the new one, and reports the doubt.
 
-// checkNamesakes is called for a new step. The error is a Conflict.
-func (r *Run) checkNamesakes(kind Kind, text string, in Input) error {
-	n := r.names[nameKey{kind.String(), text}]
-	if n == nil || kind > ActionWithInput || r.report != nil && !r.Strict || r.atFrontier || r.Unordered() || r.ahead() == nil {
-		return nil
+// checkNamesakes is undecided unless the replay differs for that reason.
+func (m *matcher) checkNamesakes() decision {
+	hasNamesakes := m.name != nil && m.kind <= ActionWithInput
+	isReported := m.report != nil && !m.Strict
+	if !hasNamesakes || isReported || !m.isBeforeOrderedRecords() {
+		return decision{}
 	}
-	for _, s := range r.steps {
-		isTaken := s.name == n && s.begin != nil && s.begin.done
-		if !isTaken || s.Kind != Action || s.Input.Digest != 0 && s.Input.Digest != in.Digest {
-			continue
-		}
-		c := &Conflict{Step: s, Reason: OwnerUnknown, other: text}
-		if r.Strict && !r.acceptsNew(kind, text) {
-			return c
-		}
-		if r.report == nil {
-			r.report = c
-		}
-		break
+	i := slices.IndexFunc(m.steps, func(s *Step) bool {
+		isTaken := s.name == m.name && s.begin != nil && s.begin.done
+		couldFit := s.Input.Digest == 0 || s.Input.Digest == m.in.Digest
+		return isTaken && s.Kind == Action && couldFit
+	})
+	if i < 0 {
+		return decision{}
 	}
-	return nil
+	c := &Conflict{Step: m.steps[i], Reason: OwnerUnknown, other: m.text}
+	if m.Strict && !m.acceptsNew(m.kind, m.text) {
+		return stop(differs, c)
+	}
+	m.want(edit{op: reports, conflict: c})
+	return decision{}
+}
+
+func (r *Run) isBeforeOrderedRecords() bool {
+	return !r.atFrontier && !r.Unordered() && r.nextEvent() != nil
 }

@@ -76,47 +76,48 @@ func (s *Step) mayBeOfOtherWork(kind Kind, in Input) bool {
 	return s.Kind == kind && s.Input.Digest != in.Digest
 }
 
-// hasLaterOwner reports whether a new step must leave its predecessor s, which may be nil, to a later step.
-func (r *Run) hasLaterOwner(s *Step, kind Kind, in Input) (bool, error) {
-	if s == nil || !r.guardsRecord(s) {
-		return false, nil
+// claim says whether a step may take a record that a later step could own.
+type claim uint8
+
+const (
+	granted claim = iota
+	ofLaterStep
+	needsJudgement // by a dry pass
+)
+
+// claimOnKept judges the claim of a new step on its predecessor, which may be nil.
+func (m *matcher) claimOnKept(s *Step) claim {
+	if s == nil || !m.guardsRecord(s) {
+		return granted
 	}
-	return r.judgeClaim(s, s.mayBeOfOtherWork(kind, in), s.awaitsCleanUp())
+	return m.judgeClaim(s, s.mayBeOfOtherWork(m.kind, m.in), s.awaitsCleanUp())
 }
 
-// isOfLaterRound reports whether a step must leave the next record of its name in the trail to a step behind a clean-up.
-func (r *Run) isOfLaterRound(n *name, in Input) (bool, error) {
-	for len(n.unclaimed) > 0 && !n.unclaimed[0].isFree() {
-		n.unclaimed = n.unclaimed[1:]
+// claimInTrail judges the claim of a step on the next free record with its name, which a step behind a clean-up may own. It also returns that record.
+func (m *matcher) claimInTrail() (*Step, claim) {
+	unclaimed := m.name.fromFirstUnclaimed()
+	if len(unclaimed) == 0 || !m.Strict || m.Unordered() {
+		return nil, granted
 	}
-	if len(n.unclaimed) == 0 || !r.Strict || r.Unordered() {
-		return false, nil
-	}
-	s := n.unclaimed[0]
-	isDoubtful := s.followsOpenRound() && s.showsRound() && !n.hasRecordWith(in)
-	return r.judgeClaim(s, isDoubtful, isDoubtful)
+	s := unclaimed[0]
+	isDoubtful := s.followsOpenRound() && s.showsRound() && !m.name.hasRecordWith(m.in)
+	return s, m.judgeClaim(s, isDoubtful, isDoubtful)
 }
 
 // placeInRound returns the event before which a new step stands. That is the next event, unless a record with the step's name has an earlier
 // place and a later owner: the next replay must find the two records in the order of their rounds.
-func (r *Run) placeInRound(kind Kind, text string, in Input) *event {
-	next, n := r.ahead(), r.names[nameKey{kind.String(), text}]
-	if n == nil {
-		return next
+func (m *matcher) placeInRound() *event {
+	if m.name != nil {
+		if s, c := m.claimInTrail(); c == ofLaterStep && s.endOfLastRound.begin.place < m.nextPlace() {
+			return s.endOfLastRound.begin
+		}
 	}
-	if isLater, _ := r.isOfLaterRound(n, in); !isLater { // match has returned any error
-		return next
-	}
-	if cleanUp := n.unclaimed[0].endOfLastRound.begin; cleanUp.place < r.cursor {
-		return cleanUp
-	}
-	return next
+	return m.nextEvent()
 }
 
 // hasRecordWith reports whether a step has an input, and a record with that input is left.
 func (n *name) hasRecordWith(in Input) bool {
-	n.index()
-	own, _ := oldestIn(n.byInput, in.Digest)
+	own, _ := n.withInput(in.Digest)
 	return own != nil && in.Digest != 0
 }
 
@@ -145,11 +146,8 @@ func (l *loader) findRounds() {
 	}
 }
 
-// showsRound is also false for a record that an operator has given to a step with another input (Run.Unbind).
-func (s *Step) showsRound() bool {
-	isUnbound := s.Input.Digest == 0 && s.Input.Excerpt != ""
-	return !s.hasUnknownRound && !isUnbound
-}
+// showsRound reports whether the place of a record says to which round of a loop it belongs.
+func (s *Step) showsRound() bool { return !s.hasUnknownRound && !s.isUnbound() }
 
 // hidesRoundOf reports whether nothing shows the round of a step that begins now. It has no input, and the trail puts it behind the clean-ups
 // that are waived or have yet to run again, also if the code comes to the step first.
@@ -169,28 +167,35 @@ func (l *loader) noteIfPassable(s *Step) {
 	l.passableCleanUps[s] = true
 }
 
-// judgeClaim reports whether the record that a step would take has a later owner. IsEarly is true if a clean-up lies between the two.
-func (r *Run) judgeClaim(s *Step, isDoubtful, isEarly bool) (bool, error) {
-	if r.found != nil {
-		r.noteClaim(s, isDoubtful, isEarly)
-		return isDoubtful, nil
+// judgeClaim decides by the findings of the dry pass, or adds to them if this is that pass. IsEarly is true if a clean-up lies between the
+// step and the record.
+func (m *matcher) judgeClaim(s *Step, isDoubtful, isEarly bool) claim {
+	if m.found != nil {
+		m.want(edit{op: notesClaim, step: s, isDoubtful: isDoubtful, isEarly: isEarly})
 	}
-	if !isDoubtful || r.OwnerOf == nil {
-		return false, nil
+	switch {
+	case !isDoubtful:
+		return granted
+	case m.found != nil:
+		return ofLaterStep
+	case m.OwnerOf == nil:
+		return granted
 	}
-	switch r.OwnerOf(s.number) {
-	case unjudgedOwner:
-		r.unjudged = s.number
-		return false, ErrOwnerUnjudged
-	case ownerByPlace:
-		return isEarly, nil
-	case ownerByInput:
-		return true, nil
+	switch owner := m.OwnerOf(s.number); {
+	case owner == unjudgedOwner:
+		return needsJudgement
+	case owner == ownerByInput, owner == ownerByPlace && isEarly:
+		return ofLaterStep
 	}
-	return false, nil
+	return granted
 }
 
-// guardsRecord reports whether the rule holds for a redone step. The calls of a model have their own rule in takeLoose.
+func (m *matcher) needOwners(s *Step) decision {
+	m.want(edit{op: notesUnjudged, step: s})
+	return stop(needsDryPass, ErrOwnerUnjudged)
+}
+
+// guardsRecord reports whether the rule holds for a redone step. The calls of a model have their own rule in keptOrNewRecord.
 func (r *Run) guardsRecord(s *Step) bool {
 	isKeptEffect := kinds[s.Kind].effect && s.marks&(dropped|spent) == 0
 	return r.Strict && isKeptEffect && !r.isModelCall(s)

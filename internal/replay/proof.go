@@ -34,13 +34,18 @@ type Renames struct {
 
 func (r *Run) needsProof(kind Kind, text string) bool {
 	s := Step{Kind: kind, Name: text}
-	return r.Proven != nil && s.IsNamed() && (r.HasRecordsAhead() || r.hasUnsettledPatch()) && !r.acceptsNew(kind, text) && !r.Proven(kind, s.CommonName())
+	if r.Proven == nil || !s.IsNamed() {
+		return false
+	}
+	mayNotFit := r.HasRecordsAhead() || r.hasUnsettledPatch()
+	return mayNotFit && !r.acceptsNew(kind, text) && !r.Proven(kind, s.CommonName())
 }
 
 // HasRecordsAhead reports whether a new step would have to be proven. An operator's decision on all steps needs no proof, and the steps of an
 // unordered run come in another order in each replay.
 func (r *Run) HasRecordsAhead() bool {
-	return !r.acceptsAll() && !r.Unordered() && (r.catchingUp() || r.Unreached() != nil)
+	isExempt := r.acceptsAll() || r.Unordered()
+	return !isExempt && (r.isCatchingUp() || r.Unreached() != nil)
 }
 
 // CatchingUp reports whether the replay still has a recorded end or effect before it, and not only an open wait.
@@ -96,39 +101,44 @@ func (r *Run) Reached(set map[int]bool) {
 	}
 }
 
-// borrowAsRenamed lets a new effect take the first standing effect that the code has not reached. It returns nil if there is none,
-// and if the two are of different kinds: the step then stays new, and the record only counts as reached. If an earlier step has borrowed a
-// record with this step's name, n, the earlier step was not renamed.
-func (r *Run) borrowAsRenamed(n *name, kind Kind, text string) (*Step, error) {
-	x := r.Renames
-	if !kinds[kind].effect || kind == DropUndos {
-		return nil, nil
+// renamedRecord lets a new effect take the first standing effect that the code has not reached, if this is the pass for renames. If the two
+// are of different kinds, the step stays new, and the record only counts as reached. If an earlier step has borrowed a record with this
+// step's name, the earlier step was not renamed.
+func (m *matcher) renamedRecord() decision {
+	x := m.Renames
+	if x == nil || !m.kind.mayReplaceWork() {
+		return m.newStep()
 	}
-	if lent := x.lent[n]; lent != nil && r.HasRecordsAhead() {
-		r.mark(lent, reserved)
-		return nil, ErrAgain
+	if lent := x.lent[m.name]; lent != nil && m.HasRecordsAhead() {
+		return m.giveBack(lent)
 	}
-	i := slices.IndexFunc(r.trail[x.next:], func(e *event) bool {
-		return e.isSkippedEffect() && e.step.Kind != DropUndos && e.step.marks&reserved == 0 && !x.Owned[e.step.number]
+	i := slices.IndexFunc(m.trail[x.next:], func(e *event) bool {
+		hasOwner := e.step.marks&reserved != 0 || x.Owned[e.step.number]
+		return e.isSkippedEffect() && e.step.Kind != DropUndos && !hasOwner
 	})
 	if i < 0 {
-		x.next = len(r.trail)
-		return nil, nil
+		m.want(edit{op: endsRenames})
+		return m.newStep()
 	}
-	x.next += i
-	s := r.trail[x.next].step
+	s := m.trail[x.next+i].step
+	if m.want(edit{op: lendsAsRenamed, step: s}); m.kind.String() != s.Kind.String() {
+		return againFrom(atNewStep)
+	}
+	return decision{verdict: takesRecord, record: s, use: asRenamed}
+}
+
+func (r *Run) lendAsRenamed(s *Step, a *arrival) {
+	x := r.Renames
 	s.name.index() // its owner then finds it lent, and the pass begins again
-	s.lent, s.begin.done = true, true
+	x.next, s.lent, s.begin.done = s.begin.place, true, true
 	if x.First == nil {
-		x.First, x.lent = &Conflict{Step: s, Reason: Renamed, other: text}, map[*name]*Step{}
+		x.First, x.lent = &Conflict{Step: s, Reason: Renamed, other: a.text}, map[*name]*Step{}
 	}
-	if x.lent[s.name] = s; kind.String() == s.Kind.String() {
-		return s, nil
+	if x.lent[s.name] = s; a.kind.String() != s.Kind.String() {
+		for _, e := range s.ends {
+			e.done = true
+		}
 	}
-	for _, e := range s.ends {
-		e.done = true
-	}
-	return nil, nil
 }
 
 // EndInPlace makes the replay wait for a new step also if it has only an open wait before it. It is called before Open.

@@ -203,14 +203,31 @@ func (x redone) hasSuccessor() bool {
 	return x.by != x.voidUpTo || x.marks&(dropped|loose) == 0 || x.marks&replaced != 0
 }
 
+// lackingSuccessors returns name.redone from the first step without a successor on.
+func (n *name) lackingSuccessors() []redone {
+	list := n.redone
+	for len(list) > 0 && list[len(list)-1].hasSuccessor() {
+		list = list[:len(list)-1]
+	}
+	return list
+}
+
+// skipSucceeded shortens that list. The name may be nil, as for predecessor.
+func (n *name) skipSucceeded() {
+	if n != nil {
+		n.redone = n.lackingSuccessors()
+	}
+}
+
 // predecessor returns the redone step whose place a new step takes, or nil: the first with the input, or else the first.
 // A refused step yields to a later try with its input, which may have paid that debt.
 func (n *name) predecessor(digest uint64) *Step {
-	for len(n.redone) > 0 && n.redone[len(n.redone)-1].hasSuccessor() {
-		n.redone = n.redone[:len(n.redone)-1]
+	if n == nil {
+		return nil
 	}
 	var refused *Step
-	for _, x := range slices.Backward(n.redone) {
+	list := n.lackingSuccessors()
+	for _, x := range slices.Backward(list) {
 		switch {
 		case x.Input.Digest != digest || x.hasSuccessor():
 		case x.marks&(dropped|spent) != dropped|spent:
@@ -219,44 +236,23 @@ func (n *name) predecessor(digest uint64) *Step {
 			refused = x.Step
 		}
 	}
-	if refused != nil || len(n.redone) == 0 {
+	if refused != nil || len(list) == 0 {
 		return refused
 	}
-	return n.redone[len(n.redone)-1].Step
+	return list[len(list)-1].Step
 }
 
-// takeLoose returns the loose record that a new step takes, or nil.
-func (r *Run) takeLoose(kind Kind, text string, in Input, before *event) (*Step, error) {
-	n := r.names[nameKey{kind.String(), text}]
-	if n == nil {
-		return nil, nil
-	}
+// keepsRecordFor reports whether a redo has kept a record with an input, and with it the key of that step.
+func (n *name) keepsRecordFor(in Input) bool {
 	s := n.predecessor(in.Digest)
-	if isTaken, err := r.hasLaterOwner(s, kind, in); s == nil || isTaken || err != nil {
-		return nil, err
-	}
-	if s.Input.Digest == 0 && s.Input.Excerpt != "" && s.marks&(dropped|spent) == 0 { // see Unbind
-		in = s.Input
-	}
-	switch differs := s.Input.Digest != in.Digest && s.Kind == kind && s.marks&spent == 0; {
-	case differs && r.mayBeOfLaterRound(s) && r.acceptsChanged(s) == AsNew: // its owner may still come
-		r.mark(s, waived)
-		return nil, nil
-	case s.marks&dropped != 0, differs && r.acceptsChanged(s) == AsNew:
-		r.mark(s, replaced)
-		return nil, nil
-	case differs && r.last != nil && r.last.name == n && r.last.Input.Digest == in.Digest && !r.last.got: // a further try, and the record is of later work
-		return nil, nil
-	case differs && r.Strict && r.isModelCall(s): // the record is of another run of an agent
-		return nil, nil
-	case differs && r.acceptsChanged(s) == 0:
-		return nil, &Conflict{Step: s, Reason: InputDiffers, Input: in, mayBeOfLaterRound: r.mayBeOfLaterRound(s)}
-	case differs:
-		r.noteSecondInput(s, in)
-	}
-	s.marks, s.Input, s.begin, s.sightings = 0, in, nil, sightings{}
+	isKept := s != nil && s.marks&(loose|dropped) == loose
+	return isKept && in.Digest != 0 && s.Input.Digest == in.Digest
+}
+
+// beginAgain puts the beginning of a loose step before an event, or at the end of the trail if that event is nil.
+func (r *Run) beginAgain(s *Step, before *event) {
+	s.marks, s.begin, s.sightings = 0, nil, sightings{}
 	r.writePlace(before)
 	r.write(tagBeginsAgain, uint64(s.number))
 	r.writeInput(s)
-	return s, nil
 }

@@ -12,15 +12,16 @@ func (r *Run) ReturnRenewed() {
 	}
 }
 
-// checkRenewed is called for a step that has taken such a record. A call and a question do not wait for the frontier, so they count as
-// early steps if the code has passed over an earlier record that is due.
-func (r *Run) checkRenewed(s *Step) error {
-	if s.Kind != Call && s.Kind != Question || r.Accepts() || !r.LacksRecord() || r.landmarks[0].sighting().behind.keptBefore >= s.begin.place {
-		return nil
+// mayRenewEarly reports whether a renewed step would run at once. Unlike an action, a call or a question does not wait for the frontier.
+func (r *Run) mayRenewEarly(s *Step) bool {
+	return (s.Kind == Call || s.Kind == Question) && !r.Accepts()
+}
+
+// isRenewedEarly reports whether such a step counts as an early step, since the code has passed over an earlier record that is due.
+func (r *Run) isRenewedEarly(s *Step) bool {
+	if s.marks&spent == 0 || !r.mayRenewEarly(s) {
+		return false
 	}
-	err := r.holdEarly(s.Kind, s.Name)
-	if err != nil {
-		r.mark(s, spent)
-	}
-	return err
+	lacked := r.firstLacked()
+	return lacked != nil && lacked.sighting().behind.keptBefore < s.begin.place
 }

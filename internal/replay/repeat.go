@@ -59,8 +59,10 @@ func (s *Step) RanLateBefore(recorded *Step) bool {
 // triesAgainBefore reports whether an input is a further try of a repeated or added step that has just been refused, while a record with
 // the same name belongs to later work: other recorded steps come before that record.
 func (r *Run) triesAgainBefore(record *Step, in Input) bool {
-	last := r.last
-	if last == nil || last.name != record.name || last.got || in.Digest == 0 || last.Input.Digest != in.Digest || !last.added && !last.refusedInPlace {
+	if in.Digest == 0 || !r.isFurtherTry(record.name, in) {
+		return false
+	}
+	if isLate := r.last.added || r.last.refusedInPlace; !isLate {
 		return false
 	}
 	next := r.Unreached()

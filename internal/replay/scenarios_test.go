@@ -53,23 +53,23 @@ var clauses = map[string]func(x *scene, text string){
 	"code": func(x *scene, steps string) { x.replay(steps, func(*Run) {}) },
 
 	// The acts of the engine and of an operator.
-	"retry": edit(func(r *Run, _ string) {
+	"retry": act(func(r *Run, _ string) {
 		kept := r.KeptAtRetry()
 		r.Renew(func(id engine.ID) bool { return !slices.Contains(kept, id) })
 	}),
-	"accept new":      edit(func(r *Run, plan string) { r.Accept(AsNew, planOf(plan)) }),
-	"accept recorded": edit(func(r *Run, plan string) { r.Accept(AsRecorded, planOf(plan)) }),
-	"redo from": edit(func(r *Run, text string) {
+	"accept new":      act(func(r *Run, plan string) { r.Accept(AsNew, planOf(plan)) }),
+	"accept recorded": act(func(r *Run, plan string) { r.Accept(AsRecorded, planOf(plan)) }),
+	"redo from": act(func(r *Run, text string) {
 		from, kept, _ := strings.Cut(text, " keeping ")
 		keeps := func(s *Step) bool { return slices.Contains(strings.Split(kept, ", "), s.Unique) }
 		r.Redo(recordOf(r, from), keeps)
 		r.RedoneAt(time.Unix(2, 0), recordOf(r, from), keeps)
 	}),
-	"repeat":           edit(func(r *Run, name string) { r.Repeat(recordOf(r, name)) }),
-	"keep all asked":   edit(func(r *Run, _ string) { r.GoOnBefore(r.AskedCleanUp()) }),
-	"keep the answer":  edit(func(r *Run, name string) { r.KeepAnswer(recordOf(r, name)) }),
-	"ask again":        edit(func(r *Run, name string) { r.RepeatQuestion(recordOf(r, name)) }),
-	"a round bypasses": edit(func(r *Run, name string) { r.Bypass(recordOf(r, name).number) }),
+	"repeat":           act(func(r *Run, name string) { r.Repeat(recordOf(r, name)) }),
+	"keep all asked":   act(func(r *Run, _ string) { r.GoOnBefore(r.AskedCleanUp()) }),
+	"keep the answer":  act(func(r *Run, name string) { r.KeepAnswer(recordOf(r, name)) }),
+	"ask again":        act(func(r *Run, name string) { r.RepeatQuestion(recordOf(r, name)) }),
+	"a round bypasses": act(func(r *Run, name string) { r.Bypass(recordOf(r, name).number) }),
 
 	// The findings of dry passes, and the kinds of those passes.
 	"proven": fact(func(r *Run, _ string) { r.Proven = func(Kind, string) bool { return true } }),
@@ -108,7 +108,7 @@ func admitAll(r *Run) {
 	}
 }
 
-func edit(change func(*Run, string)) func(*scene, string) {
+func act(change func(*Run, string)) func(*scene, string) {
 	return func(x *scene, text string) {
 		r := x.pages.load(x.t, x.checked || x.edition > 1)
 		change(r, text)

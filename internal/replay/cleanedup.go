@@ -1,0 +1,43 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+)
+
+// CleanedUp says that a run would go on without something that its clean-up may have taken back.
+type CleanedUp struct {
+	CleanUp *Step
+	// Parks is true if an operator has to decide. Otherwise the run goes on, and is reported.
+	Parks bool
+	// Steps has the names about which that operator is asked.
+	Steps  []string
+	next   string // describes the step to which the code has come
+	strict bool   // the run is of edition 2, where a plain resume does not answer the question
+	// MayBeAdded is true if no error is known to have led to the clean-up, so that another release may fit.
+	MayBeAdded bool
+	// isDeclarable is true if the run would go back by itself once its code declares all steps, so that the message can offer that.
+	isDeclarable bool
+}
+
+func (c *CleanedUp) Error() string {
+	if !c.Parks {
+		return fmt.Sprintf("the run has cleaned up with %v, and has then gone on with %s. The clean-up may have taken back an earlier step, "+
+			"such as a lock, and does not run again. Check the effects of the run, and then skip this report", c.CleanUp, c.next)
+	}
+	if name := c.CleanUp.NameInQuestion(); c.strict && c.CleanUp.Kind == Delegate && slices.Equal(c.Steps, []string{name}) {
+		return fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for %q, "+
+			"so that it takes its locks again, and cleans up once more", c.CleanUp, c.next, name)
+	}
+	text := fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for each step that "+
+		"the clean-up takes back, such as a lock, and with --keep for the others: %q", c.CleanUp, c.next, c.Steps)
+	if c.isDeclarable {
+		text += ". Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP) or KeepStep, and resume the run"
+	} else if c.MayBeAdded {
+		text += ". If a release has added the step, put it under Patched instead"
+	}
+	if !c.strict {
+		text += ". Any other resume lets the run go on without them"
+	}
+	return text
+}
