@@ -30,7 +30,8 @@ type acceptance struct {
 
 // noteSecondInput is called before a record takes another input by that decision.
 func (r *Run) noteSecondInput(s *Step, in Input) {
-	if r.InDoubt != nil && s.Kind == ActionWithInput && s.Input.Excerpt != "" && r.InDoubt(s) {
+	hasInput := s.Kind == ActionWithInput && s.Input.Excerpt != ""
+	if hasInput && r.InDoubt != nil && r.InDoubt(s) {
 		s.Resent = fmt.Sprintf("its key was sent with the input %s, and then with %s: the provider may have acted on either", s.Input.asEncoded().Excerpt, in.asEncoded().Excerpt)
 		r.annotate(annotationResent, s.Resent, s.number)
 		r.resent = append(r.resent, s)
@@ -107,7 +108,8 @@ func (r *Run) acceptsMissing(s *Step) bool {
 // acceptsNew reports whether a new step may run without a proof.
 func (r *Run) acceptsNew(kind Kind, text string) bool {
 	s := &Step{Kind: kind, Name: text}
-	return r.acceptsAll() || r.covers != nil && (slices.Contains(r.covers.Runs, s.NameInPlan()) || r.acceptsChanged(s) == AsNew)
+	isInPlan := r.covers != nil && (slices.Contains(r.covers.Runs, s.NameInPlan()) || r.acceptsChanged(s) == AsNew)
+	return r.acceptsAll() || isInPlan
 }
 
 // InputInPlan stands for the run's input in an engine.AcceptPlan.

@@ -88,11 +88,18 @@ func (r *Run) writeValue(s *Step) {
 	if s.Input.encoded != nil {
 		s.Input.encoded = &Input{Digest: in.Digest, Excerpt: in.Excerpt}
 	}
-	hasUndo := in.Digest != in.own
-	if in.own == 0 || len(in.value) <= excerptBytes && (!hasUndo || in.target == "" && json.Valid(in.value)) {
-		return
+	if in.own != 0 && !in.isShownByExcerpt() {
+		r.annotateValue(s, in.target, r.stored(in.value))
 	}
-	r.annotateValue(s, in.target, r.stored(in.value))
+}
+
+// isShownByExcerpt reports whether a later replay can tell the value, the actor and the undo of an input apart without an annotation.
+func (in *Input) isShownByExcerpt() bool {
+	if len(in.value) > excerptBytes {
+		return false
+	}
+	hasUndo := in.Digest != in.own
+	return !hasUndo || in.target == "" && json.Valid(in.value)
 }
 
 func (r *Run) annotateValue(s *Step, target string, value []byte) {
@@ -188,7 +195,8 @@ const clockMayLag = 1000
 
 // BeginsAt is called when the code has come to a step.
 func (r *Run) BeginsAt(s *Step, now func() time.Time) {
-	if s.IsNamed() && (s.IsNew() || s.renewed && s.added) {
+	beginsNow := s.IsNew() || s.renewed && s.added
+	if s.IsNamed() && beginsNow {
 		r.noteWorldTime(annotationBegan, s, now())
 	}
 }

@@ -24,11 +24,17 @@ type rewinds struct {
 // MarkUnwound is called when the code has ended with an error, or has asked for a retry. Before the frontier it marks only an added clean-up, also one
 // that a crash has kept an earlier attempt from marking.
 func (r *Run) MarkUnwound() {
+	s := r.lastCleanUp
+	if s == nil {
+		return
+	}
 	isPast := r.IsExact() && r.hasGoneOn // also if the last step is a read
-	if s := r.lastCleanUp; s != nil && !isPast && (r.last == s || !r.last.endsCleanUp()) && (s.begin == nil || s.added && s.repeats == 0 || !r.Behind()) {
+	isLast := !isPast && (r.last == s || !r.last.endsCleanUp())
+	isAdded := s.begin == nil || s.added && s.repeats == 0
+	if isLast && (isAdded || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
 	}
-	if s := r.lastCleanUp; s != nil && r.Strict && r.hasGoneOn && !r.Behind() {
+	if r.Strict && r.hasGoneOn && !r.Behind() {
 		r.setTraits(s, s.traits|precedesError)
 	}
 }
@@ -45,7 +51,8 @@ func (r *Run) unmarkIfRenewed(s *Step) {
 
 // endsCleanUp reports whether the run has gone on behind its clean-ups if it has come to the step.
 func (s *Step) endsCleanUp() bool {
-	return s.traits&cleansUp == 0 && (kinds[s.Kind].effect || s.Kind == Sleep || s.Kind == Question)
+	actsOrWaits := kinds[s.Kind].effect || s.Kind == Sleep || s.Kind == Question
+	return s.traits&cleansUp == 0 && actsOrWaits
 }
 
 // lastCleanUps returns the steps that were recorded last, from the first clean-up on. They lie before the frontier if they have

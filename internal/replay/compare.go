@@ -13,7 +13,8 @@ import (
 func (r *Run) compare(s *Step, in Input) *Conflict {
 	c, recorded := &Conflict{Step: s, Input: in}, s.Input.recordedValue()
 	if s.Kind == Action { // the excerpt is the argument of the undo
-		if r.MayCorrectUndo(s) || recorded != nil && json.Valid([]byte(in.Excerpt)) && differenceOf(recorded, []byte(in.Excerpt), nil) == nil {
+		isEqual := recorded != nil && json.Valid([]byte(in.Excerpt)) && differenceOf(recorded, []byte(in.Excerpt), nil) == nil
+		if r.MayCorrectUndo(s) || isEqual {
 			c.Reason = noDifference
 		} else if in.Excerpt == s.Input.Excerpt {
 			c.Reason = UndoDiffers
@@ -94,7 +95,8 @@ func (r *Run) isBorrowedByOther(s *Step) bool {
 // MayCorrectUndo reports whether the undo of the present code replaces that of a record. Under the release that has made the record, a
 // different undo comes from code that is not deterministic, and the recorded undo is the one that belongs to the effect.
 func (r *Run) MayCorrectUndo(s *Step) bool {
-	return s.corrects || r.acceptsChanged(s) == AsRecorded || r.Checked && s.release != r.Version && !s.keepsUndo
+	isCorrection := r.Checked && s.release != r.Version && !s.keepsUndo
+	return s.corrects || r.acceptsChanged(s) == AsRecorded || isCorrection
 }
 
 // mayHaveChanged reports whether a doubt about a record parks the run. Edition 1 needs versions that show another release.
@@ -109,7 +111,9 @@ func (r *Run) Subject(s *Step, in Input) error {
 	if len(in.value) == 0 {
 		in.value = []byte("null")
 	}
-	if string(in.value) == "null" && (!r.Strict || s.subject == nil) || s.marks&unstable != 0 || s.begin != nil && s.subject == nil && !s.renewed {
+	hasNone := string(in.value) == "null" && (!r.Strict || s.subject == nil)
+	wasAskedWithout := s.begin != nil && s.subject == nil && !s.renewed
+	if hasNone || wasAskedWithout || s.marks&unstable != 0 {
 		return nil
 	}
 	if s.begin != nil && s.subject != nil {

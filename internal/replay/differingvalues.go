@@ -27,7 +27,7 @@ func (c *Conflict) Values() string {
 	if c.result != nil {
 		return fmt.Sprintf("the step %q has returned %s after %v was asked", c.other, excerptOf(c.result, shownResultBytes), c.Step)
 	}
-	if c.Step == nil || c.Input.encoded != nil || c.Step.Input.encoded != nil || c.Step.decodedSubject != nil {
+	if c.Step == nil || c.hasEncodedValues() {
 		return ""
 	}
 	present, recorded := cmp.Or(c.Input.Excerpt, "null"), cmp.Or(c.Step.Input.Excerpt, "null")
@@ -42,6 +42,10 @@ func (c *Conflict) Values() string {
 		return fmt.Sprintf("the run of an agent has the prompt %s, and the record has the prompt %s", present, recorded)
 	}
 	return ""
+}
+
+func (c *Conflict) hasEncodedValues() bool {
+	return c.Input.encoded != nil || c.Step.Input.encoded != nil || c.Step.decodedSubject != nil
 }
 
 // Parking returns the failure with which an error of this package, or any other reason, parks a run.

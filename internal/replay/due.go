@@ -57,7 +57,8 @@ func (r *Run) isSighted(m landmark) bool {
 // isDue reports whether the code must reach a landmark. Foreign threads may begin a wait at any time after its step.
 func (r *Run) isDue(m landmark) bool {
 	s := m.step
-	isExempt := s.marks&spent != 0 || s.unbegun || s.PassedOver() || m.isWait && r.Unordered()
+	hasNotHappened := s.marks&spent != 0 || s.unbegun || s.PassedOver()
+	isExempt := hasNotHappened || m.isWait && r.Unordered()
 	return !isExempt && r.isSighted(m)
 }
 
@@ -90,7 +91,8 @@ func (r *Run) Await(s *Step) {
 // recordSighting makes a landmark due that the code has reached. A replay that may still differ must not call it for a recorded step.
 func (r *Run) recordSighting(m landmark) {
 	switch {
-	case !r.IsExact() || !m.step.isLandmark() || !m.isReached() || r.isSighted(m):
+	case !r.IsExact() || !m.step.isLandmark():
+	case !m.isReached() || r.isSighted(m):
 	case m.isWait:
 		r.annotate(annotationAwaited, "", m.step.number)
 	default:

@@ -49,7 +49,8 @@ func (r *Run) Next(code Code, now func() time.Time) (*Wait, error) {
 			return r.beginRepeated(w, code), nil
 		}
 		if w := r.nextRecorded(code); w != nil {
-			if w.stage != Ready || !w.mayGoOn(code) || w.recorded.place > r.cursor && !r.asksNoMore(code) {
+			awaitsEarlierSteps := w.recorded.place > r.cursor && !r.asksNoMore(code)
+			if w.stage != Ready || !w.mayGoOn(code) || awaitsEarlierSteps {
 				return nil, nil
 			}
 			r.handOver(w, time.Time{})
@@ -67,12 +68,17 @@ func (r *Run) Next(code Code, now func() time.Time) (*Wait, error) {
 	w := head(&r.foreign)
 	if w == nil {
 		w = head(&r.fresh)
-		if w == nil || code == Busy || r.count[Looking] > 0 || w.end.Timer && r.count[Polling] > 0 {
+		if w == nil || code == Busy || r.mayFindEarlierEnd(w) {
 			return nil, nil
 		}
 	}
 	r.handOver(w, now())
 	return w, nil
+}
+
+// mayFindEarlierEnd reports whether the driver still looks for an end that may have come before that of w.
+func (r *Run) mayFindEarlierEnd(w *Wait) bool {
+	return r.count[Looking] > 0 || w.end.Timer && r.count[Polling] > 0
 }
 
 func (w *Wait) mayGoOn(code Code) bool { return w.Foreign || code != Busy }
@@ -197,7 +203,8 @@ func (r *Run) SetUnordered() { r.setFlag(unordered) }
 
 // Expects reports whether an unordered run holds an end back for a step that the code has not begun.
 func (r *Run) Expects() bool {
-	if !r.Unordered() || r.impatient || r.inPlace > 0 || r.ahead() == nil {
+	waitsForThreads := r.Unordered() && !r.impatient
+	if !waitsForThreads || r.inPlace > 0 || r.ahead() == nil {
 		return false
 	}
 	if w := head(&r.replayed); w != nil {

@@ -8,7 +8,8 @@ func (r *Run) tryFrontier(code Code) error {
 		r.Accept(0, nil)
 	}
 	usedUp := r.ahead() == nil && (code != Busy || r.Unordered())
-	if r.atFrontier || !usedUp && (!r.asksNoMore(code) || r.Count(Held, Ready) == 0) {
+	passesOver := r.asksNoMore(code) && r.Count(Held, Ready) > 0
+	if r.atFrontier || !usedUp && !passesOver {
 		return nil
 	}
 	if err := r.Finish(); err != nil {
@@ -97,7 +98,9 @@ func (r *Run) forget(s *Step) {
 func (r *Run) NoteUnbegun(isRecorded func(*Step) bool) {
 	for _, s := range r.steps {
 		hasResult := slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How <= RefusedInDoubt })
-		s.unbegun = s.stands() && !hasResult && (s.Kind <= Call || s.Kind == Delegate) && !isRecorded(s)
+		isAnnounced := s.Kind <= Call || s.Kind == Delegate
+		isOpen := isAnnounced && s.stands() && !hasResult
+		s.unbegun = isOpen && !isRecorded(s)
 	}
 }
 
@@ -109,11 +112,14 @@ func (e *event) isSkippedEffect() bool {
 	return e.isUnreachedStep() && e.step.marks&waived == 0 && e.step.stands()
 }
 
+// mustReach reports whether the code has yet to come to a step of the trail, and may not leave it out.
+func (r *Run) mustReach(s *Step) bool { return !s.begin.isPassed() && !r.acceptsMissing(s) }
+
 // Unreached returns the next recorded step that the replay has before it, or nil. An error of the code is then a bug,
 // since an earlier attempt has got further.
 func (r *Run) Unreached() *Step {
 	for _, e := range r.trail[r.cursor:] {
-		if e.end == nil && !e.done && e.step.marks&(spent|waived) == 0 && !r.acceptsMissing(e.step) {
+		if e.end == nil && r.mustReach(e.step) {
 			return e.step
 		}
 	}
@@ -128,7 +134,7 @@ func (r *Run) UnreachedWait() *Step {
 	}
 	for _, e := range slices.Backward(r.trail) {
 		if s := e.step; e.end == nil && kinds[s.Kind].wait && s.Kind != Delegate {
-			if e.done || len(s.ends) > 0 || s.marks&(spent|waived) != 0 || r.acceptsMissing(s) {
+			if len(s.ends) > 0 || !r.mustReach(s) {
 				return nil
 			}
 			return s

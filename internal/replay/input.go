@@ -113,12 +113,14 @@ func hashJSON(b []byte) (uint64, []byte) {
 		}
 		n++
 	default:
-		for n < len(b) && !isSeparator(b[n]) && b[n] != ']' && b[n] != '}' {
+		for n < len(b) && !endsLiteral(b[n]) {
 			n++
 		}
 	}
 	return hash(b[:n]), b[n:]
 }
+
+func endsLiteral(c byte) bool { return isSeparator(c) || c == ']' || c == '}' }
 
 func isSeparator(c byte) bool { return c <= ' ' || c == ',' || c == ':' }
 

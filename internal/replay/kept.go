@@ -91,7 +91,10 @@ func hasStoodBeside(s *Step, kept []*Step) bool {
 
 // mayTurn reports whether a patch may turn true at the frontier.
 func (r *Run) mayTurn(name string) bool {
-	return len(r.KeptAhead()) == 0 || r.accepts != AsRecorded && (r.Turns == nil || r.Turns(name))
+	if len(r.KeptAhead()) == 0 {
+		return true
+	}
+	return r.accepts != AsRecorded && (r.Turns == nil || r.Turns(name))
 }
 
 // Replacement returns the conflict of a new step with a kept step that the code may not come to.

@@ -53,3 +53,6 @@ func (k Kind) lacksInput() bool { return k == Action || k == Sleep || k == Quest
 
 // mayReplaceWork reports whether a step of the kind has an effect that an earlier step with another name could have had.
 func (k Kind) mayReplaceWork() bool { return kinds[k].effect && k != DropUndos }
+
+// takesTime reports whether other steps may begin and end while a step of the kind is open.
+func (k Kind) takesTime() bool { return kinds[k].wait || kinds[k].result && k != Read }

@@ -33,14 +33,18 @@ func (r *Run) Patched(name, place string, replays bool) bool {
 	if p.calls++; p.calls == 1 || r.Mutant == PatchTurnsAnywhere {
 		p.place = place
 	}
-	if p.from == p.calls && p.isRecent && r.accepts == AsRecorded && len(r.Replaceable()) > 0 { // the operator has chosen the kept step
+	turnsHere := p.from == p.calls && p.isRecent
+	if turnsHere && r.accepts == AsRecorded && len(r.Replaceable()) > 0 { // the operator has chosen the kept step
 		r.writePatch(name, 0)
 	}
-	if p.from == 0 && p.place == place && !replays && r.ahead() == nil && !r.LacksRecord() && r.mayTurn(name) {
+	isUndecided := p.from == 0 && p.place == place && !replays
+	if isUndecided && r.hasUsedUpTrail() && r.mayTurn(name) {
 		r.writePatch(name, p.calls)
 	}
 	return p.from > 0 && p.calls >= p.from
 }
+
+func (r *Run) hasUsedUpTrail() bool { return r.ahead() == nil && !r.LacksRecord() }
 
 func (r *Run) writePatch(name string, from int) {
 	p := r.patch(name)
@@ -53,11 +57,13 @@ func (r *Run) writePatch(name string, from int) {
 
 // hasUnsettledPatch reports whether the code is about to go past a patch of another release without asking for it.
 func (r *Run) hasUnsettledPatch() bool {
-	if r.Version == "" || r.settledBy == r.Version || r.acceptsAll() || r.Unordered() {
+	isSettled := r.Version == "" || r.settledBy == r.Version
+	if isSettled || r.acceptsAll() || r.Unordered() {
 		return false
 	}
 	for _, p := range r.patches {
-		if p.calls == 0 && p.from > 0 && p.release != "" && p.release != r.Version {
+		isOfOtherRelease := p.release != "" && p.release != r.Version
+		if p.calls == 0 && p.from > 0 && isOfOtherRelease {
 			return true
 		}
 	}

@@ -63,7 +63,8 @@ func (r *Run) UnreachedAnswer(from int) *Step {
 	for _, e := range r.trail[from:] {
 		s := e.step
 		asks := s.Kind == Question || s.Kind == All || s.Kind == Any
-		if asks && e.end != nil && !e.done && e.end.How == Ended && !s.begin.done && s.marks&(spent|waived) == 0 && !r.acceptsMissing(s) {
+		isAnswer := e.isLiveEnd() && e.end.How == Ended
+		if asks && isAnswer && r.mustReach(s) {
 			return s
 		}
 	}

@@ -51,7 +51,8 @@ func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 			*first = readPartial
 		}
 	}
-	mayLose := s != nil || r.Writer == TrustedWriter || r.Writer == OtherRelease && !partial
+	mayHaveRemovedField := r.Writer == OtherRelease && !partial
+	mayLose := s != nil || r.Writer == TrustedWriter || mayHaveRemovedField
 	for _, member := range lost {
 		digest := uint32(hash(s.NameInPlan() + "\x00" + member))
 		if r.unread[digest] {

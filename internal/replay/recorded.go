@@ -44,12 +44,18 @@ func (r *Run) Steps() []Recorded {
 		case !e.done && index[e.step.number] > 0:
 			ends = append(ends, e)
 			x := &list[index[e.step.number]-1]
-			if x.End, x.Ended = e.end, time.UnixMilli(max(e.time, e.step.endedAt)); before.step == e.step && before.wait == e.wait && before.end != nil && before.end.How == Ended {
-				x.Ended = time.UnixMilli(before.time) // see Run.RedoneAt
+			if x.End, x.Ended = e.end, time.UnixMilli(max(e.time, e.step.endedAt)); e.movesTimeOf(before) {
+				x.Ended = time.UnixMilli(before.time)
 			}
 		}
 	}
 	return list
+}
+
+// movesTimeOf reports whether an end only repeats the event before it, by which Run.RedoneAt gives the code the time of a redo.
+func (e *event) movesTimeOf(before *event) bool {
+	isSameWait := before.step == e.step && before.wait == e.wait
+	return isSameWait && before.end != nil && before.end.How == Ended
 }
 
 // Loose returns the steps that keep their records after a redo, and to which the code has not come again.

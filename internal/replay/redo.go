@@ -33,7 +33,9 @@ func (r *Run) Redo(from *Step, keeps func(*Step) bool) {
 	r.keepUnwound(from)
 	for _, e := range r.trail[:from.begin.place] { // a renewed step has kept its place, but the code may come to it behind from
 		endedBefore := slices.ContainsFunc(e.step.ends, func(end *event) bool { return end.place < from.begin.place })
-		if s := e.step; e.end == nil && s.Kind <= Call && s.beganAgainAfter >= from.begin.number && s.stands() && !endedBefore {
+		s := e.step
+		ranBehind := s.Kind <= Call && s.beganAgainAfter >= from.begin.number && !endedBefore
+		if e.end == nil && ranBehind && s.stands() {
 			r.write(tagRedoes, uint64(s.number), uint64(loose))
 		}
 	}
@@ -156,7 +158,7 @@ func (r *Run) unrecognizable(from *Step, triedAgain bool) map[*Step]bool {
 		case e.end != nil:
 			delete(open, s)
 			raced = raced || e.place > from.begin.place && len(open) > 0
-		case kinds[s.Kind].wait || kinds[s.Kind].result && s.Kind != Read || len(s.ends) > 0:
+		case s.Kind.takesTime() || len(s.ends) > 0:
 			open[s], found[s] = true, s.Kind == Action && (raced || repeated[s.name])
 			repeated[s.name] = triedAgain && e.place >= from.begin.place
 		}

@@ -174,7 +174,7 @@ func (r *Run) Continue(s *Step, former string) {
 // RefusalsInPlace returns the refusals that the code has got before the frontier. It is called before any replay.
 func (r *Run) RefusalsInPlace() (ids []engine.ID) {
 	for _, e := range r.trail {
-		if e.end != nil && !e.done && e.end.isRefusal() && e.step.refusedInPlace {
+		if e.isLiveEnd() && e.end.isRefusal() && e.step.refusedInPlace {
 			ids = append(ids, e.end.refusals()...)
 		}
 	}
@@ -184,7 +184,8 @@ func (r *Run) RefusalsInPlace() (ids []engine.ID) {
 // openRefusals returns the refusals of added steps that a retry would renew. It is called before the replay.
 func (r *Run) openRefusals() (list []*event) {
 	for _, e := range r.trail {
-		if e.end != nil && !e.done && e.end.How == Refused && e.step.refusedInPlace && e.step.Kind <= Call {
+		isAddedEffect := e.step.refusedInPlace && e.step.Kind <= Call
+		if e.isLiveEnd() && e.end.How == Refused && isAddedEffect {
 			list = append(list, e)
 		}
 	}

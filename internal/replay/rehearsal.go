@@ -49,7 +49,8 @@ func (r *Run) Skipped() *Conflict {
 func (r *Run) beganAgainBehindRenewed(s *Step) bool {
 	isEarlier := func(e *event) bool { return e.number <= s.beganAgainAfter }
 	return s.beganAgainAfter > 0 && slices.ContainsFunc(r.trail, func(e *event) bool {
-		return e.step != s && e.end != nil && e.end.isRefusal() && isEarlier(e) && !slices.ContainsFunc(e.step.ends, isEarlier)
+		isOtherRefusal := e.step != s && e.end != nil && e.end.isRefusal()
+		return isOtherRefusal && isEarlier(e) && !slices.ContainsFunc(e.step.ends, isEarlier)
 	})
 }
 
@@ -61,7 +62,8 @@ func (r *Run) WouldAsk() error { return r.wouldAsk }
 
 // IsNamed reports whether the code has chosen the step's name, or its actor.
 func (s *Step) IsNamed() bool {
-	return s.Kind != Read && s.Kind != All && s.Kind != AllDelegates && s.Kind != Any
+	waitsForSeveral := s.Kind == All || s.Kind == AllDelegates || s.Kind == Any
+	return s.Kind != Read && !waitsForSeveral
 }
 
 // Postpone keeps the replay from waiting for an added step. It is called before Open.
@@ -87,7 +89,7 @@ func (s *Step) CommonName() string {
 // WithoutResult yields the steps to which the code has come in this attempt, and whose values it has not got.
 func (r *Run) WithoutResult(yield func(*Step) bool) {
 	for _, s := range r.steps {
-		if !s.got && (s.begin == nil || s.begin.done) && !yield(s) {
+		if !s.got && s.IsReached() && !yield(s) {
 			return
 		}
 	}

@@ -6,7 +6,8 @@ package replay
 // ReturnRenewed is called at the end of an attempt. The renewed actions that have only waited for the frontier fit every input again.
 func (r *Run) ReturnRenewed() {
 	for _, w := range r.held {
-		if s := w.step; !r.atFrontier && s.renewed && s.Kind <= ActionWithInput && w.stage != Over {
+		s := w.step
+		if isRenewedAction := s.renewed && s.Kind <= ActionWithInput; isRenewedAction && !r.atFrontier && w.stage != Over {
 			r.mark(s, spent)
 		}
 	}

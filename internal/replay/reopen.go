@@ -19,6 +19,8 @@ func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error 
 	for _, e := range r.trail {
 		s := e.step
 		undone, stands := states[s] == rewind.Undone, states[s] == rewind.Stands
+		standsBehindRedone := stands && len(redone) > 0
+		isRecognizable := s.Kind <= Call && s.Input.Digest != 0 && !cleanUps[s]
 		switch {
 		case e.done:
 		case s.PassedOver() && !stands && !undone: // no dry pass has admitted it, so it must be new again
@@ -26,7 +28,8 @@ func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error 
 				r.Drop(s)
 			}
 		case e.end != nil:
-			if canceled = canceled || e.end.How == Canceled; undone || e.end.How == Canceled || canceled && e.end.How == Abandoned {
+			canceled = canceled || e.end.How == Canceled
+			if isEndedByCancel := e.end.How == Canceled || canceled && e.end.How == Abandoned; undone || isEndedByCancel {
 				r.renew(e)
 			}
 			if e.end.How == Canceled && !stands && s.Kind <= ActionWithInput { // it has never begun
@@ -41,7 +44,7 @@ func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error 
 		case undone:
 			redone[s.name] = true
 			r.mark(s, spent)
-		case stands && len(redone) > 0 && ofRun.Has(edition.RepairsAsk) && s.Kind <= Call && s.Input.Digest != 0 && !cleanUps[s]:
+		case standsBehindRedone && isRecognizable && ofRun.Has(edition.RepairsAsk):
 			r.write(tagRedoes, uint64(s.number), uint64(loose))
 		case canceled || len(redone) > 0: // the frontier now lies before it
 			r.mark(s, waived)

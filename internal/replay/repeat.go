@@ -52,7 +52,8 @@ func (s *Step) RanLateBefore(recorded *Step) bool {
 	case s.begin == nil:
 		return s.added
 	default:
-		return s.begin.place < at.place && (s.renewed || s.begin.number > at.number || s.beganAgainAfter >= at.number)
+		beganLater := s.renewed || s.begin.number > at.number || s.beganAgainAfter >= at.number
+		return s.begin.place < at.place && beganLater
 	}
 }
 
@@ -79,7 +80,11 @@ func (r *Run) Retired(run *engine.Request) (ids []engine.ID) {
 
 // repeatsLater reports whether the wait for a step is held for that reason.
 func (r *Run) repeatsLater(s *Step) bool {
-	return r.Strict && s.formerEnd != nil && s.begin != nil && !s.dry && !r.Unordered() && r.catchingUp() && r.cursor < s.formerEnd.place && !r.mayPark(s)
+	isRepeated := s.formerEnd != nil && s.begin != nil && !s.dry
+	if !isRepeated || !r.Strict || r.Unordered() {
+		return false
+	}
+	return r.catchingUp() && r.cursor < s.formerEnd.place && !r.mayPark(s)
 }
 
 // nextRepeated returns the first of those waits, or nil if an open wait has an earlier recorded end.

@@ -70,7 +70,9 @@ func (s *Idleness) Where() (Whereabouts, time.Duration) {
 	mayEndSoon := false
 	for _, p := range s.Pauses {
 		endsSoon := !p.Until.IsZero() && p.Until.Sub(s.Now) <= short
-		if p.Stays || p.Permit && (len(s.Pauses) > 1 || !s.Repeatable) || endsSoon && (isRun || !s.Repeatable) {
+		staysForPermit := p.Permit && (len(s.Pauses) > 1 || !s.Repeatable)
+		staysForTime := endsSoon && (isRun || !s.Repeatable)
+		if p.Stays || staysForPermit || staysForTime {
 			return Stay, 0
 		}
 		mayEndSoon = mayEndSoon || p.Answer || p.Permit

@@ -155,5 +155,6 @@ func (s *Step) forgetEnd(n int) {
 
 // stands reports whether the step of an earlier attempt may have an effect.
 func (s *Step) stands() bool {
-	return kinds[s.Kind].effect && s.marks&spent == 0 && !s.unbegun && !s.PassedOver() && !slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How == Refused })
+	hasBegun := s.marks&spent == 0 && !s.unbegun && !s.PassedOver()
+	return kinds[s.Kind].effect && hasBegun && !slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How == Refused })
 }

@@ -54,6 +54,9 @@ type event struct {
 	withdrawals
 }
 
+// isLiveEnd reports whether the event is an end that still counts, and to which the replay has not come.
+func (e *event) isLiveEnd() bool { return e.end != nil && !e.done }
+
 // firstPage is the id of the first page of every run. The ids of notes only have to be unique within a run.
 var firstPage = engine.Derive("trail")
 

@@ -29,7 +29,10 @@ func (r *Run) Left() int { return len(r.trail) - r.cursor }
 // Upcoming yields what the code learns next if it follows the trail, and changes nothing. It is called when the code is
 // about to get an end. It stops at an end that has no result, and before the last end, so that Replaying is true throughout.
 func (r *Run) Upcoming(yield func(Upcoming) bool) {
-	if !r.Replaying() || r.Unordered() || r.inPlace > 0 || head(&r.prompt) != nil || len(r.replayed)+len(r.held) > mostOpen {
+	if !r.Replaying() || !r.followsTrail() {
+		return
+	}
+	if head(&r.prompt) != nil || len(r.replayed)+len(r.held) > mostOpen {
 		return
 	}
 	var unsure []Upcoming // until a later end is found
@@ -55,6 +58,9 @@ func (r *Run) Upcoming(yield func(Upcoming) bool) {
 		}
 	}
 }
+
+// followsTrail reports whether the recorded order alone decides which end comes next.
+func (r *Run) followsTrail() bool { return r.inPlace == 0 && !r.Unordered() }
 
 // openSteps returns the recorded actions and calls for which the code waits, in the order in which they began.
 func (r *Run) openSteps() (open []*Step) {
@@ -86,5 +92,5 @@ func (r *Run) IsNext(w *Wait, u Upcoming) bool {
 	if prompt := head(&r.prompt); prompt != nil || u.Begins {
 		return prompt == w && u.Begins
 	}
-	return r.inPlace == 0 && !r.Unordered() && head(&r.replayed) == w && w.recorded == u.event
+	return r.followsTrail() && head(&r.replayed) == w && w.recorded == u.event
 }

@@ -110,7 +110,7 @@ func differenceOfMembers(recorded, present, defaults members) *difference {
 		switch was, is := recorded[name], present[name]; {
 		case was != nil && is != nil:
 			d = differenceOf(was, is, defaults[name])
-		case typed && (is == nil || defaults[name] != nil && differenceOf(defaults[name], is, nil) == nil):
+		case typed && (is == nil || hasDefault(is, defaults[name])):
 		case !isEmpty(all[name]):
 			d = &difference{recorded: was, present: is}
 		case was == nil:
@@ -215,4 +215,8 @@ func digestIn(value []byte) (digest uint64, is bool) {
 	}
 	digest, err := strconv.ParseUint(strings.TrimSuffix(string(text), `"`), 16, 64)
 	return digest, err == nil
+}
+
+func hasDefault(value, byDefault []byte) bool {
+	return byDefault != nil && differenceOf(byDefault, value, nil) == nil
 }

@@ -113,14 +113,20 @@ func (r *Run) Open(w *Wait, s *Step) {
 	case r.repeatsLater(s):
 		r.Move(w, Held)
 		r.repeating = insert(r.repeating, w, func(x, y *Wait) int { return cmp.Compare(x.step.formerEnd.place, y.step.formerEnd.place) })
-	case s.added && (s.dry || r.catchingUp()) && !r.mayPark(s) && r.Mutant != AddedStepsEndLate:
+	case r.endsInPlace(s) && !r.mayPark(s) && r.Mutant != AddedStepsEndLate:
 		w.inPlace = true
 		r.inPlace++
-	case (s.begin != nil || s.isEarly) && !r.atFrontier && r.Mutant != OpenStepsRunAtOnce:
+	case r.waitsForFrontier(s) && r.Mutant != OpenStepsRunAtOnce:
 		r.Move(w, Held)
 		r.held = append(r.held, w)
 	}
 }
+
+// endsInPlace reports whether the replay must wait for the end of an added step.
+func (r *Run) endsInPlace(s *Step) bool { return s.added && (s.dry || r.catchingUp()) }
+
+// waitsForFrontier reports whether a step without a recorded end must not go on yet.
+func (r *Run) waitsForFrontier(s *Step) bool { return (s.begin != nil || s.isEarly) && !r.atFrontier }
 
 // Move sets the stage of a wait that is not over. The driver moves a wait among Looking, Polling and Working.
 func (r *Run) Move(w *Wait, to Stage) {
@@ -214,5 +220,6 @@ func head(queue *[]*Wait) *Wait {
 // AwaitsAbandon reports whether the replay can only go on when the code abandons a wait, as it has in an earlier attempt.
 func (r *Run) AwaitsAbandon() bool {
 	next, w := r.ahead(), head(&r.replayed)
-	return r.inPlace == 0 && head(&r.prompt) == nil && w != nil && w.stage == Held && w.recorded == next
+	isAbandonedNext := w != nil && w.stage == Held && w.recorded == next
+	return r.inPlace == 0 && head(&r.prompt) == nil && isAbandonedNext
 }
