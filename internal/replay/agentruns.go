@@ -97,7 +97,7 @@ func (r *Run) findAgentRun(adapter string, in Input, head *Step) (*Step, error) 
 	}
 	switch {
 	case best == nil || !r.hasActionsBehind(adapter, best) && !best.mayContinue(head):
-	case r.accepts == AsNew && best.marks&misused == 0:
+	case r.accepts == AsNew && best.marks&usedByBorrower == 0:
 		r.mark(best, reserved|waived)
 	default:
 		best.begin.done, r.agentLoans = true, append(r.agentLoans, &Conflict{Step: best, Reason: PromptDiffers, Input: in})
@@ -105,7 +105,7 @@ func (r *Run) findAgentRun(adapter string, in Input, head *Step) (*Step, error) 
 	}
 	r.rebindKeptContinuation(head, in)
 	s, err := r.add(Read, agentRunKey(adapter).name, in)
-	if err == nil && s.added {
+	if err == nil && s.isAdded {
 		r.addedRuns = append(r.addedRuns, s)
 		r.reserveActions(adapter)
 	}
@@ -128,7 +128,7 @@ func (r *Run) hasActionsBehind(adapter string, s *Step) bool {
 }
 
 // isDoubtful is false for a loan that an earlier attempt has settled.
-func (c *Conflict) isDoubtful() bool { return c.Step.marks&misused == 0 }
+func (c *Conflict) isDoubtful() bool { return c.Step.marks&usedByBorrower == 0 }
 
 // doubtfulAgentLoans returns the loans that no attempt has settled.
 func (r *Run) doubtfulAgentLoans() []*Conflict {
@@ -166,7 +166,7 @@ func (r *Run) settleAgentLoans() error {
 		}
 	}
 	for _, c := range r.agentLoans {
-		r.mark(c.Step, misused)
+		r.mark(c.Step, usedByBorrower)
 	}
 	r.agentLoans = nil
 	return nil

@@ -16,17 +16,17 @@ import (
 //	settled  version           the code of that version has gone past the recorded patches (SettlePatches)
 //	covers   JSON              the engine.AcceptPlan of the entry accepts before it; only in a run of edition 2
 //	former   name              the name that older code has for the step
-//	decoded  flag, digests     the code has decoded the step's answer for the first time: see readings.go
+//	decoded  flag, digests     the code has decoded the step's answer for the first time, and has lost the members with these digests
 //	input    flag, digests     the same for the run's input
 //	resent   text              the two inputs with which the key of the step was sent
 //	began    time              the time of the world at which the step has begun, which only the timeline shows
 //	ended    time              the same for its end
 //	sent     time              the engine.Request.Created of the start of another run
-//	reached                    a fitting replay has come to the step again: see due.go
+//	reached                    a fitting replay has come to the step again, so the step is due again
 //	awaited                    the code has begun to wait for the step
 //	kept                       an operator lets the answer to the question count for the late results so far
 //	again                      an operator has chosen to ask the question again
-//	sealed   form              the decoded form of the step's input, or of its subject: see decoded.go
+//	sealed   form              the decoded form of the step's input, or of its subject, passed through the application's codec
 const (
 	annotationMark    = "\x00"
 	annotationRelease = "r"
@@ -158,7 +158,7 @@ func (l *loader) readPatch(name string, n int) {
 	case kind == annotationAwaited:
 		l.steps[n].seenWaiting = l.sighting()
 	case kind == annotationKept:
-		l.steps[n].marks &^= bypassed | behindAccepted
+		l.steps[n].marks &^= followsLateStep | followsAcceptedStep
 	case kind == annotationAsksAgain:
 		l.steps[n].asksAgain = true
 	case kind == annotationDecoded:
@@ -195,7 +195,7 @@ const clockMayLag = 1000
 
 // BeginsAt is called when the code has come to a step.
 func (r *Run) BeginsAt(s *Step, now func() time.Time) {
-	beginsNow := s.IsNew() || s.renewed && s.added
+	beginsNow := s.IsNew() || s.isRenewed && s.isAdded
 	if s.IsNamed() && beginsNow {
 		r.noteWorldTime(annotationBegan, s, now())
 	}

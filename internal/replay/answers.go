@@ -68,7 +68,7 @@ func (r *Run) findLastQuestion() {
 }
 
 // Bypass marks the question before which a dry pass has admitted such a round.
-func (r *Run) Bypass(question int) { r.mark(r.steps[question], bypassed) }
+func (r *Run) Bypass(question int) { r.mark(r.steps[question], followsLateStep) }
 
 // markQuestionsAhead is called for each new step. An effect behind a question does not exempt it, since the payment may still be to come.
 func (r *Run) markQuestionsAhead() {
@@ -78,13 +78,13 @@ func (r *Run) markQuestionsAhead() {
 	r.hasMarkedAll = true
 	for _, s := range r.liveSteps() {
 		if s.Kind == Question && !s.IsReached() && s.marks&spent == 0 {
-			r.mark(s, bypassed|behindAccepted)
+			r.mark(s, followsLateStep|followsAcceptedStep)
 		}
 	}
 }
 
 // FollowsLateStep reports whether the step is a question that is marked.
-func (s *Step) FollowsLateStep() bool { return s.marks&bypassed != 0 }
+func (s *Step) FollowsLateStep() bool { return s.marks&followsLateStep != 0 }
 
 // SetResult notes the result of a question or a delegate that the code gets, since a wait for several has one end for all its parts.
 func (s *Step) SetResult(o *engine.Outcome) { s.result = o }
@@ -105,14 +105,14 @@ func (r *Run) LateResults(question *Step, stored func(*Step) *engine.Outcome) (l
 	earlier := map[string][]byte{}
 	for _, s := range r.steps {
 		o, name := s.result, s.roundName()
-		if o == nil && (s.got || s.number < question.number) { // the code of an SDK goes on without an end, and an acceptance replaces steps
+		if o == nil && (s.hasValue || s.number < question.number) { // the code of an SDK goes on without an end, and an acceptance replaces steps
 			o = stored(s)
 		}
 		switch {
 		case o == nil || o.Failure != nil || !kinds[s.Kind].result:
 		case s.number < question.number:
 			earlier[name] = o.Value
-		case !s.dry && !isHidden(s.Kind, s.Name):
+		case !s.hasPlaceholder && !isHidden(s.Kind, s.Name):
 			late = append(late, LateResult{s, o.Value, earlier[name]})
 		}
 	}
@@ -156,7 +156,7 @@ func (r *Run) RefuseAnswer(question *Step, x *LateResult) error {
 // FollowsAcceptance reports whether the conflict, which may be nil, is about the result of a step that an operator has accepted. That
 // operator has chosen the present release, so the run goes to no other release.
 func (c *Conflict) FollowsAcceptance() bool {
-	return c != nil && c.Reason == AskedEarlier && c.Step.marks&behindAccepted != 0
+	return c != nil && c.Reason == AskedEarlier && c.Step.marks&followsAcceptedStep != 0
 }
 
 // KeepAnswer records an operator's decision that the answer to a question counts for the late results so far.

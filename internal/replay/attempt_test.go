@@ -136,6 +136,7 @@ func (x *scene) attempt(r *Run, steps []string) error {
 }
 
 func (x *scene) goBack(r *Run, c codeStep) error {
+	x.checkPurity(r, c, atCleanUps)
 	err := r.GoBack(c.kind, c.name, c.input, x.isCanceled, x.isDry)
 	if doubt, ok := errors.AsType[*CleanedUp](err); ok && !doubt.Parks {
 		x.show("reports %s", doubt.CleanUp.Unique)
@@ -148,6 +149,7 @@ func (x *scene) goBack(r *Run, c codeStep) error {
 }
 
 func (x *scene) step(r *Run, c codeStep) error {
+	x.checkPurity(r, c, atOwnRecord, atFreeRecords, atNewStep, atProof)
 	s, err := r.Begin(c.kind, c.name, c.input)
 	if err == nil && c.kind == Question {
 		err = x.checkAnswer(r, s)
@@ -183,9 +185,9 @@ func howTaken(s *Step) string {
 		return "late "
 	case s.IsNew():
 		return "new "
-	case s.lent:
+	case s.isLent:
 		return "borrows "
-	case s.renewed:
+	case s.isRenewed:
 		return "renews "
 	}
 	return ""

@@ -36,8 +36,8 @@ func (r *Run) Begin(kind Kind, text string, in Input) (*Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.last, s.open = s, kind.lacksInput(); s.open {
-		s.name.open++
+	if r.last, s.isOpen = s, kind.lacksInput(); s.isOpen {
+		s.name.openSteps++
 	}
 	return s, nil
 }
@@ -165,17 +165,17 @@ func (r *Run) take(a *arrival, d *decision) {
 	if d.use == byInput {
 		s.name.reached = max(s.name.reached, s.begin.place)
 	}
-	s.newUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
+	s.hasNewUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
 	isRetriedInPlace := s.refusedInPlace && s.Kind <= Call && len(s.ends) == 0
-	s.added = s.added || isRetriedInPlace // the recorded steps behind it have waited for its first try too
-	if s.begin.done, s.unbegun = true, false; s.marks&spent != 0 {
-		s.renewed = true
+	s.isAdded = s.isAdded || isRetriedInPlace // the recorded steps behind it have waited for its first try too
+	if s.begin.done, s.isUnbegun = true, false; s.marks&spent != 0 {
+		s.isRenewed = true
 		r.rebind(s, *in)
 	}
-	if s.renewed || s.beganAgainAfter > 0 {
+	if s.isRenewed || s.beganAgainAfter > 0 {
 		s.name.noteFurtherTry(in.Digest)
 	}
-	if s.renewed && r.mayRenewEarly(s) {
+	if s.isRenewed && r.mayRenewEarly(s) {
 		r.skipReachedLandmarks()
 	}
 	if r.atFrontier {
@@ -198,7 +198,7 @@ func (r *Run) beginNew(a *arrival, d *decision) *Step {
 		}
 		r.beginAgain(s, d.before)
 	}
-	s.added, s.isEarly = d.timing == late, s.isEarly || d.timing == early
+	s.isAdded, s.isEarly = d.timing == late, s.isEarly || d.timing == early
 	r.markQuestionsAhead()
 	if d.timing == onTime && !r.LacksRecord() && !isHidden(a.kind, a.text) {
 		r.settleEqualLoans()

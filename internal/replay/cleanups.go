@@ -13,11 +13,11 @@ import (
 type rewinds struct {
 	lastCleanUp   *Step   // of this attempt
 	hasGoneOn     bool    // behind lastCleanUp
-	hasLeftErrors bool    // see leaveErrorsBehind
-	cleanUps      []*Step // see lastCleanUps; nil once the run has decided
+	hasLeftErrors bool    // a new step has removed the marks precedesError, so further steps need not
+	cleanUps      []*Step // the last steps of the trail from its last clean-ups on, over which the run may have to go back; nil once it has decided
 	// Describe completes Step.Entry with what only the engine has recorded, such as an undo.
 	Describe func(*Step) rewind.Entry
-	wouldAsk error
+	wouldAsk error  // the first question that a dry pass has gone past, for the forecast
 	retired  []Step // the former selves of the dropped and the repeated steps
 }
 
@@ -30,7 +30,7 @@ func (r *Run) MarkUnwound() {
 	}
 	isPast := r.IsExact() && r.hasGoneOn // also if the last step is a read
 	isLast := !isPast && (r.last == s || !r.last.endsCleanUp())
-	isAdded := s.begin == nil || s.added && s.repeats == 0
+	isAdded := s.begin == nil || s.isAdded && s.repeats == 0
 	if isLast && (isAdded || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
 	}
@@ -43,7 +43,7 @@ func (r *Run) MarkUnwound() {
 // that new beginning, so a later replay has nothing to go back over.
 func (r *Run) unmarkIfRenewed(s *Step) {
 	otherStands := func(x *Step) bool { return x != s && x.stands() }
-	if s.renewed && slices.Contains(r.cleanUps, s) && !slices.ContainsFunc(r.cleanUps, otherStands) {
+	if s.isRenewed && slices.Contains(r.cleanUps, s) && !slices.ContainsFunc(r.cleanUps, otherStands) {
 		last := lastOf(r.cleanUps)
 		r.setTraits(last, last.traits&^(unwound|asked))
 	}

@@ -96,14 +96,14 @@ func (r *Run) isBorrowedByOther(s *Step) bool {
 // different undo comes from code that is not deterministic, and the recorded undo is the one that belongs to the effect.
 func (r *Run) MayCorrectUndo(s *Step) bool {
 	isCorrection := r.Checked && s.release != r.Version && !s.keepsUndo
-	return s.corrects || r.acceptsChanged(s) == AsRecorded || isCorrection
+	return s.correctsUndo || r.acceptsChanged(s) == AsRecorded || isCorrection
 }
 
 // mayHaveChanged reports whether a doubt about a record parks the run. Edition 1 needs versions that show another release.
 func (r *Run) mayHaveChanged(s *Step) bool { return r.Strict || r.Checked && s.release != r.Version }
 
 // HasNewUndo reports whether the code gives a step an undo, and the step was recorded without one.
-func (s *Step) HasNewUndo() bool { return s.newUndo }
+func (s *Step) HasNewUndo() bool { return s.hasNewUndo }
 
 // Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict or ErrAsksAgain. Programs of edition 1 have
 // subjects with the time in them, so there only a checked run under another release is parked. Otherwise the difference is reported.
@@ -112,8 +112,8 @@ func (r *Run) Subject(s *Step, in Input) error {
 		in.value = []byte("null")
 	}
 	hasNone := string(in.value) == "null" && (!r.Strict || s.subject == nil)
-	wasAskedWithout := s.begin != nil && s.subject == nil && !s.renewed
-	if hasNone || wasAskedWithout || s.marks&unstable != 0 {
+	wasAskedWithout := s.begin != nil && s.subject == nil && !s.isRenewed
+	if hasNone || wasAskedWithout || s.marks&subjectVaries != 0 {
 		return nil
 	}
 	if s.begin != nil && s.subject != nil {
@@ -131,7 +131,7 @@ func (r *Run) Subject(s *Step, in Input) error {
 			if r.mayHaveChanged(s) {
 				return c
 			}
-			if r.mark(s, unstable); r.report == nil {
+			if r.mark(s, subjectVaries); r.report == nil {
 				r.report = c
 			}
 			return nil
@@ -148,5 +148,5 @@ func (r *Run) Subject(s *Step, in Input) error {
 
 // SameSubject reports whether a question has no other subject on record.
 func (s *Step) SameSubject(subject Input) bool {
-	return s.subject == nil || s.marks&unstable != 0 || s.subjectDifference(subject) == nil
+	return s.subject == nil || s.marks&subjectVaries != 0 || s.subjectDifference(subject) == nil
 }

@@ -22,7 +22,7 @@ type Conflict struct {
 	isUnread bool   // no code has read the member of LosesMember
 	parks    bool   // even if the run is not checked
 
-	mayBeOfLaterRound bool // see Run.mayBeOfLaterRound
+	mayBeOfLaterRound bool // the owner of the record may still come behind a clean-up, so the message warns of that
 }
 
 // Reason is the kind of a Conflict.
@@ -40,13 +40,13 @@ const (
 	OwnerUnknown   // a new action has the name of a record without an input
 	PromptDiffers  // the run of an agent has borrowed a record that another run could own
 	MayBeReplaced  // a new step comes before a step that a redo has kept, and no dry pass comes to the kept step
-	LosesMember    // see Run.Decoded
+	LosesMember    // the type of an answer or of the input lacks a member that has a value
 	Overtaken      // a new step comes before a record that the code must reach first
 	AskedEarlier   // a late step has returned a new result since the question was asked
 	noDifference
 )
 
-// Difference says what differs, without any value: see Values.
+// Difference says what differs, without any value, since it reaches logs. Values has the values.
 func (c *Conflict) Difference() string {
 	if c.Reason == LosesMember {
 		return c.lostMember()

@@ -67,7 +67,7 @@ func (r *Run) noteAgentRun(runs *promptRuns, run begunRun, head *Step) {
 		runs.borrowers = append(runs.borrowers, run)
 	}
 	for _, b := range runs.borrowers {
-		if run.record.IsNew() && b.record.marks&misused != 0 && b.record.Input.Digest != b.input.Digest {
+		if run.record.IsNew() && b.record.marks&usedByBorrower != 0 && b.record.Input.Digest != b.input.Digest {
 			r.rebind(b.record, b.input)
 		}
 	}

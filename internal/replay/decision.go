@@ -130,14 +130,14 @@ const (
 // matcher makes one decision. It reads the run and the step, and writes only its own fields.
 type matcher struct {
 	*Run
-	*arrival
+	arrival
 	passed int
 	edits  []edit
 }
 
 // decide returns what happens with a step. It changes nothing, though it may call the driver's functions for further facts.
 func (r *Run) decide(a *arrival) (d decision) {
-	m := matcher{Run: r, arrival: a}
+	m := matcher{Run: r, arrival: *a}
 	switch a.stage {
 	case atCleanUps:
 		d = m.cleanUpsAhead()

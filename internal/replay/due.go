@@ -57,7 +57,7 @@ func (r *Run) isSighted(m landmark) bool {
 // isDue reports whether the code must reach a landmark. Foreign threads may begin a wait at any time after its step.
 func (r *Run) isDue(m landmark) bool {
 	s := m.step
-	hasNotHappened := s.marks&spent != 0 || s.unbegun || s.PassedOver()
+	hasNotHappened := s.marks&spent != 0 || s.isUnbegun || s.PassedOver()
 	isExempt := hasNotHappened || m.isWait && r.Unordered()
 	return !isExempt && r.isSighted(m)
 }
@@ -68,6 +68,7 @@ func (r *Run) listLandmarks() {
 	for _, s := range r.unwoundSteps() {
 		s.sightings = sightings{}
 	}
+	r.landmarks = make([]landmark, 0, len(r.steps))
 	for _, e := range r.trail {
 		if s := e.step; e.end == nil && s.isLandmark() {
 			if r.landmarks = append(r.landmarks, landmark{step: s}); s.seenWaiting.entry > 0 {

@@ -21,14 +21,14 @@ type ends struct {
 	prompt    []*Wait // ready, and not recorded
 	replayed  []*Wait // with a recorded end, in its order
 	held      []*Wait
-	repeating []*Wait // see repeatsLater
+	repeating []*Wait // of repeated steps, which are held until the replay comes to their former ends
 	fresh     []*Wait // ready with a new end, in the order in which those happened
 	foreign   []*Wait // likewise, of foreign threads
 	count     [stages]int
 	inPlace   int // counts the waits for added steps, which the replay waits for
 
 	atFrontier  bool
-	impatient   bool // see StopWaiting
+	impatient   bool // an unordered run has waited long enough for the steps that its code has not begun
 	lastWasNew  bool // the last end was not a recorded one
 	waitedUntil int  // the place at which the latest sleep or question began whose end the replay has passed
 
@@ -110,7 +110,7 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 	if r.close(w); isWait && w.step.begin != nil {
 		r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
 	}
-	w.step.got, w.step.result = w.end.How == Ended, w.end.Result
+	w.step.hasValue, w.step.result = w.end.How == Ended, w.end.Result
 	if isWait {
 		r.refusedByWait = len(r.refused)
 	} else if w.end.isRefusal() {

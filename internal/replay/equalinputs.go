@@ -13,14 +13,14 @@ func (r *Run) settleEqualLoans() {
 		}
 		losesMember := hasFurtherMember(s.Input.recordedValue(), present)
 		s.keepsUndo = losesMember && slices.Contains(r.NewerReleases, s.release)
-		switch s.corrects = r.MayCorrectUndo(s); {
+		switch s.correctsUndo = r.MayCorrectUndo(s); {
 		case s.Kind == Delegate: // its undo can only be adopted once it has ended
 		case !losesMember:
 			r.rebind(s, c.Input)
-		case s.corrects && s.release != r.Version:
+		case s.correctsUndo && s.release != r.Version:
 			r.takeOver(s)
 		default:
-			s.lent = false
+			s.isLent = false
 		}
 	}
 	r.equalLoans = nil

@@ -67,9 +67,9 @@ func (r *Run) checkReached(place int) error {
 	for _, e := range r.trail[:place] {
 		switch s := e.step; {
 		case !e.isUnreachedStep():
-		case s.unbegun && s.traits&cleansUp != 0:
+		case s.isUnbegun && s.traits&cleansUp != 0:
 			r.forget(s)
-		case s.unbegun:
+		case s.isUnbegun:
 			r.mark(s, spent)
 		case e.isSkippedEffect() && r.acceptsMissing(s):
 			r.abandon(&Conflict{Step: s, Reason: NotReached}, 0)
@@ -100,7 +100,7 @@ func (r *Run) NoteUnbegun(isRecorded func(*Step) bool) {
 		hasResult := slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How <= RefusedInDoubt })
 		isAnnounced := s.Kind <= Call || s.Kind == Delegate
 		isOpen := isAnnounced && s.stands() && !hasResult
-		s.unbegun = isOpen && !isRecorded(s)
+		s.isUnbegun = isOpen && !isRecorded(s)
 	}
 }
 

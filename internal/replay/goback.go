@@ -100,7 +100,7 @@ func (m *matcher) findsRecord(isMarked bool) bool {
 		}
 		needsNoWork := (len(s.ends) > 0 || s.Kind > Call) && s.marks&spent == 0
 		isDoneBefore := needsNoWork && s.begin.place < m.cleanUps[0].begin.place
-		mayBeOpen := !isMarked && !s.unbegun
+		mayBeOpen := !isMarked && !s.isUnbegun
 		return isDoneBefore || mayBeOpen || slices.Contains(m.cleanUps, s)
 	})
 }

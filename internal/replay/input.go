@@ -11,7 +11,7 @@ import (
 type Input struct {
 	Digest  uint64
 	Excerpt string // for messages
-	// Defaults describes the typed objects in the value, or is nil: see compare.go. It is not recorded.
+	// Defaults describes the typed objects in the value, or is nil. A new member with its default is no difference. It is not recorded.
 	Defaults []byte
 
 	value  []byte // the step's own value; of a record, nil unless an annotation has it, perhaps as an outline
@@ -19,7 +19,7 @@ type Input struct {
 	own    uint64 // is Digest without the undo; 0 in a record
 	undo   []byte // the argument of the undo; nil without an undo, and in a record
 
-	encoded *Input // nil unless the fields above are those of the decoded values: see decoded.go
+	encoded *Input // the bytes of an application's codec, which the trail keeps; nil unless the fields above are those of the decoded values
 	sealed  string // the annotation with the decoded form; empty for none
 }
 

@@ -27,14 +27,14 @@ type Run struct {
 	flags   runFlags
 	patches map[string]*patch
 
-	refusals []*event // see openRefusals
+	refusals []*event // of added steps; they must not become final under code that lacks those steps
 
-	undos    []engine.ID        // see AwaitedUndos
-	allUndos map[engine.ID]bool // see HasAwaitedUndo
+	undos    []engine.ID        // that must end before the code runs, since they take back what it will repeat
+	allUndos map[engine.ID]bool // that are or were among undos
 
 	page          []byte // the entries that are on no page yet
 	pages         int
-	decisive      bool // see Unsaved
+	decisive      bool // another attempt might decide an entry of the page otherwise, so no action may begin before it is recorded
 	insertsBefore int  // the number of the last entry inserts
 
 	acceptance
@@ -55,9 +55,9 @@ type Run struct {
 type runFlags uint8
 
 const (
-	unordered        runFlags = 1 << iota // see Run.Unordered
+	unordered        runFlags = 1 << iota // the code has used threads that do not take turns, so its steps come in any order
 	reported                              // operators know of a borrowed record
-	cleansUpBranches                      // see Run.CleansUpCanceledBranch
+	cleansUpBranches                      // canceled branches run their clean-ups, which a trail of release 0.7 lacks
 	// exact ends each page of an exact run. Release 0.8 does not write it, and may pass over any record, so its pages withdraw all events.
 	exact
 )
@@ -87,10 +87,11 @@ func Load(page func(engine.ID) *engine.Outcome) (*Run, error) {
 			return &Run{}, ErrTrail
 		}
 	}
+	l.trail = make([]*event, 0, len(l.events))
 	l.arrange(l.appended)
 	l.findRounds()
 	for _, s := range l.steps[l.settledSteps:] {
-		s.added = true
+		s.isAdded = true
 	}
 	l.atFrontier = l.Fresh()
 	return l.Run, nil
@@ -105,11 +106,11 @@ type loader struct {
 	// settledSteps counts the steps up to the last appended event. A replay has added the others, and has not come to its frontier.
 	settledSteps int
 
-	passableCleanUps map[*Step]bool // see hidesRoundOf
+	passableCleanUps map[*Step]bool // that are waived or have yet to run again, so the code may come to a later step first
 
 	entries    int // counts them
 	exactAt    int // the last entry with the flag exact
-	doubtfulTo int // see withdrawals
+	doubtfulTo int // the last entry that has withdrawn one of the events arranged so far
 }
 
 func (l *loader) readPage(page []byte) {

@@ -10,7 +10,7 @@ import (
 
 // lend notes that a step has a record with another digest.
 func (r *Run) lend(c *Conflict) {
-	if c.Step.lent = true; c.Reason == noDifference {
+	if c.Step.isLent = true; c.Reason == noDifference {
 		r.equalLoans = append(r.equalLoans, c)
 	} else {
 		r.loans = append(r.loans, c)
@@ -38,7 +38,7 @@ func (r *Run) refusedLoan() *Conflict {
 // mayPark reports whether a step has such a loan. It must not go on before that is settled, since it would send the record's key with
 // another input.
 func (r *Run) mayPark(s *Step) bool {
-	return s.lent && slices.ContainsFunc(r.loans, func(c *Conflict) bool { return c.Step == s && r.refusesLoan(c) })
+	return s.isLent && slices.ContainsFunc(r.loans, func(c *Conflict) bool { return c.Step == s && r.refusesLoan(c) })
 }
 
 // settleLoans settles the loans up to the refusedLoan, and returns that loan.
@@ -48,14 +48,14 @@ func (r *Run) settleLoans() error {
 		case r.refusesLoan(c):
 			return c
 		case r.acceptsChanged(c.Step) != 0:
-			c.Step.corrects, r.accepted = true, append(r.accepted, c)
+			c.Step.correctsUndo, r.accepted = true, append(r.accepted, c)
 			if c.Reason == InputDiffers {
 				r.noteSecondInput(c.Step, c.Input)
 			}
 			r.Unbind(c.Step)
 		default:
 			if kinds[c.Step.Kind].result {
-				r.mark(c.Step, misused)
+				r.mark(c.Step, usedByBorrower)
 			}
 			r.report = cmp.Or(r.report, c)
 		}

@@ -3,15 +3,24 @@ package replay
 // mark is a recorded fact about a record.
 type mark uint16
 
+// The bits are stored. redo.go has three further marks.
 const (
-	reserved       mark = 1 << iota // only a step with its input may take the record
-	misused                         // the run has gone on with the borrowed result
-	spent                           // its refusal was renewed, so it has no effect, and fits every input
-	waived                          // an operator has accepted that the code does not reach it
-	unstable                        // one release has given the question two subjects, so its subject is not compared
-	unseen                          // it is spent, but the engine still has its refusal, which no step with another input may get
-	bypassed                        // a late step has run before the question, so its answer may be about another result
-	behindAccepted                  // an operator has accepted that step
+	// reserved keeps steps with other inputs from the record, since one of them has borrowed it, and then its owner has come.
+	reserved mark = 1 << iota
+	// usedByBorrower says that the run has gone on with the borrowed result, so it is too late to give the record back.
+	usedByBorrower
+	// spent says that the step's refusal was renewed. The step has no effect, so a release may correct its input.
+	spent
+	// waived lets the replay pass over the record, since an operator has accepted that, or the run has gone on before a clean-up.
+	waived
+	// subjectVaries says that one release has given the question two subjects, as with the time in them, so comparing them shows nothing.
+	subjectVaries
+	// refusalUnseen says that the step is spent, but the engine still has its refusal, which no step with another input may get.
+	refusalUnseen
+	// followsLateStep says that a step before the question has run after it was asked, so its answer may be about another result.
+	followsLateStep
+	// followsAcceptedStep says that an operator has accepted that step, so no further acceptance decides on the answer.
+	followsAcceptedStep
 )
 
 // mark records a fact. A waived step that has become due again (due.go) is waived anew.

@@ -35,7 +35,7 @@ func (m *matcher) ownRecord() decision {
 		return m.taking(own, byInput, loan)
 	case lent == nil:
 		return m.freeRecord()
-	case lent.marks&misused == 0:
+	case lent.marks&usedByBorrower == 0:
 		return m.giveBack(lent)
 	case m.acceptsChanged(lent) == 0:
 		return stop(differs, &Conflict{Step: lent, Reason: OwnerCameLate})
@@ -46,7 +46,7 @@ func (m *matcher) ownRecord() decision {
 
 // isAmbiguous reports whether only the order tells the step from an open step, in a run whose threads have no fixed order.
 func (m *matcher) isAmbiguous() bool {
-	hasOpenNamesake := m.name != nil && m.name.open > 0
+	hasOpenNamesake := m.name != nil && m.name.openSteps > 0
 	return hasOpenNamesake && m.kind.lacksInput() && m.Unordered()
 }
 
@@ -60,7 +60,7 @@ func (m *matcher) freeRecord() decision {
 		case !s.isFree(), s.marks&spent != 0 && m.triesAgainBefore(s, m.in):
 		case s.fitsAnyInputOf(m.kind) || m.in.Digest == 0:
 			return m.taking(s, byName, nil)
-		case s.unbegun && len(s.ends) == 0: // its key has never been sent
+		case s.isUnbegun && len(s.ends) == 0: // its key has never been sent
 			m.want(edit{op: rebinds, step: s})
 			return m.taking(s, byName, nil)
 		case m.name.again[m.in.Digest] && s.marks&waived != 0 && !s.stands(): // a repeated step needs a further try, and the record is of later work
@@ -79,7 +79,7 @@ func (s *Step) fitsAnyInputOf(kind Kind) bool {
 // borrowing decides on a free record with another input.
 func (m *matcher) borrowing(s *Step) decision {
 	c := m.compare(s, m.in)
-	if c.Reason != noDifference && m.acceptsChanged(s) == AsNew && s.marks&misused == 0 {
+	if c.Reason != noDifference && m.acceptsChanged(s) == AsNew && s.marks&usedByBorrower == 0 {
 		m.want(edit{op: setsAside, step: s})
 		return againFrom(atFreeRecords)
 	}

@@ -92,5 +92,5 @@ func (m *matcher) keptOrNewRecord(t timing, before *event) decision {
 func (r *Run) isFurtherTry(n *name, in Input) bool {
 	last := r.last
 	isSameWork := last != nil && last.name == n && last.Input.Digest == in.Digest
-	return isSameWork && !last.got
+	return isSameWork && !last.hasValue
 }

@@ -27,7 +27,7 @@ func (r *Run) patch(name string) *patch {
 
 // Patched is false for code that an earlier attempt has passed without the patch, and true from the frontier on. Place stands for
 // the call stack. Only the place that has asked first may turn the answer, so a loop changes at its next round, and two places agree.
-// After a redo, see also kept.go. Replays is true while the run has results before it that the trail lacks.
+// After a redo it stays false if the code would then miss a kept step. Replays is true while the run has results before it that the trail lacks.
 func (r *Run) Patched(name, place string, replays bool) bool {
 	p := r.patch(name)
 	if p.calls++; p.calls == 1 || r.Mutant == PatchTurnsAnywhere {

@@ -28,8 +28,8 @@ type Renames struct {
 	// First names the first record that a step has borrowed, or is nil.
 	First *Conflict
 
-	lent map[*name]*Step // the last borrowed record of each name
-	next int             // the place in the trail from which a record may be borrowed
+	borrowed map[*name]*Step // the last borrowed record of each name
+	next     int             // the place in the trail from which a record may be borrowed
 }
 
 func (r *Run) needsProof(kind Kind, text string) bool {
@@ -96,7 +96,7 @@ func (r *Run) RenamedBack(added []*Step) *Conflict {
 // Reached adds the records that the code has come to, to a set for Renames.Owned.
 func (r *Run) Reached(set map[int]bool) {
 	for _, s := range r.steps {
-		if s.begin != nil && s.begin.done && !s.lent {
+		if s.begin != nil && s.begin.done && !s.isLent {
 			set[s.number] = true
 		}
 	}
@@ -110,7 +110,7 @@ func (m *matcher) renamedRecord() decision {
 	if x == nil || !m.kind.mayReplaceWork() {
 		return m.newStep()
 	}
-	if lent := x.lent[m.name]; lent != nil && m.HasRecordsAhead() {
+	if lent := x.borrowed[m.name]; lent != nil && m.HasRecordsAhead() {
 		return m.giveBack(lent)
 	}
 	i := slices.IndexFunc(m.trail[x.next:], func(e *event) bool {
@@ -131,11 +131,11 @@ func (m *matcher) renamedRecord() decision {
 func (r *Run) lendAsRenamed(s *Step, a *arrival) {
 	x := r.Renames
 	s.name.index() // its owner then finds it lent, and the pass begins again
-	x.next, s.lent, s.begin.done = s.begin.place, true, true
+	x.next, s.isLent, s.begin.done = s.begin.place, true, true
 	if x.First == nil {
-		x.First, x.lent = &Conflict{Step: s, Reason: Renamed, other: a.text}, map[*name]*Step{}
+		x.First, x.borrowed = &Conflict{Step: s, Reason: Renamed, other: a.text}, map[*name]*Step{}
 	}
-	if x.lent[s.name] = s; a.kind.String() != s.Kind.String() {
+	if x.borrowed[s.name] = s; a.kind.String() != s.Kind.String() {
 		for _, e := range s.ends {
 			e.done = true
 		}
@@ -143,7 +143,7 @@ func (r *Run) lendAsRenamed(s *Step, a *arrival) {
 }
 
 // EndInPlace makes the replay wait for a new step also if it has only an open wait before it. It is called before Open.
-func (s *Step) EndInPlace() { s.added, s.dry = true, true }
+func (s *Step) EndInPlace() { s.isAdded, s.hasPlaceholder = true, true }
 
 // HasName reports whether the run has a step with a name.
 func (r *Run) HasName(kind Kind, text string) bool {

@@ -24,14 +24,14 @@ type nameKey struct{ word, name string }
 
 // name has the steps that share a name. Its lists lose their first elements as the replay goes on, so that a loop takes linear time.
 type name struct {
-	count   int                // is the highest number in a unique name
-	records []*Step            // of earlier attempts, in order, from the first that may be borrowed
-	byInput map[uint64][]*Step // nil until an input differs
-	byPlain map[uint64][]*Step // likewise, by the digests of their values without empty members
-	reached int                // the place of the latest record that its owner has taken
-	open    int                // counts the open steps without an input
-	redone  []redone           // that may lack a successor; the first is the last element
-	again   map[uint64]bool    // the inputs of the steps so far that were renewed or repeated
+	count     int                // is the highest number in a unique name
+	records   []*Step            // of earlier attempts, in order, from the first that may be borrowed
+	byInput   map[uint64][]*Step // nil until an input differs
+	byPlain   map[uint64][]*Step // likewise, by the digests of their values without empty members
+	reached   int                // the place of the latest record that its owner has taken
+	openSteps int                // counts the open steps without an input
+	redone    []redone           // that may lack a successor; the first is the last element
+	again     map[uint64]bool    // the inputs of the steps so far that were renewed or repeated
 
 	unclaimed []*Step // the records from the first free one; nil if none follows a clean-up
 	isEncoded bool    // a record lacks its decoded form, so all steps with the name are compared by their bytes
@@ -75,7 +75,7 @@ func (n *name) index() {
 // skipTaken removes the first records for a digest from an index if their owners have taken them, and reports whether a record is left.
 func skipTaken(index map[uint64][]*Step, digest uint64) bool {
 	list := index[digest]
-	for len(list) > 0 && list[0].begin.done && !list[0].lent {
+	for len(list) > 0 && list[0].begin.done && !list[0].isLent {
 		list = list[1:]
 		index[digest] = list
 	}
@@ -96,7 +96,7 @@ func oldestIn(index map[uint64][]*Step, digest uint64) (own, lent *Step) {
 		if !s.begin.done {
 			return s, nil
 		}
-		if s.lent && lent == nil {
+		if s.isLent && lent == nil {
 			lent = s
 		}
 	}

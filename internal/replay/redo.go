@@ -15,16 +15,16 @@ import (
 const (
 	tagRedoes      = iota + 20 // step, marks: the events of the step so far do not count
 	tagBeginsAgain             // step, digest, excerpt: a loose step has a new beginning
-	tagAwaitsUndo              // id: see Run.AwaitedUndos; zero empties the list
-	tagStartsRun               // step, id: see Run.StartsRun
-	tagRedoneAt                // time: see Run.RedoneAt
+	tagAwaitsUndo              // id: this undo must end before the code runs; zero empties the list
+	tagStartsRun               // step, id: the delegate is the run with this id
+	tagRedoneAt                // time: of the redo, for the timeline
 )
 
 // The marks of a redo.
 const (
-	dropped  mark = 1 << (iota + 8)
-	loose         // it waits for a successor, which takes its record
-	replaced      // a successor of the dropped step has begun
+	dropped  mark = 1 << (iota + 8) // it has left the trail, so its successor gets a new key
+	loose                           // it waits for a successor, which takes its record
+	replaced                        // a successor of the dropped step has begun
 )
 
 // Redo takes the trail back to the beginning of a step, and drops the steps from there on, unless keeps is true for them.

@@ -201,7 +201,7 @@ func (r *Run) openRefusals() (list []*event) {
 func (r *Run) forgetUnseenRefusals(place int) {
 	for _, e := range r.refusals {
 		if e.place < place && !e.done && !e.step.begin.done {
-			r.mark(e.step, spent|unseen)
+			r.mark(e.step, spent|refusalUnseen)
 			r.renew(e)
 		}
 	}

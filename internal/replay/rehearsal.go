@@ -67,7 +67,7 @@ func (s *Step) IsNamed() bool {
 }
 
 // Postpone keeps the replay from waiting for an added step. It is called before Open.
-func (s *Step) Postpone() { s.added = false }
+func (s *Step) Postpone() { s.isAdded = false }
 
 // CommonName returns the name that a step, which may be nil, has in all runs: "Stock.Take" for a call of Stock/17.
 func (s *Step) CommonName() string {
@@ -89,7 +89,7 @@ func (s *Step) CommonName() string {
 // WithoutResult yields the steps to which the code has come in this attempt, and whose values it has not got.
 func (r *Run) WithoutResult(yield func(*Step) bool) {
 	for _, s := range r.steps {
-		if !s.got && s.IsReached() && !yield(s) {
+		if !s.hasValue && s.IsReached() && !yield(s) {
 			return
 		}
 	}

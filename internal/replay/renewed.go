@@ -7,7 +7,7 @@ package replay
 func (r *Run) ReturnRenewed() {
 	for _, w := range r.held {
 		s := w.step
-		if isRenewedAction := s.renewed && s.Kind <= ActionWithInput; isRenewedAction && !r.atFrontier && w.stage != Over {
+		if isRenewedAction := s.isRenewed && s.Kind <= ActionWithInput; isRenewedAction && !r.atFrontier && w.stage != Over {
 			r.mark(s, spent)
 		}
 	}

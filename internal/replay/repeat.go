@@ -39,7 +39,7 @@ func (l *loader) readRepeat() {
 	}
 	first := strings.TrimSuffix(s.Unique, "@"+strconv.Itoa(s.repeats+1))
 	s.repeats++
-	s.Unique, s.ends, s.added, s.asksAgain = first+"@"+strconv.Itoa(s.repeats+1), nil, true, false
+	s.Unique, s.ends, s.isAdded, s.asksAgain = first+"@"+strconv.Itoa(s.repeats+1), nil, true, false
 	s.marks |= spent
 	l.noteIfPassable(s)
 }
@@ -50,9 +50,9 @@ func (s *Step) RanLateBefore(recorded *Step) bool {
 	case at == nil:
 		return false
 	case s.begin == nil:
-		return s.added
+		return s.isAdded
 	default:
-		beganLater := s.renewed || s.begin.number > at.number || s.beganAgainAfter >= at.number
+		beganLater := s.isRenewed || s.begin.number > at.number || s.beganAgainAfter >= at.number
 		return s.begin.place < at.place && beganLater
 	}
 }
@@ -63,7 +63,7 @@ func (r *Run) triesAgainBefore(record *Step, in Input) bool {
 	if in.Digest == 0 || !r.isFurtherTry(record.name, in) {
 		return false
 	}
-	if isLate := r.last.added || r.last.refusedInPlace; !isLate {
+	if isLate := r.last.isAdded || r.last.refusedInPlace; !isLate {
 		return false
 	}
 	next := r.Unreached()
@@ -80,7 +80,7 @@ func (r *Run) Retired(run *engine.Request) (ids []engine.ID) {
 
 // repeatsLater reports whether the wait for a step is held for that reason.
 func (r *Run) repeatsLater(s *Step) bool {
-	isRepeated := s.formerEnd != nil && s.begin != nil && !s.dry
+	isRepeated := s.formerEnd != nil && s.begin != nil && !s.hasPlaceholder
 	if !isRepeated || !r.Strict || r.Unordered() {
 		return false
 	}

@@ -18,74 +18,80 @@ type Step struct {
 	// Resent names the two inputs with which an operator's decision has sent the key of an action. It is mostly empty.
 	Resent string
 
-	name           *name
-	number         int
-	begin          *event   // nil for a step of this attempt
-	ends           []*event // of earlier attempts
-	waits          int      // counts those of this attempt
-	marks          mark
-	added          bool // a release has added it before the frontier
-	refusedInPlace bool // its last end was a refusal before the frontier
-	lent           bool
-	got            bool // see Succeeded
-	open           bool // it counts in name.open
-	unbegun        bool // see Run.NoteUnbegun
-	isEarly        bool // see exact.go
+	// Its place in the trail.
+	name   *name
+	number int       // identifies the step in the entries of the trail
+	begin  *event    // nil for a step of this attempt
+	ends   []*event  // of earlier attempts
+	run    engine.ID // of the child that a delegate is, if that id does not follow from the step's name
 	sightings
 
-	asksAgain bool            // an operator has chosen to ask the question again, and no attempt has done that yet
-	result    *engine.Outcome // that the code has got in this attempt, or nil; a late result must not use an old answer
+	// The recording code, for comparing it with the present code.
+	release        string // the version of the code that has recorded the input
+	formerName     string // that older code has for the step, so that a rollback does not run the step again under that name
+	subject        []byte // of a question, or its outline; nil if none is recorded
+	sealedSubject  string // the subject as JSON, passed through the application's codec, whose own bytes may differ each time
+	decodedSubject []byte // is sealedSubject, opened for comparing
 
-	release            string // the version of the code that has recorded the input
-	isOfThisVersion    bool   // that is the present version, and no other version has recorded a step since
-	isOfEarlierResults bool   // a step before it has run again since the input was recorded
-	subject            []byte // of a question, or its outline; nil if none is recorded
-	decodedSubject     []byte // see decoded.go
-	sealedSubject      string // likewise
-	corrects           bool   // see MayCorrectUndo
-	keepsUndo          bool   // see KeepsUndo
-	renewed            bool   // this attempt has begun it again after a refusal
-	newUndo            bool   // see HasNewUndo
-	dry                bool   // see EndInPlace
-	formerName         string // see Run.NoteFormerName
-	reading            reading
-	beganAt, endedAt   int64 // see annotations.go
-	sentAt             int64 // see Run.SendsAt, in Unix nanoseconds
+	beganAt, endedAt int64 // in Unix milliseconds, for the timeline; 0 unless the run's clock has lagged behind the world
+	sentAt           int64 // of the start of another run, in Unix nanoseconds, since each attempt must send the same time
 
-	run             engine.ID // see Run.StartsRun
-	keepsEffect     bool      // it is loose, and known to have happened
-	cleanUpBefore   redone    // see awaitsCleanUp
-	endOfLastRound  *Step     // see followsOpenRound
-	hasUnknownRound bool      // see hidesRoundOf
-	voidUpTo        int       // the number of the last event that a redo has taken from it
+	// The traces of retries, redos and going back.
+	beganAgainAfter int    // the number of the last event before the step was renewed and began again, or 0
+	voidUpTo        int    // the number of the last event that a redo has taken from it
+	repeats         int    // counts the times that it has run again in its place, each with a new key
+	formerEnd       *event // that the last repetition has dropped, or nil; the step runs again when the replay comes there
+	cleanUpBefore   redone // the redone clean-up that a kept step has followed: earlier work must not take the record
+	endOfLastRound  *Step  // likewise for the last clean-up before it in the trail, or nil
 
-	beganAgainAfter int // the number of the last event before the step was renewed and began again, or 0
+	waits  int             // counts the waits of this attempt, since each has its own end
+	result *engine.Outcome // that the code has got in this attempt, or nil; a late result must not use an old answer
 
-	traits    traits
-	repeats   int    // counts the entries repeats
-	formerEnd *event // that the last of them has dropped, or nil
+	// Facts that follow from the trail.
+	marks              mark
+	traits             traits
+	reading            reading // how the code has first decoded the answer, so that a later loss of a member shows
+	isAdded            bool    // it runs before the frontier, so the replay waits for its end
+	refusedInPlace     bool    // its last end was a refusal before the frontier, so its next try belongs there too
+	isUnbegun          bool    // Pawl has refused or skipped it, so it has no effect although it is in the trail
+	keepsEffect        bool    // it is loose, and known to have happened
+	hasUnknownRound    bool    // it has no input, and began while a clean-up before it had yet to run again, so its place shows no round
+	asksAgain          bool    // an operator has chosen to ask the question again, and no attempt has done that yet
+	isOfThisVersion    bool    // only the present version has recorded steps since, so a difference means nondeterminism
+	isOfEarlierResults bool    // a step before it has run again since the input was recorded, which may explain a difference
+
+	// Facts of this attempt.
+	isLent         bool // a step with another digest has the record, whose owner may still come
+	isRenewed      bool // it has begun again after a refusal
+	isEarly        bool // it is new before a due record of another branch, so it waits for the frontier
+	isOpen         bool // it has no input, and the code still waits for it; it counts in name.openSteps
+	hasValue       bool // the code has got its value, so a step with the same input is no further try
+	hasPlaceholder bool // a dry pass has made up its result
+	hasNewUndo     bool // the code gives it an undo, and it was recorded without one
+	correctsUndo   bool // the undo of the present code replaces the recorded undo
+	keepsUndo      bool // that undo would lack a member which a newer release has recorded
 }
 
 // isFree reports whether a step with another input may take the record.
-func (s *Step) isFree() bool { return !s.begin.done && s.marks&(reserved|unseen) == 0 }
+func (s *Step) isFree() bool { return !s.begin.done && s.marks&(reserved|refusalUnseen) == 0 }
 
 // isUnbound reports whether an operator has given the record to a step with another input (Run.Unbind).
 func (s *Step) isUnbound() bool { return s.Input.Digest == 0 && s.Input.Excerpt != "" }
 
 // Added reports whether a release has added the step before the frontier.
-func (s *Step) Added() bool { return s.added }
+func (s *Step) Added() bool { return s.isAdded }
 
 // HasRecordedEnd reports whether an earlier attempt has ended a wait for the step.
 func (s *Step) HasRecordedEnd() bool { return len(s.ends) > 0 }
 
 // Succeeded reports whether the code has got the value of an action or a call in this attempt.
-func (s *Step) Succeeded() bool { return s.got }
+func (s *Step) Succeeded() bool { return s.hasValue }
 
-// Close says that the code has stopped waiting for a step. See ErrAmbiguous.
+// Close says that the code has stopped waiting for a step, so that the next step with its name is not ambiguous.
 func (s *Step) Close() {
-	if s.open {
-		s.open = false
-		s.name.open--
+	if s.isOpen {
+		s.isOpen = false
+		s.name.openSteps--
 	}
 }
 
@@ -132,7 +138,7 @@ func (r *Run) Spend(s *Step) { r.mark(s, spent) }
 func (r *Run) Unbind(s *Step) { r.rebind(s, Input{Excerpt: s.Input.asEncoded().Excerpt}) }
 
 func (s *Step) rebind(in Input, release string) {
-	s.Input, s.release, s.subject, s.marks, s.lent = in, release, nil, s.marks&^(spent|unseen|bypassed|behindAccepted), false
+	s.Input, s.release, s.subject, s.marks, s.isLent = in, release, nil, s.marks&^(spent|refusalUnseen|followsLateStep|followsAcceptedStep), false
 	s.decodedSubject, s.sealedSubject = nil, ""
 }
 
@@ -155,6 +161,6 @@ func (s *Step) forgetEnd(n int) {
 
 // stands reports whether the step of an earlier attempt may have an effect.
 func (s *Step) stands() bool {
-	hasBegun := s.marks&spent == 0 && !s.unbegun && !s.PassedOver()
+	hasBegun := s.marks&spent == 0 && !s.isUnbegun && !s.PassedOver()
 	return kinds[s.Kind].effect && hasBegun && !slices.ContainsFunc(s.ends, func(e *event) bool { return e.end.How == Refused })
 }

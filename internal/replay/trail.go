@@ -14,13 +14,13 @@ import (
 //	also      id                             a further refusal of the end before it
 //	inserts   event                          the next events stand before this one; 0: at the end
 //	renews    step, wait                     that end no longer counts
-//	marks     step, marks                    see mark
+//	marks     step, marks                    further facts about the record: bits of mark, or its traits
 //	rebinds   step, digest, excerpt          the record has another input from now on
-//	patches   name, n                        Patched is true from its n-th call on; see also annotations.go
+//	patches   name, n                        Patched is true from its n-th call on; annotations.go stores its entries in this form too
 //	starts    time                           the clock before the first end
-//	flags     flags                          see runFlags
+//	flags     flags                          further facts about the run: bits of runFlags
 //	accepts   acceptance                     an operator's decision; 0 once it is used up
-//	timed out                                follows an end: see End.TimedOut
+//	timed out                                follows an end: a deadline has ended the wait, and not a cancel
 //	receives  question, received             1: the code has got the answer; 0: it had abandoned the wait by then
 //
 // The entries begins and ends are events, numbered from 1. Times are Unix milliseconds. All numbers here are stored.

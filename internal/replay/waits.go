@@ -24,19 +24,20 @@ const (
 
 // End is the end of a wait.
 type End struct {
-	How     How
+	How How
+	// TimedOut is true for Abandoned if the deadline of a context has ended the wait, and not its cancel.
+	TimedOut bool
+	// Timer is true for the end of a sleep, which an answer that has come earlier must precede.
+	Timer bool
+
 	Refusal engine.ID       // of the refused action, call or question, or of a join with a failed delegate
 	Also    []engine.ID     // the further such joins of the wait
 	Failure *engine.Failure // for Failed
 	// Result is the outcome of an action, a call or a read, or nil. It is not recorded.
 	Result *engine.Outcome
-	// TimedOut is true for Abandoned if the deadline of a context has ended the wait, and not its cancel.
-	TimedOut bool
 	// Happened and then Order sort the new ends that are ready together.
 	Happened time.Time
 	Order    int
-	// Timer is true for the end of a sleep, which an answer that has come earlier must precede.
-	Timer bool
 }
 
 func (e *End) isRefusal() bool { return e.How == Refused || e.How == RefusedInDoubt }
@@ -123,7 +124,7 @@ func (r *Run) Open(w *Wait, s *Step) {
 }
 
 // endsInPlace reports whether the replay must wait for the end of an added step.
-func (r *Run) endsInPlace(s *Step) bool { return s.added && (s.dry || r.catchingUp()) }
+func (r *Run) endsInPlace(s *Step) bool { return s.isAdded && (s.hasPlaceholder || r.catchingUp()) }
 
 // waitsForFrontier reports whether a step without a recorded end must not go on yet.
 func (r *Run) waitsForFrontier(s *Step) bool { return (s.begin != nil || s.isEarly) && !r.atFrontier }
@@ -174,7 +175,7 @@ func (r *Run) Taken(w *Wait, now time.Time) {
 // Abandon ends a wait that its code has given up. The end may have been handed over, if the two have crossed.
 func (r *Run) Abandon(w *Wait) error {
 	if r.close(w); w.step != nil {
-		w.step.got, w.step.result = false, nil
+		w.step.hasValue, w.step.result = false, nil
 	}
 	switch e := w.recorded; {
 	case w.step == nil:
