@@ -1,9 +1,11 @@
 package house
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"path"
 	"strings"
 	"testing"
 )
@@ -23,20 +25,52 @@ func termsOf(n ast.Node) int {
 	return 1
 }
 
-func TestTheConditionsOfRepairsHaveNames(t *testing.T) {
+// longConditions has the number of conditions with more than three terms in each folder of the core, with its subfolders. No number may rise.
+var longConditions = map[string]int{
+	"internal/repair":    0,
+	"internal/replay":    0,
+	"internal/rewind":    7,
+	"internal/fate":      11,
+	"internal/lines":     18,
+	"internal/rehearsal": 20,
+	"internal/dispatch":  135,
+	"engine/local":       242,
+}
+
+func TestTheConditionsOfTheCoreHaveNames(t *testing.T) {
+	found := map[string][]string{}
 	sources(t, func(file string, text []byte) {
-		if !strings.HasPrefix(file, "internal/repair/") {
-			return
-		}
-		positions := token.NewFileSet()
-		tree, err := parser.ParseFile(positions, file, text, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for n := range ast.Preorder(tree) {
-			if terms := termsOf(n); terms > 3 {
-				t.Errorf("%v: the condition has %d terms: give a part of it a name", positions.Position(n.Pos()), terms)
+		for folder := range longConditions {
+			if strings.HasPrefix(file, folder+"/") {
+				found[folder] = append(found[folder], longConditionsIn(t, file, text)...)
 			}
 		}
 	})
+	for folder, allowed := range longConditions {
+		switch n := len(found[folder]); {
+		case n > allowed:
+			t.Errorf("%s has %d conditions with more than three terms, and may have %d: give a part of your condition a name. They are at %s",
+				folder, n, allowed, strings.Join(found[folder], " "))
+		case n < allowed:
+			t.Errorf("%s has only %d conditions with more than three terms: lower its number in longConditions", folder, n)
+		}
+	}
+}
+
+// longConditionsIn returns their positions. A part of such a condition does not count again.
+func longConditionsIn(t *testing.T, file string, text []byte) (list []string) {
+	t.Helper()
+	positions := token.NewFileSet()
+	tree, err := parser.ParseFile(positions, file, text, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ast.Inspect(tree, func(n ast.Node) bool {
+		isLong := termsOf(n) > 3
+		if isLong {
+			list = append(list, fmt.Sprintf("%s:%d", path.Base(file), positions.Position(n.Pos()).Line))
+		}
+		return !isLong
+	})
+	return list
 }
