@@ -35,8 +35,8 @@ func fingerprint(r *Run) uint64 {
 			}
 			return uint64(v.Pointer())
 		case reflect.Struct:
-			for i := range v.NumField() {
-				h = mix(h*prime + digest(v.Field(i)))
+			for _, field := range v.Fields() {
+				h = mix(h*prime + digest(field))
 			}
 		case reflect.Slice:
 			for i := range v.Len() {

@@ -239,7 +239,9 @@ func (c *claim) choose(what command, steps []string) error {
 }
 
 // shows reports whether a text has the later sum. Pawl shows no value that a codec may hide, so there the operator has to look it up.
-func (c *claim) shows(text string) bool { return c.HasCodec || strings.Contains(text, fmt.Sprint(laterSum)) }
+func (c *claim) shows(text string) bool {
+	return c.HasCodec || strings.Contains(text, fmt.Sprint(laterSum))
+}
 
 // isUnguarded reports whether the edition lets the step run late without an operator, so that only a subject protects the answer (editions.md).
 func (c *claim) isUnguarded() bool {
