@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
 import { act, backoff, dropUndos, retry, undoFinally, undoFunction, workflow } from 'pawl'
 import { explore } from 'pawl/testing'
 import { defer, Observable, Subject } from 'rxjs'
@@ -40,6 +41,14 @@ test('a time-out ends the subscription', async () => {
   let ended = false
   await undoWith(() => ended || new Observable(() => () => (ended = true)), backoff({ timeout: '200ms' }))
   assert.ok(ended)
+})
+
+test('before edition 3, a time-out does not repeat the promises of an array', async () => {
+  let begun = 0
+  let ended = 0
+  const job = () => setTimeout(++begun === 1 ? 400 : 0).then(() => ended++)
+  await undoWith(() => [job()], backoff({ timeout: '200ms' }))
+  assert.deepEqual([begun, ended], [1, 1])
 })
 
 test('a Subject is no work', async () => {
