@@ -14,6 +14,7 @@ final class ActionTry {
   final boolean finishes; // only its time-out and the end of the attempt interrupt it
   volatile boolean late; // its time-out has passed
   volatile boolean knowsOfStop; // its code has learnt of that, or of a cancel
+  TimeLimit limit; // null without a time-out
   boolean timedOut; // the engine is told that the time-out has ended it
   boolean inTransaction;
   boolean rolledBack; // the database has rejected the work of that transaction, which has certainly not committed

@@ -35,6 +35,17 @@ final class Futures {
     if (Publishers.isLazy(work.getClass()) || Context.get().run().type().has(Rule.AWAITED_FUTURES)) Unchecked.call(() -> get(futureOf(work)));
   }
 
+  /**
+   * Is finish for work that release 0.8 left running. Programs of edition 2 have timeouts that only allow for the start of such a job, and
+   * would repeat a longer job without end. A publisher is no job, since it never ran without Pawl's subscription.
+   */
+  static void finishJob(Object work) {
+    var c = Context.get();
+    boolean isRunning = work != null && !Publishers.isLazy(work.getClass());
+    if (isRunning && c.own().limit != null && !c.run().type().has(Rule.JOBS_TIME_OUT)) c.own().limit.lift();
+    finish(work);
+  }
+
   private static Future<?> futureOf(Object work) throws ReflectiveOperationException {
     if (work instanceof CompletionStage<?> stage) return stage.toCompletableFuture();
     if (work instanceof Future<?> future) return future;

@@ -16,6 +16,8 @@ enum Rule {
   MISUSE_IS_ERROR(2),
   /** A future that the code of an action drops is awaited. */
   AWAITED_FUTURES(2),
+  /** The timeout also covers the wait for a job that the code has started: see {@link Futures#finishJob}. */
+  JOBS_TIME_OUT(3),
   /** A save throws once its try is over. */
   PROGRESS_STOPS_TRY(2),
   /** An exploration looks for code that is not deterministic. */

@@ -40,6 +40,7 @@ final class TimeLimit {
 
   private <T> T call(Callable<T> code) throws Exception {
     if (acting instanceof WatchedThread watched) watched.noticed = false;
+    own.limit = this;
     late.thenRun(this::interrupt);
     Duration timeout = policy.timeout;
     if (timeout != null) late.completeOnTimeout("timed out after " + Scalars.seconds(timeout), NANOSECONDS.convert(timeout), NANOSECONDS);
@@ -56,9 +57,15 @@ final class TimeLimit {
     throw new Retry("the try has " + late.join() + "s");
   }
 
+  /** Ends both time-outs for the rest of the try, unless one has passed. */
+  synchronized void lift() {
+    late.complete(null);
+  }
+
   private synchronized boolean endingCounts() {
     ended = true;
-    if (late.complete(null)) return true;
+    late.complete(null);
+    if (late.join() == null) return true;
     boolean unnoticed = !interrupted || acting instanceof WatchedThread watched && !watched.noticed && watched.isInterrupted();
     return countsLate && !own.knowsOfStop && unnoticed;
   }
@@ -71,7 +78,7 @@ final class TimeLimit {
   }
 
   private synchronized void interrupt() {
-    if (ended) return;
+    if (ended || late.join() == null) return;
     own.late = true;
     StackTraceElement[] stack = countsLate ? acting.getStackTrace() : new StackTraceElement[0];
     if (!(acting instanceof WatchedThread) && ignoresInterrupts(stack)) {

@@ -341,7 +341,7 @@ class Action:
         if self._must_stop(own) and ((own.stopped and self._unwanted()) or self._abandoned()):
             raise self._error()
         counts_late = Rules.LATE_ENDINGS_COUNT.holds() and not own.stopped
-        if limit and not counts_late and (limit.is_over() or (own.stopped and not own.stop)):
+        if limit and not counts_late and (own.is_late() or (own.stopped and not own.stop)):
             if run.link.can("tries"):
                 own.facts["timed_out"] = True
             raise limit.error()

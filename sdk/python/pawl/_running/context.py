@@ -42,6 +42,14 @@ class Try:
     apart: "tuple[asyncio.Future[Any], Callable[[], asyncio.Future[Any] | None]] | None" = None  # the task of its code, with `Watch.blocking_call`
     leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code goes on
     continued: "Context | None" = None  # of the later action under which the code runs now
+    job_has_begun: Callable[[], bool] | None = None  # see unfinished._spare
+
+    def is_spared(self) -> bool:
+        """Reports whether the try has come to wait for a job that its time-out must not repeat."""
+        return bool(self.job_has_begun and self.job_has_begun())
+
+    def is_late(self) -> bool:
+        return time.monotonic() >= self.deadline and not self.is_spared()
 
 
 class Context(NamedTuple):
@@ -151,7 +159,7 @@ def cancelled() -> bool:
     Only the time-out stops a try that runs to its answer: see `act`.
     """
     run = context.get().run or running("cancelled")
-    if (own := acting_context().own) and (own.stop or context.get().interrupted or time.monotonic() >= own.deadline):
+    if (own := acting_context().own) and (own.stop or context.get().interrupted or own.is_late()):
         own.stopped = True
         return True
     return run.is_over_for(own.key) if own else run.over

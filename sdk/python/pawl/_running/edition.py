@@ -35,6 +35,7 @@ class Rules:
     AT_MOST_ONCE = Rule(since=2)  # an action may be declared so
     PATIENT = Rule(since=3)  # without a policy that says so
     LATE_ENDINGS_COUNT = Rule(since=3)  # unless the code has learnt of its time-out
+    JOBS_TIME_OUT = Rule(since=3)  # the time-out also covers a running job that an undo function or a revert returns
     CHANGED_INPUTS_ARE_NAMED = Rule(since=2)  # a warning names a try that has changed the input of the next one
     OWN_INPUTS = Rule(since=3)  # each try gets a copy instead
     START_REPLIES = Rule(since=3)  # a workflow can ask whether its start has begun a run

@@ -27,12 +27,9 @@ class TimeLimit:
             return None
         return cls(timeout or math.inf, policy.progress_timeout or math.inf, own)
 
-    def is_over(self) -> bool:
-        return time.monotonic() >= self._own.deadline
-
     def _put_off(self) -> None:
         """Any thread may call it."""
-        if not self.is_over():
+        if not self._own.is_late():
             self._own.deadline = min(self._latest, time.monotonic() + self._progress_timeout)
 
     def watch(self, loop: asyncio.AbstractEventLoop, stop: Callable[[], None]) -> None:
@@ -42,7 +39,7 @@ class TimeLimit:
         def look() -> None:
             if self._own.deadline > deadline:
                 self.watch(loop, stop)
-            else:
+            elif not self._own.is_spared():
                 stop()
 
         self._timer = loop.call_later(deadline - time.monotonic(), look)

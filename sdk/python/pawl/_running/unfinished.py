@@ -10,23 +10,21 @@ from concurrent import futures
 from typing import Any
 
 from .context import cancelled, context
+from .edition import Rules
 
 _POLL = 0.05  # seconds; plain code learns of a cancel or a time-out only by asking
 
 
 def finish(result: Any) -> None:
     """Waits on a thread for the work in a result, and raises its error. Async work runs on the loop of async methods."""
+    _spare(result)
     if isinstance(result, futures.Future):
-        while not result.done():
-            if not result.running() and cancelled() and result.cancel():
-                raise asyncio.CancelledError
-            futures.wait([result], _POLL)  # pyright: ignore[reportUnknownArgumentType]
-        finish(result.result())
+        finish(_wait_for(result))  # pyright: ignore[reportUnknownArgumentType]
     elif _is_async(result):
         run = context.get().run
         assert run
         loop = result.get_loop() if asyncio.isfuture(result) else run.link.workers.loop()
-        finish(asyncio.run_coroutine_threadsafe(finish_async(result), loop))
+        finish(_wait_for(asyncio.run_coroutine_threadsafe(finish_async(result), loop)))
     elif _has_parts(result):
         for part in result:
             finish(part)
@@ -34,6 +32,7 @@ def finish(result: Any) -> None:
 
 async def finish_async(result: Any) -> None:
     """Is `finish` on an event loop."""
+    _spare(result)
     if isinstance(result, futures.Future):
         await finish_async(await asyncio.wrap_future(result))  # pyright: ignore[reportUnknownArgumentType]
     elif inspect.isasyncgen(result):
@@ -44,6 +43,29 @@ async def finish_async(result: Any) -> None:
     elif _has_parts(result):
         for part in result:
             await finish_async(part)
+
+
+def _wait_for(future: "futures.Future[Any]") -> Any:
+    while not future.done():
+        if not future.running() and cancelled() and future.cancel():
+            raise asyncio.CancelledError
+        futures.wait([future], _POLL)
+    return future.result()
+
+
+def _spare(result: Any) -> None:
+    """Ends the time-outs of the try once the first job in its result has begun, before edition 3.
+
+    Release 0.8 left such a job running. So the time-outs of those programs only allow for its start, and would repeat a
+    longer job without end. A job that still waits for its pool is canceled, which repeats nothing.
+    """
+    own = context.get().own
+    if Rules.JOBS_TIME_OUT.holds() or not own or own.is_late() or own.is_spared():
+        return
+    if isinstance(result, futures.Future):
+        own.job_has_begun = lambda: result.running() or (result.done() and not result.cancelled())
+    elif asyncio.isfuture(result) and _is_async(result):
+        own.job_has_begun = lambda: True
 
 
 def _is_async(result: object) -> bool:

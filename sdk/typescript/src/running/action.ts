@@ -146,10 +146,11 @@ export class Action {
   async #try({ key, turn, fence: token, value: saved, closes_unless: closesUnless, finishes }: Message): Promise<Ending> {
     const { run, name, policy } = this
     if (run.onDisk) return abandoned(this.#givenUp(false))
-    const own: Try = { turn, key, token, saved, closesUnless, finishes, progressed: undefined, signal: undefined, listens: false }
-    const once = (signal?: AbortSignal, progressed?: () => void) => {
+    const own: Try = { turn, key, token, saved, closesUnless, finishes, progressed: undefined, lift: undefined, signal: undefined, listens: false }
+    const once = (signal?: AbortSignal, progressed?: () => void, lift?: () => void) => {
       own.signal = signal
       own.progressed = progressed
+      own.lift = lift
       return hooked('action', run.message.to, name, () => this.code(key!))
     }
     const { run: outer, origin, labels, cleansUp } = context.getStore() ?? {}

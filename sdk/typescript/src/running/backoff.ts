@@ -44,7 +44,7 @@ export class Backoff {
   }
 
   /** @internal Runs a try, whose signal also follows that of its action. One that is late throws TimedOut, unless `countsLate` is true at its end. */
-  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void) => unknown, countsLate: () => boolean): Promise<unknown> {
+  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void, lift?: () => void) => unknown, countsLate: () => boolean): Promise<unknown> {
     const { members: { timeout }, progressTimeout } = this
     if (timeout === undefined && progressTimeout === undefined) return code()
     const abort = new AbortController()
@@ -54,12 +54,15 @@ export class Backoff {
       limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new TimedOut(`the try has ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
     const timer = abortAfter(timeout, 'timed out after')
     let stall = abortAfter(progressTimeout, 'saved no progress for')
+    const lift = (): void => {
+      clearTimeout(timer)
+      clearTimeout(stall)
+      stall = undefined
+    }
     if (outer.aborted) follow()
     outer.addEventListener('abort', follow)
-    const [end] = await Promise.allSettled([(async () => code(abort.signal, () => stall?.refresh()))()])
-    clearTimeout(timer)
-    clearTimeout(stall)
-    stall = undefined
+    const [end] = await Promise.allSettled([(async () => code(abort.signal, () => stall?.refresh(), lift))()])
+    lift()
     outer.removeEventListener('abort', follow)
     if (late && abort.signal.reason === late && !countsLate()) throw late
     if (end.status === 'rejected') throw end.reason

@@ -15,6 +15,7 @@ export interface Try {
   saved?: unknown // the progress with which it begins
   progressed?: () => void // restarts its progressTimeout
   signal?: AbortSignal // if it has a time-out
+  lift?: () => void // ends its time-outs
   finishes?: boolean // see Message
   listens?: boolean // its code has taken the signal
   closesUnless?: string // see Message

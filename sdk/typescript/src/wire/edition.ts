@@ -32,6 +32,8 @@ const rules = {
   inputsCopied: 3,
   /** The end of a try counts after its time-out too, unless its code has listened for an interruption. */
   lateEndings: 3,
+  /** The time-out also covers the promises in an array that an undo function or a revert returns. */
+  jobsTimeOut: 3,
   /** The Retry-After of a model only lengthens the backoff. */
   serverWaits: 3,
   /** The undeclared error of a step keeps that mark through an agent, and as the cause of a bug, so that a release tries the step again. */
