@@ -314,7 +314,7 @@ func (a *agent) operate(c *wire.Call) {
 			r.Infos = []engine.Info{info}
 		}
 	case wire.OpCancel:
-		err = o.Cancel(ctx, c.ID, c.Reason, c.Force)
+		err = o.Cancel(ctx, c.ID, string(c.Reason), c.Force)
 	case wire.OpAnswer:
 		err = o.Answer(ctx, c.ID, c.Outcome)
 	case wire.OpHolders:

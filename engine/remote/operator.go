@@ -69,7 +69,7 @@ func (o operator) Invocation(ctx context.Context, id engine.ID) (engine.Info, er
 
 // Cancel implements engine.Operator.
 func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force bool) error {
-	return o.act(ctx, &wire.Call{Op: wire.OpCancel, ID: id, Reason: reason, Force: force})
+	return o.act(ctx, &wire.Call{Op: wire.OpCancel, ID: id, Reason: wire.ReasonOrRedoOptions(reason), Force: force})
 }
 
 // Answer implements engine.Operator.
@@ -255,7 +255,7 @@ func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*eng
 	if o.s.LacksReplay() {
 		return nil, unavailable(lacksRedo)
 	}
-	r, err := o.askClearing(ctx, &wire.Call{Op: wire.OpPlanRedo, ID: id, From: from, Reason: encodeRedoOptions(ctx)})
+	r, err := o.askClearing(ctx, &wire.Call{Op: wire.OpPlanRedo, ID: id, From: from, Reason: wire.EncodeRedoOptions(engine.RedoOptionsOf(ctx))})
 	if err != nil {
 		return nil, err
 	}
@@ -269,24 +269,18 @@ func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*eng
 	return plan, nil
 }
 
-// encodeRedoOptions returns the Reason of both calls.
-func encodeRedoOptions(ctx context.Context) string {
-	text, _ := json.Marshal(engine.RedoOptionsOf(ctx)) // they have only names
-	return string(text)
-}
-
 // Redo implements engine.Operator.
 func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) error {
 	if o.s.LacksReplay() {
 		return unavailable(lacksRedo)
 	}
-	return o.act(ctx, &wire.Call{Op: wire.OpRedo, ID: id, From: from, Name: digest, Reason: encodeRedoOptions(ctx)})
+	return o.act(ctx, &wire.Call{Op: wire.OpRedo, ID: id, From: from, Name: digest, Reason: wire.EncodeRedoOptions(engine.RedoOptionsOf(ctx))})
 }
 
 // serveRedo is the server's side of both.
 func serveRedo(ctx context.Context, o engine.Operator, c *wire.Call) ([]byte, error) {
-	var options engine.RedoOptions
-	if err := json.Unmarshal([]byte(cmp.Or(c.Reason, "{}")), &options); err != nil {
+	options, err := c.Reason.RedoOptions()
+	if err != nil {
 		return nil, err
 	}
 	if ctx = engine.WithRedoOptions(ctx, options); c.Op == wire.OpRedo {

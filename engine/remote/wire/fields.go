@@ -21,7 +21,7 @@ func (m *Call) fields(c *coder) {
 	number(c, 13, &m.Limit)
 	optional(c, 14, &m.Request, request)
 	rare(c, 15, &m.Query)
-	c.text(16, &m.Reason)
+	c.text(16, (*string)(&m.Reason))
 	c.flag(17, &m.Force)
 	rare(c, 18, &m.Error)
 	number(c, 19, &m.At)

@@ -213,7 +213,7 @@ type Call struct {
 	Limit   int
 	Request *engine.Request
 	Query   *engine.Query
-	Reason  string
+	Reason  ReasonOrRedoOptions
 	Force   bool
 	Error   *Error
 

@@ -1,0 +1,24 @@
+package wire
+
+import (
+	"cmp"
+	"encoding/json"
+
+	"github.com/pawl-go/pawl/engine"
+)
+
+// ReasonOrRedoOptions is the type of Call.Reason. OpCancel has the operator's reason there. OpPlanRedo and OpRedo have
+// engine.RedoOptions as JSON, since released servers read the options from that field.
+type ReasonOrRedoOptions string
+
+// EncodeRedoOptions returns the Reason of OpPlanRedo and OpRedo.
+func EncodeRedoOptions(o engine.RedoOptions) ReasonOrRedoOptions {
+	text, _ := json.Marshal(o) // they have only names and flags
+	return ReasonOrRedoOptions(text)
+}
+
+// RedoOptions reverses EncodeRedoOptions. A client of format 43 sends no options.
+func (r ReasonOrRedoOptions) RedoOptions() (o engine.RedoOptions, err error) {
+	err = json.Unmarshal([]byte(cmp.Or(r, "{}")), &o)
+	return o, err
+}
