@@ -58,11 +58,13 @@ func (b Backoff) policy() dispatch.Backoff {
 	return p
 }
 
-func (b Backoff) actOption(a *action) { a.backoff = b.under(a.app.reg.defaultPolicy()) }
+func (b Backoff) actOption(a *action) {
+	a.backoff = b.policy().Under(a.app.reg.defaultPolicy().policy())
+}
 
 func (b Backoff) typeOption(r *registration) {
 	r.t.rt.Backoff = new(b.policy())
-	if err := r.t.rt.Backoff.Check(); err != nil {
+	if err := dispatch.CheckBackoff(r.t.rt.Backoff); err != nil {
 		r.mistake("Backoff: %w", err)
 	}
 }

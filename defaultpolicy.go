@@ -1,10 +1,8 @@
 package pawl
 
 import (
-	"cmp"
 	"errors"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/edition"
 )
 
@@ -42,21 +40,4 @@ func (g *registry) defaultPolicy() Backoff {
 	b := g.policy
 	b.Patient = b.Patient || g.edition.Has(edition.Patient)
 	return b
-}
-
-// under returns the policy of an action with the fields that it leaves to a default policy. A default wait yields to a contradicting own wait.
-func (b Backoff) under(d Backoff) dispatch.Backoff {
-	if b.ProgressTimeout != 0 {
-		d.Timeout = 0
-	}
-	if b.First > d.Max {
-		d.Max = 0
-	}
-	if b.Max != 0 && b.Max < d.First {
-		d.First = 0
-	}
-	return Backoff{
-		First: cmp.Or(b.First, d.First), Max: cmp.Or(b.Max, d.Max), Attempts: cmp.Or(b.Attempts, d.Attempts), Timeout: cmp.Or(b.Timeout, d.Timeout),
-		ProgressTimeout: cmp.Or(b.ProgressTimeout, d.ProgressTimeout), Patient: b.Patient || d.Patient, KeyLife: cmp.Or(b.KeyLife, d.KeyLife), on: cmp.Or(b.on, d.on),
-	}.policy()
 }

@@ -29,8 +29,7 @@ func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 }
 
 func (a *Action) policy() fate.Policy {
-	p := a.Backoff.policy()
-	p.Edition, p.Language = a.attempt.Edition(), a.Language
+	p := fate.Policy{Edition: a.attempt.Edition(), Language: a.Language, Backoff: a.Backoff}
 	p.Reads, p.Repeats, p.Transaction = a.Declared == ReadStep, a.Declared == RepeatStep, a.isTransaction
 	p.AtMostOnce, p.OfTool, p.HasUndo = a.AtMostOnce, a.OfTool, a.undo != nil
 	return p

@@ -71,7 +71,7 @@ func (attempt *Attempt) retryOfActivation(res Result) *Retry {
 	}
 	return &Retry{
 		Cause:   &FailureError{&engine.Failure{Message: "the activation of the actor has failed: " + f.Message}},
-		After:   withoutPolicy.wait(int(attempt.e.d.Failures)+1, attempt.c.cfg.Jitter),
+		After:   attempt.c.jittered(withoutPolicy.Wait(int(attempt.e.d.Failures)+1), upToHalf),
 		Unasked: true, keepsPlace: true,
 	}
 }

@@ -12,32 +12,24 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
-// Backoff is the policy for the attempts of a method or the tries of an action. A zero field has
-// its default.
-type Backoff struct {
-	First, Max time.Duration // of the wait, which doubles; default 100 ms, and 1 minute or First
-	Timeout    time.Duration // of one attempt or try; default none
-	// ProgressTimeout ends a try of an action that saves no progress for so long. The binding enforces it, like Timeout.
-	ProgressTimeout time.Duration
-	Attempts        int // default no limit
-	// Patient and KeyLife are those of fate.Policy, and only for actions.
-	Patient bool
-	KeyLife time.Duration
-	// On selects further errors to try again. The binding evaluates it.
-	On func(error) bool
-
-	halved bool // the random part of a wait is up to a half of it, not a tenth
-}
+// Backoff is the policy for the attempts of a method or the tries of an action.
+type Backoff = fate.Backoff
 
 // The policies of the dispatcher itself.
 var (
 	// withoutPolicy is for the attempts of a method that has no Backoff.
-	withoutPolicy = Backoff{First: 10 * time.Millisecond, Max: 10 * time.Second, halved: true}
+	withoutPolicy = Backoff{First: 10 * time.Millisecond, Max: 10 * time.Second}
 	// afterDeaths is for a request whose attempts were lost more than once. The waits differ widely, so that
 	// requests which merely ran beside a crashing invocation can end in between.
-	afterDeaths = Backoff{First: 15 * time.Millisecond, Max: 30 * time.Second, halved: true}
+	afterDeaths = Backoff{First: 15 * time.Millisecond, Max: 30 * time.Second}
 	// untilRoom is for a record that the engine cannot take now.
 	untilRoom = Backoff{First: 10 * time.Millisecond, Max: time.Second}
+)
+
+// The parts of a wait that jittered may take. Half is for withoutPolicy and afterDeaths.
+const (
+	upToTenth = 10
+	upToHalf  = 2
 )
 
 // LogMistake is the key of a log attribute that describes a mistake of the application which Pawl tolerates, since a
@@ -46,14 +38,22 @@ const LogMistake = "mistake"
 
 // spread shortens a wait of a policy at random. It warns once of a maximum below the first wait.
 func (c *Component) spread(b *Backoff, wait time.Duration) time.Duration {
-	if why := b.contradiction(); why != "" && !c.warnedOfMax.Swap(true) {
+	if why := contradiction(b); why != "" && !c.warnedOfMax.Swap(true) {
 		c.log.Warn("a retry policy contradicts itself", LogMistake, why)
 	}
-	return b.shortened(wait, c.cfg.Jitter)
+	return c.jittered(wait, upToTenth)
+}
+
+// jittered takes a random part from a wait, so that requests which failed together do not return together.
+func (c *Component) jittered(wait, part time.Duration) time.Duration {
+	if wait >= part {
+		wait -= c.cfg.Jitter(wait / part)
+	}
+	return wait
 }
 
 // contradiction returns "" unless the maximum of a policy, which may be nil, is below its first wait. Edition 2 refuses such a policy.
-func (b *Backoff) contradiction() string {
+func contradiction(b *Backoff) string {
 	if b == nil || b.Max <= 0 || b.Max >= b.First {
 		return ""
 	}
@@ -63,7 +63,7 @@ func (b *Backoff) contradiction() string {
 // checkWaits returns ErrBadMethod if a policy of the type contradicts itself.
 func (t *Type) checkWaits() error {
 	for _, m := range t.Methods {
-		if why := cmp.Or(m.Backoff, t.Backoff).contradiction(); why != "" {
+		if why := contradiction(cmp.Or(m.Backoff, t.Backoff)); why != "" {
 			return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the retry policy of %s.%s contradicts itself: %s", t.Name, m.Name, why)}
 		}
 	}
@@ -72,7 +72,7 @@ func (t *Type) checkWaits() error {
 
 // CheckWaits is that check for the policy of an action.
 func (attempt *Attempt) CheckWaits(b *Backoff) error {
-	if why := b.contradiction(); why != "" && attempt.Edition().Has(edition.Policies) {
+	if why := contradiction(b); why != "" && attempt.Edition().Has(edition.Policies) {
 		return attempt.errorf(engine.ErrBadMethod, "the retry policy of an action contradicts itself: %s", why)
 	}
 	if b.KeyLife < 0 || (b.Patient || b.KeyLife > 0) && !attempt.Edition().Has(edition.Policies) && !attempt.read {
@@ -81,8 +81,8 @@ func (attempt *Attempt) CheckWaits(b *Backoff) error {
 	return nil
 }
 
-// Check returns ErrBadMethod for a policy that makes no sense for a method.
-func (b *Backoff) Check() error {
+// CheckBackoff returns ErrBadMethod for a policy that makes no sense for a method.
+func CheckBackoff(b *Backoff) error {
 	if b.ProgressTimeout != 0 {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only an action saves progress, so the backoff of a method cannot have a ProgressTimeout")}
 	}
@@ -96,34 +96,13 @@ func (b *Backoff) Check() error {
 	return nil
 }
 
-func (b *Backoff) policy() fate.Policy {
-	return fate.Policy{First: b.First, Max: b.Max, Attempts: b.Attempts, Patient: b.Patient, KeyLife: b.KeyLife, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout}
-}
-
-// wait returns the time between failure n, counted from 1, and the next attempt.
-func (b *Backoff) wait(n int, jitter func(time.Duration) time.Duration) time.Duration {
-	return b.shortened(b.policy().Wait(n), jitter)
-}
-
-// shortened takes a random part of up to a tenth from a wait, so that requests which failed together do not return together.
-func (b *Backoff) shortened(d time.Duration, jitter func(time.Duration) time.Duration) time.Duration {
-	part := time.Duration(10)
-	if b.halved {
-		part = 2
-	}
-	if d >= part {
-		d -= jitter(d / part)
-	}
-	return d
-}
-
 // SetBackoff checks a policy, and gives it to the method.
 func (m *Method) SetBackoff(b Backoff) error {
 	if m.ReadOnly {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("%s is read-only: it never runs again, and cannot have a backoff", m.Name)}
 	}
 	m.Backoff = &b
-	return b.Check()
+	return CheckBackoff(&b)
 }
 
 // Backoff returns the policy of the attempt's method, or else that of its type, or nil.
@@ -142,7 +121,7 @@ func (attempt *Attempt) Retry(cause error, after time.Duration, asked bool) *Ret
 	if mutant.Is(mutant.RestartsAreFailures) {
 		failures = int(attempt.n - attempt.e.d.Rests)
 	}
-	if b := attempt.Backoff(); b != nil && asked && b.policy().Spent(failures) {
+	if b := attempt.Backoff(); b != nil && asked && b.Spent(failures) {
 		attempt.isSpent = true
 		return nil
 	}
@@ -154,8 +133,12 @@ func (attempt *Attempt) wait(r *Retry) time.Duration {
 	if r.After >= 0 {
 		return r.After
 	}
-	d, b := &attempt.e.d, cmp.Or(attempt.Backoff(), &withoutPolicy)
-	return attempt.c.spread(b, b.policy().Wait(int(d.Failures-min(d.NamedWaits, d.Failures))+1))
+	d := &attempt.e.d
+	n := int(d.Failures-min(d.NamedWaits, d.Failures)) + 1
+	if b := attempt.Backoff(); b != nil {
+		return attempt.c.spread(b, b.Wait(n))
+	}
+	return attempt.c.jittered(withoutPolicy.Wait(n), upToHalf)
 }
 
 // timeout ends an attempt as a context.

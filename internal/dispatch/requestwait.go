@@ -138,7 +138,7 @@ func (x *exchange) end(stop <-chan struct{}) (*engine.Outcome, error) {
 		case x.isParked:
 		case engine.CodeOf(err).Retryable():
 			failures++
-			wait = new(Backoff).wait(failures, x.attempt.c.cfg.Jitter)
+			wait = x.attempt.c.jittered(Backoff{}.Wait(failures), upToTenth)
 		default:
 			return o, err
 		}

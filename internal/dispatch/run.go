@@ -186,7 +186,7 @@ func (c *Component) insist(record func() error) error {
 		select {
 		case <-c.ended:
 			return err
-		case <-time.After(untilRoom.wait(n, c.cfg.Jitter)):
+		case <-time.After(c.jittered(untilRoom.Wait(n), upToTenth)):
 		}
 		c.log.Warn("cannot record, trying again", "component", c.cfg.Name, "error", err)
 	}

@@ -30,7 +30,7 @@ const (
 
 // delayLost delays a request whose attempts were lost more than once. mu is held.
 func (c *Component) delayLost(e *entry) {
-	lost, most, wait := int(e.d.Lost), e.actor.typ.MaxAttempts, afterDeaths.wait(int(e.d.Lost)-1, c.cfg.Jitter)
+	lost, most, wait := int(e.d.Lost), e.actor.typ.MaxAttempts, c.jittered(afterDeaths.Wait(int(e.d.Lost)-1), upToHalf)
 	if lost < max(leastSuspect, most/2) || lost >= most {
 		c.backoff(e, wait)
 		return

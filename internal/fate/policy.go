@@ -1,11 +1,9 @@
 package fate
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/edition"
-	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // Language is that of an action's code, by the name that its SDK states.
@@ -23,36 +21,13 @@ const (
 type Policy struct {
 	Edition  edition.Number
 	Language Language
-
-	First, Max time.Duration // of the wait, which doubles; default 100 ms, and LongestWait or First
-	Attempts   int           // 0 for no limit
-
-	Patient bool          // undeclared errors are retried like network errors
-	KeyLife time.Duration // see MayTry
+	Backoff
 
 	Reads, Repeats bool // the action is declared to have no effect, or to be safe to repeat
 	Transaction    bool
 	AtMostOnce     bool // only NotDone leads to another try
 	OfTool         bool // the action is the tool of an agent
-
-	HasUndo                  bool
-	Timeout, ProgressTimeout time.Duration
-}
-
-// LongestWait is the default of Policy.Max.
-const LongestWait = time.Minute
-
-// Wait returns the time between failure n, counted from 1, and the next try.
-func (p Policy) Wait(n int) time.Duration {
-	d := cmp.Or(max(p.First, 0), 100*time.Millisecond)
-	most := cmp.Or(max(p.Max, 0), max(LongestWait, d))
-	if mutant.Is(mutant.FirstBelowMax) {
-		most = cmp.Or(p.Max, time.Minute)
-	}
-	for i := 1; i < n && d < most; i++ {
-		d += min(d, most-d)
-	}
-	return min(d, most)
+	HasUndo        bool
 }
 
 // longestPatientWait bounds the waits of a patient policy without a Max.
@@ -70,6 +45,3 @@ func (p Policy) waitAfter(n Counts) time.Duration {
 	}
 	return p.Wait(n.Tries - n.Named)
 }
-
-// Spent reports whether failure n is the last one that the policy allows.
-func (p Policy) Spent(n int) bool { return p.Attempts > 0 && n >= p.Attempts }

@@ -24,6 +24,7 @@ var arrows = map[string][]string{
 	"engine/internal/bug":      {"engine"},
 	"engine/internal/times":    {"engine"},
 	"internal/testkit/queries": {"engine"},
+	"internal/testkit/fields":  {},
 	"engine/report":            {"internal/shell", "internal/errmark", "internal/fate", "engine", "internal/wording"},
 	"internal/httpapi/access":  {"internal/human"},
 	"internal/httpapi/console": {},

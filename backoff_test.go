@@ -1,0 +1,14 @@
+package pawl
+
+import (
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/fields"
+)
+
+func TestBackoffHasEachFieldOfThePolicy(t *testing.T) {
+	fields.Copied(t, Backoff.policy, "On")
+	if (Backoff{}).On(func(error) bool { return true }).policy().On == nil {
+		t.Error("the policy has lost On")
+	}
+}
