@@ -30,6 +30,7 @@ var declarations = map[string]rewind.Choice{"ReadStep": rewind.Read, "RepeatStep
 var stepFacts = map[string]func(*builder, *Result){
 	"done":       func(_ *builder, k *Result) { k.Outcome, k.Stands = &engine.Outcome{}, k.is(OfAction, OfCall, OfSend) },
 	"refused":    func(b *builder, k *Result) { b.fail(k, &engine.Failure{Code: "refused"}) },
+	"uncoded":    func(_ *builder, k *Result) { k.Failure().Code = "" },
 	"panicked":   func(b *builder, k *Result) { b.fail(k, &engine.Failure{Kind: engine.FailurePanic}) },
 	"canceled":   func(b *builder, k *Result) { b.fail(k, engine.Fail(engine.ErrCanceled, "")) },
 	"undeclared": func(b *builder, k *Result) { b.fail(k, errmark.Undeclared.Put(&engine.Failure{})) },
@@ -82,6 +83,7 @@ var runFacts = map[string]func(b *builder, text string){
 	"its source": func(b *builder, source string) {
 		b.Why.Source = map[string]*engine.Source{"none": {}, "unknown": nil}[source]
 	},
+	"its message": func(b *builder, text string) { b.Why.Message = text },
 	"is canceled": func(b *builder, _ string) { b.IsEnding, b.IsCanceledForGood = true, true },
 	"is being":    func(b *builder, _ string) { b.IsEnding = true },
 	"follows":     func(b *builder, _ string) { b.Request.Step++ },
@@ -94,6 +96,14 @@ var runFacts = map[string]func(b *builder, text string){
 		b.writer = new(*b.Record).Trail()
 		b.writer.Redo(b.writer.Steps()[b.byName[step].Number()].Step, func(*replay.Step) bool { return true })
 	},
+	"the code now": func(b *builder, _ string) { b.endings[b.Request.ID] = &replay.Ending{} },
+	"the code now fails": func(b *builder, reason string) {
+		f := b.failureFor(reason)
+		if reason == "alike" {
+			f = b.Why
+		}
+		b.endings[b.Request.ID] = replay.EndingWith(f, false)
+	},
 	"the code now keeps": func(b *builder, step string) {
 		b.review = &replay.Review{Steps: map[int]replay.ReviewedStep{b.byName[step].Number(): {Declared: rewind.Keep}}}
 	},
@@ -105,6 +115,7 @@ type world struct {
 	texts   map[string]string // the records of the children and callees, by the names of their steps
 	records map[engine.ID]*Record
 	review  *replay.Review
+	endings map[engine.ID]*replay.Ending
 }
 
 func (w *world) Read(id engine.ID) (*Record, error) { return w.records[id], nil }
@@ -112,6 +123,8 @@ func (w *world) Read(id engine.ID) (*Record, error) { return w.records[id], nil 
 func (w *world) IsFree(run engine.Actor) (bool, error) { return run.ID == "purged", nil }
 
 func (w *world) Review(*Record) *replay.Review { return w.review }
+
+func (w *world) Ending(r *Record) *replay.Ending { return w.endings[r.Request.ID] }
 
 func (w *world) check(err error) {
 	if err != nil {

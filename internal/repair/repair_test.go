@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // A scenario in testdata is a paragraph: comments, the record of a run (record_test.go), those of its children, and some acts with their plans.
@@ -88,6 +89,8 @@ func decide(r *Record, act Act) string {
 	switch p, err := Decide(r, act); {
 	case err != nil:
 		return "refused: " + err.Error()
+	case act.Verb == Redo && p.FailsAgain(act.Others):
+		return showRedo(p.Shown) + "; fails again"
 	case act.Verb == Redo:
 		return showRedo(p.Shown)
 	default:
@@ -108,7 +111,7 @@ func resumedInVain(r *Record) *Record {
 
 func play(t *testing.T, scenario string) {
 	lines := slices.DeleteFunc(strings.Split(scenario, "\n"), func(line string) bool { return strings.HasPrefix(line, "#") })
-	w := &world{t: t, texts: map[string]string{}, records: map[engine.ID]*Record{}}
+	w := &world{t: t, texts: map[string]string{}, records: map[engine.ID]*Record{}, endings: map[engine.ID]*replay.Ending{}}
 	for _, line := range lines[1:] {
 		if step, text, isRecord := strings.Cut(line, " = "); isRecord {
 			w.texts[step] = text
