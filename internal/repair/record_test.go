@@ -96,13 +96,13 @@ var runFacts = map[string]func(b *builder, text string){
 		b.writer = new(*b.Record).Trail()
 		b.writer.Redo(b.writer.Steps()[b.byName[step].Number()].Step, func(*replay.Step) bool { return true })
 	},
-	"the code now": func(b *builder, _ string) { b.endings[b.Request.ID] = &replay.Ending{} },
+	"the code now": func(b *builder, _ string) { b.outlooks[b.Request.ID] = &replay.Outlook{} },
 	"the code now fails": func(b *builder, reason string) {
 		f := b.failureFor(reason)
 		if reason == "alike" {
 			f = b.Why
 		}
-		b.endings[b.Request.ID] = replay.EndingWith(f, false)
+		b.outlooks[b.Request.ID] = replay.OutlookOfFailure(f, false)
 	},
 	"the code now keeps": func(b *builder, step string) {
 		b.review = &replay.Review{Steps: map[int]replay.ReviewedStep{b.byName[step].Number(): {Declared: rewind.Keep}}}
@@ -111,11 +111,11 @@ var runFacts = map[string]func(b *builder, text string){
 
 // world is the Source of a scenario.
 type world struct {
-	t       *testing.T
-	texts   map[string]string // the records of the children and callees, by the names of their steps
-	records map[engine.ID]*Record
-	review  *replay.Review
-	endings map[engine.ID]*replay.Ending
+	t        *testing.T
+	texts    map[string]string // the records of the children and callees, by the names of their steps
+	records  map[engine.ID]*Record
+	review   *replay.Review
+	outlooks map[engine.ID]*replay.Outlook
 }
 
 func (w *world) Read(id engine.ID) (*Record, error) { return w.records[id], nil }
@@ -124,7 +124,7 @@ func (w *world) IsFree(run engine.Actor) (bool, error) { return run.ID == "purge
 
 func (w *world) Review(*Record) *replay.Review { return w.review }
 
-func (w *world) Ending(r *Record) *replay.Ending { return w.endings[r.Request.ID] }
+func (w *world) Outlook(r *Record) *replay.Outlook { return w.outlooks[r.Request.ID] }
 
 func (w *world) check(err error) {
 	if err != nil {

@@ -111,7 +111,7 @@ func resumedInVain(r *Record) *Record {
 
 func play(t *testing.T, scenario string) {
 	lines := slices.DeleteFunc(strings.Split(scenario, "\n"), func(line string) bool { return strings.HasPrefix(line, "#") })
-	w := &world{t: t, texts: map[string]string{}, records: map[engine.ID]*Record{}, endings: map[engine.ID]*replay.Ending{}}
+	w := &world{t: t, texts: map[string]string{}, records: map[engine.ID]*Record{}, outlooks: map[engine.ID]*replay.Outlook{}}
 	for _, line := range lines[1:] {
 		if step, text, isRecord := strings.Cut(line, " = "); isRecord {
 			w.texts[step] = text

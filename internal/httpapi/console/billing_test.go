@@ -73,6 +73,7 @@ func billing(t *testing.T) *shop {
 	pawl.RegisterWorkflow(app, "parcel", parcel())
 	pawl.RegisterWorkflow(app, "render", render())
 	pawl.RegisterWorkflow(app, "payout", payout)
+	pawl.RegisterWorkflow(app, "closed", closed)
 	s.must(app.Start(t.Context()))
 	server := httptest.NewServer(app.Console())
 	t.Cleanup(server.Close)

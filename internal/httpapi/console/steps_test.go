@@ -52,6 +52,18 @@ func TestProgressIsCleared(t *testing.T) {
 	}
 }
 
+func TestARedoThatWouldFailAgainIsNotOffered(t *testing.T) {
+	s := billing(t)
+	s.do("POST", "workflows/closed/shop", `"shop"`)
+	s.until("invocations/closed%2Fshop", `"message":"closed"`)
+	p := s.open("invocations/closed%2Fshop")
+	p.Click(".top button", "Redo")
+	p.Shows("dialog .plan .red", "it would stop with the same error")
+	p.Wait(`![...document.querySelectorAll("dialog button")].some(button => button.textContent.includes("Redo"))`)
+}
+
+func closed(context.Context, string) (string, error) { return "", pawl.Final(errors.New("closed")) }
+
 // render returns a workflow whose first job is lost.
 func render() func(context.Context, string) (string, error) {
 	var jobs atomic.Int32

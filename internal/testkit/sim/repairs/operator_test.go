@@ -46,6 +46,7 @@ func (l *life) repairOne() {
 	for _, in := range l.parked() {
 		l.declaresOnce = l.declaresOnce || strings.Contains(in.Why, "Declare the call")
 	}
+	l.redoTooEarly()
 	for l.mend(); !maps.Equal(l.mended, l.partner.mend()); { // a release lets a patient run go on to its next trouble
 		l.mend()
 	}
