@@ -51,6 +51,9 @@ type RedoPlan struct {
 	// KeptRefusal names the last refusal that stays, if the error of a failed run names no step. If the code has made that error from the
 	// refusal without wrapping it, only a redo from this step helps. Otherwise it names a canceled child that only such a redo starts anew.
 	KeptRefusal string `json:"kept_refusal,omitempty"`
+	// FailsAgain is true if no step runs again, and a dry pass of the deployed code ends with the error that has stopped the run. The command
+	// line, the console and the HTTP API refuse such a redo. Only the outermost plan has the field, and the digest does not cover it.
+	FailsAgain bool `json:"fails_again,omitempty"`
 	// Steps lists the steps that the redo changes, in their order.
 	Steps []RedoStep `json:"steps,omitempty"`
 	// Cleared lists the actions that lose their saved progress: see WithClearProgress.

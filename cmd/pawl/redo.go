@@ -210,6 +210,9 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 		fmt.Fprintf(&b, "%s%s keeps its error. If the run has stopped because of that error, and no later step has taken its place, redo it with --from %s\n",
 			indent, cli.Visible(name), shell.Word(name))
 	}
+	if plan.FailsAgain {
+		fmt.Fprintf(&b, "%sthe run is left alone: no step would run again, and on the deployed code it would stop with the same error\n", indent)
+	}
 	for _, name := range plan.Cleared {
 		fmt.Fprintf(&b, "%sthe action %s loses its saved progress\n", indent, cli.Visible(name))
 	}

@@ -26,14 +26,15 @@ var (
 
 // PlanRedo implements engine.Operator.
 func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*engine.RedoPlan, error) {
-	x, err := o.planRedo(ctx, id, from, reviews{})
+	x, err := o.planRedo(ctx, id, from, dryPasses{}, true)
 	if err != nil {
 		return nil, err
 	}
+	x.Plan.FailsAgain = x.FailsAgain
 	return &x.Plan, nil
 }
 
-func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known reviews) (*flow.Redo, error) {
+func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known dryPasses, isShown bool) (*flow.Redo, error) {
 	in, err := o.Invocation(ctx, id)
 	if err != nil {
 		return nil, err
@@ -57,10 +58,14 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 	var unanswered error
 	source := flow.Source{Read: o.e.copyOf, IsFree: o.e.isFree, Review: func(run *flow.Copy) (review *replay.Review) {
 		if unanswered == nil {
-			review, unanswered = known.of(ctx, o.e, run)
+			review, unanswered = askDryPass[replay.Review](ctx, o.e, known, replay.ReviewQuestion, run)
 		}
 		return review
 	}}
+	source.ForeseesFailure, source.Outlook = isShown, func(run *flow.Copy) *replay.Outlook {
+		outlook, _ := askDryPass[replay.Outlook](ctx, o.e, known, replay.OutlookQuestion, run) // without an outlook, the plan follows the record
+		return outlook
+	}
 	source.LearnCalls = func(ended *flow.Pending) error {
 		_, err := o.e.learnResumedCalls(ended)
 		return err
@@ -134,8 +139,8 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 	if engine.RedoOptionsOf(ctx).Resume {
 		return errors.New("the plan is that of a resume: resume the run")
 	}
-	known := reviews{}
-	x, err := o.planRedo(ctx, id, from, known)
+	known := dryPasses{}
+	x, err := o.planRedo(ctx, id, from, known, false)
 	if err != nil {
 		return err
 	}
@@ -150,7 +155,7 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 	if err != nil {
 		return err
 	}
-	if x, err = o.planRedo(ctx, id, from, known); err != nil || digest != "" && digest != x.Plan.Digest || !x.Plan.Redone.IsZero() {
+	if x, err = o.planRedo(ctx, id, from, known, false); err != nil || digest != "" && digest != x.Plan.Digest || !x.Plan.Redone.IsZero() {
 		return cmp.Or(err, errRunChanged)
 	}
 	if err := checkDecided(&x.Plan); err != nil {
@@ -183,37 +188,6 @@ func checkDecided(plan *engine.RedoPlan) error {
 
 func asksAboutCause(plan engine.RedoPlan) bool {
 	return slices.ContainsFunc(plan.Steps, func(s engine.RedoStep) bool { return s.MayBeCause }) || slices.ContainsFunc(plan.Children, asksAboutCause)
-}
-
-// reviews has the answers of the code by the rows of the runs, since a redo is planned twice.
-type reviews map[string]*replay.Review
-
-// reviewPatience bounds the wait for a component's dry pass.
-const reviewPatience = 10 * time.Second
-
-// of returns nil if no component knows the question, as one of release 0.6 does not. The plan then follows the record. mu is not held.
-func (known reviews) of(ctx context.Context, e *Engine, run *flow.Copy) (review *replay.Review, _ error) {
-	if review, has := known[string(run.Row)]; has {
-		return review, nil
-	}
-	var host *flow.Member
-	var complete func(engine.Origin) *engine.SavedRun
-	e.mu.read(func() { host, complete = e.mu.flow.Reviewer(run.Pending), e.mu.flow.Save(run.Pending, false) })
-	if host != nil {
-		silent := fmt.Errorf("the component %q has not answered within %v which undos and declarations its code has: try again", host.Name, reviewPatience)
-		ctx, cancel := context.WithTimeoutCause(ctx, reviewPatience, silent)
-		defer cancel()
-		saved, _ := json.Marshal(complete(e.origin)) // a saved run always encodes
-		answer, err := host.Handler.Ask(ctx, &engine.Question{Component: host.Name, Name: replay.ReviewQuestion, Body: saved})
-		if err != nil && ctx.Err() != nil {
-			return nil, context.Cause(ctx)
-		}
-		if err != nil || json.Unmarshal(answer, &review) != nil {
-			review = nil
-		}
-	}
-	known[string(run.Row)] = review
-	return review, nil
 }
 
 func childrenFirst(x *flow.Redo) (list []*flow.Redo) {

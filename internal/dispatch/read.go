@@ -92,7 +92,9 @@ func (h handler) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	case questionBlocked:
 		return h.answerBlocked()
 	case replay.ReviewQuestion:
-		return h.answerReview(ctx, q.Body)
+		return answerByDryPass(ctx, q.Body, h.Rehearser(h.cfg.Types).Review)
+	case replay.OutlookQuestion:
+		return answerByDryPass(ctx, q.Body, h.Rehearser(h.cfg.Types).Outlook)
 	}
 	answer := h.cfg.Answers[q.Name]
 	if answer == nil {

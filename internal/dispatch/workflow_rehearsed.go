@@ -150,17 +150,17 @@ func (r *Run) NeedsResult() {
 // reviewStallsAfter is the time for which reviewed code may make no step. An operator waits for the answer.
 const reviewStallsAfter = 3 * time.Second
 
-// answerReview answers replay.ReviewQuestion.
-func (c *Component) answerReview(ctx context.Context, body []byte) ([]byte, error) {
+// answerByDryPass answers a question of a redo, whose body is a saved run.
+func answerByDryPass[T any](ctx context.Context, body []byte, pass func(context.Context, *engine.SavedRun, time.Duration) (T, error)) ([]byte, error) {
 	saved, err := engine.ParseSavedRun(body)
 	if err != nil {
 		return nil, err
 	}
-	review, err := c.Rehearser(c.cfg.Types).Review(ctx, saved, reviewStallsAfter)
+	answer, err := pass(ctx, saved, reviewStallsAfter)
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(review)
+	return json.Marshal(answer)
 }
 
 // reviewUndo notes the undo of a recorded step, if the dry pass is a review.

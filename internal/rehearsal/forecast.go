@@ -134,6 +134,7 @@ type Ending struct {
 func (p *Pass) Finish(end Ending, closeAttempt func()) {
 	var next *Pass
 	p.host.Lock()
+	p.noteLastError(end)
 	switch early := p.trail.Unreached() != nil || p.run.Inherits(); {
 	case p.forecast.Kind != "":
 	case end.Fault != nil, end.Failure != nil && early:

@@ -43,6 +43,10 @@ type Pass struct {
 	doubtful *replay.Step // the first new step that counts only if the replay gets no further
 	asksAnew bool         // a resume has given a question another id
 	forecast Forecast     // zero until it is decided
+
+	hasMetNewStep bool
+	lastError     *engine.Failure // nil unless the code has failed behind all recorded steps
+
 	findings
 	holding
 }
@@ -85,6 +89,7 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 	if p == nil {
 		return
 	}
+	p.hasMetNewStep = p.hasMetNewStep || s.IsNew()
 	if kind == replay.Call || kind == replay.ReadOnlyCall {
 		p.findCall(s)
 	}

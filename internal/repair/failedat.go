@@ -9,7 +9,7 @@ import (
 // A run that has failed with a final refusal fails again unless its redo begins there. Any other final refusal has to stay, since a later
 // step may have taken the place of the refused one.
 
-// beginAtCause takes a redo without a step back to the final refusal that the run has passed on. If the record cannot tell, the
+// beginAtCause takes a redo without a step back to the final refusal that the run has passed on. If no fact tells, the
 // operator's --repeat does that.
 func (x *redo) beginAtCause() {
 	if x.Status != Failed && !x.asksForChoices() {
@@ -22,20 +22,33 @@ func (x *redo) beginAtCause() {
 		}
 		return
 	}
-	suspects := slices.DeleteFunc(errs[maybePassedOn], func(s Step) bool { return !s.HasName() })
-	if len(suspects) == 0 || !x.areFinal(suspects) { // the redo first tries a refusal that nothing has followed
-		x.namesKeptRefusal = x.Status == Failed && !x.Why.Is(engine.ErrCanceled)
-		return
-	}
-	if x.isParked() { // the run has asked about the last step with this name
-		suspects = suspects[len(suspects)-1:]
-	}
+	x.beginAtSuspect(slices.DeleteFunc(errs[maybePassedOn], func(s Step) bool { return !s.HasName() }))
+}
+
+// beginAtSuspect takes the steps whose errors the run may have passed on.
+func (x *redo) beginAtSuspect(suspects []Step) {
 	// A name without its number, or a pattern, would also repeat the step that has taken the place of the refused one.
 	isChosen := func(s Step) bool {
 		return x.repeats(s) && (x.isParked() || slices.Contains(x.Choices.Repeat, s.Numbered()))
 	}
-	if i := slices.IndexFunc(suspects, isChosen); i >= 0 {
+	areFinal := x.areFinal(suspects)       // otherwise the redo first tries a refusal that nothing has followed
+	if x.isParked() && len(suspects) > 0 { // the run has asked about the last step with this name
+		suspects = suspects[len(suspects)-1:]
+	}
+	if i := slices.IndexFunc(suspects, isChosen); i >= 0 && areFinal {
 		x.moveTo("the run may have failed with the error of this step", is(suspects[i].Step))
+		return
+	}
+	if x.hasOldFailure() && slices.ContainsFunc(suspects, x.hasFinalError) {
+		var cause *Step
+		if cause, suspects = x.narrowDown(suspects); cause != nil && x.hasFinalError(*cause) {
+			x.cause = cause.Step
+			x.moveTo("the run has failed with the error of this step", is(x.cause))
+			return
+		}
+	}
+	if len(suspects) == 0 || !areFinal {
+		x.namesKeptRefusal = x.Status == Failed && !x.Why.Is(engine.ErrCanceled)
 		return
 	}
 	x.suspects = map[engine.ID]bool{}

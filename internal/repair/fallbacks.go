@@ -40,5 +40,6 @@ func (x *redo) mayHaveFallBack(s Step, e rewind.Entry) bool {
 	if isHarmless || !s.Result.is(OfAction, OfCall) || !s.Result.failed() {
 		return false
 	}
-	return x.isFinal(s.Result) && !x.isEndedByDeadline(s) && s.linkTo(x.Why) != passedOn
+	isPassedOn := s.Step == x.cause || s.linkTo(x.Why) == passedOn
+	return x.isFinal(s.Result) && !x.isEndedByDeadline(s) && !isPassedOn
 }

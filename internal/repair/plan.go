@@ -39,6 +39,8 @@ type Source interface {
 	IsFree(run engine.Actor) (bool, error)
 	// Review returns what the deployed code says of a run, or nil if no component answers.
 	Review(*Record) *replay.Review
+	// Outlook returns what the deployed code does behind the steps of a stopped run, or nil if that is unknown.
+	Outlook(*Record) *replay.Outlook
 }
 
 // Plan says what an act does to one invocation.
@@ -62,6 +64,8 @@ type Plan struct {
 	Changes
 
 	edits trailEdits
+	// onlyReplays is true for the redo of a stopped run in which no step runs again, apart from the Children.
+	onlyReplays bool
 }
 
 // Decide returns the plan of an act. An error refuses the act, and says what to do instead. Only a Redo and an acceptance are ever refused.

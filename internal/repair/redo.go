@@ -35,6 +35,8 @@ type redo struct {
 	first, named int
 	// isAmbiguous is true if the operator's name fits several steps, so that it overrides no declaration.
 	isAmbiguous bool
+	// cause is the refused step whose error the run has passed on, if only oldfailures.go shows that.
+	cause *replay.Step
 	// suspects has the steps with whose errors the run may have failed, and which need a choice.
 	suspects         map[engine.ID]bool
 	namesKeptRefusal bool // see engine.RedoPlan.KeptRefusal
@@ -92,7 +94,9 @@ func (o *order) planRun(r *Record, from string) (*Plan, error) {
 	x.showPossibleCauses(fates)
 	x.listChanges(fates, resumes)
 	x.showFinalChild()
-	return x.plan, x.askAboutCalls()
+	err = x.askAboutCalls()
+	x.plan.onlyReplays = x.repeatsNoStep()
+	return x.plan, err
 }
 
 // goesBack is false if the run goes on where it is.

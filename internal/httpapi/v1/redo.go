@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/shell"
 )
 
 // Redo is the body of POST /v1/invocations:redo. It has either ids or a filter, which selects the parked and the failed runs
@@ -146,7 +149,28 @@ func (h *Handler) redoOne(ctx context.Context, text string, in *Redo) (*engine.R
 	if err != nil || in.DryRun || !plan.Redone.IsZero() {
 		return plan, err
 	}
+	if plan.FailsAgain {
+		return nil, errFailsAgain(plan)
+	}
 	return plan, op.Redo(ctx, id, in.From, cmp.Or(in.Digests[text], plan.Digest))
+}
+
+// errFailsAgain refuses a redo that would count as done, and change nothing.
+func errFailsAgain(plan *engine.RedoPlan) error {
+	const text = "no step would run again, and on the deployed code the run would stop with the same error. Deploy a correction first, or "
+	if step := keptRefusalIn(plan); step != "" {
+		return fmt.Errorf(text+"repeat the refused step with --from %s if no later step has taken its place", shell.Word(step))
+	}
+	return errors.New(text + "name a step to repeat with --from")
+}
+
+// keptRefusalIn also looks at the children, since the redo of a parent takes the name of a child's step.
+func keptRefusalIn(plan *engine.RedoPlan) string {
+	step := plan.KeptRefusal
+	for i := range plan.Children {
+		step = cmp.Or(step, keptRefusalIn(&plan.Children[i]))
+	}
+	return step
 }
 
 // redoRefusal describes why a run is not redone. Its Actor is the name of that run.

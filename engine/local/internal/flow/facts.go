@@ -97,9 +97,12 @@ func (c *Copy) Stopped() bool { return !c.Succeeded && (c.Status == Parked || c.
 type Source struct {
 	// Read returns the row of a delegate or a callee, or nil.
 	Read func(engine.ID) (*Copy, error)
-	// IsFree and Review are the methods of repair.Source.
-	IsFree func(run engine.Actor) (bool, error)
-	Review func(*Copy) *replay.Review
+	// IsFree, Review and Outlook are the methods of repair.Source.
+	IsFree  func(run engine.Actor) (bool, error)
+	Review  func(*Copy) *replay.Review
+	Outlook func(*Copy) *replay.Outlook
+	// ForeseesFailure asks for Redo.FailsAgain, which costs a dry pass.
+	ForeseesFailure bool
 	// LearnCalls calls Pending.LearnResumedCalls of a last row.
 	LearnCalls func(*Pending) error
 }
@@ -125,6 +128,8 @@ func (x *rowReader) Read(id engine.ID) (*repair.Record, error) {
 func (x *rowReader) IsFree(run engine.Actor) (bool, error) { return x.source.IsFree(run) }
 
 func (x *rowReader) Review(r *repair.Record) *replay.Review { return x.source.Review(x.rows[r]) }
+
+func (x *rowReader) Outlook(r *repair.Record) *replay.Outlook { return x.source.Outlook(x.rows[r]) }
 
 // open returns the record of a row that a plan may change.
 func (x *rowReader) open(c *Copy) (*repair.Record, error) {

@@ -25,6 +25,8 @@ type Redo struct {
 	Requests []*engine.Request
 	// Decided is what package repair has decided. It is nil for the forecast of a resume.
 	Decided *repair.Plan
+	// FailsAgain is engine.RedoPlan.FailsAgain, which is no part of the plan's digest.
+	FailsAgain bool
 
 	spans map[engine.ID]replay.Span // of the steps before the redo
 }
@@ -46,8 +48,10 @@ func PlanRedo(run *Copy, from string, o engine.RedoOptions, clears []string, ori
 	if !plan.Shown.Redone.IsZero() {
 		return &Redo{Copy: run, Plan: plan.Shown, Decided: plan}, nil
 	}
+	failsAgain := source.ForeseesFailure && plan.FailsAgain(reader) // before the rows change
 	clearing := newClearing(clears)
 	x := carryOut(plan, reader.rows, clearing, now)
+	x.FailsAgain = failsAgain
 	x.remember(from, now)
 	return x, cmp.Or(clearing.check(), x.completePlan(reader))
 }

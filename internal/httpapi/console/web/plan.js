@@ -57,6 +57,7 @@ export const Plan = ({ of, more, ...choosing }) => html`
     <ul>
       ${of.steps?.map(s => html`<${Step} of=${s} ...${choosing} />`)}
       ${of.kept_refusal && html`<li><b>${of.kept_refusal}</b> keeps its error. If the run has stopped because of that error, and no later step has taken its place, redo it from that step.</li>`}
+      ${of.fails_again && html`<li class="red">The run is left alone: no step would run again, and on the deployed code it would stop with the same error. Deploy a correction, or choose a step.</li>`}
       ${of.cleared?.map(name => html`<li>The action <b>${name}</b> loses its saved progress.</li>`)}
     </ul>
     ${of.children?.map(child => html`<${Plan} of=${child} ...${choosing} />`)}

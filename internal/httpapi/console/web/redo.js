@@ -48,7 +48,7 @@ function Redo({ on, from: first = '', then }) {
     post({ ...on, ...order, dry_run: true }).then(answer => ({ ...answer, wish }), error => ({ error, wish })).then(answer => current && setShown(answer))
     return () => (current = false)
   }, [wish])
-  const plans = shown.items ?? []
+  const plans = shown.items?.filter(plan => !plan.fails_again) ?? []
   async function redo() {
     if (shown.wish !== wish) return
     const left = {}
@@ -82,7 +82,7 @@ function Redo({ on, from: first = '', then }) {
       ${(shown.already || wish.again) && html`<${Check} checked=${wish.again} onChange=${() => setWish({ ...wish, again: !wish.again })}
         label="Also the ${shown.already ? many(shown.already.length, 'run') : 'runs'} that an earlier redo has begun at this step" />`}
       ${shown.error && html`<p class="red" role="alert">${shown.error.message}</p>`}
-      ${shown.items && !plans.length && !shown.refused && !shown.already && html`<p class="red">No run is selected any more.</p>`}
+      ${shown.items?.length === 0 && !shown.refused && !shown.already && html`<p class="red">No run is selected any more.</p>`}
       <${Refusals} of=${shown.refused} />
       ${shown.refused && order.keep.length + order.repeat.length > 0 && html`
         <p><button type="button" class="button" onClick=${() => setWish({ ...wish, choices: {} })}>Take back my choices</button></p>`}
