@@ -23,7 +23,7 @@ func TestRedoOfFailuresOf08(t *testing.T) {
 		{"passed-uncoded", "A", asks},
 		{"fallback", "B", "B"},
 		{"fallback-uncoded", "B", asks},
-		{"fallback-same-code", asks, asks},
+		{"fallback-same-code", "B", asks},
 	}
 	older, olderWorker, worker := rig.Released(t, release08), rig.BuildReleased(t, release08, source), rig.Build(t, source)
 	for name, hasWorker := range map[string]bool{"with a worker": true, "without a worker": false} {

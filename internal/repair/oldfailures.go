@@ -23,7 +23,8 @@ func (x *redo) narrowDown(suspects []Step) (cause *Step, left []Step) {
 			}
 		}
 	}
-	hasAnswer := outlook != nil && (outlook.Failure == nil || outlook.Source != nil)
+	goesOn := outlook != nil && outlook.Failure == nil
+	hasAnswer := goesOn || outlook != nil && outlook.Source != nil
 	if s := x.lastWithCodeOfRun(suspects); !hasAnswer && s != nil && x.isCauseByCode(*s) {
 		return s, nil
 	}
@@ -32,7 +33,7 @@ func (x *redo) narrowDown(suspects []Step) (cause *Step, left []Step) {
 		if f.Code == "" {
 			return hasAnswer
 		}
-		return !resembles(x.Why, f)
+		return !resembles(x.Why, f) || goesOn && !quotes(x.Why, f)
 	})
 }
 
@@ -47,7 +48,7 @@ func (x *redo) lastWithCodeOfRun(suspects []Step) *Step {
 }
 
 // isCauseByCode reports whether nothing speaks against a suspect that has the code of the run's failure. Many errors may share a code, so
-// other words in the failure speak against it. The words thus lead to a question, and never to a repeated step.
+// other words in the failure speak against it. The words can thus prevent a repetition, and never cause one.
 func (x *redo) isCauseByCode(s Step) bool {
 	f, _ := s.Failure()
 	return quotes(x.Why, f) && !x.hasSuccessor(s) && !x.keeps(s)

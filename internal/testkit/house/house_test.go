@@ -82,7 +82,7 @@ var arrows = map[string][]string{
 	"internal/topics":          {"engine", "internal/audit", "internal/args", "internal/dispatch"},
 	"internal/webhook":         {"engine", "engine/report", "internal/dispatch", "internal/human", "internal/topics"},
 	"internal/httpapi/web":     {"internal/httpapi/web/..."},
-	"internal/httpapi/v1":      {"internal/audit", "internal/findings", "internal/wording", "internal/live", "internal/human", "engine", "engine/chain", "engine/report", "internal/httpapi/access", "internal/args", "internal/httpapi/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/topics", "internal/httpapi/v1/...", "internal/httpapi/view", "internal/httpapi/web"},
+	"internal/httpapi/v1":      {"internal/shell", "internal/audit", "internal/findings", "internal/wording", "internal/live", "internal/human", "engine", "engine/chain", "engine/report", "internal/httpapi/access", "internal/args", "internal/httpapi/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/topics", "internal/httpapi/v1/...", "internal/httpapi/view", "internal/httpapi/web"},
 	"internal/httpapi/view":    {"engine"},
 	"sidecar":                  {"engine", "internal/args", "internal/sys/ports", "internal/dispatch", "internal/member", "internal/sys/system", "internal/topics", "internal/httpapi/v1", "internal/httpapi/web", "sidecar/..."},
 	"spec":                     {"spec/..."},
