@@ -37,10 +37,12 @@ func TestRedoOfFailuresOf08(t *testing.T) {
 			}
 			args := func(words ...string) []string { return append(words, "--app", "orders", "--engine", url) }
 			broken := host(olderWorker, "broken")
+			var runs []string
 			for _, s := range stories {
 				prints(t, v1.ExitDone, "", args("start", "order/"+s.id, `"`+s.id+`"`)...)
-				comesToPrint(t, `"status": "failed"`, args("runs", "show", "order/"+s.id, "-o", "json")...)
+				runs = append(runs, "order/"+s.id)
 			}
+			listsRuns(t, older, url, "failed,parked", runs) // an error without a code leaves its run to an operator
 			broken.Kill()
 			terminate(server)
 
