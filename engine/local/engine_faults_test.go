@@ -2,8 +2,12 @@ package local
 
 import (
 	"slices"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
@@ -42,5 +46,26 @@ func TestAFaultIsListedUntilItIsCleared(t *testing.T) {
 	w.e.ClearFault("full")
 	if got := faultsOf(t, s.Operator()); len(got) != 1 || got[0].Cause != "later" {
 		t.Errorf("after one is cleared, the faults are %+v", got)
+	}
+}
+
+func TestFailingCheckpointsAreAFault(t *testing.T) {
+	w, f := newFaulty(t, "durability=process")
+	s, _ := w.join("c", "A")
+	f.store.Store(new(func(op errorfs.Op) error {
+		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
+			return syscall.ENOSPC
+		}
+		return nil
+	}))
+	err := w.e.Checkpoint()
+	if got := faultsOf(t, s.Operator()); err == nil || len(got) != 1 || got[0].Cause != "checkpoints_fail" || !strings.Contains(got[0].Error, err.Error()) {
+		t.Errorf("the checkpoint returns %v, and the faults are %+v", err, got)
+	}
+	f.store.Store(nil)
+	for w.e.Checkpoint() != nil { // until the store has repeated its flush
+	}
+	if got := faultsOf(t, s.Operator()); got != nil {
+		t.Errorf("after a checkpoint the faults are %+v", got)
 	}
 }

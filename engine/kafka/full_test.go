@@ -1,0 +1,137 @@
+//go:build systems
+
+package kafka_test
+
+import (
+	"context"
+	"crypto/rand"
+	"flag"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/keeper/keepertest"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/servers"
+)
+
+var documentBytes = flag.Int("document", 32<<10, "the size of a result in TestAFullRedisFreesWhatHasExpired")
+
+var document = pawl.Workflow[int, []byte]("document")
+
+// archive is an application whose runs return random bytes.
+type archive struct {
+	*pawl.App
+	t    *testing.T
+	runs int
+}
+
+func openArchive(t *testing.T, url string, keep time.Duration) *archive {
+	app, err := pawl.Open(t.Context(), url+"&checkpoint=512KiB&checkpoint_every=1s", pawl.Config{App: "test", Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { app.Close() })
+	pawl.RegisterWorkflow(app, document, func(_ context.Context, size int) ([]byte, error) {
+		content := make([]byte, size)
+		rand.Read(content)
+		return content, nil
+	}, pawl.Keep(keep))
+	if err := app.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return &archive{App: app, t: t}
+}
+
+// add completes runs whose results have some bytes in all.
+func (a *archive) add(bytes int) {
+	const atOnce = 16
+	for range bytes / *documentBytes / atOnce {
+		var running sync.WaitGroup
+		for range atOnce {
+			a.runs++
+			id := fmt.Sprint(a.runs)
+			running.Go(func() {
+				if _, err := document.Start(a.Context(a.t.Context()), id, *documentBytes).Wait(a.t.Context()); err != nil {
+					a.t.Error(err)
+				}
+			})
+		}
+		running.Wait()
+	}
+}
+
+func usedMemory(t *testing.T, r *servers.Redis) int {
+	n, _ := strconv.Atoi(regexp.MustCompile(`used_memory:(\d+)`).FindStringSubmatch(command(t, r, "INFO", "memory"))[1])
+	return n
+}
+
+func TestAFullRedisFreesWhatHasExpired(t *testing.T) {
+	t.Parallel()
+	const most = 12 << 20
+	r := rig.Redis(t, "--maxmemory", fmt.Sprint(most))
+	url := fake(t) + "?single=yes&redis=" + r.URL()
+	a := openArchive(t, url, 20*time.Second)
+	a.add(2 * most)
+	t.Logf("%d runs; Redis uses %d bytes", a.runs, usedMemory(t, r))
+	for began := time.Now(); usedMemory(t, r) > most/2; time.Sleep(100 * time.Millisecond) { //nolint:forbidigo // Redis has no event for its size
+		if time.Since(began) > rig.Patience {
+			t.Fatalf("all runs have expired, and Redis uses %d bytes", usedMemory(t, r))
+		}
+	}
+	t.Log(regexp.MustCompile(`used_memory_peak:\d+`).FindString(command(t, r, "INFO", "memory")))
+	keepertest.AwaitFaults(t, a.App)
+	a.Close()
+	openArchive(t, url, time.Hour)
+}
+
+func TestAFullRedisIsAFaultWhileAllIsServed(t *testing.T) {
+	t.Parallel()
+	const most = 6 << 20
+	r := rig.Redis(t, "--maxmemory", fmt.Sprint(most))
+	url := fake(t) + "?single=yes&redis=" + r.URL()
+	a := openArchive(t, url, time.Hour)
+	keepertest.AwaitFaults(t, a.App)
+	a.add(2 * most)
+	if text := keepertest.AwaitFaults(t, a.App, "state_full"); !strings.Contains(text, "raise maxmemory") {
+		t.Errorf("the fault is %s", text)
+	}
+	a.add(most)
+	if used := usedMemory(t, r); used > most+3<<20 { // Redis accepts the write that crosses its limit
+		t.Errorf("nothing has expired, and Redis uses %d of %d bytes", used, most)
+	}
+	command(t, r, "CONFIG", "SET", "maxmemory", "0")
+	keepertest.AwaitFaults(t, a.App)
+	a.Close()
+	next := openArchive(t, url, time.Hour)
+	if content, err := document.Attach(next.Context(t.Context()), fmt.Sprint(a.runs)).Wait(t.Context()); len(content) != *documentBytes {
+		t.Errorf("the next keeper has %d bytes of the last result: %v", len(content), err)
+	}
+}
+
+func TestTheKeeperChecksTheSettingsAgain(t *testing.T) {
+	t.Parallel()
+	r := rig.Redis(t)
+	sys := keepertest.System(t, fake(t)+"?single=yes&redis="+r.URL())
+	command(t, r, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru")
+	unsafe := ""
+	for _, f := range sys.(rechecked).Recheck(t.Context()) {
+		if f.Level == engine.Unsafe {
+			unsafe += f.Check
+		}
+	}
+	if unsafe != "eviction" {
+		t.Errorf("the unsafe settings are %q", unsafe)
+	}
+}
+
+type rechecked interface {
+	Recheck(context.Context) []engine.Finding
+}

@@ -1,0 +1,29 @@
+//go:build systems
+
+package postgres_test
+
+import (
+	"testing"
+
+	"github.com/pawl-go/pawl/engine/keeper/keepertest"
+	"github.com/pawl-go/pawl/internal/testkit/rig"
+)
+
+// The log takes records meanwhile, so callers notice nothing.
+func TestAServerThatRefusesOnlyTheStateIsAFault(t *testing.T) {
+	t.Parallel()
+	p := rig.Postgres(t, "")
+	s, sql := keepertest.Open(t, p.URL()+"?schema=pawl", 1), psql(t, p)
+	for _, c := range []struct{ cause, begin, end string }{
+		{"state_unsaved", `BEGIN; LOCK pawl.chunks IN SHARE MODE`, `COMMIT`},
+		{"state_full", `CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+			CREATE TRIGGER refuse BEFORE INSERT ON pawl.chunks EXECUTE FUNCTION refuse()`, `DROP TRIGGER refuse ON pawl.chunks`},
+	} {
+		sql(c.begin)
+		t.Log(keepertest.AwaitFaults(t, s.App, c.cause))
+		s.Works()
+		sql(c.end)
+		keepertest.AwaitFaults(t, s.App)
+	}
+	s.Check()
+}
