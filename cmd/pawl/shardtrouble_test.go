@@ -151,6 +151,7 @@ func troubleOfShards(t *testing.T, s twoServers) {
 		{"releases", v1.ExitNobody, []string{"v1 may be needed by runs in the shards that do not answer (2, 3)"}},
 		{"releases bar v1", v1.ExitNobody, []string{"has changed nothing", "do not answer: 2, 3"}},
 		{"audit", v1.ExitNobody, []string{"these shards do not answer: 2, 3", "bar-release"}},
+		{"actors erase Till/" + tenantOf(1) + " --yes", v1.ExitNobody, []string{"has changed nothing", "do not answer: 2, 3"}},
 		{"invocations cancel --type SlowTill --yes", v1.ExitNobody, []string{"has changed nothing", "do not answer: 2, 3"}},
 	} {
 		out, exit := command(t, append(strings.Fields(c.args), "--engine", "http://"+addr)...)

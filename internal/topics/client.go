@@ -225,10 +225,15 @@ func EachOfType(ctx context.Context, s engine.Session, typ string, do func(Subsc
 // first, so that the erasure also removes the former entries from the files.
 func (c Client) Erase(ctx context.Context, a engine.Actor) (engine.Erasure, error) {
 	var done engine.Erasure
+	op := c.c.Session().Operator()
+	if _, sharded := c.c.Session().(engine.Sharded); sharded { // waits for each shard, before the trail shows the actor as erased
+		if _, err := op.Stats(ctx); err != nil {
+			return done, err
+		}
+	}
 	if err := audit.Forget(ctx, c.c.Session(), a); err != nil {
 		return done, err
 	}
-	op := c.c.Session().Operator()
 	err := c.remove(ctx, a, func() error { // a purge would free the id of a run
 		part, err := engine.Erase(ctx, op, a)
 		done = engine.Erasure{Invocations: done.Invocations + part.Invocations, FilesBy: part.FilesBy}

@@ -38,9 +38,6 @@ func (h *Handler) describeAct(act *audit.Act, r *http.Request, shape any) (chang
 	if describeBody(act, in) {
 		return false, nil
 	}
-	if act.Action == actionErase {
-		act.Mask(actorOf(r))
-	}
 	if act.Action == "call" && len(act.Objects) > 0 {
 		m, _ := h.methodOf(act.Objects[0].Type, act.Details["method"]) // the handler reports the error
 		return m == nil || !m.ReadOnly, nil

@@ -5,8 +5,10 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/audit"
 )
 
@@ -46,7 +48,16 @@ func endAct(act *audit.Act, answer any, err error) {
 }
 
 // mayHaveHappened reports whether an error leaves it open that its act has taken effect, as when a commit is not confirmed.
-func mayHaveHappened(p *Problem) bool { return p.Status >= http.StatusInternalServerError }
+func mayHaveHappened(p *Problem) bool {
+	return p.Status >= http.StatusInternalServerError && !strings.HasPrefix(p.Detail, unchangedPrefix)
+}
+
+const unchangedPrefix = "this request has changed nothing, since "
+
+// unchanged returns the error for an act that was refused before it began, and can be repeated.
+func unchanged(reason string) *Problem {
+	return problem(engine.ErrUnavailable, "%s%s", unchangedPrefix, reason)
+}
 
 // objectsOfAnswer returns the objects that a bulk command has changed, its refusals, and the function that makes an object of the key of a refusal.
 func objectsOfAnswer(act *audit.Act, answer any) (changed []audit.Object, refused map[string]*Problem, object func(string) audit.Object) {

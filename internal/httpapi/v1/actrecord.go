@@ -38,6 +38,11 @@ func (h *Handler) recording(d *described) serve {
 		case !changes:
 			return do(w, r)
 		}
+		if action.name == actionErase {
+			if err := h.beginErasure(act, r); err != nil {
+				return err
+			}
+		}
 		patience := outcomePatience
 		if action.rule == evenUnkept {
 			patience = unkeptPatience
@@ -56,13 +61,25 @@ func (h *Handler) recording(d *described) serve {
 	}
 }
 
+// beginErasure masks the act of an erasure once all shards answer. Until then the trail must not show the actor as erased.
+func (h *Handler) beginErasure(act *audit.Act, r *http.Request) error {
+	err := h.awaitAllShards(r.Context())
+	if err == nil {
+		act.Mask(actorOf(r))
+		return nil
+	}
+	act.End(audit.Failed, string(engine.ErrUnavailable), time.Now())
+	h.keepOrLog(r.Context(), act, outcomePatience)
+	return err
+}
+
 // keepIntent records an act that has not begun. After an error the act must not happen.
 func (h *Handler) keepIntent(ctx context.Context, act *audit.Act) error {
 	err := h.trail.Write(ctx, h.rt.Session(), act)
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
-	return problem(engine.ErrUnavailable, "this request has changed nothing, since the audit trail cannot be written: %s", problemOf(err).Detail)
+	return unchanged("the audit trail cannot be written: " + problemOf(err).Detail)
 }
 
 // keepOrLog records an act that happens in any case, also if its sender has left.

@@ -95,6 +95,9 @@ var actions = map[string]action{
 
 const actionErase = "erase"
 
+// actsInAllShards has the actions that may write to each shard. The subscriptions of an actor, and the records of messages to it, may be in any shard.
+var actsInAllShards = []string{actionErase, "purge", "use-release", "bar-release", "unbar-release", "raise-format"}
+
 // actionOf returns the action of a route. A changing route that the table lacks is always recorded, under its path.
 func actionOf(d *described) action {
 	if a, ok := actions[d.method+" "+d.path]; ok {

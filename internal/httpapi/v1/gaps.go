@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -40,18 +42,67 @@ func withoutGaps[T any](ctx context.Context, read func(context.Context) (T, erro
 	missing := ""
 	found, err := read(engine.WithGaps(ctx, func(shards []int) { missing = shardList(shards) }))
 	if missing != "" {
-		return none, problem(engine.ErrUnavailable, "this request has changed nothing, since it needs shards that do not answer: %s", missing)
+		return none, unchanged("it needs shards that do not answer: " + missing)
 	}
 	return found, err
 }
 
 // needAllShards refuses an impatient command unless each shard answers.
 func (h *Handler) needAllShards(ctx context.Context) error {
-	if _, sharded := h.rt.Session().(engine.Sharded); !sharded || ctx.Value(impatientKey{}) == nil {
+	if ctx.Value(impatientKey{}) == nil {
+		return nil
+	}
+	return h.awaitAllShards(ctx)
+}
+
+// awaitAllShards is needAllShards, and lets any other command wait until each shard answers.
+func (h *Handler) awaitAllShards(ctx context.Context) error {
+	if _, sharded := h.rt.Session().(engine.Sharded); !sharded {
 		return nil
 	}
 	_, err := withoutGaps(ctx, h.rt.Session().Operator().Stats)
 	return err
+}
+
+// shardsLook is the time between two checks of the shards during an act.
+const shardsLook = 2 * time.Second
+
+// inAllShards returns the handler of an act that may write to each shard. An impatient command is refused while a shard is away, and
+// ends with an error if a shard goes away before the act is complete.
+func (h *Handler) inAllShards(do serve) serve {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if _, sharded := h.rt.Session().(engine.Sharded); !sharded || r.Context().Value(impatientKey{}) == nil {
+			return do(w, r)
+		}
+		if err := h.needAllShards(r.Context()); err != nil {
+			return err
+		}
+		var watching sync.WaitGroup
+		defer watching.Wait()
+		ctx, end := context.WithCancelCause(r.Context())
+		defer end(nil)
+		watching.Go(func() { end(h.awaitGap(ctx)) })
+		err := do(w, r.WithContext(ctx))
+		if err != nil && ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		return err
+	}
+}
+
+// awaitGap returns the error for an act during which a shard has gone away, or nil when ctx ends.
+func (h *Handler) awaitGap(ctx context.Context) error {
+	for missing := ""; ; {
+		select {
+		case <-time.After(shardsLook):
+		case <-ctx.Done():
+			return nil
+		}
+		_, _ = h.rt.Session().Operator().Stats(engine.WithGaps(ctx, func(shards []int) { missing = shardList(shards) })) // the act has its own errors
+		if missing != "" {
+			return problem(engine.ErrUnavailable, "this request may be done only in part, since shards have stopped answering: %s. Repeat it when they are back", missing)
+		}
+	}
 }
 
 // askShards calls ask for some shards, maybe at the same time. In a view with gaps it leaves out those that do not answer, unless none does.

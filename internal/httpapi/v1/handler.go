@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -129,6 +130,9 @@ func New(cfg Config) *Handler {
 	h := &Handler{cfg: cfg, rt: cfg.Runtime, readers: live.Hub{Memory: cfg.Readers}}
 	for _, r := range h.table() {
 		r.serve = apartFromTrail(&r)
+		if slices.Contains(actsInAllShards, actionOf(&r).name) {
+			r.serve = h.inAllShards(r.serve)
+		}
 		r.serve = h.recording(&r)
 		r.serve = h.admit(&r)
 		if r.answersAtOnce() {

@@ -294,14 +294,12 @@ func (h *Handler) purgeMany(w http.ResponseWriter, r *http.Request) error {
 		if ids, err = withoutGaps(r.Context(), func(ctx context.Context) ([]string, error) { return h.idleFor(ctx, in.Type, age) }); err != nil {
 			return err
 		}
-	} else if err := h.needAllShards(r.Context()); err != nil { // the subscriptions of an actor may be in any shard
-		return err
 	}
 	out := Acted{Items: []ActedOn{}, Refused: map[string]*Problem{}, DryRun: in.DryRun}
 	for _, id := range ids {
 		if !in.DryRun {
 			if err := topics.Of(h.rt).Purge(r.Context(), engine.Actor{Type: in.Type, ID: id}); err != nil {
-				out.Refused[id] = problemOf(refused(err))
+				out.Refused[id] = problemOf(refused(cmp.Or(context.Cause(r.Context()), err)))
 				continue
 			}
 		}

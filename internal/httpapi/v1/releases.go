@@ -32,9 +32,6 @@ func releaseOf(ctx context.Context, s engine.Session, component string) string {
 
 // raiseFormat serves POST /v1/format/raise.
 func (h *Handler) raiseFormat(w http.ResponseWriter, r *http.Request) error {
-	if err := h.needAllShards(r.Context()); err != nil {
-		return err
-	}
 	if err := h.rt.Session().Operator().RaiseFormat(r.Context()); err != nil {
 		return err
 	}
@@ -50,9 +47,6 @@ func (h *Handler) bar(on bool) serve {
 // onRelease serves an act on a release, which all shards have to record.
 func (h *Handler) onRelease(act func(engine.Operator, context.Context, string) error) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if err := h.needAllShards(r.Context()); err != nil {
-			return err
-		}
 		if err := act(h.rt.Session().Operator(), r.Context(), r.PathValue("version")); err != nil {
 			return err
 		}

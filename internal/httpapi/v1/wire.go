@@ -16,7 +16,7 @@ const (
 	HeaderKey        = "Idempotency-Key"
 	HeaderPosition   = "Pawl-Position" // opaque; the newest record that a read reflects
 
-	HeaderPartial       = "Pawl-Partial"        // "true": a view may leave out the shards that do not answer, and a bulk command does not wait for them
+	HeaderPartial       = "Pawl-Partial"        // "true": a view may leave out the shards that do not answer, and a bulk command or an erasure does not wait for them
 	HeaderMissingShards = "Pawl-Missing-Shards" // the shards that it has left out, such as "2, 3"
 
 	HeaderVia  = "Pawl-Via"  // "command line" or "console": the sender is an operator, also with the application's token

@@ -58,7 +58,7 @@ func (c *Client) Drain(ctx context.Context, component string, grace time.Duratio
 
 // Erase erases an actor.
 func (c *Client) Erase(ctx context.Context, a engine.Actor) (out engine.Erasure, err error) {
-	_, b, err := c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/erase", nil, nil, nil)
+	_, b, err := c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/erase", nil, refuseGaps(), nil)
 	if err != nil {
 		return out, err
 	}
