@@ -17,12 +17,17 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/keeper"
 	"github.com/pawl-go/pawl/engine/keeper/keepertest"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
-var documentBytes = flag.Int("document", 32<<10, "the size of a result in TestAFullRedisFreesWhatHasExpired")
+// Results below 16 KiB are in the tables of the store. A Keep above two minutes outlasts the checkpoint that waits.
+var (
+	documentBytes = flag.Int("document", 32<<10, "the size of a result in TestAFullRedisFreesWhatHasExpired")
+	documentKeep  = flag.Duration("keep", 10*time.Second, "the Keep of its runs")
+)
 
 var document = pawl.Workflow[int, []byte]("document")
 
@@ -78,11 +83,11 @@ func TestAFullRedisFreesWhatHasExpired(t *testing.T) {
 	const most = 12 << 20
 	r := rig.Redis(t, "--maxmemory", fmt.Sprint(most))
 	url := fake(t) + "?single=yes&redis=" + r.URL()
-	a := openArchive(t, url, 20*time.Second)
+	a := openArchive(t, url, *documentKeep)
 	a.add(2 * most)
-	t.Logf("%d runs; Redis uses %d bytes", a.runs, usedMemory(t, r))
+	keepertest.AwaitFaults(t, a.App, "state_full")
 	for began := time.Now(); usedMemory(t, r) > most/2; time.Sleep(100 * time.Millisecond) { //nolint:forbidigo // Redis has no event for its size
-		if time.Since(began) > rig.Patience {
+		if time.Since(began) > *documentKeep+rig.Patience {
 			t.Fatalf("all runs have expired, and Redis uses %d bytes", usedMemory(t, r))
 		}
 	}
@@ -122,7 +127,7 @@ func TestTheKeeperChecksTheSettingsAgain(t *testing.T) {
 	sys := keepertest.System(t, fake(t)+"?single=yes&redis="+r.URL())
 	command(t, r, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru")
 	unsafe := ""
-	for _, f := range sys.(rechecked).Recheck(t.Context()) {
+	for _, f := range sys.(keeper.Rechecked).Recheck(t.Context()) {
 		if f.Level == engine.Unsafe {
 			unsafe += f.Check
 		}
@@ -130,8 +135,4 @@ func TestTheKeeperChecksTheSettingsAgain(t *testing.T) {
 	if unsafe != "eviction" {
 		t.Errorf("the unsafe settings are %q", unsafe)
 	}
-}
-
-type rechecked interface {
-	Recheck(context.Context) []engine.Finding
 }

@@ -111,6 +111,18 @@ func (s *service) Examine(ctx context.Context) ([]engine.Finding, error) {
 	return append(ofLog, ofState...), errors.Join(logErr, stateErr)
 }
 
+// Recheck implements keeper.Rechecked.
+func (s *service) Recheck(ctx context.Context) []engine.Finding {
+	found, _ := kafka.Examine(ctx, s.log) // the keeper notices a server that is away when it writes
+	db, err := redis.Open(s.state)
+	if err != nil {
+		return found
+	}
+	defer db.Close()
+	ofState, _ := db.Examine(ctx, s.now)
+	return append(found, ofState...)
+}
+
 // examineState also finds out whether Redis is a cluster, for the shelves that are opened later.
 func (s *service) examineState(ctx context.Context) (_ []engine.Finding, err error) {
 	if !s.state.Cluster {

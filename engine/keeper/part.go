@@ -15,8 +15,9 @@ import (
 // part is the log and the shelf, which a process has open until its duty or its tenure ends, or the log fails.
 type part struct {
 	log       *tape.Log
-	encrypted *shelf.Encrypted
-	shelf     shelf.Shelf // that one, with the vault if there is one
+	watched   *watchedShelf
+	encrypted *shelf.Encrypted // lies above watched
+	shelf     shelf.Shelf      // that one, with the vault if there is one
 }
 
 func (p *part) close() error { return errors.Join(p.log.Close(), p.shelf.Close()) }
@@ -28,7 +29,8 @@ func (e *Engine) part(ctx context.Context) (*part, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &part{encrypted: shelf.Encrypt(shelf.Patient(s, e.opts.Logger), e.cfg.Keys)}
+	p := &part{watched: &watchedShelf{Shelf: s}}
+	p.encrypted = shelf.Encrypt(shelf.Patient(p.watched, e.opts.Logger), e.cfg.Keys)
 	if p.shelf = p.encrypted; e.cfg.History != nil {
 		p.shelf = vaulted{p.encrypted, &vault{open: e.cfg.History, key: p.encrypted.DataKey}}
 	}

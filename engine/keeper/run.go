@@ -170,12 +170,18 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 	shelved := d.home
 	shelved.Format = format
 	saveHome := func() { _ = eng.SaveHome(shelved.encode()) } // a shelf that fails ends the engine
-	rotating, stopRotating := context.WithCancel(e.life)
-	defer stopRotating()
+	serving, stopServing := context.WithCancel(e.life)
+	defer stopServing()
 	saving.Go(func() {
 		saveHome()
-		e.keepRotating(rotating, p.log.DataKey(), saveHome)
+		e.keepRotating(serving, p.log.DataKey(), saveHome)
 	})
+	eng.PutOffCheckpointsWhile(p.watched.waiting)
+	saving.Go(func() { e.keepFindingFaults(serving, eng, p) })
+	saving.Go(func() { e.keepFreeing(serving, eng, p.watched) })
+	if sys, ok := e.sys.(Rechecked); ok {
+		saving.Go(func() { keepRechecking(serving, eng, sys) })
+	}
 	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "format", format, "opened in", time.Since(began).Round(time.Millisecond))
 	if host, _, _ := net.SplitHostPort(d.home.Addr); net.ParseIP(host).IsLoopback() && d.relayed == nil {
 		e.opts.Logger.Info("only processes of this machine reach the keeper; for other machines add advertise=HOST to the URL")
@@ -193,7 +199,7 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 		e.raised, err = raise{tenure, format}, errRaised
 		j.claimsAgain.Store(true)
 	}
-	stopRotating()
+	stopServing()
 	err = errors.Join(err, server.Close())
 	if errors.Is(err, errHandedOver) {
 		err = errors.Join(err, eng.ExpectOwn())

@@ -1,9 +1,11 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -43,6 +45,10 @@ type saver struct {
 	bytes    int64           // is the size of the journal since the last checkpoint; the engine's mu guards it
 	previous engine.Position // the marker of the last checkpoint of a shared journal
 	wake     chan struct{}   // one slot: a checkpoint is due, or an index can be written
+
+	shelfWaiting atomic.Pointer[func() error] // see Shared.PutOffCheckpointsWhile; may be nil
+	isFreeing    atomic.Bool                  // see Shared.SaveDeletions
+	freesTables  atomic.Bool                  // the last estimate of Shared.Unsaved needs a compaction of all tables
 }
 
 // exclude waits until no checkpoint runs, and admits none until its result is called. It uses no mutex, since a
@@ -50,6 +56,14 @@ type saver struct {
 func (v *saver) exclude() (end func()) {
 	v.busy <- struct{}{}
 	return func() { <-v.busy }
+}
+
+// errShelf returns the reason for which the shelf takes no write now, or nil.
+func (v *saver) errShelf() error {
+	if waiting := v.shelfWaiting.Load(); waiting != nil {
+		return (*waiting)()
+	}
+	return nil
 }
 
 func (v *saver) due() { signal(v.wake) }
@@ -71,7 +85,9 @@ func (e *Engine) keepSaving() {
 		case <-e.saver.wake:
 		case <-retry:
 		}
-		retry = nil
+		if retry = nil; e.saver.isFreeing.Load() {
+			least = 0
+		}
 		// Records that were read recently are read again without a mapping.
 		e.log.Unmap(queue.Index(e.last.Load()))
 		if err := e.done.Seal(); err != nil {
@@ -114,9 +130,11 @@ func (e *Engine) Checkpoint() error {
 func (e *Engine) checkpoint() (err error) {
 	defer e.endOnPanic("a checkpoint", &err)
 	defer e.saver.exclude()()
-	if err := e.st.RoomFor(e.set.checkpointBytes); err != nil {
+	defer func() { e.listCheckpointFault(err) }()
+	if err := cmp.Or(e.saver.errShelf(), e.st.RoomFor(e.set.checkpointBytes)); err != nil {
 		return err
 	}
+	isFreeing := e.saver.isFreeing.Swap(false)
 	began, c := e.set.Now(), e.beginCheckpoint()
 	err = e.saveActors(c)
 	if err == nil {
@@ -137,7 +155,9 @@ func (e *Engine) checkpoint() (err error) {
 		if err := errors.Join(e.saveMark(c.mark), e.showAge(began)); err != nil {
 			return fmt.Errorf("make checkpoint: %w", err)
 		}
-		e.releaseBrake()
+		if e.releaseBrake(); isFreeing {
+			e.shrink()
+		}
 		previous := e.saver.previous // the shelf may still fall back to it
 		e.saver.previous = c.marker
 		return e.dropOld(previous)

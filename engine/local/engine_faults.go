@@ -51,6 +51,17 @@ func (e *Engine) listFaults() []report.Fault {
 	return list
 }
 
+// listCheckpointFault notes the result of a checkpoint. The keeper reports a shelf that takes no write.
+func (e *Engine) listCheckpointFault(err error) {
+	const cause = "checkpoints_fail"
+	if err == nil {
+		e.ClearFault(cause)
+	} else if e.saver.errShelf() == nil {
+		e.RaiseFault(report.Fault{Cause: cause, Error: err.Error(), Remedy: "Calls are served, but the journal and the memory grow, and a restart takes longer or fails. " +
+			"Remove the cause, such as a full disk; the engine tries again by itself."})
+	}
+}
+
 // problems returns the problems of a recent census, and the present faults.
 func (e *Engine) problems() *report.Problems {
 	p := *e.views.RecentProblems() // other callers share the original

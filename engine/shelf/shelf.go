@@ -34,6 +34,12 @@ type Shelf interface {
 	Close() error
 }
 
+// Overdrawn is a Shelf whose limit is a setting that a write can exceed.
+type Overdrawn interface {
+	// Overdraw is Write without ErrFull. It may follow a Write of the same changes that has failed.
+	Overdraw(ctx context.Context, changes []Change) error
+}
+
 // File is a file with a name. Its id is never used for another file.
 type File struct {
 	Name, ID string

@@ -89,8 +89,17 @@ func (s *Shelf) Read(ctx context.Context, id string, off int64, n int) ([]byte, 
 
 // Write implements shelf.Shelf.
 func (s *Shelf) Write(ctx context.Context, changes []shelf.Change) error {
-	args := make([]any, 0, 2+3*len(changes))
-	args = append(args, s.tenure, strconv.FormatUint(s.n, 10))
+	return s.write(ctx, changes, "within")
+}
+
+// Overdraw implements shelf.Overdrawn: it exceeds maxmemory.
+func (s *Shelf) Overdraw(ctx context.Context, changes []shelf.Change) error {
+	return s.write(ctx, changes, "beyond")
+}
+
+func (s *Shelf) write(ctx context.Context, changes []shelf.Change, limit string) error {
+	args := make([]any, 0, 3+3*len(changes))
+	args = append(args, s.tenure, strconv.FormatUint(s.n, 10), limit)
 	for _, c := range changes {
 		switch {
 		case c.Data != nil:

@@ -25,6 +25,8 @@ type blobPolicy struct {
 	purging    atomic.Bool // no deleted value may stay in a file
 	reclaiming atomic.Bool
 	released   atomic.Int64 // bytes of values that were deleted since the last Reclaim began
+
+	beingReclaimed atomic.Int64 // the bytes for which Reclaim runs
 }
 
 // configure makes Pebble keep the values of the value log, and no others, in blob files. A scan would need one read for each value there.
@@ -61,7 +63,8 @@ func (s *Store) BeginReclaim() bool {
 // Reclaim compacts the keys of the value log, so that Pebble deletes the blob files without a live value.
 func (s *Store) Reclaim(ctx context.Context) error {
 	defer s.blobs.reclaiming.Store(false)
-	s.blobs.released.Store(0)
+	defer s.blobs.beingReclaimed.Store(0)
+	s.blobs.beingReclaimed.Store(s.blobs.released.Swap(0))
 	return s.DB.Compact(ctx, []byte{keys.Values}, []byte{keys.Values + 1}, false)
 }
 
