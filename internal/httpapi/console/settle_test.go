@@ -81,6 +81,8 @@ func TestABandIsSettledFromAFile(t *testing.T) {
 			input.dispatchEvent(new Event('change'))
 		})()`, file), nil)
 	}
+	choose(strings.Repeat("x", 4<<20))
+	p.Shows("dialog", "divide it")
 	choose("yes,p_1")
 	p.Shows("dialog", `line 2: the finding is "yes"`)
 	choose("happened,null")
