@@ -56,6 +56,8 @@ func (c *commands) settleMany(cmd *cobra.Command, f *settleManyFlags, finding v1
 	}
 	if in.CSV, err = c.findingsIn(f.file); err != nil {
 		return cli.Usagef("%s", err)
+	} else if len(in.CSV) > v1.MostCSV {
+		return &cli.Failure{Exit: v1.ExitRefused, Text: v1.TooLargeCSV}
 	}
 	onlyLists := f.file == "" && !hasFinding
 	if c.Format == "csv" && !onlyLists {
@@ -77,14 +79,20 @@ func errOnlyListsAreCSV() error {
 	return cli.Usagef("-o csv lists the keys of a filter, and goes with no id, finding or file")
 }
 
+// findingsIn returns the content of a file, up to one byte more than the server takes.
 func (c *commands) findingsIn(file string) ([]byte, error) {
-	switch file {
-	case "":
+	in := c.In
+	if file == "" {
 		return nil, nil
-	case "-":
-		return io.ReadAll(c.In)
+	} else if file != "-" {
+		f, err := os.Open(file)
+		if err != nil {
+			return nil, err
+		}
+		defer f.Close()
+		in = f
 	}
-	return os.ReadFile(file)
+	return io.ReadAll(io.LimitReader(in, v1.MostCSV+1))
 }
 
 // listDoubts stops the tries of the invocations of a filter, and prints their keys.

@@ -86,18 +86,32 @@ func place(b []byte, offset int) string {
 }
 
 // Visible returns text with escapes such as \x1b for control characters, for characters that change
-// the direction of writing, and for bytes that are not UTF-8. It keeps the characters of except.
+// the direction of writing or are invisible, and for bytes that are not UTF-8. It keeps the characters of except.
 func Visible(text, except string) string {
 	var out strings.Builder
-	for text != "" {
+	for mayJoin := false; text != ""; {
 		r, n := utf8.DecodeRuneInString(text)
-		disturbs := unicode.IsControl(r) || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' || r == utf8.RuneError && n == 1
+		disturbs := unicode.IsControl(r) || isInvisible(r) || isJoiner(r) && !mayJoin || r == utf8.RuneError && n == 1
 		if disturbs && !strings.Contains(except, text[:n]) {
-			out.WriteString(strings.Trim(strconv.Quote(text[:n]), `"`))
+			out.WriteString(strings.Trim(strconv.QuoteToASCII(text[:n]), `"`))
 		} else {
 			out.WriteString(text[:n])
 		}
-		text = text[n:]
+		text, mayJoin = text[n:], r >= utf8.RuneSelf && !disturbs
 	}
 	return out.String()
+}
+
+// isInvisible reports whether a character has no shape, or changes the direction or the lines of a text. visible.js of the console has the same list.
+func isInvisible(r rune) bool {
+	switch r {
+	case '\u00ad', '\u061c', '\u115f', '\u1160', '\u180e', '\u200b', '\u200e', '\u200f', '\u3164', '\ufeff', '\uffa0':
+		return true
+	}
+	return r >= '\u2028' && r <= '\u202e' || r >= '\u2060' && r <= '\u206f' || r >= '\ufff9' && r <= '\ufffb'
+}
+
+// isJoiner reports whether a character is a joiner or a tag. Persian and emoji need those, but never behind an ASCII character.
+func isJoiner(r rune) bool {
+	return r == '\u200c' || r == '\u200d' || r >= '\U000e0000' && r <= '\U000e007f'
 }

@@ -157,7 +157,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Allow", allow)
 	}
 	if err == nil {
-		r.Body = http.MaxBytesReader(w, r.Body, h.cfg.PayloadLimit+bodySlack)
+		limit := h.cfg.PayloadLimit + bodySlack
+		if r.URL.Path == settleManyPath {
+			limit = mostSettleBody
+		}
+		r.Body = http.MaxBytesReader(w, r.Body, limit)
 		if ctx := dispatch.WithHeader(r.Context(), r.Header); ctx != r.Context() {
 			r = r.WithContext(ctx)
 		}

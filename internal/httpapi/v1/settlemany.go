@@ -26,6 +26,15 @@ type SettleMany struct {
 	DryRun bool     `json:"dry_run,omitempty"`
 }
 
+// MostCSV bounds SettleMany.CSV. In base64 that is the usual limit of a body.
+const MostCSV = (4<<20 + bodySlack) / 4 * 3
+
+// The body of a settlement has a limit of its own, since the keys of the plan come on top of a file that has passed that plan.
+const settleManyPath, mostSettleBody = "/v1/invocations:settle", 16 << 20
+
+// TooLargeCSV is the text of the error for a file above MostCSV.
+const TooLargeCSV = "nothing is settled, since the file has more than 3 MB: divide it, and keep the header in each part"
+
 // SettledMany is the answer to SettleMany.
 type SettledMany struct {
 	Items []SettledKey `json:"items"`
@@ -71,6 +80,8 @@ func (in *SettleMany) check() error {
 	switch hasFile := in.CSV != nil; {
 	case hasFile == (len(in.Filter) > 0):
 		return problem(CodeBadRequest, "the body needs either csv or a filter")
+	case len(in.CSV) > MostCSV:
+		return problem(engine.ErrTooLarge, TooLargeCSV)
 	case hasFile && (in.hasFinding() || in.Step != ""):
 		return problem(CodeBadRequest, "the file has the findings, so the body has no step, value, error or new_key")
 	case in.hasFinding() && (in.Step == "" || in.Asked.IsZero()):

@@ -6,6 +6,7 @@ import { actorPath, changed, go, link, parameters } from './address.js'
 import { acted, mayAct, seesPayloads, session } from './api.js'
 import { many } from './format.js'
 import { isWorkflow, runLink } from './names.js'
+import { visible } from './visible.js'
 
 export const html = htm.bind(h)
 
@@ -49,7 +50,7 @@ export function Screen({ title, above, tools, say, error, children }) {
   const sentence = useRef()
   const [spoken, speak] = useState('')
   useEffect(() => {
-    document.title = `${title} · ${session.value?.app ?? 'Pawl'}`
+    document.title = visible(`${title} · ${session.value?.app ?? 'Pawl'}`)
     const timer = setInterval(() => speak(sentence.current.textContent), 10000)
     return () => clearInterval(timer)
   }, [title])

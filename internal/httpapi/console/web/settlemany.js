@@ -37,7 +37,12 @@ function download(csv) {
   URL.revokeObjectURL(href)
 }
 
-const base64Of = async file => btoa(Array.from(new Uint8Array(await file.arrayBuffer()), byte => String.fromCharCode(byte)).join(''))
+const largestFile = 3194880 // v1.MostCSV
+
+async function base64Of(file) {
+  if (file.size > largestFile) throw new Error('The file has more than 3 MB: divide it, and keep the header in each part.')
+  return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), byte => String.fromCharCode(byte)).join(''))
+}
 
 function Findings({ listed, then }) {
   const [{ csv, items, error }, set] = useState({})
