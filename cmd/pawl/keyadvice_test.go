@@ -28,6 +28,7 @@ func TestTheAdviceForARetiredKeyUndoesNoRotation(t *testing.T) {
 	m.work(ctx, t, 0)
 	succeeds(t, app.Close())
 
+	web := "http://" + goldenKeeper(t, url+"&").Line("/ui/ tcp=")
 	_, ctx = m.open(t, url)
 	m.work(ctx, t, 0)
 	prints(t, v1.ExitDone, "orders", at(url, "backup", dir)...)
@@ -62,6 +63,16 @@ func TestTheAdviceForARetiredKeyUndoesNoRotation(t *testing.T) {
 		t.Errorf("the data have the keys %s and %s, want %s", first, second, rotatedTo)
 	}
 	prints(t, v1.ExitFound, "Otherwise put it first", at(e.url+"encryption_key_file="+both, "doctor")...)
+
+	// A file that loses the key in use is a problem while all is served, and that key goes first again.
+	writeKeys(t, file, retired)
+	if out := comesToPrint(t, "key_missing  engine", "problems", "--engine", web); !strings.Contains(out, "until the key "+rotatedTo+" is back") {
+		t.Errorf("pawl problems prints\n%s", out)
+	}
+	prints(t, v1.ExitFound, "key_missing", "doctor", "--engine", web)
+	m.work(ctx, t, 1)
+	writeKeys(t, file, present, retired)
+	comesToPrint(t, "nothing is failing", at(url, "problems")...)
 
 	// The commands that read copies find the keys wherever the other commands do.
 	if out, exit := command(t, "backup", dir, "--verify", "--engine", url); exit != v1.ExitDone || strings.Contains(out, "no effect") {

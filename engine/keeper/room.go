@@ -3,6 +3,7 @@ package keeper
 import (
 	"context"
 	"errors"
+	"math"
 	"sync"
 	"time"
 
@@ -154,13 +155,15 @@ func (e *Engine) keepFreeing(ctx context.Context, eng *local.Shared, s *watchedS
 	if _, can := s.Shelf.(shelf.Overdrawn); !can {
 		return
 	}
-	for pause(ctx, overdraftEvery) {
+	for lastAdded := int64(math.MaxInt64); pause(ctx, overdraftEvery); {
 		if !errors.Is(s.waiting(), shelf.ErrFull) {
 			continue
 		}
 		// An overdraft that is used up too early frees nothing. So most of it is left for the compactions, of which one may be waiting already.
 		added, freed := eng.Unsaved()
-		isWorthwhile := added < min(freed, mostOverdraft)/2
+		isShrinking := added < lastAdded // unsaved runs expire too, so a close case gets better by waiting
+		isWorthwhile := added < min(freed, mostOverdraft/2) && (added < freed/2 || !isShrinking)
+		lastAdded = added
 		if overdraft := min(3*freed, mostOverdraft); isWorthwhile && s.grant(overdraft) {
 			e.opts.Logger.Info("the state is full, and exceeds its limit for a moment to delete expired data", "on", e.sys.String(), "expired bytes", freed, "at most", overdraft)
 			eng.SaveDeletions()

@@ -17,7 +17,7 @@ func isBlocked(name string) bool { return strings.HasPrefix(name, blockedPrefix)
 func isBehind(name string) bool  { return strings.HasPrefix(name, behindPrefix) }
 
 // mustLast reports whether a cause gets its notice only when it has lasted.
-func mustLast(name string) bool { return isBlocked(name) || isBehind(name) }
+func mustLast(name string) bool { return isBlocked(name) || isBehind(name) || isFault(name) }
 
 // blockedSentence is Notice.sentence for that event. It has only the first command of the advice, which changes nothing.
 func (n *Notice) blockedSentence(r room) string {

@@ -20,8 +20,8 @@ type Notice struct {
 	ID    string    `json:"id"`   // is the same if the notice is sent again
 	Text  string    `json:"text"` // one message for a chat
 	App   string    `json:"app"`
-	Event string    `json:"event"` // parked, report, failing, over, given_up, blocked or behind
-	Cause string    `json:"cause"` // selects the invocations in a filter, unless they are blocked or behind
+	Event string    `json:"event"` // parked, report, failing, over, given_up, blocked, behind or fault
+	Cause string    `json:"cause"` // selects the invocations in a filter, except with the last three events
 	Count int       `json:"count"`
 	Held  int       `json:"held,omitempty"` // other requests that wait for these
 	Since time.Time `json:"since"`
@@ -34,7 +34,7 @@ type Notice struct {
 	Error    string `json:"error"`
 
 	mixed  bool           // the invocations have several methods
-	advice *report.Advice // for blocked work, and an actor that falls behind
+	advice *report.Advice // for blocked work, an actor that falls behind, and a fault
 }
 
 // postTimeout bounds one POST.
@@ -42,6 +42,10 @@ const postTimeout = 10 * time.Second
 
 func (a *announcer) noticeOf(id, name string, p *report.Problem) *Notice {
 	n, of := &Notice{ID: id, App: a.App, Event: "parked", Cause: p.Cause, Count: p.Count, Held: p.Held, Since: p.Since, Error: p.Error, mixed: len(p.Methods) > 1}, p.Name
+	if isFault(name) {
+		n.Event, n.advice = eventFault, p.Advice
+		return n // it has no invocation
+	}
 	if p.Report != nil {
 		n.Event, of = "report", p.Report.Of
 	}
@@ -82,6 +86,8 @@ func (n *Notice) sentence(r room) string {
 		return n.troubleSentence()
 	case eventBlocked:
 		return n.blockedSentence(r)
+	case eventFault:
+		return n.faultSentence(r)
 	case eventBehind:
 		return n.behindSentence(r)
 	}

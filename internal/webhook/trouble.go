@@ -55,6 +55,7 @@ func subjects(problems *report.Problems) map[string]*report.Problem {
 	for _, p := range problems.Behind {
 		all[behindPrefix+p.Cause] = p
 	}
+	addFaults(all, problems.Faults)
 	for _, p := range problems.Failing {
 		name := actionOf(p).trouble()
 		if sum := all[name]; sum != nil {
@@ -77,7 +78,7 @@ func isComplete(problems *report.Problems, name string) bool {
 	if isBehind(name) {
 		return len(problems.Behind) < report.MostCauses
 	}
-	return problems.Causes == len(problems.Items)
+	return isFault(name) || problems.Causes == len(problems.Items)
 }
 
 // noteEnds gives the troubles that have been gone for long enough the notice of their end, and reports whether there was one.
