@@ -15,11 +15,29 @@ func TestCommandsShowInvisibleCharactersAsEscapes(t *testing.T) {
 	run, actor := "payroll/"+id, "Paymaster/"+id+"0"
 	all := ""
 	for _, args := range [][]string{
-		{"problems"}, {"waits"}, {"runs", "ls"}, {"runs", "show", run}, {"runs", "settle", "--status", "parked"}, {"runs", "settle", run},
-		{"invocations", "ls"}, {"invocations", "history", run}, {"events"}, {"actors", "ls", "Paymaster"}, {"actors", "history", actor},
-		{"actors", "pause", actor}, {"ps"}, {"actors", "unpause", actor}, {"state", "set", actor, "note", `"` + id + `"`}, {"state", "ls", actor},
-		{"runs", "show", run + "x"}, {"runs", "redo", run, "--dry-run"}, {"runs", "resume", run}, {"runs", "cancel", run, "--yes"}, {"audit"},
-		{"actors", "purge", actor, "--yes"}, {"actors", "erase", run, "--yes"},
+		{"problems"},
+		{"waits"},
+		{"runs", "ls"},
+		{"runs", "show", run},
+		{"runs", "settle", "--status", "parked"},
+		{"runs", "settle", run},
+		{"invocations", "ls"},
+		{"invocations", "history", run},
+		{"events"},
+		{"actors", "ls", "Paymaster"},
+		{"actors", "history", actor},
+		{"actors", "pause", actor},
+		{"ps"},
+		{"actors", "unpause", actor},
+		{"state", "set", actor, "note", `"` + id + `"`},
+		{"state", "ls", actor},
+		{"runs", "show", run + "x"},
+		{"runs", "redo", run, "--dry-run"},
+		{"runs", "resume", run},
+		{"runs", "cancel", run, "--yes"},
+		{"audit"},
+		{"actors", "purge", actor, "--yes"},
+		{"actors", "erase", run, "--yes"},
 	} {
 		out, _ := command(t, append(args, "--engine", p.url)...)
 		if all += out; strings.ContainsAny(out, hidden) || strings.Contains(out, "there is no command") {

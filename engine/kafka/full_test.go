@@ -84,9 +84,13 @@ func TestAFullRedisFreesWhatHasExpired(t *testing.T) {
 	r := rig.Redis(t, "--maxmemory", fmt.Sprint(most))
 	url := fake(t) + "?single=yes&redis=" + r.URL()
 	a := openArchive(t, url, *documentKeep)
-	a.add(2 * most)
-	keepertest.AwaitFaults(t, a.App, "state_full")
-	for began := time.Now(); usedMemory(t, r) > most/2; time.Sleep(100 * time.Millisecond) { //nolint:forbidigo // Redis has no event for its size
+	for !strings.Contains(command(t, r, "INFO", "errorstats"), "errorstat_OOM") {
+		if a.add(1 << 20); a.runs**documentBytes > 20*most {
+			t.Fatal("Redis has rejected no write")
+		}
+	}
+	a.add(most)
+	for began := time.Now(); usedMemory(t, r) > most/2; time.Sleep(100 * time.Millisecond) { // Redis has no event for its size
 		if time.Since(began) > *documentKeep+rig.Patience {
 			t.Fatalf("all runs have expired, and Redis uses %d bytes", usedMemory(t, r))
 		}

@@ -25,7 +25,7 @@ func TestAFaultOfTheEngineIsShown(t *testing.T) {
 	routes.Handle("/", app.Console())
 	routes.HandleFunc("/v1/problems", func(w http.ResponseWriter, _ *http.Request) {
 		problems := new(report.Census).Problems()
-		problems.Faults = []report.Fault{{Cause: "state_full", Error: "there is no room", Remedy: "Raise maxmemory.", Since: time.Now()}}
+		problems.Faults = []report.Fault{{Cause: "state_full", Error: "there is no room", Remedy: "Raise maxmemory.", Since: time.Unix(1e9, 0)}}
 		w.Header().Set("Content-Type", "application/json")
 		json.NewEncoder(w).Encode(problems)
 	})
