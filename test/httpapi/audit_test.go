@@ -112,7 +112,12 @@ func TestEveryBodyIsChecked(t *testing.T) {
 			a.refused(t, 400, badBody, o.method, path, body)
 			a.refused(t, 400, badBody, o.method, path, body, "Content-Type: text/xml; charset=\"")
 		}
-		a.refused(t, 413, []string{"too_large"}, o.method, path, huge)
+		if o.path == "/v1/invocations:settle" { // the keys of a plan come on top of its file
+			a.refused(t, 413, []string{"too_large"}, o.method, path, strings.Repeat(" ", 16<<20+1))
+			a.refused(t, 413, []string{"too_large"}, o.method, path, `{"csv":"`+strings.Repeat("AAAA", limit/4+1)+`"}`)
+		} else {
+			a.refused(t, 413, []string{"too_large"}, o.method, path, huge)
+		}
 		if o.ours() {
 			for _, body := range []string{"5", "[]", `"text"`, "true", `{"nonsense": 1}`, `{} {}`} {
 				a.refused(t, 400, badRequest, o.method, path, body)
