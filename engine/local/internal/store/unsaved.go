@@ -74,12 +74,19 @@ func (s *Store) Freed(u *Unsaved) (bytes int64, withTables bool, _ error) {
 	}
 	ofAll := func(sampled int64) int64 { return sampled * int64(u.deleted) / int64(cmp.Or(len(u.sample), 1)) }
 	bytes = ofAll(inLog) + s.blobs.released.Load() + s.blobs.beingReclaimed.Load()
-	tables := s.DB.Metrics().Total().TablesSize
+	tables, err := s.tableBytes()
 	deleted := min(ofAll(inTables), tables) // the tables are compressed
 	if withTables = tables-deleted <= min(deleted/2, mostRewritten); withTables {
 		bytes += deleted
 	}
-	return bytes, withTables, ReadFailed(it.Close())
+	return bytes, withTables, ReadFailed(cmp.Or(it.Close(), err))
+}
+
+// tableBytes returns the size of the store without its value log. Pebble's metrics would wait for a write of the manifest.
+func (s *Store) tableBytes() (int64, error) {
+	below, errBelow := s.DB.EstimateDiskUsage([]byte{0}, []byte{keys.Values - 1, 0xff})
+	above, errAbove := s.DB.EstimateDiskUsage([]byte{keys.Values + 1}, []byte{0xff})
+	return int64(below + above), cmp.Or(errBelow, errAbove)
 }
 
 // Shrink returns the space that Freed has counted. Pebble by itself would wait for further writes.
