@@ -42,3 +42,34 @@ func TestARetryTakesItsLockAgainIfTheRefusedStepHasTheNameOfTheCleanUp(t *testin
 		})
 	}
 }
+
+func TestACorrectedRunTakesItsLockAgainIfTheNewStepHasTheNameOfTheCleanUp(t *testing.T) {
+	fromEdition2(t, func(w *pawltest.World, edition int) {
+		var statements []string
+		execute := func(_ context.Context, statement string) (string, error) {
+			statements = append(statements, statement)
+			return "", nil
+		}
+		release := func(hasBug bool) func(*pawl.App) {
+			return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+				defer pawl.CleanUp(ctx, func(ctx context.Context) error {
+					_, err := pawl.ActOn(ctx, "sql", execute, "unlock")
+					return err
+				})
+				if _, err := pawl.ActOn(ctx, "lock", execute, "lock", pawl.RepeatStep); err != nil {
+					return "", err
+				}
+				if hasBug {
+					panic("a typo")
+				}
+				return pawl.ActOn(ctx, "sql", execute, "migrate")
+			})
+		}
+		run, _ := replace(w, release(true), release(false))
+		resumeRun(w, run)
+		wantEnd(w, run, pawl.StatusDone)
+		if got, want := strings.Join(statements, " "), "lock unlock lock migrate unlock"; got != want {
+			w.Errorf("got %q, want %q", got, want)
+		}
+	})
+}
