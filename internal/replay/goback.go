@@ -16,7 +16,7 @@ import (
 // run also goes back over unmarked clean-ups if it can. A canceled run begins no step, so its clean-ups are still right, and it only goes on
 // before them. An added step is proven first, and in a dry pass it is judged by the record as it is: code that does not fit must not change the record.
 func (m *matcher) cleanUpsAhead() decision {
-	if m.isEarly(m.kind, m.text) && !m.name.hasUnreached() {
+	if m.isEarly(m.kind, m.text) && !m.name.hasRecordFor(m.in) {
 		return decision{}
 	}
 	isMarked := len(m.cleanUps) > 0 && lastOf(m.cleanUps).traits&unwound != 0
@@ -74,7 +74,7 @@ func (a *arrival) inWords() string { return fmt.Sprintf("the %v %q", a.kind, a.t
 func (m *matcher) isAddedBeforeCleanUps() bool {
 	next := m.Unreached()
 	hasOtherRecords := next != nil && !slices.Contains(m.cleanUps, next)
-	return (&Step{Kind: m.kind}).IsNamed() && hasOtherRecords && !m.name.hasUnreached()
+	return (&Step{Kind: m.kind}).IsNamed() && hasOtherRecords && !m.name.hasRecordFor(m.in)
 }
 
 // waiveCleanUps moves the frontier before the last clean-ups.
@@ -95,7 +95,7 @@ func (m *matcher) findsRecord(isMarked bool) bool {
 		records = records[i : i+1] // Begin takes this record, and not that of a clean-up with the same name
 	}
 	return slices.ContainsFunc(records, func(s *Step) bool {
-		if s.begin.done || m.runsAnew(s, m.in) && s.traits&cleansUp == 0 {
+		if !s.mayGoTo(m.in) || m.runsAnew(s, m.in) && s.traits&cleansUp == 0 {
 			return false
 		}
 		needsNoWork := (len(s.ends) > 0 || s.Kind > Call) && s.marks&spent == 0

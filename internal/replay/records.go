@@ -111,9 +111,9 @@ func (n *name) fromFirstUnclaimed() []*Step {
 	return list
 }
 
-// hasUnreached reports whether the name, which may be nil, has a record to which the code has not come.
-func (n *name) hasUnreached() bool {
-	return n != nil && slices.ContainsFunc(n.records, func(s *Step) bool { return !s.begin.done })
+// hasRecordFor reports whether the name, which may be nil, has a record that may go to a step with an input.
+func (n *name) hasRecordFor(in Input) bool {
+	return n != nil && slices.ContainsFunc(n.records, func(s *Step) bool { return s.mayGoTo(in) })
 }
 
 // firstFree returns the oldest record of the name, which may be nil, that a step with any input may take, or nil.

@@ -75,6 +75,13 @@ type Step struct {
 // isFree reports whether a step with another input may take the record.
 func (s *Step) isFree() bool { return !s.begin.done && s.marks&(reserved|refusalUnseen) == 0 }
 
+// mayGoTo reports whether the code has not come to the record, and the record is not that of a clean-up which has claimed it from a step with
+// another input. Such a step must not count as that clean-up, or it would run without its lock.
+func (s *Step) mayGoTo(in Input) bool {
+	isOfOtherCleanUp := s.traits&cleansUp != 0 && s.marks&(reserved|waived) == reserved && s.Input.Digest != in.Digest
+	return !s.begin.done && !isOfOtherCleanUp
+}
+
 // isUnbound reports whether an operator has given the record to a step with another input (Run.Unbind).
 func (s *Step) isUnbound() bool { return s.Input.Digest == 0 && s.Input.Excerpt != "" }
 

@@ -35,7 +35,9 @@ func (r *Run) Declare(s *Step, choice rewind.Choice, inCleanUp bool) {
 	if t&unwound != 0 {
 		t |= s.traits & asked
 	}
-	r.setTraits(s, t)
+	if isOfCleanUp := s.traits&cleansUp != 0 && !inCleanUp; !isOfCleanUp || !r.mayPark(s) { // the owner of a borrowed record needs its marks
+		r.setTraits(s, t)
+	}
 	r.hasGoneOn = !inCleanUp && (r.hasGoneOn || s.endsCleanUp())
 }
 
