@@ -125,7 +125,7 @@ func TestOldCyclesGo(t *testing.T) {
 			w.lookFor(old[:100], false)
 			w.lookFor(recent, true)
 			files, err := os.ReadDir(filepath.Join(w.dir, "journal-index"))
-			if err != nil || len(files) > len(w.e.log.Cycles()) {
+			if err != nil || len(files) > 2*len(w.e.log.Cycles()) { // each index has a file of checksums
 				t.Errorf("%d indexes, %d cycles, %v", len(files), len(w.e.log.Cycles()), err)
 			}
 			w.crash()

@@ -95,7 +95,7 @@ func ShelfSizes(files []shelf.File) (state, index, history int64) {
 	for _, f := range files {
 		if s, ok := chronicle.ParseName(filepath.Base(f.Name)); ok {
 			history += s.Bytes
-		} else if strings.HasSuffix(f.Name, ".idx") {
+		} else if strings.Contains(f.Name, ".idx") {
 			index += f.Size
 		} else {
 			state += f.Size

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"slices"
 	"sort"
 	"sync"
@@ -40,6 +41,8 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // indexFile is an index file that is open for reading.
 type indexFile struct {
+	checker
+	path        string
 	upto        engine.Position
 	n           int
 	bloomBytes  int
@@ -58,7 +61,7 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.P
 		return nil, errors.Join(fmt.Errorf("write index %s: %w", path, err), fs.Remove(path+".tmp"))
 	}
 	all, order := byID(all)
-	x := &indexFile{upto: upto, n: len(all)}
+	x := &indexFile{path: path, upto: upto, n: len(all)}
 	drawn := sort.Search(len(all), func(i int) bool { return all[i].ID.Derived() })
 	bloom := x.makeBloom(all[drawn:])
 	if drawn > 0 {
@@ -72,6 +75,8 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.P
 	h := x.header(cycle)
 	_, _ = w.Write(h) // the writer keeps the first error for Flush
 	_, _ = w.Write(bloom)
+	sum := crc32.New(castagnoli)
+	entries := bufio.NewWriter(io.MultiWriter(w, sum))
 	var b [indexEntry]byte
 	var pacer pace.Pacer
 	for i, c := range all {
@@ -79,12 +84,12 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.P
 		binary.LittleEndian.PutUint64(b[:], c.ID.Hi)
 		binary.LittleEndian.PutUint64(b[8:], c.ID.Lo)
 		binary.LittleEndian.PutUint64(b[16:], uint64(c.At))
-		_, _ = w.Write(b[:])
+		_, _ = entries.Write(b[:])
 	}
 	for _, n := range order {
-		_, _ = w.Write(binary.LittleEndian.AppendUint32(b[:0], n))
+		_, _ = entries.Write(binary.LittleEndian.AppendUint32(b[:0], n))
 	}
-	if err := errors.Join(w.Flush(), f.Sync()); err != nil {
+	if err := errors.Join(entries.Flush(), w.Flush(), writeSums(fs, path, h, crc32.Checksum(bloom, castagnoli), sum.Sum32()), f.Sync()); err != nil {
 		return fail(errors.Join(err, f.Close()))
 	}
 	if err := fs.Rename(path+".tmp", path); err != nil {
@@ -136,7 +141,7 @@ func openIndex(fs vfs.FS, path string, cycle uint32) (_ *indexFile, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("open index: %w", err)
 	}
-	x := &indexFile{}
+	x := &indexFile{path: path}
 	x.mu.f = f
 	if err := x.read(cycle); err != nil {
 		return nil, errors.Join(fmt.Errorf("open index %s: %w", path, err), f.Close())
@@ -202,7 +207,7 @@ func (x *indexFile) may(id engine.ID) (bool, error) {
 	bloom := x.bloom.Load()
 	if bloom == nil {
 		bloom = new(make([]byte, x.bloomBytes))
-		if _, err := x.mu.f.ReadAt(*bloom, indexHeader); err != nil {
+		if err := x.readAt(bloomSection, *bloom, indexHeader); err != nil {
 			return false, fmt.Errorf("read index: %w", err)
 		}
 		x.bloom.Store(bloom)
@@ -229,12 +234,12 @@ func (x *indexFile) find(id engine.ID) (at engine.Position, err error) {
 	// The first entry behind those of the id.
 	i := sort.Search(x.n, func(i int) bool {
 		if err == nil {
-			_, err = x.mu.f.ReadAt(b[:], x.base+int64(i)*indexEntry)
+			err = x.readAt(entrySection, b[:], x.base+int64(i)*indexEntry)
 		}
 		return err != nil || decodeEntry(b[:]).ID.Compare(id) > 0
 	})
 	if err == nil && i > 0 {
-		_, err = x.mu.f.ReadAt(b[:], x.base+int64(i-1)*indexEntry)
+		err = x.readAt(entrySection, b[:], x.base+int64(i-1)*indexEntry)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("read index: %w", err)
@@ -261,9 +266,9 @@ func (x *indexFile) nth(i int) (Entry, error) {
 		return Entry{}, errIndexGone
 	}
 	var b [indexEntry]byte
-	_, err := x.mu.f.ReadAt(b[:indexOrder], x.base+int64(x.n)*indexEntry+int64(i)*indexOrder)
+	err := x.readAt(entrySection, b[:indexOrder], x.base+int64(x.n)*indexEntry+int64(i)*indexOrder)
 	if err == nil {
-		_, err = x.mu.f.ReadAt(b[:], x.base+int64(binary.LittleEndian.Uint32(b[:]))*indexEntry)
+		err = x.readAt(entrySection, b[:], x.base+int64(binary.LittleEndian.Uint32(b[:]))*indexEntry)
 	}
 	if err != nil {
 		return Entry{}, fmt.Errorf("read index: %w", err)
@@ -274,7 +279,7 @@ func (x *indexFile) nth(i int) (Entry, error) {
 // all reads every entry, in the order of the journal.
 func (x *indexFile) all() ([]Entry, error) {
 	b := make([]byte, x.n*(indexEntry+indexOrder))
-	if _, err := x.mu.f.ReadAt(b, x.base); err != nil {
+	if err := x.readAt(entrySection, b, x.base); err != nil {
 		return nil, fmt.Errorf("read index: %w", err)
 	}
 	all := make([]Entry, x.n)

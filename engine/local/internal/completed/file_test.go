@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -96,5 +97,36 @@ func TestBackgroundWorkSharesItsProcessor(t *testing.T) {
 		default:
 			runtime.Gosched()
 		}
+	}
+}
+
+// Each byte of an index is flipped in turn. A header that does not fit is rejected, and all other damage is repaired from the journal.
+func TestDamageHidesNoKey(t *testing.T) {
+	all := []Entry{{engine.ID{Hi: 1, Lo: 2}, 1}, {engine.Derive("a"), 2}, {engine.Derive("b"), 3}}
+	path := filepath.Join(t.TempDir(), "index")
+	x, err := writeIndex(vfs.Default, path, 1, all, complete(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.close()
+	intact, _ := os.ReadFile(path)
+	for at := range intact {
+		damaged := slices.Clone(intact)
+		damaged[at] ^= 0xff
+		os.WriteFile(path, damaged, 0o600)
+		x, err := openIndex(vfs.Default, path, 1)
+		if err != nil && at < indexHeader {
+			continue
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		x.checkWith(vfs.Default, 1, func() ([]Entry, error) { return all, nil })
+		for i, want := range all {
+			found, err := x.find(want.ID)
+			if listed, _ := x.nth(i); found != want.At || listed != want {
+				t.Errorf("with damage at %d, entry %d is found at %v and listed as %v: %v", at, i, found, listed, err)
+			}
+		}
+		x.close()
 	}
 }

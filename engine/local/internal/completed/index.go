@@ -244,6 +244,7 @@ func (c *Index) Release(before uint32) {
 			_ = y.file.close() // only read
 		}
 		_ = c.fs.Remove(c.path(y.cycle)) // a file that stays is overwritten, or ignored
+		_ = c.fs.Remove(c.path(y.cycle) + sumsEnding)
 	}
 }
 

@@ -3,6 +3,7 @@ package completed
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -37,6 +38,13 @@ func (c *Index) Load(q Journal, marker engine.Position) error {
 		y := &cycleIndex{cycle: ci.Number}
 		from := ci.First
 		f, err := openIndex(c.fs, c.path(ci.Number), ci.Number)
+		if err == nil {
+			f.checkWith(c.fs, ci.Number, func() ([]Entry, error) {
+				again := &cycleIndex{cycle: ci.Number}
+				err := again.scan(q, ci.First, min(queue.Index(f.upto), ci.Last))
+				return slices.Concat(again.chunks...), err
+			})
+		}
 		switch {
 		case err != nil: // made again
 		case f.upto >= complete(ci.Number):
@@ -68,6 +76,9 @@ func (c *Index) Load(q Journal, marker engine.Position) error {
 func (c *Index) dropBeyond(marker, last queue.Index) error {
 	names, _ := c.fs.List(c.dir) // if there are none yet
 	for _, name := range names {
+		if index, isSums := strings.CutSuffix(name, sumsEnding); isSums && !slices.Contains(names, index) {
+			_ = c.fs.Remove(c.fs.PathJoin(c.dir, name)) // release 0.9 removes only the index
+		}
 		digits, ok := strings.CutSuffix(name, ".idx")
 		cycle, err := strconv.ParseUint(digits, 16, 32)
 		if !ok || err != nil || uint32(cycle) < last.Cycle() {
