@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/internal/backup"
 	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
@@ -56,7 +59,8 @@ without a key.`,
 				return adviseOnKey(fmt.Errorf("the engine is encrypted, and %w for its copy", backup.ErrNeedsKey))
 			}
 			now := time.Now()
-			b, err := backup.Save(args[0], all.App, now, keys, cl.Backup(cmd.Context()), c.tellCopy("saved"))
+			var losses []string
+			b, err := backup.Save(args[0], all.App, now, keys, notingLosses(cl.Backup(cmd.Context()), &losses), c.tellCopy("saved"))
 			if err != nil {
 				return adviseOnKey(err)
 			}
@@ -71,10 +75,28 @@ without a key.`,
 			if b.IsEncrypted() {
 				c.warnOfPlainCopies(args[0])
 			}
-			return c.Show(copies(b))
+			if err := c.Show(copies(b)); err != nil || b.Lost == 0 {
+				return err
+			}
+			text := fmt.Sprintf("the copy is saved, but lacks %d values: %s", b.Lost, cli.Visible(strings.Join(losses, "; ")))
+			return &cli.Failure{Exit: v1.ExitFound, Text: text, Next: "pawl problems"}
 		})
 	}
 	return cmd
+}
+
+// notingLosses adds a backup.Loss to each record that tells of values which the engine could not read, and collects their descriptions.
+func notingLosses(records iter.Seq2[[]byte, error], losses *[]string) iter.Seq2[[]byte, error] {
+	return func(yield func([]byte, error) bool) {
+		for record, err := range records {
+			if n, text := local.LossesIn(record); n > 0 {
+				*losses, err = append(*losses, text), &backup.Loss{Values: n}
+			}
+			if !yield(record, err) {
+				return
+			}
+		}
+	}
 }
 
 // verifyCopies lists the copies in dir if all can be restored.
@@ -131,7 +153,9 @@ func copies(bs ...*backup.Copy) *cli.List {
 		if showsKeys {
 			cells = append(cells, cmp.Or(b.KeyID(), "none"))
 		}
-		l.Add(b, b.Name, "", cells...)
+		if l.Add(b, b.Name, "", cells...); b.Lost > 0 {
+			l.Say("%s lacks %d values, which were in damaged files of the engine", b.Name, b.Lost)
+		}
 	}
 	return l
 }

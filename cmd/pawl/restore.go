@@ -77,11 +77,23 @@ PAWL_ENCRYPTION_KEY gives a key. --encryption-key-file only opens the copy.`,
 			} else if err != nil {
 				return adviseOnKey(err)
 			}
+			c.warnOfLosses(b, backup.NewestWhole(all))
 			return c.restore(cmd.Context(), b, to, dryRun)
 		}
 		return &cli.Failure{Exit: v1.ExitNotFound, Text: args[0] + " has no copy " + name, Next: shell.Command("pawl restore", "--ls", args[0])}
 	}
 	return cmd
+}
+
+// warnOfLosses says that a copy lacks values, and names the newest whole copy, which may be nil.
+func (c *commands) warnOfLosses(b, whole *backup.Copy) {
+	if b.Lost == 0 {
+		return
+	}
+	fmt.Fprintf(c.Errs, "pawl: this copy lacks %d values, which were in damaged files. Their runs are not repeated, and an open one stays stopped\n", b.Lost)
+	if whole != nil {
+		fmt.Fprintf(c.Errs, "pawl: --copy %s lacks none, but has only the work until that time\n", whole.Name)
+	}
 }
 
 // restoreTarget returns the URL of the engine to fill. Like every command, restore takes a directory for --engine and PAWL_ENGINE.

@@ -77,7 +77,7 @@ func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]
 	}
 	state, index, history := local.ShelfSizes(files)
 	found := []engine.Finding{
-		examineState(ctx, s, files, state),
+		examineState(ctx, s, state),
 		engine.Found("keys", engine.Fine, "%.1f MiB for idempotency keys and ended invocations; keys and retain bound it", mib(index)),
 		engine.Found("history", engine.Fine, "%.1f MiB; history and history_bytes bound it", mib(history)),
 	}
@@ -106,10 +106,10 @@ func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]
 // verifyWait bounds the time for reading the state.
 const verifyWait = 20 * time.Second
 
-func examineState(ctx context.Context, s shelf.Shelf, files []shelf.File, bytes int64) engine.Finding {
+func examineState(ctx context.Context, s shelf.Shelf, bytes int64) engine.Finding {
 	ctx, stop := context.WithTimeout(ctx, verifyWait)
 	defer stop()
-	switch err := local.VerifyShelf(ctx, s, files); {
+	switch err := local.VerifyShelf(ctx, s); {
 	case errors.Is(err, context.DeadlineExceeded):
 		return engine.Found("state", engine.Fine, "%.1f MiB; the part that was read in %v is intact, and pawl backup reads all", mib(bytes), verifyWait)
 	case err != nil:

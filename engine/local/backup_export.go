@@ -46,7 +46,7 @@ func (e *Engine) writeCopy(ctx context.Context, meet Meeting, give func(record [
 			return fmt.Errorf("export: %w", err)
 		}
 	}
-	err = m.Write(e.done, e.views, func(b []byte) error {
+	err = m.Write(e.done, e.views, e.describeLosses, func(b []byte) error {
 		select {
 		case <-e.quit:
 			return unavailable(errClosed)
@@ -62,8 +62,17 @@ func (e *Engine) writeCopy(ctx context.Context, meet Meeting, give func(record [
 	return nil
 }
 
+func (e *Engine) describeLosses(l export.Losses) string {
+	return fmt.Sprintf("%v. Unreadable: %s", l.Damage, e.describeEntries(l.Entries))
+}
+
+// LossesIn returns the number and the description of the values that a backup lacks, since they were in damaged files. Only the last
+// record of each shard has them.
+func LossesIn(record []byte) (count int, text string) { return export.LossesIn(record) }
+
 // moment chooses the last record of a copy, and returns the data as of that record. No checkpoint runs meanwhile.
 func (e *Engine) moment(ctx context.Context, meet Meeting) (*export.Moment, error) {
+	e.saveBeforeBackup(ctx)
 	end, err := e.excludeCheckpoints(ctx)
 	if err != nil {
 		return nil, err
@@ -76,6 +85,27 @@ func (e *Engine) moment(ctx context.Context, meet Meeting) (*export.Moment, erro
 		}
 	}
 	return export.At(last, e.st.DB.NewSnapshot(), func(from queue.Index) views.Tailer { return e.log.NewTailer(from) })
+}
+
+// mostUnsharedBytes is the size of the journal since the last checkpoint above which a backup begins with a checkpoint.
+const mostUnsharedBytes = 1 << 20
+
+// saveBeforeBackup makes that checkpoint, since no two copies share the changes behind a checkpoint. The backup needs none, so it waits
+// at most backupPatience here.
+func (e *Engine) saveBeforeBackup(ctx context.Context) {
+	if !e.saveIsDue(mostUnsharedBytes) {
+		return
+	}
+	done := make(chan struct{})
+	e.beside(func() {
+		defer close(done)
+		_ = e.checkpoint() // pawl problems lists a failure
+	})
+	select {
+	case <-done:
+	case <-ctx.Done():
+	case <-time.After(backupPatience):
+	}
 }
 
 // A backup waits for the checkpoint that is under way, and for the commit of its last record. On a full disk

@@ -120,7 +120,7 @@ func (e *Engine) writeAhead(b *pebble.Batch, c *checkpointing, ofLedger *flow.Ch
 	_, err := query(e, "for the index of runs", func() (any, error) {
 		return nil, runindex.Save(e.st.DB, b, ofLedger, c.ahead, e.views.IndexRules(c.origin))
 	})
-	if _, isPanic := errors.AsType[*bug.Panic](err); isPanic && !e.mu.isBroken() { // the index is a cache, which the next list builds again
+	if _, isPanic := errors.AsType[*bug.Panic](err); isPanic && !e.mu.isBroken() || ledger.IsUnreadable(err) { // the index is a cache, which the next list builds again
 		err = runindex.Drop(b)
 	}
 	return errors.Join(store.WriteAhead(b, c.ahead), err)

@@ -65,6 +65,7 @@
 //	backlog_*      the pager, which moves tells and timers to the ledger and back; stored.go loads single invocations
 //	checkpoint_*   the saver, which also deletes old files of the journal; backup_*, export and import
 //	shard_*        another shard, and the courier that carries parcels to it
+//	store*         the opening of the store, and its damaged files
 //	standby_*      a host with a copy of the journal; shared_*, a journal in another system
 //
 // # How it works
@@ -93,7 +94,7 @@
 // stored in it, so that a journal means the same to any later version.
 //
 //	DIR/journal/          the queue; a cycle goes when a checkpoint covers it and its retention is over
-//	DIR/journal-index/    per cycle: which invocations ended where; made again if lost
+//	DIR/journal-index/    per cycle: which invocations ended where; made again if lost or damaged
 //	DIR/history/          per cycle that is gone: its invocations, compressed: internal/views/excerpt.go
 //	DIR/state/            the store, of the newest checkpoint or newer; never ahead of the flushed journal
 //	DIR/state-earlier/    two earlier ones, for copies of the directory that are made meanwhile: internal/store/earlier.go
@@ -126,7 +127,7 @@
 // essential write of the store, ends the engine: it logs the cause and fences every
 // session, and the next opening recovers from the files. The same happens within a second
 // when the directory is deleted or moved. Closing takes a minute at most, whatever the disk
-// does. A panic in a query fails that query (inspect_bug.go). Any other panic ends the engine without a
+// does. A damaged file of the store fails only the reads that need it (store_damage.go). A panic in a query fails that query (inspect_bug.go). Any other panic ends the engine without a
 // checkpoint (engine_bug.go).
 //
 // Memory use depends on the pending requests that are not in the backlog, and on the actors that are live or have

@@ -86,6 +86,12 @@ type Engine struct {
 
 	// examineServer returns the findings of the server that offers this engine; nil without a server.
 	examineServer atomic.Pointer[func() []engine.Finding]
+	// postponed has the work of the sweep that needs unreadable data.
+	postponed postponedWork
+	// damage lists the damaged files of the store.
+	damage damagedFiles
+	// gap is the missing file behind which the journal has opened; nil if there is none.
+	gap *queue.CorruptError
 	// faults lists the conditions of the engine that need an operator.
 	faults faultList
 	// strangers lists the components that refuse this engine, since they have known other data.

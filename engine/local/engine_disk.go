@@ -42,6 +42,10 @@ type Disk struct {
 	// that no rule depends on a quick sweep.
 	SweepDelay time.Duration
 
+	// IsUnreadable is asked before each chore and each due entry of the sweep, unless it is nil. A simulation shows with it that postponed
+	// work is done exactly once, and in its order. It needs a SweepDelay.
+	IsUnreadable func() bool
+
 	// SplitRowsFrom is the size in bytes from which the record of a suspended run is stored in parts; 0 for 1 KiB. The short
 	// runs of a simulation need a lower one.
 	SplitRowsFrom int

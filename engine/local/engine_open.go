@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -187,6 +188,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	e.lease.patience, e.lease.hurry = context.WithCancel(context.Background())
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
+	e.damage.found, e.damage.byPath = make(chan struct{}, 1), map[string]*damagedFile{}
 	e.prover.asked, e.raised = make(chan *proof, 1), make(chan struct{})
 	defer func() {
 		if err != nil {
@@ -218,9 +220,9 @@ func (e *Engine) openJournal(ctx context.Context) error {
 	}
 	if !s.copies.on {
 		q, err := queue.Open(dir, cfg)
-		if _, damaged := errors.AsType[*queue.CorruptError](err); damaged && errors.Is(err, fs.ErrNotExist) {
-			// Old cycles were deleted while the directory was copied.
-			cfg.NeededFrom = e.saved()
+		if missing, damaged := errors.AsType[*queue.CorruptError](err); damaged && errors.Is(err, fs.ErrNotExist) {
+			// Old cycles may have been deleted while the directory was copied.
+			cfg.NeededFrom, e.gap = e.saved(), missing
 			q, err = queue.Open(dir, cfg)
 		}
 		if err == nil {
@@ -311,7 +313,7 @@ func (e *Engine) run(ctx context.Context) (err error) {
 	if err := e.commitWithin(ctx, at); err != nil {
 		return err
 	}
-	if err := e.loadErased(); err != nil {
+	if err := cmp.Or(e.loadErased(), e.loadStuckChores()); err != nil {
 		return err
 	}
 	if err := e.saveSkipped(); err != nil {
@@ -338,6 +340,10 @@ func (e *Engine) run(ctx context.Context) (err error) {
 	}
 	e.spawn(e.keepTime)
 	e.spawn(e.keepErasing)
+	e.spawn(e.keepSurveying)
+	if e.gap != nil {
+		e.reportGap(e.gap)
+	}
 	e.spawn(e.keepSaving)
 	e.spawn(e.keepProving)
 	if !e.set.disk.Steady { // a simulation skips months

@@ -66,7 +66,7 @@ func (e *Engine) erasedRun(a engine.Actor) (*record.ProgressOp, error) {
 		return x, nil
 	}
 	var ended *ledger.EndedRun
-	e.mu.without(func() { ended, err = e.ledger.EndedRun(x.ID) })
+	e.mu.without(func() { ended, err = e.ledger.EndedRunHead(x.ID) })
 	if ended == nil {
 		return nil, err
 	}

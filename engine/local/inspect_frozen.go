@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/runindex"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/overlay"
 )
 
@@ -59,6 +60,12 @@ func (l *frozenLedger) release() {
 }
 
 func (l *frozenLedger) Lookup(cell, key string) ([]byte, error) {
+	return l.read(cell, key, store.Value)
+}
+
+func (l *frozenLedger) Head(cell, key string) ([]byte, error) { return l.read(cell, key, store.Head) }
+
+func (l *frozenLedger) read(cell, key string, read store.Read) ([]byte, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.maps == nil {
@@ -73,7 +80,7 @@ func (l *frozenLedger) Lookup(cell, key string) ([]byte, error) {
 	if g.snap == nil {
 		return nil, nil
 	}
-	return g.e.st.GetAt(g.snap, keys.AppendCell(keys.Actor(g.actor), new(overlay.KeyIn(g.part, key))))
+	return g.e.st.GetAt(g.snap, keys.AppendCell(keys.Actor(g.actor), new(overlay.KeyIn(g.part, key))), read)
 }
 
 func (l *frozenLedger) Scan(cell, from, end string, limit int) ([]engine.Cell, error) {

@@ -169,7 +169,7 @@ func (s *snapshot) Describe(stored iter.Seq2[ledger.Listed, error]) iter.Seq2[*e
 		for c, err := range stored {
 			var row []byte
 			if err == nil {
-				row, err = r.Row(c.ID)
+				row, err = r.RowToView(c.ID)
 			}
 			if !yield(row, err) {
 				return

@@ -112,7 +112,7 @@ func (e *Engine) isFree(run engine.Actor) (bool, error) {
 	if open, err := e.copyOf(id); open != nil || err != nil {
 		return false, err
 	}
-	ended, err := e.ledger.EndedRun(id)
+	ended, err := e.ledger.EndedRunHead(id)
 	return ended == nil, err
 }
 

@@ -65,7 +65,7 @@ func (s *Shared) ReadAhead(sent []*engine.Effects, attached []engine.ID) {
 	}
 	e := s.Engine
 	readEach(e, keyed, func(r *engine.Request) { _, _ = e.lookKeyed(r) })
-	readEach(e, offeredTo, func(a engine.Actor) { _, _ = e.ledger.EndedRun(e.origin.RunID(a)) })
+	readEach(e, offeredTo, func(a engine.Actor) { _, _ = e.ledger.EndedRunHead(e.origin.RunID(a)) })
 	readEach(e, attached, func(id engine.ID) {
 		if !e.readInvocation(id) {
 			_, _ = e.outcomeOf(id)
@@ -193,7 +193,7 @@ func (e *Engine) readForEntry(due *ledger.DueEntry) {
 	case ledger.RunWakes, ledger.CancelIsDue:
 		e.readInvocation(due.ID)
 	case ledger.RunLapses:
-		_, _ = e.ledger.EndedRun(due.ID)
+		_, _ = e.ledger.EndedRunHead(due.ID)
 	case ledger.IDLapses:
 		_, _ = e.ledger.Generation(due.ID)
 	case ledger.OfferLapses:

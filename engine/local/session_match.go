@@ -29,6 +29,9 @@ func (e *Engine) mayMatch(run *flow.Pending) bool {
 	if run == nil || f.Sweeping || f.HasChores() || run.Status != flow.InFlow || run.Ending != nil || !e.keepsEvents(run) || f.CancelOf(run) != nil {
 		return false
 	}
+	if e.whyStuck(run.Request.Actor) != nil {
+		return false
+	}
 	if c := &e.offerBytes; !c.known && f.Ledger.Offers.Unused() == 0 { // countOffers has nothing to read
 		_, c.end = f.Ledger.Chores.Range()
 		c.known = true

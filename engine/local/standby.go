@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 )
@@ -167,11 +167,11 @@ const scrubEvery = 6 * time.Hour
 func (e *Engine) scrub(ctx context.Context) {
 	for e.set.interrupt != nil {
 		_, err := VerifyState(ctx, e.set.dir)
-		if _, unreadable := errors.AsType[*fs.PathError](err); unreadable { // as when the process has too many files
-			e.again.Warn("local engine: the state of this host was not checked", "error", err)
-		} else if err != nil && ctx.Err() == nil {
+		if storefs.DamageIn(err) != nil {
 			e.set.interrupt(e.set.needState(err))
 			return
+		} else if err != nil && ctx.Err() == nil { // as when the process has too many files
+			e.again.Warn("local engine: the state of this host was not checked", "error", err)
 		}
 		select {
 		case <-time.After(scrubEvery):

@@ -157,7 +157,7 @@ func (s *settings) receiveFiles(r io.Reader, dir string) error {
 
 // checkReceived reads all of a state, and waits until the journal has its records.
 func (e *Engine) checkReceived(ctx context.Context, state string) error {
-	if _, err := store.VerifyTables(ctx, state, 0); err != nil {
+	if _, err := store.VerifyDirectory(ctx, state); err != nil {
 		return err
 	}
 	return e.lookInto(state, func(db *pebble.DB) error {

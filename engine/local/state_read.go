@@ -45,6 +45,10 @@ func (e *Engine) scan(a engine.Actor, cell, from string, limit int) ([]engine.Ce
 
 // lookup reads one value.
 func (e *Engine) lookup(a engine.Actor, k engine.Key) ([]byte, bool, error) {
+	return e.lookupWith(a, k, store.Value)
+}
+
+func (e *Engine) lookupWith(a engine.Actor, k engine.Key, read store.Read) ([]byte, bool, error) {
 	value, exists, hidden, err := e.lookupChange(a, &k)
 	if err != nil || hidden {
 		return value, exists, err
@@ -52,7 +56,8 @@ func (e *Engine) lookup(a engine.Actor, k engine.Key) ([]byte, bool, error) {
 	defer e.reads.Done()
 	// Without a snapshot: a checkpoint may have written the key since, but then with all
 	// that was recorded with it.
-	value, err = e.st.Get(keys.AppendCell(keys.Actor(a), &k))
+	value, err = e.st.Get(keys.AppendCell(keys.Actor(a), &k), read)
+	e.noteUnreadable(a, err)
 	return value, value != nil, err
 }
 
@@ -114,7 +119,10 @@ func (g *glance) scan(from string, limit int) (_ []engine.Cell, err error) {
 	if err := g.take(); err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, g.close()) }()
+	defer func() {
+		err = errors.Join(err, g.close())
+		g.e.noteUnreadable(g.actor, err)
+	}()
 	return g.read(from, limit)
 }
 
@@ -238,11 +246,13 @@ func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engin
 			cells, changed = append(cells, changed[0]), changed[1:]
 			continue
 		}
-		value, err := store.Value(w.it)
+		value, err := store.Scanned(w.it)
 		if err != nil {
 			return nil, err
 		}
-		cells = append(cells, g.cell(w.name, value))
+		if value != nil {
+			cells = append(cells, g.cell(w.name, value))
+		}
 		w.next()
 	}
 	return append(cells, changed[:min(len(changed), limit-len(cells))]...), nil

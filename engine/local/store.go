@@ -1,15 +1,12 @@
 package local
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -17,7 +14,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/engine/local/internal/storefs"
-	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -39,17 +35,16 @@ func fits(db *pebble.DB, log Journal) error {
 	case queue.Index(newest) > last:
 		return fmt.Errorf("it %w: it is of record %v, and the journal ends at %v", errAhead, queue.Index(newest), last)
 	case marker == 0 && first.Cycle() > 1:
-		return fmt.Errorf("it %w: there is no state, and the journal begins at %v", errUnfit, first)
+		return fmt.Errorf("it %w: its MANIFEST is missing or names no checkpoint, and the journal begins at %v", errUnfit, first)
 	case marker != 0 && queue.Index(marker).Cycle() < first.Cycle():
-		return fmt.Errorf("it %w: it is of record %v, and the journal begins at %v", errUnfit, queue.Index(marker), first)
+		return fmt.Errorf("it %w: its MANIFEST ends at record %v, and the journal begins at %v", errUnfit, queue.Index(marker), first)
 	}
 	return nil
 }
 
 // incomplete says whether an error of a store is one that a copy of its files explains.
 func incomplete(err error) bool {
-	return errors.Is(err, errUnfit) || errors.Is(err, fs.ErrNotExist) || pebble.IsCorruptionError(err) ||
-		strings.Contains(err.Error(), "object size mismatch") // a table copied while it was written; the error has no type
+	return errors.Is(err, errUnfit) || errors.Is(err, fs.ErrNotExist) || pebble.IsCorruptionError(err) || storefs.DamageIn(err) != nil
 }
 
 // openState opens the store, or an earlier state in its place if it is of no use, or none if
@@ -77,7 +72,7 @@ func (e *Engine) openState() error {
 	found, reason := e.findEarlier(), err
 	if found == "" && e.log.First().Cycle() > 1 {
 		return fmt.Errorf("%w; there is no earlier state that fits either. The directory is an incomplete copy, or a part of it was removed: "+
-			"restore another copy, and make copies with `pawl backup`, or while the engine is stopped", err)
+			"restore another copy, and make copies with `pawl backup`, or while the engine is stopped%s", err, adviceForBlobFile(err))
 	}
 	if err := e.replaceState(g, found); err != nil {
 		return fmt.Errorf("go back to an earlier state: %w", err)
@@ -120,7 +115,7 @@ func (e *Engine) replaceState(g *storefs.Guard, path string) error {
 
 // lookInto opens a store for reading only.
 func (e *Engine) lookInto(path string, look func(*pebble.DB) error) error {
-	db, err := pebble.Open(path, &pebble.Options{FS: e.set.disk.Files, ReadOnly: true, Logger: storeLogger{e, newGuard(e.set)}})
+	db, err := store.OpenToRead(e.set.disk.Files, path, storeLogger{e, newGuard(e.set)})
 	if err != nil {
 		return err
 	}
@@ -145,6 +140,7 @@ func (e *Engine) saved() queue.Index {
 }
 
 func openStore(e *Engine, g *storefs.Guard) (*store.Store, error) {
+	g.OnDamage = func(d *storefs.Damage) { e.noteDamage(g, d) }
 	st, err := store.Open(g, storeOptions(e, g))
 	if err == nil {
 		st.Distant = e.set.shared != nil
@@ -201,17 +197,10 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 		EventListener:       g.Events(logger),
 	}
 	o.Levels[0].FilterPolicy = bloom.FilterPolicy(filterBits) // the other levels inherit it
-	if s := e.set; s.interrupt != nil {
-		o.EventListener.DataCorruption = func(i pebble.DataCorruptionInfo) {
-			g.Poison()
-			s.interrupt(s.needState(fmt.Errorf("%s is damaged: %w", i.Path, i.Details)))
-		}
-	}
-	if e.set.disk.Steady { // the default one looks ten times a second whether more may run
+	if e.set.disk.Steady {                                    // the default one looks ten times a second whether more may run
 		o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	}
 	if e.set.shared != nil {
-		o.EventListener.DataCorruption = e.warnOfDamage
 		tuneForShelf(o)
 	}
 	return o
@@ -220,21 +209,3 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func newEarlier(s *settings) *store.Earlier { return store.FindEarlierStates(s.disk.Files, s.dir) }
-
-// VerifyState checks every block of the tables and blob files of the state in a data directory, also while its engine
-// runs. It returns the number of bytes that it has checked.
-func VerifyState(ctx context.Context, dir string) (int64, error) {
-	return store.VerifyTables(ctx, filepath.Join(dir, "state"), time.Minute)
-}
-
-// warnOfDamage replaces the store's default, which fails the engine. Every keeper reads the same files, so the next
-// one would fail too. The read that has found the damage still returns an error.
-func (e *Engine) warnOfDamage(i pebble.DataCorruptionInfo) {
-	e.again.Warn("file " + i.Path + " of the saved state is damaged: " + store.DamageAdvice)
-}
-
-// VerifyShelf checks the checksums of the files of the store on a shelf. A keeper may run meanwhile. If ctx ends,
-// the error is its cause.
-func VerifyShelf(ctx context.Context, s shelf.Shelf, files []shelf.File) error {
-	return store.VerifyShelf(ctx, s, files)
-}

@@ -9,14 +9,19 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/store"
 	"github.com/pawl-go/pawl/engine/local/internal/views"
 )
 
 // ledgerState implements ledger.State.
 type ledgerState struct{ e *Engine }
 
-func (s ledgerState) Lookup(cell, key string) ([]byte, error) {
-	b, _, err := s.e.lookup(ledger.Actor, engine.Key{Cell: cell, Entry: key, InMap: true})
+func (s ledgerState) Lookup(cell, key string) ([]byte, error) { return s.read(cell, key, store.Value) }
+
+func (s ledgerState) Head(cell, key string) ([]byte, error) { return s.read(cell, key, store.Head) }
+
+func (s ledgerState) read(cell, key string, read store.Read) ([]byte, error) {
+	b, _, err := s.e.lookupWith(ledger.Actor, engine.Key{Cell: cell, Entry: key, InMap: true}, read)
 	return b, err
 }
 

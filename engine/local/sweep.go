@@ -35,6 +35,9 @@ func (e *Engine) doChores() (err error) {
 	if next < end {
 		err = e.countOffers(next)
 	}
+	if err == nil {
+		err = s.retryStuckChores()
+	}
 	for next < end && err == nil {
 		var page []ledger.Chore
 		if page, err = e.ledger.Chores(next, int(min(end-next, bookedAtOnce))); err == nil {
@@ -43,10 +46,15 @@ func (e *Engine) doChores() (err error) {
 		next += uint64(len(page))
 	}
 	for len(nudged) > 0 && err == nil {
-		if at := nudged[0]; at.Name == "" {
+		at := nudged[0]
+		if at.Name == "" {
 			err = s.tellParked(at.Actor)
-		} else {
+		} else if err = e.whyStuck(at.Actor); err == nil { // a stuck offer may be a duplicate
 			err = s.match(at, end, &ledger.Changes{})
+		}
+		if ledger.IsUnreadable(err) {
+			e.postpone(err, e.origin.RunID(at.Actor), func(f *flow.Flow) { f.Nudged = append(f.Nudged, at) })
+			err, e.offerBytes.known = nil, false
 		}
 		if err == nil {
 			nudged = nudged[1:]
@@ -75,7 +83,7 @@ func (s sweeper) doPage(n uint64, chores []ledger.Chore) error {
 		s.e.readForChores(n, chores)
 		last, kind := &ledger.Changes{}, chores[0].Kind
 		last.Done = 1
-		if err := s.do(n, chores, last); err != nil {
+		if err := s.doUnlessStuck(n, chores, last); err != nil {
 			return err
 		}
 		n, chores, unrecorded = n+last.Done, chores[last.Done:], unrecorded+last.Done

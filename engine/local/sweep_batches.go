@@ -141,12 +141,12 @@ func (s sweeper) lookAtBatch(due *ledger.DueEntry) error {
 		s.e.batchCounts[due.ID] = g
 	}
 	a, err := s.e.ledger.Question(due.ID)
-	if a != nil {
+	if a == nil {
+		delete(s.e.batchCounts, due.ID)
+	} else if err = s.e.whyUndecided(a); err == nil {
 		var end uint64
 		s.e.mu.read(func() { end, _ = s.e.mu.flow.Ledger.Chores.Range() })
 		err = s.match(ledger.SlotOf(a), end, &ledger.Changes{})
-	} else {
-		delete(s.e.batchCounts, due.ID)
 	}
 	if err != nil {
 		return err

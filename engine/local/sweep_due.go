@@ -19,6 +19,9 @@ func (s sweeper) expire(question engine.ID) error {
 	if a == nil {
 		return err
 	}
+	if err := s.e.whyUndecided(a); err != nil {
+		return err
+	}
 	var end uint64
 	s.e.mu.read(func() { end, _ = s.e.mu.flow.Ledger.Chores.Range() })
 	b, err := s.firstOffer(ledger.SlotOf(a), end, a)
@@ -44,7 +47,7 @@ func (e *Engine) sweepIfDue(now time.Time) (time.Duration, error) {
 	if f.Sweeping || e.mu.closing {
 		return never, nil
 	}
-	wait, delay := a.UntilNextTurn(f, now), e.set.disk.SweepDelay
+	wait, delay := min(e.resumeIfDue(now), a.UntilNextTurn(f, now)), e.set.disk.SweepDelay
 	if wait == 0 {
 		delay = 0
 	}
@@ -114,9 +117,18 @@ func (d dueSweep) Read(due *ledger.DueEntry) (*flow.Pending, error) {
 	return d.e.readStored(due.ID)
 }
 
+// Postpone implements agenda.Sweep.
+func (d dueSweep) Postpone(due *ledger.DueEntry, why error) {
+	d.Hold(func(f *flow.Flow) { f.Ledger.Due.Postpone(due) })
+	d.e.postpone(why, due.ID, func(f *flow.Flow) { f.Ledger.Due.Resume() })
+}
+
 // Do does the work of an entry whose time has come.
 func (d dueSweep) Do(due *ledger.DueEntry) error {
 	s := sweeper{operator{e: d.e}}
+	if err := s.e.set.disk.readable(); err != nil {
+		return err
+	}
 	s.e.readForDue(due)
 	switch due.Kind {
 	case ledger.QuestionExpires:

@@ -93,6 +93,9 @@ func (e *Engine) ordersNextRuns(a engine.Actor) (bool, error) {
 		return true, nil
 	}
 	run, err := e.copyOf(e.origin.RunID(a))
+	if ledger.IsUnreadable(err) { // waiting for the undos is safe in each edition
+		return true, nil
+	}
 	if run == nil {
 		return !hosted && err == nil, err
 	}
@@ -106,7 +109,7 @@ func (e *Engine) stoppedRun(id engine.ID) (_ engine.Actor, stopped bool, _ error
 	err := sweeper{operator{e: e}}.look(id, func(p *flow.Pending) { r, open = p.Request, p.Status != flow.Failed })
 	if r == nil && err == nil {
 		var ended *ledger.EndedRun
-		if ended, err = e.ledger.EndedRun(id); ended != nil {
+		if ended, err = e.ledger.EndedRunHead(id); ended != nil {
 			r = ended.Request
 		}
 	}
@@ -175,6 +178,9 @@ func (e *Engine) reportOfReplaced(run *ledger.EndedRun) (*engine.Request, error)
 		return nil, nil
 	}
 	last, err := e.copyOf(run.ID)
+	if ledger.IsUnreadable(err) { // the report then lacks the input
+		err = nil
+	}
 	var received []byte
 	if last != nil {
 		received = views.InputAndEvents(last.Pending)

@@ -13,7 +13,7 @@ import (
 // recountOpenRuns does the next step of a recount.
 func (u usher) recountOpenRuns(r *flow.Recount) error {
 	for n := 0; n < decidedApplicants && len(r.Found) > 0; n++ {
-		if err := u.seatWithAncestors(r.Found[0]); err != nil {
+		if err := u.seatWithAncestors(r.Found[0]); err != nil && !ledger.IsUnreadable(err) { // such a run cannot use a place
 			return err
 		}
 		r.Found = r.Found[1:]

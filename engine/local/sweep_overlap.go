@@ -39,7 +39,7 @@ func (u usher) runMakesUp(run engine.ID) (bool, error) {
 	}
 	var ended *ledger.EndedRun // keeps the place while its undos are open
 	err := u.e.unlocked(func() (err error) {
-		ended, err = u.e.ledger.EndedRun(run)
+		ended, err = u.e.ledger.EndedRunHead(run)
 		return err
 	})
 	return ended != nil && ended.Request.Overlap == engine.OverlapQueue, err

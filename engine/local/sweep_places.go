@@ -61,7 +61,10 @@ func (e *Engine) givePlaces() error {
 		if !found || u.awaitsSecondLook(x.Pending) {
 			break
 		}
-		err = u.answer(x)
+		if err = u.answer(x); ledger.IsUnreadable(err) {
+			e.postpone(err, x.Request.ID, f.PostponeApplication(x))
+			err = nil
+		}
 		e.shareMutex()
 	}
 	return err
@@ -108,7 +111,10 @@ func (u usher) changeTickets() (err error) {
 		case ledger.TicketEnded:
 			err = u.freeIfOver(x)
 		}
-		if err != nil || x.Quiet && x.State == ledger.TicketEnded {
+		if ledger.IsUnreadable(err) { // the run keeps its place
+			u.e.postpone(err, x.Run, func(*flow.Flow) { u.table.Again([]*places.Entry{x}) })
+			err = nil
+		} else if err != nil || x.Quiet && x.State == ledger.TicketEnded {
 			again = append(again, x)
 		}
 		u.e.shareMutex()

@@ -61,7 +61,7 @@ func (s sweeper) passIDOn(c *ledger.Chore, n uint64, last *ledger.Changes) error
 	if err != nil {
 		return err
 	}
-	ended, err := s.e.ledger.EndedRun(s.e.origin.RunID(c.Slot.Actor))
+	ended, err := s.e.ledger.EndedRunHead(s.e.origin.RunID(c.Slot.Actor))
 	if overdue := ended != nil && !ended.Lapses().After(s.e.set.Now()); next == nil && !overdue || err != nil {
 		return err
 	}

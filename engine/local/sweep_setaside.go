@@ -47,7 +47,12 @@ func (s sweeper) watchOpenUndo(c *ledger.Chore, passed int) (bool, error) {
 func (s sweeper) requeueChores() error {
 	due, err := s.takeDueWatches()
 	for len(due) > 0 && err == nil {
-		if err = s.requeueIfDue(due[0]); err == nil {
+		x := due[0]
+		if err = s.requeueIfDue(x); ledger.IsUnreadable(err) {
+			s.e.postpone(err, x.Chore.Join, func(f *flow.Flow) { f.Watches.Due = append(f.Watches.Due, x) })
+			err = nil
+		}
+		if err == nil {
 			due = due[1:]
 		}
 	}

@@ -16,7 +16,9 @@ func (e *Engine) beginUndos() error {
 	for n := 0; len(f.Turns.Due) > 0 && (n < flow.PerHold || !f.Ledger.Chores.Any()); n++ {
 		id := f.Turns.Due[0]
 		f.Turns.Due = f.Turns.Due[1:]
-		if err := e.beginUndo(id); err != nil {
+		if err := e.beginUndo(id); ledger.IsUnreadable(err) {
+			e.postpone(err, id, func(f *flow.Flow) { f.Turns.Due = append(f.Turns.Due, id) })
+		} else if err != nil {
 			f.Turns.Due = append(f.Turns.Due, id)
 			return err
 		}
@@ -77,7 +79,7 @@ func (e *Engine) visitOpen(id, parent engine.ID, seen map[engine.ID]bool, visit 
 func (e *Engine) visitAftermath(id engine.ID, seen map[engine.ID]bool, visit func(*flow.Pending) bool) (bool, error) {
 	var ended *ledger.EndedRun
 	var err error
-	e.mu.without(func() { ended, err = e.ledger.EndedRun(id) })
+	e.mu.without(func() { ended, err = e.ledger.EndedRunHead(id) })
 	if ended == nil {
 		return err == nil, err
 	}

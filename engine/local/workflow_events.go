@@ -45,7 +45,7 @@ func (e *Engine) refuseLateOffers(offers []engine.Offer) error {
 		if !o.UnlessEnded {
 			continue
 		}
-		ended, err := e.ledger.EndedRun(e.origin.RunID(o.Actor))
+		ended, err := e.ledger.EndedRunHead(e.origin.RunID(o.Actor))
 		received := false
 		if ended != nil {
 			received, err = e.ledger.WasReceived(o)
@@ -88,7 +88,7 @@ func (s sweeper) runOf(a engine.Actor) (runState, error) {
 	if !mayHaveEnded || !s.e.mayWrite(record.OpRuns) {
 		return run, nil
 	}
-	ended, err := s.e.ledger.EndedRun(run.id)
+	ended, err := s.e.ledger.EndedRunHead(run.id)
 	run.ended = ended != nil
 	run.canceled = run.ended && ended.Outcome.Failure != nil && ended.Outcome.Failure.Is(engine.ErrCanceled)
 	return run, err

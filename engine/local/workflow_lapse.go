@@ -12,23 +12,31 @@ import (
 
 // readRun is the entry of an ended run, which is nil after a purge, with the count of ledger.Stored.Moves from before the read.
 type readRun struct {
-	ended *ledger.EndedRun
-	moves uint32
+	ended     *ledger.EndedRun
+	moves     uint32
+	hasResult bool // else ended is only the head
 }
 
-// readRemains calls keepForStarters. It repeats that, and the read of the run, if the run changes meanwhile, so the results are
-// current at the return. mu is held, and released meanwhile.
+func (r *readRun) read(l ledger.Reader, id engine.ID) (err error) {
+	if r.hasResult {
+		r.ended, err = l.EndedRun(id)
+	} else {
+		r.ended, err = l.EndedRunHead(id)
+	}
+	return err
+}
+
+// readRemains calls keepForStarters. It repeats that, and the read of the run, if the run changes meanwhile, or if a starter needs its result, so
+// the results are current at the return. mu is held, and released meanwhile.
 func (e *Engine) readRemains(due *ledger.DueEntry, run readRun) (ended *ledger.EndedRun, awaited bool, x *ledger.Changes, err error) {
 	for stored := &e.mu.flow.Ledger.Stored; err == nil; {
 		x = &ledger.Changes{}
-		if awaited, err = e.keepForStarters(x, due); err != nil || run.moves == stored.Moves(due.ID) {
+		awaited, err = e.keepForStarters(x, due)
+		if lacksResult := awaited && !run.hasResult; err != nil || run.moves == stored.Moves(due.ID) && !lacksResult {
 			break
 		}
-		run.moves = stored.Moves(due.ID)
-		err = e.unlocked(func() (err error) {
-			run.ended, err = e.ledger.EndedRun(due.ID)
-			return err
-		})
+		run.moves, run.hasResult = stored.Moves(due.ID), awaited
+		err = e.unlocked(func() error { return run.read(e.ledger, due.ID) })
 	}
 	return run.ended, awaited, x, err
 }
@@ -40,15 +48,19 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 		return err
 	}
 	var run readRun
-	var err error
 	s.e.mu.read(func() { run.moves = s.e.mu.flow.Ledger.Stored.Moves(due.ID) })
-	if run.ended, err = s.e.ledger.EndedRun(due.ID); err != nil {
+	if err := run.read(s.e.ledger, due.ID); err != nil {
 		return err
+	}
+	if run.ended != nil {
+		if err := s.e.whyStuck(run.ended.Request.Actor); err != nil { // such a chore must not meet a later run either
+			return err
+		}
 	}
 	if postponed, err := s.postponeLapse(due, run.ended); postponed || err != nil {
 		return err
 	}
-	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
+	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
 		ended, awaited, x, err := s.e.readRemains(due, run)
 		if err != nil {
 			return 0, err
@@ -128,7 +140,9 @@ func (e *Engine) SkipFirstEra(workflow string) error {
 
 // planToForget adds the time at which the counter of a run is deleted, if the engine forgets ids. mu is held.
 func (e *Engine) planToForget(x *ledger.Changes, run *ledger.EndedRun) {
-	if e.set.forgetIDs > 0 && run.Request.IsRun() && e.allHostsRead(record.OpEditions) {
+	// An erased run has neither its workflow nor its generation, without which a later run could get the same keys.
+	hasCounter := run.Request.IsRun() && run.Request.Actor.Type != ""
+	if e.set.forgetIDs > 0 && hasCounter && e.allHostsRead(record.OpEditions) {
 		x.ForgetIDAt(run.Ended.Add(e.set.forgetIDs), run.Request)
 	}
 }

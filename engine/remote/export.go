@@ -22,7 +22,7 @@ func (c *Client) Export(ctx context.Context, give func(record []byte) error) err
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	for record, err := range backup.Receive(r) {
 		if err != nil {
-			return unavailable("export (the log of the engine's server has the cause): %w", err)
+			return unavailable("export: %w", err)
 		}
 		if err := give(record); err != nil {
 			return err
@@ -49,6 +49,7 @@ func (s *Server) export(c net.Conn) error {
 	}
 	if err != nil {
 		s.cfg.Logger.Warn("engine server: a backup was cut off", "error", err)
+		_ = out.Fail(err) // the client may be gone
 	}
 	return nil
 }

@@ -78,6 +78,8 @@ var (
 	ErrTaken = errors.New("another process writes the saved state now")
 	// ErrFellBack is matched when the shelf has lost writes that it had acknowledged.
 	ErrFellBack = errors.New("the saved state has fallen back to an earlier moment")
+	// ErrHole is matched when the shelf lacks a part in the middle of a file.
+	ErrHole = errors.New("a part of the file is missing")
 	// ErrAway is matched when the system does not answer now.
 	ErrAway = errors.New("the saved state cannot be reached")
 	// ErrFull is matched when there is no room.

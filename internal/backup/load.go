@@ -27,6 +27,7 @@ func List(dir string) ([]*Copy, error) {
 		return nil, fmt.Errorf("list copies: %w", err)
 	}
 	var copies []*Copy
+	sums := map[string]string{}                // the copies share most parts, and so the memory for their names
 	for _, f := range slices.Backward(files) { // their names say when they were made
 		name, ok := strings.CutSuffix(f.Name(), ".json")
 		if !ok {
@@ -35,6 +36,12 @@ func List(dir string) ([]*Copy, error) {
 		c, err := read(dir, name)
 		if err != nil {
 			return nil, fmt.Errorf("list copies: %w", err)
+		}
+		for i, p := range c.Parts {
+			if sums[p.SHA256] == "" {
+				sums[p.SHA256] = p.SHA256
+			}
+			c.Parts[i].SHA256 = sums[p.SHA256]
 		}
 		copies = append(copies, c)
 	}
@@ -138,20 +145,28 @@ func (c *Copy) part(z *zstd.Decoder, p Part) ([]byte, error) {
 	return b, nil
 }
 
+// NewestWhole returns the first of some copies that has lost nothing, or nil.
+func NewestWhole(copies []*Copy) *Copy {
+	if i := slices.IndexFunc(copies, func(c *Copy) bool { return c.Lost == 0 }); i >= 0 {
+		return copies[i]
+	}
+	return nil
+}
+
 // unusedFor is how long Keep leaves a part that no copy has: one that is being saved may
 // have it.
 const unusedFor = 24 * time.Hour
 
-// Keep removes all copies in dir but the newest n, and the parts that no copy has had for
+// Keep removes all copies in dir but the newest n and the newest that has lost nothing, and the parts that no copy has had for
 // a day.
 func Keep(dir string, n int, now time.Time) error {
 	copies, err := List(dir)
 	if err != nil {
 		return err
 	}
-	used := map[string]bool{}
+	used, whole := map[string]bool{}, NewestWhole(copies)
 	for i, c := range copies {
-		if i >= n {
+		if i >= n && c != whole {
 			if err := os.Remove(c.path()); err != nil {
 				return fmt.Errorf("remove copy: %w", err)
 			}

@@ -17,13 +17,16 @@ import (
 	"github.com/pawl-go/pawl/internal/encryption"
 )
 
-// A part has at least leastPart and about mostPart bytes of records. Between them it ends
-// behind a record of whose checksum the bits of endMask are 0: one of 1,024.
+// A part has at least leastPart bytes of records, and on average usualRest more. The limit mostPart depends on where the part has
+// begun, so two copies that differ before such an end also differ behind it: fewer than one part in 1,000 reaches the limit.
 const (
 	leastPart = 256 << 10
+	usualRest = 512 << 10
 	mostPart  = 4 << 20
-	endMask   = 1<<10 - 1
 )
+
+// endsPart picks records by their content, a larger record more often.
+func endsPart(record []byte) bool { return int(crc32.ChecksumIEEE(record)%usualRest) < len(record) }
 
 // Copy is a backup of an application.
 type Copy struct {
@@ -34,6 +37,7 @@ type Copy struct {
 	Records int64     `json:"records"`
 	Bytes   int64     `json:"bytes"` // of all records
 	Parts   []Part    `json:"parts"`
+	Lost    int       `json:"lost,omitempty"` // the number of values that it lacks: see Loss
 
 	WrappedKey []byte `json:"wrapped_key,omitempty"` // the data key of the parts
 	Seal       []byte `json:"seal,omitempty"`        // authenticates the fields above with that key
@@ -46,6 +50,11 @@ type Copy struct {
 	dir string
 	key *encryption.DataKey // nil for a plain copy, and before Unlock
 }
+
+// Loss is no failure of Save. The records yield it to say that the copy lacks some values, which the engine could not read.
+type Loss struct{ Values int }
+
+func (l *Loss) Error() string { return fmt.Sprintf("the copy lacks %d values", l.Values) }
 
 // Part is some records of a copy.
 type Part struct {
@@ -86,13 +95,15 @@ func Save(dir, app string, now time.Time, keys *encryption.Keys, records iter.Se
 	defer check.Close()
 	var part []byte
 	for r, err := range records {
-		if err != nil {
+		if loss, isLoss := errors.AsType[*Loss](err); isLoss {
+			c.Lost += loss.Values
+		} else if err != nil {
 			return nil, err
 		}
 		part = appendRecord(part, r)
 		c.Records++
 		c.Bytes += int64(len(r))
-		if len(part) < leastPart || len(part) < mostPart && crc32.ChecksumIEEE(r)&endMask != 0 {
+		if len(part) < leastPart || len(part) < mostPart && !endsPart(r) {
 			continue
 		}
 		if err := c.add(z, check, part); err != nil {

@@ -14,6 +14,9 @@ import (
 // mostRecord bounds a record that is read: the journal's own limit is lower.
 const mostRecord = 1 << 30
 
+// failureMark stands in the place of a length, before the text of the sender's error. Older receivers take it for a record that is too long.
+const failureMark, longestCause = mostRecord + 1, 4 << 10
+
 // Patience is how long the receiver of a stream may read nothing.
 const Patience = 5 * time.Minute
 
@@ -30,6 +33,10 @@ func readRecord(r *bufio.Reader, buf []byte) ([]byte, error) {
 	n, err := binary.ReadUvarint(r)
 	if err != nil {
 		return nil, err
+	}
+	if n == failureMark {
+		cause, _ := io.ReadAll(io.LimitReader(r, longestCause)) // the sender cuts the stream off behind it
+		return nil, errors.New(string(cause))
 	}
 	if n > mostRecord {
 		return nil, fmt.Errorf("read record: it has %d bytes, over %d", n, mostRecord)
@@ -63,6 +70,12 @@ func (s *Sender) Send(record []byte) error {
 
 // End tells the receiver that the copy is whole.
 func (s *Sender) End() error { return errors.Join(s.w.WriteByte(0), s.w.Flush()) }
+
+// Fail tells the receiver why the stream will have no end.
+func (s *Sender) Fail(cause error) error {
+	_, err := s.w.Write(append(binary.AppendUvarint(nil, failureMark), cause.Error()...))
+	return errors.Join(err, s.w.Flush())
+}
 
 // Receive yields the records of a stream. A record is valid until the next one. A stream
 // that was not ended yields ErrCut.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"slices"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -55,12 +56,21 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 	x.mu.Unlock()
 	b, err := h.fetch(off, min(off+int64(len(p)), saved), saved)
 	if err == nil && len(b) == 0 {
+		if h.reaches(saved) { // the next keeper would find the same
+			return 0, &fs.PathError{Op: "read", Path: h.name, Err: shelf.ErrHole}
+		}
 		err = &fs.PathError{Op: "read", Path: h.name, Err: shelf.ErrFellBack}
 	}
 	if err != nil {
 		return 0, x.fail(err)
 	}
 	return copy(p, b[:min(int64(len(b)), saved-off)]), nil
+}
+
+// reaches reports whether the shelf still lists the file with a size.
+func (h *handle) reaches(size int64) bool {
+	files, _ := h.fs.shelf.Files(h.fs.life) // after an error the caller fails the file system
+	return slices.ContainsFunc(files, func(f shelf.File) bool { return f.Name == clean(h.name) && f.Size >= size })
 }
 
 // fetch returns saved bytes from off on, for a reader that needs those before end. The store caches the blocks of its

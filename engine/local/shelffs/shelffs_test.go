@@ -119,3 +119,28 @@ func TestRemovedFilesLeaveAnIdleShelf(t *testing.T) {
 		}
 	})
 }
+
+// holed has lost the second half of the first chunk of each file.
+type holed struct{ shelf.Shelf }
+
+func (h holed) Read(ctx context.Context, id string, off int64, n int) ([]byte, error) {
+	if off >= chunk/2 && off < chunk {
+		return nil, nil
+	}
+	return h.Shelf.Read(ctx, id, off, n)
+}
+
+// Each keeper would meet the hole, so only the read fails.
+func TestHoleBreaksOneRead(t *testing.T) {
+	x := must(Open(t.Context(), holed{memshelf.NewDisk().Open()}, 1, 0))
+	defer x.Stop()
+	f, b := must(x.Create("/000001.blob", "")), make([]byte, 100)
+	must(f.Write(make([]byte, 2*chunk)))
+	must(0, f.Sync())
+	if _, err := f.ReadAt(b, chunk/2); !errors.Is(err, shelf.ErrHole) {
+		t.Errorf("a read in the hole: %v", err)
+	}
+	if _, err := f.ReadAt(b, chunk); err != nil || x.Err() != nil {
+		t.Errorf("a read behind the hole: %v; the file system: %v", err, x.Err())
+	}
+}

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"errors"
 	"net/http"
 	"time"
 
@@ -33,6 +34,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) error {
 	}
 	if err != nil && sent {
 		h.cfg.Logger.Warn("a backup was cut off", "error", err)
+		_ = errors.Join(out.Fail(err), rc.Flush()) // the reader may be gone
 		panic(http.ErrAbortHandler)
 	}
 	return err

@@ -85,6 +85,8 @@ type Sweep interface {
 	Hold(func(*flow.Flow)) // calls the function with the engine's mutex
 	Ledger() ledger.Reader
 	Do(*ledger.DueEntry) error
+	// Postpone has a later pass come to an entry again, whose work needs unreadable data.
+	Postpone(due *ledger.DueEntry, why error)
 	// Read returns a copy of the stored run of an entry, or nil.
 	Read(*ledger.DueEntry) (*flow.Pending, error)
 }
@@ -177,6 +179,16 @@ func (a *Agenda) TakeTurn(s Sweep, share int) error {
 	return a.continuePass(share)
 }
 
+// do does an entry. If its data are unreadable, the entry stays, and the lane continues behind it.
+func (a *Agenda) do(due *ledger.DueEntry) (isPostponed bool, _ error) {
+	err := a.sweep.Do(due)
+	if ledger.IsUnreadable(err) {
+		a.sweep.Postpone(due, err)
+		return true, nil
+	}
+	return false, err
+}
+
 // mayDo reports whether an entry of a lane may be done now. A run does not wake before an earlier time limit of it is recorded.
 func (a *Agenda) mayDo(l Lane, key ledger.DueKey) bool {
 	if l.work != wakes && l.work != starts {
@@ -211,7 +223,7 @@ func (a *Agenda) catchUp(x *lag, share int) error {
 		case !a.mayDo(x.Lane, due.Key):
 			return nil
 		default:
-			if err := a.sweep.Do(due); err != nil {
+			if _, err := a.do(due); err != nil {
 				return err
 			}
 			left -= skippedPerShare
@@ -244,7 +256,7 @@ func (a *Agenda) continuePass(share int) error {
 			a.skip(due)
 			skipped++
 		default:
-			if err := a.sweep.Do(due); err != nil {
+			if _, err := a.do(due); err != nil {
 				return err
 			}
 			done[l]++

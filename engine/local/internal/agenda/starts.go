@@ -36,7 +36,11 @@ func (a *Agenda) beginStarts(x *lag, share int) error {
 		if next == nil && (!isListed || woke) {
 			break
 		}
-		err, woke = a.sweep.Do(cmp.Or(next, oldest)), true // the order lacks an entry that is outdated, or whose wake has failed
+		var isPostponed bool
+		isPostponed, err = a.do(cmp.Or(next, oldest)) // the order lacks an entry that is outdated, or whose wake has failed
+		if woke = true; isPostponed && next == nil {
+			x.first = oldest.Key + "\x00"
+		}
 	}
 	if woke && err == nil {
 		_, err = a.findOldest(x)
@@ -93,6 +97,9 @@ func (a *Agenda) listStarts(x *lag) error {
 
 func (a *Agenda) listStart(order *flow.HeldOrder, due *ledger.DueEntry) error {
 	p, err := a.sweep.Read(due)
+	if ledger.IsUnreadable(err) { // beginStarts comes to the entry when it is the oldest
+		return nil
+	}
 	if p != nil && p.IsHeld() {
 		a.sweep.Hold(func(*flow.Flow) { order.Add(p) })
 	}

@@ -25,9 +25,12 @@ type copiedShard struct {
 	counts flow.Counts
 	trees  *trees // nil if the part is not divided
 
-	// The first records of the ledger have the entries of a checkpoint, in the order of the store. The later changes are few.
-	sorted  int
-	changes []record.Entry // in that order too, once the outline is complete
+	// The first records of the ledger have the entries of a checkpoint: those of runs in the order of time, and then the others in the
+	// order of the store. The later changes are few.
+	saved   int
+	changes []record.Entry // in the order of the store, once the outline is complete
+	// isMarked is true if the records say which of them are of the checkpoint. Release 0.9 has no such mark, and no order of time.
+	isMarked bool
 }
 
 var (
@@ -99,16 +102,20 @@ func compareEntries(x, y record.Entry) int {
 	return cmp.Or(cmp.Compare(x.Map, y.Map), cmp.Compare(x.Key, y.Key))
 }
 
-// noteEntries keeps the entries of a record of the ledger, unless they only continue the sorted entries behind last.
+// noteEntries keeps the entries of a record of the ledger, unless they are those of the checkpoint. Last is the greatest entry so far.
 func (p *copiedShard) noteEntries(x *flow.CopyRecord, last *record.Entry) error {
-	entries, err := x.Entries()
-	continues := p.changes == nil
+	entries, areSaved, err := x.Entries()
+	if areSaved {
+		p.saved, p.isMarked = p.saved+1, true
+		return err
+	}
+	continues := p.changes == nil && !p.isMarked
 	for _, e := range entries {
 		continues = continues && e.Value != nil && compareEntries(*last, e) < 0
 		*last = e
 	}
 	if continues {
-		p.sorted++
+		p.saved++
 	} else {
 		p.changes = append(p.changes, entries...)
 	}
@@ -119,7 +126,8 @@ func (p *copiedShard) noteEntries(x *flow.CopyRecord, last *record.Entry) error 
 type partVisitor interface {
 	// record gets each record but those of the ledger.
 	record(b []byte, x *flow.CopyRecord) error
-	// entry gets each entry of the ledger once, in the order of the store, and before the last record.
+	// entry gets each entry of the ledger once, before the last record. The order is that of the store, but for the maps of
+	// ledger.TimeOrders: there the parts of a run follow each other, behind its row.
 	entry(record.Entry) error
 }
 
@@ -129,51 +137,14 @@ func (c *copied) visit(ctx context.Context, visitorOf func(*copiedShard) partVis
 	return c.each(ctx, func(part int, b []byte, x *flow.CopyRecord) error {
 		switch {
 		case x.Step == flow.ImportBegin:
-			p := c.parts[part]
-			m = entryMerger{visitorOf(p), p.sorted, p.changes}
+			m = newEntryMerger(c.parts[part], visitorOf(c.parts[part]))
 		case x.Actor == ledger.Actor:
 			return m.add(x)
 		case x.Step == flow.ImportEnd:
-			if err := m.passChanges(len(m.changes)); err != nil {
+			if err := m.finish(); err != nil {
 				return err
 			}
 		}
 		return m.to.record(b, x)
 	})
-}
-
-// entryMerger lays the changes of a ledger over its sorted entries.
-type entryMerger struct {
-	to      partVisitor
-	sorted  int
-	changes []record.Entry
-}
-
-func (m *entryMerger) add(x *flow.CopyRecord) error {
-	if m.sorted == 0 {
-		return nil
-	}
-	m.sorted--
-	entries, err := x.Entries()
-	for i := 0; i < len(entries) && err == nil; i++ {
-		before, changed := slices.BinarySearchFunc(m.changes, entries[i], compareEntries)
-		if err = m.passChanges(before); err == nil && !changed {
-			err = m.to.entry(entries[i])
-		}
-	}
-	return err
-}
-
-// passChanges passes the entries on that the next n changes leave.
-func (m *entryMerger) passChanges(n int) error {
-	for _, e := range m.changes[:n] {
-		if e.Value == nil {
-			continue
-		}
-		if err := m.to.entry(e); err != nil {
-			return err
-		}
-	}
-	m.changes = m.changes[n:]
-	return nil
 }

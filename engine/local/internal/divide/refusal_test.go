@@ -61,6 +61,7 @@ func TestTreesThatSpanGroupsAreRefused(t *testing.T) {
 			must(s.T, s.Admin().Cancel(s.ctx, s.has("Desk", "b:first", pawl.StatusQueued), ""))
 		},
 		"Desk/a.Gathered has the result of a delegate, with an undo or a report for Desk/b:first": func(s *shop) {
+			s.pause("b:second") // a stored delegate would be named first
 			s.tell("a", (*Desk).Gather, "b")
 			s.has("Desk", "b:first", pawl.StatusDone)
 		},

@@ -25,7 +25,7 @@ func TallyGroups(ctx context.Context, records iter.Seq2[[]byte, error]) (*engine
 		case x.Step == flow.ImportRow:
 			return addRow(x.Row)
 		case x.Actor == ledger.Actor:
-			entries, err := x.Entries()
+			entries, _, err := x.Entries()
 			for i := 0; i < len(entries) && err == nil; i++ {
 				if row := ledger.RowIn(entries[i]); len(row) > 0 {
 					err = addRow(row)

@@ -5,19 +5,18 @@
 //
 //	imported{begin}, opened     the application and its epoch
 //	request, outcome            an ended invocation that is still kept, the oldest first
-//	writes                      cells of an actor
+//	writes                      entries of the ledger for runs, in the order of time
+//	writes                      cells of an actor, in the order of the store
 //	purged, writes              what has changed since the last checkpoint
 //	imported{reminder}          with its generation: its firings keep their ids
 //	paused, indexed, joined
 //	imported{row}               an invocation that has not ended
-//	imported{end}               with the newest place
+//	imported{end}               with the newest place, and any losses
 package export
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"maps"
 	"slices"
 
@@ -26,7 +25,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
-	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
@@ -78,14 +76,15 @@ func At(last queue.Index, snap *pebble.Snapshot, tail func(from queue.Index) vie
 	}
 }
 
-// Write gives the records of the backup. It reads the ended invocations from the engine's index and views.
-func (m *Moment) Write(done *completed.Index, v *views.Views, give func(record []byte) error) error {
-	x := &exporter{w: &record.Encoder{}, give: give}
+// Write gives the records of the backup. It reads the ended invocations from the engine's index and views. Describe
+// puts the losses of the backup into words, if there are any.
+func (m *Moment) Write(done *completed.Index, v *views.Views, describe func(Losses) string, give func(record []byte) error) error {
+	x := &exporter{w: &record.Encoder{}, describe: describe, give: give}
 	defer x.w.Free()
 	x.begin(m.f)
 	x.ended(done, v, m.f.Last)
-	x.state(m.snap)
 	m.f.RemoveLooseParts()
+	x.state(m)
 	x.changes(m.f)
 	x.flow(m.f)
 	return x.err
@@ -96,7 +95,12 @@ type exporter struct {
 	w    *record.Encoder
 	give func([]byte) error
 	err  error
+
+	losses   Losses
+	describe func(Losses) string
 }
+
+func (x *exporter) fail(err error) { x.err = errors.Join(x.err, err) }
 
 // next hands over the record in w, and begins another one.
 func (x *exporter) next() {
@@ -144,50 +148,6 @@ func (x *exporter) ended(done *completed.Index, v *views.Views, upto engine.Posi
 		x.w.Outcome(record.OpOutcome, &f.Ending)
 		x.next()
 	}
-}
-
-// cutMask and mostWrites bound a record of state. Its end depends only on its own keys, so
-// two backups of nearly the same state have nearly the same records.
-const (
-	cutMask    = 1<<6 - 1
-	mostWrites = 64 << 10
-)
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
-// state copies the stored state of all actors.
-func (x *exporter) state(snap *pebble.Snapshot) {
-	var actor engine.Actor
-	var ws []engine.Write
-	size := 0
-	flush := func() {
-		x.w.Writes(engine.ID{}, actor, ws)
-		x.next()
-		ws, size = ws[:0], 0
-	}
-	for e, err := range store.StateEntries(snap) {
-		if x.err = errors.Join(x.err, err); x.err != nil {
-			break
-		}
-		a, key, whole := keys.CutState(e.Key)
-		if !whole {
-			x.err = store.ReadFailed(record.ErrBad)
-			break
-		}
-		if ledger.IsLeftOutOfCopies(a, key.Cell) {
-			continue
-		}
-		if a != actor {
-			flush()
-			actor = a
-		}
-		ws = append(ws, engine.Write{Op: engine.Put, Key: key, Value: e.Value})
-		size += len(e.Key) + len(e.Value)
-		if size >= mostWrites || crc32.Checksum(e.Key, castagnoli)&cutMask == 0 {
-			flush()
-		}
-	}
-	flush()
 }
 
 // changes copies the changes that the store does not have yet.
@@ -240,6 +200,6 @@ func (x *exporter) flow(f *flow.Flow) {
 		x.w.Progress(record.OpWorkflow, r.Op())
 	}
 	x.w.Overrides(f.Limits.Overrides)
-	x.w.Imported(flow.ImportEnd, binary.AppendUvarint(nil, f.Places))
+	x.w.Imported(flow.ImportEnd, x.endRow(f))
 	x.next()
 }

@@ -52,6 +52,12 @@ func (f *Flow) EndApplication(x Applicant) {
 	}
 }
 
+// PostponeApplication takes an applicant out of the queue, and returns the function that puts it back. Its line stays blocked.
+func (f *Flow) PostponeApplication(x Applicant) (again func(*Flow)) {
+	f.Applicants.queue = slices.DeleteFunc(f.Applicants.queue, func(other Applicant) bool { return other == x })
+	return func(f *Flow) { f.Applicants.queue = append(f.Applicants.queue, x) }
+}
+
 // DeliverBehind delivers the requests that have waited with an applicant, unless the run has become a held start.
 func (f *Flow) DeliverBehind(x Applicant) {
 	if x.admission != toBeHeld {

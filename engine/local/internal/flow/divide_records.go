@@ -95,20 +95,20 @@ func (x *CopyRecord) Ending() (*record.Ending, error) {
 	return &op.Ending, err
 }
 
-// Entries returns the changes of the ledger in a record of ledger.Actor.
-func (x *CopyRecord) Entries() ([]record.Entry, error) {
+// Entries returns the changes of the ledger in a record of ledger.Actor, and whether the record is one of record.Encoder.SavedWrites.
+func (x *CopyRecord) Entries() (_ []record.Entry, areSaved bool, _ error) {
 	var op record.WritesOp
 	err := op.Decode(x.writes, &record.Names{})
 	entries := make([]record.Entry, len(op.Writes))
 	for i, w := range op.Writes {
 		if entries[i] = (record.Entry{Map: w.Cell, Key: w.Entry}); !w.InMap || w.Op == engine.Clear {
-			return nil, fmt.Errorf("the ledger has the cell %q, which this release cannot divide", w.Cell)
+			return nil, false, fmt.Errorf("the ledger has the cell %q, which this release cannot divide", w.Cell)
 		}
 		if w.Op == engine.Put {
 			entries[i].Value = append([]byte{}, w.Value...)
 		}
 	}
-	return entries, err
+	return entries, op.AreSaved, err
 }
 
 // ReminderActor returns the actor of the step ImportReminder.

@@ -52,6 +52,8 @@ func (m ledgerInMemory) Lookup(cell, key string) ([]byte, error) {
 	return value, nil
 }
 
+func (m ledgerInMemory) Head(cell, key string) ([]byte, error) { return m.Lookup(cell, key) }
+
 func (m ledgerInMemory) Scan(cell, from, end string, limit int) (cells []engine.Cell, _ error) {
 	changes := m.newest(cell)
 	if changes == nil || !m.f.Ledger.Offers.AreAll(cell, changes.Len()) {

@@ -28,7 +28,7 @@ var owners = map[string]func(record.Entry) (Owner, error){
 	mapRuns: everyShard, mapEras: everyShard, mapDeparted: everyShard,
 	mapEndedRuns: idInKey, mapEndedRows: idInKey, mapRetrying: idInKey, mapStarters: idInKey, mapHeldResults: idInKey,
 	mapQueued: actorInKey, mapDelayed: actorInKey, mapReminders: actorInKey, mapTimers: ownerOfTimer,
-	mapDue: ownerOfDue, mapChores: ownerOfChore, mapSetAside: idInKey, mapTickets: ownerOfTicket,
+	mapDue: ownerOfDue, mapChores: ownerOfChore, mapSetAside: idInKey, mapTickets: ownerOfTicket, mapStuck: ownerOfStuck,
 }
 
 // OwnerOf returns the owner of an entry.

@@ -20,7 +20,7 @@ type Surveyor interface {
 	IfUnused(join engine.ID, r *engine.Request)
 }
 
-// Survey decodes the entries of a ledger, which must come in the order of the store.
+// Survey decodes the entries of a ledger, in which the parts of a run must follow each other, behind its row.
 type Survey struct {
 	heads map[engine.ID][]byte // of the long runs whose parts are still to come
 	parts [][]byte

@@ -39,6 +39,7 @@
 //	Due        d          time, id                        what is due then
 //	Chores     chores     number                          Chore
 //	SetAside   aside      join or run, delegate           a Chore that waits for undos
+//	StuckChore stuck      actor or join, number           a Chore that waits for an unreadable entry
 //	Tickets    tickets    number                          Ticket
 //	Parcels    parcels    shard, number                   messages to another shard, until that has confirmed them
 //	erasures   erased     mark                            the last record that the mark is for

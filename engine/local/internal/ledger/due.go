@@ -17,9 +17,10 @@ type Due struct {
 	set, create setter
 	wake        func()
 	// These times are in Unix nanoseconds, and 0 stands for none.
-	next    int64 // no entry is earlier, but for those that a pass has skipped
-	skipped int64 // none of those is earlier
-	added   int64 // is the earliest time that was added since the pass began
+	next      int64 // no entry is earlier, but for those that a pass has skipped
+	skipped   int64 // none of those is earlier
+	added     int64 // is the earliest time that was added since the pass began
+	postponed int64 // is the earliest time of an entry that has failed, and waits for its next try
 }
 
 const (
@@ -44,7 +45,7 @@ func (k DueKey) Time() int64 { return int64(firstNumber(string(k))) }
 func dueKey(t time.Time, id engine.ID) string { return timeKey(t) + idKey(id) }
 
 // Next returns a time before which nothing is due, in Unix nanoseconds, or 0 if nothing will be due.
-func (d *Due) Next() int64 { return Sooner(d.next, d.skipped) }
+func (d *Due) Next() int64 { return Sooner(Sooner(d.next, d.skipped), d.postponed) }
 
 // NextPass is Next without the entries that a pass of the sweep has skipped.
 func (d *Due) NextPass() int64 { return d.next }
@@ -54,6 +55,17 @@ func (d *Due) EarliestAdded() int64 { return d.added }
 
 // SetSkipped takes the time of the earliest skipped entry, or 0.
 func (d *Due) SetSkipped(first int64) { d.skipped = first }
+
+// Postpone notes an entry that stays although a pass has reached it, so that Resume and the next opening find the entry again.
+func (d *Due) Postpone(e *DueEntry) { d.postponed = Sooner(d.postponed, e.Key.Time()) }
+
+// Resume makes the sweep look at the postponed entries again.
+func (d *Due) Resume() {
+	if d.postponed != 0 {
+		d.LookAgain(time.Unix(0, d.postponed))
+		d.postponed = 0
+	}
+}
 
 // AddCancel has the sweep cancel an invocation at a time. Its type may be empty.
 func (d *Due) AddCancel(t time.Time, invocation engine.ID, typ, reason string) {

@@ -46,6 +46,7 @@ const (
 	mapDeparted    = "departed"
 	mapSetAside    = "aside"
 	mapTickets     = "tickets"
+	mapStuck       = "stuck"
 )
 
 // The sizes of the parts of keys, in bytes.

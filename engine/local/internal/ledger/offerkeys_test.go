@@ -18,6 +18,8 @@ func (m entries) set(cell, key string, value []byte) {
 	}
 }
 
+func (m entries) Head(cell, key string) ([]byte, error) { return m.Lookup(cell, key) }
+
 func (m entries) Lookup(cell, key string) ([]byte, error) { return m[[2]string{cell, key}], nil }
 
 func (m entries) Scan(cell, from, end string, limit int) (page []engine.Cell, _ error) {

@@ -3,7 +3,6 @@ package ledger
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
@@ -23,7 +22,7 @@ const (
 // PartsMap is the map of [Actor] that has the parts.
 var PartsMap = engine.Key{Cell: mapParts, InMap: true}
 
-var errPartMissing = errors.New("the store lacks a part of the record of a run: restore a backup")
+var errPartMissing = Unreadable("the store lacks a part of the record of a run: restore a backup")
 
 // Series names the parts of one row. A run never uses the ID of a series again.
 type Series struct {
@@ -93,6 +92,15 @@ func (r Reader) withParts(row []byte) ([]byte, error) {
 		}
 	}
 	return s.Join(row, parts)
+}
+
+// toView is withParts for a row that is only listed or counted. If a part is unreadable it returns the head, which lacks the steps.
+func (r Reader) toView(row []byte) ([]byte, error) {
+	whole, err := r.withParts(row)
+	if IsUnreadable(err) {
+		return row, nil
+	}
+	return whole, err
 }
 
 // fewParts is the number of parts up to which look-ups read less than a scan, which reads a block of each level of the store.

@@ -13,7 +13,9 @@ import (
 type State interface {
 	// Lookup returns the value of an entry, or nil.
 	Lookup(cell, key string) ([]byte, error)
-	// Scan returns up to limit entries with keys from one key on and below another. An empty end means no end.
+	// Head is Lookup, but may return an ended run as HeadOfEndedRun does.
+	Head(cell, key string) ([]byte, error)
+	// Scan returns up to limit entries with keys from one key on and below another. An empty end means no end. Its values are those of Head.
 	Scan(cell, from, end string, limit int) ([]engine.Cell, error)
 }
 

@@ -47,7 +47,12 @@ func recentKey(c engine.Cursor) string { return numberKey(^uint64(c.At)) + numbe
 func stripe(id engine.ID) uint16 { return uint16((id.Hi ^ id.Lo) * 0x9e3779b97f4a7c15 >> 52) }
 
 // Row returns the row of a stored invocation, or nil.
-func (r Reader) Row(id engine.ID) ([]byte, error) {
+func (r Reader) Row(id engine.ID) ([]byte, error) { return r.row(id, r.withParts) }
+
+// RowToView is Row for an invocation that is only listed or counted. The row lacks the steps if those are unreadable.
+func (r Reader) RowToView(id engine.ID) ([]byte, error) { return r.row(id, r.toView) }
+
+func (r Reader) row(id engine.ID, complete func(row []byte) ([]byte, error)) ([]byte, error) {
 	row, err := r.state.Lookup(mapStored, idKey(id))
 	if key, queued := bytes.CutPrefix(row, []byte(queuedMark)); queued {
 		return r.state.Lookup(mapQueued, string(key))
@@ -55,19 +60,19 @@ func (r Reader) Row(id engine.ID) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.withParts(row)
+	return complete(row)
 }
 
 // ListedMaps are the maps that Row, Rows, Recent, EndedRun and EndedRow read.
 var ListedMaps = []string{mapStored, mapParts, mapRecent, mapQueued, mapEndedRuns, mapEndedRows}
 
-// Rows yields the rows of all stored invocations, in no order.
+// Rows yields the rows of all stored invocations, in no order, as RowToView returns them.
 func (r Reader) Rows(ctx context.Context) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		for _, cell := range []string{mapStored, mapQueued} {
 			for row, err := range each(ctx, r, cell, "", "", largePage, valueBytes) {
 				if err == nil {
-					row, err = r.withParts(row)
+					row, err = r.toView(row)
 				}
 				if (row != nil || err != nil) && !bytes.HasPrefix(row, []byte(queuedMark)) && !yield(row, err) || err != nil {
 					return
@@ -82,7 +87,7 @@ func (r Reader) VisitRows(from string, visit func(row []byte) error) (next strin
 	page, err := r.scan(mapStored, "", from, largePage)
 	for i := 0; i < len(page) && err == nil; i++ {
 		var row []byte
-		if row, err = r.withParts(page[i].Value); row != nil && err == nil && !bytes.HasPrefix(row, []byte(queuedMark)) {
+		if row, err = r.toView(page[i].Value); row != nil && err == nil && !bytes.HasPrefix(row, []byte(queuedMark)) {
 			err = visit(row)
 		}
 	}

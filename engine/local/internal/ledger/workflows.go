@@ -68,6 +68,8 @@ type EndedRun struct {
 	At      engine.Position // the record of the outcome; 0 in format 42
 	// Aftermath lists the invocations that may still have been open at the end: undos and delegates.
 	Aftermath []engine.ID
+
+	isResultLost bool // see WithoutResult
 }
 
 // The fields of these in an entry. They stand inside its request, where a build of format 42 skips them.
@@ -76,7 +78,8 @@ const (
 	fieldRelease = 46
 	fieldAt      = 47
 
-	fieldAftermath = 51
+	fieldAftermath  = 51
+	fieldResultLost = 120
 )
 
 // Lapses returns the time at which the id becomes free.
@@ -97,6 +100,7 @@ func (x *EndedRun) encode() []byte {
 	w.Str(fieldRelease, x.Release)
 	w.Uint(fieldAt, uint64(x.At))
 	w.Bytes(fieldAftermath, record.PackIDs(x.Aftermath))
+	w.Flag(fieldResultLost, x.isResultLost)
 	w.Shut(at)
 	w.Outcome(record.OpOutcome, &x.Ending)
 	return w.Value()
@@ -116,7 +120,30 @@ func (r Reader) EndedRun(id engine.ID) (*EndedRun, error) {
 	if b == nil {
 		return nil, err
 	}
+	x, err := decodeEndedRun(id, b)
+	if err == nil && x.isResultLost {
+		return nil, errResultLost
+	}
+	return x, err
+}
+
+// EndedRunHead is EndedRun for a reader that needs no result. It leaves a large result out, and so reads no blob file.
+func (r Reader) EndedRunHead(id engine.ID) (*EndedRun, error) {
+	b, err := r.state.Head(mapEndedRuns, idKey(id))
+	if b == nil {
+		return nil, err
+	}
 	return decodeEndedRun(id, b)
+}
+
+// HeadOfEndedRun returns the entry of an ended run without the value of its result. It returns nil for an entry that does not decode.
+func HeadOfEndedRun(entry []byte) []byte {
+	x, err := decodeEndedRun(engine.ID{}, entry)
+	if err != nil {
+		return nil
+	}
+	x.Request.ID, x.Outcome = x.ID, &engine.Outcome{Failure: x.Outcome.Failure}
+	return x.encode()
 }
 
 // EndedMaps are the maps that EndedRun and EndedRow read. Their keys are the ids of the runs.
@@ -145,6 +172,9 @@ func decodeEndedRun(id engine.ID, b []byte) (*EndedRun, error) {
 		return nil, record.ErrBad
 	}
 	x.Request, x.Ending = request.LooseRequest(id), outcome.Ending
+	if x.isResultLost { // only a run that has succeeded has a value to lose
+		x.Outcome = &engine.Outcome{}
+	}
 	return x, nil
 }
 
@@ -157,6 +187,8 @@ func (x *EndedRun) decodeOwnFields(request []byte) {
 			x.Release = string(d.Body)
 		case fieldAftermath:
 			x.Aftermath = record.UnpackIDs(d.Body)
+		case fieldResultLost:
+			x.isResultLost = true
 		case fieldAt:
 			x.At = engine.Position(d.Num)
 		}
@@ -191,7 +223,7 @@ func (r Reader) EndedRow(id engine.ID) ([]byte, error) {
 	return r.state.Lookup(mapEndedRows, idKey(id))
 }
 
-// EndedRuns yields all entries that Keep has stored.
+// EndedRuns yields all entries that Keep has stored, as EndedRunHead returns them.
 func (r Reader) EndedRuns(ctx context.Context) iter.Seq2[*EndedRun, error] {
 	return each(ctx, r, mapEndedRuns, "", "", smallPage, func(c engine.Cell) (*EndedRun, error) { return decodeEndedRun(firstID(c.Entry), c.Value) })
 }

@@ -8,7 +8,12 @@ import (
 
 // Writes names the actor by the invocation that writes, or, for an operator's
 // writes, by itself.
-func (w *Encoder) Writes(by engine.ID, a engine.Actor, ws []engine.Write) {
+func (w *Encoder) Writes(by engine.ID, a engine.Actor, ws []engine.Write) { w.writes(by, a, ws, false) }
+
+// SavedWrites is Writes for the records of a backup that have the entries of a checkpoint, and not the later changes.
+func (w *Encoder) SavedWrites(a engine.Actor, ws []engine.Write) { w.writes(engine.ID{}, a, ws, true) }
+
+func (w *Encoder) writes(by engine.ID, a engine.Actor, ws []engine.Write, areSaved bool) {
 	if len(ws) == 0 {
 		return
 	}
@@ -30,6 +35,7 @@ func (w *Encoder) Writes(by engine.ID, a engine.Actor, ws []engine.Write) {
 		}
 		w.Shut(from)
 	}
+	w.Flag(6, areSaved)
 	w.Shut(at)
 }
 
@@ -38,12 +44,14 @@ type WritesOp struct {
 	By     engine.ID
 	Actor  engine.Actor
 	Writes []engine.Write
+
+	AreSaved bool // see SavedWrites
 }
 
 // Decode reads the body of the op.
 func (x *WritesOp) Decode(b []byte, names *Names) error {
 	d := Decoder{Rest: b}
-	x.By, x.Actor, x.Writes = engine.ID{}, engine.Actor{}, x.Writes[:0]
+	*x = WritesOp{Writes: x.Writes[:0]}
 	for d.Next() {
 		switch d.Field {
 		case 1, 2:
@@ -58,6 +66,8 @@ func (x *WritesOp) Decode(b []byte, names *Names) error {
 				return err
 			}
 			x.Writes = append(x.Writes, w)
+		case 6:
+			x.AreSaved = true
 		}
 	}
 	return d.Err

@@ -36,7 +36,7 @@ func (s saved) narrow(prefix []byte) { s.it.SetBounds(prefix, keys.After(prefix)
 
 func (s saved) get(key []byte) ([]byte, error) {
 	if s.it.SeekPrefixGE(key) { // the prefix of a key is the whole key
-		return store.Value(s.it)
+		return store.Head(s.it) // the index has nothing of a result
 	}
 	return nil, store.ReadFailed(s.it.Error())
 }
@@ -47,6 +47,8 @@ func ledgerKey(cell, entry string) []byte {
 
 func (s saved) Lookup(cell, key string) ([]byte, error) { return s.get(ledgerKey(cell, key)) }
 
+func (s saved) Head(cell, key string) ([]byte, error) { return s.Lookup(cell, key) }
+
 func (s saved) Scan(cell, from, end string, limit int) (cells []engine.Cell, _ error) {
 	prefix := ledgerKey(cell, "")
 	for ok := s.it.SeekGE(ledgerKey(cell, from)); ok && len(cells) < limit; ok = s.it.Next() {
@@ -54,11 +56,13 @@ func (s saved) Scan(cell, from, end string, limit int) (cells []engine.Cell, _ e
 		if !isInMap || end != "" && string(entry) >= end {
 			break
 		}
-		value, err := store.Value(s.it)
+		value, err := store.Scanned(s.it)
 		if err != nil {
 			return nil, err
 		}
-		cells = append(cells, engine.Cell{Key: engine.Key{Cell: cell, Entry: string(entry), InMap: true}, Value: value})
+		if value != nil {
+			cells = append(cells, engine.Cell{Key: engine.Key{Cell: cell, Entry: string(entry), InMap: true}, Value: value})
+		}
 	}
 	return cells, store.ReadFailed(s.it.Error())
 }
@@ -131,6 +135,8 @@ func (c changed) Lookup(cell, key string) ([]byte, error) {
 	}
 	return c.saved.Lookup(cell, key)
 }
+
+func (c changed) Head(cell, key string) ([]byte, error) { return c.Lookup(cell, key) }
 
 // change has a run as the store has it, and as it is now. Either may be nil.
 type change struct{ before, after *Run }

@@ -164,7 +164,9 @@ func Build(db *pebble.DB, limit int, rules Rules) (isBuilt bool, _ error) {
 			var c change
 			pacer.Step()
 			scanned.Set(cells[i].Entry, cells[i].Value)
-			c.after, err = rules.runIn(reader, cells[i].Entry, h)
+			if c.after, err = rules.runIn(reader, cells[i].Entry, h); ledger.IsUnreadable(err) { // Save drops the index when that run goes
+				err = nil
+			}
 			d.note(c)
 			h.builtBelow = cells[i].Entry + "\x00"
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 )
 
 // Batch is a batch of a checkpoint. Its methods keep the value log in step with the entries of the ledger. For that they read the
@@ -65,7 +66,7 @@ func (b *Batch) put(key, value []byte) error {
 			return err
 		}
 		if b.log.At != 0 && len(value) >= cmp.Or(b.log.From, m.from) {
-			pointer := pointerTo(value, b.log.At)
+			pointer := append(pointerTo(value, b.log.At), m.headOf(value)...)
 			logKey, _ := target(key, pointer)
 			return errors.Join(b.Set(logKey, value, nil), b.Set(key, pointer, nil))
 		}
@@ -102,6 +103,9 @@ func (b *Batch) release(seek func(*pebble.Iterator) bool, end []byte) (err error
 		if logKey, size := target(b.it.Key(), b.it.Value()); logKey != nil {
 			b.released, err = b.released+int64(size), b.DeleteSized(logKey, uint32(size), nil)
 		}
+	}
+	if storefs.DamageIn(b.it.Error()) != nil { // the old value stays in the log, which is better than no checkpoint
+		return err
 	}
 	return cmp.Or(err, ReadFailed(b.it.Error()))
 }

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 )
 
 const (
@@ -18,25 +20,41 @@ const (
 	// mostBlobsOfTable is the number of overlapping blob files above which a compaction rewrites their values. The order of the
 	// value log keeps a table far below it.
 	mostBlobsOfTable = 200
+	// restAfterRewrite is the pause after a rewrite that has met damage. Pebble would try the same file again at once.
+	restAfterRewrite = 10 * time.Minute
 )
 
 // blobPolicy decides when Pebble writes and rewrites blob files.
 type blobPolicy struct {
 	purging    atomic.Bool // no deleted value may stay in a file
 	reclaiming atomic.Bool
+	isChecked  atomic.Bool  // the opening has found all blob files; Pebble would panic if it rewrote a missing file
+	failedAt   atomic.Int64 // is the time of the last rewrite that has failed, in Unix nanoseconds
 	released   atomic.Int64 // bytes of values that were deleted since the last Reclaim began
 
 	beingReclaimed atomic.Int64 // the bytes for which Reclaim runs
 }
 
 // configure makes Pebble keep the values of the value log, and no others, in blob files. A scan would need one read for each value there.
-func (p *blobPolicy) configure(o *pebble.Options) {
+func (p *blobPolicy) configure(o *pebble.Options, g *storefs.Guard) {
 	o.Experimental.ValueSeparationPolicy = func() pebble.ValueSeparationPolicy {
 		policy := pebble.ValueSeparationPolicy{Enabled: true, MinimumSize: 1, MaxBlobReferenceDepth: mostBlobsOfTable, TargetGarbageRatio: mostGarbage}
-		if p.purging.Load() {
+		switch {
+		case !p.isChecked.Load(), time.Since(time.Unix(0, p.failedAt.Load())) < restAfterRewrite:
+			policy.TargetGarbageRatio = 1
+		case p.purging.Load():
 			policy.TargetGarbageRatio = 0
 		}
 		return policy
+	}
+	o.EventListener.BlobFileRewriteBegin = func(i pebble.BlobFileRewriteInfo) {
+		path := g.Files().PathJoin(g.Dir, i.Input.DiskFileNum.String()+storefs.BlobExt)
+		g.BeginRewrite(path, func(f vfs.File) error { return checkFile(context.Background(), path, f) })
+	}
+	o.EventListener.BlobFileRewriteEnd = func(i pebble.BlobFileRewriteInfo) {
+		if g.EndRewrite(); storefs.DamageIn(i.Err) != nil {
+			p.failedAt.Store(time.Now().UnixNano())
+		}
 	}
 	o.Experimental.SpanPolicyFunc = func(first []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
 		inPlace := pebble.SpanPolicy{ValueStoragePolicy: pebble.ValueStorageLowReadLatency}

@@ -29,7 +29,7 @@ func WriteAhead(b *pebble.Batch, at engine.Position) error {
 func RecordsOf(db pebble.Reader) (marker, newest engine.Position, err error) {
 	var ahead engine.Position
 	for key, at := range map[byte]*engine.Position{flow.RowMarker: &marker, flow.RowAhead: &ahead} {
-		v, err := get(db, []byte{keys.Flow, key}, false)
+		v, err := get(db, []byte{keys.Flow, key})
 		if err != nil {
 			return 0, 0, err
 		}
@@ -124,7 +124,7 @@ func SaveRows(b *Batch, s *flow.Snapshot, fields *RowFields) (err error) {
 // whether there is one. The flow keeps r for its replay. It fills the empty fields for the next SaveRows.
 func RestoreFlow(f *flow.Flow, r pebble.Reader, fields *RowFields) (found bool, err error) {
 	f.Parts.Saved = func(from, end string) ([][]byte, error) { return readParts(r, from, end) }
-	v, err := get(r, []byte{keys.Flow, flow.RowMarker}, false)
+	v, err := get(r, []byte{keys.Flow, flow.RowMarker})
 	if v == nil {
 		return false, err
 	}

@@ -4,66 +4,107 @@ import (
 	"bytes"
 	"errors"
 	"iter"
+	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 )
 
-// Entry is a key of the store with its value.
-type Entry struct{ Key, Value []byte }
+// This file reads the entries of a snapshot for a backup. Each read may be a round trip, so reads in another order than that of the
+// keys are made side by side.
 
-// These bound the entries that StateEntries holds, and so the reads of the value log that it makes at once.
+// Entry is a key of the store with its value.
+type Entry struct {
+	Key, Value []byte
+	// Damage is set by withValues if the value is in a damaged blob file. Value is then its head, or nil.
+	Damage *storefs.Damage
+}
+
+// These bound the entries that are read at once.
 const pageEntries, pageBytes = 64, 8 << 20
 
-// StateEntries yields copies of the entries of all actors, in the order of their keys, and ends after an error. The value log has
-// another order, so its values are read side by side: each read may be a round trip.
-func StateEntries(snap *pebble.Snapshot) iter.Seq2[Entry, error] {
+// scan yields the entries with a prefix as they are stored, and ends after an error. An entry is valid until the next entry.
+func scan(snap *pebble.Snapshot, prefix []byte) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
-		it, err := snap.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.State}, UpperBound: []byte{keys.State + 1}})
+		it, err := snap.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keys.After(prefix)})
 		if err != nil {
 			yield(Entry{}, ReadFailed(err))
 			return
 		}
-		defer func() { _ = it.Close() }() // readPage returns its error
-		for it.First(); ; {
-			page, err := readPage(snap, it)
-			if err != nil {
-				yield(Entry{}, err)
-			}
-			if err != nil || len(page) == 0 {
-				return
-			}
-			for _, e := range page {
-				if !yield(e, nil) {
-					return
-				}
-			}
+		more := true
+		for ok := it.First(); ok && more; ok = more && it.Next() {
+			more = yield(Entry{Key: it.Key(), Value: it.Value()}, nil)
+		}
+		if err := it.Close(); err != nil && more {
+			yield(Entry{}, ReadFailed(err))
 		}
 	}
 }
 
-// readPage returns the entries from the iterator on, and leaves the iterator behind them.
-func readPage(snap *pebble.Snapshot, it *pebble.Iterator) ([]Entry, error) {
-	page, errs := make([]Entry, pageEntries), make([]error, pageEntries)
-	var reading sync.WaitGroup
-	n := 0
-	for size := 0; it.Valid() && n < pageEntries && size < pageBytes; it.Next() {
-		e, failed := &page[n], &errs[n]
-		n++
-		*e = Entry{bytes.Clone(it.Key()), append([]byte{}, it.Value()...)}
-		logKey, logged := target(e.Key, e.Value)
-		if size += len(e.Value) + logged; logKey == nil {
-			continue
-		}
-		reading.Go(func() {
-			log, err := snap.NewIter(nil)
-			if *failed = ReadFailed(err); err == nil {
-				e.Value, *failed = readLogged(log, logKey)
+// withValues yields copies of some entries, with the values of the log in place of the pointers. It ends after an error.
+func withValues(snap *pebble.Snapshot, stored iter.Seq2[Entry, error]) iter.Seq2[Entry, error] {
+	return func(yield func(Entry, error) bool) {
+		var page []Entry
+		size := 0
+		flush := func() bool {
+			if err := followAll(snap, page); err != nil {
+				yield(Entry{}, err)
+				return false
 			}
-		})
+			hasEnded := slices.ContainsFunc(page, func(e Entry) bool { return !yield(e, nil) })
+			page, size = page[:0], 0
+			return !hasEnded
+		}
+		for e, err := range stored {
+			if err != nil {
+				yield(Entry{}, err)
+				return
+			}
+			_, logged := target(e.Key, e.Value)
+			page, size = append(page, Entry{Key: bytes.Clone(e.Key), Value: append([]byte{}, e.Value...)}), size+len(e.Value)+logged
+			if isFull := len(page) == pageEntries || size >= pageBytes; isFull && !flush() {
+				return
+			}
+		}
+		flush()
 	}
-	reading.Wait()
-	return page[:n], errors.Join(append(errs, ReadFailed(it.Error()))...)
+}
+
+// followAll replaces the pointers among some entries.
+func followAll(snap *pebble.Snapshot, page []Entry) error {
+	var pointers []*Entry
+	for i, e := range page {
+		if logKey, _ := target(e.Key, e.Value); logKey != nil {
+			pointers = append(pointers, &page[i])
+		}
+	}
+	return sideBySide(pointers, func(e **Entry) error { return (*e).follow(snap) })
+}
+
+func (e *Entry) follow(snap *pebble.Snapshot) error {
+	logKey, _ := target(e.Key, e.Value)
+	log, err := snap.NewIter(nil)
+	if err != nil {
+		return ReadFailed(err)
+	}
+	value, err := readLogged(log, logKey)
+	if e.Damage = storefs.DamageIn(err); e.Damage != nil {
+		value, err = headIn(e.Key, e.Value), nil
+	}
+	e.Value = value
+	return err
+}
+
+// sideBySide calls do for all items at once.
+func sideBySide[T any](items []T, do func(*T) error) error {
+	errs := make([]error, len(items))
+	var all sync.WaitGroup
+	for i := range items {
+		all.Go(func() { errs[i] = do(&items[i]) })
+	}
+	all.Wait()
+	return errors.Join(errs...)
 }

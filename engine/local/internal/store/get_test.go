@@ -23,7 +23,7 @@ func TestTablesWithAndWithoutFilters(t *testing.T) {
 			t.Fatal(err)
 		}
 		for key := range 3 {
-			if value, err := get(db, []byte{byte(key)}, true); err != nil || (value != nil) != (key <= round) {
+			if value, err := find(db, []byte{byte(key)}, true, Value); err != nil || (value != nil) != (key <= round) {
 				t.Errorf("round %d, key %d: %#v, %v", round, key, value, err)
 			}
 		}

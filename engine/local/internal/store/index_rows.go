@@ -182,7 +182,7 @@ func decodeTally(b []byte) tally {
 // ReadIndexHead returns the head of the indexes, which is empty if there has never been an index.
 func (s *Store) ReadIndexHead() (*IndexHead, error) {
 	h := &IndexHead{Indexes: map[uint64]*IndexState{}}
-	b, err := s.Get([]byte{keyIndex})
+	b, err := s.Get([]byte{keyIndex}, Value)
 	if b == nil {
 		return h, err
 	}

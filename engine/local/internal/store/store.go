@@ -1,6 +1,7 @@
 package store
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -28,10 +29,17 @@ type Store struct {
 // Open opens the store in the directory of a guard.
 func Open(g *storefs.Guard, o *pebble.Options) (_ *Store, err error) {
 	s := &Store{Guard: g, Empty: true, FlushWait: 2 * time.Minute}
-	s.blobs.configure(o)
-	if s.DB, err = g.Open(o); err != nil {
-		return nil, fmt.Errorf("open state: %w", err)
+	s.blobs.configure(o, g)
+	if err = checkMarker(g.Files(), g.Dir); err == nil {
+		s.DB, err = g.Open(o)
 	}
+	if err != nil {
+		return nil, fmt.Errorf("open state: %w", nameMissingTable(err, g.Files(), g.Dir))
+	}
+	if err := CheckBlobFiles(s.DB, g.Files(), g.Dir); err != nil {
+		return nil, fmt.Errorf("open state: %w", errors.Join(err, s.Close()))
+	}
+	s.blobs.isChecked.Store(true)
 	return s, nil
 }
 
@@ -100,6 +108,9 @@ func (s *Store) Flush() error {
 func ReadFailed(err error) error {
 	if err == nil {
 		return nil
+	}
+	if damage := storefs.DamageIn(err); damage != nil {
+		return damage
 	}
 	return fmt.Errorf("read state: %w", err)
 }

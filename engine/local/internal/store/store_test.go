@@ -55,7 +55,7 @@ func TestOpenReturnsWhenWritesFail(t *testing.T) {
 		if s, err = openGuarded(files, nil); err != nil {
 			t.Fatalf("after %d writes: %v", allowed, err)
 		}
-		if value, err := s.Get([]byte("key")); string(value) != "value" {
+		if value, err := s.Get([]byte("key"), Value); string(value) != "value" {
 			t.Errorf("after %d writes: %q, %v", allowed, value, err)
 		}
 		s.Close()

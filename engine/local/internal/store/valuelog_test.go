@@ -80,7 +80,7 @@ func (s *logged) save(void []string, entries map[string][]byte) {
 func (s *logged) check() {
 	snap, listed, large := s.DB.NewSnapshot(), map[string][]byte{}, 0
 	defer snap.Close()
-	for e, err := range StateEntries(snap) {
+	for e, err := range withValues(snap, scan(snap, []byte{keys.State})) {
 		s.must(err)
 		listed[string(e.Key)] = e.Value
 	}
@@ -88,7 +88,7 @@ func (s *logged) check() {
 		s.t.Fatalf("the store lists %d entries, which are not the %d that were saved", len(listed), len(s.want))
 	}
 	for key, want := range s.want {
-		if got, err := s.Get([]byte(key)); !bytes.Equal(got, want) {
+		if got, err := s.Get([]byte(key), Value); !bytes.Equal(got, want) {
 			s.t.Fatalf("%q has %d bytes, want %d: %v", key, len(got), len(want), err)
 		}
 		if m := loggedMapOf([]byte(key)); m != nil && len(want) >= m.from {
@@ -173,7 +173,7 @@ func TestPurgeRemovesOneValueFromItsFile(t *testing.T) {
 	if s.filesHave(erased) || !s.filesHave(kept) {
 		t.Errorf("the files have the erased value: %t, and the kept value: %t", s.filesHave(erased), s.filesHave(kept))
 	}
-	_, err := VerifyTables(t.Context(), s.Dir, 0) // a rewritten file has another index
+	_, err := VerifyDirectory(t.Context(), s.Dir) // a rewritten file has another index
 	s.must(err)
 }
 
@@ -187,12 +187,16 @@ func TestDamagedBlobFileIsFound(t *testing.T) {
 		damaged := slices.Clone(b)
 		damaged[at] ^= 1
 		s.must(os.WriteFile(name, damaged, 0o600))
-		if _, err := VerifyTables(t.Context(), s.Dir, 0); err == nil || !strings.Contains(err.Error(), name+" is damaged") {
+		if _, err := VerifyDirectory(t.Context(), s.Dir); err == nil || !strings.Contains(err.Error(), name+" of the saved state is damaged") {
 			t.Errorf("damage at %d of %d in a directory: %v", at, len(b), err)
 		}
 		onShelf := memshelf.NewDisk().Open()
-		s.must(onShelf.Write(t.Context(), []shelf.Change{{ID: "1", Data: damaged}}))
-		if err := VerifyShelf(t.Context(), onShelf, []shelf.File{{Name: name, ID: "1", Size: int64(len(b))}}); err == nil || !strings.Contains(err.Error(), "is damaged") {
+		files, _ := filepath.Glob(s.Dir + "/*")
+		for _, file := range files {
+			content, _ := os.ReadFile(file)
+			s.must(onShelf.Write(t.Context(), []shelf.Change{{Name: "/state/" + filepath.Base(file), ID: file}, {ID: file, Data: content}}))
+		}
+		if err := VerifyShelf(t.Context(), onShelf); err == nil || !strings.Contains(err.Error(), "is damaged") {
 			t.Errorf("damage at %d of %d on a shelf: %v", at, len(b), err)
 		}
 	}
@@ -208,4 +212,27 @@ func TestValuesBehindAShortKeyAreInABlobFile(t *testing.T) {
 		t.Errorf("the blob files %q lack the value", s.blobFiles())
 	}
 	s.check()
+}
+
+// Pebble would panic in a goroutine of its own, at each start.
+func TestRewriteThatMeetsDamageEndsNothing(t *testing.T) {
+	s := openLogged(t)
+	s.fill()
+	lost, name := s.want[keyIn(2, 13)], s.blobFiles()[0]
+	b, err := os.ReadFile(name)
+	s.must(err)
+	b[bytes.Index(b, lost[100:132])] ^= 1
+	s.must(os.WriteFile(name, b, 0o600))
+	s.save(nil, map[string][]byte{keyIn(2, 1): nil})
+	s.must(s.Flush())
+	if err := s.Purge(t.Context(), 200*time.Millisecond); err == nil || s.Healthy() != nil {
+		t.Errorf("the purge: %v; the store: %v", err, s.Healthy())
+	}
+	loss, err := s.LossIn(t.Context(), name)
+	if s.must(err); loss == nil || !slices.ContainsFunc(loss.Entries, func(k engine.Key) bool { return k.Entry == "0013" }) || len(loss.Entries) > 2 {
+		t.Errorf("the loss is %+v", loss)
+	}
+	if got, err := s.Get([]byte(keyIn(2, 58)), Value); !bytes.Equal(got, s.want[keyIn(2, 58)]) {
+		t.Errorf("another value of the file: %v", err)
+	}
 }

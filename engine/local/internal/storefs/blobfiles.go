@@ -30,7 +30,7 @@ type blobFS struct {
 // Create implements vfs.FS.
 func (b blobFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	f, err := b.FS.Create(name, category)
-	if err != nil || !strings.HasSuffix(name, ".blob") {
+	if err != nil || !strings.HasSuffix(name, BlobExt) {
 		return f, err
 	}
 	return &blobFile{File: f, g: b.g}, nil

@@ -24,8 +24,11 @@ const (
 // essential write fails; here it fails the engine, and from then on nothing is written,
 // renamed or removed any more.
 type Guard struct {
-	inner    vfs.FS
-	Dir      string
+	inner vfs.FS
+	Dir   string
+	// OnDamage is called when a read meets damage, with any lock held. Set it before Open.
+	OnDamage func(*Damage)
+
 	reserve  int64 // size of the ballast
 	poisoned atomic.Bool
 	inject   func(errorfs.Op) error
@@ -36,6 +39,8 @@ type Guard struct {
 	unflushed atomic.Pointer[error]  // why one has failed
 	rests     atomic.Bool            // something has failed: the next file waits
 	manifest  atomic.Pointer[string] // the path of the file without which there is no store
+
+	rewrite atomic.Pointer[rewrite] // nil while no blob file is rewritten
 
 	opening atomic.Bool           // Open has not returned
 	hidden  atomic.Pointer[error] // the first error that Open has hidden from Pebble
@@ -96,6 +101,7 @@ func (g *Guard) Events(logger pebble.Logger) *pebble.EventListener {
 			g.rests.Store(true)
 			logger.Errorf("%v", err)
 		},
+		DataCorruption: func(i pebble.DataCorruptionInfo) { _ = g.found(i.Path, i.Details.Error()) }, // Pebble returns the error
 		ManifestCreated: func(i pebble.ManifestCreateInfo) {
 			if i.Err == nil {
 				g.manifest.Store(&i.Path)
@@ -137,8 +143,11 @@ func (g *Guard) String() string { return "guard" }
 
 // FS returns the file system for the store.
 func (g *Guard) FS() vfs.FS {
-	return manifestFS{blobFS{errorfs.Wrap(vfs.OnDiskFull(g.inner, g.giveUpBallast), g), g}, g}
+	return manifestFS{blobFS{errorfs.Wrap(vfs.OnDiskFull(checkedFS{g.inner, g}, g.giveUpBallast), g), g}, g}
 }
+
+// Files returns the file system below the guard.
+func (g *Guard) Files() vfs.FS { return g.inner }
 
 func (g *Guard) ballast() string { return g.inner.PathJoin(g.Dir, ballastName) }
 

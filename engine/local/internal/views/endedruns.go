@@ -82,9 +82,12 @@ func (v *Views) addInput(in *engine.Info) error {
 	return err
 }
 
-// describeKept is the description of an ended run of a snapshot's ledger. It returns nil for an erased run.
+// describeKept is the description of an ended run of a snapshot's ledger. It returns nil for an erased run. An unreadable result is left out.
 func describeKept(r ledger.Reader, id engine.ID, origin engine.Origin) (*engine.Info, error) {
 	x, err := r.EndedRun(id)
+	if ledger.IsUnreadable(err) {
+		x, err = r.EndedRunHead(id)
+	}
 	if x == nil || isErased(x.Outcome.Failure) {
 		return nil, err
 	}

@@ -139,7 +139,9 @@ func (x *indexedSnapshot) listEndedRuns(ctx context.Context, behind engine.Curso
 		for p, err := range x.endedPlaces(ctx, behind) {
 			var in *engine.Info
 			if err == nil {
-				in, err = describeKept(r, p.ID, origin)
+				if in, err = describeKept(r, p.ID, origin); ledger.IsUnreadable(err) { // pawl problems names the run
+					continue
+				}
 			}
 			if err != nil {
 				yield(nil, err)

@@ -149,7 +149,7 @@ func (v *Views) updateStored(r ledger.Reader, moved map[engine.ID]struct{}) erro
 		n++
 		pacer.Beyond(n)
 		v.runs.stored.entries.Remove(id)
-		row, err := r.Row(id)
+		row, err := r.RowToView(id)
 		if err == nil {
 			err = v.indexRow(row)
 		}
