@@ -148,8 +148,8 @@ func (a *Admin) Purge(ctx context.Context, typ, id string) error {
 // lists, histories, events and later backups. A request with one of their keys does not run again, and ends with
 // [ErrNotFound]. Values that the actor has passed on to other actors belong to those, and stay.
 //
-// It returns the time by which a running local engine has removed the data from its files too. That is zero for
-// an engine on several hosts or on another system.
+// It returns the time by which a running engine has removed the data from its files too, on all its hosts. That is zero for
+// an engine on PostgreSQL or Kafka.
 func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, err error) {
 	err = a.onActor(typ, id, "erase", func(_ engine.Operator, actor engine.Actor) error {
 		done, err := topics.Of(a.app.comp.Load()).Erase(ctx, actor)

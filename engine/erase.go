@@ -8,8 +8,8 @@ import (
 // Erasure is the result of [Erase].
 type Erasure struct {
 	Invocations int `json:"invocations"` // that were erased with the actor
-	// FilesBy is the time by which a running engine has removed the data from its files. It is zero if
-	// other hosts or another system have the files: they keep them as long as their journal and history.
+	// FilesBy is the time by which a running engine has removed the data from its files, on all hosts. It is zero if
+	// another system has the files, which keeps them as long as the journal and the history.
 	FilesBy time.Time `json:"files_by,omitzero"`
 }
 

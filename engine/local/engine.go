@@ -92,6 +92,8 @@ type Engine struct {
 	damage damagedFiles
 	// gap is the missing file behind which the journal has opened; nil if there is none.
 	gap *queue.CorruptError
+	// eraser is the progress of the erasures in the files.
+	eraser eraser
 	// faults lists the conditions of the engine that need an operator.
 	faults faultList
 	// strangers lists the components that refuse this engine, since they have known other data.

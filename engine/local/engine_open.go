@@ -189,6 +189,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.damage.found, e.damage.byPath = make(chan struct{}, 1), map[string]*damagedFile{}
+	e.erasing = make(chan struct{}, 1)
 	e.prover.asked, e.raised = make(chan *proof, 1), make(chan struct{})
 	defer func() {
 		if err != nil {
@@ -235,7 +236,7 @@ func (e *Engine) openJournal(ctx context.Context) error {
 	}
 	c, err := openCopied(ctx, s, dir, cfg)
 	if err == nil {
-		e.log, e.copied = c, c
+		e.log, e.copied, c.onDamage = c, c, e.noteJournalDamage
 	}
 	return err
 }
@@ -339,7 +340,7 @@ func (e *Engine) run(ctx context.Context) (err error) {
 		e.spawn(e.watchState)
 	}
 	e.spawn(e.keepTime)
-	e.spawn(e.keepErasing)
+	e.spawn(func() { e.keepErasing(e.lease.patience, e.eraseAsKeeper) })
 	e.spawn(e.keepSurveying)
 	if e.gap != nil {
 		e.reportGap(e.gap)

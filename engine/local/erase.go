@@ -47,7 +47,7 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 	}
 	e.wakeEraser()
 	out := &engine.Erasure{Invocations: len(ids)}
-	if e.ownsFiles() {
+	if e.set.shared == nil {
 		out.FilesBy = e.set.Now().Add(e.set.longestRetention() + 3*e.set.erasePause())
 	}
 	return out, nil

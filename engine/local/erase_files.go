@@ -1,8 +1,9 @@
 package local
 
 import (
-	"cmp"
+	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -10,8 +11,8 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// ownsFiles reports whether the engine's directory is the only place with its data.
-func (e *Engine) ownsFiles() bool { return e.copied == nil && e.set.shared == nil }
+// hasOnlyCopy reports whether the engine's directory is the only place with its data.
+func (e *Engine) hasOnlyCopy() bool { return e.copied == nil && e.set.shared == nil }
 
 // longestRetention is the longest time for which a cycle of the journal is kept after its end.
 func (s *settings) longestRetention() time.Duration { return max(s.retain, s.keys) }
@@ -21,64 +22,83 @@ func (s *settings) erasePause() time.Duration {
 	return min(max(s.longestRetention()/2, time.Second), 5*time.Minute)
 }
 
-// keepErasing removes erased data from the files, until the engine is closed. It sets no timer while there are no marks.
-func (e *Engine) keepErasing() {
-	var compacted engine.Position // the store has nothing that is erased up to this record
+// eraser is the progress of this host in removing erased data from its files. One round runs at a time.
+type eraser struct {
+	compacted engine.Position // the store has nothing that is erased up to this record
+	rewritten engine.Position // nor have the journal and the history
+	isNoted   atomic.Bool     // the file erasureNoteName exists
+}
+
+// keepErasing calls round while there are marks, until ctx ends. It sets no timer while there are none.
+func (e *Engine) keepErasing(ctx context.Context, round func(context.Context) error) {
 	for {
-		select {
-		case <-e.quit:
-			return
-		case <-e.erasing:
-		}
 		for e.erased.Newest() != 0 {
-			if err := e.eraseFiles(&compacted); err != nil && !e.hurried() {
+			if err := round(ctx); err != nil && ctx.Err() == nil {
 				e.again.Warn("local engine: erased data stay in the files for now", "dir", e.set.dir, "error", err)
 			}
 			select {
-			case <-e.quit:
+			case <-ctx.Done():
 				return
 			case <-time.After(e.set.erasePause()):
 			}
 		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-e.erasing:
+		}
 	}
 }
 
-// eraseFiles is one round. It ends the cycle of the newest erasure, so that its retention begins, and rewrites
-// the store. Marks whose cycles the journal has deleted are applied to the history, and removed.
-func (e *Engine) eraseFiles(compacted *engine.Position) error {
-	if last := e.erased.Newest(); last > *compacted {
-		if err := cmp.Or(e.endCycle(last), e.checkpoint()); err != nil {
+// eraseAsKeeper is one round. It ends the cycle of the newest erasure, so that its retention begins. It removes the marks when no
+// journal and no history has their records any more.
+func (e *Engine) eraseAsKeeper(ctx context.Context) error {
+	last := e.erased.Newest()
+	if last > e.eraser.compacted {
+		if err := e.endCycle(last); err != nil {
 			return err
 		}
-		if err := e.compactStore(); err != nil {
-			return err
-		}
-		*compacted = last
 	}
-	if err := e.checkpoint(); err != nil { // it deletes the cycles whose retention is over
+	done, err := e.eraseFiles(ctx, last, e.checkpoint)
+	if err != nil {
 		return err
 	}
-	defer e.saver.exclude()()
-	gone := engine.Position(e.log.First())
-	if segments := e.past.Segments(); !e.ownsFiles() && len(segments) > 0 { // such a history is not rewritten
-		gone = engine.Position(queue.NewIndex(segments[0].Cycle, 0))
+	if segments := e.past.Segments(); !e.hasOnlyCopy() && len(segments) > 0 { // a shelf's history is not rewritten, and a standby may be away
+		done = min(done, engine.Position(queue.NewIndex(segments[0].Cycle, 0)))
 	}
-	marks := e.erased.Before(min(gone, *compacted+1))
-	if marks == nil {
-		return nil
-	}
-	if e.ownsFiles() {
-		err := e.past.Rewrite(e.lease.patience, func(at queue.Index, rec []byte) []byte { return e.erased.Strip(rec, engine.Position(at)) })
-		if err != nil {
-			return err
-		}
-	}
-	return e.mark(marks, 0)
+	return errors.Join(e.dropErasureNote(), e.mark(e.erased.Before(done), 0))
 }
 
-// endCycle lets the journal go on in a later cycle than that of a record, if the journal is the engine's own.
+// eraseFiles rewrites the store for the marks up to a record, and the history for those whose cycles the journal has deleted. It returns
+// the record before which all marks are done.
+func (e *Engine) eraseFiles(ctx context.Context, upto engine.Position, checkpoint func() error) (done engine.Position, _ error) {
+	x := &e.eraser
+	if upto > x.compacted {
+		if err := checkpoint(); err != nil {
+			return 0, err
+		}
+		if err := e.compactStore(ctx); err != nil {
+			return 0, err
+		}
+		x.compacted = upto
+	}
+	if err := checkpoint(); err != nil { // it deletes the cycles whose retention is over
+		return 0, err
+	}
+	defer e.saver.exclude()()
+	done = min(engine.Position(e.log.First()), x.compacted+1)
+	if newest := e.erased.NewestBefore(done); newest > x.rewritten && e.set.shared == nil {
+		if err := e.past.Rewrite(ctx, func(at queue.Index, rec []byte) []byte { return e.erased.Strip(rec, engine.Position(at)) }); err != nil {
+			return 0, err
+		}
+		x.rewritten = newest
+	}
+	return done, nil
+}
+
+// endCycle lets the journal go on in a later cycle than that of a record, unless the journal is in another system.
 func (e *Engine) endCycle(of engine.Position) error {
-	if q, ok := e.log.(alone); ok && q.Last().Cycle() == queue.Index(of).Cycle() {
+	if q, ok := e.log.(interface{ Roll() error }); ok && e.set.shared == nil && e.log.Last().Cycle() == queue.Index(of).Cycle() {
 		if err := q.Roll(); err != nil {
 			return err
 		}
@@ -89,20 +109,19 @@ func (e *Engine) endCycle(of engine.Position) error {
 
 // compactStore rewrites the files of the store without deleted values, and removes the earlier states, which
 // share the old files. The next checkpoint makes a new earlier state.
-func (e *Engine) compactStore() error {
+func (e *Engine) compactStore(ctx context.Context) error {
 	if e.st.DB.Metrics().Snapshots.Count > 0 {
 		return errors.New("a backup is reading the store")
 	}
-	if err := e.st.Purge(e.lease.patience, e.set.erasePause()); err != nil {
+	if err := e.st.Purge(ctx, e.set.erasePause()); err != nil {
 		return err
 	}
 	defer e.saver.exclude()()
 	return e.earlier.RemoveAll()
 }
 
-// loadErased reads the marks, before the engine serves.
+// loadErased reads the marks, before the engine serves or stands by.
 func (e *Engine) loadErased() error {
-	e.erasing = make(chan struct{}, 1)
 	for c, err := range e.ledger.Erasures() {
 		if err != nil {
 			return err

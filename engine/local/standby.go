@@ -27,6 +27,11 @@ func (e *Engine) follow(ctx context.Context, marker engine.Position) (engine.Pos
 			return 0, err
 		}
 	}
+	eraser, err := e.newStandbyEraser()
+	if err != nil {
+		return 0, err
+	}
+	defer func() { e.mu.flow.Ledger.OnErasure = nil }()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	waited := make(chan struct{})
@@ -37,12 +42,13 @@ func (e *Engine) follow(ctx context.Context, marker engine.Position) (engine.Pos
 		tenure = t
 		stop(errors.Join(err, errNowSource))
 	}()
-	var scrub sync.WaitGroup
-	defer scrub.Wait()
-	scrub.Go(func() { e.scrub(ctx) })
-	err := e.applyUntil(ctx, marker)
+	var beside sync.WaitGroup
+	beside.Go(func() { e.scrub(ctx) })
+	beside.Go(func() { e.keepErasing(ctx, eraser.round) })
+	err = e.applyUntil(ctx, marker, eraser.turn)
 	stop(err)
 	<-waited
+	beside.Wait()
 	if tenure == nil {
 		return 0, unavailable(fmt.Errorf("stand by for the source: %w", err))
 	}
@@ -98,8 +104,8 @@ func (c *copied) refuseIfSink(ctx context.Context) error {
 	return nil
 }
 
-// applyUntil applies committed records until ctx ends.
-func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
+// applyUntil applies committed records until ctx ends. It changes the flow only during its turn.
+func (e *Engine) applyUntil(ctx context.Context, marker engine.Position, turn flowTurn) error {
 	from := queue.Index(marker)
 	if from != 0 {
 		from++
@@ -121,12 +127,16 @@ func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
 		if err != nil {
 			return e.pastState(err)
 		}
-		if err := e.replayOne(b, engine.Position(i)); err != nil {
-			return err
+		turn.take()
+		err = e.replayOne(b, engine.Position(i))
+		if isDue := e.hasSkipped || e.saver.bytes >= due || e.mu.flow.Pages.Unsaved >= flow.MostUnsaved; isDue && err == nil {
+			if err := e.saveStandby(); err != nil {
+				e.again.Warn("local engine: checkpoint of the standby is put off", "dir", e.set.dir, "error", err)
+			}
+			e.hasSkipped, due = false, e.set.checkpointBytes+e.saver.bytes
 		}
-		if e.hasSkipped || e.saver.bytes >= due || e.mu.flow.Pages.Unsaved >= flow.MostUnsaved {
-			e.last.Store(uint64(i))
-			e.hasSkipped, due = false, e.set.checkpointBytes+e.saveStandby()
+		if turn.end(); err != nil {
+			return err
 		}
 	}
 }
@@ -134,15 +144,12 @@ func (e *Engine) applyUntil(ctx context.Context, marker engine.Position) error {
 // standbySteps bounds the build of new indexes at one checkpoint, which a take-over waits for.
 const standbySteps = 200
 
-// saveStandby makes a checkpoint between two records, and returns the bytes of journal
-// that it has left over: all, if it has failed.
-func (e *Engine) saveStandby() int64 {
+// saveStandby makes a checkpoint between two records.
+func (e *Engine) saveStandby() error {
+	e.last.Store(uint64(e.mu.flow.Last))
 	e.copied.Unmap(queue.Index(e.mu.flow.Last))
 	_, err := e.buildIndexes(standbySteps)
-	if err := errors.Join(err, e.done.Seal(), e.checkpoint()); err != nil {
-		e.again.Warn("local engine: checkpoint of the standby is put off", "dir", e.set.dir, "error", err)
-	}
-	return e.saver.bytes
+	return errors.Join(err, e.done.Seal(), e.checkpoint())
 }
 
 // loadCompleted prepares the index of ended invocations. A standby may set aside

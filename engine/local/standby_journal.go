@@ -63,6 +63,8 @@ type copied struct {
 	q      *replica.Queue
 	tenure *replica.Tenure
 
+	onDamage func(error) // is called by a Read that has met damage
+
 	filling sync.Map // the connections of the hosts that are getting the state, by replica.HostID
 
 	endControl context.CancelFunc
@@ -166,7 +168,13 @@ func (c *copied) waitSafe(patience context.Context, i queue.Index) error {
 }
 
 // Read implements Journal.
-func (c *copied) Read(i queue.Index) ([]byte, error) { return c.q.Local().Read(i) }
+func (c *copied) Read(i queue.Index) ([]byte, error) {
+	b, err := c.q.Local().Read(i)
+	if _, isDamaged := errors.AsType[*queue.CorruptError](err); isDamaged {
+		c.onDamage(err)
+	}
+	return b, err
+}
 
 // NewTailer implements Journal.
 func (c *copied) NewTailer(from queue.Index) Tailer { return c.q.Local().NewTailer(from) }
@@ -179,6 +187,9 @@ func (c *copied) Cycles() []queue.CycleInfo { return c.q.Local().Cycles() }
 
 // ReleaseBefore implements Journal.
 func (c *copied) ReleaseBefore(i queue.Index) error { return c.q.Local().ReleaseBefore(i) }
+
+// Roll ends the present cycle. The sinks follow with the next record.
+func (c *copied) Roll() error { return c.q.Local().Roll() }
 
 // AwaitRoom implements Journal.
 func (c *copied) AwaitRoom(n int) { c.q.Local().AwaitRoom(n) }

@@ -35,9 +35,11 @@ func (x *Changes) SetErasure(m ErasureMark, upTo engine.Position) {
 
 // Erasures yields all marks.
 func (r Reader) Erasures() iter.Seq2[Erasure, error] {
-	return each(context.Background(), r, mapErased, "", "", smallPage, func(c engine.Cell) (Erasure, error) {
-		return Erasure{ErasureMark(c.Entry), engine.Position(firstNumber(string(c.Value)))}, nil
-	})
+	return each(context.Background(), r, mapErased, "", "", smallPage, func(c engine.Cell) (Erasure, error) { return decodeErasure(c), nil })
+}
+
+func decodeErasure(c engine.Cell) Erasure {
+	return Erasure{ErasureMark(c.Entry), engine.Position(firstNumber(string(c.Value)))}
 }
 
 // HoldsErasures reports whether a cell of an actor is the map of the marks. A backup leaves that map out, since

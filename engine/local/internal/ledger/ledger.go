@@ -31,6 +31,9 @@ type Ledger struct {
 	SetAside   SetAside
 	Tickets    Tickets
 
+	// OnErasure is called with each mark that a record sets, unless it is nil.
+	OnErasure func(Erasure)
+
 	set setter
 }
 
@@ -78,6 +81,8 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 			l.Due.LookAgain(firstTime(e.Key))
 		case e.Map == mapEras && len(e.Value) == numberSize:
 			l.Eras.numbers[e.Key] = firstNumber(string(e.Value))
+		case e.Map == mapErased && e.Value != nil && l.OnErasure != nil:
+			l.OnErasure(decodeErasure(e.Cell()))
 		case e.Map == mapSetAside:
 			l.SetAside.any = true
 		case e.Map == mapDelegates && len(e.Key) == idSize:

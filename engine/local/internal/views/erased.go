@@ -62,6 +62,18 @@ func (x *Erased) Before(at engine.Position) (marks []ledger.ErasureMark) {
 	return marks
 }
 
+// NewestBefore returns the last record of the newest mark that Before returns, or 0.
+func (x *Erased) NewestBefore(at engine.Position) (newest engine.Position) {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	for _, upto := range x.marks {
+		if upto < at {
+			newest = max(newest, upto)
+		}
+	}
+	return newest
+}
+
 // Strip returns a record without the ops that are erased. The last outcome of an invocation stays without its
 // value, so that the invocation does not run again. It returns the record itself if nothing is erased.
 func (x *Erased) Strip(rec []byte, at engine.Position) []byte {
