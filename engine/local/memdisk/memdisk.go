@@ -44,9 +44,10 @@ type Disk struct {
 	full    atomic.Bool
 	large   bool // the cycles have their default size
 
-	sweepDelay time.Duration // guarded by mu
-	flushDelay time.Duration // likewise
-	misses     func() uint64 // likewise
+	sweepDelay   time.Duration // guarded by mu
+	isUnreadable func() bool
+	flushDelay   time.Duration // likewise
+	misses       func() uint64 // likewise
 
 	draws struct { // the source of ids
 		sync.Mutex
@@ -133,7 +134,7 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 		Journal: d.journalFS(), Files: roomy{d.files},
 		Buffer: bufferBytes, Cache: cacheBytes, Ballast: ballastBytes,
 		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay, Misses: d.misses, SplitRowsFrom: splitRowsFrom,
-		LargeValuesFrom: largeValuesFrom,
+		LargeValuesFrom: largeValuesFrom, IsUnreadable: d.isUnreadable,
 	}, u, o)
 	if err != nil {
 		return nil, err
@@ -153,6 +154,17 @@ func (d *Disk) DelaySweeps(by time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.sweepDelay = by
+}
+
+// DamageSweeps lets each nth piece of the sweep's work meet damage, in the engine that is opened next. The damage is gone at the next try.
+func (d *Disk) DamageSweeps(n uint64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	pieces := d.seed
+	d.isUnreadable = func() bool {
+		pieces++
+		return pieces%n == 0
+	}
 }
 
 // ReadAhead makes the engine that is opened next read ahead at every chance, as if all reads were slow.

@@ -136,7 +136,7 @@ type Program struct {
 	DeskOperator bool // an operator resumes its desks
 	DeskRepairs  bool // they also fail, and the operator redoes them
 	Forgets      bool // the engine keeps no outcome in its journal, but only those of runs in its ledger
-	LateSweeps   bool // the sweep lags, as it does with a bank
+	LateSweeps   bool // the sweep lags, as it does with a bank, and now and then has to postpone work
 
 	RehearsesLess bool // it has so many open runs that the usual rehearsals would take most of its time
 	BriefKeep     bool // its digests keep their ids for less time than their undos take: see WithDigests

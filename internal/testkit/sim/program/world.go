@@ -396,6 +396,9 @@ func (w *world) begin() error {
 	if w.p.Bank && !w.p.Calm || w.p.LateSweeps {
 		w.disk.DelaySweeps(sweepDelay)
 	}
+	if w.p.LateSweeps {
+		w.disk.DamageSweeps(7)
+	}
 	eng, err := sim.Open(w.disk, o)
 	if err != nil {
 		return fmt.Errorf("open in life %d: %w", w.res.Lives, err)
