@@ -44,8 +44,12 @@ func (e *Engine) follow(ctx context.Context, marker engine.Position) (engine.Pos
 	}()
 	var beside sync.WaitGroup
 	beside.Go(func() { e.scrub(ctx) })
-	beside.Go(func() { e.keepErasing(ctx, eraser.round) })
-	err = e.applyUntil(ctx, marker, eraser.turn)
+	t := c.q.NewTailer(indexBehind(marker))
+	defer t.Close()
+	if err = e.sameHistory(); err == nil { // before any checkpoint. The tailer reports records that are set aside later
+		beside.Go(func() { e.keepErasing(ctx, eraser.round) })
+		err = e.applyUntil(ctx, t, eraser.turn)
+	}
 	stop(err)
 	<-waited
 	beside.Wait()
@@ -104,17 +108,16 @@ func (c *copied) refuseIfSink(ctx context.Context) error {
 	return nil
 }
 
+// indexBehind returns the index from which a tailer reads the records behind a marker.
+func indexBehind(marker engine.Position) queue.Index {
+	if marker == 0 {
+		return 0
+	}
+	return queue.Index(marker) + 1
+}
+
 // applyUntil applies committed records until ctx ends. It changes the flow only during its turn.
-func (e *Engine) applyUntil(ctx context.Context, marker engine.Position, turn flowTurn) error {
-	from := queue.Index(marker)
-	if from != 0 {
-		from++
-	}
-	t := e.copied.q.NewTailer(from)
-	defer t.Close()
-	if err := e.sameHistory(); err != nil { // the tailer reports records that are set aside later
-		return err
-	}
+func (e *Engine) applyUntil(ctx context.Context, t *replica.Tailer, turn flowTurn) error {
 	due := e.set.checkpointBytes
 	for {
 		i, b, err := t.Next(ctx)
