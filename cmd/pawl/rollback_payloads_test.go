@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -87,4 +88,22 @@ func TestRollBackOfPayloads(t *testing.T) {
 	serve("pawl", "data", terminate, func(url string) { prints(t, v1.ExitDone, "orders", "backup", dir+"/backup", "--engine", url) })
 	prints(t, v1.ExitDone, "", "restore", dir+"/backup", "--to", "local:"+dir+"/restored")
 	serve("pawl", "restored", terminate, c.work)
+}
+
+// The pointers to large results have heads, the indexes of the journal have checksums, and a backup has its runs in the order of time.
+func TestRollBackOfPayloadsTo09(t *testing.T) {
+	t.Parallel()
+	dir, older, c := t.TempDir(), rig.Released(t, "c8eb7493"), &treaties{t: t}
+	for _, program := range []string{"pawl", "pawl", "pawl", older, older, "pawl"} {
+		server, url := serveWith(t, program, "--data", dir+"/data")
+		if c.work(url); c.started == 6 {
+			prints(t, v1.ExitDone, "orders", "backup", dir+"/backup", "--engine", url)
+		}
+		terminate(server)
+	}
+	if out, err := exec.CommandContext(t.Context(), older, "restore", dir+"/backup", "--to", "local:"+dir+"/restored").CombinedOutput(); err != nil {
+		t.Fatalf("0.9 does not restore the backup: %v: %s", err, out)
+	}
+	_, url := serveWith(t, older, "--data", dir+"/restored")
+	c.work(url)
 }
