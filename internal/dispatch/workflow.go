@@ -39,6 +39,8 @@ type Run struct {
 	lanes     map[string]*agentLanes // by the name of the adapter
 	starts    map[engine.ID]*Start   // see LastStart
 	watching  int                    // counts the waits for other runs, and for the answers to starts
+	// doubtedAnswer is the stop for a question whose answer is older than the result of an accepted step. It comes before the next effect.
+	doubtedAnswer *replay.Conflict
 	// hasCleanedUp is true if the last attempt has ended behind a clean-up: see goBack. It never changes.
 	hasCleanedUp bool
 	lacksOwners  bool                 // the attempt has ended for findOwners
@@ -174,6 +176,9 @@ func (r *Run) cutPage() {
 func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *replay.Step, unique string, _ error) {
 	if r == nil {
 		return nil, name, nil
+	}
+	if err := r.stopBeforeEffect(kind); err != nil {
+		return nil, "", err
 	}
 	var input replay.Input
 	if in != nil {
@@ -337,6 +342,9 @@ func (r *Run) conclude(end ending) {
 		g.fault = cmp.Or(g.fault, fault)
 	} else if s := r.skippedWait(end); s != nil {
 		g.fault, r.differsAt, r.differing = replay.FailedBefore(s, end.Failure), new(s.CommonName()), s
+	} else if r.passesOnDoubtedAnswer(end) {
+		r.noteDifference(r.doubtedAnswer)
+		g.fault, r.asksOperator = cmp.Or(g.fault, replay.Parking(r.doubtedAnswer)), true
 	} else if err := r.replay.Finish(); err != nil {
 		r.noteDifference(err)
 		g.fault = cmp.Or(g.fault, replay.Parking(err))

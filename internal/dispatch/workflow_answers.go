@@ -12,7 +12,8 @@ import (
 
 // This file keeps the answer to a question from being used for something else than the run has asked about.
 
-// checkAnswer parks a run, which may be nil, if a late step has given the code a new result since a question was asked.
+// checkAnswer parks a run, which may be nil, if a late step has given the code a new result since a question was asked. After an
+// acceptance the stop comes only before the answer is used, since a run that does nothing further with it was right in release 0.9.
 func (r *Run) checkAnswer(question *replay.Step) error {
 	if r == nil || !r.hasRecord {
 		return nil
@@ -33,9 +34,36 @@ func (r *Run) checkAnswer(question *replay.Step) error {
 		r.c.mu.Unlock()
 		return r.replaceQuestion(question)
 	}
-	r.halt(err)
+	if c, _ := errors.AsType[*replay.Conflict](err); c.FollowsAcceptance() {
+		r.doubtedAnswer = cmp.Or(r.doubtedAnswer, c)
+	} else {
+		r.halt(err)
+	}
 	r.c.mu.Unlock()
 	return r.attempt.Check()
+}
+
+// stopBeforeEffect parks the run before a step of a kind, if that step could use a doubted answer.
+func (r *Run) stopBeforeEffect(kind replay.Kind) error {
+	if !r.hasRecord || !kind.HasEffect() {
+		return nil
+	}
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	if r.doubtedAnswer == nil {
+		return nil
+	}
+	r.halt(r.doubtedAnswer)
+	return r.attempt.Check()
+}
+
+// passesOnDoubtedAnswer reports whether the run ends with a value that may rest on a doubted answer, and that other code of the
+// application will use. Component.mu is held.
+func (r *Run) passesOnDoubtedAnswer(end ending) bool {
+	req := r.attempt.req
+	isAwaited := req.Caller != nil || req.Delegation != nil || req.Starter != nil
+	isUsed := end.Failure == nil && (isAwaited || end.Tail != nil)
+	return r.doubtedAnswer != nil && isUsed
 }
 
 // storedResult returns nil unless the history has the outcome of a step. Component.mu is held.

@@ -16,7 +16,7 @@ import (
 //
 // So a question is marked when an accepted step runs before it, or a further round of the loop that has led to it. When the code comes to a
 // marked question, each late result must be empty, or equal to the result that a step with its name had before the question. Otherwise the run
-// is parked until an operator keeps the answer or asks again. No acceptance does that, since its plan was made before the result existed.
+// is parked, at the latest before its next effect, until an operator keeps the answer or asks again. No acceptance does that, since its plan was made before the result existed.
 
 // rounds is the part of a Run for finding those questions.
 type rounds struct {

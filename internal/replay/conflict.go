@@ -151,8 +151,12 @@ func (c *Conflict) Error() string {
 	case Renamed:
 		remedy = c.renamedRemedy()
 	case AskedEarlier:
-		return fmt.Sprintf("the replay differs from the run's record: %s. Resume the run with --repeat for %[2]q to ask again, "+
-			"or with --keep for %[2]q to let the answer count. The plan of that resume shows the result", c.Difference(), c.Step.Unique)
+		again := fmt.Sprintf("--repeat for %q", c.Step.Unique)
+		if !c.FollowsAcceptance() {
+			again += " or --accept new"
+		}
+		return fmt.Sprintf("the replay differs from the run's record: %s. Resume the run with %s to ask again, "+
+			"or with --keep for %q to let the answer count. The plan of that resume shows the result", c.Difference(), again, c.Step.Unique)
 	case Overtaken:
 		remedy = "with each added or removed step under a patch. If a step is only renamed, declare its former name: " + FormerNameOptions +
 			". A resume with --accept recorded runs an added step now; --accept new also repeats each renamed or changed step"

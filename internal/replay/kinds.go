@@ -48,6 +48,9 @@ var kinds = [...]struct {
 // String returns the word for a kind. The ids of stored notes are derived from it.
 func (k Kind) String() string { return kinds[k].word }
 
+// HasEffect reports whether a step of the kind changes something outside of the run.
+func (k Kind) HasEffect() bool { return kinds[k].effect }
+
 // lacksInput reports whether only their order tells two steps of the kind with one name apart.
 func (k Kind) lacksInput() bool { return k == Action || k == Sleep || k == Question }
 

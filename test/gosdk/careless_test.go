@@ -73,13 +73,13 @@ func TestAnAcceptedRoundDoesNotGetTheOldApproval(t *testing.T) {
 	})
 }
 
-// In its last round the loop ends with each placeholder, like code that no longer needs the approval. Release 0.9 has offered --accept new there.
+// In its last round the loop ends with each placeholder, like code that no longer needs the approval.
 func TestAnApprovalDoesNotGoToTheLastRound(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		run, _ := replace(w, supportLoop(2, o, "refund", "120", "model", "model"), supportLoop(2, o, "pay_back", "1200", "model", "model"))
 		offerTo(w, "a", "approval")
-		wantParked(w, run, `--repeat for "approval" to ask again`)
+		wantParked(w, run, "--accept new to ask again")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
 		w.Advance(day)
 		o.want(w, "model", "model")

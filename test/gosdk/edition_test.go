@@ -165,10 +165,9 @@ func TestAcceptHasAPlan(t *testing.T) {
 			err, want = w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew), append(want, "z")
 		}
 		wantNoError(w, err)
-		keepAnswers(w, run, "go")
 		w.Advance(time.Hour)
 		o.want(w, want...)
-		if reports := parkedNow(w); len(reports) != edition || !strings.Contains(fmt.Sprint(reports), `"collect" (2 times)`) { // edition 2 has reported "m" at its second stop
+		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(reports[0].Why, `"collect" (2 times)`) {
 			w.Errorf("the reports are %v", reports)
 		}
 	})

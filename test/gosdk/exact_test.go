@@ -3,7 +3,6 @@ package gosdk
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,15 +32,6 @@ func replace(w *pawltest.World, v1, v2 func(*pawl.App)) (*pawl.Future[string], p
 	old.Drain()
 	deploy(w, "v2", v2)
 	return run, verdict
-}
-
-// keepAnswers lets a run go on that is parked at the first of some questions, since an accepted step has returned a new result.
-func keepAnswers(w *pawltest.World, run *pawl.Future[string], questions ...string) {
-	w.Helper()
-	wantParked(w, run, fmt.Sprintf("--keep for %q", questions[0]))
-	plan, err := w.Admin().PlanRedoWith(w.Context(), run.ID(), "", pawl.RedoChoices{Keep: questions})
-	wantNoError(w, err)
-	wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", plan))
 }
 
 // A parked run goes on under its old release, and after one resume with --accept new.
@@ -75,9 +65,6 @@ func TestAnExactReplayDiffers(t *testing.T) {
 						if wantParked(w, run, c.parked); remedy == "accept" {
 							world = c.accepted
 							wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
-							if strings.HasPrefix(c.parked, `the new step "b"`) { // b returns a value, which may decide what "go" is used for
-								keepAnswers(w, run, "go")
-							}
 						} else {
 							deploy(w, "v1", inEdition(3, o, c.old))
 						}
