@@ -206,7 +206,7 @@ func (c damageCase) checkFailures(t *testing.T, failed map[string]string, explai
 	}
 }
 
-// checkBackup makes a backup, and audits its restore. Only a damaged table or journal may prevent the backup, since nobody knows what they had.
+// checkBackup makes a backup, and audits its restore. Only a damaged table or journal may prevent the backup, since the backup cannot list the keys in such a file.
 func (c damageCase) checkBackup(t *testing.T, url string, office *scanOffice, failed map[string]string) {
 	dir := t.TempDir()
 	out, exit := command(t, "backup", dir+"/backup", "--app", "orders", "--engine", url)

@@ -25,7 +25,7 @@ func (s *settings) erasePause() time.Duration {
 // eraser is the progress of this host in removing erased data from its files. One round runs at a time.
 type eraser struct {
 	compacted engine.Position // the store has nothing that is erased up to this record
-	rewritten engine.Position // nor have the journal and the history
+	rewritten engine.Position // the journal and the history have nothing that is erased up to this record
 	isNoted   atomic.Bool     // the file erasureNoteName exists
 }
 

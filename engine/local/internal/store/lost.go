@@ -17,7 +17,7 @@ import (
 type Loss struct {
 	// Entries lists the entries of the ledger whose values are lost in a blob file.
 	Entries []engine.Key
-	// IsTable is true for a table. Nobody knows the keys of its damaged block, so First and Last are the bounds of the whole table.
+	// IsTable is true for a table. The keys of a damaged block cannot be read, so First and Last are the bounds of the whole table.
 	IsTable     bool
 	First, Last []byte
 }

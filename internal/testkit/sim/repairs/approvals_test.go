@@ -75,7 +75,7 @@ type claim struct {
 
 	read     map[string]int // the sum of each question when the person first saw it
 	answered map[string]bool
-	approved map[int]bool // by the person, or by an operator who has seen the sum beside the question
+	approved map[int]bool // the sums that the person has approved, or that an operator has kept after the plan showed them
 	log      []string
 	harm     string
 }
