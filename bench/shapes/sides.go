@@ -48,6 +48,7 @@ func work(args []string) error {
 // side is a system that is measured.
 type side struct {
 	name       string
+	isPeer     bool // another system than Pawl
 	worker     peer.Program
 	parameters string // of its URL
 	textFile   string
@@ -79,17 +80,17 @@ func (o *options) prepare(ctx context.Context, dir string) (sides []side, err er
 	for name := range strings.SplitSeq(o.sides, ",") {
 		switch name {
 		case "pawl":
-			sides = append(sides, side{name, ours, retention, textFile, newPostgres})
+			sides = append(sides, side{name, false, ours, retention, textFile, newPostgres})
 		case "encrypted":
 			keyFile := filepath.Join(dir, "key")
 			if err := os.WriteFile(keyFile, bytes.Repeat([]byte("5a"), 32), 0o600); err != nil {
 				return nil, err
 			}
-			sides = append(sides, side{name, ours, retention + "&encryption_key_file=" + url.QueryEscape(keyFile), textFile, newPostgres})
+			sides = append(sides, side{name, false, ours, retention + "&encryption_key_file=" + url.QueryEscape(keyFile), textFile, newPostgres})
 		case "dbos":
-			sides = append(sides, side{name, theirs, "", textFile, newPostgres})
+			sides = append(sides, side{name, true, theirs, "", textFile, newPostgres})
 		case "embedded":
-			sides = append(sides, side{name, ours, retention, textFile, newDirectory})
+			sides = append(sides, side{name, false, ours, retention, textFile, newDirectory})
 		default:
 			return nil, fmt.Errorf("--side %s: must be pawl, encrypted, dbos or embedded", name)
 		}
@@ -99,10 +100,10 @@ func (o *options) prepare(ctx context.Context, dir string) (sides []side, err er
 
 // storage is the empty place for the data of one side.
 type storage struct {
-	url    string
-	server int // the process id of PostgreSQL; 0 for a directory
-	usage  func() (wal, size float64, _ error)
-	remove func()
+	url     string
+	servers []int // process ids
+	usage   func() (wal, size float64, _ error)
+	remove  func()
 }
 
 // newPostgres starts a server with the standard settings, so that no side pays for the vacuum or the checkpoint of another.
@@ -120,7 +121,7 @@ func newPostgres(ctx context.Context) (*storage, error) {
 		err = conn.QueryRow(ctx, `SELECT (pg_current_wal_lsn() - '0/0')::float8, pg_database_size(current_database())::float8`).Scan(&wal, &size)
 		return wal, size, err
 	}
-	return &storage{p.URL(), p.PID(), usage, func() { p.Close() }}, nil
+	return &storage{p.URL(), []int{p.PID()}, usage, func() { p.Close() }}, nil
 }
 
 // newDirectory returns a directory for the embedded engine. Its size lacks the earlier states, which mostly share the files of the store.
@@ -138,5 +139,5 @@ func newDirectory(context.Context) (*storage, error) {
 		})
 		return 0, size, err
 	}
-	return &storage{"local:" + dir, 0, usage, func() { _ = os.RemoveAll(dir) }}, err // a temporary directory
+	return &storage{"local:" + dir, nil, usage, func() { _ = os.RemoveAll(dir) }}, err // a temporary directory
 }
