@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pawl-go/pawl/bench/internal/peer"
 	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/bench/rounds"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
@@ -177,7 +178,7 @@ func (o *LanguagesOptions) contenders(ctx context.Context, root, dir, language, 
 		all = append(all, contender{karClient, nil, append(sidecar, "node", file("with_kar.mjs"))})
 	}
 	if !o.Alone && durability == measure.Disk {
-		if command, err := withoutNetwork(ctx, "node", file("with_restate.mjs"), filepath.Join(dir, "restate")); err != nil {
+		if command, err := peer.WithoutNetwork(ctx, "node", file("with_restate.mjs"), filepath.Join(dir, "restate")); err != nil {
 			slog.Warn("Restate is left out, since its server would look for updates on the internet", "error", err)
 		} else {
 			all = append(all, contender{"Restate", []string{"RESTATE_LOGGING=ERROR"}, command})

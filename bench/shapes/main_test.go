@@ -1,4 +1,4 @@
-//go:build systems
+//go:build systems || peers
 
 package main
 
@@ -51,5 +51,11 @@ func TestMixedCountsOrdersAndDocuments(t *testing.T) {
 	perRun := float64(100*shape.Order.Payload()+10*shape.Document.Payload()) / 110
 	if math.Abs(f.RunWAL/f.WAL-perRun) > 1 || f.SecondP99 == 0 || f.Slowest < f.SecondP99 {
 		t.Errorf("want %.0f bytes of payload for a run, and the durations of the documents: %v", perRun, f)
+	}
+}
+
+func TestCallsAreTimed(t *testing.T) {
+	if f := report(t, options{shapes: "lone-call", sides: "pawl", periods: 1})["lone-call / pawl"]; f.P50 == 0 || f.RunWAL == 0 {
+		t.Errorf("want the time and the WAL of a call: %v", f)
 	}
 }

@@ -24,7 +24,7 @@ func (o *options) measure(ctx context.Context, s side, name string, show func(jo
 		return err
 	}
 	defer data.remove()
-	setup, err := json.Marshal(shape.Setup{URL: data.url + s.parameters, Keep: o.keep.Seconds(), TextFile: s.textFile})
+	setup, err := json.Marshal(shape.Setup{URL: s.scheme + data.url + s.parameters, Keep: o.keep.Seconds(), TextFile: s.textFile})
 	if err != nil {
 		return err
 	}

@@ -1,109 +1,132 @@
-// Command temporal runs the jobs of pawl bench call with Temporal's Go SDK, on a server that it starts
-// on loopback. With --beside, it also runs them with the command pawl in turns, in a separate process.
+// Command temporal is Temporal's worker of bench/shapes. It starts the program of the folder server as its child:
 //
-//	tools/needs temporal
-//	go run . --beside ../../bin/pawl --job order --clients 64 --json
+//	temporal [--local] SERVER SETUP
 //
-// It is a separate module, so that Pawl does not depend on Temporal. bench/README.md describes the set-up.
+// It is a separate module, so that Pawl does not depend on Temporal. bench/README.md gives the reasons for the settings.
 package main
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
-	"io"
+	"log/slog"
+	"net/url"
 	"os"
-	"os/signal"
-	"strconv"
-	"syscall"
+	"os/exec"
 	"time"
 
-	"github.com/pawl-go/pawl/bench/measure"
-	"github.com/pawl-go/pawl/bench/rounds"
+	"go.temporal.io/api/workflowservice/v1"
+	"go.temporal.io/sdk/activity"
+	"go.temporal.io/sdk/client"
+	"go.temporal.io/sdk/log"
+	"go.temporal.io/sdk/worker"
+	"go.temporal.io/sdk/workflow"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	"github.com/pawl-go/pawl/bench/internal/shape"
+	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
-type options struct {
-	job, dir, beside      string
-	clients, keys, rounds int
-	duration              time.Duration
-	ops                   int
-	json                  bool
-}
+const (
+	taskQueue = "bench"
+	pollers   = 16
+	retention = time.Hour // the least that the server accepts
+)
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	var o options
-	flag.StringVar(&o.job, "job", "counter", "counter, or order: three actions")
-	flag.StringVar(&o.beside, "beside", "", "path of the command pawl, to run the job with Pawl too, and compare")
-	flag.StringVar(&o.dir, "dir", os.TempDir(), "directory for the data")
-	flag.IntVar(&o.clients, "clients", 1, "number of clients, each with one call at a time")
-	flag.IntVar(&o.keys, "keys", 1, "number of counters")
-	flag.IntVar(&o.rounds, "rounds", 5, "number of rounds, in which all sides take turns; the result is the median")
-	flag.DurationVar(&o.duration, "duration", 2*time.Second, "duration of a round of one side")
-	flag.IntVar(&o.ops, "ops", 0, "number of operations, instead of duration")
-	flag.BoolVar(&o.json, "json", false, "print JSON")
-	flag.Parse()
-	if err := run(ctx, &o, os.Stdout); err != nil {
+	local := flag.Bool("local", false, "use local activities")
+	if flag.Parse(); flag.NArg() != 2 {
+		fmt.Fprintln(os.Stderr, "this is a worker: go run ./bench/shapes --side temporal")
+		os.Exit(2)
+	}
+	if err := work(context.Background(), flag.Arg(0), flag.Arg(1), *local); err != nil {
 		fmt.Fprintln(os.Stderr, "temporal:", err)
-		stop()
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, o *options, w io.Writer) error {
-	if o.job != "counter" && o.job != "order" || min(o.clients, o.keys) < 1 {
-		return fmt.Errorf("--job %s is counter or order, and --clients and --keys are at least 1", o.job)
-	}
-	s, err := start(ctx, o.dir)
+func work(ctx context.Context, program, argument string, local bool) error {
+	setup, text, err := shape.ReadSetup(argument)
 	if err != nil {
 		return err
 	}
-	defer s.close()
-	var sides []rounds.Side
-	if o.beside != "" {
-		sides = append(sides, o.pawl("pawl"), o.pawl("pawl, one commit", "--actions-only"))
-	}
-	if o.job == "order" {
-		sides = append(sides, o.side("temporal", s, s.orders(false)), o.side("temporal, local", s, s.orders(true)))
-	} else {
-		add, err := s.counters(ctx, o.clients, o.keys)
-		if err != nil {
-			return err
-		}
-		sides = append(sides, o.side("temporal", s, add))
-	}
-	title := fmt.Sprintf("disk durability, %d client(s), %d key(s)", o.clients, o.keys)
-	r, err := rounds.Run(ctx, title, []rounds.Job{{Name: o.job, Sides: sides}}, o.rounds, nil)
+	server, frontend, err := startServer(ctx, program, setup.URL)
 	if err != nil {
 		return err
 	}
-	if o.json {
-		return json.NewEncoder(w).Encode(r)
+	defer server.Kill()
+	c, err := connect(ctx, frontend)
+	if err != nil {
+		return err
 	}
-	r.Print(w)
-	return nil
-}
-
-// operation is one call of a client.
-type operation func(ctx context.Context, client int) error
-
-// side returns a side on Temporal. Its processor time includes that of the server.
-func (o *options) side(name string, s *server, op operation) rounds.Side {
-	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) {
-		load := measure.Load{Clients: o.clients, Duration: o.duration, Ops: o.ops, Parts: map[string]int{"server": s.process.PID()}}
-		res, err := load.Run(ctx, func(client, _ int) error { return op(ctx, client) })
-		if err != nil {
-			return rounds.Figure{}, err
+	w := worker.New(c, taskQueue, worker.Options{MaxConcurrentWorkflowTaskPollers: pollers, MaxConcurrentActivityTaskPollers: pollers})
+	fetch := func(_ context.Context, bytes int) (shape.Page, error) { return text.Page(bytes), nil }
+	w.RegisterActivityWithOptions(fetch, activity.RegisterOptions{Name: "fetch"})
+	w.RegisterWorkflow(pages)
+	if err := w.Start(); err != nil {
+		return fmt.Errorf("start the worker: %w", err)
+	}
+	return shape.Serve(func(id string, s shape.Shape) (sum int, _ error) {
+		run, err := c.ExecuteWorkflow(ctx, client.StartWorkflowOptions{ID: id, TaskQueue: taskQueue, EnableEagerStart: true}, pages, s, local)
+		if err == nil {
+			err = run.Get(ctx, &sum)
 		}
-		return rounds.Of(res), s.settle(ctx)
-	}}
+		return sum, err
+	})
 }
 
-// pawl returns a side that runs the job with the command pawl.
-func (o *options) pawl(name string, flags ...string) rounds.Side {
-	flags = append(flags, "--job", o.job, "--clients", strconv.Itoa(o.clients), "--keys", strconv.Itoa(o.keys),
-		"--duration", o.duration.String(), "--ops", strconv.Itoa(o.ops), "--dir", o.dir)
-	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) { return rounds.OfCall(ctx, o.beside, flags...) }}
+// pages is the workflow. The results of local activities are recorded together, at the end of the workflow task: a crash repeats them all.
+func pages(ctx workflow.Context, s shape.Shape, local bool) (sum int, _ error) {
+	ctx = workflow.WithActivityOptions(ctx, workflow.ActivityOptions{StartToCloseTimeout: time.Minute})
+	ctx = workflow.WithLocalActivityOptions(ctx, workflow.LocalActivityOptions{StartToCloseTimeout: time.Minute})
+	execute := workflow.ExecuteActivity
+	if local {
+		execute = workflow.ExecuteLocalActivity
+	}
+	for range s.Steps {
+		var page shape.Page
+		if err := execute(ctx, "fetch", s.Bytes).Get(ctx, &page); err != nil {
+			return 0, err
+		}
+		sum += len(page.Text)
+	}
+	return sum, nil
+}
+
+// startServer returns the server when it is ready, and the address for clients.
+func startServer(ctx context.Context, program, database string) (*spawn.Child, string, error) {
+	postgres, err := url.Parse(database)
+	if err != nil {
+		return nil, "", err
+	}
+	addresses, err := ports.Addresses(4)
+	if err != nil {
+		return nil, "", err
+	}
+	server, err := spawn.StartChild(exec.CommandContext(ctx, program, append([]string{postgres.Host}, addresses...)...))
+	if err != nil {
+		return nil, "", err
+	}
+	for line := range server.Lines {
+		if line == "ready" {
+			return server, addresses[0], nil
+		}
+	}
+	return nil, "", errors.Join(errors.New("the server has ended"), server.Wait())
+}
+
+// connect creates the default namespace, and returns its client.
+func connect(ctx context.Context, frontend string) (client.Client, error) {
+	quiet := log.NewStructuredLogger(slog.New(slog.DiscardHandler))
+	c, err := client.DialContext(ctx, client.Options{HostPort: frontend, Logger: quiet})
+	if err != nil {
+		return nil, fmt.Errorf("connect to the server: %w", err)
+	}
+	namespace := &workflowservice.RegisterNamespaceRequest{Namespace: client.DefaultNamespace, WorkflowExecutionRetentionPeriod: durationpb.New(retention)}
+	if _, err := c.WorkflowService().RegisterNamespace(ctx, namespace); err != nil {
+		return nil, fmt.Errorf("create the namespace: %w", err)
+	}
+	return c, nil
 }

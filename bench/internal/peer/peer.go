@@ -1,4 +1,4 @@
-// Package peer finds and builds the worker programs of the benchmarks that compare Pawl with DBOS Transact. It needs a checkout of Pawl.
+// Package peer finds and builds the worker programs of the benchmarks that compare Pawl with other systems. It needs a checkout of Pawl.
 package peer
 
 import (
@@ -30,17 +30,22 @@ func benchDir() (string, error) {
 	return filepath.Join(root, "bench"), nil
 }
 
-// Go builds bench/dbos into dir, and returns that program with its first arguments.
-func Go(ctx context.Context, dir string, args ...string) (Program, error) {
+// build compiles the program of a module below bench.
+func build(ctx context.Context, module, path string) error {
 	bench, err := benchDir()
 	if err != nil {
-		return nil, err
+		return err
 	}
+	if out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(bench, module), "-buildvcs=false", "-o", path).CombinedOutput(); err != nil {
+		return fmt.Errorf("build bench/%s: %w\n%s", module, err, out)
+	}
+	return nil
+}
+
+// Go builds bench/dbos into dir, and returns that program with its first arguments.
+func Go(ctx context.Context, dir string, args ...string) (Program, error) {
 	path := filepath.Join(dir, "dbos")
-	if out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(bench, "dbos"), "-o", path).CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("build bench/dbos: %w\n%s", err, out)
-	}
-	return program(ctx, nil, path, args...), nil
+	return program(ctx, nil, path, args...), build(ctx, "dbos", path)
 }
 
 // Python returns the programs NAME_with_pawl.py and NAME_with_dbos.py of bench/languages. It builds the engine into dir, and installs DBOS.

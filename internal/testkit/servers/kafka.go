@@ -150,6 +150,14 @@ broker.heartbeat.interval.ms=500
 // Brokers returns the addresses of the brokers, with commas.
 func (k *Kafka) Brokers() string { return strings.Join(k.addrs, ",") }
 
+// PIDs returns the process ids of the brokers, which must have been started.
+func (k *Kafka) PIDs() (pids []int) {
+	for _, p := range k.running {
+		pids = append(pids, p.PID())
+	}
+	return pids
+}
+
 // Start starts a broker that does not run. It takes some seconds until it answers.
 func (k *Kafka) Start(i int) (err error) {
 	args := []string{"-Xms96m", "-Xmx320m", "-XX:+UseSerialGC", "-cp", k.jars, "kafka.Kafka", k.file(i)}

@@ -29,6 +29,9 @@ func StartRedis(ctx context.Context, dir string, args ...string) (*Redis, error)
 // URL is that of the server.
 func (r *Redis) URL() string { return "redis://" + r.addr }
 
+// PID is that of the running server.
+func (r *Redis) PID() int { return r.running.PID() }
+
 // Start starts the server if it does not run, and waits until it listens.
 func (r *Redis) Start(ctx context.Context) (err error) {
 	host, port, err := net.SplitHostPort(r.addr)

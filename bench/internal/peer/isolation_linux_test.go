@@ -1,6 +1,6 @@
 //go:build systems
 
-package bench
+package peer
 
 import (
 	"os/exec"
@@ -9,7 +9,7 @@ import (
 )
 
 func TestIsolatedProgramHasOnlyLoopback(t *testing.T) {
-	command, err := withoutNetwork(t.Context(), "ip", "-oneline", "link", "show", "up")
+	command, err := WithoutNetwork(t.Context(), "ip", "-oneline", "link", "show", "up")
 	if err != nil {
 		t.Skip(err)
 	}
