@@ -221,7 +221,7 @@ bench: build ## the durable counter, both durabilities, beside a bare probe; and
 	cd bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 64 --keys 1000
 
 .PHONY: figures
-figures: ## measures and writes all tables of docs/performance.md (about 80 minutes, with nothing else running); TABLES='kafka mesh' for some
+figures: ## measures and writes all tables of docs/performance.md (about 35 minutes, with nothing else running); TABLES='kafka long' for some
 	$(GO) run ./bench/figures $(TABLES)
 
 fuzz: ## every fuzz target, FUZZTIME=10s each

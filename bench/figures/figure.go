@@ -51,7 +51,7 @@ func unit(measure string, v float64) (size float64, name string) {
 		return 1, " MiB"
 	case has("ratio"), has("to"):
 		return 1, " x"
-	case has("bytes"), has("wal"), has("tables"):
+	case has("bytes"):
 		return 1, " B"
 	case v >= 1e6:
 		return 1e6, " million"

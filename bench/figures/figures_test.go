@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl/bench/rounds"
 )
@@ -36,21 +38,39 @@ func TestPagesShowTheData(t *testing.T) {
 
 func TestHeadlinesTakeRowsOfTables(t *testing.T) {
 	for _, e := range headlines {
-		for _, key := range []string{e.one, e.many} {
-			if !slices.ContainsFunc(tableNamed(e.table).rows, func(r row) bool { return r.key == key }) {
-				t.Errorf("the table %s has no row %q", e.table, key)
-			}
+		table := tableNamed(e.table)
+		if table.runs != leastRuns || !slices.ContainsFunc(table.rows, func(r row) bool { return r.key == e.key }) {
+			t.Errorf("the table %s has no row %q of three runs", e.table, e.key)
 		}
 	}
 }
 
-func TestEachTableHasThreeRuns(t *testing.T) {
+func TestEachTableHasThreeRunsOrSaysSo(t *testing.T) {
 	for _, table := range tables {
 		own := 1
 		_, rest, _ := strings.Cut(table.command, "--rounds ")
 		_, _ = fmt.Sscan(rest, &own) // without the flag it stays 1
-		if runs := own * max(table.runs, 1); runs < leastRuns || table.seconds == 0 {
-			t.Errorf("the table %s has %d runs, which take %d s", table.name, runs, table.seconds)
+		runs := own * max(table.runs, 1)
+		if runs < leastRuns != strings.HasSuffix(table.method(), "a single run") || table.seconds == 0 {
+			t.Errorf("the table %s has %d runs, which take %d s, and the method %s", table.name, runs, table.seconds, table.method())
+		}
+	}
+}
+
+func TestRatesHaveLongRoundsWithMemoryAndP99(t *testing.T) {
+	for _, table := range tables {
+		has := func(suffix string) bool {
+			return slices.ContainsFunc(slices.Concat(table.columns, table.details), func(c column) bool { return strings.HasSuffix(c.measure, suffix) })
+		}
+		if !has(rate.measure) {
+			continue
+		}
+		round, err := time.ParseDuration(regexp.MustCompile(`--(?:period|duration) (\S+)`).FindStringSubmatch(table.command)[1])
+		if err != nil || round < 10*time.Second {
+			t.Errorf("the table %s has rounds of %v (%v)", table.name, round, err)
+		}
+		if !has(p99.measure) || !has("_mib") {
+			t.Errorf("the table %s lacks the p99 or the memory", table.name)
 		}
 	}
 }
@@ -59,7 +79,7 @@ func TestReportsBecomeATable(t *testing.T) {
 	example := &table{
 		name:    "example",
 		columns: []column{p50, p99},
-		details: []column{calls, {"memory", "rss_mib"}, {"WAL", "wal"}, {"server", "cpu_us_of_server"}},
+		details: []column{rate, {"memory", "rss_mib"}, {"WAL", "wal_bytes"}, {"server", "cpu_us_of_server"}},
 		rows:    []row{{"a", "--flag"}, {"b", "--flag / after"}, {"c", "--flag / add / theirs"}},
 	}
 	taken := samples{}
@@ -67,15 +87,15 @@ func TestReportsBecomeATable(t *testing.T) {
 		if _, err := taken.shownBy(example, leastRuns); err == nil {
 			t.Errorf("figures of %d runs are accepted", runs)
 		}
-		err := taken.read("--flag", []byte(`{"p50_us": `+p50+`} {"ops_per_s": 123456, "after": {"rss_mib": 48.04}, "bytes_per_op": {"theirs": {"wal": 4217}},
-			"round_figures": [{"job": "add", "system": "theirs", "p50_us": 0.037, "cpu_us_per_op_of": {"server": 9}}]}`))
+		err := taken.read("--flag", []byte(`{"p50_us": `+p50+`} {"ops_per_s": 123456, "after": {"rss_mib": 48.04},
+			"round_figures": [{"job": "add", "system": "theirs", "p50_us": 0.037, "wal_bytes": 4217, "cpu_us_of_server": 9}]}`))
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	figures, err := taken.shownBy(example, leastRuns)
 	got := results{"example": {Method: "count", Figures: figures}}.table(example)
-	want := `|  | p50 | calls/s | memory | WAL | server |
+	want := `|  | p50 | per second | memory | WAL | server |
 | --- | ---: | ---: | ---: | ---: | ---: |
 | a | 1.23 ms (0.5–9) | 123,000 |  |  |  |
 | b |  |  | 48 MiB |  |  |
@@ -105,10 +125,8 @@ func TestEachRoundIsARun(t *testing.T) {
 	if err := errors.Join(err, taken.read("", out)); err != nil {
 		t.Fatal(err)
 	}
-	for c, want := range map[column]string{rate: "20 (10–30)", factor: "3 x (2–4)"} {
-		if got := taken["disk, add / theirs"].showWithRange(c); got != want {
-			t.Errorf("%s is %q, want %q", c.title, got, want)
-		}
+	if got, want := taken["disk, add / theirs"].showWithRange(rate), "20 (10–30)"; got != want {
+		t.Errorf("the rate is %q, want %q", got, want)
 	}
 }
 
@@ -118,10 +136,10 @@ func TestPagesNameTheirCommits(t *testing.T) {
 		all[table.name] = result{origin: origin{Commit: "c0ffee"}, Figures: samples{}}
 	}
 	for _, late := range []string{"c0ffee", "decaf"} {
-		all["kafka"] = result{origin: origin{Commit: late}, Figures: samples{}}
-		for _, page := range []string{all.headline(), all.origins() + all.table(tableNamed("kafka")) + all.table(tableNamed("mesh"))} {
+		all["restate"] = result{origin: origin{Commit: late}, Figures: samples{}}
+		for _, page := range []string{all.headline(), all.origins() + all.table(tableNamed("restate")) + all.table(tableNamed("calls"))} {
 			if strings.Count(page, "c0ffee") != 1 || strings.Count(page, late) != 1 || strings.Contains(page, "several commits") != (late == "decaf") {
-				t.Errorf("with Kafka's table from %s, a page has:\n%s", late, page)
+				t.Errorf("with Restate's table from %s, a page has:\n%s", late, page)
 			}
 		}
 	}

@@ -3,13 +3,13 @@
 // checkout, with nothing else running:
 //
 //	go run ./bench/figures              all tables
-//	go run ./bench/figures kafka mesh   only these
+//	go run ./bench/figures kafka long   only these
 //	go run ./bench/figures --list       the names, durations and commands
 //	go run ./bench/figures --quick      installs the other systems, tries each command, and changes no page
 //	go run ./bench/figures --render     measures nothing, and writes the pages again
 //
-// Each figure is the median of at least three runs. A table whose measurement fails keeps its figures, and
-// the pages name the commit of those.
+// Each figure is the median of three runs, unless its table says that it has a single run. A table whose measurement
+// fails keeps its figures, and the pages name the commit of those.
 package main
 
 import (
@@ -68,10 +68,9 @@ func renew(results results, names []string, quick bool) (failed error) {
 	if err != nil {
 		return err
 	}
-	r := runner{quick: quick, outputs: map[string][]byte{}}
 	for _, t := range selected {
 		begun := time.Now()
-		measured, err := r.measure(ctx, t)
+		measured, err := measure(ctx, t, quick)
 		if ctx.Err() != nil {
 			return errors.Join(failed, context.Cause(ctx))
 		}

@@ -16,31 +16,22 @@ import (
 // stopPatience is the time in which a benchmark may end its servers after a signal.
 const stopPatience = 5 * time.Second
 
-// runner runs the commands of tables.
-type runner struct {
-	quick   bool              // one short run, whose figures mean nothing
-	outputs map[string][]byte // by run and command: tables with the same command show the same runs
-}
-
-// measure builds the programs of a table into bin, and runs its command.
-func (r runner) measure(ctx context.Context, t *table) (result, error) {
+// measure builds the programs of a table into bin, and runs its command. A quick measurement is one short run, whose figures mean nothing.
+func measure(ctx context.Context, t *table, quick bool) (result, error) {
 	words := strings.Fields(t.command)
 	if err := build(ctx, words); err != nil {
 		return result{}, err
 	}
-	runs, least := max(t.runs, 1), leastRuns
-	if r.quick {
+	runs, least := max(t.runs, 1), t.leastRuns()
+	if quick {
 		runs, least, words = 1, 1, append(words, strings.Fields(t.quick)...)
 	} else {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, t.patience(), fmt.Errorf("no result after %v", t.patience()))
 		defer cancel()
 	}
-	measured := result{origin: origin{Machine: machine()}, Method: "`" + strings.Replace(t.command, " --json", "", 1) + "`"}
-	if runs > 1 {
-		measured.Method += fmt.Sprintf(", %d times", runs)
-	}
-	taken, err := r.sample(ctx, words, t.variants, runs)
+	measured := result{origin: origin{Machine: machine()}, Method: t.method()}
+	taken, err := sample(ctx, words, t.variants, runs)
 	if err == nil {
 		measured.Figures, err = taken.shownBy(t, least)
 	}
@@ -48,21 +39,18 @@ func (r runner) measure(ctx context.Context, t *table) (result, error) {
 }
 
 // sample runs the variants of a command in turns.
-func (r runner) sample(ctx context.Context, words, variants []string, runs int) (_ samples, err error) {
+func sample(ctx context.Context, words, variants []string, runs int) (samples, error) {
 	if variants == nil {
 		variants = []string{""}
 	}
 	taken := samples{}
-	for n := range runs {
+	for range runs {
 		for _, variant := range variants {
-			command := slices.Concat(words, strings.Fields(variant))
-			key := fmt.Sprint(n, command)
-			if r.outputs[key] == nil {
-				if r.outputs[key], err = run(ctx, command...); err != nil {
-					return nil, err
-				}
+			out, err := run(ctx, slices.Concat(words, strings.Fields(variant))...)
+			if err != nil {
+				return nil, err
 			}
-			if err := taken.read(variant, r.outputs[key]); err != nil {
+			if err := taken.read(variant, out); err != nil {
 				return nil, err
 			}
 		}

@@ -14,7 +14,7 @@ import (
 
 const dataFile = "bench/figures/figures.json"
 
-// pages may have generated blocks. A block is named after a table, or "sustained", "headline" or "origin".
+// pages may have generated blocks. A block is named after a table, or "headline" or "origin".
 var (
 	pages = []string{"docs/performance.md", "README.md"}
 	block = regexp.MustCompile(`(?s)<!-- figures: (\w+) -->.*?<!-- end of figures -->`)
@@ -67,8 +67,6 @@ func (all results) fill(page string) (_ string, err error) {
 		switch t := tableNamed(name); {
 		case t != nil:
 			text = all.table(t)
-		case name == "sustained":
-			text = all.sustained()
 		case name == "headline":
 			text = all.headline()
 		case name == "origin":

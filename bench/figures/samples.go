@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// leastRuns is the number of runs without which a figure is not published.
+// leastRuns is the number of runs of a median with a range.
 const leastRuns = 3
 
 // samples holds the figures of all runs, by the keys of the rows.
@@ -25,32 +25,13 @@ func (s samples) read(variant string, out []byte) error {
 		for name, member := range report {
 			s.add(member, variant, name)
 		}
-		written, _ := report["bytes_per_op"].(map[string]any) // by side
-		for list, side := range map[string]string{"round_figures": "system", "round_ratios": "against"} {
-			entries, _ := report[list].([]any)
-			for _, entry := range entries {
-				figure, _ := entry.(map[string]any)
-				key := []string{variant, fmt.Sprint(figure["job"]), fmt.Sprint(figure[side])}
-				s.add(figure, key...)
-				if list == "round_figures" {
-					s.add(cpuParts(figure), key...)
-					s.add(written[key[2]], key...)
-					delete(written, key[2]) // a report has one value, however many rounds it has
-				}
-			}
+		rounds, _ := report["round_figures"].([]any)
+		for _, entry := range rounds {
+			figure, _ := entry.(map[string]any)
+			s.add(figure, variant, fmt.Sprint(figure["job"]), fmt.Sprint(figure["system"]))
 		}
 	}
 	return nil
-}
-
-// cpuParts returns the processor time of each process of a figure, as measures such as "cpu_us_of_server".
-func cpuParts(figure map[string]any) map[string]any {
-	parts, _ := figure["cpu_us_per_op_of"].(map[string]any)
-	measures := map[string]any{}
-	for name, part := range parts {
-		measures["cpu_us_of_"+name] = part
-	}
-	return measures
 }
 
 // add notes the members of an object that are numbers. It ignores anything else.

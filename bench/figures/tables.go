@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -26,26 +28,28 @@ type (
 	row    struct{ label, key string }
 )
 
-var (
-	p50    = column{"p50", "p50_us"}
-	p99    = column{"p99", "p99_us"}
-	calls  = column{"calls/s", "ops_per_s"}
-	rate   = column{"per second", "ops_per_s"}
-	orders = column{"orders/s", "ops_per_s"}
-	cpu    = column{"CPU each", "cpu_us_per_op"}
-	factor = column{"Pawl's lead", "ops_ratio"} // Pawl is the first side of a job
-)
-
-const (
-	many     = "--clients 64 --keys 1000"
-	oneRound = "--rounds 1 --duration 30ms"
-)
-
-// tables are measured in this order.
-var tables = slices.Concat(payloadTables, peerTables, engineTables, partTables, stressTables)
-
 // patience returns the time after which the measurement of a table is given up, so that the others get their turn.
-func (t *table) patience() time.Duration { return time.Minute + 3*time.Duration(t.seconds)*time.Second }
+func (t *table) patience() time.Duration {
+	return time.Minute + time.Duration(t.seconds)*time.Second*3/2
+}
+
+// leastRuns returns the number of runs without which a figure of the table is not published.
+func (t *table) leastRuns() int { return cmp.Or(t.runs, leastRuns) }
+
+// method returns the commands of the table and their runs, as its page shows them.
+func (t *table) method() string {
+	text := "`" + strings.Replace(t.command, " --json", "", 1) + "`"
+	if t.variants != nil {
+		text += " with `" + strings.Join(t.variants, "` and with `") + "`"
+	}
+	switch {
+	case t.runs == 1:
+		text += ", a single run"
+	case t.runs > 1:
+		text += fmt.Sprintf(", %d times", t.runs)
+	}
+	return text
+}
 
 // tablesNamed returns the tables with the given names; without names, all tables.
 func tablesNamed(names []string) (named []*table, _ error) {

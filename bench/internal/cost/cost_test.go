@@ -36,7 +36,7 @@ type load struct {
 	most            map[string]float64
 }
 
-// docs/performance.md explains these counts. The store is read for none of the loads.
+// bench/README.md explains these counts. The store is read for none of the loads.
 var loads = []load{
 	{name: "one client", clients: 1, orders: 256, most: map[string]float64{
 		commits: 6.3, records: 7.2, loggedBytes: 1650, frames: 19.3, sentBytes: 2600, writes: 18, standbyReads: 0.2,

@@ -31,7 +31,7 @@ type payloadLoad struct {
 	most          map[string]float64
 }
 
-// docs/performance.md explains these counts. Those of the shelf have room for the chance order of compactions.
+// bench/README.md explains these counts. Those of the shelf have room for the chance order of compactions.
 var payloadLoads = []payloadLoad{
 	{"orders", shape.Order, 32, 48, map[string]float64{tapeBytes: 0.77, shelfBytes: 1.5, lapsedBytes: 0.3, allocatedBytes: 34}},
 	{"agents", shape.Agent, 16, 3, map[string]float64{tapeBytes: 0.62, shelfBytes: 2.6, lapsedBytes: 0.6, allocatedBytes: 36}},
