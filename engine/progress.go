@@ -3,6 +3,8 @@ package engine
 import (
 	"context"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/compressed"
 )
 
 // Progress is what an attempt records about its own invocation before its outcome, by
@@ -120,6 +122,9 @@ type Result struct {
 	LastsIn Edition `cbor:",omitempty"`
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`
+	// Compressed is Outcome.Value with its compressed form, or nil. A sender sets it to spare the engine that work, and must not change
+	// the value afterwards.
+	Compressed *compressed.Value `cbor:"-" json:"-"`
 }
 
 // AtMostOnceLacker is an optional interface of a Session whose engine may be of format 46 or older.

@@ -90,10 +90,11 @@ type Engine struct {
 	door          *door // used by run only; nil: this process does not listen
 	raised        raise // used by run only
 	formatWarning sync.Once
-	homes         lastHome                  // used by run only
-	watched       atomic.Pointer[tape.Log]  // nil while run does not follow the log
-	witnessed     atomic.Pointer[witnessed] // nil: this process has noticed no loss
-	giveUp        context.CancelCauseFunc   // ends Open, if it has not returned
+	homes         lastHome                      // used by run only
+	watched       atomic.Pointer[tape.Log]      // nil while run does not follow the log
+	witnessed     atomic.Pointer[witnessed]     // nil: this process has noticed no loss
+	server        atomic.Pointer[remote.Server] // nil while this process is not the keeper
+	giveUp        context.CancelCauseFunc       // ends Open, if it has not returned
 
 	mu        sync.Mutex
 	tenure    core.Tenure   // of the keeper
@@ -224,6 +225,9 @@ func (e *Engine) Dial(ctx context.Context) (net.Conn, string, error) {
 	}
 	return c, token, nil
 }
+
+// Server returns the server of this process, or nil. Its own components lend it their large results.
+func (e *Engine) Server() *remote.Server { return e.server.Load() }
 
 // unanswered adds the remedy to the error of a connection to the keeper.
 func (e *Engine) unanswered(h home, err error) error {

@@ -161,6 +161,8 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 	}
 	e.setKept(eng)
 	defer e.setKept(nil)
+	e.server.Store(server)
+	defer e.server.Store(nil)
 	stopCouriers := e.startCouriers(eng)
 	server.Serve(d.components, d.home.Token)
 	server.Serve(d.inner, d.near.Token)

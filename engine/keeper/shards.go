@@ -87,6 +87,13 @@ func (d shardDialer) Dial(ctx context.Context) (net.Conn, string, error) {
 	return p.engine.Dial(ctx)
 }
 
+func (d shardDialer) Server() *remote.Server {
+	if e := d.place(d.shard).engine; e != nil {
+		return e.Server()
+	}
+	return nil
+}
+
 // Close implements engine.Engine.
 func (s *Shards) Close() error {
 	s.stop(nil)

@@ -5,21 +5,33 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/compressed"
 )
 
-// compressResults compresses the large results of an attempt's progress, which may be nil, for the record in w. It leaves out the
-// results that are on record already, since an attempt repeats those that it has sent lazily. mu is not held.
+// compressResults gives the record in w the compressed forms of the large results of an attempt's progress, which may be nil. It makes
+// those that the sender has not made, except for results that are on record already: an attempt repeats those that it has sent lazily.
+// mu is not held.
 func (e *Engine) compressResults(w *record.Encoder, by engine.Attempt, g *engine.Progress) {
+	if g == nil || !e.mayWrite(record.OpCompressed) {
+		return
+	}
+	for i := range g.Results {
+		if r := &g.Results[i]; r.Compressed.IsOf(r.Outcome.Value) {
+			w.UseCompressed(r.Compressed)
+		}
+	}
 	from := e.set.disk.LargeValuesFrom
-	isLarge := func(r engine.Result) bool { return record.Compresses(&r, from) }
-	if g == nil || !slices.ContainsFunc(g.Results, isLarge) || !e.mayWrite(record.OpCompressed) {
+	isLeft := func(r engine.Result) bool {
+		return r.Note == 0 && compressed.IsLarge(r.Outcome.Value, from) && !r.Compressed.IsOf(r.Outcome.Value)
+	}
+	if !slices.ContainsFunc(g.Results, isLeft) {
 		return
 	}
 	var values [][]byte
 	e.mu.read(func() {
 		p := e.mu.flow.Requests[by.ID]
 		for _, r := range g.Results {
-			if p == nil || !isLarge(r) {
+			if p == nil || !isLeft(r) {
 				continue
 			}
 			if k := p.KeptOf(r.ID); k == nil || k.Outcome == nil {
@@ -28,6 +40,6 @@ func (e *Engine) compressResults(w *record.Encoder, by engine.Attempt, g *engine
 		}
 	})
 	for _, value := range values {
-		w.Compress(value, from != 0)
+		w.UseCompressed(compressed.Of(value, from != 0))
 	}
 }

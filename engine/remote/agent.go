@@ -34,6 +34,7 @@ type agent struct {
 	preloads  preloads
 	delivered atomic.Pointer[engine.Request]  // the newest delivery
 	responded atomic.Pointer[engine.Response] // the newest response
+	lender    atomic.Pointer[stream]          // of a component in this process, or nil: see large.go
 
 	revision int             // wire.Revision of the component
 	lasting  bool            // the session may continue at the next server

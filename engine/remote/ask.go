@@ -3,7 +3,6 @@ package remote
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/internal/bug"
@@ -11,26 +10,19 @@ import (
 	"github.com/pawl-go/pawl/engine/remote/wire"
 )
 
-// encode returns the body of a call.
-func (s *session) encode(c *wire.Call) ([]byte, error) {
+// encode checks and encodes a call.
+func (s *session) encode(c *wire.Call) (encodedCall, error) {
 	if c.Effects != nil {
 		if err := s.c.fatal.refuse(c); err != nil {
-			return nil, err
+			return encodedCall{}, err
 		}
 		times.Bound(c.Effects, s.c.log)
 	}
-	copied := calls.Get().(*wire.Call)
-	if *copied = *c; c.Op.Records() {
-		copied.Settled = s.out.settled.Load()
+	if c.Op.Records() {
+		return encodeCall(c, s.out.settled.Load())
 	}
-	body, err := wire.Encode(copied)
-	*copied = wire.Call{}
-	calls.Put(copied)
-	return body, err
+	return encodeCall(c, c.Settled)
 }
-
-// calls holds copies for the encoder, so that the large originals stay on the stack.
-var calls = sync.Pool{New: func() any { return new(wire.Call) }}
 
 // post sends a call that has no reply. The caller may reuse c and its slices when post returns.
 func (s *session) post(c *wire.Call) {
@@ -41,16 +33,16 @@ func (s *session) post(c *wire.Call) {
 
 // queue is post without the messages that have to precede the call.
 func (s *session) queue(c *wire.Call) {
-	body, err := s.encode(c)
+	encoded, err := s.encode(c)
 	switch {
 	case err != nil:
 		s.c.log.Error("remote engine: cannot send", "op", c.Op, "error", err)
 	case c.Op.Unanswered():
-		s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: body})
+		s.out.keep(kept{kind: wire.KindCall, op: c.Op, encodedCall: encoded})
 	case c.Op == wire.OpRecalled && (!s.refusing || !s.out.recalling(c.Actor)): // the first ends the suspicion
-		s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: body, recalls: &wire.Suspect{Actor: c.Actor, Refused: s.refusing}})
+		s.out.keep(kept{kind: wire.KindCall, op: c.Op, encodedCall: encoded, recalls: &wire.Suspect{Actor: c.Actor, Refused: s.refusing}})
 	default:
-		s.out.send(message{kind: wire.KindCall, body: body})
+		s.out.send(message{kind: wire.KindCall, body: encoded.body, large: encoded.large})
 	}
 }
 
@@ -80,13 +72,13 @@ func (s *session) contain(read func() (*engine.Outcome, error)) (_ *engine.Outco
 // call sends a call. It returns the call's number, and the channel of its reply.
 func (s *session) call(c *wire.Call) (uint64, chan wire.Reply, error) {
 	s.reportStarts(c)
-	body, err := s.encode(c)
+	encoded, err := s.encode(c)
 	if err != nil {
 		return 0, nil, err
 	}
 	s.sendNotes(c)
 	reply := s.replyChannel()
-	return s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: body, reply: reply}), reply, nil
+	return s.out.keep(kept{kind: wire.KindCall, op: c.Op, encodedCall: encoded, reply: reply}), reply, nil
 }
 
 // replyChannel returns a channel for one reply.

@@ -47,6 +47,9 @@ func (a *agent) take(f wire.Frame) error {
 		if err != nil {
 			return a.refuseUnreadable(f.Kind, c, err)
 		}
+		if err := a.completeLarge(c, f.Seq); err != nil {
+			return err
+		}
 		if again {
 			stale(c)
 		}

@@ -92,8 +92,8 @@ func (s *session) pauseFatalActor(listed []engine.ListedActor) {
 		last = &wire.Call{Op: wire.OpPause, Actor: c.Actor, Person: "Pawl, after a bug"}
 		s.c.log.Error("remote engine: an actor is paused, since its request has ended the engine: unpause it when Pawl is corrected", "actor", c.Actor.String())
 	}
-	body, _ := s.encode(last) // it has only names
-	s.out.endWith(&kept{n: c.N, kind: wire.KindCall, op: last.Op, body: body})
+	encoded, _ := s.encode(last) // it has only names
+	s.out.endWith(&kept{n: c.N, kind: wire.KindCall, op: last.Op, encodedCall: encoded})
 }
 
 // awaitPause is session.take after the fatal call of an attempt. The dispatcher hears nothing more, as if the network were cut.

@@ -16,7 +16,7 @@ type draft struct {
 	s       *session
 	by      engine.Attempt
 	effects *engine.Effects
-	body    []byte
+	encoded encodedCall
 }
 
 // Posts implements engine.Poster.
@@ -26,11 +26,11 @@ func (s *session) Posts() bool { return s.posts }
 func (s *session) Draft(by engine.Attempt, of engine.Actor, e *engine.Effects, o *engine.Outcome) engine.Draft {
 	c := finishing(by, e, o)
 	c.Actor = of
-	body, err := s.encode(&c)
-	if err != nil || len(body) > maxPosted {
+	encoded, err := s.encode(&c)
+	if err != nil || encoded.size() > maxPosted {
 		return nil
 	}
-	return &draft{s, by, e, body}
+	return &draft{s, by, e, encoded}
 }
 
 // Post implements engine.Draft.
@@ -41,7 +41,7 @@ func (d *draft) Post(upon bool, answered func(engine.Answer)) {
 	}
 	d.s.sendNotes(&wire.Call{Op: wire.OpFinish, By: d.by, Effects: d.effects})
 	d.s.starts.ended(d.by)
-	d.s.out.keep(kept{kind: kind, op: wire.OpFinish, body: d.body, answered: answered})
+	d.s.out.keep(kept{kind: kind, op: wire.OpFinish, encodedCall: d.encoded, answered: answered})
 }
 
 // answers hands the server's answers to posted outcomes to the dispatcher.

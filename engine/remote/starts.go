@@ -81,8 +81,8 @@ func impliesStart(c *wire.Call) bool { return c.Op == wire.OpSend && c.Effects.A
 // sendStarts queues the starts. starts.mu is held, so that none follows its outcome.
 func (s *session) sendStarts(lazy bool) {
 	for by := range s.starts.attempts {
-		body, _ := s.encode(&wire.Call{Op: wire.OpStarting, By: by}) // it is small
-		s.out.send(message{kind: wire.KindCall, body: body, lazy: lazy})
+		encoded, _ := s.encode(&wire.Call{Op: wire.OpStarting, By: by}) // it is small
+		s.out.send(message{kind: wire.KindCall, body: encoded.body, lazy: lazy})
 	}
 	if len(s.starts.attempts) > keptStarts {
 		s.starts.attempts = nil

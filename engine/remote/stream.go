@@ -38,10 +38,12 @@ type stream struct {
 	collect func()
 	// receipt handles the answer to a probe. It is nil in a server.
 	receipt func(lag, commit time.Duration)
-	ahead   lookout
-	wake    chan struct{} // one slot: there is something to write
-	writing chan struct{} // has a value during each write; nil in a component, which sends no farewell
-	busy    atomic.Bool   // the last read from the connection brought a burst of frames
+	// largeForm is that of the present connection of a component.
+	largeForm largeForm
+	ahead     lookout
+	wake      chan struct{} // one slot: there is something to write
+	writing   chan struct{} // has a value during each write; nil in a component, which sends no farewell
+	busy      atomic.Bool   // the last read from the connection brought a burst of frames
 
 	mu    sync.Mutex
 	queue []message // not acknowledged, oldest first
@@ -69,6 +71,7 @@ type message struct {
 	kind   wire.Kind
 	value  any
 	body   []byte
+	large  []largeResult   // are missing in the body of a call: see large.go
 	size   int             // of the body, once this connection has sent it
 	after  engine.Position // the record it rests on
 	lazy   bool            // it waits for another message, at most for linger

@@ -168,6 +168,11 @@ func (s *stream) frame(c net.Conn, b []byte, m *message) (_ []byte, err error) {
 	if m.probes {
 		b = appendProbe(b)
 	}
+	if m.large != nil {
+		if f.Body, m.value, err = s.withLarge(encodedCall{m.body, m.large}); err != nil {
+			return nil, err
+		}
+	}
 	start := len(b)
 	if m.value == nil {
 		b = wire.Append(b, f)

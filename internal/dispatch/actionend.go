@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/compressed"
 	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
@@ -184,6 +185,9 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	}
 	if o.Failure != nil {
 		o.Failure = o.Failure.From(a.id) // see ofStep
+	}
+	if from := c.cfg.LargeValuesFrom; c.poster != nil && compressed.IsLarge(o.Value, from) { // a server would compress for all attempts in one goroutine
+		r.Compressed = compressed.Of(o.Value, from != 0)
 	}
 	results = append(results, r)
 	lazy := c.poster != nil && o.Failure == nil && !a.AtMostOnce

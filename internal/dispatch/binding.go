@@ -35,6 +35,9 @@ type Config struct {
 	Groups bool
 	// EndsProcess says that the engine is closed when the component has drained: see engine.Departing.
 	EndsProcess bool
+	// LargeValuesFrom is the size in bytes from which each result is compressed for a server. The simulation sets it, since its results are
+	// short. With 0, results from 1 KiB on are compressed if that saves space.
+	LargeValuesFrom int
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
 	// OnTestReplay, if set, has runs replayed after each step (workflow_eachstep.go), and is called before each such replay. It must not

@@ -50,6 +50,13 @@ func (m *Call) fields(c *coder) {
 	rareList(c, 50, &m.Clears)
 	rareList(c, 110, &m.More)
 	c.flag(111, &m.Examine)
+	repeated(c, 1000, &m.Large, largeResult) // stays the last field
+}
+
+func largeResult(c *coder, m *LargeResult) {
+	number(c, 1, &m.Index)
+	c.bytes(2, &m.Frame)
+	c.bytes(3, &m.Plain)
 }
 
 func (m *Reply) fields(c *coder) {

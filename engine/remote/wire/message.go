@@ -12,8 +12,8 @@ import (
 // unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, 2 to format 41,
 // 3 to format 42, 4 to format 43, 5 to format 44, and 6 to format 45. Revision 7 adds OpSettle, OpUseRelease and OpRaiseFormat.
 // Revision 8 belongs to format 46. Revision 9 belongs to format 47, and adds KindPart, lists in pages, Query.By and Fenced.Call.
-// Revision 10 adds OpDrain.
-const Revision = 10
+// Revision 10 adds OpDrain, and 11 adds Call.Large.
+const Revision = 11
 
 // Hello is a component's first message. With Resume it comes back as the
 // session Session, whose Secret it knows; with Probe it only asks whether it
@@ -254,6 +254,16 @@ type Call struct {
 	// OpRetry has these fields of engine.Setback.
 	KeepsRefusals, NamedWait, CleansUp bool
 	Unseen                             []engine.ID
+
+	// Large has the values that the results of Effects lack. It is the last field, so a sender may append it to an encoded call.
+	Large []LargeResult
+}
+
+// LargeResult is the value of the result with an index in a call's progress. It has neither form if the server's own process lends it.
+type LargeResult struct {
+	Index int
+	Frame []byte // of Zstandard
+	Plain []byte // replaces a frame that would save too little
 }
 
 // Reply answers the Call of number N. It is sent when the records on which it depends are

@@ -49,6 +49,7 @@ func TestOtherProgressIsNotPlain(t *testing.T) {
 	direct := []string{
 		"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note", "KeyLife", "LastsIn",
 		"Ask", "Waits", "Invocation", "Actor", "Method", "Subject", "Example", "Asked", "Expires",
+		"Compressed", // is in neither form: see Call.Large
 	}
 	for _, part := range []any{g, g.Ask, &g.Results[1], &g.Results[1].Outcome} {
 		for field, value := range reflect.ValueOf(part).Elem().Fields() {

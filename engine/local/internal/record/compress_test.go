@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/compressed"
 )
 
 // resultOp returns the body of the op result for a value, and the format of its record.
-func resultOp(compressed, value []byte) (body []byte, format int) {
+func resultOp(prepared, value []byte) (body []byte, format int) {
 	w := NewEncoder()
 	defer w.Free()
-	w.Compress(compressed, false)
+	w.UseCompressed(compressed.Of(prepared, false))
 	w.Progress(OpResult, &ProgressOp{Invocation: engine.ID{Hi: 1}, Name: "fetch", Out: engine.Outcome{Value: value}, Tries: 2})
 	for d := (Decoder{Rest: w.Whole()}); d.Next(); {
 		body = d.Body

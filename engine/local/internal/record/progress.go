@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/compressed"
 )
 
 // ProgressOp is one of the ops result, undo, ask, reply, loaded, lapsed, stop and workflow, which share a
@@ -163,7 +164,7 @@ func cutValue(body []byte) (before, behind []byte, size int) {
 		case 6:
 			return before, d.Rest, len(d.Body)
 		case FieldCompressed:
-			return before, d.Rest, decompressedSize(d.Body)
+			return before, d.Rest, compressed.PlainSize(d.Body)
 		}
 	}
 	return body, nil, 0

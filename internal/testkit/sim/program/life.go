@@ -82,6 +82,9 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 		}
 	}
 	cfg := dispatch.Config{Name: c.name, Version: c.version, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger, EndsProcess: p != nil}
+	if number%3 != 0 { // the others send plain results, as an older release does
+		cfg.LargeValuesFrom = 1
+	}
 	if w.p.Rests {
 		cfg.Sleepers = -1
 	}
