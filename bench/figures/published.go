@@ -42,7 +42,7 @@ var tables = []*table{{
 	details: []column{{"p99 of documents", "p99_us_of_second"}, cpu, rate},
 	rows:    []row{{"Pawl", "mixed / pawl"}, {"DBOS", "mixed / dbos"}},
 }, {
-	name: "long", seconds: 370, runs: 1, command: shapes + "--shape order --side pawl --keep 1h --warm 0s --period 1m --periods 6", quick: briefly,
+	name: "long", seconds: 370, runs: 1, command: shapes + "--shape order --side=pawl --keep 1h --warm 0s --period 1m --periods 6", quick: briefly,
 	columns: []column{rate, {"of the first minute", "ratio_to_first"}}, details: append([]column{{"database", "size_mib"}}, costs...),
 	rows: []row{
 		{"minute 1", "order / pawl, period 1"},

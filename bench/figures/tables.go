@@ -13,7 +13,7 @@ import (
 // name as key. A variant precedes the key: "VARIANT / JOB / SIDE".
 type table struct {
 	name     string
-	command  string   // a program, or a module below bench, with its arguments
+	command  string   // a program, or a module below bench, with its arguments. The word pawl becomes the path of that command
 	variants []string // further arguments; the command runs with each
 	runs     int      // of the command; 0 if it has three rounds of its own
 	quick    string   // arguments that make the command short
