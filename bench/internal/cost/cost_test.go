@@ -139,7 +139,7 @@ func (s *site) startKeeper(t *testing.T) {
 		pass(time.Minute) // for the goroutines of the network
 	})
 	for i := range 1 + standbys {
-		e, err := keeper.Open(t.Context(), s, keeper.Config{Network: s, Engine: maps.Clone(s.parameters), Log: tape.Config{InFlight: 1}}, engine.Options{App: "shop", Logger: silent})
+		e, err := keeper.Open(t.Context(), s, keeper.Config{Network: s, Engine: maps.Clone(s.parameters), Log: tape.Config{InFlight: 1}, History: s.history}, engine.Options{App: "shop", Logger: silent})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -58,26 +58,29 @@ func (l payloadLoad) check(t *testing.T, text shape.Text) {
 	ctx := startWorker(t, "worker", func(app *pawl.App) { pages.Register(app, text, keep) })
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	l.run(ctx, t)
+	l.run(ctx, t, "")
 	pass(keep / 4) // for the last checkpoint
 	runtime.ReadMemStats(&after)
 	counts := map[string]int{allocatedBytes: int(after.TotalAlloc - before.TotalAlloc)}
 	pass(3 * keep)
 	counts[lapsedBytes], counts[tapeBytes], counts[shelfBytes] = s.shelved(t), s.count(tapeBytes), s.count(shelfBytes)
 	for _, what := range slices.Sorted(maps.Keys(counts)) {
-		each := float64(counts[what]) / float64(l.clients*l.runs*l.shape.Payload())
+		each := float64(counts[what]) / float64(l.payload())
 		if t.Logf("%-30s %6.2f", what, each); each > l.most[what] {
 			t.Errorf("a byte of payload causes %.2f %s, want at most %v", each, what, l.most[what])
 		}
 	}
 }
 
-func (l payloadLoad) run(ctx context.Context, t *testing.T) {
+func (l payloadLoad) payload() int { return l.clients * l.runs * l.shape.Payload() }
+
+// run makes the runs, whose ids begin with the name of a series.
+func (l payloadLoad) run(ctx context.Context, t *testing.T, series string) {
 	var clients sync.WaitGroup
 	for client := range l.clients {
 		clients.Go(func() {
 			for n := range l.runs {
-				if got, err := pages.Workflow.Start(ctx, fmt.Sprint(client, "-", n), l.shape).Wait(ctx); got != l.shape.Payload() || err != nil {
+				if got, err := pages.Workflow.Start(ctx, fmt.Sprint(series, client, "-", n), l.shape).Wait(ctx); got != l.shape.Payload() || err != nil {
 					t.Errorf("a run has got %d bytes: %v", got, err)
 				}
 			}

@@ -42,7 +42,8 @@ type site struct {
 	log   *memtape.Disk
 	store *memshelf.Disk
 	*memnet.Host
-	parameters url.Values // of the engine
+	parameters url.Values                               // of the engine
+	history    func(context.Context) (tape.Tape, error) // is keeper.Config.History; nil: the history is on the shelf
 
 	mu     sync.Mutex
 	counts map[string]int
