@@ -96,7 +96,7 @@ func (e *Engine) keepSaving() {
 		if !e.saveIsDue(least) {
 			continue
 		}
-		if err := e.checkpoint(); err != nil {
+		if err := e.checkpointThen(e.leaveOld); err != nil {
 			e.again.Warn("local engine: checkpoint is put off", "dir", e.set.dir, "error", err)
 			retry = time.After(saveRetry)
 		}
@@ -126,8 +126,11 @@ func (e *Engine) Checkpoint() error {
 	return e.checkpoint()
 }
 
-// checkpoint makes one. One runs at a time.
-func (e *Engine) checkpoint() (err error) {
+// checkpoint makes one, and drops the old cycles of the journal.
+func (e *Engine) checkpoint() error { return e.checkpointThen(e.dropOld) }
+
+// checkpointThen makes a checkpoint. One runs at a time. A shared engine then calls drop with the oldest marker that an opening may need.
+func (e *Engine) checkpointThen(drop func(marker engine.Position) error) (err error) {
 	defer e.endOnPanic("a checkpoint", &err)
 	defer e.saver.exclude()()
 	defer func() { e.listCheckpointFault(err) }()
@@ -160,7 +163,7 @@ func (e *Engine) checkpoint() (err error) {
 		}
 		previous := e.saver.previous // the shelf may still fall back to it
 		e.saver.previous = c.marker
-		return e.dropOld(previous)
+		return drop(previous)
 	}
 	if err := e.earlier.Keep(e.st.DB, c.marker, c.bytes, e.set.Now(), e.set.retain, e.set.retainBytes); err != nil {
 		e.again.Warn("local engine: a copy of the directory made from now on may not open", "dir", e.set.dir, "error", err)

@@ -25,6 +25,7 @@ type pastOutage struct {
 // While the history is away, the journal keeps up to history_bytes for it. Any other cycle that cannot be added leaves a
 // hole: the disk may need its room.
 func (e *Engine) keepPast(cycles []queue.CycleInfo) uint32 {
+	defer e.historian.exclude()()
 	old := cycles[:len(cycles)-1]
 	var moved, left int64
 	for _, c := range old {
@@ -61,10 +62,11 @@ func (e *Engine) keepPast(cycles []queue.CycleInfo) uint32 {
 	return cycles[len(cycles)-1].Number
 }
 
-// belongsInPast reports whether a cycle has yet to be added to the history.
+// belongsInPast reports whether a cycle has yet to be added to the history. A checkpoint may have dropped it while the historian has waited.
 func (e *Engine) belongsInPast(c queue.CycleInfo) bool {
 	wanted := e.set.history != 0 && e.set.historyBytes != 0 && c.Entries != 0 && !c.Ended.Before(e.pastBegins())
-	return wanted && !e.past.Reaches(c.Number) && !e.past.Skipped(c.Number)
+	isDone := c.Number < e.log.First().Cycle() || e.past.Reaches(c.Number) || e.past.Skipped(c.Number)
+	return wanted && !isDone
 }
 
 // examinePast reports a history that is away, and its holes.
@@ -85,8 +87,9 @@ func (e *Engine) examinePast() (found []engine.Finding) {
 // pastBegins is the time before which no history is kept.
 func (e *Engine) pastBegins() time.Time { return e.set.Now().Add(-e.set.history) }
 
-// trimPast deletes the history that is too old or too much. No checkpoint runs beside it.
+// trimPast deletes the history that is too old or too much.
 func (e *Engine) trimPast() {
+	defer e.historian.exclude()()
 	defer e.views.ForgetRecords()
 	if err := e.past.Trim(e.lease.patience, e.pastBegins(), e.set.historyBytes); err != nil && !e.hurried() {
 		e.again.Warn("local engine: old history stays for now", "dir", e.set.dir, "error", err)
@@ -100,7 +103,7 @@ func (e *Engine) keepTrimming() {
 		case <-e.quit:
 			return
 		case <-tick:
-			end := e.saver.exclude()
+			end := e.saver.exclude() // an erasure rewrites the history under that exclusion
 			e.trimPast()
 			end()
 		}
@@ -110,7 +113,7 @@ func (e *Engine) keepTrimming() {
 // pastAtClosing bounds the bytes of journal that an engine moves into the history while it closes.
 const pastAtClosing = 32 << 20
 
-// longestPastRests bounds the time for which addPast delays the next checkpoint by its rests.
+// longestPastRests bounds the sum of the rests of addPast, for which a checkpoint may have to wait.
 const longestPastRests = 5 * time.Second
 
 // addPast takes a processor for seconds, and calls would slow down meanwhile. So it rests, but for at most an eighth of the time in which the
@@ -126,14 +129,28 @@ func (e *Engine) addPast(c queue.CycleInfo) error {
 	return e.past.Add(e.lease.patience, excerpt)
 }
 
-// dropOld lets go of the cycles of the journal that no opening needs and that
-// are past their retention. The age of a cycle counts from its end: the next one may have been
-// created long before that.
+// dropOld lets go of the old cycles of the journal, once the history has them. The caller excludes checkpoints.
 func (e *Engine) dropOld(marker engine.Position) error {
 	if e.seedsHosts() {
 		return nil
 	}
 	defer e.trimPast()
+	cycles := e.oldCycles(marker)
+	if cycles == nil {
+		return nil
+	}
+	return e.releaseBefore(e.keepPast(cycles))
+}
+
+// releaseBefore lets go of the cycles before one. The caller excludes checkpoints.
+func (e *Engine) releaseBefore(cycle uint32) error {
+	e.done.Release(cycle)
+	return e.log.ReleaseBefore(queue.NewIndex(cycle, 0))
+}
+
+// oldCycles returns the cycles that no opening from a marker on needs and that are past their retention, followed by the first that
+// stays; nil if all stay. The age of a cycle counts from its end: the next one may have been created long before that.
+func (e *Engine) oldCycles(marker engine.Position) []queue.CycleInfo {
 	cycles := e.log.Cycles()
 	now := e.set.Now()
 	var kept int64
@@ -148,9 +165,7 @@ func (e *Engine) dropOld(marker engine.Position) error {
 			continue
 		}
 		if kept > e.set.retainBytes || age > e.set.retain {
-			first := e.keepPast(cycles[:i+2])
-			e.done.Release(first)
-			return e.log.ReleaseBefore(queue.NewIndex(first, 0))
+			return cycles[:i+2]
 		}
 	}
 	return nil

@@ -63,7 +63,7 @@
 //	clock*         the clock, which fires reminders and delayed tells
 //	sweep_*        the sweep, which matches offers, counts delegates and expires questions; readahead* fills its cache
 //	backlog_*      the pager, which moves tells and timers to the ledger and back; stored.go loads single invocations
-//	checkpoint_*   the saver, which also deletes old files of the journal; backup_*, export and import
+//	checkpoint_*   the saver and the historian, which delete old files of the journal; backup_*, export and import
 //	shard_*        another shard, and the courier that carries parcels to it
 //	store*         the opening of the store, and its damaged files
 //	standby_*      a host with a copy of the journal; shared_*, a journal in another system

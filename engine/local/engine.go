@@ -161,7 +161,8 @@ type Engine struct {
 	indexer  indexer
 	pastAway atomic.Pointer[pastOutage] // nil unless the journal waits for the history
 	// past is the history: the excerpts of the deleted cycles of the journal.
-	past *chronicle.Chronicle
+	past      *chronicle.Chronicle
+	historian historian
 
 	// views answers the inquiries of operators.
 	views *views.Views

@@ -186,6 +186,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	e := &Engine{set: s, again: sparing.New(s.Logger), opened: s.Now(), alarm: make(chan struct{}, 1), runsMoved: make(chan struct{}, 1), quit: make(chan struct{}), over: make(chan struct{})}
 	e.ledger, e.mu.onBreak = ledger.NewReader(ledgerState{e}), e.endSoon
 	e.lease.patience, e.lease.hurry = context.WithCancel(context.Background())
+	e.historian.wake, e.historian.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.damage.found, e.damage.byPath = make(chan struct{}, 1), map[string]*damagedFile{}
@@ -346,6 +347,9 @@ func (e *Engine) run(ctx context.Context) (err error) {
 		e.reportGap(e.gap)
 	}
 	e.spawn(e.keepSaving)
+	if e.set.shared != nil {
+		e.spawn(e.keepMovingOld)
+	}
 	e.spawn(e.keepProving)
 	if !e.set.disk.Steady { // a simulation skips months
 		e.spawn(e.keepWatching)

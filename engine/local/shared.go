@@ -221,7 +221,7 @@ func (s *settings) sharedSizes() (blocks, pages, buffer int64) {
 }
 
 // tuneForShelf changes the options of a store whose files are on a shelf.
-func tuneForShelf(o *pebble.Options) {
+func tuneForShelf(o *pebble.Options, checkpointBytes int64) {
 	// Scans and compactions announce their reads with Prefetch. All other reads of a table fetch one block.
 	o.Local.ReadaheadConfig = objstorageprovider.NewReadaheadConfig()
 	o.Local.ReadaheadConfig.Set(objstorageprovider.SysReadahead, objstorageprovider.SysReadahead)
@@ -230,7 +230,10 @@ func tuneForShelf(o *pebble.Options) {
 	for level := range o.TargetFileSizes {
 		o.TargetFileSizes[level] = table
 	}
-	o.TargetFileSizes[0], o.LBaseMaxBytes = table/2, 16*table
+	o.TargetFileSizes[0] = table / 2
+	// Pebble counts blob files towards the size of a level, and moves their tables down first, since those overlap nothing. So the small
+	// entries of runs fill the level below 0 to its limit, however few of them a checkpoint has (decision 244).
+	o.LBaseMaxBytes = checkpointBytes
 	// Ids are random, so each compaction of level 0 rewrites all of the next level. Collecting four times Pebble's default
 	// halves the bytes that compactions write. The filters keep the additional tables from costing a look-up any read.
 	o.L0CompactionThreshold = 16

@@ -201,7 +201,7 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 		o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	}
 	if e.set.shared != nil {
-		tuneForShelf(o)
+		tuneForShelf(o, e.set.checkpointBytes)
 	}
 	return o
 }

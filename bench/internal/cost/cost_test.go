@@ -23,6 +23,7 @@ import (
 	"github.com/pawl-go/pawl/bench/internal/order"
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper"
+	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/tape"
 )
 
@@ -138,8 +139,13 @@ func (s *site) startKeeper(t *testing.T) {
 		s.Kill()
 		pass(time.Minute) // for the goroutines of the network
 	})
+	cycleBytes, err := local.CheckShared(s.parameters, engine.Options{App: "shop"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	log := tape.Config{InFlight: 1, CycleBytes: cycleBytes}
 	for i := range 1 + standbys {
-		e, err := keeper.Open(t.Context(), s, keeper.Config{Network: s, Engine: maps.Clone(s.parameters), Log: tape.Config{InFlight: 1}, History: s.history}, engine.Options{App: "shop", Logger: silent})
+		e, err := keeper.Open(t.Context(), s, keeper.Config{Network: s, Engine: maps.Clone(s.parameters), Log: log, History: s.history}, engine.Options{App: "shop", Logger: silent})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,7 +18,7 @@ import (
 
 // The store is 64 times smaller than by default, so these runs stand for 400,000 orders. Compactions write their small entries again and again.
 func TestTheBytesOfARunStayFlat(t *testing.T) {
-	const most = 100 // for a byte of payload in the second half of the runs
+	const most = 1.42 // for a byte of payload in the second half of the runs
 	synctest.Test(t, func(t *testing.T) {
 		s, text := newSite(), shape.NewText(1<<20)
 		s.parameters = url.Values{"cache": {"1536KiB"}, "checkpoint": {"128KiB"}}
