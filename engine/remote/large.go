@@ -139,16 +139,21 @@ func (s *Server) borrow(session uint64, from *stream) bool {
 	return a != nil
 }
 
-// withLarge returns the beginning of the frame's body for a call with large results, and the message that completes that body.
-func (s *stream) withLarge(e encodedCall) (body []byte, rest *wire.Call, err error) {
-	rest = new(wire.Call)
+// appendWithLarge is stream.encode for the body of a call with large results.
+func (s *stream) appendWithLarge(b []byte, f wire.Frame, large []largeResult) (_ []byte, size int, err error) {
+	x := callCopies.Get().(*callCopy)
+	defer x.free()
+	rest := &x.call
 	if s.largeForm == largeInBody {
-		if err = wire.Decode(e.body, rest); err == nil {
-			err = putLarge(rest.Effects.Progress, e.large)
+		if err = wire.Decode(f.Body, rest); err == nil {
+			err = putLarge(rest.Effects.Progress, large)
 		}
-		return nil, rest, err
+		if f.Body = nil; err != nil {
+			return nil, 0, err
+		}
+		return s.encode(b, f, rest)
 	}
-	for _, r := range e.large {
+	for _, r := range large {
 		switch {
 		case s.largeForm == largeLent:
 			rest.Large = append(rest.Large, wire.LargeResult{Index: r.index})
@@ -158,7 +163,7 @@ func (s *stream) withLarge(e encodedCall) (body []byte, rest *wire.Call, err err
 			rest.Large = append(rest.Large, wire.LargeResult{Index: r.index, Frame: r.Frame})
 		}
 	}
-	return e.body, rest, nil
+	return s.encode(b, f, rest)
 }
 
 // lent returns the large results of the message with a number. The queue has that message until the other end has taken it.

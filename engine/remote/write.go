@@ -168,15 +168,16 @@ func (s *stream) frame(c net.Conn, b []byte, m *message) (_ []byte, err error) {
 	if m.probes {
 		b = appendProbe(b)
 	}
-	if m.large != nil {
-		if f.Body, m.value, err = s.withLarge(encodedCall{m.body, m.large}); err != nil {
-			return nil, err
-		}
-	}
 	start := len(b)
-	if m.value == nil {
+	switch {
+	case m.large != nil:
+		b, size, err = s.appendWithLarge(b, f, m.large)
+	case m.value != nil:
+		b, size, err = s.encode(b, f, m.value)
+	default:
 		b = wire.Append(b, f)
-	} else if b, size, err = s.encode(b, f, m.value); err != nil {
+	}
+	if err != nil {
 		return nil, err
 	}
 	if s.splits && size > partBytes {

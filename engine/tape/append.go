@@ -113,8 +113,8 @@ func (l *Log) room(size int) *block {
 		l.cycles = append(l.cycles, Cycle{Number: number, Tenure: l.w.Mine(), Place: -1, Created: time.Now()})
 	} else if n := len(l.unsent); n > 0 {
 		if b := l.unsent[n-1]; len(b.buf)+size <= headerSize+l.cfg.FrameBytes {
-			if len(b.buf)+size > cap(b.buf) { // append would add only a quarter, and so copy each byte five times
-				b.buf = append(make([]byte, 0, min(2*(len(b.buf)+size), headerSize+l.cfg.FrameBytes)), b.buf...)
+			if len(b.buf)+size > cap(b.buf) {
+				b.buf = append(make([]byte, 0, l.grownSize(len(b.buf)+size)), b.buf...)
 			}
 			return b
 		}
@@ -126,6 +126,16 @@ func (l *Log) room(size int) *block {
 	l.unsent = append(l.unsent, b)
 	l.recent.list = append(l.recent.list, b)
 	return b
+}
+
+// grownSize returns the room for the newest block, which needs some bytes. append would add only a quarter, and so copy each byte five
+// times. Under load, the longest of the last blocks mostly makes one copy enough.
+func (l *Log) grownSize(needed int) int {
+	size := 2 * needed
+	for _, b := range l.recent.list[max(0, len(l.recent.list)-4):] {
+		size = max(size, len(b.buf))
+	}
+	return min(size, headerSize+l.cfg.FrameBytes)
 }
 
 // send hands frames to the tape, until the log is over. A keeper that has nothing to say signs.
