@@ -9,7 +9,7 @@ import (
 // historian moves the old cycles of a shared journal into the history, beside the checkpoints. A cycle takes seconds. If a checkpoint
 // waited for that, the brake would hold up all writers meanwhile (decision 244).
 type historian struct {
-	busy   chan struct{} // one slot, filled while the history is written or trimmed. Whoever needs saver.busy too takes that first
+	busy   chan struct{} // one slot, filled while the history is written or trimmed. A goroutine that needs saver.busy too takes that first
 	wake   chan struct{} // one slot: a checkpoint has ended
 	marker atomic.Uint64 // no opening needs the cycles before that of this record
 }

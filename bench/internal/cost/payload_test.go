@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/bench/internal/shape"
 )
 
-// The things that are counted for each byte of payload, besides tapeBytes and shelfBytes.
+// The things that are counted for each byte of payload, besides tapeBytes, shelfBytes and sentBytes.
 const (
 	allocatedBytes = "bytes allocated" // also by the log, the shelf and the network in memory
 	lapsedBytes    = "bytes on the shelf after Keep"
@@ -33,9 +33,9 @@ type payloadLoad struct {
 
 // bench/README.md explains these counts. Those of the shelf have room for the chance order of compactions.
 var payloadLoads = []payloadLoad{
-	{"orders", shape.Order, 32, 48, map[string]float64{tapeBytes: 0.77, shelfBytes: 1.5, lapsedBytes: 0.3, allocatedBytes: 34}},
-	{"agents", shape.Agent, 16, 3, map[string]float64{tapeBytes: 0.62, shelfBytes: 2.6, lapsedBytes: 0.6, allocatedBytes: 36}},
-	{"documents", shape.Document, 2, 32, map[string]float64{tapeBytes: 0.42, shelfBytes: 1, lapsedBytes: 0.25, allocatedBytes: 25}},
+	{"orders", shape.Order, 32, 48, map[string]float64{tapeBytes: 0.77, shelfBytes: 1.3, lapsedBytes: 0.3, sentBytes: 0.4, allocatedBytes: 25}},
+	{"agents", shape.Agent, 16, 3, map[string]float64{tapeBytes: 0.62, shelfBytes: 2.6, lapsedBytes: 0.6, sentBytes: 0.3, allocatedBytes: 26}},
+	{"documents", shape.Document, 2, 32, map[string]float64{tapeBytes: 0.42, shelfBytes: 1, lapsedBytes: 0.25, sentBytes: 0.01, allocatedBytes: 12}},
 }
 
 // smallEngine has so small checkpoints, tables and cycles that these loads cause compactions, and move into the history.
@@ -61,7 +61,7 @@ func (l payloadLoad) check(t *testing.T, text shape.Text) {
 	l.run(ctx, t, "")
 	pass(keep / 4) // for the last checkpoint
 	runtime.ReadMemStats(&after)
-	counts := map[string]int{allocatedBytes: int(after.TotalAlloc - before.TotalAlloc)}
+	counts := map[string]int{allocatedBytes: int(after.TotalAlloc - before.TotalAlloc), sentBytes: s.count(sentBytes)}
 	pass(3 * keep)
 	counts[lapsedBytes], counts[tapeBytes], counts[shelfBytes] = s.shelved(t), s.count(tapeBytes), s.count(shelfBytes)
 	for _, what := range slices.Sorted(maps.Keys(counts)) {
