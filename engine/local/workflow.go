@@ -122,6 +122,11 @@ func (e *Engine) recordOfRun(x *ledger.EndedRun) *views.EndedRecord {
 // EndedRun implements views.Source.
 func (s source) EndedRun(id engine.ID) (*ledger.EndedRun, error) { return s.e.ledger.EndedRun(id) }
 
+// RowsSavedIn implements views.Source. Only the saver and the historian call it, which the store outlasts.
+func (s source) RowsSavedIn(first, last engine.Position) (map[engine.ID]engine.Position, error) {
+	return s.e.st.RowsSavedIn(first, last)
+}
+
 // awaitSuspension lets a run that waits in memory go to disk, which its component does when the purge pauses the actor. It
 // gives up after 5 s, since a run with threads of its own cannot leave memory. mu is held, and released meanwhile.
 func (e *Engine) awaitSuspension(ctx context.Context, a engine.Actor) {

@@ -16,21 +16,26 @@ import (
 	"github.com/pawl-go/pawl/engine/tape/memtape"
 )
 
-// The store is 64 times smaller than by default, so these runs stand for 400,000 orders. Compactions write their small entries again and again.
+// The store is 64 times smaller than by default, so these runs stand for 400,000 orders. Compactions write their small entries again and again,
+// and few of those fit into the cache.
 func TestTheBytesOfARunStayFlat(t *testing.T) {
-	const most = 1.42 // for a byte of payload in the second half of the runs
+	const most, mostReads = 1.15, 1.2 // for a byte of payload, and for a run, in the second half of the runs
 	synctest.Test(t, func(t *testing.T) {
 		s, text := newSite(), shape.NewText(1<<20)
-		s.parameters = url.Values{"cache": {"1536KiB"}, "checkpoint": {"128KiB"}}
+		s.parameters = url.Values{"cache": {"1536KiB"}, "checkpoint": {"128KiB"}, "cycle": {"1MiB"}, "history": {"1h"}, "retain_bytes": {"4MiB"}}
 		s.startKeeper(t)
 		ctx := startWorker(t, "worker", func(app *pawl.App) { pages.Register(app, text, time.Hour) })
-		half := payloadLoad{shape: shape.Shape{Steps: 1, Bytes: shape.Order.Payload()}, clients: 2, runs: 1600}
+		half := payloadLoad{shape: shape.Shape{Steps: 3, Bytes: 3 << 10}, clients: 2, runs: 1600}
 		half.run(ctx, t, "first")
-		before := s.count(shelfBytes)
+		before, readsBefore := s.count(shelfBytes), s.count(storeReads)
 		half.run(ctx, t, "second")
 		each := float64(s.count(shelfBytes)-before) / float64(half.payload())
 		if t.Logf("%-30s %6.2f", shelfBytes, each); each > most {
 			t.Errorf("a byte of payload causes %.2f %s, want at most %v", each, shelfBytes, most)
+		}
+		reads := float64(s.count(storeReads)-readsBefore) / float64(half.clients*half.runs)
+		if t.Logf("%-30s %6.2f", storeReads, reads); reads > mostReads {
+			t.Errorf("a run causes %.2f %s, want at most %v", reads, storeReads, mostReads)
 		}
 	})
 }

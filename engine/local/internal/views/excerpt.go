@@ -40,7 +40,7 @@ const pastLookups = 500
 // for the time age, and the data have a format. It calls rest before each record.
 func (v *Views) ExcerptOf(c queue.CycleInfo, age time.Duration, format int, rest func()) (*chronicle.Writer, error) {
 	x := &excerpt{v: v, format: format, Writer: chronicle.NewWriter(c.Number, c.Created, c.Ended), steps: map[engine.ID]pastStep{}}
-	x.results = pastResults{src: v.src, age: age, stored: map[engine.ID]time.Time{}}
+	x.results = pastResults{src: v.src, age: age, cycle: c, rest: rest}
 	t := v.src.NewTailer(c.First)
 	defer t.Close()
 	for {

@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/queue"
 )
 
 // The history would be a third copy of the results of actions, behind the journal and the store. It keeps only the size of a result
@@ -28,7 +29,9 @@ func LongestCopiedResult(end *record.Ending, age time.Duration) int {
 type pastResults struct {
 	src    Source
 	age    time.Duration           // of the history
-	stored map[engine.ID]time.Time // the results of storedSince
+	stored map[engine.ID]time.Time // the results of storedSince; nil before its first call
+	cycle  queue.CycleInfo
+	rest   func() // see ExcerptOf
 }
 
 // shorten returns the body of an op result for the history.
@@ -52,6 +55,9 @@ func (x *pastResults) shorten(op []byte) []byte {
 // storedSince returns the time from which on the ledger has the results of an invocation for the age of the history, or zero. It has those of
 // an ended run, unless a tail call has dropped them.
 func (x *pastResults) storedSince(id engine.ID) time.Time {
+	if x.stored == nil {
+		x.stored = x.storedRunsOf(x.cycle)
+	}
 	since, isKnown := x.stored[id]
 	if isKnown || !id.Derived() {
 		return since

@@ -53,7 +53,10 @@ type Unended interface {
 	AddWaits(in *engine.Info, links bool) error
 	// EndedRun returns the ended run of a workflow that still has an id, or nil.
 	EndedRun(id engine.ID) (*ledger.EndedRun, error)
-	// EndedRow returns such a run with its steps, if the ledger has these, or nil.
+	// RowsSavedIn returns some of the ended runs whose steps a checkpoint between two records has saved, and no later one has changed.
+	// Each has the newest record of that checkpoint.
+	RowsSavedIn(first, last engine.Position) (map[engine.ID]engine.Position, error)
+	// EndedRow returns an ended run with its steps, if the ledger has these, or nil.
 	EndedRow(id engine.ID) (*flow.Pending, error)
 	// ResultsOf returns the results of the delegates of an open join that have ended.
 	ResultsOf(join engine.ID) iter.Seq2[ledger.Result, error]
