@@ -35,7 +35,7 @@ var arrows = map[string][]string{
 	"engine/shelf":             {"internal/encryption", "engine", "engine/shelf"},
 	"engine/keeper":            {"internal/bus", "engine/keeper/internal/relay", "internal/encryption", "engine", "engine/internal/shards", "internal/backup", "engine/keeper/internal/duty", "engine/local", "engine/report", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue"},
 	"engine/kafka":             {"engine", "engine/keeper", "engine/shelf/...", "engine/tape/...", "internal/human", "internal/sys/secret", "internal/sys/tlsfiles"},
-	"engine/postgres":          {"internal/bus", "engine", "engine/keeper", "engine/shelf", "engine/tape", "internal/sys/socket"},
+	"engine/postgres":          {"internal/bus", "engine", "engine/keeper", "engine/postgres/internal/ring", "engine/shelf", "engine/tape", "internal/sys/socket"},
 	"engine/remote":            {"internal/compressed", "internal/bus", "engine", "engine/internal/bug", "engine/internal/times", "engine/remote/...", "engine/trace", "internal/backup", "internal/sys/handshake", "internal/testkit/mutant", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/wording"},
 	"internal/compressed":      {},
 	"internal/bus":             {},
