@@ -26,6 +26,9 @@ type Disk struct {
 	Twice func(frame []byte) bool
 	// Batch limits the number of frames that Read returns; 0: no limit. Set it before the disk is used.
 	Batch int
+	// Together is the number of places that Trim removes only as a whole, as PostgreSQL does with a table and Kafka
+	// with a segment; 0: each by itself. Set it before the disk is used.
+	Together int64
 }
 
 // NewDisk returns an empty one.
@@ -36,7 +39,7 @@ func (d *Disk) Clone() *Disk {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	c := NewDisk()
-	c.frames, c.next = slices.Clone(d.frames), d.next
+	c.frames, c.next, c.Together = slices.Clone(d.frames), d.next, d.Together
 	return c
 }
 
@@ -209,6 +212,7 @@ func (t *Tape) Ends(ctx context.Context) (first, next int64, err error) {
 func (t *Tape) Trim(_ context.Context, before int64) error {
 	t.d.mu.Lock()
 	defer t.d.mu.Unlock()
+	before -= before % max(1, t.d.Together)
 	n := 0
 	for n < len(t.d.frames) && t.d.frames[n].At < before {
 		n++

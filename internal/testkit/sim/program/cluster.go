@@ -59,6 +59,7 @@ type servers struct {
 // newServers returns empty servers. The seed decides whether they are encrypted, and which frames the log appends twice.
 func newServers(seed uint64) *servers {
 	s := &servers{tape: memtape.NewDisk(), shelf: memshelf.NewDisk()}
+	s.tape.Together = 16
 	if seed%2 == 1 {
 		s.keys = &keyFile{}
 	}
