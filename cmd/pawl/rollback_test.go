@@ -105,7 +105,14 @@ func TestRollBackOfCanary(t *testing.T) {
 	eachRelease(t, local.OldestFormat, func(t *testing.T, commit string, _ int) {
 		t.Run("directory", func(t *testing.T) { canaryInDirectory(newRafts(t, commit)) })
 		t.Run("hosts", func(t *testing.T) { canaryAmongHosts(newRafts(t, commit)) })
-		t.Run("postgres", func(t *testing.T) { canaryOnShared(newRafts(t, commit), rig.Postgres(t, "").URL()+"?") })
+		t.Run("postgres", func(t *testing.T) {
+			url := rig.Postgres(t, "").URL()
+			canaryOnShared(newRafts(t, commit), url+"?")
+			const tookTurns = `SELECT turn >= 4 AND log_table = 0 AND EXISTS (SELECT FROM pawl.log WHERE tableoid <> 'pawl.log'::regclass) FROM pawl.rings`
+			if got := postgresTool(t, "psql", nil, "-Atc", tookTurns, url); string(got) != "t\n" {
+				t.Errorf("the canary and the release have taken turns with the journal's tables: %s", got)
+			}
+		})
 		t.Run("kafka", func(t *testing.T) {
 			canaryOnShared(newRafts(t, commit), "kafka://"+rig.Kafka(t, 1).Brokers()+"?single=yes&redis="+rig.Redis(t).URL()+"&")
 		})

@@ -25,6 +25,7 @@ type database struct {
 	links  links
 	log    *slog.Logger
 	now    func() time.Time
+	born   time.Time
 
 	listener       listener
 	sharesSessions atomic.Bool // Examine has found a pooler in transaction mode

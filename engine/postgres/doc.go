@@ -21,9 +21,11 @@
 //	abandoned.go            the end of sessions whose statements were given up
 //	commit.go               commits that no replica has confirmed
 //	schema.go, schema1.sql  the tables, and their versions
-//	tape.go, listen.go      the journal: a row for each frame
+//	rings.go, rings.sql     the tables that take turns, and are truncated; internal/ring plans that
+//	arguments.go            statements with payloads
+//	tape.go, listen.go      the journal: a row for each frame. tape_append.go writes, and tape_trim.go frees
 //	bus.go, bus_conn.go     the messages of the relay, as notifications
 //	turn.go                 the order in which processes without a keeper open the log
-//	shelf.go                the files of the store, and the view of the state
-//	examine.go, space.go    the checks of pawl doctor
+//	shelf.go                the files of the store, and the view of the state. shelf_places.go knows their tables, and shelf_upkeep.go frees
+//	examine.go, space.go    the checks of pawl doctor, with rings_finding.go
 package postgres

@@ -118,20 +118,21 @@ func slowCommits(t *testing.T, p *servers.Postgres) {
 	url, sql := p.URL()+"?schema=slow", psql(t, p)
 	s := keepertest.Open(t, url, 1)
 	s.Pause()
-	const slow = `CREATE TRIGGER wait AFTER INSERT ON slow.log FOR EACH ROW EXECUTE FUNCTION slow.wait()`
-	sql(`CREATE FUNCTION slow.wait() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.8); RETURN NULL; END'; ` + slow)
+	const slow, quick = `CREATE TRIGGER wait AFTER INSERT ON %s FOR EACH ROW EXECUTE FUNCTION slow.wait()`, `DROP TRIGGER wait ON %s`
+	sql(`CREATE FUNCTION slow.wait() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.8); RETURN NULL; END'`)
+	onEachTable(sql, "slow.log", slow)
 	s.Logs("a commit took longer than the keeper's lease")
 	s.Await("the doctor's finding", func() bool {
 		time.Sleep(200 * time.Millisecond)
 		return strings.Contains(keepertest.Examine(t, url)["commit time"].Says, "add lease=")
 	})
-	sql(`DROP TRIGGER wait ON slow.log`) // only to shorten the restart
+	onEachTable(sql, "slow.log", quick) // only to shorten the restart
 	s.Crash()
 	s.Restart("&lease=3s")
-	sql(slow)
+	onEachTable(sql, "slow.log", slow)
 	s.Counts("a", 1)
 	keepertest.Finds(t, url, "commit time", engine.Fine, "3s")
-	sql(`DROP TRIGGER wait ON slow.log`)
+	onEachTable(sql, "slow.log", quick)
 }
 
 // asksForPassword makes the server ask a role for its password.

@@ -29,6 +29,7 @@ func (d *database) Examine(ctx context.Context) (found []engine.Finding, err err
 			{"clocks", d.clock},
 			{"", d.tables},
 			{"space", d.disk},
+			{"freeing", d.freeing},
 			{"bloat", d.bloat},
 			{"transactions", d.transactions},
 		} {
@@ -143,14 +144,14 @@ func (d *database) bloat(ctx context.Context, conn *pgx.Conn) (engine.Finding, e
 		FROM pg_stat_user_tables WHERE schemaname = $1`, d.schema).Scan(&live, &dead, &automatic)
 	switch {
 	case !automatic:
-		return engine.Found("bloat", engine.Warning, "the space of trimmed records is never used again: set autovacuum = on"), err
+		return engine.Found("bloat", engine.Warning, "the space of deleted rows is never used again: set autovacuum = on"), err
 	case dead > 2*live+500_000: // more than the trims between two runs of autovacuum
-		return engine.Found("bloat", engine.Warning, "%d rows are dead and %d live: run VACUUM %s.log, and raise autovacuum_vacuum_cost_limit", dead, live, d.schema), err
+		return engine.Found("bloat", engine.Warning, "%d rows are dead and %d live: run VACUUM on the tables of schema %s, and raise autovacuum_vacuum_cost_limit", dead, live, d.schema), err
 	}
 	return engine.Found("bloat", engine.Fine, "%d rows are dead and %d live", dead, live), err
 }
 
-// transactions looks for one that keeps VACUUM from removing trimmed records. The start of another role's
+// transactions looks for one that keeps VACUUM from removing dead rows. The start of another role's
 // transaction is hidden, so the number of commits since then counts too.
 func (d *database) transactions(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 	var pid, behind int
@@ -158,8 +159,8 @@ func (d *database) transactions(ctx context.Context, conn *pgx.Conn) (engine.Fin
 		WHERE coalesce(datname = current_database(), true) AND pid <> pg_backend_pid() AND (behind > 500000 OR behind > 0 AND xact_start < $1)
 		ORDER BY behind DESC LIMIT 1`, d.now().Add(-10*time.Minute)).Scan(&pid, &behind)
 	if errors.Is(err, pgx.ErrNoRows) {
-		return engine.Found("transactions", engine.Fine, "none is old enough to hold the log back"), nil
+		return engine.Found("transactions", engine.Fine, "none is old enough to hold VACUUM back"), nil
 	}
 	return engine.Found("transactions", engine.Warning,
-		"one has been open for %d commits, and the log grows until it ends: SELECT pg_terminate_backend(%d), and set idle_in_transaction_session_timeout", behind, pid), err
+		"one has been open for %d commits, and no deleted row is freed until it ends: SELECT pg_terminate_backend(%d), and set idle_in_transaction_session_timeout", behind, pid), err
 }

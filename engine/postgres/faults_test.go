@@ -14,12 +14,17 @@ func TestAServerThatRefusesOnlyTheStateIsAFault(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
 	s, sql := keepertest.Open(t, p.URL()+"?schema=pawl", 1), psql(t, p)
-	for _, c := range []struct{ cause, begin, end string }{
-		{"state_unsaved", `BEGIN; LOCK pawl.chunks IN SHARE MODE`, `COMMIT`},
-		{"state_full", `CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
-			CREATE TRIGGER refuse BEFORE INSERT ON pawl.chunks EXECUTE FUNCTION refuse()`, `DROP TRIGGER refuse ON pawl.chunks`},
+	sql(`CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END'`)
+	for _, c := range []struct {
+		cause, end string
+		begin      func()
+	}{
+		{"state_unsaved", `COMMIT`, func() { sql(`BEGIN; LOCK pawl.chunks IN SHARE MODE`) }},
+		{"state_full", `DROP FUNCTION refuse CASCADE`, func() {
+			onEachTable(sql, "pawl.chunks", `CREATE TRIGGER refuse BEFORE INSERT ON %s EXECUTE FUNCTION refuse()`)
+		}},
 	} {
-		sql(c.begin)
+		c.begin()
 		t.Log(keepertest.AwaitFaults(t, s.App, c.cause))
 		s.Works()
 		sql(c.end)

@@ -33,6 +33,12 @@ func emptyURL(addr string) string {
 	return "postgres://postgres@" + addr + "/postgres?schema=s" + strings.ToLower(rand.Text())
 }
 
+// onEachTable runs a statement for a table and for all that inherit from it. The statement has %s for the table.
+func onEachTable(sql func(string) string, parent, statement string) {
+	sql(`DO $$ DECLARE t regclass; BEGIN FOR t IN SELECT inhrelid FROM pg_inherits WHERE inhparent = '` + parent + `'::regclass UNION SELECT '` + parent + `'::regclass
+		LOOP EXECUTE format('` + statement + `', t); END LOOP; END $$`)
+}
+
 // psql returns a function that runs a statement in one session of the superuser, and returns the rows as lines.
 func psql(t *testing.T, p *servers.Postgres) func(statement string) string {
 	conn, err := pgx.Connect(t.Context(), p.URL())
@@ -59,7 +65,7 @@ func TestConformance(t *testing.T) {
 	keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, emptyURL(p.Addr())) })
 }
 
-// Trim deletes a few MiB at a time, and the server compresses large frames.
+// Without the rings, Trim deletes a few MiB at a time, and the server compresses large frames.
 func TestTrimOfLargeFrames(t *testing.T) {
 	p := rig.Postgres(t, "")
 	log, err := keepertest.System(t, p.URL()).Tape(t.Context())
@@ -68,7 +74,7 @@ func TestTrimOfLargeFrames(t *testing.T) {
 	}
 	defer log.Close()
 	sql := psql(t, p)
-	sql(`INSERT INTO pawl.log SELECT n, convert_to(repeat('text ', 100000), 'UTF8') FROM generate_series(0, 39) n WHERE n <> 7;
+	sql(`UPDATE pawl.rings SET enabled = false; INSERT INTO pawl.log SELECT n, convert_to(repeat('text ', 100000), 'UTF8') FROM generate_series(0, 39) n WHERE n <> 7;
 		CREATE TABLE deletions (frames bigint);
 		CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO deletions SELECT count(*) FROM gone; RETURN NULL; END';
 		CREATE TRIGGER note AFTER DELETE ON pawl.log REFERENCING OLD TABLE AS gone EXECUTE FUNCTION note()`)
@@ -85,8 +91,8 @@ func TestTrimOfLargeFrames(t *testing.T) {
 func TestTheVacuumOfNewTablesIsNotThrottled(t *testing.T) {
 	p := rig.Postgres(t, "")
 	keepertest.System(t, p.URL())
-	got := psql(t, p)(`SELECT relname FROM pg_class WHERE 'autovacuum_vacuum_cost_delay=0' = ANY (reloptions) ORDER BY 1`)
-	if got != "[chunks]\n[log]" {
+	got := psql(t, p)(`SELECT count(*), bool_and('autovacuum_vacuum_cost_delay=0' = ANY (coalesce(reloptions, '{}'))) FROM pg_class WHERE relkind = 'r' AND relname ~ '^(log|chunks)'`)
+	if got != "[34 t]" {
 		t.Errorf("the tables are %q", got)
 	}
 }

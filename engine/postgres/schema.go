@@ -76,7 +76,7 @@ const compressLog = `DO $$ BEGIN
 EXCEPTION WHEN feature_not_supported THEN NULL;
 END $$`
 
-// hastenVacuum lifts the throttle of autovacuum for the tables that are emptied as fast as they are filled. With the standard throttle, a vacuum
+// hastenVacuum lifts the throttle of autovacuum for the tables whose rows are deleted while the rings are not in use. With the standard throttle, a vacuum
 // of their TOAST tables frees less than large payloads write, and the files grow without a bound. This is no migration either.
 const hastenVacuum = `ALTER TABLE pawl.log SET (autovacuum_vacuum_cost_delay = 0); ALTER TABLE pawl.chunks SET (autovacuum_vacuum_cost_delay = 0)`
 
@@ -96,7 +96,7 @@ func (d *database) migrate(ctx context.Context, conn *pgx.Conn) error {
 		}
 	}
 	if err == nil && isNew {
-		_, err = conn.Exec(ctx, d.sql(compressLog+"; "+hastenVacuum))
+		_, err = conn.Exec(ctx, d.sql(compressLog+"; "+hastenVacuum+"; "+ringsSQL))
 	}
 	return err
 }

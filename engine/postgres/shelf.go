@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -13,11 +15,16 @@ import (
 	"github.com/pawl-go/pawl/engine/shelf"
 )
 
-// files implements shelf.Shelf on the tables head, files, chunks and cells.
+// files implements shelf.Shelf on the tables head, files, chunks with its rings, and cells.
 type files struct {
 	*database
 	conns     *pgxpool.Pool
 	tenure, n int64
+	places    places
+	arguments arguments
+
+	changed    atomic.Int64 // the bytes that were written or have ended since the last pass of upkeep
+	stopUpkeep func()       // nil before Take
 
 	reading chan struct{}  // has a slot for each round trip of reads
 	waiting chan *fileRead // hands a read to the next round trip
@@ -46,6 +53,7 @@ func (s *files) failed(verb string, err error) error {
 }
 
 func (s *files) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
+	s.endUpkeep()
 	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	s.tenure, s.n = int64(tenure), 0
@@ -60,34 +68,56 @@ func (s *files) Take(ctx context.Context, tenure uint64) ([]shelf.File, error) {
 	case taken.RowsAffected() == 0:
 		return nil, shelf.ErrTaken
 	}
-	return s.Files(ctx)
+	found, err := s.list(ctx)
+	if err == nil {
+		s.places.reset(found.places)
+		err = s.beginUpkeep(ctx, found.tables)
+	}
+	return found.files, s.failed("take over", err)
 }
 
-func (s *files) Files(ctx context.Context) ([]shelf.File, error) {
-	ctx, stop := s.within(ctx, s.answerWait)
-	defer stop()
-	rows, _ := s.conns.Query(ctx, s.sql(`SELECT name, id, pawl.size_of(id) FROM pawl.files`)) // CollectRows returns the error
-	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[shelf.File])
-	return list, s.failed("list", err)
+// beginUpkeep opens a table of each ring for the first writes, and starts the passes.
+func (s *files) beginUpkeep(ctx context.Context, newestFirst []string) error {
+	u := &fileUpkeep{files: s}
+	if err := u.openFirst(ctx, newestFirst); err != nil {
+		return err
+	}
+	life, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { s.keepUp(life, "the state", u.pass) })
+	s.stopUpkeep = func() {
+		cancel()
+		running.Wait()
+	}
+	return nil
 }
+
+func (s *files) endUpkeep() {
+	if s.stopUpkeep != nil {
+		s.stopUpkeep()
+	}
+}
+
+const (
+	save        = `SELECT pawl.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)`
+	saveInRings = `SELECT pawl.save_in_rings($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18)`
+)
 
 func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
-	var names, ids []string
-	var data [][]byte
-	cells := &shelf.Cells{}
-	for _, c := range changes {
-		if c.Cells != nil {
-			cells = c.Cells
-			continue
-		}
-		names, ids, data = append(names, c.Name), append(ids, c.ID), append(data, c.Data)
+	w := s.places.place(changes)
+	statement, args := save, append([]any{s.tenure, s.n, w.names, w.ids, w.datas}, columns(w.cells)...)
+	if w.chunks != nil {
+		statement, args = saveInRings, append(args, w.targets, w.files, w.starts, w.chunks)
 	}
 	var result string
-	args := append([]any{s.tenure, s.n, names, ids, data}, columns(cells)...)
 	err := commit(ctx, s.conns, func(conn *pgx.Conn) error {
-		return conn.QueryRow(ctx, s.sql(`SELECT pawl.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)`), args...).Scan(&result)
+		saved := s.arguments.exec(ctx, conn, s.sql(statement), args...)
+		if saved.Err == nil {
+			result = string(saved.Rows[0][0])
+		}
+		return saved.Err
 	})
 	switch {
 	case err != nil:
@@ -98,6 +128,7 @@ func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 		return shelf.ErrFellBack
 	}
 	s.n++
+	s.changed.Add(s.places.noteSaved(w))
 	return nil
 }
 
@@ -136,6 +167,7 @@ func text(s string) string { return strings.ToValidUTF8(strings.ReplaceAll(s, "\
 func (s *files) ShowsCells() bool { return true }
 
 func (s *files) Close() error {
+	s.endUpkeep()
 	s.conns.Close()
 	return nil
 }

@@ -2,14 +2,15 @@ package postgres
 
 import (
 	"context"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
 
-// readFile returns the bytes of the file $1 from $2 to before $3. Chunks are stored without compression, so substring
+// readFile returns the bytes of the file $1 from $2 to before $3, as far as TABLES has them. Chunks are stored without compression, so substring
 // fetches only the rows of the TOAST table that have these bytes.
 const readFile = `SELECT string_agg(substring(data FROM (greatest($2, start) - start + 1)::int FOR ($3 - greatest($2, start))::int), '' ORDER BY start)
-	FROM pawl.chunks WHERE id = $1 AND start < $3 AND start >= (SELECT max(start) FROM pawl.chunks WHERE id = $1 AND start <= $2)`
+	FROM TABLES WHERE id = $1 AND start < $3 AND start >= (SELECT max(start) FROM TABLES WHERE id = $1 AND start <= $2)`
 
 const (
 	shelfReaders = 3  // connections that read at a time; one more is left for the writer
@@ -18,16 +19,32 @@ const (
 
 // fileRead is a call of Read.
 type fileRead struct {
-	id       string
-	off, end int64
-	data     []byte
-	done     chan error // one slot
+	id, tables string
+	off, end   int64
+	data       []byte
+	done       chan error // one slot
 }
 
-// Read shares a round trip with the other reads that wait for a connection, so that the number of connections does not
-// limit the rate of reads from a distant server.
+// Read looks in the file's own table first, since a search of all tables costs the server several times as much. No chunk
+// is in two tables, so a result of the full length is right, even if upkeep has moved the file.
 func (s *files) Read(ctx context.Context, id string, off int64, n int) ([]byte, error) {
-	r := &fileRead{id: id, off: off, end: off + int64(n), done: make(chan error, 1)}
+	f, mayExist := s.places.find(id)
+	if !mayExist {
+		return nil, nil
+	}
+	if f.table != "" && off < f.size {
+		end := min(off+int64(n), f.size)
+		if data, err := s.read(ctx, &fileRead{id: id, tables: "ONLY " + f.table, off: off, end: end}); err != nil || int64(len(data)) == end-off {
+			return data, err
+		}
+	}
+	return s.read(ctx, &fileRead{id: id, tables: s.sql("pawl.chunks"), off: off, end: off + int64(n)})
+}
+
+// read shares a round trip with the other reads that wait for a connection, so that the number of connections does not
+// limit the rate of reads from a distant server.
+func (s *files) read(ctx context.Context, r *fileRead) ([]byte, error) {
+	r.done = make(chan error, 1)
 	select {
 	case s.reading <- struct{}{}:
 		s.readAll(ctx, s.withWaiting(r))
@@ -62,9 +79,8 @@ func (s *files) readAll(ctx context.Context, reads []*fileRead) {
 	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	var batch pgx.Batch
-	statement := s.sql(readFile)
 	for _, r := range reads {
-		batch.Queue(statement, r.id, r.off, r.end).QueryRow(func(row pgx.Row) error { return row.Scan(&r.data) })
+		batch.Queue(strings.ReplaceAll(readFile, "TABLES", r.tables), r.id, r.off, r.end).QueryRow(func(row pgx.Row) error { return row.Scan(&r.data) })
 	}
 	err := s.failed("read", s.conns.SendBatch(ctx, &batch).Close())
 	for _, r := range reads {

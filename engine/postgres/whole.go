@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pawl-go/pawl/engine/postgres/internal/ring"
 	"github.com/pawl-go/pawl/engine/tape"
 )
 
@@ -19,11 +20,24 @@ const hasKeys = `SELECT count(*) = 6 FROM pg_constraint JOIN pg_class c ON c.oid
 // hasRows asks for the rows that are created with the tables, and for a log if a keeper has written the state.
 const hasRows = `SELECT EXISTS (SELECT FROM pawl.versions) AND EXISTS (SELECT FROM pawl.head WHERE tenure = 0 OR EXISTS (SELECT FROM pawl.log))`
 
+// hasWholeRings asks whether the schema $1 has no rings, or all $2 tables of its rings with their primary keys, and the trigger.
+const hasWholeRings = `SELECT NOT EXISTS (SELECT FROM pg_proc WHERE pronamespace = n.oid AND proname = 'take_log_turn')
+	OR EXISTS (SELECT FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE relnamespace = n.oid AND tgname = 'take_turn')
+	AND (SELECT count(*) = $2 FROM pg_constraint JOIN pg_class c ON c.oid = conrelid
+		WHERE relnamespace = n.oid AND contype = 'p' AND relname ~ '^(rings|(log|chunks_blob|chunks_sst|chunks_history)_[1-8])$')
+	FROM pg_namespace n WHERE nspname = $1`
+
+// ringTables counts the tables of all rings, and the table rings.
+const ringTables = (1+len(fileRings))*ring.Tables + 1
+
 // checkWhole returns an error that matches tape.ErrAway unless the tables are complete.
 func (d *database) checkWhole(ctx context.Context, conn *pgx.Conn) error {
 	var whole bool
 	err := conn.QueryRow(ctx, hasKeys, d.schema).Scan(&whole)
 	if whole {
+		err = conn.QueryRow(ctx, hasWholeRings, d.schema, ringTables).Scan(&whole)
+	}
+	if whole && err == nil {
 		err = conn.QueryRow(ctx, d.sql(hasRows)).Scan(&whole)
 	}
 	if err != nil || whole {

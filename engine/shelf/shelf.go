@@ -46,7 +46,8 @@ type File struct {
 	Size     int64
 }
 
-// Change is one of: data at the end of a file, which is made if it is new (Data); a name for a file, in the
+// Change gives a file a name no later than its data, since a shelf may free the data of a file without a name.
+// It is one of: data at the end of a file, which is made if it is new (Data); a name for a file, in the
 // place of the one that had it (Name and ID); the end of a name (Name alone); the end of a file (ID alone);
 // an update of the readable state (Cells), of which a Write has at most one.
 type Change struct {

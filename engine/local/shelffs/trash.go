@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine/shelf"
 )
 
-// One compaction may free hundreds of files. A deletion costs PostgreSQL as much as the write did, so one statement for all of them
+// One compaction may free hundreds of files. Where PostgreSQL deletes rows, that costs as much as the write did, so one statement for all of them
 // would stall the commits of the journal, or never end within its time limit. So each write of the shelf takes a few files along,
 // and an idle file system makes writes for the trash alone. The store deletes the files that a tenure leaves when it is opened again.
 
