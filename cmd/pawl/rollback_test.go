@@ -107,15 +107,22 @@ func TestRollBackOfCanary(t *testing.T) {
 		t.Run("hosts", func(t *testing.T) { canaryAmongHosts(newRafts(t, commit)) })
 		t.Run("postgres", func(t *testing.T) {
 			url := rig.Postgres(t, "").URL()
-			canaryOnShared(newRafts(t, commit), url+"?")
-			const tookTurns = `SELECT turn >= 4 AND log_table = 0 AND EXISTS (SELECT FROM pawl.log WHERE tableoid <> 'pawl.log'::regclass) FROM pawl.rings`
-			if got := postgresTool(t, "psql", nil, "-Atc", tookTurns, url); string(got) != "t\n" {
-				t.Errorf("the canary and the release have taken turns with the journal's tables: %s", got)
-			}
+			canaryOnShared(newRafts(t, commit), url+"?", func() { awaitRings(t, url) })
 		})
 		t.Run("kafka", func(t *testing.T) {
-			canaryOnShared(newRafts(t, commit), "kafka://"+rig.Kafka(t, 1).Brokers()+"?single=yes&redis="+rig.Redis(t).URL()+"&")
+			canaryOnShared(newRafts(t, commit), "kafka://"+rig.Kafka(t, 1).Brokers()+"?single=yes&redis="+rig.Redis(t).URL()+"&", func() {})
 		})
+	})
+}
+
+// awaitRings waits until the keeper appends to a table that the releases do not know.
+func awaitRings(t *testing.T, url string) {
+	const inRing = `SELECT tableoid <> 'pawl.log'::regclass FROM pawl.log ORDER BY place DESC LIMIT 1`
+	eventually(t, func() error {
+		if got := postgresTool(t, "psql", nil, "-Atc", inRing, url); string(got) != "t\n" {
+			return fmt.Errorf("the newest frame is in a ring: %s", got)
+		}
+		return nil
 	})
 }
 
@@ -165,7 +172,7 @@ func canaryAmongHosts(r *rafts) {
 	h.allRun()
 }
 
-func canaryOnShared(r *rafts, url string) {
+func canaryOnShared(r *rafts, url string, awaitMigration func()) {
 	t, client := r.t, url+"keeper=no"
 	flags := append([]string{"--engine", url + "lost=stop"}, goldenFlags...)
 	older, _ := serveWith(t, r.older, flags...)
@@ -176,6 +183,7 @@ func canaryOnShared(r *rafts, url string) {
 		canary := goldenKeeper(t, url)
 		terminate(older)
 		canary.Line("this process keeps the engine")
+		awaitMigration()
 		older, _ = serveWith(t, r.older, flags...)
 		r.work(client)
 		end(canary)

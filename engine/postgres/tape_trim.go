@@ -59,20 +59,21 @@ func (t *table) deleteFrames(ctx context.Context, before int64, all bool) error 
 // logUpkeep opens and truncates the tables of the journal's ring. It runs from the first append of a tape on.
 type logUpkeep struct {
 	*table
-	plans      ring.Log
-	hasGarbage bool // that a TRUNCATE will free
-	before     int64
+	plans   ring.Log
+	hasWork bool // the last pass has left work for the next pass
+	before  int64
 }
 
 func (u *logUpkeep) pass(ctx context.Context, trickles bool) (time.Duration, error) {
 	before := min(u.trimmed.Load(), u.known().At)
 	hasNews := before != u.before || u.appended.Load() >= noticeableBytes
-	if !trickles && !hasNews && !u.hasGarbage {
+	if !trickles && !hasNews && !u.hasWork {
 		return 0, nil
 	}
 	u.appended.Store(0)
 	r, err := u.readRings(ctx, u.readers)
-	if u.before, u.hasGarbage = before, false; err != nil || !r.areUsable() {
+	isAboutToMigrate := r.isOwner && !r.exist // the upkeep of the files adds the rings
+	if u.before, u.hasWork = before, isAboutToMigrate; err != nil || !r.areUsable() {
 		return 0, err
 	}
 	if !r.areInUse() {
@@ -85,7 +86,7 @@ func (u *logUpkeep) pass(ctx context.Context, trickles bool) (time.Duration, err
 	}
 	took := time.Since(began)
 	plan := u.plans.Plan(tables, r.turn.table, before, u.upkeepNow())
-	u.hasGarbage = plan.Waits
+	u.hasWork = plan.Waits
 	err = u.truncate(ctx, plan.Truncate, before)
 	deletesAll := plan.Delete || code(err) == codeDiskFull // TRUNCATE needs room for new files
 	if deletesAll || err == nil && trickles {
