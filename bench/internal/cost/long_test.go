@@ -65,11 +65,11 @@ func TestNoRunWaitsForTheHistory(t *testing.T) {
 		s.startKeeper(t)
 		ctx := startWorker(t, "worker", func(app *pawl.App) { pages.Register(app, text, time.Hour) })
 		for n := 0; appends.Load() < 2; n++ {
-			began := time.Now()
+			began := time.Now() //nolint:forbidigo // the time is virtual
 			if _, err := pages.Workflow.Start(ctx, fmt.Sprint(n), shape.Order).Wait(ctx); err != nil || n > 5000 {
 				t.Fatalf("run %d, after %d writes of the history: %v", n, appends.Load(), err)
 			}
-			if took := time.Since(began); took > slowest {
+			if took := time.Since(began); took > slowest { //nolint:forbidigo // likewise
 				t.Fatalf("run %d has taken %v, want at most %v", n, took, slowest)
 			}
 			pass(5 * time.Millisecond)
