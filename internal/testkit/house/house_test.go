@@ -30,14 +30,15 @@ var arrows = map[string][]string{
 	"internal/httpapi/console": {},
 	"engine/trace":             {},
 	"engine/enginetest":        {"internal/audit", "internal/fate", "internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
-	"engine/local":             {"internal/compressed", "internal/audit", "internal/encryption", "internal/fate", "internal/repair", "internal/errmark", "engine/internal/bug", "engine/internal/times", "internal/testkit/tripwire", "internal/shell", "internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording"},
+	"engine/local":             {"internal/compressed", "internal/audit", "internal/encryption", "internal/fate", "internal/repair", "internal/errmark", "engine/internal/bug", "engine/internal/times", "internal/testkit/tripwire", "internal/shell", "internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording", "internal/memory"},
 	"engine/tape":              {"internal/encryption", "engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":             {"internal/encryption", "engine", "engine/shelf"},
-	"engine/keeper":            {"internal/bus", "engine/keeper/internal/relay", "internal/encryption", "engine", "engine/internal/shards", "internal/backup", "engine/keeper/internal/duty", "engine/local", "engine/report", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue"},
+	"engine/keeper":            {"internal/bus", "engine/keeper/internal/relay", "internal/encryption", "engine", "engine/internal/shards", "internal/backup", "engine/keeper/internal/duty", "engine/local", "engine/report", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue", "internal/memory"},
 	"engine/kafka":             {"engine", "engine/keeper", "engine/shelf/...", "engine/tape/...", "internal/human", "internal/sys/secret", "internal/sys/tlsfiles"},
 	"engine/postgres":          {"internal/bus", "engine", "engine/keeper", "engine/postgres/internal/ring", "engine/shelf", "engine/tape", "internal/sys/socket"},
 	"engine/remote":            {"internal/compressed", "internal/bus", "engine", "engine/internal/bug", "engine/internal/times", "engine/remote/...", "engine/trace", "internal/backup", "internal/sys/handshake", "internal/testkit/mutant", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/wording"},
 	"internal/compressed":      {},
+	"internal/memory":          {},
 	"internal/bus":             {},
 	"internal/args":            {},
 	"internal/audit":           {"engine"},
@@ -67,7 +68,7 @@ var arrows = map[string][]string{
 	"internal/structcopy":      {},
 	"internal/edition":         {},
 	"spec/workflow":            {"engine", "internal/replay", "spec/..."}, // it explores the real code
-	"internal/dispatch":        {"internal/compressed", "internal/errcodec", "internal/errmark", "internal/fate", "internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording"},
+	"internal/dispatch":        {"internal/compressed", "internal/errcodec", "internal/errmark", "internal/fate", "internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/wording", "internal/memory"},
 	"internal/testkit/house":   {},
 	"api":                      {},
 	"internal/probe":           {"engine", "internal/dispatch"},
@@ -83,7 +84,7 @@ var arrows = map[string][]string{
 	"internal/topics":          {"engine", "internal/audit", "internal/args", "internal/dispatch"},
 	"internal/webhook":         {"engine", "engine/report", "internal/dispatch", "internal/human", "internal/topics"},
 	"internal/httpapi/web":     {"internal/httpapi/web/..."},
-	"internal/httpapi/v1":      {"internal/shell", "internal/audit", "internal/findings", "internal/wording", "internal/live", "internal/human", "engine", "engine/chain", "engine/report", "internal/httpapi/access", "internal/args", "internal/httpapi/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/topics", "internal/httpapi/v1/...", "internal/httpapi/view", "internal/httpapi/web"},
+	"internal/httpapi/v1":      {"internal/shell", "internal/audit", "internal/findings", "internal/wording", "internal/live", "internal/human", "engine", "engine/chain", "engine/report", "internal/httpapi/access", "internal/args", "internal/httpapi/console", "internal/cron", "internal/backup", "internal/dispatch", "internal/release", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "internal/topics", "internal/httpapi/v1/...", "internal/httpapi/view", "internal/httpapi/web", "internal/memory"},
 	"internal/httpapi/view":    {"engine"},
 	"sidecar":                  {"engine", "internal/args", "internal/sys/ports", "internal/dispatch", "internal/member", "internal/sys/system", "internal/topics", "internal/httpapi/v1", "internal/httpapi/web", "sidecar/..."},
 	"spec":                     {"spec/..."},
@@ -91,7 +92,7 @@ var arrows = map[string][]string{
 	"":                         {"engine", "engine/chain", "engine/local", "engine/remote", "engine/report", "internal/..."},
 	"cmd":                      {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/...", "database", "outbox", "service"},
 	"pawltest":                 {"", "engine/...", "internal/edition", "internal/errmark", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testengine", "internal/encryption", "internal/webhook", "internal/testkit/sim", "queue", "spec/check", "internal/shell", "internal/wording"}, // a test kit: it may look inside
-	"test":                     {"", "engine", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check"},
+	"test":                     {"", "engine", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check", "internal/memory"},
 	"examples":                 {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples/billing":         {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue/replica/config", "service"},
 	"examples/orders":          {"", "engine/postgres", "examples/orders/...", "test/examples/ordersrun", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/servers", "internal/httpapi/web", "outbox"},
@@ -117,7 +118,7 @@ var arrows = map[string][]string{
 
 	"internal/testkit/suites": {},
 
-	"internal/live":             {"engine", "internal/dispatch", "internal/overlay"},
+	"internal/live":             {"engine", "internal/dispatch", "internal/overlay", "internal/memory"},
 	"internal/cron":             {},
 	"internal/slips":            {},
 	"internal/errcodec":         {"engine", "internal/exactjson"},

@@ -15,7 +15,7 @@ import (
 var sdkModules = []string{
 	"github.com/RaduBerinde/btreemap", "github.com/cockroachdb/pebble", "github.com/fxamacker/cbor",
 	"github.com/klauspost/compress", "go.etcd.io/raft", "go.yaml.in/yaml", "golang.org/x/sys", "google.golang.org/protobuf",
-	"github.com/netresearch/go-cron",
+	"github.com/netresearch/go-cron", "github.com/KimMachineGun/automemlimit",
 }
 
 // TestWeightOfTheSDK: a program that imports only the SDK gets no client of Kafka, Redis or
