@@ -21,7 +21,7 @@ type Limits struct {
 	Pending int
 	// PendingBytes is the maximum total size of the arguments of pending requests, and separately
 	// of delayed tells. Beyond it, requests from outside of methods fail with [ErrOverloaded]. The
-	// default is 256 MiB, or a quarter of GOMEMLIMIT if that is less.
+	// default is 256 MiB at most: a quarter of GOMEMLIMIT, or without that an eighth of the container's limit.
 	PendingBytes int
 	// Depth is the maximum number of nested calls. Beyond it, the error is [ErrTooDeep]. The
 	// default is 1,000.

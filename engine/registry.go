@@ -20,7 +20,7 @@ type Options struct {
 	MissingTimeout time.Duration    // how long a call that has not begun waits for a host of its type; default 2 min
 	Mailbox        int              // maximum number of requests from outside that wait for one actor; default 10,000
 	Pending        int              // maximum number of requests that wait in the application; default 1,000,000
-	PendingBytes   int              // maximum total size of their arguments; default 256 MiB, or a quarter of GOMEMLIMIT if that is less
+	PendingBytes   int              // maximum total size of their arguments; default 256 MiB, or less under a limit of memory
 	NoWait         bool             // return an error at once if the engine's server is not reachable, instead of waiting for it
 	Guest          bool             // for a short visit to an engine that processes take over from each other: create nothing, never become its keeper
 	Now            func() time.Time // the wall clock; default time.Now

@@ -21,6 +21,7 @@ import (
 	_ "github.com/pawl-go/pawl/engine/kafka" // for --on
 	"github.com/pawl-go/pawl/engine/keeper"
 	_ "github.com/pawl-go/pawl/engine/postgres" // likewise
+	"github.com/pawl-go/pawl/engine/tape"
 	"github.com/pawl-go/pawl/internal/testkit/servers"
 )
 
@@ -89,5 +90,5 @@ func siteAt(ctx context.Context, engineURL, name string) (*site, error) {
 func (s *site) shrink(by int) {
 	s.config.Engine.Set("cache", strconv.Itoa(96<<20/by))
 	s.config.Engine.Set("checkpoint", strconv.Itoa(8<<20/by))
-	s.config.Log.CacheBytes, s.config.Log.CycleBytes = 32<<20/by, int64(32<<20/by)
+	s.config.Log.CacheBytes, s.config.Log.CycleBytes = tape.DefaultCacheBytes/by, int64(32<<20/by)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl/engine/tape/core"
 	"github.com/pawl-go/pawl/internal/bus"
 	"github.com/pawl-go/pawl/internal/encryption"
+	budget "github.com/pawl-go/pawl/internal/memory"
 )
 
 // System is what an engine stands on. Its String names it in messages.
@@ -122,6 +123,7 @@ func newEngine(sys System, cfg Config, o engine.Options) *Engine {
 		cfg.process = new(process)
 	}
 	o = filled(o)
+	cfg.Log.CacheBytes = cmp.Or(cfg.Log.CacheBytes, budget.Current().WithNext(o.Shard.Count).Scale(tape.DefaultCacheBytes))
 	cfg.Log.Random, cfg.Log.Logger, cfg.Log.LeaseOf = o.Random, o.Logger, leaseOf
 	e := &Engine{sys: sys, cfg: cfg, opts: o, started: make(chan error, 1), handOver: make(chan struct{})}
 	e.scout, e.ways = newScout(e), &ways{e: e, doors: map[string]*way{}}

@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/engine/tape"
+	budget "github.com/pawl-go/pawl/internal/memory"
 )
 
 // run uses the log whenever that is the duty of this process, until Close.
@@ -184,7 +185,8 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 	if sys, ok := e.sys.(Rechecked); ok {
 		saving.Go(func() { keepRechecking(serving, eng, sys) })
 	}
-	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "format", format, "opened in", time.Since(began).Round(time.Millisecond))
+	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "format", format, "opened in", time.Since(began).Round(time.Millisecond),
+		"memory", budget.Current().String())
 	if host, _, _ := net.SplitHostPort(d.home.Addr); net.ParseIP(host).IsLoopback() && d.relayed == nil {
 		e.opts.Logger.Info("only processes of this machine reach the keeper; for other machines add advertise=HOST to the URL")
 	}

@@ -2,16 +2,11 @@ package local
 
 import (
 	"fmt"
-	"runtime/debug"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 )
-
-// standardPendingBytes is the default of Options.PendingBytes. A keeper needs more than twice the size
-// of the arguments, so they get a quarter of GOMEMLIMIT at most.
-func standardPendingBytes() int { return int(max(1, min(256<<20, debug.SetMemoryLimit(-1)/4))) }
 
 // roomFor rejects requests from outside whose arguments would take the backlog past its limit in bytes.
 // Delayed tells have the same limit for themselves, so they never block the work that is due. An empty

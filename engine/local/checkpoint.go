@@ -48,6 +48,7 @@ type saver struct {
 
 	shelfWaiting atomic.Pointer[func() error] // see Shared.PutOffCheckpointsWhile; may be nil
 	isFreeing    atomic.Bool                  // see Shared.SaveDeletions
+	isFailing    atomic.Bool                  // the last checkpoint has failed
 	freesTables  atomic.Bool                  // the last estimate of Shared.Unsaved needs a compaction of all tables
 }
 
@@ -133,7 +134,10 @@ func (e *Engine) checkpoint() error { return e.checkpointThen(e.dropOld) }
 func (e *Engine) checkpointThen(drop func(marker engine.Position) error) (err error) {
 	defer e.endOnPanic("a checkpoint", &err)
 	defer e.saver.exclude()()
-	defer func() { e.listCheckpointFault(err) }()
+	defer func() {
+		e.saver.isFailing.Store(err != nil)
+		e.listCheckpointFault(err)
+	}()
 	if err := cmp.Or(e.saver.errShelf(), e.st.RoomFor(e.set.checkpointBytes)); err != nil {
 		return err
 	}
@@ -165,6 +169,7 @@ func (e *Engine) checkpointThen(drop func(marker engine.Position) error) (err er
 		e.saver.previous = c.marker
 		return drop(previous)
 	}
+	e.releaseBrake()
 	if err := e.earlier.Keep(e.st.DB, c.marker, c.bytes, e.set.Now(), e.set.retain, e.set.retainBytes); err != nil {
 		e.again.Warn("local engine: a copy of the directory made from now on may not open", "dir", e.set.dir, "error", err)
 	}

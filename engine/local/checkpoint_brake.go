@@ -5,15 +5,18 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/memory"
 )
 
-// brake keeps writers from outrunning the checkpoints of a shared engine, since the next keeper has to read all of the
-// journal that is not saved. Above a threshold each writer waits in proportion to the size of its record, and the wait
+// brake keeps writers from outrunning the checkpoints of a shared engine, since the next keeper has to read all of the journal that
+// is not saved. An engine on a directory has a brake if its memory is limited, since the unsaved changes are in memory. Above a threshold each writer waits in proportion to the size of its record, and the wait
 // doubles with each step of further journal. So the rate falls to that of the shelf, whatever that is, and small records
 // are slowed least. A nil brake never waits.
 type brake struct {
 	threshold, step int64            // bytes of unsaved journal
 	written         func() time.Time // returns the end of the shelf's last write
+	longest         time.Duration    // bounds a wait
 	unsaved         atomic.Int64     // bytes of journal behind the mark on the shelf
 
 	mu       sync.Mutex
@@ -23,13 +26,25 @@ type brake struct {
 
 const (
 	brakeCheckpoints = 5                    // is the threshold, in sizes of a checkpoint: 40 MiB by default
+	tightCheckpoints = 3                    // is that threshold with a small budget, since a checkpoint holds each change twice
 	brakePerByte     = 16 * time.Nanosecond // is the wait at the threshold, which allows 60 MB a second
 	shortestBrake    = time.Millisecond
-	longestBrake     = time.Second
+	// A shared engine has one writer for each session, and must answer in time. On a directory each caller writes for itself, so
+	// many callers that wait for only a second would still outrun the checkpoints.
+	longestSharedBrake, longestOwnBrake = time.Second, 10 * time.Second
 	// shelfSilence is the time without a write after which the shelf counts as away. Waiting does not help then, so
 	// writers go on up to settings.unsavedBytes.
 	shelfSilence = 3 * time.Second
 )
+
+// newBrake returns the brake for checkpoints of a size.
+func newBrake(checkpoint int64, b memory.Budget, longest time.Duration, written func() time.Time) *brake {
+	checkpoints := int64(brakeCheckpoints)
+	if b.Bytes() < memory.Full/2 {
+		checkpoints = tightCheckpoints
+	}
+	return &brake{threshold: checkpoints * checkpoint, step: checkpoint / 2, longest: longest, written: written}
+}
 
 // wait holds up the writer of a record, at most until the next checkpoint or until quit is closed.
 func (b *brake) wait(size int, quit <-chan struct{}) {
@@ -50,7 +65,7 @@ func (b *brake) charge(size int) (d time.Duration, released <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	perByte := float64(brakePerByte) * math.Exp2(float64(b.unsaved.Load()-b.threshold)/float64(b.step))
-	if b.owed += time.Duration(min(perByte*float64(size+entryOverhead), float64(longestBrake))); b.owed < shortestBrake {
+	if b.owed += time.Duration(min(perByte*float64(size+entryOverhead), float64(b.longest))); b.owed < shortestBrake {
 		return 0, nil
 	}
 	if b.released == nil {
@@ -69,9 +84,12 @@ func (e *Engine) countUnsaved(size int) {
 	}
 }
 
-// releaseBrake tells the brake that a checkpoint is on the shelf.
+// releaseBrake tells the brake that a checkpoint is saved.
 func (e *Engine) releaseBrake() {
 	b := e.set.brake
+	if b == nil {
+		return
+	}
 	e.mu.read(func() { b.unsaved.Store(e.saver.bytes) })
 	b.mu.Lock()
 	defer b.mu.Unlock()

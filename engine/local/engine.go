@@ -66,6 +66,10 @@ type Engine struct {
 	lease lease
 	// st is the store, into which checkpoints write.
 	st *store.Store
+	// blocks is the cache of a shared engine's store; else nil.
+	blocks *store.BlockCache
+	// leaveBudget returns the engine's share of the memory.
+	leaveBudget func()
 	// ledger reads the ledger. It must not be used with mu held.
 	ledger ledger.Reader
 	// done finds the record that has ended an invocation.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/storefs"
+	"github.com/pawl-go/pawl/internal/memory"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -25,6 +26,9 @@ type Disk struct {
 	// Sizes of the store, in bytes: its write buffer, its cache, and the reserved space that
 	// is freed on a full disk for writes that must not fail.
 	Buffer, Cache, Ballast int64
+
+	// RoomForRuns returns the bytes of inputs and results above which open runs let no further run begin. Nil sets no bound.
+	RoomForRuns func() int64
 
 	// Admit is asked before each record, with no room taken yet: its error is that
 	// of the record's append. Nil admits all. A simulation fills the disk with it at
@@ -78,8 +82,13 @@ func (a admitted) Append(parts ...[]byte) (queue.Index, error) {
 	return a.Journal.Append(parts...)
 }
 
+// osDisk has the sizes for the next engine of this process.
 func osDisk() Disk {
-	return Disk{Journal: queue.OS(), Files: storefs.OwnersFS{FS: vfs.Default}, Buffer: 4 << 20, Cache: 8 << 20, Ballast: 8 << 20}
+	b := memory.Current().WithNext(0)
+	return Disk{
+		Journal: queue.OS(), Files: storefs.OwnersFS{FS: vfs.Default}, Ballast: 8 << 20,
+		Buffer: int64(b.Scale(writeBuffer)), Cache: min(ownCache, int64(b.Scale(sharedCache))), RoomForRuns: runsOf(b),
+	}
 }
 
 // OpenOn opens the engine in a directory of another disk than the operating

@@ -191,6 +191,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.damage.found, e.damage.byPath = make(chan struct{}, 1), map[string]*damagedFile{}
 	e.erasing = make(chan struct{}, 1)
+	e.leaveBudget = e.joinBudget()
 	e.prover.asked, e.raised = make(chan *proof, 1), make(chan struct{})
 	defer func() {
 		if err != nil {
@@ -266,6 +267,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	e.mu.flow = flow.New(e.done)
 	e.board = &e.mu.flow.Board
 	e.mu.flow.Now, e.mu.flow.MayWrite, e.mu.flow.Parts.From = e.set.Now, e.mayWrite, e.set.disk.SplitRowsFrom
+	e.mu.flow.Residents.Room = e.roomForRuns()
 	if j, ok := e.set.shared.(interface{ CommitTime() time.Duration }); ok {
 		e.mu.flow.CommitTime = j.CommitTime
 	}
@@ -425,6 +427,7 @@ func (e *Engine) stop() bool {
 
 // letGo closes the open files.
 func (e *Engine) letGo() (err error) {
+	defer e.leaveBudget()
 	e.lease.hurry()
 	if e.st != nil {
 		err = e.st.Close()

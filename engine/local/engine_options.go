@@ -20,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/memory"
 	"github.com/pawl-go/pawl/internal/wording"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -58,7 +59,10 @@ type settings struct {
 	copies copies                   // describes the copies of the journal on other hosts
 	show   func(*shelf.Cells) error // updates a readable copy of the state; nil: there is none
 	shared SharedJournal            // nil: the journal is in dir
-	brake  *brake                   // is set with shared
+	brake  *brake                   // is set with shared, or under a limit of memory
+
+	budget      memory.Budget                                           // at the opening
+	watchBlocks func(missed func(file string, offset int64, bytes int)) // is set with shared: see shelffs.FS.WatchBlocks
 
 	disk      Disk
 	closeWait time.Duration // bounds the closing: a file system may never answer
@@ -197,11 +201,13 @@ func (s *settings) warnOfPlainDirectory() {
 
 // parseURL reads local:DIR?parameters, and rejects unknown parameters.
 func parseURL(u *url.URL, o engine.Options) (*settings, error) {
+	budget := budgetOf(o)
 	s := &settings{
+		budget:          budget,
 		Options:         o,
 		durability:      queue.Disk,
 		inMemory:        10_000,
-		checkpointBytes: 32 << 20, // opening reads back so much: about a quarter of a second
+		checkpointBytes: ownCheckpointFor(budget),
 		cycleBytes:      32 << 20, // mapped while written; holds the largest outcome, 16 MiB
 		retain:          10 * time.Minute,
 		retainBytes:     1 << 30,
@@ -287,7 +293,7 @@ func (s *settings) validate() error {
 	}{
 		{"Mailbox", &s.Mailbox, 10_000},
 		{"Pending", &s.Pending, 1_000_000},
-		{"PendingBytes", &s.PendingBytes, standardPendingBytes()},
+		{"PendingBytes", &s.PendingBytes, standardPendingBytes(s.budget)},
 	} {
 		if *l.v == 0 {
 			*l.v = l.def

@@ -1,12 +1,12 @@
 package local
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"net/url"
+	"strconv"
 	"sync"
 	"time"
 
@@ -55,20 +55,17 @@ func CheckShared(parameters url.Values, o engine.Options) (cycleBytes int64, err
 	return set.cycleBytes, nil
 }
 
-// sharedSettings have frequent checkpoints, since all callers wait while the next keeper reads the journal.
+// sharedSettings reads the parameters with the defaults of a shared engine.
 func sharedSettings(parameters url.Values, o engine.Options) (*settings, error) {
-	q := url.Values{"checkpoint": {"8MiB"}, "checkpoint_every": {"30s"}}
+	q := url.Values{"checkpoint": {strconv.Itoa(budgetOf(o).Scale(sharedCheckpoint))}, "checkpoint_every": {"30s"}}
 	maps.Copy(q, parameters)
 	set, err := parseURL(&url.URL{Path: "/", RawQuery: q.Encode()}, o)
 	if err != nil {
 		return nil, err
 	}
-	set.dir, set.unsavedBytes = "/", unsavedCheckpoints*max(set.checkpointBytes, 128<<10)
+	set.dir, set.unsavedBytes = "/", set.mostUnsaved()
 	return set, nil
 }
-
-// unsavedCheckpoints limits the changes that wait in memory for the shelf: 1 GiB of journal by default.
-const unsavedCheckpoints = 128
 
 var errUnsaved = errors.New("too many changes wait to be saved: the system that has the state is away or full, see pawl doctor")
 
@@ -95,9 +92,9 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	if err != nil {
 		return nil, err
 	}
-	set.shared, set.disk = j, Disk{Files: files, Buffer: buffer, Cache: blocks, Misses: files.Misses}
-	unit := set.unsavedBytes / unsavedCheckpoints
-	set.brake = &brake{threshold: brakeCheckpoints * unit, step: unit / 2, written: files.Written}
+	set.shared, set.disk = j, Disk{Files: files, Buffer: buffer, Cache: blocks, Misses: files.Misses, RoomForRuns: runsOf(set.budget)}
+	set.watchBlocks = files.WatchBlocks
+	set.brake = newBrake(set.brakeUnit(), set.budget, longestSharedBrake, files.Written)
 	set.vault, _ = s.(chronicle.Vault)
 	if keyed, ok := s.(interface{ IsEncrypted() bool }); ok {
 		set.isEncrypted = keyed.IsEncrypted()
@@ -205,22 +202,7 @@ func (s *Shared) Close() (err error) {
 	return err
 }
 
-// These are the settings of a store on a shelf, where each read is a round trip.
-
-const (
-	sharedCache = 96 << 20 // is the default of the parameter cache
-	mostPages   = 32 << 20 // bounds the part of the cache that holds whole pages of files
-)
-
-// sharedSizes divides the parameter cache between the blocks of the store and the pages of package shelffs. A small
-// cache gets a small write buffer, since Pebble caches blocks in the room that its buffers leave unused.
-func (s *settings) sharedSizes() (blocks, pages, buffer int64) {
-	all := cmp.Or(s.cacheBytes, sharedCache)
-	pages = min(all/3, mostPages)
-	return all - pages, pages, min(max(all/24, 64<<10), 4<<20)
-}
-
-// tuneForShelf changes the options of a store whose files are on a shelf.
+// tuneForShelf changes the options of a store whose files are on a shelf, where each read is a round trip.
 func tuneForShelf(o *pebble.Options, checkpointBytes int64) {
 	// Scans and compactions announce their reads with Prefetch. All other reads of a table fetch one block.
 	o.Local.ReadaheadConfig = objstorageprovider.NewReadaheadConfig()

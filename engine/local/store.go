@@ -200,6 +200,9 @@ func storeOptions(e *Engine, g *storefs.Guard) *pebble.Options {
 	if e.set.disk.Steady {                                    // the default one looks ten times a second whether more may run
 		o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	}
+	if e.blocks != nil {
+		o.Cache = e.blocks.Cache
+	}
 	if e.set.shared != nil {
 		tuneForShelf(o, e.set.checkpointBytes)
 	}

@@ -15,11 +15,14 @@ import (
 	"github.com/pawl-go/pawl/queue/waiters"
 )
 
+// DefaultCacheBytes is the default of Config.CacheBytes. It is small, since most entries are never read again.
+const DefaultCacheBytes = 4 << 20
+
 // Config has the sizes and times of a log. Zero values are replaced by the defaults.
 type Config struct {
 	CycleBytes int64 // of a cycle, after which the next one begins: 32 MiB
 	FrameBytes int   // of a frame at most, its header aside: 512 KiB
-	CacheBytes int   // of the newest entries that are kept in memory, and again of old ones that were read: 32 MiB
+	CacheBytes int   // of the newest entries that are kept in memory; old ones that were read get fetchedShare times that: DefaultCacheBytes
 	Unsafe     int   // bytes that may wait to be safe; above, Append returns queue.ErrFull: 64 MiB
 	InFlight   int   // frames that are handed to the tape and not safe yet: 4
 
@@ -43,7 +46,7 @@ type Config struct {
 func (c Config) filled() Config {
 	c.CycleBytes = cmp.Or(c.CycleBytes, 32<<20)
 	c.FrameBytes = cmp.Or(c.FrameBytes, 512<<10)
-	c.CacheBytes = cmp.Or(c.CacheBytes, 32<<20)
+	c.CacheBytes = cmp.Or(c.CacheBytes, DefaultCacheBytes)
 	c.Unsafe = cmp.Or(c.Unsafe, 64<<20)
 	c.InFlight = cmp.Or(c.InFlight, 4)
 	c.CycleAge = cmp.Or(c.CycleAge, 5*time.Minute)
@@ -136,7 +139,7 @@ func Open(ctx context.Context, t Tape, m Mark, c Config) (*Log, error) {
 
 func openLog(ctx context.Context, t Tape, m Mark, c Config) (*Log, error) {
 	l := &Log{tape: t, cfg: c.filled(), key: c.DataKey, over: make(chan struct{}), heard: time.Now()}
-	l.fetched.limit, l.fetched.loading = l.cfg.CacheBytes, map[int64]*loading{}
+	l.fetched.limit, l.fetched.loading = fetchedShare*l.cfg.CacheBytes, map[int64]*loading{}
 	l.work.L = &l.mu
 	l.life, l.stop = context.WithCancel(context.Background())
 	first, end, err := t.Ends(ctx)

@@ -6,8 +6,16 @@ import (
 	"sort"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/pawl-go/pawl/queue"
+)
+
+const (
+	// fetchedShare multiplies Config.CacheBytes for the stretches, which take memory only while old entries are looked up.
+	fetchedShare = 6
+	// fetchedFor is the age at which a stretch gives way to the next one, however much room is left. The history reads a few in each cycle, and never again.
+	fetchedFor = 10 * time.Second
 )
 
 // stretch is the blocks of one cycle that came with a read of the tape.
@@ -16,6 +24,7 @@ type stretch struct {
 	place, next int64       // of its first block, and from which the following blocks are read
 	blocks      []*block    // nil once they have left memory
 	bytes       int
+	kept        time.Time
 }
 
 func (s *stretch) add(b *block) {
@@ -107,7 +116,7 @@ func (k *stretches) load(ctx context.Context, place int64, read func() (stretch,
 	return s, err
 }
 
-// keep adds a stretch, and drops the oldest blocks above the limit. mu is held.
+// keep adds a stretch, and drops the oldest blocks above the limit or their age. mu is held.
 func (k *stretches) keep(s *stretch) {
 	if n := k.after(s.first); n > 0 && k.list[n-1].first == s.first {
 		k.list[n-1] = s
@@ -115,7 +124,7 @@ func (k *stretches) keep(s *stretch) {
 		k.list = slices.Insert(k.list, n, s)
 	}
 	k.filled, k.bytes = append(k.filled, s), k.bytes+s.bytes
-	for k.bytes > k.limit && len(k.filled) > 1 {
+	for s.kept = time.Now(); len(k.filled) > 1 && (k.bytes > k.limit || s.kept.Sub(k.filled[0].kept) > fetchedFor); {
 		k.bytes -= k.filled[0].bytes
 		k.filled[0].blocks, k.filled = nil, k.filled[1:]
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/memory"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/wording"
 )
@@ -109,7 +110,7 @@ func newIncarnation(cfg Config, l *life) *Component {
 		sweep:    make(chan struct{}, 1),
 	}
 	c.mu.actors = actors.NewTable[*actor]()
-	c.mu.known = newKnownKeys(knownKeysBudget)
+	c.mu.known = newKnownKeys(memory.Current().Scale(knownKeysBudget))
 	c.mu.releasing = map[engine.Actor]bool{}
 	c.mu.announcements = map[*entry]chan struct{}{}
 	c.mu.waits = map[engine.ID]*Wait{}

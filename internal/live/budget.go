@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/memory"
 )
 
-// The sizes of a Memory, in bytes.
+// The sizes of a Memory in bytes, in a process with the full budget of package memory.
 const (
 	// ReaderBytes bounds the updates that readers have received and not finished with, including their copies (held.go). A reader has
 	// finished with its updates when it asks for more, or is closed.
@@ -29,7 +30,10 @@ const roomPatience = 5 * time.Second
 type Memory struct{ updates, tails *budget }
 
 // NewMemory returns a Memory of which nothing is used.
-func NewMemory() *Memory { return &Memory{newBudget(ReaderBytes), newBudget(tailBytes)} }
+func NewMemory() *Memory {
+	b := memory.Current()
+	return &Memory{newBudget(b.Scale(ReaderBytes)), newBudget(b.Scale(tailBytes))}
+}
 
 // budget is a number of bytes that claims share. Those that wait get room in their order.
 type budget struct {

@@ -20,7 +20,7 @@ secrets: # names of your Secrets
 storage:
   size: 20Gi
   class: "" # a block device; the journal rejects network file systems
-resources:
+resources: # with limits.memory, a server sizes its caches and its open runs from that limit
   requests: {cpu: "1", memory: 1Gi}
 nodeSelector: {}
 tolerations: []

@@ -15,6 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/pawl-go/pawl/internal/memory"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -144,6 +145,7 @@ func (c *Chronicle) read(ctx context.Context, f frame) ([]byte, error) {
 	return b, err
 }
 
+// cacheBytes bounds a cache, with the full budget of memory.
 const cacheBytes = 16 << 20
 
 // cache keeps decoded frames. It drops arbitrary ones, since a search reads all tables in a row.
@@ -170,8 +172,9 @@ func (c *cache) put(f frame, value any, size int) {
 	if c.frames == nil {
 		c.frames = map[frame]cached{}
 	}
+	most := memory.Current().Scale(cacheBytes)
 	for other, x := range c.frames {
-		if c.bytes+size <= cacheBytes {
+		if c.bytes+size <= most {
 			break
 		}
 		delete(c.frames, other)

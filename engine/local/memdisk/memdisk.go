@@ -46,6 +46,7 @@ type Disk struct {
 
 	sweepDelay   time.Duration // guarded by mu
 	isUnreadable func() bool
+	roomForRuns  func() int64  // guarded by mu
 	flushDelay   time.Duration // likewise
 	misses       func() uint64 // likewise
 
@@ -134,7 +135,7 @@ func (d *Disk) Open(durability queue.Durability, o engine.Options, settings ...s
 		Journal: d.journalFS(), Files: roomy{d.files},
 		Buffer: bufferBytes, Cache: cacheBytes, Ballast: ballastBytes,
 		Admit: d.admit, Steady: o.Now == nil, SweepDelay: d.sweepDelay, Misses: d.misses, SplitRowsFrom: splitRowsFrom,
-		LargeValuesFrom: largeValuesFrom, IsUnreadable: d.isUnreadable,
+		LargeValuesFrom: largeValuesFrom, IsUnreadable: d.isUnreadable, RoomForRuns: d.roomForRuns,
 	}, u, o)
 	if err != nil {
 		return nil, err
@@ -154,6 +155,13 @@ func (d *Disk) DelaySweeps(by time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.sweepDelay = by
+}
+
+// BoundRuns sets local.Disk.RoomForRuns for the engine that is opened next.
+func (d *Disk) BoundRuns(bytes int64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.roomForRuns = func() int64 { return bytes }
 }
 
 // DamageSweeps lets each nth piece of the sweep's work meet damage, in the engine that is opened next. The damage is gone at the next try.

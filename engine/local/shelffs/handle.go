@@ -77,7 +77,10 @@ func (h *handle) reaches(size int64) bool {
 // tables and blob files itself, so those are read exactly. Other files are read in small pieces, so they are read by the page.
 func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	x, id := h.fs, h.file.id
-	if b := x.pages.cached(id, off); len(b) > 0 {
+	if b := h.pages().cached(id, off); len(b) > 0 {
+		if isNumbered(h.name) && int64(len(b)) <= end-off { // readers of what was prefetched only go forward
+			x.ahead.drop(id, off)
+		}
 		return b, nil
 	}
 	if f := h.footer.Load(); f != nil && f.off <= off && end <= f.off+int64(len(f.data)) {
@@ -88,6 +91,7 @@ func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	case !isNumbered(h.name):
 		return x.pages.load(x.life, id, off, end)
 	case off < saved-footerBytes:
+		x.missed(id, off, int(end-off))
 		return x.shelf.Read(x.life, id, off, int(end-off))
 	}
 	from := max(0, saved-footerBytes)
@@ -97,6 +101,14 @@ func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	}
 	h.footer.Store(&footer{from, b})
 	return b[min(int(off-from), len(b)):], nil
+}
+
+// pages returns the cache for the file.
+func (h *handle) pages() *pages {
+	if isNumbered(h.name) {
+		return h.fs.ahead
+	}
+	return h.fs.pages
 }
 
 // footer is the end of a table. The store reads three small blocks of it, one after the other, to open the table.
@@ -154,9 +166,9 @@ func (h *handle) Prefetch(off, length int64) error {
 	end := min(off+length, h.file.saved)
 	x.mu.Unlock()
 	for off < end {
-		n := len(x.pages.cached(h.file.id, off))
+		n := len(h.pages().cached(h.file.id, off))
 		if n == 0 {
-			_, err := x.pages.load(x.life, h.file.id, off, end)
+			_, err := h.pages().load(x.life, h.file.id, off, end)
 			return err
 		}
 		off += int64(n)

@@ -39,6 +39,13 @@ func (x *pages) cached(id string, off int64) []byte {
 	return b[min(int(off%pageSize), len(b)):]
 }
 
+// drop removes the page with an offset of a file.
+func (x *pages) drop(id string, off int64) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	delete(x.have, page{id, off / pageSize})
+}
+
 // load reads the pages with the bytes of a file from off to before end, as far as the cache can hold them, in one round
 // trip. It returns their bytes from off on.
 func (x *pages) load(ctx context.Context, id string, off, end int64) ([]byte, error) {

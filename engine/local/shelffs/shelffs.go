@@ -25,7 +25,9 @@ type FS struct {
 	broken chan struct{} // closed when err is set
 
 	misses  atomic.Uint64
-	pages   *pages
+	missed  func(file string, offset int64, bytes int)
+	pages   *pages        // of the files that the store does not cache
+	ahead   *pages        // of its tables and blob files, from Prefetch until they are read
 	writing chan struct{} // one slot, filled during a write of the chain; a wait for a mutex would stop virtual time
 	mu      sync.Mutex
 	names   map[string]*file
@@ -39,14 +41,19 @@ type FS struct {
 // chunk is written at once at most, and no later than when so much waits.
 const chunk = 1 << 20
 
-// Open takes the shelf for a tenure. The file system keeps up to cache bytes of its files in memory.
+// aheadShare divides the size of the cache into the further room for pages that are read ahead.
+const aheadShare = 4
+
+// Open takes the shelf for a tenure. The file system keeps up to cache bytes of its files in memory, beside the pages
+// that are prefetched and not read yet.
 func Open(ctx context.Context, s shelf.Shelf, tenure uint64, cache int64) (*FS, error) {
 	files, err := s.Take(ctx, tenure)
 	if err != nil {
 		return nil, err
 	}
 	x := &FS{shelf: s, tenure: tenure, broken: make(chan struct{}), names: map[string]*file{}}
-	x.pages, x.writing = newPages(s, cache), make(chan struct{}, 1)
+	x.pages, x.ahead = newPages(s, cache), newPages(s, cache/aheadShare)
+	x.writing, x.missed = make(chan struct{}, 1), func(string, int64, int) {}
 	x.life, x.stop = context.WithCancel(context.Background())
 	for _, f := range files {
 		x.names[f.Name] = &file{id: f.ID, saved: f.Size}
@@ -66,6 +73,9 @@ func (x *FS) Err() error {
 
 // Misses counts the reads that had to wait for the shelf, without those of Prefetch.
 func (x *FS) Misses() uint64 { return x.misses.Load() }
+
+// WatchBlocks has missed called for each block of a table or a blob file that is read alone. Call it before the first read.
+func (x *FS) WatchBlocks(missed func(file string, offset int64, bytes int)) { x.missed = missed }
 
 // Written returns the time at which the shelf last completed a write.
 func (x *FS) Written() time.Time {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/httpapi/access"
+	"github.com/pawl-go/pawl/internal/memory"
 )
 
 // documents shares answers among the clients that accept one of some age:
@@ -27,7 +28,7 @@ type documents struct {
 const (
 	// reuseFactor times the time that an answer took is the time for which it may be stale.
 	reuseFactor = 500
-	mostKept    = 32 << 20 // bytes
+	mostKept    = 32 << 20 // bytes, with the full budget of memory
 )
 
 type slot struct {
@@ -111,7 +112,7 @@ func (ds *documents) get(do serve, r *http.Request) (*recorded, error) {
 func (ds *documents) slot(key string) *slot {
 	ds.mu.Lock()
 	defer ds.mu.Unlock()
-	if ds.kept == nil || ds.size > mostKept {
+	if ds.kept == nil || ds.size > memory.Current().Scale(mostKept) {
 		ds.kept, ds.size = map[string]*slot{}, 0
 	}
 	if ds.kept[key] == nil {

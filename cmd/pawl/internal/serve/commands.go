@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/memory"
 	"github.com/pawl-go/pawl/sidecar"
 	"github.com/pawl-go/pawl/sidecar/pair"
 )
@@ -52,6 +53,7 @@ func (c *commands) runCommand() *cobra.Command {
 			cfg.Command, cfg.Watcher = args, []string{self, "run", "--watch"}
 			cfg.Stdin, cfg.Stdout, cfg.Stderr = c.childInput(), c.Out, c.Errs
 			cfg.Logger = slog.New(slog.NewTextHandler(c.Errs, nil))
+			defer c.tuneRuntime(memory.Application)()
 			code, err := sidecar.Run(cmd.Context(), cfg)
 			if err != nil {
 				return err

@@ -15,7 +15,6 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
 	"strings"
 	"syscall"
 	"testing"
@@ -29,6 +28,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/lines"
 	"github.com/pawl-go/pawl/internal/lines/explore"
+	"github.com/pawl-go/pawl/internal/memory"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -53,9 +53,7 @@ processes use it: it closes its output, and logs to embed.log in the directory.
 With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) // on Windows, Ignore has no effect
-			if c.Getenv("GOGC") == "" {
-				debug.SetGCPercent(300) // the heap is small, so it would be collected very often
-			}
+			defer c.tuneRuntime(memory.Application)()
 			parent := c.parent()
 			if exploring && relays {
 				var err error

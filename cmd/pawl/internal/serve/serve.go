@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,6 +25,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/web"
 	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/memory"
 	"github.com/pawl-go/pawl/internal/sys/inlet"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/socket"
@@ -97,13 +97,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 			if err := s.checkFlags(cmd.Flags().Changed); err != nil {
 				return err
 			}
-			ctx, stop := context.WithCancel(cmd.Context())
-			var tuning sync.WaitGroup
-			defer tuning.Wait()
-			defer stop()
-			if c.Getenv("GOGC") == "" {
-				tuning.Go(func() { collectSeldom(ctx) })
-			}
+			defer c.tuneRuntime(memory.Nobody)()
 			return s.run(cmd.Context())
 		},
 	}
@@ -131,7 +125,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.StringVar(&s.history, "history", standardHistory, "how long ended invocations can be looked up; 0: only while the journal has them")
 	f.IntVar(&s.inMemory, "in-memory", standardInMemory, "requests, and timers, above which tells that cannot begin soon and far timers wait on disk")
 	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "the size of that history at most")
-	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of GOMEMLIMIT if that is less)", s.setPendingBytes)
+	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of Go's memory limit if that is less)", s.setPendingBytes)
 	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
 	f.StringVar(&s.offers, "offers", "", "how long an unused offer, and the key of any offer, lasts (default: 7d)")
 	f.StringVar(&s.outboxURL, "outbox", "", outboxHelp)
@@ -313,7 +307,7 @@ func (s *serveCLI) face(ctx context.Context, eng remote.Host, server *remote.Ser
 	if tcp != nil {
 		defer s.serveHTTP(requests, m.API).Close()
 	}
-	s.log.Info("serving", "app", s.app, "data", s.data, "console", s.consoleURL(tcp), "tcp", addressOf(tcp))
+	s.log.Info("serving", "app", s.app, "data", s.data, "console", s.consoleURL(tcp), "tcp", addressOf(tcp), "memory", memory.Current().String())
 	select {
 	case <-ctx.Done():
 		return nil

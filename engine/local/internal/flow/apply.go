@@ -101,6 +101,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	f.countRun(p, false)
 	f.forgetWoken(p)
 	f.leaveIntake(p)
+	f.forgetResident(p)
 	f.carryAftermath(p)
 	if t.Generation != p.Request.Generation || t.Within != p.Request.Within { // a component of format 37 has made it
 		t.Generation, t.Within = p.Request.Generation, p.Request.Within
@@ -264,6 +265,7 @@ func (f *Flow) tally(p *Pending, s Status, by int) {
 	f.Bytes[s] += by * len(p.Request.Payload)
 	if by < 0 {
 		f.leaveIntake(p)
+		f.forgetResident(p)
 	}
 	if by < 0 && f.Woken.Len() > 0 {
 		f.forgetWoken(p)

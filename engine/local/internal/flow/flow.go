@@ -124,6 +124,8 @@ type volatile struct {
 	Watches Watches
 	// Woken decides how many suspended runs enter the flow.
 	Woken Woken
+	// Residents decides how many runs fit into memory.
+	Residents Residents
 	// Intake decides how many new runs do so.
 	Intake Intake
 	// Applicants has the runs that wait for a ticket.

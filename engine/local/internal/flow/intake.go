@@ -97,7 +97,9 @@ func (f *Flow) holdsStart(p *Pending) bool {
 	typ := p.Request.Actor.Type
 	x, size, othersWait := f.intakeOf(typ), f.intakeSize(typ), f.StoredRuns.Held[typ] > 0
 	first, end := f.Ledger.Chores.Range()
-	if x.count+1 >= size || int(end-first) > size || othersWait && (x.mayPass == 0 || x.held.outranks(p.Request)) { // the last place is for a held start, so in_memory=1 holds each start
+	lags := x.count+1 >= size || int(end-first) > size // the last place is for a held start, so in_memory=1 holds each start
+	yields := othersWait && (x.mayPass == 0 || x.held.outranks(p.Request))
+	if lags || yields || !f.hasMemoryFor(typ) {
 		p.admission, f.Woken.Surplus = toBeHeld, append(f.Woken.Surplus, p)
 		f.Alarm()
 		return true
@@ -119,7 +121,7 @@ func (f *Flow) OutrunsSweep(typ string) bool {
 		return false
 	}
 	x := f.intakeOf(typ)
-	return x.mayPass == 0 && x.count < f.intakeSize(typ)/4
+	return x.mayPass == 0 && x.count < f.intakeSize(typ)/4 && f.hasMemoryFor(typ)
 }
 
 // releaseStart notes that a held start has entered the flow.
@@ -135,6 +137,7 @@ func (f *Flow) releaseStart(p *Pending) {
 // quarter of the intake has runs that may save that record.
 func (f *Flow) enterIntake(x *intake, p *Pending) {
 	x.enter(newRun{p, f.Now()})
+	f.reside(p)
 	if p.admission = admitted; x.count > f.intakeSize(p.Request.Actor.Type)/4 {
 		p.admission = admittedCrowded
 	}
@@ -159,7 +162,7 @@ func (f *Flow) leaveIntake(p *Pending) {
 func (f *Flow) HasRoomToBegin(typ string) bool {
 	x := f.intakeOf(typ)
 	x.wanted = x.count >= max(1, f.intakeSize(typ)/2)
-	return !x.wanted
+	return !x.wanted && f.hasMemoryFor(typ)
 }
 
 // ReviewIntake takes the runs out of the intake of a workflow that wait for something else than their component and the engine.

@@ -136,6 +136,7 @@ const usualKeeps = 8
 // keep keeps the newest try of an entry. The entries stay in the order of their first tries.
 func (f *Flow) keep(p *Pending, k Kept) {
 	f.Rows.touch(p)
+	f.growResident(p, k.valueBytes())
 	if p.Lost+p.excused() > 0 && k.isProgress(p.keptAs(k.ID)) {
 		p.forgetDeaths()
 	}

@@ -200,6 +200,7 @@ func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
 func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g *engine.Progress, answers *[]engine.Response) error {
 	f.started(f.Woken.runs[p])
 	f.leaveIntake(p)
+	f.reside(p)
 	if p.Request.IsRun() {
 		WriteEdition(w, p)
 	}

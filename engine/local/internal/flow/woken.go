@@ -137,7 +137,7 @@ func (f *Flow) HasRoomToWake(typ string) bool {
 		return true
 	}
 	x.wanted = x.count >= f.windowSize(typ) || x.bytes >= startingBytes
-	return !x.wanted
+	return !x.wanted && (x.count == 0 || f.hasMemoryFor(typ)) // the window empties within StartingFor, so memory delays no run for long
 }
 
 // ReviewWindow takes the runs out of the window of a type that wait for something else than their component.
@@ -177,7 +177,8 @@ func (f *Flow) isSurplus(p *Pending, byTime bool) bool {
 	if !byTime && len(f.Placement.Hosts[typ]) > 0 {
 		most, bytes = most+f.Pages.Limit, 2*bytes
 	}
-	return r.window.count > most || r.window.bytes-r.bytes >= bytes
+	isFull := r.window.count > most || r.window.bytes-r.bytes >= bytes
+	return isFull || r.window.count > 1 && !f.hasMemoryFor(typ)
 }
 
 // wakesByTime reports whether an op that wakes p is the end of a sleep, of a question's time or of the deadline.

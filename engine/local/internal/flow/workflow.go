@@ -155,6 +155,7 @@ func (f *Flow) wake(p *Pending, when time.Time, byTime bool, at engine.Position)
 		f.Alarm()
 		return
 	}
+	f.reside(p)
 	f.deliver(p)
 }
 

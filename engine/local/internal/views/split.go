@@ -6,6 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/pace"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/memory"
 )
 
 // One record may have the requests or the outcomes of thousands of invocations. A list or a backup
@@ -14,7 +15,7 @@ import (
 
 const (
 	wholeOps   = 16       // a record with more ops is split
-	splitBytes = 64 << 20 // bounds the size of all split records
+	splitBytes = 64 << 20 // bounds the size of all split records, with the full budget of memory
 	entryBytes = 64       // is the size of an entry of a split record, without its ops
 )
 
@@ -78,7 +79,7 @@ func (c *splitRecords) add(at engine.Position, parts map[engine.ID][]byte) {
 	}
 	c.Lock()
 	defer c.Unlock()
-	if c.records == nil || c.bytes+size > splitBytes {
+	if c.records == nil || c.bytes+size > memory.Current().Scale(splitBytes) {
 		c.records, c.bytes = map[engine.Position]map[engine.ID][]byte{}, 0
 	}
 	c.records[at], c.bytes = parts, c.bytes+size

@@ -121,6 +121,7 @@ type Program struct {
 	Calm    bool     // the schedule takes no time, and has a fixed order: see RunTwins
 	Rests   bool     // an attempt rests whenever its action waits
 	Pages   bool     // tells and timers go to disk as soon as there are two, and runs wake one by one
+	Cramped bool     // the engine has memory for only one run of each workflow
 	Ahead   bool     // the sweep reads ahead
 	Moments []Moment // the troubles that happen at a time
 

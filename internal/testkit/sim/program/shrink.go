@@ -77,6 +77,7 @@ func (s *shrinker) failures() (did bool) {
 		did = s.try(func(p *Program) { p.Moments = slices.Delete(p.Moments, i, i+1) }) || did
 	}
 	did = s.p.Rests && s.try(func(p *Program) { p.Rests = false }) || did
+	did = s.p.Cramped && s.try(func(p *Program) { p.Cramped = false }) || did
 	did = s.p.Ahead && s.try(func(p *Program) { p.Ahead = false }) || did
 	did = s.p.Pages && s.try(func(p *Program) { p.Pages = false }) || did
 	for i := len(s.p.Failures) - 1; i >= 0; i-- {

@@ -390,6 +390,9 @@ func (w *world) begin() error {
 	if w.p.Ahead {
 		w.disk.ReadAhead()
 	}
+	if w.p.Cramped {
+		w.disk.BoundRuns(1)
+	}
 	if w.p.Pages {
 		o.Settings = append(o.Settings, "in_memory=1")
 	}
