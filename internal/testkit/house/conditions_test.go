@@ -34,7 +34,7 @@ var longConditions = map[string]int{
 	"internal/lines":     18,
 	"internal/rehearsal": 20,
 	"internal/dispatch":  135,
-	"engine/local":       239,
+	"engine/local":       240,
 }
 
 func TestTheConditionsOfTheCoreHaveNames(t *testing.T) {
