@@ -35,7 +35,7 @@ func TestBlockCacheGrowsWithRepeatedReads(t *testing.T) {
 		allowed = 0.5
 		read("beside", block)
 		has("the opening of a second engine", 32, 32)
-		time.Sleep(10 * time.Minute)
+		<-time.After(10 * time.Minute) // of virtual time
 		read("later", block)
 		has("ten minutes without a repeated read", 22, 22)
 	})
