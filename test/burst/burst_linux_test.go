@@ -28,7 +28,7 @@ type load struct{ Runs, Senders, Input, Steps, Result int }
 
 var loads = map[string]load{
 	"documents":    {Runs: 500, Senders: 500, Steps: 4, Result: 256 << 10},
-	"large inputs": {Runs: 500, Senders: 16, Input: 256 << 10, Steps: 2, Result: 8},
+	"large inputs": {Runs: 1000, Senders: 32, Input: 256 << 10, Steps: 2, Result: 8},
 	"orders":       {Runs: 10_000, Senders: 1000, Steps: 5, Result: 2 << 10},
 }
 
