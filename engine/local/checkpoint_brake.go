@@ -15,6 +15,7 @@ import (
 // are slowed least. A nil brake never waits.
 type brake struct {
 	threshold, step int64            // bytes of unsaved journal
+	awayThreshold   int64            // replaces threshold while the shelf is away; 0: nobody waits then
 	written         func() time.Time // returns the end of the shelf's last write
 	longest         time.Duration    // bounds a wait
 	unsaved         atomic.Int64     // bytes of journal behind the mark on the shelf
@@ -32,9 +33,12 @@ const (
 	// A shared engine has one writer for each session, and must answer in time. On a directory each caller writes for itself, so
 	// many callers that wait for only a second would still outrun the checkpoints.
 	longestSharedBrake, longestOwnBrake = time.Second, 10 * time.Second
-	// shelfSilence is the time without a write after which the shelf counts as away. Waiting does not help then, so
-	// writers go on up to settings.unsavedBytes.
+	// shelfSilence is the time without a write after which the shelf counts as away. Waiting does not help the shelf then, so
+	// writers continue up to settings.unsavedBytes.
 	shelfSilence = 3 * time.Second
+	// awaySteps is the distance from settings.unsavedBytes at which writers wait again if memory is limited. That bound is then so
+	// low that a burst would reach it, and fail, during a stall of a few seconds.
+	awaySteps = 14
 )
 
 // newBrake returns the brake for checkpoints of a size.
@@ -48,10 +52,14 @@ func newBrake(checkpoint int64, b memory.Budget, longest time.Duration, written 
 
 // wait holds up the writer of a record, at most until the next checkpoint or until quit is closed.
 func (b *brake) wait(size int, quit <-chan struct{}) {
-	if b == nil || b.unsaved.Load() <= b.threshold || time.Since(b.written()) > shelfSilence {
+	if b == nil || b.unsaved.Load() <= b.threshold {
 		return
 	}
-	if d, released := b.charge(size); d > 0 {
+	excess := b.excess()
+	if excess <= 0 {
+		return
+	}
+	if d, released := b.charge(size, excess); d > 0 {
 		select {
 		case <-time.After(d):
 		case <-released:
@@ -60,11 +68,22 @@ func (b *brake) wait(size int, quit <-chan struct{}) {
 	}
 }
 
+// excess returns the unsaved bytes above the threshold that is in effect.
+func (b *brake) excess() int64 {
+	switch {
+	case time.Since(b.written()) <= shelfSilence:
+		return b.unsaved.Load() - b.threshold
+	case b.awayThreshold > 0:
+		return b.unsaved.Load() - b.awayThreshold
+	}
+	return 0
+}
+
 // charge returns the wait for a record, and the channel that ends the wait early.
-func (b *brake) charge(size int) (d time.Duration, released <-chan struct{}) {
+func (b *brake) charge(size int, excess int64) (d time.Duration, released <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	perByte := float64(brakePerByte) * math.Exp2(float64(b.unsaved.Load()-b.threshold)/float64(b.step))
+	perByte := float64(brakePerByte) * math.Exp2(float64(excess)/float64(b.step))
 	if b.owed += time.Duration(min(perByte*float64(size+entryOverhead), float64(b.longest))); b.owed < shortestBrake {
 		return 0, nil
 	}

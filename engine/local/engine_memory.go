@@ -22,7 +22,7 @@ const (
 	// unsavedCheckpoints limits the changes that wait in memory while the shelf is away: 1 GiB of journal by default.
 	unsavedCheckpoints = 128
 	// leastUnsavedCheckpoints is that limit in a process with little memory. The brake stops writers well below it.
-	leastUnsavedCheckpoints = 16
+	leastUnsavedCheckpoints = 10
 )
 
 // budgetOf returns the budget of an engine that is about to open.
@@ -76,7 +76,7 @@ func (s *settings) brakeUnit() int64 { return max(s.checkpointBytes, 128<<10) }
 
 // mostUnsaved returns settings.unsavedBytes for a shared engine.
 func (s *settings) mostUnsaved() int64 {
-	return min(max(s.budget.Heap()/3, leastUnsavedCheckpoints*s.brakeUnit()), unsavedCheckpoints*s.brakeUnit())
+	return min(max(s.budget.Heap()/6, leastUnsavedCheckpoints*s.brakeUnit()), unsavedCheckpoints*s.brakeUnit())
 }
 
 // joinBudget takes the engine's share of the memory, until the result is called. An engine in a simulation takes none, so that other tests do not change its course.

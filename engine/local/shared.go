@@ -95,6 +95,9 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	set.shared, set.disk = j, Disk{Files: files, Buffer: buffer, Cache: blocks, Misses: files.Misses, RoomForRuns: runsOf(set.budget)}
 	set.watchBlocks = files.WatchBlocks
 	set.brake = newBrake(set.brakeUnit(), set.budget, longestSharedBrake, files.Written)
+	if b := set.brake; set.budget.IsLimited() {
+		b.awayThreshold = max(b.threshold, set.unsavedBytes-awaySteps*b.step)
+	}
 	set.vault, _ = s.(chronicle.Vault)
 	if keyed, ok := s.(interface{ IsEncrypted() bool }); ok {
 		set.isEncrypted = keyed.IsEncrypted()
