@@ -307,7 +307,8 @@ func (s *serveCLI) face(ctx context.Context, eng remote.Host, server *remote.Ser
 	if tcp != nil {
 		defer s.serveHTTP(requests, m.API).Close()
 	}
-	s.log.Info("serving", "app", s.app, "data", s.data, "console", s.consoleURL(tcp), "tcp", addressOf(tcp), "memory", memory.Current().String())
+	s.log.Info("sizing caches and open runs", "memory", memory.Current().String())
+	s.log.Info("serving", "app", s.app, "data", s.data, "console", s.consoleURL(tcp), "tcp", addressOf(tcp)) // scripts read the address at the end of this line
 	select {
 	case <-ctx.Done():
 		return nil
