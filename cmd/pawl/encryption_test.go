@@ -96,7 +96,7 @@ func TestPlainDataShowAllMarkers(t *testing.T) {
 	t.Parallel()
 	eachDumpedEngine(t, func(t *testing.T, e dumped) {
 		m, shown := markedPlaces(t, e, e.url)
-		want := []string{"backup", "table cells", "table chunks", "table log"}
+		want := []string{"backup", "table cells", "table chunks_blob_1", "table chunks_history_1", "table chunks_sst_1", "table log_1"}
 		if strings.HasPrefix(e.url, "kafka") {
 			want = []string{"Redis", "backup", "topic pawl.orders", "topic pawl.orders.history"}
 		}
