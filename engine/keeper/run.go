@@ -204,11 +204,21 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 		j.claimsAgain.Store(true)
 	}
 	stopServing()
-	err = errors.Join(err, server.Close())
+	err = errors.Join(err, closeServer(server, p.log))
 	if errors.Is(err, errHandedOver) {
 		err = errors.Join(err, eng.ExpectOwn())
 	}
 	stopCouriers()
 	d.close() // before it resigns, since the next keeper may need the port
 	return errors.Join(err, eng.Close())
+}
+
+// serverCloseWait bounds the wait for the requests that a closing server still handles.
+const serverCloseWait = 10 * time.Second
+
+// closeServer gives the log up if the server takes too long. A request that reads an old record would otherwise wait for as long as the log is away.
+func closeServer(server *remote.Server, log *tape.Log) error {
+	late := time.AfterFunc(serverCloseWait, func() { _ = log.Close() }) // the next keeper does not depend on the log's end
+	defer late.Stop()
+	return server.Close()
 }
