@@ -15,7 +15,7 @@ import (
 // are slowed least. A nil brake never waits.
 type brake struct {
 	threshold, step int64            // bytes of unsaved journal
-	awayThreshold   int64            // replaces threshold while the shelf is away; 0: nobody waits then
+	awayThreshold   int64            // replaces threshold while the shelf is away; 0: writers do not wait during that time
 	written         func() time.Time // returns the end of the shelf's last write
 	longest         time.Duration    // bounds a wait
 	unsaved         atomic.Int64     // bytes of journal behind the mark on the shelf

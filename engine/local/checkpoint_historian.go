@@ -24,7 +24,7 @@ func (h *historian) exclude() (end func()) {
 	return func() { <-h.busy }
 }
 
-// leaveOld is dropOld for a checkpoint that nobody waits for.
+// leaveOld replaces dropOld in a background checkpoint: it hands the old cycles to the historian.
 func (e *Engine) leaveOld(marker engine.Position) error {
 	e.historian.marker.Store(uint64(marker))
 	defer signal(e.historian.wake)

@@ -184,7 +184,7 @@ func TestOldDataAreFreedBesideAnOpenTransaction(t *testing.T) {
 	}
 }
 
-// The dump stands still, since nobody reads its output.
+// pg_dump blocks with its locks held until the test reads its output.
 func TestADumpStopsNoWriteAndHasAllData(t *testing.T) {
 	s := newStore(t).take()
 	expire := s.fill()

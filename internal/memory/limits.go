@@ -55,7 +55,7 @@ func Assume(container int64) (restore func()) {
 type Neighbour int
 
 const (
-	// Nobody is the neighbour of pawl serve.
+	// Nobody means that the process has its container to itself, as pawl serve does.
 	Nobody Neighbour = iota
 	// Application is the neighbour of the engine that an SDK starts, and of pawl run.
 	Application

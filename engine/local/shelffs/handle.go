@@ -78,7 +78,7 @@ func (h *handle) reaches(size int64) bool {
 func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	x, id := h.fs, h.file.id
 	if b := h.pages().cached(id, off); len(b) > 0 {
-		if isNumbered(h.name) && int64(len(b)) <= end-off { // readers of what was prefetched only go forward
+		if isNumbered(h.name) && int64(len(b)) <= end-off { // a compaction reads each prefetched page once, in order
 			x.ahead.drop(id, off)
 		}
 		return b, nil
