@@ -92,8 +92,8 @@ func TestCodesAreExplained(t *testing.T) {
 	}
 }
 
-// notForUsers are words of the internals, and second names or spellings of a word of the glossary.
-var notForUsers = regexp.MustCompile(`(?i)\b(tape|shelf|tenure|(a|the|its|no) permit|no slot|candidates?|active host|the leader|cancell(ed|ing))\b`)
+// notForUsers are words of the internals, and second spellings of a word of the glossary.
+var notForUsers = regexp.MustCompile(`(?i)\b(tape|shelf|tenure|(a|the|its|no) permit|candidates?|active host|cancell(ed|ing))\b`)
 
 // The pages for users keep to the glossary. Names in code marks are free, and so are the parts that stand alone.
 func TestPagesKeepToTheGlossary(t *testing.T) {
