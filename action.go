@@ -233,7 +233,7 @@ func (a *action) failed(ctx context.Context, name string, err error) (*engine.Ou
 	return last, nil
 }
 
-// giveUp ends an action without an answer. If the workflow has ended ctx itself, it may go on, and so records the error.
+// giveUp ends an action without an answer. If the workflow has ended ctx itself, it may continue, and so records the error.
 func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error) {
 	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.Canceled()) == nil {
 		f := a.failureOf(err)

@@ -70,7 +70,7 @@ func (a *Admin) Cancel(ctx context.Context, id, reason string) error {
 
 // Resume runs a parked invocation again. It goes to the end of the flow, and a tell no longer has its deadline.
 //
-// In edition 2, a run that has passed on [ErrParked] and its parked callee go on together, whichever is resumed. The resume of a parked run
+// In edition 2, a run that has passed on [ErrParked] and its parked callee continue together, whichever is resumed. The resume of a parked run
 // repeats no refused step, unless a bug has parked the run again where its last resume has found it.
 //
 // Any other parked [Once] call succeeds once. If its caller has repeated the call, Resume only ends it; skip the call to send the undos that
@@ -82,7 +82,7 @@ func (a *Admin) Resume(ctx context.Context, id string) error {
 // Acceptance is a decision for [Admin.ResumeAccepting].
 type Acceptance string
 
-// With both decisions the run goes on without the recorded effects that its code no longer reaches, and operators get a report of each.
+// With both decisions the run continues without the recorded effects that its code no longer reaches, and operators get a report of each.
 const (
 	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
 	AcceptNew      Acceptance = "new"      // such a step runs as a new step
@@ -223,7 +223,7 @@ func (a *Admin) UseRelease(ctx context.Context, version string) error {
 }
 
 // Bar keeps the components with a version from getting runs, undos and requests to actors, even those that no other release fits. A run
-// in their memory goes on until it goes to disk, and an actor until its queue is empty. The bar outlasts restarts. Bar returns [ErrNotFound] for a version that has never joined.
+// in their memory continues until it goes to disk, and an actor until its queue is empty. The bar outlasts restarts. Bar returns [ErrNotFound] for a version that has never joined.
 func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }
 
 // Unbar ends [Admin.Bar].

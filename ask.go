@@ -121,7 +121,7 @@ func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 
 // OnAnswer ends the method as [TailSelf] does, and continues with m when the question has its
 // answer or has expired. Until then the actor is free for other requests, and the invocation is
-// on disk, for seconds or months. Its callers go on waiting, and take memory: begin long flows
+// on disk, for seconds or months. Its callers continue waiting, and take memory: begin long flows
 // with [Tell]. The method must return the results of OnAnswer unchanged.
 func OnAnswer[A, T, Out any](ctx context.Context, q *Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
 	if q.q != nil && q.q.IsDelegate() {

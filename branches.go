@@ -98,7 +98,7 @@ func (g *Group[T]) Wait() ([]T, error) {
 	return values, first
 }
 
-// Results yields the result of each branch as it ends. An error cancels no other branch. After a break, the branches go on, and
+// Results yields the result of each branch as it ends. An error cancels no other branch. After a break, the branches continue, and
 // Results or Wait takes the remaining results. Only one branch at a time may wait for a group.
 func (g *Group[T]) Results() iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {

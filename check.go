@@ -44,7 +44,7 @@ func (e *MisfitError) Error() string {
 //   - missing methods that requests, undos, questions, reminders or subscriptions name;
 //   - cells that have values and no field;
 //   - values and arguments that do not decode, or have a JSON member that would be lost;
-//   - open runs of workflows that would not simply go on ([App.Rehearse]). The variable PAWL_CHECK_SAMPLE bounds their number.
+//   - open runs of workflows that would not simply continue ([App.Rehearse]). The variable PAWL_CHECK_SAMPLE bounds their number.
 //
 // Check reads all state of the types. Of each cell and method it decodes the first 1,000
 // different values, and those of a further shape. Ignore lists the types ("Cart"), cells, methods

@@ -3,7 +3,7 @@ package pawl
 import "github.com/pawl-go/pawl/internal/dispatch"
 
 // Declaration says what becomes of a step without an [Undo] when a [Workflow] goes back over it: in a redo ([Admin.Redo]), when a
-// parent retries its child, and when a run goes on after a [CleanUp]. It is an option of actions, calls, tells, offers and delegates:
+// parent retries its child, and when a run continues after a [CleanUp]. It is an option of actions, calls, tells, offers and delegates:
 //
 //	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
 //

@@ -46,7 +46,7 @@ func (u limitUse) actOption(a *action) { a.limits = append(a.limits, dispatch.Us
 
 // Limited puts a method under a limit. A request that waits for the limit keeps its place on its
 // actor. The method gives its permit up while it waits for a call, an answer, the next try of an
-// action, or an action that has a limit. It then goes on ahead of those that have not begun.
+// action, or an action that has a limit. It then continues ahead of those that have not begun.
 func Limited[A, In, Out any](m func(A, context.Context, In) (Out, error), l Limit) TypeOption {
 	return typeFunc(func(r *registration) {
 		named, ok := namedMethod(r, "Limited", m)
@@ -114,7 +114,7 @@ func (a *Admin) Limits(ctx context.Context) (list []LimitUse, err error) {
 }
 
 // SetLimit replaces the override of a limit, which outlasts restarts and deployments. The zero
-// Override puts the limit of the code in force again. Code that runs goes on.
+// Override puts the limit of the code in force again. Code that runs continues.
 func (a *Admin) SetLimit(ctx context.Context, name string, o Override) error {
 	op, err := a.operator()
 	if err != nil {

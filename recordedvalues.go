@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/scan"
 )
 
-// A release may change a type whose values are on record. If a recorded value then lost a member, the code would go on with a zero in
+// A release may change a type whose values are on record. If a recorded value then lost a member, the code would continue with a zero in
 // its place. This file stops the invocation instead: for inputs, events, results, saved progress and the values of undos.
 
 // losesMember returns an error if a type lacks a member of a recorded value that is not empty.

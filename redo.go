@@ -32,7 +32,7 @@ func (a *Admin) PlanRedo(ctx context.Context, id, from string) (plan *RedoPlan, 
 // the later steps are first undone. Those without an undo follow their [Declaration]. If a step has neither, Redo needs your choice
 // for it, in a plan from [Admin.PlanRedoWith]. An action that may have happened keeps its key.
 //
-// If from is empty, the run is replayed on the present code, and goes on where it is. With a plan from [Admin.PlanRedo], Redo
+// If from is empty, the run is replayed on the present code, and continues where it is. With a plan from [Admin.PlanRedo], Redo
 // returns an error unless it would do just that. The plan may be nil.
 func (a *Admin) Redo(ctx context.Context, id, from string, plan *RedoPlan) error {
 	digest := ""

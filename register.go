@@ -109,7 +109,7 @@ func PassWhileRetrying() TypeOption {
 // instead of two, since the method begins before its request is committed.
 //
 // A crash may so lose a request whose method has run, as it may lose one that has not. Its caller
-// has got no answer, and no action has begun. Methods of other types that it calls wait for the
+// has received no answer, and no action has begun. Methods of other types that it calls wait for the
 // commit. A commit is saved only in the process that has the engine open.
 //
 // In any process, such a method may leave memory while it waits in [Act], and run again afterwards.

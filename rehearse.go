@@ -13,7 +13,7 @@ import (
 
 // Rehearsal says what the runs of workflows would do on the code of this build.
 type Rehearsal struct {
-	// Summary has a line for each workflow with runs: `order: 9,950 go on; 12 would park at "charge": the input differs`.
+	// Summary has a line for each workflow with runs: `order: 9,950 continue; 12 would park at "charge": the input differs`.
 	Summary string
 	// Misfits has a sentence for each verdict that fails [App.Check]. Parked runs never do.
 	Misfits []string
@@ -30,7 +30,7 @@ type Verdict struct {
 	Forecast string
 	Parked   bool     // the runs are parked, and would do this after a resume
 	Added    []string // the new steps that they would run late, at places that they have passed
-	Step     string   // the step that differs, or else the last step before an error; empty if the runs go on
+	Step     string   // the step that differs, or else the last step before an error; empty if the runs continue
 	Reason   string
 	Count    int
 	Example  string // the id of one of the runs
@@ -49,7 +49,7 @@ type RehearseOptions struct {
 	Ignore []string
 }
 
-// Rehearse replays runs on the registered workflows, each as far as it has got, as [App.Check] does, and returns the verdicts. The
+// Rehearse replays runs on the registered workflows, each as far as it has advanced, as [App.Check] does, and returns the verdicts. The
 // functions and their hooks run, and get the recorded results. No action begins, nothing is sent, and no run changes.
 func (a *App) Rehearse(ctx context.Context, o RehearseOptions) (*Rehearsal, error) {
 	found, err := a.rehearse(ctx, o)

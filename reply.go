@@ -28,7 +28,7 @@ import (
 //	hold, err := pawl.Request[Hold](ctx, Stock.Ref(sku), "reserve", item, Release.Undo())
 //
 // The run waits on disk, also while the other run is parked. A cancel, the end of ctx and Within withdraw the request, which then
-// returns [ErrCanceled] or [ErrExpired]. If the other run has received the request, the wait goes on, so that no undo overtakes its effect.
+// returns [ErrCanceled] or [ErrExpired]. If the other run has received the request, the wait continues, so that no undo overtakes its effect.
 // After ErrNoReply the step is in doubt.
 //
 // A method makes a request inside an action ([Act]), with the action's key.

@@ -59,7 +59,7 @@ func (a *Admin) PauseSchedule(ctx context.Context, typ, id, name string) error {
 	return a.onActor(typ, id, "pause a reminder of", func(op engine.Operator, a engine.Actor) error { return op.PauseReminder(ctx, a, name, true) })
 }
 
-// UnpauseSchedule ends the pause of a reminder. One that repeats goes on with its next time.
+// UnpauseSchedule ends the pause of a reminder. One that repeats continues with its next time.
 func (a *Admin) UnpauseSchedule(ctx context.Context, typ, id, name string) error {
 	if err := refuseSchedulesInRun(ctx); err != nil {
 		return err

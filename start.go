@@ -17,7 +17,7 @@ import (
 // for 7 days (the engine's parameter offers), and for as long as the run of that start has the id.
 //
 // The new run begins when a canceled run has ended, and when the undos of the last run have ended. Outside of methods Start waits for that. If ctx
-// ends first, the error is [ErrOutcomeUnknown], and a recorded start goes on waiting. A later cancel withdraws the start, with [ErrCanceled].
+// ends first, the error is [ErrOutcomeUnknown], and a recorded start continues waiting. A later cancel withdraws the start, with [ErrCanceled].
 // The new run takes the place of the last run's result. If that run has failed, operators get a report with the code replaced_run.
 //
 // In a method or a workflow Start does not wait, and [Future.Wait] returns [ErrBadMethod].

@@ -26,7 +26,7 @@ type UndoOption struct {
 // and sends nothing. An undo is dropped if the invocation ends with a value, if its own call ends with an
 // error, or if its own action is refused and no earlier try may have happened.
 //
-// An undo is also sent, at once, if the invocation goes on without the effect: for a delegate that succeeds after [OnAny]
+// An undo is also sent, at once, if the invocation continues without the effect: for a delegate that succeeds after [OnAny]
 // has had its answer, and for a second card once a [Retry] has let the first card pay.
 //
 // The undos of a workflow run one after the other, and those of a method for different actors side by
@@ -42,7 +42,7 @@ func Undo[A, In, Out any](to Ref[A], m func(A, context.Context, In) (Out, error)
 // Finally is an [Undo] that is also sent if the invocation succeeds, such as the release of a lock. Unlike a deferred [CleanUp], it is
 // not sent while a run is parked or waits for a retry, and it needs no replay.
 //
-// In a [Workflow], [DropUndos] and a tail call send it too, and the run goes on when it has ended. In a method it stays over tail calls.
+// In a [Workflow], [DropUndos] and a tail call send it too, and the run continues when it has ended. In a method it stays over tail calls.
 func Finally[A, In, Out any](to Ref[A], m func(A, context.Context, In) (Out, error), in In) *UndoOption {
 	u := Undo(to, m, in)
 	u.finally = true

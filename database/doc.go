@@ -27,7 +27,7 @@
 // the key of the action that has taken the transaction back, which tells a repeated try from a second Revert.
 //
 // A try that has had no answer may still be on its way. So a later try that is refused closes the row too, and only then reports the
-// refusal. If that report is lost, the next try finds the row closed, and the action goes on under a new key.
+// refusal. If that report is lost, the next try finds the row closed, and the action continues under a new key.
 //
 // A missing row means that the transaction has not committed, unless the row was deleted too early. So Revert parks its undo if Pawl has
 // recorded the success of the transaction, or if the trigger of [Owners] has noted a deletion that may have reached the row.

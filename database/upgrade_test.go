@@ -24,7 +24,7 @@ func (s site) released() site {
 	return site{s.T, &old}
 }
 
-// One release commits a transaction and the other its revert. Each is killed before the answer, and the other goes on.
+// One release commits a transaction and the other its revert. Each is killed before the answer, and the other continues.
 func TestReleasesShareTheTables(t *testing.T) {
 	eachDriver(t, []string{"python psycopg plain"}, func(s site) {
 		s.serve()

@@ -9,7 +9,7 @@ import (
 // Acceptance is an operator's decision about a run whose replay differs from its record.
 type Acceptance string
 
-// With both decisions the run goes on without the recorded effects that its code does not reach.
+// With both decisions the run continues without the recorded effects that its code does not reach.
 const (
 	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
 	AcceptNew      Acceptance = "new"      // such a step runs as a new step
@@ -39,7 +39,7 @@ type AcceptPlan struct {
 	// If the code does not reach them, a run of edition 1 abandons them, and a run of edition 2 is parked again.
 	Unproven []string `json:"unproven,omitempty"`
 	// Causes has the differences that the SDK has found, such as "member tax" for a member of a result that its type lacks.
-	// Only AcceptRecorded lets the run go on past them.
+	// Only AcceptRecorded lets the run continue past them.
 	Causes []string `json:"causes,omitempty"`
 }
 

@@ -356,7 +356,7 @@ type Made struct {
 	AtMostOnce bool          `cbor:",omitempty" json:",omitempty"` // see Result.AtMostOnce
 	Unreplied  time.Time     `cbor:",omitzero" json:",omitzero"`   // see Result.Unreplied
 	KeyLife    time.Duration `cbor:",omitempty" json:",omitempty"` // see Result.KeyLife
-	// Happened is true, with AtMostOnce, if an earlier repetition of the call has got the value of the action. Saved has that value.
+	// Happened is true, with AtMostOnce, if an earlier repetition of the call has received the value of the action. Saved has that value.
 	Happened bool `cbor:",omitempty" json:",omitempty"`
 }
 

@@ -58,7 +58,7 @@ type Info struct {
 	// that ended with an error.
 	GivenUp bool
 	Passed  Passed `cbor:",omitempty"`
-	// CallOf is the outermost invocation with which a parked call goes on, mostly a run.
+	// CallOf is the outermost invocation with which a parked call continues, mostly a run.
 	CallOf ID `cbor:",omitzero"`
 	// Place orders the parked invocations of a shard as they have first stood in the flow, however often they were resumed.
 	Place uint64 `cbor:",omitempty"`

@@ -13,7 +13,7 @@ import (
 //
 // With All, the payload of the step has all answers ([EncodeAnswers]). Otherwise the first answer is the step's,
 // and the engine withdraws the other questions. Whenever the wait ends, the engine cancels the delegates that
-// have not ended ([Stop]). A Stop of the invocation cancels its questions and delegates, and the wait goes on
+// have not ended ([Stop]). A Stop of the invocation cancels its questions and delegates, and the wait continues
 // until it has their answers.
 type Join struct {
 	All       bool
@@ -30,7 +30,7 @@ type Part struct {
 }
 
 // Delegation marks a tell whose outcome is an answer of a Join. An error of it is not parked. If it is parked for
-// another reason, the answer is ErrParked, and it goes on as a plain tell when it is resumed; but see OfRun.
+// another reason, the answer is ErrParked, and it continues as a plain tell when it is resumed; but see OfRun.
 type Delegation struct {
 	For   ID // the invocation that waits
 	Join  ID // its After.Question
@@ -47,7 +47,7 @@ type Delegation struct {
 	// of those above it; zero for none.
 	Above    []ID
 	Deadline time.Time
-	// OfRun is set by the engine if For is the run of a workflow, which goes on waiting while the delegate is parked.
+	// OfRun is set by the engine if For is the run of a workflow, which continues waiting while the delegate is parked.
 	OfRun bool
 }
 

@@ -50,7 +50,7 @@ type Operator interface {
 	// PlanRedo returns what Redo would do, or the reason for which it would refuse.
 	PlanRedo(ctx context.Context, id ID, from string) (*RedoPlan, error)
 	// Redo lets the run of a workflow, which waits, is parked or has failed, repeat its steps from the one with a name. Without a name
-	// the run is replayed, and goes on where it is. Unless digest is empty, Redo refuses a plan with another RedoPlan.Digest.
+	// the run is replayed, and continues where it is. Unless digest is empty, Redo refuses a plan with another RedoPlan.Digest.
 	Redo(ctx context.Context, id ID, from, digest string) error
 	// TryNow makes the next attempt of an invocation due, or the next tries of its actions. It returns
 	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.
@@ -79,15 +79,15 @@ type Operator interface {
 	// It returns ErrUnavailable while a host of such a release runs.
 	RaiseFormat(ctx context.Context) error
 	// SetLimit replaces the override of a limit; the zero Override removes it. Code that runs
-	// goes on.
+	// continues.
 	SetLimit(ctx context.Context, name string, o Override) error
-	// Bar keeps the components of a release from getting work, or lets them get work again. An attempt that is in memory goes on until its
+	// Bar keeps the components of a release from getting work, or lets them get work again. An attempt that is in memory continues until its
 	// run goes to disk, and an actor stays until its line is empty. Bar returns ErrNotFound unless a component with that version has hosted actors.
 	Bar(ctx context.Context, version string, on bool) error
 	// UseRelease makes a release current, and ends its bar. The other releases with one of its types get only the work that needs them.
 	// Work moves as after Bar, which also has the same error.
 	UseRelease(ctx context.Context, version string) error
-	// PauseReminder stops the firings of a reminder, or lets them go on. One that repeats does not
+	// PauseReminder stops the firings of a reminder, or lets them continue. One that repeats does not
 	// make up for those of the pause. It returns ErrNotFound if there is no such reminder.
 	PauseReminder(ctx context.Context, a Actor, name string, on bool) error
 

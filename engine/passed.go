@@ -7,6 +7,6 @@ type Passed string
 // The reasons.
 const (
 	Overtaken      Passed = "overtaken"       // a later request to the actor has run, or would run before the resumed request
-	CallerGone     Passed = "caller_gone"     // the caller has got ErrParked, and has gone on or has ended
+	CallerGone     Passed = "caller_gone"     // the caller has received ErrParked, and has continued or has ended
 	MaybeOvertaken Passed = "maybe_overtaken" // an older release has parked the request, or the request has been on disk
 )

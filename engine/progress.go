@@ -24,7 +24,7 @@ type Progress struct {
 	// Waits is true if the attempt now waits for the answer to Ask, until Session.Detach. The
 	// question then takes an [Offer].
 	Waits bool
-	// Idle is set if the attempt runs no code from now on, until an action of it may go on.
+	// Idle is set if the attempt runs no code from now on, until an action of it may continue.
 	Idle Idle
 	// Lazy is true if the sender needs no answer: a Poster may return from Send at once, and
 	// then reports no error. If there are Results, the effects have nothing else, and the Poster may keep them. It need
@@ -112,7 +112,7 @@ type Result struct {
 	NotDone bool `cbor:",omitempty"`
 	// AtMostOnce is true in the announcement of such an action. The step keeps that mark, whatever a later release declares.
 	AtMostOnce bool `cbor:",omitempty"`
-	// Unreplied is set while a try of an action in doubt has got no reply, if its undo could overtake that request. It is the end of that
+	// Unreplied is set while a try of an action in doubt has received no reply, if its undo could overtake that request. It is the end of that
 	// try, or of its time-out. The engine reports such an action when it sends the undo.
 	Unreplied time.Time `cbor:",omitzero"`
 	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.

@@ -44,7 +44,7 @@ func RedoOptionsOf(ctx context.Context) RedoOptions {
 type RedoPlan struct {
 	ID  string `json:"id"`
 	Run string `json:"run"` // its workflow and its id, as in "order/ann"
-	// From is the step at which the redo begins. It is empty if the run goes on where it is.
+	// From is the step at which the redo begins. It is empty if the run continues where it is.
 	From string `json:"from,omitempty"`
 	// Why gives the reason if From is not the step that the operator has named, and the new result if the plan is about an old answer.
 	Why string `json:"why,omitempty"`
@@ -79,7 +79,7 @@ type RedoStep struct {
 	MayBeCause bool `json:"may_be_cause,omitempty"`
 	// Missing is true if the deployed code has not come to the step in a dry pass, so that the step is unlikely to run again.
 	Missing bool `json:"missing,omitempty"`
-	// Overtaken is true for a parked call that goes on although later requests to its actor have passed it.
+	// Overtaken is true for a parked call that continues although later requests to its actor have passed it.
 	Overtaken bool `json:"overtaken,omitempty"`
 	// AtMostOnce is true, with RedoSameKey, for an action that happens at most once. It keeps its key, and gets no further try.
 	AtMostOnce bool `json:"at_most_once,omitempty"`

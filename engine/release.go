@@ -24,7 +24,7 @@ func (f *Failure) DifferingAt(step, description string) *Failure {
 	return f.Because(Fail(CodeReplayDiffers, beginning(step, NameLimit)).From(Derive(CodeReplayDiffers, description)))
 }
 
-// DiffersExactlyAt reports whether DifferingAt has got a description.
+// DiffersExactlyAt reports whether DifferingAt has received a description.
 func (f *Failure) DiffersExactlyAt(description string) bool {
 	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.IsFrom(Derive(CodeReplayDiffers, description)) })
 }

@@ -106,7 +106,7 @@ func (r *Reminder) Overrules(other *Reminder, session uint64) bool {
 // A removal cancels the firings that have not begun, in the same record. So does a replacement by a
 // method of the reminder's own actor, unless both reminders repeat. Before any other replacement, the
 // due firings of the old reminder are recorded. A new schedule that reaches back to the last of them
-// goes on from the present.
+// continues from the present.
 type ReminderChange struct {
 	Reminder
 	Remove bool // only Actor and Name count

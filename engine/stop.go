@@ -52,7 +52,7 @@ const (
 	// UndoDeferred: every end, behind the other undos. It has no action, and its first step has After
 	// with the failure of that end.
 	UndoDeferred
-	// UndoUnused: at once, since the invocation goes on without the effect.
+	// UndoUnused: at once, since the invocation continues without the effect.
 	UndoUnused
 	// UndoHeld: when an operator resumes it. It is a report: see Request.IsReport.
 	UndoHeld

@@ -100,7 +100,7 @@ type DropUndos struct {
 	Except []ID // the actions, calls and delegates whose successes the code has not got
 }
 
-// Stay says why an attempt is in memory and makes no step. A method says only that it is stalled. The zero Stay says that the attempt has gone on.
+// Stay says why an attempt is in memory and makes no step. A method says only that it is stalled. The zero Stay says that the attempt has continued.
 type Stay struct {
 	Awaits  []ID   // the questions, joins, sleeps and actions, if the run only waits
 	Stalled string // the explanation for operators; beside Awaits only in a wait for another run

@@ -398,7 +398,7 @@ func TestNamesResolveAtEachMessage(t *testing.T) {
 	})
 }
 
-// A local cast waits for room, and goes on when there is some, or the actor ends.
+// A local cast waits for room, and continues when there is some, or the actor ends.
 func TestLocalCastWaitsForRoom(t *testing.T) {
 	simulate(t, func(t *testing.T, w *world) {
 		w.Leave("b")

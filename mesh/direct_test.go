@@ -148,7 +148,7 @@ func TestQuickHere(t *testing.T) {
 	}
 }
 
-// A quick actor that fails ends its life as any other does, and the lane goes on.
+// A quick actor that fails ends its life as any other does, and the lane continues.
 func TestQuickFails(t *testing.T) {
 	a, b := pair(t)
 	for name, from := range map[string]*Node{"by the caller": a, "by the reader": b} {

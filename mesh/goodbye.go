@@ -166,7 +166,7 @@ func (s *stream) finished() {
 	s.link.checkParting()
 }
 
-// checkParting goes on with the parting if all lanes of the peer have been read.
+// checkParting continues with the parting if all lanes of the peer have been read.
 func (l *link) checkParting() {
 	for _, s := range l.lanes[:l.theirs] {
 		if !s.isRead() {

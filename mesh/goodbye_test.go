@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Lanes are lost while a node says goodbye, and both sides go on sending: it leaves
+// Lanes are lost while a node says goodbye, and both sides continue sending: it leaves
 // nevertheless, and each message is in one counter of one of them.
 func TestLanesLostDuringGoodbye(t *testing.T) {
 	seed := rand.Uint64()

@@ -84,7 +84,7 @@ func (x *busyActor) send(t *testing.T, to *mesh.Ref[[]byte], stop <-chan struct{
 }
 
 // A lane's socket is killed under load. The calls on that lane end at once; on the
-// others calls go on, and no message is lost. The lane comes back without a change of
+// others calls continue, and no message is lost. The lane comes back without a change of
 // membership, and what is sent then arrives.
 func TestLaneSocketIsKilled(t *testing.T) {
 	c := newSockets(t, messages)

@@ -13,7 +13,7 @@ import (
 
 // link is the connection to one incarnation of a peer: a control stream and the
 // lanes. It ends with its control stream. If only a lane is lost, the node that
-// dialled the link dials it again, and the other lanes go on meanwhile.
+// dialled the link dials it again, and the other lanes continue meanwhile.
 type link struct {
 	node        *Node
 	peer        *peer

@@ -277,7 +277,7 @@ func (c *cell[M]) next() (*envelope[M], error) {
 	}
 }
 
-// refill goes on to the next chunk, or takes the messages that have arrived meanwhile.
+// refill continues to the next chunk, or takes the messages that have arrived meanwhile.
 func (c *cell[M]) refill() error {
 	c.pos = 0
 	if b := c.batch; b != nil {

@@ -251,7 +251,7 @@ func sendNumbered(t *testing.T, to *mesh.Ref[[]byte], sender byte, count int) {
 	}
 }
 
-// A lane's connection is lost: calls bound to it end at once, the other lanes go on,
+// A lane's connection is lost: calls bound to it end at once, the other lanes continue,
 // and it comes back without a change of membership.
 func TestOneLaneIsKilled(t *testing.T) {
 	simulate(t, func(t *testing.T, w *world) {

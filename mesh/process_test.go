@@ -239,7 +239,7 @@ func callSilent(t *testing.T, a *mesh.Node) <-chan error {
 }
 
 // A process that is stopped, and not killed, is noticed by its silence, and comes
-// back as the same incarnation when it goes on.
+// back as the same incarnation when it continues.
 func TestHungProcess(t *testing.T) {
 	a := startTCP(t, "a", func(c *mesh.Config) { c.Timing = fast })
 	p := startNode(t, "b", freeAddr(t), "a="+a.Addr())

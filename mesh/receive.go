@@ -10,7 +10,7 @@ import (
 
 // handle handles a frame from a stream. It never blocks: a reader that waits would
 // hold up the peer's replies and heartbeats. It returns an error for a malformed
-// frame, which is dropped; the stream goes on.
+// frame, which is dropped; the stream continues.
 func (s *stream) handle(k wire.Kind, body []byte, size int) error {
 	l := s.link
 	switch k {

@@ -175,7 +175,7 @@ func (n *Node) sendRefusal(l *link, id uint64, code RemoteCode, detail string, a
 }
 
 // pushReply queues a reply on the lane of its call. It does not wait for room. If
-// the lane is lost, the caller has got ReplyDisconnected already.
+// the lane is lost, the caller has received ReplyDisconnected already.
 func (n *Node) pushReply(l *link, id uint64, frame *buffer, alone bool) {
 	s := l.lanes[id%uint64(l.own)]
 	if s.pushAlways(frame, alone) {

@@ -144,7 +144,7 @@ func (s *stranger) closed(conn net.Conn) {
 }
 
 // Connections that do not speak the protocol, or do not complete the handshake, are
-// refused in time, and others go on.
+// refused in time, and others continue.
 func TestRubbishIsRefused(t *testing.T) {
 	b := startTCP(t, "b")
 	a := startTCP(t, "a", func(c *mesh.Config) { c.Members = mesh.Static(mesh.Peer{ID: "b", Addr: b.Addr()}) })
@@ -194,7 +194,7 @@ func TestWrongSecretIsRefused(t *testing.T) {
 	}
 }
 
-// A malformed frame is counted and dropped, and the stream goes on; a length out of
+// A malformed frame is counted and dropped, and the stream continues; a length out of
 // bounds ends the stream.
 func TestMalformedFrames(t *testing.T) {
 	b := startTCP(t, "b")

@@ -140,7 +140,7 @@ func TestCrossedMonitorStorms(t *testing.T) {
 	})
 }
 
-// Many monitored actors end at once: each end is reported, and other calls go on.
+// Many monitored actors end at once: each end is reported, and other calls continue.
 func TestManyMonitoredEndAtOnce(t *testing.T) {
 	everywhere(t, func(t *testing.T, w *world) {
 		count := 20_000

@@ -191,7 +191,7 @@ func TestSenders(t *testing.T) {
 	s.expect(engine, map[string][]int{"a": {1, -2, 3, 4}})
 }
 
-// Three senders go on while the relay's process is killed, PostgreSQL restarts, and a replica
+// Three senders continue while the relay's process is killed, PostgreSQL restarts, and a replica
 // takes over.
 func TestRestartAndFailOver(t *testing.T) {
 	for _, name := range []string{"local", "postgres"} {

@@ -11,7 +11,7 @@ import (
 var _ probe.Mortal = observer{}
 
 // endsActions reports whether the death of a session, which may be nil, ends the actions of an attempt. Tests of earlier
-// editions may count on an action that goes on.
+// editions may count on an action that continues.
 func (s *session) endsActions(try *dispatch.Attempt) bool {
 	return s != nil && try.Edition().Has(edition.TriesFinish)
 }

@@ -96,7 +96,7 @@ func (m *Mailer) Send(ctx context.Context, calls bool) (bool, error) {
 	}, pawl.Limit{Name: "mail", AtOnce: 4})
 }
 
-// A method that has made a call without Once goes on for half of the drain's time.
+// A method that has made a call without Once continues for half of the drain's time.
 func TestDrainBeginsNoAction(t *testing.T) {
 	for calls, atDrain := range map[bool]int32{false: 4, true: 8} {
 		pawltest.Run(t, func(w *pawltest.World) {

@@ -116,7 +116,7 @@ type parkedDeposit struct {
 	parkedPayment
 	deposits int // the runs of the call's code that have succeeded
 	input    string
-	got      string // the result that the caller has got
+	got      string // the result that the caller has received
 }
 
 func newParkedDeposit(w *pawltest.World) *parkedDeposit {

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// A run that is not checked goes on with the recorded result, and is reported. The exploration fails, and names the step.
+// A run that is not checked continues with the recorded result, and is reported. The exploration fails, and names the step.
 func TestExploreFindsAnInputThatDiffers(t *testing.T) {
 	t.Parallel()
 	const flow pawl.Workflow[pawl.None, int] = "flow"

@@ -113,7 +113,7 @@ func (w *World) scenarioGoesOn() {
 	w.mu.moves = 0
 }
 
-// giveUp fails a run that cannot go on, and ends the scenario's calls.
+// giveUp fails a run that cannot continue, and ends the scenario's calls.
 func (w *World) giveUp(format string, args ...any) {
 	w.Errorf(format, args...)
 	w.client.cancel()

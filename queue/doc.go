@@ -24,7 +24,7 @@
 //	entry        0       4        8       12        16
 //	             │ word  │ check  │ mark  │ hcheck  │ payload ... │ zeros to a multiple of 8
 //
-//	word     bit 31 present, bit 30 the batch goes on, bits 28-29 kind (0 data, 1
+//	word     bit 31 present, bit 30 the batch continues, bits 28-29 kind (0 data, 1
 //	         padding, 2 end, 3 no message but indexed: its first byte is 0 for a
 //	         lost entry, 1 for a note), bits 0-27 length; 0 where nothing was published
 //	check    CRC32C of the payload, mixed with salt, offset, word and mark

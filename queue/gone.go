@@ -13,7 +13,7 @@ type finder interface {
 const lookEvery = 300 * time.Millisecond
 
 // watchFiles ends the queue when its files, or a directory above them, are deleted or
-// moved. The open files would go on working, but the next process to open the queue
+// moved. The open files would continue working, but the next process to open the queue
 // would not find the entries appended since.
 func (q *Queue) watchFiles(dir finder) {
 	tick := time.NewTicker(lookEvery)

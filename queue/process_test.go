@@ -48,7 +48,7 @@ func number(b []byte) (uint64, error) {
 	return binary.LittleEndian.Uint64(b), nil
 }
 
-// appendUntilKilled appends numbers, going on behind the last one, and prints
+// appendUntilKilled appends numbers, continuing behind the last one, and prints
 // each once it is acknowledged.
 func appendUntilKilled(args []string) error {
 	d, err := strconv.Atoi(args[1])

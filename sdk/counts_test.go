@@ -69,7 +69,7 @@ func TestRoundTripsOfAReplay(t *testing.T) {
 	}
 }
 
-// A package does not wait for an answer to the value of an action, but it has sent the value when the method goes on.
+// A package does not wait for an answer to the value of an action, but it has sent the value when the method continues.
 func TestActionIsNotRepeatedAfterDeathInNextLine(t *testing.T) {
 	t.Parallel()
 	env := sources(t)

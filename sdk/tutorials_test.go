@@ -168,7 +168,7 @@ func (r *reader) enter(command, want string) {
 	}
 }
 
-// expect compares what a command prints with the page. A command that only reads is repeated until the runs have got there.
+// expect compares what a command prints with the page. A command that only reads is repeated until the runs have arrived there.
 func (r *reader) expect(command, want string) {
 	pattern := outputPattern(want)
 	curl := "curl --silent --show-error "

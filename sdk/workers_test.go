@@ -13,7 +13,7 @@ import (
 )
 
 // TestWorkersOutlastTheOwnerOfTheEngine: the process that has started the engine exits at once.
-// The action of another one goes on, also after that one has begun to close.
+// The action of another one continues, also after that one has begun to close.
 func TestWorkersOutlastTheOwnerOfTheEngine(t *testing.T) {
 	t.Parallel()
 	for first, second := range map[string]string{"Node": "Python", "Python": "Java", "Java": "Node"} {

@@ -100,7 +100,7 @@ type Config struct {
 	// ones, so that a start need not replay anything.
 	Stateless bool
 	// DeadLetters, if its Queue is set, takes the inputs on which the handler
-	// fails, with the reason, and the service goes on; otherwise it stops. Changes
+	// fails, with the reason, and the service continues; otherwise it stops. Changes
 	// that the handler made to its state before it failed remain; a replay makes
 	// them again.
 	DeadLetters Output

@@ -24,7 +24,7 @@ func TestAFailingHandlerStops(t *testing.T) {
 			t.Fatal(got)
 		}
 	}
-	d.mustRun(&mended{}) // goes on
+	d.mustRun(&mended{}) // continues
 	if got := d.sums("out"); got != "1.0/1 12.0/2 3.0/3" {
 		t.Fatal(got)
 	}

@@ -136,7 +136,7 @@ func Example() {
 }
 
 // Messages that no method takes, or on which a method fails, go to a queue of dead
-// letters, and the service goes on.
+// letters, and the service continues.
 func ExampleConfig_deadLetters() {
 	qs, remove := queues("orders", "invoices", "dead")
 	defer remove()

@@ -103,7 +103,7 @@ func readInvoices(ctx context.Context, t *testing.T, q *replica.Queue, n int) (n
 	return numbers
 }
 
-// TestServiceOnManyHosts: the service goes on at the host that takes over, where it was:
+// TestServiceOnManyHosts: the service continues at the host that takes over, where it was:
 // no order is billed twice, none is lost, and its state is that of all orders.
 func TestServiceOnManyHosts(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// A service on replicated queues may go on at another host, so it shares its positions, its holds and its snapshots with those hosts.
+// A service on replicated queues may continue at another host, so it shares its positions, its holds and its snapshots with those hosts.
 
 // findHome returns the copy with whose source the service moves from host to host, or nil if the service stays on this host.
 func (s *Service) findHome() (progress.Copy, error) {

@@ -185,7 +185,7 @@ func TestAnInputThatForceHasLostIsReported(t *testing.T) {
 	}
 }
 
-// With the manual's recipe for two hosts, the source goes on alone, also with a backlog and no further append.
+// With the manual's recipe for two hosts, the source continues alone, also with a backlog and no further append.
 func TestAServiceGoesOnWithoutTheSinkOfAPair(t *testing.T) {
 	t.Parallel()
 	m := newMarket(t, kind{start: service.Named, stateless: true}, 0)

@@ -120,7 +120,7 @@ type life struct {
 	stop    context.CancelFunc
 	ended   chan error
 	waits   atomic.Bool // its start waits for the copy of the input
-	// The handler halts before its live input with the number haltAt, closes halted, and goes on without effects when dead is closed.
+	// The handler halts before its live input with the number haltAt, closes halted, and continues without effects when dead is closed.
 	handled, haltAt atomic.Int64
 	halted, dead    chan struct{}
 }
@@ -143,7 +143,7 @@ type market struct {
 	padding  string
 	source   replica.HostID
 	placed   int         // the trades have the ids 1 to placed
-	read     queue.Index // the exchange has got the outputs before this one
+	read     queue.Index // the exchange has received the outputs before this one
 	moves    int
 }
 

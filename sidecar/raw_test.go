@@ -78,7 +78,7 @@ func answerRaw(c net.Conn) {
 }
 
 // TestRawAnswers: whatever an application answers, its caller gets an answer, and the
-// runtime goes on.
+// runtime continues.
 func TestRawAnswers(t *testing.T) {
 	p := start(t, role("raw"))
 	for method, want := range map[string]struct {

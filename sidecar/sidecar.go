@@ -35,7 +35,7 @@ type Config struct {
 	Command []string // program and arguments; required
 	Watcher []string // see pair.Config
 
-	// Grace bounds how long running attempts may go on after the end was asked for; and, after
+	// Grace bounds how long running attempts may continue after the end was asked for; and, after
 	// that, how long the command has to end. Default 10 s.
 	Grace time.Duration
 	// MissingTimeout is how long a request waits for a type that nobody hosts,

@@ -370,7 +370,7 @@ func TestStrangersPages(t *testing.T) {
 }
 
 // TestRefusedOutcomes: when the answer of a method cannot be recorded the actor goes, so
-// that it does not go on with what it has in memory and nowhere else.
+// that it does not continue with what it has in memory and nowhere else.
 func TestRefusedOutcomes(t *testing.T) {
 	p := start(t)
 	p.want("POST", thing+"g/call/grow", `[10]`, 200, `{"value":1}`)

@@ -18,7 +18,7 @@ func (s *State) inDoubt(by, i ID) bool {
 	return slices.Contains(s.Cut, by) || slices.ContainsFunc(s.Tried, func(m Message) bool { return m.ID == i && m.Doubt })
 }
 
-// Fault is the rule fault: the code of an attempt cannot go on, and a corrected release may. The
+// Fault is the rule fault: the code of an attempt cannot continue, and a corrected release may. The
 // attempt ends without effects, and the request is parked with its results and its undos.
 func (s *State) Fault(a Attempt, v Value) error {
 	_, q, err := s.ending(RuleFault, a)

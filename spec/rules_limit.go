@@ -25,7 +25,7 @@ func (s *State) Yield(a Attempt) error {
 	return nil
 }
 
-// Retake is the rule retake: an attempt that has yielded goes on when its method has a permit.
+// Retake is the rule retake: an attempt that has yielded continues when its method has a permit.
 func (s *State) Retake(a Attempt) error {
 	p, err := s.acting(RuleRetake, a)
 	switch {

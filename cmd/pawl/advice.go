@@ -97,7 +97,7 @@ func repairOfProblem(p *report.Problem) string {
 	return adviceText(a, filter, p.Type+"/"+p.Actor)
 }
 
-// settleAll returns the command that lists the keys of a problem, and says how to go on.
+// settleAll returns the command that lists the keys of a problem, and says how to continue.
 func settleAll(p *report.Problem, filter string) string {
 	if hasOnlyRuns(p) {
 		return "pawl runs settle " + filter

@@ -174,7 +174,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 	}
 }
 
-// result prints the outcome of a call, or says that it goes on.
+// result prints the outcome of a call, or says that it continues.
 func (c *commands) result(r client.Result) error {
 	if !r.Ended {
 		status := ""

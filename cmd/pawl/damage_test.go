@@ -21,7 +21,7 @@ type fileKind struct {
 	name    string
 	pattern string
 	marker  []byte // the file has these bytes, and the place is among them. Without a marker the place is the middle of the last file
-	// holds has the beginnings of the names whose data such a file has. All other work must go on.
+	// holds has the beginnings of the names whose data such a file has. All other work must continue.
 	holds []string
 	// isEssential says that no engine can open without the whole file.
 	isEssential bool

@@ -174,7 +174,7 @@ func (b bulk) asShown(f client.Filter, chosen []v1.ActedOn) v1.Many {
 	return in
 }
 
-// doAll goes on after an error; the first one decides on the exit code.
+// doAll continues after an error; the first one decides on the exit code.
 func (c *commands) doAll(cmd *cobra.Command, cl *client.Client, b bulk, f client.Filter, chosen []v1.ActedOn) error {
 	p := progress{c: c, verb: b.done, all: len(chosen)}
 	names := map[string]string{}

@@ -96,7 +96,7 @@ func purgeable(cmd *cobra.Command, cl *client.Client, args []string, typ string,
 // manyAtOnce is how many one request acts on, so that there is progress to tell.
 const manyAtOnce = 200
 
-// purge purges actors, in parts. It goes on after a refusal; the first one
+// purge purges actors, in parts. It continues after a refusal; the first one
 // decides on the exit code.
 func (c *commands) purge(cmd *cobra.Command, cl *client.Client, actors []engine.Actor) error {
 	p := progress{c: c, verb: "purged", all: len(actors)}

@@ -287,7 +287,7 @@ func TestRunbookDamagedState(t *testing.T) {
 	h.take(3)
 }
 
-// A host that ends soon after its start must not let a rolling upgrade go on.
+// A host that ends soon after its start must not let a rolling upgrade continue.
 func TestRunbookReadyNeedsSteadyHosts(t *testing.T) {
 	t.Parallel()
 	h, _, _, a, _ := stocked(t)

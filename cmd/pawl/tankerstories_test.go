@@ -171,7 +171,7 @@ func inheritTankers(t *testing.T, engineURL string, groups ...string) {
 		f.findByLabel(group)
 		effects := f.finishPatrols(group)
 		for _, s := range tankerStories {
-			if !strings.Contains(s.code, "bug") { // the heir corrects the bug, so that run goes on by itself
+			if !strings.Contains(s.code, "bug") { // the heir corrects the bug, so that run continues by itself
 				f.play(group, s, string(s.left))
 			}
 		}

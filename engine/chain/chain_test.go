@@ -144,7 +144,7 @@ func TestRemoveRootByForce(t *testing.T) {
 	}
 }
 
-// TestTailCallHoldsNoMore: an invocation that has gone on to another actor may
+// TestTailCallHoldsNoMore: an invocation that has continued to another actor may
 // still stand in the line of its former one, until its dispatcher takes it out.
 // Calls of its next step to that actor have no privilege.
 func TestTailCallHoldsNoMore(t *testing.T) {

@@ -78,7 +78,7 @@ func (e *Engine) startCouriers(eng *local.Shared) (stop func()) {
 	}
 }
 
-// passOver lets a new keeper go on without the shards that are away.
+// passOver lets a new keeper continue without the shards that are away.
 func (s *siblings) passOver(ctx context.Context, eng *local.Shared) {
 	for pause(ctx, planEvery) && eng.Opens() {
 		for shard := range s.opened {

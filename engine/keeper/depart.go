@@ -31,7 +31,7 @@ func (p *process) depart() { p.departure.CompareAndSwap(nil, new(time.Now())) }
 
 func (p *process) departs() bool { return p.departure.Load() != nil }
 
-// handOverTo lets a departing keeper resign if its first standby can succeed it. It does so once: a keeper that has got the log back
+// handOverTo lets a departing keeper resign if its first standby can succeed it. It does so once: a keeper that has regained the log
 // has shown that no other process takes it.
 func (e *Engine) handOverTo(standby application) {
 	isDue := time.Since(*e.cfg.process.departure.Load()) >= departAfter && standby.Stays() && standby.Door != nil

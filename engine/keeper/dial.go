@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine/keeper/internal/relay"
 )
 
-// stage says how far the direct part of an attempt has got.
+// stage says how far the direct part of an attempt has received.
 type stage int32
 
 const (

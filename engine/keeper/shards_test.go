@@ -179,7 +179,7 @@ func buy(ctx context.Context, e errand) (int, error) {
 		return pawl.Call(ctx, wallet(e.To), (*Wallet).Add, e.N)
 	}
 	if e.Do == "call" {
-		n, _ := pawl.Call(ctx, wallet(e.To), (*Wallet).Add, 1) // not even code that ignores the error goes on
+		n, _ := pawl.Call(ctx, wallet(e.To), (*Wallet).Add, 1) // not even code that ignores the error continues
 		return n, nil
 	}
 	started := shipment.Start(ctx, e.To, 0)

@@ -15,7 +15,7 @@ import (
 // A process opens all shards at the same time, and at first creates nothing. It creates shard 0 only if no shard has data, and another
 // shard only if no open shard has met it. So a wrong URL cannot put an empty shard in the place of a real one.
 //
-// The process goes on without a shard that exists and is away, and opens that shard when it comes back.
+// The process continues without a shard that exists and is away, and opens that shard when it comes back.
 
 const (
 	// openPatience is the time after which a shard that has not answered counts as away.
@@ -24,7 +24,7 @@ const (
 	misplacedPause = 5 * time.Second
 )
 
-// place is the state of one shard in this process. The zero value is that of a shard whose first opening goes on.
+// place is the state of one shard in this process. The zero value is that of a shard whose first opening continues.
 type place struct {
 	engine  *Engine
 	problem error // why there is no engine

@@ -85,7 +85,7 @@ func (w *ways) relayDelay() time.Duration {
 	return handshakeTime + w.node.Excuse()
 }
 
-// mayRelay applies rules 2 and 3 to an attempt whose direct part has lasted for some time, and has got as far as stage.
+// mayRelay applies rules 2 and 3 to an attempt whose direct part has lasted for some time, and has advanced as far as stage.
 func (w *ways) mayRelay(h home, lasted time.Duration, got stage) (may bool) {
 	inRelay := w.inRelay()
 	w.with(h, func(d *way) {

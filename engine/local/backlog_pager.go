@@ -261,7 +261,7 @@ func (e *Engine) readQueued(in *ledger.QueuedRange, size int) (rows []flow.Store
 			return rows, err
 		}
 	}
-	return rows[:len(rows)-1], nil // the last one only tells whether the line goes on
+	return rows[:len(rows)-1], nil // the last one only tells whether the line continues
 }
 
 // passedPerSecond tells are loaded also while the window of their type is full, since its actors may be stuck.

@@ -37,7 +37,7 @@ func listed(records [][]byte) iter.Seq2[[]byte, error] {
 	}
 }
 
-// moveTo ends the engine, and goes on with a copy of it in another directory.
+// moveTo ends the engine, and continues with a copy of it in another directory.
 func (w *world) moveTo(dir string) {
 	w.t.Helper()
 	before, records := w.e.dump(), w.export()

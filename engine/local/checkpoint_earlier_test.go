@@ -124,7 +124,7 @@ func (c *counters) check(from *world, dir string, acked []int64) error {
 }
 
 // copySlowly copies a directory as any program might do it: file by file in some order, and
-// piece by piece, while calls go on. A file that is gone when its turn comes is left out.
+// piece by piece, while calls continue. A file that is gone when its turn comes is left out.
 func (c *counters) copySlowly(r *rand.Rand, from, to string) error {
 	names, err := os.ReadDir(from)
 	if err != nil {
@@ -185,7 +185,7 @@ func (c *counters) let(calls int64) {
 	}
 }
 
-// TestCopyUnderLoad: a copy of the directory opens although calls went on while it was made,
+// TestCopyUnderLoad: a copy of the directory opens although calls continued while it was made,
 // by cp or in any order and slowly. It has all that was acknowledged before, and nothing in
 // it is done twice.
 func TestCopyUnderLoad(t *testing.T) {

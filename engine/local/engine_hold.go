@@ -85,7 +85,7 @@ func (g *guarded) lockAhead() {
 	g.count()
 }
 
-// Unlock does the work that this hold has put off, and ends it. If it is deferred, a panic of the hold breaks the engine, and goes on.
+// Unlock does the work that this hold has put off, and ends it. If it is deferred, a panic of the hold breaks the engine, and continues.
 func (g *guarded) Unlock() {
 	defer g.endRead()
 	if v := recover(); v != nil {
@@ -164,7 +164,7 @@ func (g *guarded) awaitLate() {
 	if g.flow == nil || !g.flow.IsLate() {
 		return
 	}
-	defer func() { // the panic cannot go on, since the caller of Lock has not deferred the end of its hold yet
+	defer func() { // the panic cannot continue, since the caller of Lock has not deferred the end of its hold yet
 		if v := recover(); v != nil {
 			_ = g.breakBy(bug.Of(v))
 		}

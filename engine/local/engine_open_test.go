@@ -61,7 +61,7 @@ func TestOpenedTwiceItIsOneEngine(t *testing.T) {
 	if err := errors.Join(h.Close(), h.Close()); err != nil {
 		t.Fatal(err)
 	}
-	s, p := w.join("c", "A") // the first opening goes on
+	s, p := w.join("c", "A") // the first opening continues
 	r := call(s, "A", "1")
 	w.send(s, engine.Attempt{}, r)
 	p.delivery(t, r.ID, 1)

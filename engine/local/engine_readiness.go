@@ -83,7 +83,7 @@ func (e *Engine) keepProving() {
 	}
 }
 
-// prove returns when a record counts that changes nothing: an actor goes on that was never
+// prove returns when a record counts that changes nothing: an actor continues that was never
 // paused. Its id makes the record as long as the last one for which there was no room, since
 // a full disk takes short ones for a while.
 func (e *Engine) prove() error {

@@ -71,7 +71,7 @@ func TestReadyIsCheap(t *testing.T) {
 }
 
 // TestReadyOnAHungDisk: it says no within a second, to all who ask, and yes again once the
-// disk goes on.
+// disk continues.
 func TestReadyOnAHungDisk(t *testing.T) {
 	hung := &sync.RWMutex{}
 	d := osDisk()

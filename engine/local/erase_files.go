@@ -96,7 +96,7 @@ func (e *Engine) eraseFiles(ctx context.Context, upto engine.Position, checkpoin
 	return done, nil
 }
 
-// endCycle lets the journal go on in a later cycle than that of a record, unless the journal is in another system.
+// endCycle lets the journal continue in a later cycle than that of a record, unless the journal is in another system.
 func (e *Engine) endCycle(of engine.Position) error {
 	if q, ok := e.log.(interface{ Roll() error }); ok && e.set.shared == nil && e.log.Last().Cycle() == queue.Index(of).Cycle() {
 		if err := q.Roll(); err != nil {

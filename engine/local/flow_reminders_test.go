@@ -111,7 +111,7 @@ func TestClockMayJump(t *testing.T) {
 	w.expect("map[each:1]")
 }
 
-// TestClockSetBackOverARestart: a reminder goes on at its pace, also where it has fired at
+// TestClockSetBackOverARestart: a reminder continues at its pace, also where it has fired at
 // the same times before, and each firing has an id of its own. The first firing is at its
 // time: that may be far ahead.
 func TestClockSetBackOverARestart(t *testing.T) {

@@ -196,7 +196,7 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 
 // endByForce records the end of p now, and before it the end of all that is nested in it,
 // innermost first: none of their code counts from here on, so that nothing has to wait for
-// it, and code that waits inside them goes on to its own end. Where code runs, or is about
+// it, and code that waits inside them continues to its own end. Where code runs, or is about
 // to, a tomb keeps the actor until that has returned. mu is held.
 func (e *Engine) endByForce(call *record.SessionOp, p *flow.Pending, out *engine.Outcome) (at engine.Position, err error) {
 	for c := p.Callee(); c != nil; c = p.Callee() { // p may make others meanwhile

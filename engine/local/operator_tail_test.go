@@ -90,7 +90,7 @@ func TestTailEndsWithTheEngine(t *testing.T) {
 }
 
 // TestTailFromTheMiddle: a tail that begins behind a request knows its actor
-// and method from the engine: pending, ended, and gone on by a tail call.
+// and method from the engine: pending, ended, and continued by a tail call.
 func TestTailFromTheMiddle(t *testing.T) {
 	w := newWorld(t, "durability=process")
 	s, _ := w.join("c", "A", "B")
@@ -106,7 +106,7 @@ func TestTailFromTheMiddle(t *testing.T) {
 		t.Helper()
 		got := w.events(w.tail(from, engine.EventFilter{}), 2)
 		begin, tail := got[0], got[1]
-		// Where it was when it began is not known once it has gone on; never is a
+		// Where it was when it began is not known once it has continued; never is a
 		// wrong actor named.
 		if begin.Kind != engine.EventBegin || begin.Actor.Type == "B" || tail.Kind != engine.EventTail || tail.Actor != r.Actor || tail.To != next.Actor {
 			t.Errorf("told %+v and %+v", begin, tail)

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/repair"
 )
 
-// This file makes the records by which a run and its parked callees go on or end together. The rules are in internal/flow/rejoin.go and
+// This file makes the records by which a run and its parked callees continue or end together. The rules are in internal/flow/rejoin.go and
 // stalls.go. mu is held.
 
 // rejoinCalls resumes the parked calls that some requests of p stand for. The requests then find those calls in the flow.
@@ -47,7 +47,7 @@ func (e *Engine) rejoinCall(caller, call *flow.Pending, r *engine.Request) error
 	return err
 }
 
-// resumeWithCalls records the ops in w and an operator's resume of p. A parked call goes on with its caller, so that caller is resumed instead.
+// resumeWithCalls records the ops in w and an operator's resume of p. A parked call continues with its caller, so that caller is resumed instead.
 func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, facts *repair.Record, stay []engine.ID) (engine.Position, error) {
 	f := e.mu.flow
 	switch caller := f.GoesOnWith(p); {
@@ -73,7 +73,7 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, facts *repa
 	return e.recordResume(w, p, stay)
 }
 
-// resumeAhead lets a call go on alone that keeps its run from coming to it again.
+// resumeAhead lets a call continue alone that keeps its run from coming to it again.
 func (e *Engine) resumeAhead(call *flow.Pending, run *repair.Record) error {
 	if run.HasCleanedUpSinceStall() {
 		return fmt.Errorf("its parked callee %v holds the actor of a caller, and would have to go on behind the run's clean-up. "+

@@ -284,7 +284,7 @@ func ended(w *enginetest.World, _ bool) {
 	w.Node().Ask("Main/m", "main", "")
 }
 
-// zombie: a component that was declared failed goes on, writes and ends.
+// zombie: a component that was declared failed continues, writes and ends.
 func zombie(w *enginetest.World, broken bool) {
 	w.On("Main.main", func(s *enginetest.Scene) dispatch.Result {
 		s.Set("a", s.Get("a")+"x")

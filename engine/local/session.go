@@ -491,7 +491,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			if p.InDoubt(parkedAfter(fail)) {
 				fail = fail.Doubted()
 			}
-			if cleansUp && p.Nested() && p.CancelMark == nil { // a parked call inherits nothing, and would go on as if it were not canceled
+			if cleansUp && p.Nested() && p.CancelMark == nil { // a parked call inherits nothing, and would continue as if it were not canceled
 				w.Progress(record.OpStop, flow.CancelOp(engine.Stop{ID: by.ID, Reason: m.Reason}, when))
 			}
 			fail = p.Facts().Advise(f.NamingFit(p, fail))

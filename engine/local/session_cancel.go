@@ -26,7 +26,7 @@ func (s *session) recordCancels(by engine.Attempt, made *engine.Effects, o *engi
 }
 
 // errStoredAgain says that an invocation has left the memory between its loading and the record of its cancel. The record would not
-// mark the invocation, which could then go on until the sweep brings the cancel.
+// mark the invocation, which could then continue until the sweep brings the cancel.
 // The same holds for a run that has ended or started meanwhile.
 var errStoredAgain = errors.New("a canceled invocation is stored again")
 

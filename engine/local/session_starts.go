@@ -19,7 +19,7 @@ const (
 	sweepPause  = time.Millisecond
 )
 
-// startTurns lets the starts of each workflow go on one at a time, so that a burst delays no start of another workflow.
+// startTurns lets the starts of each workflow continue one at a time, so that a burst delays no start of another workflow.
 type startTurns struct {
 	mu         sync.Mutex
 	byWorkflow map[string]*startTurn

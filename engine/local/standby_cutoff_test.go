@@ -15,7 +15,7 @@ import (
 
 // A source that is cut off begins nothing: nothing is delivered, nothing counts any more,
 // requests from outside are refused. Running attempts are recorded, and when the other
-// hosts are heard again everything goes on, in order.
+// hosts are heard again everything continues, in order.
 func TestCutOffSourceBeginsNothing(t *testing.T) {
 	h := newThreeHosts(t, 300*time.Millisecond)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

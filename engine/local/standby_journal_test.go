@@ -216,7 +216,7 @@ func TestSourceIsLost(t *testing.T) {
 	}
 }
 
-// A take-over by force goes past what a host has in its state: that host does not go on
+// A take-over by force goes past what a host has in its state: that host does not continue
 // with it, whoever is the source then.
 func TestStateOfAnotherHistoryIsRefused(t *testing.T) {
 	h := newThreeHosts(t, cutOffNever)

@@ -21,7 +21,7 @@ import (
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
-// One of several hosts whose state is missing, too old or damaged gets that of the keeper, which goes on
+// One of several hosts whose state is missing, too old or damaged gets that of the keeper, which continues
 // answering. The journal comes by replication, as always. The state takes its place only when the journal
 // here has all of its records, committed and flushed.
 //

@@ -56,7 +56,7 @@ func (w *walk) seek(name string) {
 	w.on = w.it.SeekGE(append(slices.Clip(w.prefix), name...))
 }
 
-// find goes on to the next cell that counts, unless it is at one.
+// find continues to the next cell that counts, unless it is at one.
 func (w *walk) find() bool {
 	for w.on && !w.found {
 		w.name = string(w.it.Key()[len(w.prefix):])
@@ -72,7 +72,7 @@ func (w *walk) find() bool {
 	return w.found
 }
 
-// pass goes on from a cell that does not count.
+// pass continues from a cell that does not count.
 func (w *walk) pass() {
 	w.passed++
 	for i := range w.g.layers {
@@ -84,7 +84,7 @@ func (w *walk) pass() {
 	w.on = w.it.Next()
 }
 
-// next goes on from a cell that counts.
+// next continues from a cell that counts.
 func (w *walk) next() {
 	w.begin, w.past, w.found = w.name, true, false
 	w.on = w.it.Next()

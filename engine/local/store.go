@@ -122,7 +122,7 @@ func (e *Engine) lookInto(path string, look func(*pebble.DB) error) error {
 	return errors.Join(look(db), db.Close())
 }
 
-// saved returns the newest record at which the journal can go on behind a state.
+// saved returns the newest record at which the journal can continue behind a state.
 func (e *Engine) saved() queue.Index {
 	x, newest := newEarlier(e.set), engine.Position(0)
 	paths := []string{newGuard(e.set).Dir}

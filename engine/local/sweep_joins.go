@@ -201,7 +201,7 @@ func (s sweeper) answerJoin(a *engine.Ask, x engine.Answered, got answers) error
 			x, got = engine.Answered{Name: flow.PartOf(j, p.Keeps[0].ID).Name, Outcome: *p.Keeps[0].Outcome}, answers{}
 		}
 		at, err := s.replyToJoin(p, a, x, got)
-		if errors.Is(err, engine.ErrTooLarge) { // for the journal; the queue must go on
+		if errors.Is(err, engine.ErrTooLarge) { // for the journal; the queue must continue
 			x.Outcome = engine.Outcome{Failure: engine.Fail(engine.ErrTooLarge, fmt.Sprintf("the answers have %d bytes, which is more than a record takes", len(x.Value))).Doubted()}
 			return s.replyToJoin(p, a, x, got)
 		}
@@ -229,7 +229,7 @@ func (s sweeper) replyToJoin(p *flow.Pending, a *engine.Ask, x engine.Answered, 
 	return s.recordReply(w, p, reply, changes)
 }
 
-// passOnCancel cancels the delegates of an invocation that is cancelled, and goes on waiting for them.
+// passOnCancel cancels the delegates of an invocation that is cancelled, and continues waiting for them.
 func (s sweeper) passOnCancel(join engine.ID, reason string) error {
 	t, err := s.e.ledger.JoinCount(join)
 	if t == nil || err != nil {
@@ -324,7 +324,7 @@ func (s sweeper) dropLate(join engine.ID, index int, last *ledger.Changes) error
 	return s.dropUnused(result, last)
 }
 
-// dropUnused removes a result that no step has got. A success is undone or reported in the record that removes it.
+// dropUnused removes a result that no step has received. A success is undone or reported in the record that removes it.
 func (s sweeper) dropUnused(result ledger.Result, last *ledger.Changes) error {
 	x, err := record.DecodeProgress(result.Encoded)
 	if err != nil || x.Body == nil || mutant.Is(mutant.LosersStay) {

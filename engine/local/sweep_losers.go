@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// A run goes on behind a wait for any only when the delegates that have lost have ended (edition.LosersEnd). So the sweep first decides
+// A run continues behind a wait for any only when the delegates that have lost have ended (edition.LosersEnd). So the sweep first decides
 // the join and cancels its delegates, and answers the join when it has counted them all. To the run that looks like a slow sweep.
 
 // decideIfFirst decides a join for any whose delegate with the index first has ended before the others. First is -1 if none has ended.

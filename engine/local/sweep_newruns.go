@@ -53,7 +53,7 @@ func (s sweeper) admitStart(o *ledger.Offer, last *ledger.Changes) error {
 	return err
 }
 
-// answerStartsIfOpen answers the starts with numbers below end if the actor has an open run. They go on waiting if that run is canceled.
+// answerStartsIfOpen answers the starts with numbers below end if the actor has an open run. They continue waiting if that run is canceled.
 func (s sweeper) answerStartsIfOpen(a engine.Actor, end uint64) error {
 	var open *flow.FoundRun
 	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) {

@@ -123,7 +123,7 @@ func (u usher) changeTickets() (err error) {
 	return err
 }
 
-// endWait wakes a run that has got a place, or whose ticket is outdated.
+// endWait wakes a run that has received a place, or whose ticket is outdated.
 func (u usher) endWait(x *places.Entry) error {
 	p, err := u.e.find(x.Run)
 	if err != nil || x.State != ledger.TicketWaits || !u.isCurrent() {

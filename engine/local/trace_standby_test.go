@@ -19,7 +19,7 @@ func TestATakeOverContinuesTheTrace(t *testing.T) {
 		traced  uint64   // the last record in the file
 		marker  uint64   // of the checkpoint that the standby began with
 		applied []uint64 // by the standby
-		seen    uint64   // in the file that goes on
+		seen    uint64   // in the file that continues
 		refused string
 	}{
 		"all is there":                    {traced: 7, applied: []uint64{5, 6, 7}, seen: 7},

@@ -28,7 +28,7 @@ const (
 		AND has_table_privilege(r.oid, to_regclass(format('%I.log', $2::text)), 'INSERT')) FROM pg_stat_get_activity($1::int) a`
 
 	// endStalled ends the listening sessions of this role whose processes do not read, such as paused ones. The server keeps all
-	// notifications until such a session has passed them on, and a full queue fails every NOTIFY. A process that goes on connects again.
+	// notifications until such a session has passed them on, and a full queue fails every NOTIFY. A process that continues connects again.
 	endStalled = relayMark + `SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
 		WHERE usename = session_user AND pid <> pg_backend_pid() AND wait_event_type = 'Client' AND state_change < clock_timestamp() - interval '3 s'
 		AND (starts_with(query, '` + relayMark + `') OR query LIKE 'LISTEN %` + listenerMark + `' AND wait_event = 'ClientWrite')`

@@ -16,7 +16,7 @@ import (
 // A call is fatal if a panic during it has ended the engine. The next server has the same bug, so it must not get that call (decision 215).
 // The server names the call in its last frame to the component. The next step depends on the sender:
 //
-//   - A client or an operator gets an error, and the session goes on without the call.
+//   - A client or an operator gets an error, and the session continues without the call.
 //   - Later frames may depend on the call of an attempt, and any component would make it again. So the next server gets the earlier
 //     frames and a pause of the actor, and then the session ends as in a crash. The component joins again.
 

@@ -128,7 +128,7 @@ func (b *busy) tell(args ...string) (all []*dispatch.Wait) {
 	return all
 }
 
-// let lets the outcomes go on, to the toll that is given.
+// let lets the outcomes continue, to the toll that is given.
 func (b *busy) let(t toll) {
 	b.h.set(t)
 	close(b.pass)

@@ -120,7 +120,7 @@ func (r *restarts) serve(eng engine.Engine) {
 
 // TestRejoin: a server goes away with calls in flight, and the next one has no sessions. The component joins
 // again; each interrupted step is run again once its code has returned, not before; the
-// waits of clients go on, and each call counts once.
+// waits of clients continue, and each call counts once.
 func TestRejoin(t *testing.T) {
 	for name, away := range map[string]func(*restarts){"killed": (*restarts).kill, "ended": (*restarts).end} {
 		t.Run(name, func(t *testing.T) {

@@ -138,7 +138,7 @@ func (s *stage) restart(meanwhile ...func()) {
 // welcome returns when the new server has sent its welcomes, half a latency before they arrive.
 func (s *stage) welcome() {
 	s.host.Hold(true, false)
-	s.settle() // all have dialled, and go on in step
+	s.settle() // all have dialled, and continue in step
 	s.host.Hold(false, false)
 	s.pass(5 * latency / 2)
 }

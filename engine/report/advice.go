@@ -30,7 +30,7 @@ type Act string
 
 // The acts.
 const (
-	Deploy Act = "deploy" // the run goes on by itself when code joins that fits
+	Deploy Act = "deploy" // the run continues by itself when code joins that fits
 	Choose Act = "choose" // a resume with engine.RedoChoices
 	Resume Act = "resume"
 	Settle Act = "settle" // see engine.Settlement

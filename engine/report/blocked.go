@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/shell"
 )
 
-// Work is *blocked* if it has no error and still cannot go on: no worker may take it, or an open run keeps its schedule from firing.
+// Work is *blocked* if it has no error and still cannot continue: no worker may take it, or an open run keeps its schedule from firing.
 
 // Lack says why no worker may take a request.
 type Lack struct {

@@ -107,7 +107,7 @@ type RunCounts struct {
 	Sleeping int // for a time, and nothing else
 	Waiting  int // for an answer or a delegate
 	Retrying int // for the next try of an action; a census leaves out those that are among its calls
-	Overdue  int // the wait has been over for OverdueAfter, and the run has not gone on
+	Overdue  int // the wait has been over for OverdueAfter, and the run has not continued
 	// Held counts the runs that have not begun, and wait on disk until there is room. The oldest has waited for HeldFor.
 	Held    int
 	HeldFor time.Duration

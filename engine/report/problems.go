@@ -26,11 +26,11 @@ type Problems struct {
 	Deaths   int        `json:"deaths"`   // in the last 10 minutes
 	Suspects []*Problem `json:"suspects"` // by method, the invocations that have run during three deaths or more
 
-	Stalled int        `json:"stalled,omitempty"` // runs of workflows whose code neither goes on nor waits for Pawl
+	Stalled int        `json:"stalled,omitempty"` // runs of workflows whose code neither continues nor waits for Pawl
 	Stalls  []*Problem `json:"stalls,omitempty"`  // the 100 largest causes of those
 	Overdue int        `json:"overdue,omitempty"` // see RunCounts
 
-	// Blocked has the 100 largest groups of work that has no error and cannot go on: see blocked.go. No filter takes their causes.
+	// Blocked has the 100 largest groups of work that has no error and cannot continue: see blocked.go. No filter takes their causes.
 	Blocked []*Problem `json:"blocked,omitempty"`
 	// Behind has the 100 largest types with actors that fall behind: see behind.go. Count counts their queued requests. No filter takes their causes.
 	Behind []*Problem `json:"behind,omitempty"`

@@ -35,7 +35,7 @@ func (l *Log) Keeper() Keeper {
 }
 
 // Claim makes this process the keeper. Home says how to reach it. The error matches ErrRival when another
-// process has claimed first: then Follow goes on.
+// process has claimed first: then Follow continues.
 //
 // The last keeper may act until its lease is over, so this one waits for that: see Leased.
 func (l *Log) Claim(ctx context.Context, home []byte) error {

@@ -44,7 +44,7 @@
 //	overrule  an operator has set the outcome of the invocation, which replaces that of its code when that has returned
 //	park      the invocation leaves F, and is kept for an operator; a step entered in place keeps its actor. Hash and Code
 //	          are the outcome that its callers get
-//	resume    a parked one enters F at its end as an independent tell, or goes on in the place that it has kept
+//	resume    a parked one enters F at its end as an independent tell, or continues in the place that it has kept
 //	drop      a failed tell that was kept is deleted
 //	again     attempt N has failed, and is followed by another: F and S are as they were
 //	postpone  the request moves to the end of F
@@ -87,7 +87,7 @@
 //	read      the attempt has read Cells (a Hash "" : nothing there) as recorded; the same for At
 //	wait      the attempt gives its turn up and waits for the outcome of Callee; without Callee it is at its end and
 //	          waits for all its nested calls (joined). Recorded with the turn
-//	return    the attempt goes on with the outcome (Hash, Code) of Callee. Recorded with the turn. Without a wait
+//	return    the attempt continues with the outcome (Hash, Code) of Callee. Recorded with the turn. Without a wait
 //	          before it the outcome was there already
 //	goon      the attempt has taken the turn back without an outcome: its wait was ended by a deadline, or all it had to
 //	          join has ended

@@ -8,7 +8,7 @@ import (
 )
 
 // DrainJava asks the components in Java to end, with the question of that name, and reports whether
-// one has agreed. On Windows no signal does that: at Ctrl-Break a JVM prints its threads and goes on.
+// one has agreed. On Windows no signal does that: at Ctrl-Break a JVM prints its threads and continues.
 func DrainJava(ctx context.Context, s engine.Session, question string) (asked bool) {
 	ctx, cancel := context.WithTimeout(ctx, stopWait)
 	defer cancel()

@@ -137,7 +137,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	return a, nil
 }
 
-// Begin returns when the method may go on with Kept, or else when the code of the action may run: it has a permit of the limits,
+// Begin returns when the method may continue with Kept, or else when the code of the action may run: it has a permit of the limits,
 // which have passed CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns
 // ErrCanceled after a cancel. The caller must call Close if the code may run. See also Finding.
 func (a *Action) Begin(ctx context.Context, limits ...Use) error {
@@ -195,7 +195,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 }
 
 // obeyCancel is the part of Begin in which a cancel ends an action without a result. A finding goes first, as a result does, unless an
-// earlier attempt has gone on with the cancel.
+// earlier attempt has continued with the cancel.
 func (a *Action) obeyCancel(ctx context.Context, recorded *replay.End) error {
 	if a.finding != nil && (recorded == nil || recorded.How != replay.Canceled) {
 		return nil
@@ -211,14 +211,14 @@ func (a *Action) obeyCancel(ctx context.Context, recorded *replay.End) error {
 	return err
 }
 
-// handOverAsKept is handOver for an outcome that the action has got without a try. It sets Kept.
+// handOverAsKept is handOver for an outcome that the action has received without a try. It sets Kept.
 func (a *Action) handOverAsKept() error {
 	err := a.handOver(replay.Ended)
 	a.Kept = a.outcome
 	return err
 }
 
-// handOver returns when the code of a run may go on behind the action. Without an outcome, the wait has ended as how says.
+// handOver returns when the code of a run may continue behind the action. Without an outcome, the wait has ended as how says.
 func (a *Action) handOver(how replay.How) error {
 	if a.Handover == nil {
 		return nil
@@ -303,7 +303,7 @@ func (a *Action) withdraw() {
 	}
 }
 
-// Close ends an action, and returns when its method may go on.
+// Close ends an action, and returns when its method may continue.
 func (a *Action) Close() {
 	how := replay.Unrecorded
 	if a.cancelHolds() {

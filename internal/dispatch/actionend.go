@@ -155,7 +155,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Since: a.since, AtMostOnce: a.AtMostOnce}
 	if a.doubt || f.Doubt {
 		a.firstUse()
-		a.noteAging(f.Doubt && f.Undeclared) // the code goes on after any other end
+		a.noteAging(f.Doubt && f.Undeclared) // the code continues after any other end
 	}
 	if f.Counts.Tries > a.failed.Tries {
 		r.Tries = uint32(f.Counts.Tries)

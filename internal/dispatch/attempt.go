@@ -219,7 +219,7 @@ func (attempt *Attempt) ID() engine.ID { return attempt.req.ID }
 // Step counts the tail calls that led here, from 1.
 func (attempt *Attempt) Step() uint32 { return attempt.req.Step }
 
-// Number counts the attempts of the step, from 1. A run that goes on after a wait has the same number.
+// Number counts the attempts of the step, from 1. A run that continues after a wait has the same number.
 func (attempt *Attempt) Number() int {
 	if attempt.run != nil {
 		return max(1, int(attempt.n)-int(attempt.e.d.Rests))

@@ -37,7 +37,7 @@ func (c *Component) sweepBusy() {
 	}
 }
 
-// waitsOn reports whether an entry goes on waiting, and ends it if it has waited
+// waitsOn reports whether an entry continues waiting, and ends it if it has waited
 // for too long. mu is held.
 func (c *Component) waitsOn(e *entry, now int64) bool {
 	a := e.actor

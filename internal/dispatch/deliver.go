@@ -121,7 +121,7 @@ func (c *Component) takesPlace(e *entry) bool {
 		if old.phase == postponing {
 			e.delay = old.delay
 			e.d.Attempts = max(e.d.Attempts, old.d.Attempts)
-			old.next = e // its timer goes on for e
+			old.next = e // its timer continues for e
 			e.actor.box.line.Remove(old)
 			return false
 		}

@@ -11,7 +11,7 @@
 //	finish.go            Component.finish: record the outcome, or retry (retry.go)
 //	post.go, posts.go    Component.post: the same, without waiting for an engine elsewhere
 //	deliver.go           Component.Respond: to whoever waits
-//	wait.go              Wait.Outcome: the waiting call goes on
+//	wait.go              Wait.Outcome: the waiting call continues
 //
 // newkeys.go saves the round trips of a read of a new key in a map.
 //
@@ -41,7 +41,7 @@
 // The requests of an actor stand in one line (package chain). Those that hold the actor
 // form its chain: the oldest, and the calls nested in it. At most one invocation of the
 // chain has the turn, which is the right to run code on the instance; one that waits for a
-// nested call gives the turn up, and takes it back before it goes on. The line keeps a
+// nested call gives the turn up, and takes it back before it continues. The line keeps a
 // place through tail calls to self and through retries, and so the lock.
 //
 // An idle actor has no goroutine, channel or timer: it is a table entry and an instance. A

@@ -10,7 +10,7 @@ import (
 
 // A drain begins no action, since the end of its time would cut that off and have it run again. An
 // attempt halts before its next action. It moves at once if it can (drainmove.go), and otherwise ends
-// with the component. The step then goes on elsewhere with its recorded results.
+// with the component. The step then continues elsewhere with its recorded results.
 //
 // Another attempt would repeat a call without a name, a tell sent at once, and recorded writes. An
 // attempt with one of these, or nested in one, begins actions during the first half of the time.
@@ -145,7 +145,7 @@ func (c *Component) stuck() (list []*engine.Frame) {
 }
 
 // halted reports whether the attempt of e runs no action, and waits for one that will not begin. A run that waits, also for a call,
-// goes on elsewhere too, and so does an attempt whose code waits for room, or whose end waits for a lost try.
+// continues elsewhere too, and so does an attempt whose code waits for room, or whose end waits for a lost try.
 func (c *Component) halted(e *entry) bool {
 	attempt := e.inv.Load()
 	if attempt == nil {
@@ -172,7 +172,7 @@ func (c *Component) halts(attempt *Attempt) bool {
 		return c.mu.closing
 	}
 	movesAtOnce := attempt.isWantedElsewhere() && attempt.mayLeaveHalted() && (attempt.run != nil || attempt.isRepeatable())
-	if movesAtOnce || attempt.progress.Load().movesInDrain { // its callers go on waiting, and so repeat nothing
+	if movesAtOnce || attempt.progress.Load().movesInDrain { // its callers continue waiting, and so repeat nothing
 		return true
 	}
 	if attempt.repeats.Load() || attempt.req.Nested() && !attempt.req.Once {

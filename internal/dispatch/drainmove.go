@@ -8,7 +8,7 @@ import (
 )
 
 // The engine asks a draining component for each busy actor that another component can host (Move). A quiet actor is given back at once
-// (giveback.go). A halted attempt rests first, and its step goes on elsewhere with its recorded results. An attempt stays if the next one
+// (giveback.go). A halted attempt rests first, and its step continues elsewhere with its recorded results. An attempt stays if the next one
 // would repeat something, or if its actor is re-entered. See decision 233.
 
 // beginMoves starts the goroutine that ends halted attempts. It outlasts Drain, since a program may close much later. mu is held.
@@ -65,7 +65,7 @@ func (c *Component) restHalted() (resting []*Attempt) {
 	return resting
 }
 
-// mayLeaveHalted reports whether a halted attempt may end before its component does. The open calls of a run go on, and its next attempt waits
+// mayLeaveHalted reports whether a halted attempt may end before its component does. The open calls of a run continue, and its next attempt waits
 // for them. Those of a method keep it here, since they may call back and expect its unrecorded writes. Component.mu is held.
 func (attempt *Attempt) mayLeaveHalted() bool {
 	e, g := attempt.e, attempt.progress.Load()

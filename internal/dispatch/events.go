@@ -11,21 +11,21 @@ import (
 
 // An offer or an answer belongs to its run until the code has received it. The engine learns of that from the trail.
 
-// noteReceipt records that the code has got q.taken, or has not after all. Component.mu is held.
+// noteReceipt records that the code has received q.taken, or has not after all. Component.mu is held.
 func (q *Question) noteReceipt(received bool) {
 	if !q.sleep && !q.IsDelegate() && q.taken != nil && q.taken.Failure == nil {
 		q.attempt.run.replay.SetReceived(q.ID(), received)
 	}
 }
 
-// SetReceived corrects whether the code has got the answer that a wait has returned. An event that it has not got stays with the run.
+// SetReceived corrects whether the code has received the answer that a wait has returned. An event that it has not got stays with the run.
 func (q *Question) SetReceived(received bool) {
 	q.attempt.c.mu.Lock()
 	defer q.attempt.c.mu.Unlock()
 	q.noteReceipt(received)
 }
 
-// owesReceipt reports whether the code of a run, which may be nil, has got an answer of which the engine may not know.
+// owesReceipt reports whether the code of a run, which may be nil, has received an answer of which the engine may not know.
 func (r *Run) owesReceipt() bool {
 	if r == nil {
 		return false

@@ -21,7 +21,7 @@ func (f *ActionFault) Unwrap() error { return f.Err }
 
 // Fault reports an [ActionFault], or that the code cannot read the recorded result of an action.
 // The invocation is parked with its undos, whatever its method returns, so that a corrected release
-// can go on. Fault returns err.
+// can continue. Fault returns err.
 func (attempt *Attempt) Fault(action string, err error) error {
 	attempt.noteFault(faultOf(action, err))
 	return err

@@ -28,7 +28,7 @@ func (h history) isConfirmed(m *made) bool {
 	return m.AtMostOnce && (hasValue || h.findingOf(&m.Made) != nil)
 }
 
-// takeFinding is the part of NewAction for a finding. A rehearsal has no effects, and so goes on with the finding as it is.
+// takeFinding is the part of NewAction for a finding. A rehearsal has no effects, and so continues with the finding as it is.
 func (a *Action) takeFinding(m *engine.Made) {
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()

@@ -356,7 +356,7 @@ func (c *Component) refuse(e *entry) *entry {
 }
 
 // abandon gives up an entry that does not count here any more. When the
-// component has ended it stays in the line: others will go on with it.
+// component has ended it stays in the line: others will continue with it.
 func (c *Component) abandon(e *entry) *entry {
 	c.mu.Lock()
 	attempt, stopped := e.inv.Load(), c.mu.stopped
@@ -404,7 +404,7 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 	return c.take(a)
 }
 
-// take passes the turn: to an attempt that goes on, to a caller that runs the entry itself,
+// take passes the turn: to an attempt that continues, to a caller that runs the entry itself,
 // or to this goroutine, by returning the entry. mu is held; the goroutine counted as
 // running.
 func (c *Component) take(a *actor) *entry {

@@ -57,7 +57,7 @@ type Unused string
 
 // The reasons.
 const (
-	Unwanted  Unused = "abandoned" // the code has got a cancel in its place, or has given up the wait: the undo is sent
+	Unwanted  Unused = "abandoned" // the code has received a cancel in its place, or has given up the wait: the undo is sent
 	Unawaited Unused = "unawaited" // the workflow has returned first, and may still want the effect: operators get a report
 )
 

@@ -75,7 +75,7 @@ func (c *Component) wakeSweeper() {
 	}
 }
 
-// yieldToSweeper lets the sweeper go on if it has fallen behind. Goroutines that
+// yieldToSweeper lets the sweeper continue if it has fallen behind. Goroutines that
 // run one call after the other on themselves block nowhere: with many of them the
 // sweeper would have a turn every few hundred milliseconds, and MaxLive be no limit.
 func (c *Component) yieldToSweeper() {

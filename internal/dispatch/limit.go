@@ -141,7 +141,7 @@ func (s *seat) free(change func()) {
 	}
 }
 
-// retake follows leave, and returns when the code may go on. An attempt that an operator has
+// retake follows leave, and returns when the code may continue. An attempt that an operator has
 // ended waits too, since its code still runs.
 func (s *seat) retake() {
 	if s == nil {

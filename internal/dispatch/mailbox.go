@@ -37,7 +37,7 @@ type mailbox struct {
 // and run the entry if not. may reports whether an entry may begin apart from the rules of
 // the semantics (pause, drain).
 //
-// next is the predicate runnable of the semantics, and the rule return: an attempt goes on
+// next is the predicate runnable of the semantics, and the rule return: an attempt continues
 // only when nothing nested in it has begun on its actor. It keeps three guarantees: OneAtATime
 // by the turn, HappenBefore by await, and Ordered by the order of the line.
 func (m *mailbox) next(may func(*entry) bool) (e *entry, resumed bool) {
@@ -45,7 +45,7 @@ func (m *mailbox) next(may func(*entry) bool) (e *entry, resumed bool) {
 		return nil, false
 	}
 	var begin, innermost *entry
-	open := false // something above the innermost has begun, and will go on
+	open := false // something above the innermost has begun, and will continue
 	for h := range m.line.Held {
 		if h.claimed() {
 			// The requests below it wait, even if it was ended by force: its code still runs.

@@ -119,7 +119,7 @@ func (attempt *Attempt) awaitActions() {
 }
 
 // actionsInDoubt returns the actions that a run of edition 2, which may be nil, leaves in doubt if its step succeeds. The engine reports them.
-// Code that goes on behind an unconfirmed action knows all that a report would say.
+// Code that continues behind an unconfirmed action knows all that a report would say.
 func (r *Run) actionsInDoubt() (ids []engine.ID) {
 	if r == nil || !r.replay.Strict || r.attempt.e.canceled() != nil {
 		return nil

@@ -43,7 +43,7 @@ type progress struct {
 	live    int             // actions between BeginAction and Close
 	asking  int             // waits for answers
 
-	stay      *engine.Stay // the newest word to the engine (workflow_stay.go); nil while the attempt goes on
+	stay      *engine.Stay // the newest word to the engine (workflow_stay.go); nil while the attempt continues
 	telling   bool         // a goroutine sends stay
 	slowTries []*Action    // see slowtries.go
 

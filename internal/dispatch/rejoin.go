@@ -28,7 +28,7 @@ type Rejoiner interface {
 //     incarnation.
 //   - On an actor on which code of an incarnation before still runs, and until its
 //     instance was deactivated, the next one begins nothing (Component.occupies).
-//   - Waits from outside of methods go on: the next incarnation attaches to their
+//   - Waits from outside of methods continue: the next incarnation attaches to their
 //     ids. A request of which it is not known whether it was recorded is looked
 //     up, and sent again only if it was not.
 type life struct {

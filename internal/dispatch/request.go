@@ -197,9 +197,9 @@ func (q *Question) Reply(value []byte) error {
 }
 
 // A validator of the application may reject an event that has the shape of its question. The sender of a request gets that reason as soon as the run
-// goes on without the event. A run that is parked for the error sends nothing, since a corrected release may still take the event.
+// continues without the event. A run that is parked for the error sends nothing, since a corrected release may still take the event.
 
-// Reject says that the code has got ErrBadPayload in place of the event of a question. It does nothing for a batch, and in edition 1, whose
+// Reject says that the code has received ErrBadPayload in place of the event of a question. It does nothing for a batch, and in edition 1, whose
 // code may reply much later.
 func (q *Question) Reject(reason string) {
 	r, c := q.attempt.run, q.attempt.c

@@ -15,7 +15,7 @@ import (
 // requesting is the part of an Action for its requests.
 type requesting struct {
 	awaits  *exchange // for whose outcome the action is a waiter; Component.mu guards it
-	settles bool      // the action goes on after a cancel, until its requests have ended
+	settles bool      // the action continues after a cancel, until its requests have ended
 
 	sending   sync.Mutex // is held while a request leaves, and guards the remaining fields
 	open      []*exchange

@@ -170,7 +170,7 @@ func (c *Component) begin(attempt *Attempt) error {
 	return nil
 }
 
-// fail makes an attempt that goes on end with a failure.
+// fail makes an attempt that continues end with a failure.
 func (c *Component) fail(e *entry, err error) {
 	e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: failureOf(err)})
 }

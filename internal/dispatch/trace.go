@@ -57,7 +57,7 @@ func (attempt *Attempt) traceWait(p *Wait) {
 	attempt.c.trace.Record(e)
 }
 
-// traceReturn traces that the attempt goes on with an outcome.
+// traceReturn traces that the attempt continues with an outcome.
 func (attempt *Attempt) traceReturn(p *Wait) {
 	e := attempt.event(trace.Return)
 	e.Callee = p.id.String()

@@ -200,7 +200,7 @@ func (p *Wait) block(ctx context.Context) error {
 	}
 }
 
-// unknown says that the wait ended and the invocation may go on.
+// unknown says that the wait ended and the invocation may continue.
 func (p *Wait) unknown(cause error) error {
 	return &engine.Error{
 		Code:       engine.ErrOutcomeUnknown,

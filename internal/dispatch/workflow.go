@@ -374,7 +374,7 @@ func (r *Run) parksFor(f *engine.Failure) bool {
 	return r.tooMany || r.Checked() && isBug(f) || isNoAnswer && r.attempt.Edition().Has(edition.DeclaredAnswers) || r.replay.Last() != nil && isMistake(f)
 }
 
-// report tells operators of a conflict, which may be nil, with which the run goes on.
+// report tells operators of a conflict, which may be nil, with which the run continues.
 func (r *Run) report(conflict *replay.Conflict) error {
 	if conflict == nil {
 		return nil

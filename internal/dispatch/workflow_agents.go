@@ -27,7 +27,7 @@ type agentLanes struct {
 }
 
 // BeginAgentRun returns the lane of the run of an agent, whose input is the agent and the prompt. Messages have the text shown.
-// Continues is true if the run has no prompt of its own, and goes on where an earlier run has paused.
+// Continues is true if the run has no prompt of its own, and continues where an earlier run has paused.
 func (r *Run) BeginAgentRun(adapter, agent, prompt, shown string, continues bool) (AgentLane, error) {
 	r.c.mu.Lock()
 	lane, err := r.findLane(adapter, replay.AgentInput(agent, prompt, shown), continues)

@@ -134,7 +134,7 @@ func (h *Handover) Wait() error {
 	return h.Take()
 }
 
-// Wake lets a branch go on when its turn comes.
+// Wake lets a branch continue when its turn comes.
 func (h *Handover) Wake() {
 	r := h.run
 	r.c.mu.Lock()

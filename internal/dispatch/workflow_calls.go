@@ -175,7 +175,7 @@ func (g *Reading) learn(ctx context.Context, read func(context.Context) (*engine
 	attempt.c.mu.Lock()
 	canceled, returned := attempt.progress.Load().canceled, g.run.whenReturned()
 	attempt.c.mu.Unlock()
-	if attempt.Canceled() != nil || shielded(ctx) { // a read that cleans up may go on
+	if attempt.Canceled() != nil || shielded(ctx) { // a read that cleans up may continue
 		canceled = nil
 	}
 	go func() {

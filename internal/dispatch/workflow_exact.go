@@ -38,7 +38,7 @@ func (r *Run) TakeHeld() (held bool) {
 	return held
 }
 
-// PassesHeld says that the host's code goes on behind a held step, since it needs no answer or has abandoned the step. That step
+// PassesHeld says that the host's code continues behind a held step, since it needs no answer or has abandoned the step. That step
 // would run late, so the replay differs. Only foreign threads send their steps in any order.
 func (r *Run) PassesHeld() {
 	r.c.mu.Lock()
@@ -48,7 +48,7 @@ func (r *Run) PassesHeld() {
 	}
 }
 
-// warnOfPassedWait logs an open wait, which may be nil, without which a run that is not exact goes on. Component.mu is held.
+// warnOfPassedWait logs an open wait, which may be nil, without which a run that is not exact continues. Component.mu is held.
 func (r *Run) warnOfPassedWait(s *replay.Step) {
 	if req := r.attempt.req; s != nil && r.replay.Strict && !r.replay.IsExact() && r.attempt.e.canceled() == nil {
 		r.c.log.Warn("a run goes on without the wait in which it was, since its code passes over that wait or has renamed it. "+

@@ -25,7 +25,7 @@ type handovers struct {
 	hostCode    replay.Code
 	undelivered int  // counts the ends that the host has not sent yet
 	asking      bool // the host owes a call of Idle
-	outdated    bool // the code has got an end since the host was asked
+	outdated    bool // the code has received an end since the host was asked
 }
 
 // Host is a binding whose code runs in another process.
@@ -48,7 +48,7 @@ func (r *Run) SetHost(h *Host) {
 	}
 }
 
-// Idle answers Host.AskIdle. With timers the code may go on by itself. With threads it may not be idle at all.
+// Idle answers Host.AskIdle. With timers the code may continue by itself. With threads it may not be idle at all.
 func (r *Run) Idle(timers, threads bool) {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
@@ -64,7 +64,7 @@ func (r *Run) Idle(timers, threads bool) {
 	r.advance()
 }
 
-// AwaitsTimer reports whether the replay can only go on when a timer of the host's code abandons a wait, as in an earlier attempt.
+// AwaitsTimer reports whether the replay can only continue when a timer of the host's code abandons a wait, as in an earlier attempt.
 func (r *Run) AwaitsTimer() bool {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
@@ -156,7 +156,7 @@ type Handover struct {
 	run    *Run
 	wake   chan struct{} // nil until a goroutine waits
 	taken  bool          // its goroutine has called take
-	handed bool          // the code has got the end
+	handed bool          // the code has received the end
 	owed   bool          // it counts in undelivered
 	// ended, if set, is called with Component.mu held when the code gets the end, and when it abandons the wait.
 	ended func(got bool)
@@ -241,7 +241,7 @@ func (h *Handover) await(stage replay.Stage) error {
 	return nil
 }
 
-// admit returns when the step of a wait may go on, with the end that an earlier attempt has recorded, or nil. Looks is true
+// admit returns when the step of a wait may continue, with the end that an earlier attempt has recorded, or nil. Looks is true
 // if the caller will have the end, or call move, without waiting.
 func (h *Handover) admit(looks bool) (*replay.End, error) {
 	if h == nil {
@@ -262,7 +262,7 @@ func (h *Handover) move(to replay.Stage) {
 	h.run.advance()
 }
 
-// take returns when the code may go on with an end. After an error it has not got that end.
+// take returns when the code may continue with an end. After an error it has not got that end.
 func (h *Handover) take(end replay.End) error {
 	if h == nil || h.taken {
 		return nil
@@ -356,7 +356,7 @@ func (h *Handover) Delivered() {
 	}
 }
 
-// Handed reports whether the code has got the end.
+// Handed reports whether the code has received the end.
 func (h *Handover) Handed() bool {
 	h.run.c.mu.Lock()
 	defer h.run.c.mu.Unlock()
@@ -373,7 +373,7 @@ func (h *Handover) KeepsClock() bool {
 	return h.wait.InPlace()
 }
 
-// Taken says that the host's code has gone on with a value at a time, without waiting for its turn.
+// Taken says that the host's code has continued with a value at a time, without waiting for its turn.
 func (h *Handover) Taken(at time.Time) {
 	r := h.run
 	r.c.mu.Lock()

@@ -27,7 +27,7 @@ type proofs struct {
 	earlySteps replay.EarlySteps
 	bypassed   *replay.Step // of a dry pass; see rehearsal.Judgement
 	admitsAll  bool         // see rehearsal.Judgement
-	// isSettled is true if the last judgement lets the code go on, and rolledBack is then that of the judgement.
+	// isSettled is true if the last judgement lets the code continue, and rolledBack is then that of the judgement.
 	isSettled  bool
 	rolledBack []string
 	// heldPatches says for each judged patch whether it stays false: see rehearsal.KeptDoubt.
@@ -243,7 +243,7 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 }
 
 // markBug does the same for a patient run whose code has a bug. A clean-up may have released what the corrected code needs, and a
-// caller goes on after the error parked, so such runs are left to an operator.
+// caller continues after the error parked, so such runs are left to an operator.
 func (r *Run) markBug(f *engine.Failure) *engine.Failure {
 	if r == nil || !r.attempt.e.actor.typ.Patient || r.attempt.req.Nested() || f.AwaitsRelease() || f.RenewsNothing() {
 		return f
@@ -337,7 +337,7 @@ func (r *Run) survey() {
 }
 
 // reportAbandoned tells operators at once of the effects that an accepted replay has left behind, if the run, which may be nil,
-// stays open. The engine reports each of them, with its undo, when the run ends. It also reports the keys that have got a second input.
+// stays open. The engine reports each of them, with its undo, when the run ends. It also reports the keys that have received a second input.
 func (r *Run) reportAbandoned(end ending) {
 	if r == nil {
 		return

@@ -138,7 +138,7 @@ func (r *Run) UsesPlaceholder(used bool) {
 	}
 }
 
-// NeedsResult ends a dry pass whose code cannot go on with a placeholder.
+// NeedsResult ends a dry pass whose code cannot continue with a placeholder.
 func (r *Run) NeedsResult() {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()

@@ -45,12 +45,12 @@ func (r *Run) NewRequest(o Offer, undo *Call, within time.Duration) (*RequestSte
 	return &RequestStep{a, o, min(within, longestWait)}, nil
 }
 
-// Outcome returns the reply or the error, when the code may go on. A cancel and the end of ctx withdraw the request. If the other run has
-// received it, the wait goes on, unless the code waits no longer: the step then stays in doubt.
+// Outcome returns the reply or the error, when the code may continue. A cancel and the end of ctx withdraw the request. If the other run has
+// received it, the wait continues, unless the code waits no longer: the step then stays in doubt.
 func (s *RequestStep) Outcome(ctx context.Context) (*engine.Outcome, error) {
 	r := s.attempt.run
 	mayBeSent, begin, left := s.doubt, ctx, ctx.Done()
-	if r.host == nil { // the goroutine goes on waiting after the end of ctx
+	if r.host == nil { // the goroutine continues waiting after the end of ctx
 		r.c.mu.Lock()
 		begin, left = context.WithoutCancel(ctx), r.whenReturned()
 		r.c.mu.Unlock()

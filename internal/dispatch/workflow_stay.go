@@ -52,7 +52,7 @@ func (attempt *Attempt) setStay(s *engine.Stay) {
 func (attempt *Attempt) tellStay(s *engine.Stay) {
 	g := attempt.progress.Load()
 	for again := true; again; {
-		_, _ = attempt.Session().Send(attempt.ref(), effectsOf(engine.Progress{Stay: cmp.Or(s, &engine.Stay{})})) // the attempt goes on without it
+		_, _ = attempt.Session().Send(attempt.ref(), effectsOf(engine.Progress{Stay: cmp.Or(s, &engine.Stay{})})) // the attempt continues without it
 		attempt.c.mu.Lock()
 		again = g.stay != s
 		s, g.telling = g.stay, again
@@ -197,7 +197,7 @@ func (r *Run) endSleeps(waits []engine.ID) {
 	}
 }
 
-// nextSleeps returns the sleeps with which a waiting run would go on next. An engine of format 43 ends these, and does not name them.
+// nextSleeps returns the sleeps with which a waiting run would continue next. An engine of format 43 ends these, and does not name them.
 func (r *Run) nextSleeps() (sleeps []engine.ID) {
 	stay := r.attempt.progress.Load().stay
 	if stay == nil {

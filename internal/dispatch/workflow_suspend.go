@@ -34,7 +34,7 @@ const graceInCrowd = 50 * time.Millisecond
 // mostInStay bounds engine.Stay.Awaits, which a run with thousands of delegates records again after each answer.
 const mostInStay = 512
 
-// saveAfter is the time after which a run that waits for a call records the order of the results that it has got since its last record.
+// saveAfter is the time after which a run that waits for a call records the order of the results that it has received since its last record.
 const saveAfter = time.Second
 
 func (r *Run) suspendAfter() time.Duration {

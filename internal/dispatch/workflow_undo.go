@@ -18,7 +18,7 @@ type heldUndo struct {
 	step        *replay.Step
 	of          engine.ID
 	invocations []engine.ID // that do the work of a Finally
-	succeeded   func() bool // reports whether the code has got the value of its step; Component.mu is held
+	succeeded   func() bool // reports whether the code has received the value of its step; Component.mu is held
 }
 
 // noteUndo remembers a step of a run, which may be nil, if it has an undo.
@@ -78,7 +78,7 @@ func (r *Run) forgetFinallys() {
 	r.finallys = slices.DeleteFunc(r.finallys, func(x heldUndo) bool { return x.succeeded() && x.step.Freed() })
 }
 
-// DropUndos drops the undos of the steps whose successes the code has got, and those from before a tail call. It sends the Finallys
+// DropUndos drops the undos of the steps whose successes the code has received, and those from before a tail call. It sends the Finallys
 // among them, and returns when those have ended. Where a release has added it before the frontier it leaves the Finallys to the next
 // DropUndos, since the recorded steps behind it may rely on a lock. It drops nothing once a cancel has passed over a step.
 func (r *Run) DropUndos() error {

@@ -90,7 +90,7 @@ func (r *Run) TookAhead(h *Handover, u Upcoming) bool {
 	return true
 }
 
-// TookWrongEnd ends an attempt whose code has gone on with an end that it would not have got. The replay begins again,
+// TookWrongEnd ends an attempt whose code has continued with an end that it would not have received. The replay begins again,
 // without Upcoming.
 func (r *Run) TookWrongEnd() {
 	r.c.mu.Lock()

@@ -60,7 +60,7 @@ func (r *Run) waive(cause string) {
 	}
 }
 
-// Passes reports whether the run goes on despite a cause, and waives a cause that an operator has just accepted.
+// Passes reports whether the run continues despite a cause, and waives a cause that an operator has just accepted.
 func (r *Run) Passes(cause string) bool {
 	causes, accepts := r.Waivers()
 	if accepts {

@@ -40,7 +40,7 @@ const (
 	DeclaredAnswers               // a declared error fails a run, any other error parks the run, and a release then tries its step again
 	StartReplies                  // a run can ask whether its start has begun a run, and a dropped start about which nobody asks leaves a report
 	OwnRuns                       // the key of a start has one input, and a handle neither describes nor cancels a later run
-	WaitsOutlastParks             // a run that waits for another run goes on waiting while that run is parked
+	WaitsOutlastParks             // a run that waits for another run continues waiting while that run is parked
 	MethodsMove                   // a method that waits for a retry runs again on the current release, also without ActionsOnly
 	FallBacksAsk                  // a redo asks before it tries a refused step again whose fall-back it may keep
 	WholeInAnyCodec               // with a codec of the application, a recorded value loses no member; without this rule only a renamed field counts

@@ -49,7 +49,7 @@ func (p Policy) needsNoMemory() bool {
 }
 
 // ReliesOnKey reports whether a further try is safe only while the provider remembers the action's idempotency key. An action with
-// progress goes on from there, unless the life of its key is stated.
+// progress continues from there, unless the life of its key is stated.
 func ReliesOnKey(p Policy, past Past) bool {
 	if !p.Edition.Has(edition.Policies) && past.KeyLife == 0 {
 		return false

@@ -127,7 +127,7 @@ func (v *Verdict) unnamed(ignore []string) []string {
 	return slices.DeleteFunc(steps, func(step string) bool { return isIgnored(v.Workflow, step, ignore) })
 }
 
-// verbs has the kinds of forecasts with which a run does not simply go on.
+// verbs has the kinds of forecasts with which a run does not simply continue.
 var verbs = map[rehearsal.ForecastKind]string{
 	rehearsal.Differs: "would go on with a difference",
 	rehearsal.Parks:   "would park",

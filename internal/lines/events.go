@@ -87,7 +87,7 @@ func describeAnswersTo(parts []*dispatch.Question, all []engine.Answered) []Answ
 	return list
 }
 
-// abilityRaces has the op event, by which an application says whether its code has got an event that a wait has returned.
+// abilityRaces has the op event, by which an application says whether its code has received an event that a wait has returned.
 const abilityRaces = "races"
 
 func (r *run) noteEventUse(m *Message) error {

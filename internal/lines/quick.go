@@ -66,7 +66,7 @@ func (q *quick) fields(m *Message) {
 	}
 }
 
-// want passes over one byte, and reports whether decoding goes on.
+// want passes over one byte, and reports whether decoding continues.
 func (q *quick) want(c byte) bool {
 	if q.gaveUp = q.gaveUp || len(q.rest) == 0 || q.rest[0] != c; !q.gaveUp {
 		q.rest = q.rest[1:]

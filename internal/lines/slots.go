@@ -148,7 +148,7 @@ func (s *slots) Waiting(most int) (size, waiting int, first []engine.ID) {
 }
 
 // release gives up the slot of a run before a wait. A run that has waited for a call, an answer
-// or a permit goes on without one, since the holders of the slots may wait for it.
+// or a permit continues without one, since the holders of the slots may wait for it.
 func (r *run) release() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -6,7 +6,7 @@ import (
 )
 
 // unanswered holds the messages of a run that are recorded at once and get no answer: deferred methods, and
-// the values of actions. The application goes on meanwhile, so its next request waits for their records.
+// the values of actions. The application continues meanwhile, so its next request waits for their records.
 type unanswered struct {
 	recorded chan struct{} // closed when the newest is recorded; nil if there is none
 	refused  error         // the first refusal of a record

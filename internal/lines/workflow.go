@@ -25,7 +25,7 @@ const abilityWaivers = "waivers"
 const abilitySkip = "skip"
 
 // workflowRun is the run of a workflow. Its messages begin their steps in the order of their lines, and each answer that
-// lets its code go on leaves in its turn (dispatch.Handover).
+// lets its code continue leaves in its turn (dispatch.Handover).
 type workflowRun struct {
 	*run
 	steps   *dispatch.Run

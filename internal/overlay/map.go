@@ -104,7 +104,7 @@ func (m *Map) Get(key string) (value []byte, exists, hides bool) {
 	return nil, false, m.below != nil && m.below.hides(key)
 }
 
-// Below returns where to go on reading below: the first key >= from that is in no stretch
+// Below returns where to continue reading below: the first key >= from that is in no stretch
 // noted by Void, or false if there is none.
 func (m *Map) Below(from string) (string, bool) {
 	if m == nil || m.below == nil {

@@ -35,7 +35,7 @@ type Copy interface {
 	// Hold does not wait.
 	Hold(service string, done queue.Index, basis Basis)
 
-	// Snapshot returns the newest snapshot that this host has got, or nil.
+	// Snapshot returns the newest snapshot that this host has received, or nil.
 	Snapshot(service string) ([]byte, error)
 	// ShareSnapshot stores the snapshot of the state at an entry, unless a later one is stored. The other hosts then fetch it.
 	ShareSnapshot(service string, at queue.Index, snapshot []byte) error

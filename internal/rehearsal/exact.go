@@ -11,7 +11,7 @@ import (
 // The first pass of a judgement holds the early steps of an exact run (replay.EarlySteps), and gives them no placeholders.
 //
 //   - If a due record is then missing, the replay differs.
-//   - If the code reaches all records, the early steps are those of other branches, and go on at the frontier.
+//   - If the code reaches all records, the early steps are those of other branches, and continue at the frontier.
 //   - If only other records are missing, such as a clean-up over which the run must go back, the passes of judgement.go decide.
 
 // holding is what that pass has found.

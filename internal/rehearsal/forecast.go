@@ -91,7 +91,7 @@ func MayBeRenamed(reason string) bool {
 // ReasonError is the Forecast.Reason of a run whose code fails. Forecast.Step is then the last step that the code has come to.
 const ReasonError = "the code ends with an error"
 
-// lacksResult is the forecast for code that cannot go on without the real result of an added step.
+// lacksResult is the forecast for code that cannot continue without the real result of an added step.
 var lacksResult = Forecast{Kind: NewStep, Reason: "the later steps are not rehearsed, since the code needs a real result"}
 
 func (p *Pass) fails(kind ForecastKind, f *engine.Failure) {

@@ -74,7 +74,7 @@ type Judgement struct {
 	Failure    *engine.Failure  // with which the run is parked; nil unless the replay differs
 	Conflict   *replay.Conflict // the reason of that failure, if it is a conflict
 	Admitted   []Step
-	AdmitsAll  bool              // the run is canceled, and goes on here
+	AdmitsAll  bool              // the run is canceled, and continues here
 	Doubt      string            // for a report
 	RolledBack []string          // see replay.Run.SettlePatches
 	HoldsPatch bool              // see JudgeKept

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// This file has the dry passes that go on beyond the frontier of a redone run, and look for the steps that the redo has kept
+// This file has the dry passes that continue beyond the frontier of a redone run, and look for the steps that the redo has kept
 // (replay.Run.KeptAhead). They decide two things:
 //
 //	a patch       turns true unless the code then misses a kept step to which it comes without the patch
@@ -66,7 +66,7 @@ func (x *Rehearser) JudgeKept(ctx context.Context, saved *engine.SavedRun, doubt
 	return Judgement{HoldsPatch: slices.ContainsFunc(slices.Collect(maps.Keys(with.missed)), func(n int) bool { return without.missed[n] < with.missed[n] })}, nil
 }
 
-// looksAhead reports whether a search goes on beyond the frontier. An owner may also lie there if its record is waived or renewed.
+// looksAhead reports whether a search continues beyond the frontier. An owner may also lie there if its record is waived or renewed.
 func (p *Pass) looksAhead() bool { return p.owners.searches || len(p.trail.KeptAhead()) > 0 }
 
 // passBeyond gives a new step at the frontier its placeholder, and reports whether the pass looks for kept steps.
@@ -81,7 +81,7 @@ func (p *Pass) passBeyond(s *replay.Step) bool {
 			s.EndInPlace()
 		}
 		p.fill(s, id)
-	case p.isUnanswered(s, m): // a kept step in doubt, behind which the pass must go on too
+	case p.isUnanswered(s, m): // a kept step in doubt, behind which the pass must continue too
 		p.fill(s, m.ID)
 	}
 	return true

@@ -48,7 +48,7 @@ func (p *Pass) mayMisdirectAnswer(second *Pass) bool {
 }
 
 // isFurtherCheck reports whether the code comes to the question if the round returns what the earlier round has returned. That is so for a
-// second screening. An agent's loop has gone on because of that very result, so it goes on again.
+// second screening. An agent's loop has continued because of that very result, so it continues again.
 func (p *Pass) isFurtherCheck() bool { return p.fits && p.round != nil && p.round.Step.IsReached() }
 
 // earlierResult returns the recorded outcome of the round before a new step, or nil.
@@ -70,7 +70,7 @@ func (p *Pass) ChecksAnswers() bool {
 	return p == nil || !p.isProof && p.survey == nil && p.search == nil
 }
 
-// namingPassedWait adds that wait to the forecast of a run that goes on.
+// namingPassedWait adds that wait to the forecast of a run that continues.
 func (p *Pass) namingPassedWait(f Forecast) Forecast {
 	s := p.passedWait
 	if s == nil || f.Kind != GoesOn && f.Kind != NewStep {

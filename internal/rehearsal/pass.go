@@ -81,7 +81,7 @@ func (p *Pass) Begin(r Run, trail *replay.Run, lacksTrail bool) {
 	p.owners.begin(trail)
 }
 
-// beforeFrontier reports whether an earlier attempt has got further.
+// beforeFrontier reports whether an earlier attempt has advanced further.
 func (p *Pass) beforeFrontier() bool { return p.trail.Before() != nil || p.run.Inherits() }
 
 // Meet is called for each step to which the code comes. The pass may be nil.
@@ -167,7 +167,7 @@ func (p *Pass) noteAdded(s *replay.Step) {
 	}
 }
 
-// Watch is called when no wait of the run may go on. It reports whether it has ended the attempt. The pass may be nil.
+// Watch is called when no wait of the run may continue. It reports whether it has ended the attempt. The pass may be nil.
 func (p *Pass) Watch() bool {
 	if p == nil {
 		return false

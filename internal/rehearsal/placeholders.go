@@ -42,7 +42,7 @@ func PlaceholderOf(o *engine.Outcome) Placeholder {
 // UsesPlaceholder says whether the end of the pass may depend on an OtherPlaceholder.
 func (p *Pass) UsesPlaceholder(used bool) { p.used = used }
 
-// NeedsResult ends a pass whose code cannot go on with a placeholder.
+// NeedsResult ends a pass whose code cannot continue with a placeholder.
 func (p *Pass) NeedsResult() {
 	p.decideBy(Differs, p.trail.Borrowed())
 	p.decide(lacksResult)

@@ -21,7 +21,7 @@ type Forecast struct {
 	Detail string   // describes the difference or the error of this run, without the values of a conflict
 	Values string   // see replay.Conflict.Values
 
-	PassedWait *replay.Step // an open wait without which the run would go on, or nil
+	PassedWait *replay.Step // an open wait without which the run would continue, or nil
 
 	question error // see replay.Run.WouldAsk
 }
@@ -33,7 +33,7 @@ type ForecastKind string
 const (
 	GoesOn  ForecastKind = "goes_on"
 	NewStep ForecastKind = "new_step"
-	Differs ForecastKind = "differs" // the run goes on: it is not checked, or passes over an open wait
+	Differs ForecastKind = "differs" // the run continues: it is not checked, or passes over an open wait
 	Parks   ForecastKind = "parks"
 	Fails   ForecastKind = "fails"
 	Unknown ForecastKind = "unknown" // the code needs something that is not in the record

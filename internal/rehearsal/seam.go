@@ -57,5 +57,5 @@ type Run interface {
 
 	AskIdle() // asks code in another process whether it only waits
 	Halt()    // ends the attempt
-	Advance() // wakes the waits that may go on
+	Advance() // wakes the waits that may continue
 }

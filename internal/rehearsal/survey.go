@@ -13,7 +13,7 @@ import (
 )
 
 // A replay stops at its first difference. An operator who accepts that difference must know of the others. So a further dry pass, the
-// survey, goes on as an accepted replay would, and lists them all. They are added to the message, and are the plan of a resume with --accept.
+// survey, continues as an accepted replay would, and lists them all. They are added to the message, and are the plan of a resume with --accept.
 
 // survey is the state of that pass.
 type survey struct {
@@ -53,14 +53,14 @@ func replacesWait(last, record *replay.Step) bool {
 	return last != nil && last.IsNew() && last.Kind == record.Kind && (last.Kind == replay.Sleep || last.Kind == replay.Question)
 }
 
-// NoteCause is called when the code goes on past a difference that the SDK has found. The pass may be nil.
+// NoteCause is called when the code continues past a difference that the SDK has found. The pass may be nil.
 func (p *Pass) NoteCause(cause string) {
 	if p != nil && p.survey != nil && p.forecast.Kind == "" && !slices.Contains(p.survey.Causes, cause) {
 		p.survey.Causes = append(p.survey.Causes, cause)
 	}
 }
 
-// Differences surveys a run. It tries the other placeholders if the code does not go on with the empty ones.
+// Differences surveys a run. It tries the other placeholders if the code does not continue with the empty ones.
 func (x *Rehearser) Differences(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (*Differences, error) {
 	var best *survey
 	for _, kind := range []passKind{emptyResults, otherResults} {

@@ -57,7 +57,7 @@ func (x *redo) needsUndoFirst(s Step) bool {
 	return hasStandingUndo && e.Declared != rewind.Repeat && x.repeats(s)
 }
 
-// beginEarlier moves the beginning back to each step without which the run could not go on rightly.
+// beginEarlier moves the beginning back to each step without which the run could not continue rightly.
 func (x *redo) beginEarlier(from string) {
 	if from == "" {
 		x.beginAtCleanUp()

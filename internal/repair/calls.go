@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// In edition 2 a redo lets a parked callee go on. It needs the operator's --repeat where that is not possible: a call without Once
+// In edition 2 a redo lets a parked callee continue. It needs the operator's --repeat where that is not possible: a call without Once
 // leads to the callee, or the callee has ended alone after its caller, and has left no result.
 
 // hasParkedCall reports whether a step is a call that was parked, or has led to such a call.
@@ -62,7 +62,7 @@ func (x *redo) callerWithin(s Step) (*Record, []Call) {
 	return nil, nil
 }
 
-// lostCalls returns the callees that cannot go on: the unlinked ones, and those below some calls that have ended unseen.
+// lostCalls returns the callees that cannot continue: the unlinked ones, and those below some calls that have ended unseen.
 func (x *redo) lostCalls(caller *Record, calls []Call, unlinked []engine.ID) (lost []engine.ID, _ error) {
 	ids := slices.Clone(unlinked)
 	for _, c := range calls {

@@ -22,7 +22,7 @@ type Changes struct {
 	// FreedChildren has the ended children that start anew.
 	FreedChildren []engine.ID
 
-	// LostCalls has the parked callees that cannot go on, by the steps that lead to them.
+	// LostCalls has the parked callees that cannot continue, by the steps that lead to them.
 	LostCalls map[engine.ID][]engine.ID
 	// Skips has those that the operator makes anew. ForgottenCalls has them again, in the plan of the invocation that makes them.
 	Skips, ForgottenCalls []engine.ID

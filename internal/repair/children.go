@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// A redo starts a delegate anew only if that has succeeded. An open delegate goes on, and the run renews a failed one.
+// A redo starts a delegate anew only if that has succeeded. An open delegate continues, and the run renews a failed one.
 // If these are runs, the redo applies to them too.
 
 // child is a delegate that is open, or has failed and left its record.

@@ -43,7 +43,7 @@ func (p *Plan) CutPage(now time.Time) (page engine.Result, ok bool) {
 	return trail.CutPage()
 }
 
-// GoesBack is false if the run goes on where it is.
+// GoesBack is false if the run continues where it is.
 func (p *Plan) GoesBack() bool { return p.edits.from != nil }
 
 func each[T any](items []T, do func(T)) {

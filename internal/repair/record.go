@@ -140,7 +140,7 @@ type Call struct {
 	Parked []ParkedCall
 }
 
-// ParkedCall is such a call. HasResult is true if it has gone on alone, and has left its result for the caller.
+// ParkedCall is such a call. HasResult is true if it has continued alone, and has left its result for the caller.
 type ParkedCall struct {
 	ID        engine.ID
 	HasResult bool

@@ -99,7 +99,7 @@ func (o *order) planRun(r *Record, from string) (*Plan, error) {
 	return x.plan, err
 }
 
-// goesBack is false if the run goes on where it is.
+// goesBack is false if the run continues where it is.
 func (x *redo) goesBack() bool { return x.first < len(x.steps) }
 
 // cutsTrail is also false if the redo begins at a loose step, to which the code has yet to come.

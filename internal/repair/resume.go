@@ -40,7 +40,7 @@ func (r *Record) stayToContinue() []engine.ID {
 	})
 }
 
-// isAnswer reports whether a parked run can go on with a renewable result as it is.
+// isAnswer reports whether a parked run can continue with a renewable result as it is.
 func (r *Record) isAnswer(k *Result, blocking map[engine.ID]bool) bool {
 	switch {
 	case blocking[k.ID], r.isUndeclaredError(k, r.Why):

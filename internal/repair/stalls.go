@@ -69,7 +69,7 @@ func (r *Record) stalledAt(why *engine.Failure) (_ []stall, isFollowed bool) {
 // actsOnCallee is the advice of engine.Parked, which does not help a run that has a question.
 const actsOnCallee = ": an operator can resume, answer, skip or cancel it"
 
-// askAboutStalls adds a question to the reason for which a run is parked, if a resume could not let its parked callee go on.
+// askAboutStalls adds a question to the reason for which a run is parked, if a resume could not let its parked callee continue.
 func (r *Record) askAboutStalls(why *engine.Failure) *engine.Failure {
 	if why.Undeclared() != nil || why.AwaitsRelease() {
 		return why
@@ -111,7 +111,7 @@ func (r *Record) StalledCalls(why *engine.Failure) []engine.ID {
 }
 
 // GivenUpCalls returns the parked callees that end with a run which has stopped for a reason: the StalledCalls, and all others whose errors
-// the run has passed on, or behind whose calls its code has not gone on.
+// the run has passed on, or behind whose calls its code has not continued.
 func (r *Record) GivenUpCalls(why *engine.Failure) []engine.ID {
 	stalled := r.StalledCalls(why)
 	if !why.PassesParked() {

@@ -112,12 +112,12 @@ func (k *Result) answers() (list []engine.Answered) {
 	return list
 }
 
-// hasSucceeded reports whether the run has got the value of a delegate, which may be nil.
+// hasSucceeded reports whether the run has received the value of a delegate, which may be nil.
 func (d *delegate) hasSucceeded() bool {
 	return d != nil && d.outcome != nil && d.outcome.Failure == nil
 }
 
-// hasFailed reports whether the run has got an error of the delegate itself.
+// hasFailed reports whether the run has received an error of the delegate itself.
 func (d *delegate) hasFailed() bool { return d.outcome != nil && d.outcome.Failure != nil }
 
 // isClosedByEnd reports whether the failure of the run has canceled a delegate, which may be nil.
@@ -162,7 +162,7 @@ func (r *Record) EntryOf(s Step) rewind.Entry {
 // HasName is false for a step that users do not know by a name.
 func (s Step) HasName() bool { return s.Kind < replay.All }
 
-// IsDoneDelegate reports whether the step is a delegate whose value the run has got.
+// IsDoneDelegate reports whether the step is a delegate whose value the run has received.
 func (s Step) IsDoneDelegate() bool { return s.delegate.hasSucceeded() }
 
 // isCalled reports whether the operator's name of a step, which may be empty, fits.

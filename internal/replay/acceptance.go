@@ -11,7 +11,7 @@ import (
 // Acceptance is an operator's decision about the conflicts of the next replay. The numbers are stored.
 type Acceptance uint8
 
-// With both decisions the run goes on without the effects that its code does not reach.
+// With both decisions the run continues without the effects that its code does not reach.
 const (
 	AsRecorded Acceptance = iota + 1 // a step with another input keeps the record that it has borrowed
 	AsNew                            // such a step is new
@@ -21,7 +21,7 @@ const (
 type acceptance struct {
 	accepts  Acceptance
 	covers   *engine.AcceptPlan // nil if the decision covers all steps
-	accepted []*Conflict        // over which this replay has gone on
+	accepted []*Conflict        // over which this replay has continued
 	resent   []*Step
 
 	// InDoubt, which may be nil, reports whether a step is an action without a result that may have happened.
@@ -38,13 +38,13 @@ func (r *Run) noteSecondInput(s *Step, in Input) {
 	}
 }
 
-// abandon records that the run goes on without a record by that decision, and gives the record further marks.
+// abandon records that the run continues without a record by that decision, and gives the record further marks.
 func (r *Run) abandon(c *Conflict, marks mark) {
 	r.mark(c.Step, marks|waived)
 	r.accepted = append(r.accepted, c)
 }
 
-// Resent returns the steps that have got Step.Resent in this attempt.
+// Resent returns the steps that have received Step.Resent in this attempt.
 func (r *Run) Resent() []*Step { return r.resent }
 
 // Accept adds an operator's decision to the trail. It holds until a replay comes to the frontier. It covers the steps of a plan, or all
@@ -61,7 +61,7 @@ func (r *Run) Accept(a Acceptance, plan *engine.AcceptPlan) {
 	}
 }
 
-// Survey makes a dry pass go on over each difference, so that Accepted lists them all.
+// Survey makes a dry pass continue over each difference, so that Accepted lists them all.
 func (r *Run) Survey() { r.accepts, r.covers = AsRecorded, nil }
 
 // DemandAllEffects makes a dry pass judge a step that the plan has not listed. Such a step may replace an effect that the plan abandons.
@@ -71,7 +71,7 @@ func (r *Run) DemandAllEffects() {
 	}
 }
 
-// Accepted returns the differences over which the replay has gone on by an operator's decision.
+// Accepted returns the differences over which the replay has continued by an operator's decision.
 func (r *Run) Accepted() []*Conflict { return r.accepted }
 
 // Accepts reports whether an operator has decided on the differences of this replay.
@@ -100,7 +100,7 @@ func (r *Run) runsAnew(s *Step, in Input) bool {
 	return r.Strict && differs && r.acceptsChanged(s) == AsNew
 }
 
-// acceptsMissing reports whether the run may go on without a recorded effect.
+// acceptsMissing reports whether the run may continue without a recorded effect.
 func (r *Run) acceptsMissing(s *Step) bool {
 	return r.acceptsAll() || r.covers != nil && slices.Contains(r.covers.Abandons, s.NameInPlan())
 }

@@ -89,7 +89,7 @@ func (s *Step) FollowsLateStep() bool { return s.marks&followsLateStep != 0 }
 // SetResult notes the result of a question or a delegate that the code gets, since a wait for several has one end for all its parts.
 func (s *Step) SetResult(o *engine.Outcome) { s.result = o }
 
-// LateResult is a result that the code has got from a late step.
+// LateResult is a result that the code has received from a late step.
 type LateResult struct {
 	step    *Step
 	value   []byte
@@ -105,7 +105,7 @@ func (r *Run) LateResults(question *Step, stored func(*Step) *engine.Outcome) (l
 	earlier := map[string][]byte{}
 	for _, s := range r.steps {
 		o, name := s.result, s.roundName()
-		if o == nil && (s.hasValue || s.number < question.number) { // the code of an SDK goes on without an end, and an acceptance replaces steps
+		if o == nil && (s.hasValue || s.number < question.number) { // the code of an SDK continues without an end, and an acceptance replaces steps
 			o = stored(s)
 		}
 		switch {

@@ -211,7 +211,7 @@ func (x *scene) checkAnswer(r *Run, question *Step) error {
 	return err
 }
 
-// await returns when the code has the end of a step. Behind an open step the code goes on as another branch.
+// await returns when the code has the end of a step. Behind an open step the code continues as another branch.
 func (x *scene) await(r *Run, s *Step, c codeStep) error {
 	w := &Wait{}
 	if r.Open(w, s); c.has("open") {

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// CleanedUp says that a run would go on without something that its clean-up may have taken back.
+// CleanedUp says that a run would continue without something that its clean-up may have taken back.
 type CleanedUp struct {
 	CleanUp *Step
-	// Parks is true if an operator has to decide. Otherwise the run goes on, and is reported.
+	// Parks is true if an operator has to decide. Otherwise the run continues, and is reported.
 	Parks bool
 	// Steps has the names about which that operator is asked.
 	Steps  []string

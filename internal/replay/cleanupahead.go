@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// A clean-up is not among the last steps of the trail if a handler or another branch has gone on behind it. The run cannot go back there by
+// A clean-up is not among the last steps of the trail if a handler or another branch has continued behind it. The run cannot go back there by
 // itself, since the trail does not say which later steps depend on the error. So a run of edition 2 asks an operator before a new effect that
 // would run behind its own clean-up.
 
@@ -14,7 +14,7 @@ import (
 func (s *Step) takesBack() bool { return s.Entry().TakesBack() }
 
 // askBeforeCleanUp asks if a new effect begins where an earlier attempt has cleaned up, or before a clean-up that an error has followed.
-// A dry pass goes on, and keeps its first question.
+// A dry pass continues, and keeps its first question.
 func (m *matcher) askBeforeCleanUp() decision {
 	if hasQuestion := m.isDry && m.wouldAsk != nil; hasQuestion || !m.Strict || !kinds[m.kind].effect {
 		return decision{}

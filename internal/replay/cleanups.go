@@ -49,7 +49,7 @@ func (r *Run) unmarkIfRenewed(s *Step) {
 	}
 }
 
-// endsCleanUp reports whether the run has gone on behind its clean-ups if it has come to the step.
+// endsCleanUp reports whether the run has continued behind its clean-ups if it has come to the step.
 func (s *Step) endsCleanUp() bool {
 	actsOrWaits := kinds[s.Kind].effect || s.Kind == Sleep || s.Kind == Question
 	return s.traits&cleansUp == 0 && actsOrWaits
@@ -125,7 +125,7 @@ func (r *Run) HasCleanedUp() bool {
 	return len(r.cleanUps) > 0 || r.Strict && slices.ContainsFunc(r.steps, (*Step).takesBack)
 }
 
-// IsLastEnd reports whether the code has got the end of a step, and has begun no step since.
+// IsLastEnd reports whether the code has received the end of a step, and has begun no step since.
 func (r *Run) IsLastEnd(s *Step) bool {
 	return len(s.ends) > 0 && !slices.ContainsFunc(r.trail[s.ends[0].place:], func(e *event) bool { return e.end == nil })
 }

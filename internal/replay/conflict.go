@@ -190,7 +190,7 @@ func (c *Conflict) renamedRemedy() string {
 // FormerNameOptions says how a workflow declares the former name of a step.
 const FormerNameOptions = "FormerStep in Go and Java, or the option `was` in TypeScript and Python"
 
-// Advice says how code avoids a conflict with which a run has gone on.
+// Advice says how code avoids a conflict with which a run has continued.
 func (c *Conflict) Advice() string {
 	if c.Reason == OwnerUnknown {
 		return "Put such an added action under Patched, or give it another name. For future runs, give the actions their inputs, as with ActOn and TransactOn"

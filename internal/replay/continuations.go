@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// An agent that has paused for an approval goes on in a further run with the same prompt: a continuation. The first run is its head.
+// An agent that has paused for an approval continues in a further run with the same prompt: a continuation. The first run is its head.
 // These runs follow each other, so their records belong to them in that order, whatever a release has changed.
 
 // continuations has the runs of agents that have begun in this attempt.

@@ -46,7 +46,7 @@ const (
 	goesBack                    // the run repeats its locks, so the replay begins again
 	beginsAgain                 // an earlier step has borrowed this step's record, and must not in the next replay
 	needsDryPass                // the reason says which pass
-	isHeld                      // this dry pass never lets the step go on
+	isHeld                      // this dry pass never lets the step continue
 	differs                     // the reason is a *Conflict
 	asksOperator                // the reason is a *CleanedUp, which says whether the run waits for the answer
 	isRejected                  // the code uses Pawl wrongly
@@ -114,12 +114,12 @@ const (
 	resends   // the key of an action in doubt gets a second input
 	repeats
 	drops   // the step leaves the trail with some marks
-	reports // the run goes on, and operators learn of the conflict
+	reports // the run continues, and operators learn of the conflict
 
 	settlesLoans  // no owner of a borrowed record has come before this new step
 	passesRecords // the code has left out the records before the replay's place
 	leavesCleanUps
-	postponesQuestion // a dry pass goes on where a real attempt would ask an operator
+	postponesQuestion // a dry pass continues where a real attempt would ask an operator
 
 	notesClaim    // for the dry pass that searches owners
 	notesUnjudged // that pass has to judge the record

@@ -21,7 +21,7 @@
 //	namesakes.go the doubt about a record without an input
 //	kept.go      the code must still come to the steps that a redo has kept
 //	owners.go    a record goes to its own step, and not to earlier work with its name
-//	goback.go    a run repeats its locks before it goes on after a clean-up; cleanups.go has the facts, and cleanedup.go the question
+//	goback.go    a run repeats its locks before it continues after a clean-up; cleanups.go has the facts, and cleanedup.go the question
 //	cleanupahead.go a run asks before a new step whose clean-up other steps have followed
 //	agentruns.go the run of an agent finds its record by its prompt, outside of that function
 //	compare.go   when another input counts as equal; values.go compares JSON, and decoded.go the values of an application's codec

@@ -12,8 +12,8 @@ type Code uint8
 // The states of the code.
 const (
 	Busy       Code = iota // it may run, or the driver does not know
-	Idle                   // it can only go on with an end
-	IdleForNow             // it has a timer of its language, and may go on by itself
+	Idle                   // it can only continue with an end
+	IdleForNow             // it has a timer of its language, and may continue by itself
 )
 
 // ends has the open waits. Its queues may also have waits that are over.
@@ -32,12 +32,12 @@ type ends struct {
 	lastWasNew  bool // the last end was not a recorded one
 	waitedUntil int  // the place at which the latest sleep or question began whose end the replay has passed
 
-	refused       []engine.ID // the refusals that the code has got, in their order
+	refused       []engine.ID // the refusals that the code has received, in their order
 	refusedEarly  *Step       // the last of them that lies before the frontier, or nil
 	refusedByWait int         // counts those before the last end of a wait
 }
 
-// Next returns the next wait that may go on, or nil. If its stage is Over, its code gets the end, and is busy from then
+// Next returns the next wait that may continue, or nil. If its stage is Over, its code gets the end, and is busy from then
 // on. Otherwise it is no longer held. The driver calls Next after each change until it returns nil. An error is a Conflict.
 func (r *Run) Next(code Code, now func() time.Time) (*Wait, error) {
 	if w := head(&r.prompt); w != nil && w.mayGoOn(code) {

@@ -18,11 +18,11 @@ type EarlySteps uint8
 const (
 	Unjudged      EarlySteps = iota // Begin returns ErrUnproven
 	HeldForGood                     // Begin returns ErrHeld
-	AtTheFrontier                   // the step goes on when the replay is over
+	AtTheFrontier                   // the step continues when the replay is over
 	InPlace                         // the step runs at once if Run.Proven admits it, as when a run goes back over a clean-up
 )
 
-// ErrHeld is the error of Begin for a step behind which the driver must not let the code go on.
+// ErrHeld is the error of Begin for a step behind which the driver must not let the code continue.
 var ErrHeld = errors.New("a new step is held")
 
 // exactness is the part of a Run for that rule.

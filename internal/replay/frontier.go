@@ -36,7 +36,7 @@ func (r *Run) Finish() error {
 	return nil
 }
 
-// TakeReport returns the conflict with which a run has gone on, or nil. A run has at most one report, which must be recorded
+// TakeReport returns the conflict with which a run has continued, or nil. A run has at most one report, which must be recorded
 // with the next page.
 func (r *Run) TakeReport() *Conflict {
 	if r.report != nil && r.setFlag(reported) {
@@ -58,7 +58,7 @@ func (r *Run) skippedRecord(place int) *Conflict {
 	return nil
 }
 
-// checkReached records that the code goes on without the unreached records before a place of the trail. The error is the skippedRecord.
+// checkReached records that the code continues without the unreached records before a place of the trail. The error is the skippedRecord.
 func (r *Run) checkReached(place int) error {
 	skipped := r.skippedRecord(place)
 	if err := r.settleAgentLoans(); err != nil {
@@ -82,7 +82,7 @@ func (r *Run) checkReached(place int) error {
 	return nil
 }
 
-// forget drops a clean-up that has not happened, and beyond which the code goes on. With its record the clean-up would later keep its old
+// forget drops a clean-up that has not happened, and beyond which the code continues. With its record the clean-up would later keep its old
 // place, before the steps that it takes back.
 func (r *Run) forget(s *Step) {
 	r.Drop(s)
@@ -116,7 +116,7 @@ func (e *event) isSkippedEffect() bool {
 func (r *Run) mustReach(s *Step) bool { return !s.begin.isPassed() && !r.acceptsMissing(s) }
 
 // Unreached returns the next recorded step that the replay has before it, or nil. An error of the code is then a bug,
-// since an earlier attempt has got further.
+// since an earlier attempt has advanced further.
 func (r *Run) Unreached() *Step {
 	for _, e := range r.trail[r.cursor:] {
 		if e.end == nil && r.mustReach(e.step) {

@@ -8,12 +8,12 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// A run never goes on as if it had not cleaned up. A bug or a retry unwinds the code through its clean-ups, which free its locks.
+// A run never continues as if it had not cleaned up. A bug or a retry unwinds the code through its clean-ups, which free its locks.
 // If the code later comes to a new step before those clean-ups, the run goes back: it drops them, and repeats the steps that
 // are declared rewind.Repeat in their places.
 
 // cleanUpsAhead is undecided if the step may begin without regard to a clean-up. A crash may have come between a clean-up and its mark, so a
-// run also goes back over unmarked clean-ups if it can. A canceled run begins no step, so its clean-ups are still right, and it only goes on
+// run also goes back over unmarked clean-ups if it can. A canceled run begins no step, so its clean-ups are still right, and it only continues
 // before them. An added step is proven first, and in a dry pass it is judged by the record as it is: code that does not fit must not change the record.
 func (m *matcher) cleanUpsAhead() decision {
 	if m.isEarly(m.kind, m.text) && !m.name.hasRecordFor(m.in) {
@@ -47,7 +47,7 @@ func (m *matcher) cleanUpsAhead() decision {
 	return m.askBeforeCleanUp()
 }
 
-// askAfterCleanUp decides for a run that cannot go back by itself. A run of edition 1 goes on with a report, unless it is checked and has not asked yet.
+// askAfterCleanUp decides for a run that cannot go back by itself. A run of edition 1 continues with a report, unless it is checked and has not asked yet.
 func (m *matcher) askAfterCleanUp(cleanUp *Step, names []string) decision {
 	last := lastOf(m.cleanUps)
 	c := &CleanedUp{

@@ -35,7 +35,7 @@ func (r *Run) refusedLoan() *Conflict {
 	return nil
 }
 
-// mayPark reports whether a step has such a loan. It must not go on before that is settled, since it would send the record's key with
+// mayPark reports whether a step has such a loan. It must not continue before that is settled, since it would send the record's key with
 // another input.
 func (r *Run) mayPark(s *Step) bool {
 	return s.isLent && slices.ContainsFunc(r.loans, func(c *Conflict) bool { return c.Step == s && r.refusesLoan(c) })

@@ -7,11 +7,11 @@ type mark uint16
 const (
 	// reserved keeps steps with other inputs from the record, since one of them has borrowed it, and then its owner has come.
 	reserved mark = 1 << iota
-	// usedByBorrower says that the run has gone on with the borrowed result, so it is too late to give the record back.
+	// usedByBorrower says that the run has continued with the borrowed result, so it is too late to give the record back.
 	usedByBorrower
 	// spent says that the step's refusal was renewed. The step has no effect, so a release may correct its input.
 	spent
-	// waived lets the replay pass over the record, since an operator has accepted that, or the run has gone on before a clean-up.
+	// waived lets the replay pass over the record, since an operator has accepted that, or the run has continued before a clean-up.
 	waived
 	// subjectVaries says that one release has given the question two subjects, as with the time in them, so comparing them shows nothing.
 	subjectVaries

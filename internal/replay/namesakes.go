@@ -4,7 +4,7 @@ import "slices"
 
 // An action without an input finds its record by its position among the actions with its name. If a release adds such an
 // action before the frontier, nothing shows which of them is the new one. In edition 2 the replay differs. Programs of edition 1 may
-// have been right, so the run goes on with the last one as the new one, and reports the doubt.
+// have been right, so the run continues with the last one as the new one, and reports the doubt.
 
 // checkNamesakes is undecided unless the replay differs for that reason.
 func (m *matcher) checkNamesakes() decision {

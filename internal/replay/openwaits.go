@@ -2,7 +2,7 @@ package replay
 
 import "slices"
 
-// A run that is not exact goes on if its code passes over an open wait. This file finds such a wait for the check and the log.
+// A run that is not exact continues if its code passes over an open wait. This file finds such a wait for the check and the log.
 
 // PassedWait returns a sleep or a question in which the run was waiting, and to which the code has not come, or nil.
 func (r *Run) PassedWait() *Step {

@@ -8,7 +8,7 @@ const OutlookQuestion = "outlook"
 
 // Outlook is what the deployed code does behind the recorded steps of a stopped run, if each of those steps keeps its outcome.
 type Outlook struct {
-	// Failure is the error with which the code ends, without its detail and its causes. It is nil if the code goes on, or succeeds.
+	// Failure is the error with which the code ends, without its detail and its causes. It is nil if the code continues, or succeeds.
 	Failure *engine.Failure `json:"failure,omitempty"`
 	// Source belongs to Failure, whose JSON leaves the source out.
 	Source *engine.Source `json:"source,omitempty"`

@@ -10,7 +10,7 @@ type patch struct {
 	calls    int
 	place    string // of the attempt's first call
 	from     int    // the first call that is true; 0 for none
-	release  string // the version of the code that has got that answer
+	release  string // the version of the code that has received that answer
 	after    int    // the number of the last event before that answer
 	isRecent bool   // no redo has followed that answer
 }

@@ -10,7 +10,7 @@ type receipts struct {
 	pageEnd  int                // is behind the page with the attempt's newest receipt; 0 for none
 }
 
-// Received reports whether the code has got the answer to a question, in any attempt.
+// Received reports whether the code has received the answer to a question, in any attempt.
 func (r *Run) Received(question engine.ID) bool { return r.received[question] }
 
 // SetReceived records the result of Received.

@@ -15,14 +15,14 @@ type records struct {
 	last   *Step       // to which the code has come last, or nil
 	kept   []*Step     // that a redo has left loose, the last first; it may still have steps to which the code has come since
 	loans  []*Conflict // for the records that steps have borrowed since the last new step, and whose owners may still come
-	report *Conflict   // the first difference with which a run of edition 1 has gone on, or nil
+	report *Conflict   // the first difference with which a run of edition 1 has continued, or nil
 
 	equalLoans []*Conflict // whose inputs count as equal; they are settled at the frontier
 }
 
 type nameKey struct{ word, name string }
 
-// name has the steps that share a name. Its lists lose their first elements as the replay goes on, so that a loop takes linear time.
+// name has the steps that share a name. Its lists lose their first elements as the replay continues, so that a loop takes linear time.
 type name struct {
 	count     int                // is the highest number in a unique name
 	records   []*Step            // of earlier attempts, in order, from the first that may be borrowed

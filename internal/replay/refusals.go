@@ -121,7 +121,7 @@ func (r *Run) KeptAtRetry(waited ...engine.ID) []engine.ID {
 	return slices.Collect(maps.Keys(final))
 }
 
-// RefusalsBeforeWait returns the refusals of actions and calls that the code has got before its last wait. The trail does not show that
+// RefusalsBeforeWait returns the refusals of actions and calls that the code has received before its last wait. The trail does not show that
 // order for a repeated step, whose end is recorded behind the waits that have kept their results.
 func (r *Run) RefusalsBeforeWait() []engine.ID { return slices.Clone(r.refused[:r.refusedByWait]) }
 
@@ -148,7 +148,7 @@ func (r *Run) Renew(renewed func(refusal engine.ID) bool) {
 }
 
 // RenewAbandoned drops the recorded end of an abandoned wait of an exact run, and those of the waits that were abandoned later. It returns
-// false, and changes nothing, if the code has gone on to another step since.
+// false, and changes nothing, if the code has continued to another step since.
 func (r *Run) RenewAbandoned(w *Wait) bool {
 	since := r.trail[w.recorded.place:]
 	if !r.IsExact() || r.Unordered() || slices.ContainsFunc(since, func(e *event) bool { return e.end == nil }) {
@@ -171,7 +171,7 @@ func (r *Run) Continue(s *Step, former string) {
 	}
 }
 
-// RefusalsInPlace returns the refusals that the code has got before the frontier. It is called before any replay.
+// RefusalsInPlace returns the refusals that the code has received before the frontier. It is called before any replay.
 func (r *Run) RefusalsInPlace() (ids []engine.ID) {
 	for _, e := range r.trail {
 		if e.isLiveEnd() && e.end.isRefusal() && e.step.refusedInPlace {

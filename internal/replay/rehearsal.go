@@ -24,7 +24,7 @@ func (r *Run) HeldUp() (recorded *End, held bool) {
 	return nil, r.inPlace > 0
 }
 
-// Borrowed returns the first other input with which a run that is not checked has gone on, or nil.
+// Borrowed returns the first other input with which a run that is not checked has continued, or nil.
 func (r *Run) Borrowed() *Conflict { return r.report }
 
 // Skipped returns the first recorded effect that the code has not reached, or nil. It is called after Finish. It leaves out

@@ -7,8 +7,8 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// Reopen lets the next replay of a failed run repeat the steps that are rewind.Undone, and go on with the waits that a cancel has
-// ended. The other steps keep their results. An error says why the run must not go on. In edition 2 an effect behind an undone step becomes
+// Reopen lets the next replay of a failed run repeat the steps that are rewind.Undone, and continue with the waits that a cancel has
+// ended. The other steps keep their results. An error says why the run must not continue. In edition 2 an effect behind an undone step becomes
 // loose, so that no other code does its work again (kept.go).
 func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error {
 	canceled, redone := false, map[*name]bool{}

@@ -96,7 +96,7 @@ func (r *Run) nextRepeated() *Wait {
 	return w
 }
 
-// beginRepeated lets that wait go on, and returns it, unless the code may still open a wait with an earlier end.
+// beginRepeated lets that wait continue, and returns it, unless the code may still open a wait with an earlier end.
 func (r *Run) beginRepeated(w *Wait, code Code) *Wait {
 	if code == Busy && !r.Unordered() {
 		return nil

@@ -23,7 +23,7 @@ type Idleness struct {
 	Crowded bool
 	// Paused is true if an operator has paused or is purging the actor of a run, which then stays for no wait.
 	Paused bool
-	// Moves is true if the attempt is to go on in another release, so that it leaves for the shortest wait.
+	// Moves is true if the attempt is to continue in another release, so that it leaves for the shortest wait.
 	Moves bool
 	// Repeatable is true if the type has declared that its methods may run again at any time.
 	Repeatable bool

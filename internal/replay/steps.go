@@ -45,7 +45,7 @@ type Step struct {
 	endOfLastRound  *Step  // likewise for the last clean-up before it in the trail, or nil
 
 	waits  int             // counts the waits of this attempt, since each has its own end
-	result *engine.Outcome // that the code has got in this attempt, or nil; a late result must not use an old answer
+	result *engine.Outcome // that the code has received in this attempt, or nil; a late result must not use an old answer
 
 	// Facts that follow from the trail.
 	marks              mark
@@ -65,7 +65,7 @@ type Step struct {
 	isRenewed      bool // it has begun again after a refusal
 	isEarly        bool // it is new before a due record of another branch, so it waits for the frontier
 	isOpen         bool // it has no input, and the code still waits for it; it counts in name.openSteps
-	hasValue       bool // the code has got its value, so a step with the same input is no further try
+	hasValue       bool // the code has received its value, so a step with the same input is no further try
 	hasPlaceholder bool // a dry pass has made up its result
 	hasNewUndo     bool // the code gives it an undo, and it was recorded without one
 	correctsUndo   bool // the undo of the present code replaces the recorded undo
@@ -91,7 +91,7 @@ func (s *Step) Added() bool { return s.isAdded }
 // HasRecordedEnd reports whether an earlier attempt has ended a wait for the step.
 func (s *Step) HasRecordedEnd() bool { return len(s.ends) > 0 }
 
-// Succeeded reports whether the code has got the value of an action or a call in this attempt.
+// Succeeded reports whether the code has received the value of an action or a call in this attempt.
 func (s *Step) Succeeded() bool { return s.hasValue }
 
 // Close says that the code has stopped waiting for a step, so that the next step with its name is not ambiguous.

@@ -21,7 +21,7 @@ import (
 //	flags     flags                          further facts about the run: bits of runFlags
 //	accepts   acceptance                     an operator's decision; 0 once it is used up
 //	timed out                                follows an end: a deadline has ended the wait, and not a cancel
-//	receives  question, received             1: the code has got the answer; 0: it had abandoned the wait by then
+//	receives  question, received             1: the code has received the answer; 0: it had abandoned the wait by then
 //
 // The entries begins and ends are events, numbered from 1. Times are Unix milliseconds. All numbers here are stored.
 const (

@@ -52,7 +52,7 @@ func (r *Run) Free(s *Step) { r.setTraits(s, s.traits|freed) }
 // Freed reports whether that has happened.
 func (s *Step) Freed() bool { return s.traits&freed != 0 }
 
-// PassOver records that a step of a canceled run does not run, and that the code goes on behind it.
+// PassOver records that a step of a canceled run does not run, and that the code continues behind it.
 func (r *Run) PassOver(s *Step) { r.setTraits(s, s.traits|passedOver) }
 
 // PassedOver reports whether that has happened.

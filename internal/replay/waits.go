@@ -67,7 +67,7 @@ type Stage uint8
 // The stages of a wait.
 const (
 	_       Stage = iota
-	Held          // its step must not go on before the frontier, since the code may have abandoned it by then
+	Held          // its step must not continue before the frontier, since the code may have abandoned it by then
 	Looking       // the driver looks whether the step has ended, so no new end is handed over
 	Polling       // the engine looks for an offer that is there, so no new timer is handed over
 	Working       // the step has not ended
@@ -126,7 +126,7 @@ func (r *Run) Open(w *Wait, s *Step) {
 // endsInPlace reports whether the replay must wait for the end of an added step.
 func (r *Run) endsInPlace(s *Step) bool { return s.isAdded && (s.hasPlaceholder || r.catchingUp()) }
 
-// waitsForFrontier reports whether a step without a recorded end must not go on yet.
+// waitsForFrontier reports whether a step without a recorded end must not continue yet.
 func (r *Run) waitsForFrontier(s *Step) bool { return (s.begin != nil || s.isEarly) && !r.atFrontier }
 
 // Move sets the stage of a wait that is not over. The driver moves a wait among Looking, Polling and Working.
@@ -165,7 +165,7 @@ func (r *Run) End(w *Wait, end End) {
 	}
 }
 
-// Taken ends a wait whose code has gone on by itself, as it may when the run has no other wait.
+// Taken ends a wait whose code has continued by itself, as it may when the run has no other wait.
 func (r *Run) Taken(w *Wait, now time.Time) {
 	if w.stage != Over {
 		r.handOver(w, now)
@@ -218,7 +218,7 @@ func head(queue *[]*Wait) *Wait {
 	return nil
 }
 
-// AwaitsAbandon reports whether the replay can only go on when the code abandons a wait, as it has in an earlier attempt.
+// AwaitsAbandon reports whether the replay can only continue when the code abandons a wait, as it has in an earlier attempt.
 func (r *Run) AwaitsAbandon() bool {
 	next, w := r.ahead(), head(&r.replayed)
 	isAbandonedNext := w != nil && w.stage == Held && w.recorded == next

@@ -35,7 +35,7 @@ type Entry struct {
 	Name string
 	// Delegate is true for a step that cannot run again before the beginning, since its id may be taken.
 	Delegate bool
-	// Failed is true if the code has got an error that a retry may renew, and Temporary if a retry always renews that error.
+	// Failed is true if the code has received an error that a retry may renew, and Temporary if a retry always renews that error.
 	Failed, Temporary bool
 	// Waited is true for the end of a wait.
 	Waited bool

@@ -11,7 +11,7 @@ const (
 	Retry Reason = iota
 	// RetryOfBatch is a Retry that renews all refusals if it would renew none, since it would otherwise never end.
 	RetryOfBatch
-	// CleanedUp is a run that goes on before its unwound clean-up, at which it begins.
+	// CleanedUp is a run that continues before its unwound clean-up, at which it begins.
 	CleanedUp
 	// Renewal is a failed delegate that its parent resumes. It begins at its first undone step.
 	Renewal

@@ -20,7 +20,7 @@ const (
 const atOnce = 1000
 
 // publishStep tells the event to as many subscribers as one outcome takes, and
-// goes on by a tail call to itself.
+// continues by a tail call to itself.
 func publishStep(i *instance, try *dispatch.Attempt, event []byte) dispatch.Result {
 	from := subscriptionCell
 	if try.Step() > 1 {

@@ -7,7 +7,7 @@
 // Half the messages go each way, from eight senders to eight actors on each side,
 // most of up to 100 bytes, some of 50,000, which travel in fragments. After a random
 // number of messages a connection, or now and then all of them, is reset; senders
-// then wait for the link and go on. The seed decides when and which.
+// then wait for the link and continue. The seed decides when and which.
 package main
 
 import (

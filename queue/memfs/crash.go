@@ -9,7 +9,7 @@ import (
 // Crash returns the file system after a power cut at this moment: each block that differs
 // from the disk is there or not, and so is each name and each length. Blocks are of 64, 512
 // or 4096 bytes, the same for one crash; how many of them survive is drawn for each crash
-// too. The old file system goes on unharmed.
+// too. The old file system continues unharmed.
 func (m *FS) Crash(r *rand.Rand) *FS {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -71,7 +71,7 @@ func (f *file) crash(r *rand.Rand, after *FS, name string, block int, keep float
 }
 
 // Kill returns the file system after the death of the process at this moment. It has all
-// writes, and unflushed ones stay unflushed. Locks are free. The old file system goes on
+// writes, and unflushed ones stay unflushed. Locks are free. The old file system continues
 // unharmed.
 func (m *FS) Kill() *FS {
 	m.mu.Lock()

@@ -219,7 +219,7 @@ func (c *chain) cut(above queue.Index) error {
 	return c.write(nil)
 }
 
-// restart forgets everything but the entry behind which the queue goes on.
+// restart forgets everything but the entry behind which the queue continues.
 func (c *chain) restart(b core.Base) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

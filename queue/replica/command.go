@@ -72,7 +72,7 @@ func (r *results) fail(err error) {
 // This one stops appending, waits until the target holds everything, and follows it
 // once it has taken over. It returns when that is so; or with an error that matches
 // ErrNotSource, ErrBusy, or ErrTarget, and then this host is the source again. When
-// ctx ends the switch goes on.
+// ctx ends the switch continues.
 func (q *Queue) Switch(ctx context.Context, to HostID) error {
 	c, err := q.results.begin()
 	if err == nil {
@@ -87,7 +87,7 @@ func (q *Queue) Switch(ctx context.Context, to HostID) error {
 
 // TakeOver makes this host the source, also in place of one that lives, once enough hosts have promised it, and
 // it has all that any of them holds. It waits for that until ctx ends, and names the missing hosts in its
-// error, a *LockedError. With force it goes on with the hosts that can be reached: committed entries that only
+// error, a *LockedError. With force it continues with the hosts that can be reached: committed entries that only
 // others hold are lost. In that case it returns the last entry of each host. The error matches ErrOvertaken
 // when another host has become the source meanwhile.
 func (q *Queue) TakeOver(ctx context.Context, force bool) ([]HostHold, error) {

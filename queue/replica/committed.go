@@ -33,7 +33,7 @@ func (m *commitMark) reopened() error {
 	return m.file.Store(m.state)
 }
 
-// commit lets readers go on up to an entry.
+// commit lets readers continue up to an entry.
 func (m *commitMark) commit(i queue.Index) error {
 	if uint64(i) <= m.state.Committed {
 		return nil

@@ -62,7 +62,7 @@ type Config struct {
 	HeartbeatInterval time.Duration
 	HeartbeatTimeout  time.Duration
 	// LeaseTimeout is for queues that set none: how long a source that does not hear
-	// enough hosts goes on beginning new work. 0 means a second.
+	// enough hosts continues beginning new work. 0 means a second.
 	LeaseTimeout time.Duration
 
 	Queues []QueueConfig

@@ -167,7 +167,7 @@ func (q *Queue) applyPiece(p *piece) error {
 }
 
 // appendControl appends a note of the core. A cycle copied from another host has marks of
-// that host's disk, so this host goes on in a cycle of its own; the note that opens an
+// that host's disk, so this host continues in a cycle of its own; the note that opens an
 // epoch is then the first entry of it, with the end of the other one in a single step.
 func (q *Queue) appendControl(c core.Control) core.Event {
 	inner, note := q.mu.q, c.Encode()
@@ -240,7 +240,7 @@ func (q *Queue) setAside(e core.SetAside) error {
 	return nil
 }
 
-// restart takes everything out of the queue, which goes on behind a base.
+// restart takes everything out of the queue, which continues behind a base.
 func (q *Queue) restart(e core.Restart) error {
 	first := q.mu.q.First()
 	reason := fmt.Sprintf("the source, in epoch %v, keeps nothing before entry %v: this host starts from there", e.Epoch, e.Base.Index)

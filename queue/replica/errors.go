@@ -29,7 +29,7 @@ var (
 	// ErrOvertaken ends a TakeOver because another host has become the source.
 	ErrOvertaken = core.ErrOvertaken
 	// ErrTarget ends a Switch whose target is not caught up, or has not taken over;
-	// the old source goes on.
+	// the old source continues.
 	ErrTarget = core.ErrTarget
 )
 
@@ -57,7 +57,7 @@ func (e *UncertainError) Unwrap() error { return e.Err }
 var errNoLonger = errors.New("this host is not the source any more")
 
 // FailedError says that a replica has ended because its disk cannot be relied on.
-// The other queues of the host go on.
+// The other queues of the host continue.
 type FailedError struct {
 	Queue string
 	Err   error

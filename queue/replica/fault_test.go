@@ -31,7 +31,7 @@ func fast(cfg *replica.Config) {
 }
 
 // TestStreamCutAtEveryByte: whatever part of an update gets through, the sink has
-// all of it or nothing, and goes on where it was on the next connection.
+// all of it or nothing, and continues where it was on the next connection.
 func TestStreamCutAtEveryByte(t *testing.T) {
 	c := newCluster(t, 2, func(cfg *replica.Config) {
 		fast(cfg)
@@ -59,7 +59,7 @@ func TestStreamCutAtEveryByte(t *testing.T) {
 }
 
 // TestOneWayCut: a connection on which only one side hears nothing ends at both,
-// and all goes on when the way is open again.
+// and all continues when the way is open again.
 func TestOneWayCut(t *testing.T) {
 	c := newCluster(t, 3, fast)
 	c.openAll()
@@ -247,7 +247,7 @@ func TestSwitchUnderLoad(t *testing.T) {
 }
 
 // TestCycleThatGoesOn: a host that had ended a cycle, to begin an epoch of its own
-// that came to nothing, takes the end back when the source goes on in that cycle.
+// that came to nothing, takes the end back when the source continues in that cycle.
 func TestCycleThatGoesOn(t *testing.T) {
 	for _, text := range []string{"one", ""} {
 		c := newCluster(t, 2, with(core.All()))

@@ -8,7 +8,7 @@ import (
 
 // LeaseError says that this host, the source, has not heard enough hosts for a while
 // for anything that it appends to count: another may have taken over. Nothing was
-// appended. It goes on by itself when they are heard again; until then append where
+// appended. It continues by itself when they are heard again; until then append where
 // `pawl queue replication status` shows another source, or bring the hosts back.
 type LeaseError struct {
 	Queue string

@@ -82,7 +82,7 @@ type Queue struct {
 		counting waiters.List // WaitReplicated, by counted
 		changed  chan struct{}
 		closing  bool
-		fail     error // why nothing goes on
+		fail     error // why nothing continues
 		// Of what is dealt with now, see deal.
 		spare    []envelope
 		posted   []*conn       // frames wait there to be pushed

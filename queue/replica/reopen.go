@@ -7,8 +7,8 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// takeBackEnd opens the last cycle that has entries again, when it has ended here and goes
-// on at the source. That happens when this host began to be the source itself: its entries
+// takeBackEnd opens the last cycle that has entries again, when it has ended here and continues
+// at the source. That happens when this host began to be the source itself: its entries
 // in a cycle of its own were set aside, and the end of the cycle before it stayed. mu is
 // held.
 //

@@ -181,7 +181,7 @@ func (s *sharing) awaitReceipts(ctx context.Context, key shared, mark core.Mark,
 }
 
 // countReceipts returns the number of hosts that have a position. Hosts of release 0.9 count while they are connected, so that a
-// service goes on during an upgrade.
+// service continues during an upgrade.
 func (s *sharing) countReceipts(key shared, mark core.Mark) (hosts int, changed <-chan struct{}) {
 	for _, c := range key.q.conns() {
 		if !c.readsNotices.Load() {

@@ -23,7 +23,7 @@ func kind(k replica.EventKind) func(replica.Event) bool {
 // large is a message that fills cycles quickly.
 func large(k int) string { return fmt.Sprintf("%d %s", k, strings.Repeat("x", 3000)) }
 
-// TestFullDiskAtASink: it says so, stays as it is, and goes on when there is room;
+// TestFullDiskAtASink: it says so, stays as it is, and continues when there is room;
 // the others never wait for it.
 func TestFullDiskAtASink(t *testing.T) {
 	disks := map[replica.HostID]*memfs.FS{1: memfs.New(), 2: memfs.New(), 3: memfs.New()}
@@ -116,7 +116,7 @@ func TestFailedFlushEndsTheReplica(t *testing.T) {
 }
 
 // TestFailedFlushAtASink ends its replica: it acknowledges nothing that is not on its
-// disk, the others go on, and it has everything once it has started again.
+// disk, the others continue, and it has everything once it has started again.
 func TestFailedFlushAtASink(t *testing.T) {
 	disks := map[replica.HostID]*memfs.FS{1: memfs.New(), 2: memfs.New(), 3: memfs.New()}
 	c := newCluster(t, 3, func(cfg *replica.Config) {
@@ -280,7 +280,7 @@ func TestHintsAreLost(t *testing.T) {
 func TestHoldForSinks(t *testing.T) {
 	c := newCluster(t, 3, func(cfg *replica.Config) {
 		fast(cfg)
-		if cfg.Self != 3 { // that host keeps what it has got until the test has read it
+		if cfg.Self != 3 { // that host keeps what it has received until the test has read it
 			cfg.Queues[0].Queue.Retain.Entries = 20
 		}
 		cfg.Queues[0].HoldForSinks = true

@@ -95,7 +95,7 @@ func TestOrFail(t *testing.T) {
 	}
 }
 
-// TestOrFlush: the source goes on alone, by its disk, and nobody else takes over
+// TestOrFlush: the source continues alone, by its disk, and nobody else takes over
 // but by force.
 func TestOrFlush(t *testing.T) {
 	c := newCluster(t, 2, with(core.Any().OrFlush(100*time.Millisecond)))

@@ -87,7 +87,7 @@ func (s *stream) serve(c *conn, job core.Stream) envelope {
 	}
 }
 
-// update makes f the next update. It may go on behind what the core has asked for:
+// update makes f the next update. It may continue behind what the core has asked for:
 // run tells the core of all that was appended before it tells of this.
 func (s *stream) update(c *conn, job core.Stream, f *frame) (through queue.Index, sum uint64, err error) {
 	s.seek(job.Prev)

@@ -40,15 +40,15 @@ func (q *Queue) nowLife() uint64 {
 }
 
 // Latest makes a tailer that also returns entries that do not count yet. When such a one
-// has to be set aside, the next call fails with an error that matches queue.ErrSetAside: go
-// on with a new tailer, and undo the entry's effects.
+// has to be set aside, the next call fails with an error that matches queue.ErrSetAside: continue
+// with a new tailer, and undo the entry's effects.
 func (q *Queue) Latest(from queue.Index) *Tailer {
 	return &Tailer{q: q, want: from, latest: true, life: q.nowLife()}
 }
 
 // Next returns the next entry and waits for it if need be, until ctx ends. The slice is
 // good until the next call. A *queue.LostError says that a repair has given this entry up;
-// the next call goes on behind it. After an error of ctx the tailer can go on; any other
+// the next call continues behind it. After an error of ctx the tailer can continue; any other
 // one is final: of queue.Tailer, one that matches queue.ErrSetAside when an entry that was
 // read is not in the queue any more, or a *FailedError.
 func (t *Tailer) Next(ctx context.Context) (queue.Index, []byte, error) {
@@ -122,7 +122,7 @@ func (t *Tailer) try() (queue.Index, []byte, <-chan struct{}, error) {
 	}
 }
 
-// look finds how far the tailer may read, and goes on in the queue as it is open
+// look finds how far the tailer may read, and continues in the queue as it is open
 // now.
 func (t *Tailer) look() (limit queue.Index, more <-chan struct{}, err error) {
 	if t.fail != nil {

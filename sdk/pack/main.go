@@ -121,7 +121,7 @@ func (p *packer) all(ctx context.Context, names []string) error {
 	return errors.Join(p.npmSDK(ctx, files{}, map[string]any{"optionalDependencies": engines}), p.javaSDK(ctx, names))
 }
 
-// step says what begins, and every ten seconds that it goes on, until done is called.
+// step says what begins, and every ten seconds that it continues, until done is called.
 func step(what string) (done func()) {
 	fmt.Fprintln(os.Stderr, what)
 	began, tick, ended := time.Now(), time.NewTicker(10*time.Second), make(chan struct{})

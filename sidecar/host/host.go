@@ -152,7 +152,7 @@ type answer struct {
 var errTooLarge = errors.New("the answer is larger than its limit")
 
 // ask makes a request of an attempt. It is not cut off when the attempt does not
-// count any more: its code goes on in the application, and until that has
+// count any more: its code continues in the application, and until that has
 // returned nothing else may run on the actor here.
 func (h *Host) ask(try *dispatch.Attempt, verb, path string, header http.Header, body []byte) (*answer, error) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(try))

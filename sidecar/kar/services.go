@@ -16,7 +16,7 @@ var hopByHop = []string{
 	"Transfer-Encoding", "Upgrade", "Content-Length", "Pragma",
 }
 
-// service serves any verb on /service/:service/call/*path. The path goes on as
+// service serves any verb on /service/:service/call/*path. The path continues as
 // it was written, with its query but for session.
 func (h *Handler) service(w http.ResponseWriter, r *http.Request, seg []string) error {
 	name, err := url.PathUnescape(seg[1])

@@ -29,7 +29,7 @@ type Batch struct {
 		place       int8
 		cut, marked bool // an attempt of it was cut off; the sweep has cancelled it
 		succeeded   bool
-		used, undos bool // the step has got its success; the sweep is about to send its undo
+		used, undos bool // the step has received its success; the sweep is about to send its undo
 
 		booked, undone, everBegun bool // in the history
 	}

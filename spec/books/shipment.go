@@ -6,7 +6,7 @@ import "github.com/pawl-go/pawl/spec/model"
 const (
 	ParkedFailsRun     model.Mutant = "parked-fails-run"     // the error parked ends the run, and sends its undos
 	ResumeRepeatsCall  model.Mutant = "resume-repeats-call"  // the resumed run makes a new call
-	CalleeResumedFirst model.Mutant = "callee-resumed-first" // the callee goes on before the run has come to the call
+	CalleeResumedFirst model.Mutant = "callee-resumed-first" // the callee continues before the run has come to the call
 	CancelLeavesCallee model.Mutant = "cancel-leaves-callee" // the callee of a canceled run stays parked
 )
 

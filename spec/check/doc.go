@@ -33,7 +33,7 @@
 // undoes the records after it, and ends all attempts and sessions. So it also checks that
 // the trace without the undone records is a trace of the first machine.
 //
-// If the opening keeps the sessions, their attempts go on. The checker then also undoes the
+// If the opening keeps the sessions, their attempts continue. The checker then also undoes the
 // events that followed the first undone record, and the components repeat them.
 //
 // # Not checked

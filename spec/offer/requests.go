@@ -46,7 +46,7 @@ const (
 type Request struct {
 	order               orderPhase
 	canceled, withdraws bool
-	heard               outcome // the response that the listening attempt has got
+	heard               outcome // the response that the listening attempt has received
 	suspensions         int
 
 	onItsWay bool // a request is between two processes, so a later attempt can overtake it

@@ -3,10 +3,10 @@
 // This package is part of Pawl's machinery, and not meant for applications.
 //
 // One action has one key and up to three tries. The engine gives up on a try after a crash, a time-out or a lost answer,
-// and that try goes on in the database all the same. The invocation may fail at any moment, which sends its undo; the
+// and that try continues in the database all the same. The invocation may fail at any moment, which sends its undo; the
 // undo has up to two tries. A caller may repeat the invocation with the same key. A pruner reads whether the row is
 // needed, and deletes it later. The code of the action may commit by itself, or refuse. After a refusal, or when a try
-// finds the row closed, the engine drops the undo and may go on under a new key, so this key must never have an effect.
+// finds the row closed, the engine drops the undo and may continue under a new key, so this key must never have an effect.
 //
 // The model assumes that no try outlives the time for which the pruner keeps a row after the end of its invocations.
 // Each rule has a mutant that breaks it, and for which the exploration finds a violation.

@@ -55,7 +55,7 @@ type attempt struct {
 	waits     []*openStep
 	meant     []string
 	givenUp   []string
-	misled    bool // a step has got the result of another debt
+	misled    bool // a step has received the result of another debt
 	stoppedBy error
 	isDry     bool // see exact.go
 }

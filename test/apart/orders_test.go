@@ -108,7 +108,7 @@ func (tr *traffic) stop() {
 	tr.customers.Wait()
 }
 
-// awaitAnswers waits until the customers have got a number of further answers.
+// awaitAnswers waits until the customers have received a number of further answers.
 func (p *platform) awaitAnswers(tr *traffic, count int64) {
 	p.t.Helper()
 	for next, last := tr.answered.Load()+1, tr.answered.Load()+count; next <= last; next++ {
@@ -116,7 +116,7 @@ func (p *platform) awaitAnswers(tr *traffic, count int64) {
 	}
 }
 
-// slowCharges are orders whose charges have begun, and go on until the scene lets them end.
+// slowCharges are orders whose charges have begun, and continue until the scene lets them end.
 type slowCharges struct {
 	p      *platform
 	gate   string

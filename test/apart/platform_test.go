@@ -79,7 +79,7 @@ func (p *platform) note(format string, args ...any) {
 
 func now() time.Time { return time.Now() } //nolint:forbidigo // the scenes happen in real time
 
-// lasts lets a state of the world, such as an outage, go on for a time.
+// lasts lets a state of the world, such as an outage, continue for a time.
 func lasts(d time.Duration) { <-time.After(d) }
 
 // await fails the scene unless a condition holds within the platform's patience.

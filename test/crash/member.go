@@ -151,7 +151,7 @@ func (m *Member) live(ctx context.Context, log io.Writer) (err error) {
 }
 
 // follow marks the member as ready while it is, until the process or ctx ends. It kills
-// a process that fails to become ready but goes on running, and returns that failure.
+// a process that fails to become ready but continues running, and returns that failure.
 func (m *Member) follow(ctx context.Context, p *process) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

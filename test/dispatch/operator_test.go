@@ -83,7 +83,7 @@ func TestCanceledWhileItIsParked(t *testing.T) {
 }
 
 // TestResumedWhileParked: an operator resumes a step that keeps its actor before the
-// runtime has heard that it is parked. It goes on in its place all the same.
+// runtime has heard that it is parked. It continues in its place all the same.
 func TestResumedWhileParked(t *testing.T) {
 	w := enginetest.NewWorld(t, &operated{Harness: process, after: func(op string, s engine.Session, by engine.Attempt) {
 		if op == "park" {

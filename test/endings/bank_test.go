@@ -16,7 +16,7 @@ const latency = 200 * time.Millisecond
 
 // bank notes the key of each request, and answers a charge with the next ending of the order's script.
 type bank struct {
-	proceed chan struct{} // lets a held charge go on
+	proceed chan struct{} // lets a held charge continue
 
 	mu      sync.Mutex
 	scripts map[string][]string    // by order; the last ending repeats

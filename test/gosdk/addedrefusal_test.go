@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// A release adds a discount before a recorded payment. The code goes on after its refusal, and later asks for a retry.
+// A release adds a discount before a recorded payment. The code continues after its refusal, and later asks for a retry.
 func TestARefusalOfAnAddedStepIsFinalOnceTheRunHasGoneOn(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
@@ -20,7 +20,7 @@ func TestARefusalOfAnAddedStepIsFinalOnceTheRunHasGoneOn(t *testing.T) {
 			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (_ string, err error) {
 				var released bool
 				if o.change(func() { released = o.bug }); released {
-					_, _ = pawl.ActOn(ctx, "discount", o.request, "discount") // the order goes on without it
+					_, _ = pawl.ActOn(ctx, "discount", o.request, "discount") // the order continues without it
 				}
 				if _, err = pawl.ActOn(ctx, "pay", o.request, "pay"); err == nil {
 					_, err = pawl.Receive[string](ctx, "packed")

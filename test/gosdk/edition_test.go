@@ -47,7 +47,7 @@ func askConsole(w *pawltest.World, c *pawltest.Component, path string, into any)
 	}
 }
 
-// No release has a version. The run must stop before any effect, and go on by itself when the old code is back.
+// No release has a version. The run must stop before any effect, and continue by itself when the old code is back.
 func TestEdition2StopsWhatIsNotShownToFit(t *testing.T) {
 	for name, c := range map[string]struct{ old, next, before, parked, world string }{
 		"a step is added":               {old: "a:x ?go", next: "b:y a:x ?go", world: "x y"},

@@ -34,7 +34,7 @@ func replace(w *pawltest.World, v1, v2 func(*pawl.App)) (*pawl.Future[string], p
 	return run, verdict
 }
 
-// A parked run goes on under its old release, and after one resume with --accept new.
+// A parked run continues under its old release, and after one resume with --accept new.
 func TestAnExactReplayDiffers(t *testing.T) {
 	for name, c := range map[string]struct{ old, next, parked, world, accepted string }{
 		"steps swap":                     {"a:x b:y ?go", "b:y a:x ?go", "", "x y", "x y"},
@@ -98,7 +98,7 @@ func TestARunIsExactFromItsBeginningOrItsTailCall(t *testing.T) {
 	})
 }
 
-// The other branch has gone on behind the bug, so the corrected branch comes to its next step in the middle of the record.
+// The other branch has continued behind the bug, so the corrected branch comes to its next step in the middle of the record.
 func TestACorrectedBranchGoesOnBesideTheOthers(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}

@@ -26,7 +26,7 @@ func TestAPlaceAwaitsTheUndoOfAChildFromBeforeATailCall(t *testing.T) {
 				case 0:
 					return "over", nil
 				case 2:
-					_, _ = aChild.Delegate(ctx, "c", 0).Wait(ctx) // the run goes on without the child
+					_, _ = aChild.Delegate(ctx, "c", 0).Wait(ctx) // the run continues without the child
 				}
 				return pawl.TailSelf(ctx, aFlow.Run, rounds-1)
 			}, pawl.LimitRuns(pawl.Limit{Name: "one", AtOnce: 1}))

@@ -178,7 +178,7 @@ func offerTo(w *pawltest.World, id string, names ...string) {
 	w.Advance(time.Hour)
 }
 
-// A run begins on v1, and is woken on v2. If it is parked there, v1 comes back, and the run must go on by itself.
+// A run begins on v1, and is woken on v2. If it is parked there, v1 comes back, and the run must continue by itself.
 func TestARunMeetsARelease(t *testing.T) {
 	for name, c := range map[string]struct {
 		old, next string

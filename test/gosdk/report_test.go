@@ -177,7 +177,7 @@ func TestKeptAndSharedWaits(t *testing.T) {
 	})
 }
 
-// Calls go on during the walk. Its picture still names only the one actor that they can wait for.
+// Calls continue during the walk. Its picture still names only the one actor that they can wait for.
 func TestWaitsUnderLoad(t *testing.T) {
 	k := openKitchen(t, t.TempDir())
 	ctx, stop := context.WithCancel(k.Context(t.Context()))

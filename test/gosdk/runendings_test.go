@@ -116,7 +116,7 @@ func TestAReleaseMendsAPlainError(t *testing.T) {
 	})
 }
 
-// The error that parks a run has canceled its other branches. They go on with the run.
+// The error that parks a run has canceled its other branches. They continue with the run.
 func TestTheSiblingsOfAParkingErrorGoOn(t *testing.T) {
 	for _, way := range []string{"plain release", "plain resume", "insert release", "insert resume", "post settle"} {
 		t.Run(way, func(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
-// TestBadInput: each gets the problem that the page says, and the face goes on.
+// TestBadInput: each gets the problem that the page says, and the face continues.
 func TestBadInput(t *testing.T) {
 	do := boxes(t)
 	const a = "/v1/actors/Box/a"

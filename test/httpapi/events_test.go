@@ -63,7 +63,7 @@ func TestEvents(t *testing.T) {
 	if e := all[1]; e.Writes != 1 || e.ID != all[0].ID {
 		t.Errorf("the write: %+v", e)
 	}
-	for i, e := range all { // each is a place to go on from, within a record too
+	for i, e := range all { // each is a place to continue from, within a record too
 		past := &client.EventFilter{Type: "Box", After: e.Position, Past: true}
 		if got, want := told(eventsOf(t, c, past, 0)), told(all[i+1:]); got != want {
 			t.Errorf("behind %s told   %s\nwanted %s", e.Position, got, want)

@@ -46,7 +46,7 @@ type stuck struct {
 	mux    *http.ServeMux
 	pipes  webtest.Pipes
 	conns  []net.Conn
-	served atomic.Int32 // the connections that have got the beginning of an update
+	served atomic.Int32 // the connections that have received the beginning of an update
 }
 
 func init() {

@@ -25,7 +25,7 @@ type operator struct {
 	repairs  map[string]int // under this release, by invocation
 	resumed  map[string]bool
 	accepted int                 // counts the plans that the operator has accepted
-	fitted   map[string][]string // by life: the codes that were up when its run was last seen to go on
+	fitted   map[string][]string // by life: the codes that were up when its run was last seen to continue
 }
 
 func runOf(l *lives.Life) engine.Actor { return engine.Actor{Type: "life", ID: l.Name} }
@@ -177,7 +177,7 @@ func (o *operator) attend(ctx context.Context) (moving string, err error) {
 	return moving, nil
 }
 
-// moves reports whether an invocation will go on within a minute, without an event, a release or an operator.
+// moves reports whether an invocation will continue within a minute, without an event, a release or an operator.
 func moves(inv v1.Invocation) bool {
 	soon := time.Now().Add(time.Minute) //nolint:forbidigo // the engine is another process, on real time
 	switch inv.Status {

@@ -36,7 +36,7 @@ const (
 	All     Verb = "all"     // runs the Branches side by side
 	Pool    Verb = "pool"    // the same, two at a time
 	Collect Verb = "collect" // the Branches fill a list, and a loop decides by each entry for one of the Items, and sleeps
-	Race    Verb = "race"    // decides by the first of the Branches, while the others go on
+	Race    Verb = "race"    // decides by the first of the Branches, while the others continue
 	Decline Verb = "decline" // a refusal after Millis cancels the Branches, if the language can; decides by their progress
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/test/ordinary/lives"
 )
 
-// A run may be stopped only while no release that fits is up. The code under which a run has last gone on fits that run.
+// A run may be stopped only while no release that fits is up. The code under which a run has last continued fits that run.
 
 // codesUp returns the code of a life in each release that is up.
 func (o *operator) codesUp(l *lives.Life) (codes []string) {

@@ -141,7 +141,7 @@ func (s *site) hasBooked(account, want string) error {
 	return nil
 }
 
-// wantBooked checks the account of each run, and that a waiting starter has got the result.
+// wantBooked checks the account of each run, and that a waiting starter has received the result.
 func (s *site) wantBooked(event string, want func(id string) string) {
 	s.awaitAll(event, func(k kind, id string) error {
 		if err := s.hasBooked(id, want(id)); err != nil || !k.awaited {

@@ -53,7 +53,7 @@ type Result struct {
 	Ended   float64 `json:"ops_per_s"`
 	P99     float64 `json:"p99_us,omitempty"` // of the probes
 	PeakMiB float64 `json:"peak_mib"`
-	// EventP99 and ChildP99 are two parts of Pawl's probes: from an offer, and from the end of a child's code, until the waiting code goes on.
+	// EventP99 and ChildP99 are two parts of Pawl's probes: from an offer, and from the end of a child's code, until the waiting code continues.
 	EventP99 float64 `json:"event_p99_us,omitempty"`
 	ChildP99 float64 `json:"child_p99_us,omitempty"`
 }

@@ -44,7 +44,7 @@ func (f *Fatal) Error() string {
 	return fmt.Sprintf("a bug in Pawl has ended the engine during %s (%v): follow docs/operate/engine-bug.md", f.During, f.Panic)
 }
 
-// Contain returns a list that ends with the error from failed if the given list panics. A panic in the body of the reader's loop goes on.
+// Contain returns a list that ends with the error from failed if the given list panics. A panic in the body of the reader's loop continues.
 func Contain[T any](list iter.Seq2[T, error], failed func(*Panic) error) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		inLoop, wantsMore := false, true

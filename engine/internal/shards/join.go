@@ -67,7 +67,7 @@ func Join(ctx context.Context, logs []Log, away func(shard int) bool, c engine.C
 type joining struct {
 	*session
 	results <-chan joinResult
-	waits   map[int]bool // the shards whose joins go on
+	waits   map[int]bool // the shards whose joins continue
 }
 
 type joinResult struct {
@@ -99,7 +99,7 @@ func (j *joining) await(ctx context.Context, newest int) error {
 	}
 }
 
-// giveUp ends the joins that go on, and returns why they have waited.
+// giveUp ends the joins that continue, and returns why they have waited.
 func (j *joining) giveUp(ctx context.Context) error {
 	for shard := range j.waits {
 		_ = j.links[shard].Die(ctx) // it cannot fail

@@ -59,7 +59,7 @@ func (h *Harness) Fail(t *testing.T, s engine.Session) {
 }
 
 // Crash opens a copy of the directory as it is at this moment, as a restart after kill -9
-// would. The old engine goes on as a zombie with a directory that nobody reads any more; if
+// would. The old engine continues as a zombie with a directory that nobody reads any more; if
 // a *trace.Life traces it, that ends here, and the next life begins.
 func (h *Harness) Crash(t *testing.T) engine.Engine {
 	t.Helper()

@@ -35,7 +35,7 @@ func inParallel(n int, f func(i int)) {
 	all.Wait()
 }
 
-// fill starts orders that go on to wait, and invoices until enough runs have ended. Each order has an invoice.
+// fill starts orders that continue to wait, and invoices until enough runs have ended. Each order has an invoice.
 func (s *store) fill(open, ended int) {
 	const batch = 5000 // the application keeps up with the starts
 	for from := 0; from < open; from += batch {

@@ -11,7 +11,7 @@ type actRule uint8
 const (
 	always     actRule = iota
 	byOperator         // applications use the route for their work: an act only from a named person, the command line or the console
-	evenUnkept         // like always, and it goes on if the trail cannot be written: it needs no record, and may be the repair
+	evenUnkept         // like always, and it continues if the trail cannot be written: it needs no record, and may be the repair
 	never
 )
 

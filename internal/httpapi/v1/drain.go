@@ -11,7 +11,7 @@ import (
 
 // Drain is the body of POST /v1/components/{name}/drain.
 type Drain struct {
-	Grace string `json:"grace,omitempty"` // how long running attempts may go on; empty: the component's own
+	Grace string `json:"grace,omitempty"` // how long running attempts may continue; empty: the component's own
 }
 
 // drain serves POST /v1/components/{name}/drain: the component begins nothing any more,

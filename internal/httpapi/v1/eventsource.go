@@ -71,7 +71,7 @@ func isRepeated(e *engine.Event, shard int) bool {
 type eventSource struct {
 	readers []*eventReader
 	filter  engine.EventFilter
-	follows bool          // the readers' tails end, and others are to go on from there
+	follows bool          // the readers' tails end, and others are to continue from there
 	beat    time.Duration // a reader that follows reports its progress so often
 
 	arrivals  chan arrival // nil until the readers follow

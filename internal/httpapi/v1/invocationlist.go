@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// A page of invocations is one snapshot, and an invocation that goes on between two pages may be on neither. So a page may be long.
+// A page of invocations is one snapshot, and an invocation that continues between two pages may be on neither. So a page may be long.
 const (
 	// MostInvocations is the largest limit of such a page.
 	MostInvocations = 10_000
@@ -62,7 +62,7 @@ func (h *Handler) pageFor(r *http.Request) (p *invocationPage, err error) {
 	return p, err
 }
 
-// read fills the page. A list with an order has no next page, so beyond mostPageBytes it goes on without values.
+// read fills the page. A list with an order has no next page, so beyond mostPageBytes it continues without values.
 func (p *invocationPage) read(ctx context.Context) (err error) {
 	add := func(in *engine.Info) (int, error) { return p.add(ctx, in) }
 	if p.q.Order == "" {

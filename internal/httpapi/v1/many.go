@@ -23,7 +23,7 @@ type Many struct {
 	DryRun bool              `json:"dry_run,omitempty"`
 	// If is a filter that must still select each of IDs at its act. A dry run leaves out the others.
 	If map[string]string `json:"if,omitempty"`
-	// Shown has ActedOn.Shown of a dry run by the ids. The command is refused for an invocation that has gone on since.
+	// Shown has ActedOn.Shown of a dry run by the ids. The command is refused for an invocation that has continued since.
 	Shown map[string]string `json:"shown,omitempty"`
 	Cancel
 	Answer
@@ -107,7 +107,7 @@ type bulk struct {
 	atOnce int
 	// namedReports is true if a filter selects no reports, unless it asks only for those.
 	namedReports bool
-	// anyStep is true if the command means the same at each step, so that an invocation may go on within the filter.
+	// anyStep is true if the command means the same at each step, so that an invocation may continue within the filter.
 	anyStep bool
 	// resumes is true for the command resume: see resumemany.go.
 	resumes bool
@@ -150,7 +150,7 @@ var bulks = map[string]bulk{
 }
 
 // many serves POST /v1/invocations:VERB. It does nothing if one of the ids is unknown, and
-// goes on after an invocation that is in no state for the command.
+// continues after an invocation that is in no state for the command.
 func (h *Handler) many(verb string) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		var in Many
@@ -271,7 +271,7 @@ type PurgeMany struct {
 	DryRun bool     `json:"dry_run,omitempty"`
 }
 
-// purgeMany serves POST /v1/actors:purge. It goes on after a refusal.
+// purgeMany serves POST /v1/actors:purge. It continues after a refusal.
 func (h *Handler) purgeMany(w http.ResponseWriter, r *http.Request) error {
 	var in PurgeMany
 	if err := body(r, &in); err != nil {

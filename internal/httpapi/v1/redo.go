@@ -24,7 +24,7 @@ type Redo struct {
 	IDs    []string          `json:"ids,omitempty"`
 	Filter map[string]string `json:"filter,omitempty"`
 	DryRun bool              `json:"dry_run,omitempty"`
-	// From names the first step that runs again. Without it a run is replayed, and goes on where it is.
+	// From names the first step that runs again. Without it a run is replayed, and continues where it is.
 	From string `json:"from,omitempty"`
 	// Keep and Repeat are the operator's choices: see engine.RedoChoices.
 	Keep   []string `json:"keep,omitempty"`

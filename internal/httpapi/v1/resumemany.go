@@ -29,7 +29,7 @@ func (in *Resume) isDoneAlready(ctx context.Context, op engine.Operator, id engi
 	return err == nil && now.Status != engine.StatusCanceled && strings.HasPrefix(parkedAs, now.Identity()) && parkedAs != now.State()
 }
 
-// plansOfResume returns Acted.Plans. It leaves out the runs that repeat nothing, and those that have gone on since their selection.
+// plansOfResume returns Acted.Plans. It leaves out the runs that repeat nothing, and those that have continued since their selection.
 func (h *Handler) plansOfResume(ctx context.Context, chosen []ActedOn) ([]RedoGroup, error) {
 	ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{Resume: true})
 	plans, refusals := make([]engine.RedoPlan, len(chosen)), make([]error, len(chosen))

@@ -9,7 +9,7 @@ import (
 )
 
 // A delay is an advance in the code of an action, by which a fake plays a request that takes time. It is a point for a death or a
-// cancel. After a death it gets no answer, so the action does not go on.
+// cancel. After a death it gets no answer, so the action does not continue.
 
 // hasWholeTries reports whether the edition of a run's code lets a try run to its answer. Earlier editions keep their schedules.
 func (w *world) hasWholeTries(run int64) bool {

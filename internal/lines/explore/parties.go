@@ -121,7 +121,7 @@ func (ps parties) some(holds func(*party) bool) bool {
 	return false
 }
 
-// stall lets the others go on beside the code that runs now.
+// stall lets the others continue beside the code that runs now.
 func (ps parties) stall() {
 	for _, p := range ps.byRun {
 		p.stalled = p.busy()

@@ -34,7 +34,7 @@ func (g *Group) Terminate() { _ = syscall.Kill(-g.id, syscall.SIGTERM) } // nobo
 // Kill ends all of the group at once, paused or not.
 func (g *Group) Kill() { _ = KillGroup(g.id) } // nobody is left if it fails
 
-// Pause stops all of the group, or lets it go on.
+// Pause stops all of the group, or lets it continue.
 func (g *Group) Pause(stop bool) error {
 	if stop {
 		return Pause(-g.id)
@@ -61,7 +61,7 @@ func Terminate(pid int) error { return syscall.Kill(pid, syscall.SIGTERM) }
 // Pause stops a process until Resume is called.
 func Pause(pid int) error { return syscall.Kill(pid, syscall.SIGSTOP) }
 
-// Resume lets a paused process go on.
+// Resume lets a paused process continue.
 func Resume(pid int) error { return syscall.Kill(pid, syscall.SIGCONT) }
 
 // Alive says whether a process runs, which may be a grandchild. On Linux a zombie does not.

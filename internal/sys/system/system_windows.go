@@ -72,7 +72,7 @@ func (g *Group) Terminate() { _ = Terminate(g.id) } // nobody is left if it fail
 // Kill ends all of the group at once, paused or not.
 func (g *Group) Kill() { g.kill() }
 
-// Pause stops the command, or lets it go on. Its children are not affected.
+// Pause stops the command, or lets it continue. Its children are not affected.
 func (g *Group) Pause(stop bool) error {
 	if stop {
 		return Pause(g.id)
@@ -107,7 +107,7 @@ var (
 // Pause stops a process until Resume is called.
 func Pause(pid int) error { return change(pid, suspend) }
 
-// Resume lets a paused process go on.
+// Resume lets a paused process continue.
 func Resume(pid int) error { return change(pid, resume) }
 
 func change(pid int, call *windows.LazyProc) error {

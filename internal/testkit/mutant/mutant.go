@@ -14,7 +14,7 @@
 //     actor may run on it, not its chain only: two callbacks of siblings run in
 //     each other's middle.
 //   - EndWithoutJoin: a method that returns with a nested call out is at its
-//     end: its callee goes on while its caller believes all is done.
+//     end: its callee continues while its caller believes all is done.
 //   - NoFlushAtReentry: a re-entering invocation begins on writes of the outer one
 //     that are not recorded: a retry of the outer one cannot bring them back,
 //     though the inner one's outcome rests on them.
@@ -118,7 +118,7 @@ const (
 	// Faults of the places of runs. The programs whose runs take turns refute them.
 	FreedBeforeUndos   // a run gives its places up while its undos or children are open
 	BackfillRepeats    // a backfill replaces each ended firing, not only one that has not begun
-	RedoneWithoutPlace // a run that has ended goes on after a redo without a place
+	RedoneWithoutPlace // a run that has ended continues after a redo without a place
 	TakenUnloaded      // after an opening, the places that were taken are free
 	LentToAll          // all children of a run share its place
 	LentOnce           // a place that comes back from a child is not lent to the next child

@@ -7,7 +7,7 @@ import (
 )
 
 // Gates hold up every goroutine that comes to a point, so that their owner chooses which
-// goes on. Given the same choices a run is the same run: in a bubble, between two choices,
+// continues. Given the same choices a run is the same run: in a bubble, between two choices,
 // wait for all others to be blocked (synctest.Wait). The zero Gates are shut and nobody
 // waits. All methods are safe for concurrent use.
 type Gates struct {
@@ -66,7 +66,7 @@ func (g *Gates) Arrived() <-chan struct{} {
 	return g.mu.arrived
 }
 
-// Open lets one go on, with an error or nil.
+// Open lets one continue, with an error or nil.
 func (g *Gates) Open(h *Held, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -76,7 +76,7 @@ func (g *Gates) Open(h *Held, err error) {
 	}
 }
 
-// Close lets everybody go on with an error that is not nil, now and from now on.
+// Close lets everybody continue with an error that is not nil, now and from now on.
 func (g *Gates) Close(err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -70,7 +70,7 @@ func (h *handler) CallerGone(r *engine.Request) {
 }
 
 // Read runs the method on a goroutine of its own, which ends with the component. The one that
-// asked goes on.
+// asked continues.
 func (h *handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, error) {
 	type result struct {
 		o   *engine.Outcome

@@ -18,7 +18,7 @@ import (
 // failed with [Fail], when the failure is to be noticed.
 //
 // A component learns that it was fenced when at has returned for a point of kind Fenced;
-// until then it goes on as a zombie. The trace omits later actions of a component that is
+// until then it continues as a zombie. The trace omits later actions of a component that is
 // dead or knows of its fencing: it ends all at once.
 func Watch(inner engine.Engine, at func(Point) error) engine.Engine {
 	return &watched{Engine: inner, at: at, trace: trace.Of(inner)}
@@ -140,7 +140,7 @@ func (s *Session) by(k Kind, by engine.Attempt) Point {
 	return p
 }
 
-// alive returns an error if the component is dead, for the goroutine that would go on.
+// alive returns an error if the component is dead, for the goroutine that would continue.
 func (s *Session) alive() error {
 	if !s.dead.Load() {
 		return nil

@@ -280,7 +280,7 @@ func (r *Roster) lose(now time.Time, p *peer, e *Effects) {
 	}
 }
 
-// Commit reports whether this node's dial to id may go on to prove its identity.
+// Commit reports whether this node's dial to id may continue to prove its identity.
 func (r *Roster) Commit(id string) bool {
 	p := r.peers[id]
 	if p == nil || !p.dialing || p.aborted || p.link != (wire.LinkID{}) {

@@ -15,7 +15,7 @@ import (
 )
 
 // world is two rosters, and the dials under way between them. The two sides of a dial
-// go on by themselves, in any order among the others, and either may end without the
+// continue by themselves, in any order among the others, and either may end without the
 // other knowing.
 type world struct {
 	t       *rapid.T

@@ -44,7 +44,7 @@
 //	  replicaSets          sets that the queue is copied to; none: it is not copied
 //	  masterId, master     the host that is the source at first, by id or by name
 //	  acknowledge          sinks confirm what they hold
-//	  allowLoss            starts and take-overs may go on without enough promises
+//	  allowLoss            starts and take-overs may continue without enough promises
 //	  strategy             any, majority, all, unbounded or maxGap; needs acknowledge
 //	  maxGap               messages, bytes, ageMs: the limits of strategy maxGap
 //	  counting             hosts that must hold an entry before it counts, for

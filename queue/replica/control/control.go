@@ -8,7 +8,7 @@
 //	POST /v1/queues/{queue}/takeover   {"force": true, "limitMs": 30000}
 //	POST /v1/queues/{queue}/append     {"entries": ["aGVsbG8="], "limitMs": 30000}; see ServeWithAppends
 //
-// Requests go on until they are answered, or the limit is over (0: there is none),
+// Requests continue until they are answered, or the limit is over (0: there is none),
 // or the client hangs up; errors are
 // {"error": "..."} with a status of 400 and up.
 package control
@@ -44,7 +44,7 @@ const DefaultPatience = 2 * time.Second
 
 // TakenOver is the result of a take-over.
 type TakenOver struct {
-	// Holds has the last entry of each host, when the take-over went on without enough
+	// Holds has the last entry of each host, when the take-over continued without enough
 	// promises; empty otherwise.
 	Holds []replica.HostHold `json:"holds,omitempty"`
 }

@@ -66,7 +66,7 @@ const (
 // wanted reports whether somebody wants the campaign, though a source may live.
 func (c *campaign) wanted() bool { return c.handed || c.command != 0 && !c.elected }
 
-// outranks reports whether this host goes on asking for an epoch itself, and does not
+// outranks reports whether this host continues asking for an epoch itself, and does not
 // promise the one that m asks for.
 func (c *campaign) outranks(m *Message) bool {
 	switch {
@@ -120,7 +120,7 @@ func (r *Replica) endCampaign(err error) {
 }
 
 // retryCampaign begins anew after a while, with another epoch; a campaign that
-// a command wants goes on for ever.
+// a command wants continues for ever.
 func (r *Replica) retryCampaign() {
 	c := r.campaign
 	if r.follow != nil && r.follow.donor {

@@ -35,7 +35,7 @@ type Config struct {
 	// FlushToCount counts a host for an entry only once the entry is on its
 	// disk; otherwise once it is readable there.
 	FlushToCount bool
-	// AllowLoss lets starts and take-overs go on, after HeartbeatTimeout, with
+	// AllowLoss lets starts and take-overs continue, after HeartbeatTimeout, with
 	// the hosts that are there, though fewer than needed promise.
 	AllowLoss bool
 	// HeartbeatInterval and HeartbeatTimeout are the paces of starting, retrying
@@ -43,7 +43,7 @@ type Config struct {
 	HeartbeatInterval time.Duration
 	HeartbeatTimeout  time.Duration
 	// LeaseTimeout is how long a source that does not hear enough hosts for an entry
-	// to count goes on beginning new work: see LeaseEnd. 0 means the default. It may
+	// to count continues beginning new work: see LeaseEnd. 0 means the default. It may
 	// differ between hosts.
 	LeaseTimeout time.Duration
 	// ChunkBytes is about how much a sink is sent at a time. 0 means the default.

@@ -95,7 +95,7 @@ type SetAside struct {
 	Counted bool
 }
 
-// Restart asks to set everything aside and to go on behind Base, which is the
+// Restart asks to set everything aside and to continue behind Base, which is the
 // last entry before the oldest cycle that the source keeps. Answer: RestartDone.
 type Restart struct {
 	Base     Base

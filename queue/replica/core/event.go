@@ -101,11 +101,11 @@ type Released struct {
 // not fall.
 type Tick struct{ Now time.Time }
 
-// TakeOver asks this host to become the source. It goes on until it is the
+// TakeOver asks this host to become the source. It continues until it is the
 // source, another host has become it, or Cancel comes; its Result says which.
 type TakeOver struct {
 	ID uint64 // of the command, above 0
-	// Force goes on with the hosts that can be reached when too few promise. Committed entries
+	// Force continues with the hosts that can be reached when too few promise. Committed entries
 	// that only other hosts hold are lost.
 	Force bool
 	// Elected: no person wants it, but nobody in reach has had a source for the

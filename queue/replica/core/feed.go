@@ -157,7 +157,7 @@ func (r *Replica) compare(p *peer) {
 	r.probe(p, r.h.at(lo+(hi-lo)/2))
 }
 
-// differ goes on when not even the lowest common entry is the same.
+// differ continues when not even the lowest common entry is the same.
 func (r *Replica) differ(p *peer) {
 	if r.h.base.Index == 0 && p.feed.lo == 0 {
 		r.begin(p, 0, 0)
@@ -167,7 +167,7 @@ func (r *Replica) differ(p *peer) {
 }
 
 // begin tells the peer where the copying begins. A peer that has released the
-// cycle in which this history goes on behind the fork, after a take-over by force,
+// cycle in which this history continues behind the fork, after a take-over by force,
 // cannot take it from there.
 func (r *Replica) begin(p *peer, fork queue.Index, sum uint64) {
 	f := p.feed

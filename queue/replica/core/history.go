@@ -260,7 +260,7 @@ func (h *history) truncate(i queue.Index) {
 		h.rows = h.rows[:n-1]
 	}
 	if n := len(h.cycles); n > 0 {
-		h.cycles[n-1].summed = false // it may go on
+		h.cycles[n-1].summed = false // it may continue
 	}
 }
 

@@ -141,7 +141,7 @@ func TestHistoryFork(t *testing.T) {
 			add(a, e)
 			add(b, e)
 		}
-		// Beyond the fork each has epochs of its own; one may go on in the epoch
+		// Beyond the fork each has epochs of its own; one may continue in the epoch
 		// in common, since one host was its source.
 		for k := range rapid.IntRange(0, 5).Draw(t, "more of a") {
 			e := draw(2)

@@ -64,7 +64,7 @@ func TestLinkHearsOnlyWhatComesIn(t *testing.T) {
 	s.want(s.step(LinkUp{7}), "core.TellUp")
 	s.want(s.wait(1200*time.Millisecond), "1100ms core.Beat")
 	s.step(LinkHeard{7})
-	// It goes on sending, hears nothing, and gives up 1.5 s after it heard last.
+	// It continues sending, hears nothing, and gives up 1.5 s after it heard last.
 	s.want(s.wait(1500*time.Millisecond), "2100ms core.Beat", "2800ms core.Hang", "2800ms core.TellDown")
 	s.want(s.step(LinkHeard{7}))
 	s.want(s.step(LinkDown{7}))

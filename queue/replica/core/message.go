@@ -83,7 +83,7 @@ type Message struct {
 
 	Promised Epoch       // State, Answer: the highest that is flushed
 	Last     Mark        // State, Answer, Feed, History, Ask: of the sender
-	Base     Base        // History: of the sender. Begin with Restart: to go on behind
+	Base     Base        // History: of the sender. Begin with Restart: to continue behind
 	Counted  queue.Index // State, Answer, Update: of the sender
 	Trust    Trust       // State, Answer, Ack: of the sender
 	Source   HostID      // State, Answer of a refusal: the living source, as the sender knows it; 0: none
@@ -99,7 +99,7 @@ type Message struct {
 	Newborn bool // Ask: all hosts are there, and no history has an epoch
 	Donor   bool // Feed, Stop: for a candidate, by a host that is not the source
 	Lossy   bool // Begin: a lossy epoch begins above the fork
-	Restart bool // Begin: set everything aside and go on behind Base
+	Restart bool // Begin: set everything aside and continue behind Base
 	Want    bool // Update: acknowledge it
 
 	// Index is the entry that Probe and Sum are about, the fork of Begin, the

@@ -367,7 +367,7 @@ func (r *Replica) delay() {
 	r.retryAt = r.now.Add(r.cfg.HeartbeatInterval + time.Duration(rank)*step)
 }
 
-// appended takes entries that the queue has got from this host.
+// appended takes entries that the queue has received from this host.
 func (r *Replica) appended(ev Appended) {
 	run := Run{ev.First, ev.Last}
 	if err := r.h.admits(run); err != nil {
@@ -431,7 +431,7 @@ func (r *Replica) shrunk() {
 }
 
 // promise binds this host to an epoch, and has that written down. A message that
-// tells of it waits for the write. Nothing of an older epoch goes on.
+// tells of it waits for the write. Nothing of an older epoch continues.
 func (r *Replica) promise(e Epoch) {
 	for _, p := range r.peers {
 		if p.feed != nil && p.feed.epoch.Less(e) {

@@ -249,7 +249,7 @@ func (s *scenario) pass() {
 	}
 }
 
-// hold keeps a host from flushing and reading; off lets it go on.
+// hold keeps a host from flushing and reading; off lets it continue.
 func (s *scenario) hold() {
 	for _, h := range s.ids() {
 		h.held = !s.flag("off")
@@ -266,7 +266,7 @@ func (s *scenario) job() {
 	}
 }
 
-// pause stops a host as SIGSTOP does; off lets it go on.
+// pause stops a host as SIGSTOP does; off lets it continue.
 func (s *scenario) pause() {
 	for _, h := range s.ids() {
 		h.paused = !s.flag("off")

@@ -73,7 +73,7 @@ func (r *Replica) settleLock() {
 	}
 }
 
-// settleCounting finds what counts, and whom that lets go on.
+// settleCounting finds what counts, and whom that lets continue.
 func (r *Replica) settleCounting() {
 	s := r.source
 	counted := r.counted

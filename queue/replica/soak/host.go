@@ -134,7 +134,7 @@ func (h *host) freeze() {
 	}
 }
 
-// thaw lets it go on.
+// thaw lets it continue.
 func (h *host) thaw() {
 	if h.process != nil && h.stopped {
 		_ = system.Resume(h.process.PID())

@@ -12,7 +12,7 @@ import (
 )
 
 // round does something to the network, kills a host somewhere in the middle of the
-// work, and sees that the others go on.
+// work, and sees that the others continue.
 func (s *soak) round(ctx context.Context) error {
 	s.fault()
 	s.acks(ctx, s.r.IntN(30), time.Duration(1+s.r.IntN(200))*time.Millisecond)

@@ -191,7 +191,7 @@ func (s *soak) until(ctx context.Context, d time.Duration, ok func() bool) bool 
 	}
 }
 
-// acks waits for so many more appends to return; short of that it goes on after d.
+// acks waits for so many more appends to return; short of that it continues after d.
 func (s *soak) acks(ctx context.Context, n int, d time.Duration) bool {
 	from := s.count()
 	return s.until(ctx, d, func() bool { return s.count() >= from+n })
@@ -209,7 +209,7 @@ func (s *soak) sourceHost() *host {
 	return s.hosts[max(s.mu.source, 1)-1]
 }
 
-// errStuck is the end of a run in which nothing goes on.
+// errStuck is the end of a run in which nothing continues.
 var errStuck = errors.New("nothing is acknowledged any more")
 
 // progress waits until appends return again, and helps if they do not.

@@ -38,7 +38,7 @@ func TestADozenKills(t *testing.T) {
 }
 
 // TestSourceThatWakes: a source that was stopped while another host took over can
-// append nothing that counts when it goes on.
+// append nothing that counts when it continues.
 func TestSourceThatWakes(t *testing.T) {
 	s := newSoak(Options{Seed: 1, Dir: t.TempDir()})
 	defer s.cleanUp()

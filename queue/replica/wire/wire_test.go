@@ -102,7 +102,7 @@ func TestUpdateIsCheckedUpToItsBlocks(t *testing.T) {
 	}
 }
 
-// An owned body stays as it is while the reader goes on.
+// An owned body stays as it is while the reader continues.
 func TestOwnedBody(t *testing.T) {
 	r := NewReader(bytes.NewReader(frames(t, Frame{Type: Message, Body: []byte("first")}, Frame{Type: Message, Body: []byte("other")})))
 	f, err := r.Next()

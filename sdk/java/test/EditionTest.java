@@ -263,7 +263,7 @@ class EditionTest {
     assertEquals("parked []", settled());
   }
 
-  /** Lets a run wait for the event go under one release, and go on under the next. */
+  /** Lets a run wait for the event go under one release, and continue under the next. */
   String upgraded(Class<? extends Workflow> old, Class<? extends Workflow> next) {
     deploy("v1", old);
     ref(Order.class, "1").offer("claim", new Webhook(5, "v3"), "claim");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
-/** In edition 2, a run stops and goes on with its parked callee. */
+/** In edition 2, a run stops and continues with its parked callee. */
 @Edition(2)
 @DefaultPolicy(attempts = 1)
 class ParkedCalleeTest {

@@ -300,7 +300,7 @@ public class Suite extends Actor {
     try {
       code.run();
     } catch (RuntimeException ignored) {
-      // the method goes on, as careless code would
+      // the method continues, as careless code would
     }
   }
 

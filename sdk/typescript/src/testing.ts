@@ -110,7 +110,7 @@ class Exploration extends KitLink {
     super.take(m)
   }
 
-  /** The methods of a dead process never go on, not even in a catch or a finally. */
+  /** The methods of a dead process never continue, not even in a catch or a finally. */
   #restart(): void {
     for (const run of this.runs.values()) {
       this.ended(run)

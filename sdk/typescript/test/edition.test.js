@@ -238,7 +238,7 @@ test('a wait for a foreign promise parks the run before its next step', async ()
   assert.deepEqual(effects, [])
 })
 
-/** Lets a run wait for the event go under one release, and go on under the next. */
+/** Lets a run wait for the event go under one release, and continue under the next. */
 async function upgraded(old, next, { events = {}, versions = ['v1', 'v2'] } = {}) {
   let order = await deploy(versions[0], old)
   for (const [name, value] of Object.entries(events)) await pawl.offer(order.ref('1'), name, value)

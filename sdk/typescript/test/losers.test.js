@@ -18,7 +18,7 @@ const command = (...words) => execFileSync(process.env.PAWL_BIN, [...words, '--e
 
 let workflows = 0
 
-/** The helper loses a race, and ends with the next note. The run goes on with `later`. Returns the number of its reports. */
+/** The helper loses a race, and ends with the next note. The run continues with `later`. Returns the number of its reports. */
 async function reports(helper, later = () => {}) {
   const name = `flow${++workflows}`
   const flow = workflow(name, async () => {

@@ -1,4 +1,4 @@
-// In edition 2, a run stops and goes on with its parked callee.
+// In edition 2, a run stops and continues with its parked callee.
 
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'

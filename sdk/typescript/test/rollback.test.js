@@ -31,7 +31,7 @@ async function deploy(version) {
   await pawl.serve(order)
 }
 
-/** Returns the status of the run, once the run waits for an event or cannot go on. */
+/** Returns the status of the run, once the run waits for an event or cannot continue. */
 async function statusAt(event) {
   for (; ; await pause(10)) {
     const [{ status, at }] = await order.runs()

@@ -36,7 +36,7 @@ func filled(n int) (ids []int) {
 	return ids
 }
 
-// Check compares the mails that the customers have got with the orders. All orders must have been processed.
+// Check compares the mails that the customers have received with the orders. All orders must have been processed.
 func (s *Shop) Check(ctx context.Context) (Report, error) {
 	_, orders, err := s.placed(ctx)
 	if err != nil {

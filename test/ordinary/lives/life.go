@@ -149,7 +149,7 @@ type Life struct {
 	// Guessed says that a new step runs without a proof, to learn its result or whether an error is due to it. The run may then fit no release.
 	// Edition 1 does that anywhere, and edition 2 only right before the open wait.
 	Guessed bool
-	// Unaided says that no operator resumes the run, since it must go on by itself when a release fits.
+	// Unaided says that no operator resumes the run, since it must continue by itself when a release fits.
 	Unaided bool
 	// Accepts says that the operator resumes the run with --accept new if its replay differs, from the third release on.
 	Accepts bool
@@ -168,7 +168,7 @@ type Life struct {
 // CodeOf returns the code in a release. A life keeps its last code while others are on their Tour.
 func (l *Life) CodeOf(release int) Code { return l.Code[min(release, len(l.Code)-1)] }
 
-// GoesOnWhereItFits reports whether the run must go on under each release with the code under which it has last gone on.
+// GoesOnWhereItFits reports whether the run must continue under each release with the code under which it has last continued.
 func (l *Life) GoesOnWhereItFits() bool {
 	return l.Unaided && !l.Guessed && (l.Strict || l.Kinds[0] == edits)
 }

@@ -42,7 +42,7 @@ var leavings = map[string]leaving{
 	"canceled": {"waiting", func(m *maker) { m.shape, m.span, m.beforeUnlock, m.CancelUnder = line, overAll, nest(Wait, Hold), 2 }},
 }
 
-// parkAtBug parks a run until the last release. An exact run goes on by itself under a corrected release, so its bug lasts longer.
+// parkAtBug parks a run until the last release. An exact run continues by itself under a corrected release, so its bug lasts longer.
 func (m *maker) parkAtBug() {
 	releases := mistaken
 	if m.Exact {

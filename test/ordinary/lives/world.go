@@ -27,7 +27,7 @@ const (
 	Screen   Deed = "screen"    // changes nothing
 	Boot     Deed = "boot"      // is refused at the first request
 	Close    Deed = "close"     // closes the books: all that stands is final
-	GiveUp   Deed = "give_up"   // harms a run that could have gone on
+	GiveUp   Deed = "give_up"   // harms a run that could have continued
 	TakeBack Deed = "take_back" // cancels the request with the same key, and ignores that key from then on
 )
 

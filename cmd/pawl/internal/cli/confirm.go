@@ -33,7 +33,7 @@ func (c *CLI) Confirm(question string) error {
 }
 
 // Caution is Confirm for a risk that the command cannot rule out, and has no evidence of. Without a
-// terminal it prints the facts, and lets the command go on.
+// terminal it prints the facts, and lets the command continue.
 func (c *CLI) Caution(facts, question string) error {
 	if IsTerminal(c.In) {
 		return c.Confirm(facts + " " + question)

@@ -45,7 +45,7 @@ func badFlag(cmd *cobra.Command, err error) error {
 	return f
 }
 
-// Unknown is the outcome of something that goes on without us.
+// Unknown is the outcome of something that continues without us.
 type Unknown struct {
 	ID    string
 	Cause error

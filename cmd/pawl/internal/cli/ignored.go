@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// All commands accept the flags that name an application. A command that has no use for one says so. It goes on, since
+// All commands accept the flags that name an application. A command that has no use for one says so. It continues, since
 // scripts pass the same flags to every command.
 
 const ignoresAnnotation = "pawl_ignores"

@@ -25,7 +25,7 @@ func (f wordsFlag) Set(words string) error {
 }
 
 // warnOfRepeats makes the filters and other optional texts of a command and its subcommands warn when one value replaces
-// another. The command goes on, since scripts override a flag by repeating it.
+// another. The command continues, since scripts override a flag by repeating it.
 func (c *CLI) warnOfRepeats(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if _, adds := f.Value.(wordsFlag); !adds && f.Value.Type() == "string" && f.DefValue == "" {

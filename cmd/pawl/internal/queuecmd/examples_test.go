@@ -102,7 +102,7 @@ func (e *estate) replicationCommands(q config.Queue) {
 	e.awaitMessages(q.Name, want+"taken over\n", q.Hosts...)
 }
 
-// TestMasterIsChanged: each host finds its copy after the file has got another master, on two machines and on one.
+// TestMasterIsChanged: each host finds its copy after the file has a new master, on two machines and on one.
 func TestMasterIsChanged(t *testing.T) {
 	t.Parallel()
 	for name, shared := range map[string]bool{"two machines": false, "one machine": true} {

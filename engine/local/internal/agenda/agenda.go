@@ -145,7 +145,7 @@ func (a *Agenda) skip(due *ledger.DueEntry) {
 	}
 }
 
-// UntilNextTurn returns the time until a pass or a lane that lags can go on. The mutex is held.
+// UntilNextTurn returns the time until a pass or a lane that lags can continue. The mutex is held.
 func (a *Agenda) UntilNextTurn(f *flow.Flow, now time.Time) time.Duration {
 	wait := time.Duration(math.MaxInt64)
 	if a.passAt != "" {

@@ -138,7 +138,7 @@ func Independent(r *engine.Request) *engine.Request {
 	return &c
 }
 
-// Resume applies the op resumed: p enters the flow at its end, or goes on in
+// Resume applies the op resumed: p enters the flow at its end, or continues in
 // the place that it has held. Its failed actions, calls and questions are made anew, except those in stay.
 func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
 	r := Independent(p.Request)
@@ -204,7 +204,7 @@ func (f *Flow) unhold(p *Pending) {
 	f.Tidy(a)
 }
 
-// hold holds back the begins on p's actor, or lets them go on and delivers the requests
+// hold holds back the begins on p's actor, or lets them continue and delivers the requests
 // held back meanwhile.
 func (f *Flow) hold(p *Pending, on bool) {
 	a := p.Actor

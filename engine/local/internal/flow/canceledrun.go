@@ -27,7 +27,7 @@ func (p *Pending) AllEntries() (ids []engine.ID) {
 	return ids
 }
 
-// NeedsCleanUp reports whether a canceled run of edition 2 is parked if its code cannot go on: a step stands that has neither an undo
+// NeedsCleanUp reports whether a canceled run of edition 2 is parked if its code cannot continue: a step stands that has neither an undo
 // nor a declaration that it stays.
 func (f *Flow) NeedsCleanUp(p *Pending) bool {
 	if !p.EditionInForce().Has(edition.CancelCleansUp) || !p.WakesForCancel() {

@@ -12,7 +12,7 @@ import (
 //
 //   - from each caller in the flow to its callees in the flow, and from an
 //     invocation to the detached calls that it waits for (Pending.Child);
-//   - from a step in memory that cannot go on without a delegate to that delegate, if it is
+//   - from a step in memory that cannot continue without a delegate to that delegate, if it is
 //     the new request or waits for it;
 //   - from each request to those that hold its actor and are not its ancestors.
 //

@@ -108,7 +108,7 @@ func writeHastened(w *record.Encoder, open, again *engine.Ask) {
 	}
 }
 
-// dropHastened closes the open question that an op ask replaces, if there is one. A wait for the question goes on.
+// dropHastened closes the open question that an op ask replaces, if there is one. A wait for the question continues.
 func (f *Flow) dropHastened(p *Pending, question engine.ID) {
 	if a := p.OpenAsk(question); a != nil {
 		f.Ledger.Questions.Close(a)
@@ -232,7 +232,7 @@ func HasFailedByItself(run *ledger.EndedRun) bool {
 	return run.Outcome.Failure != nil && !canceled && run.Request.Actor.Type != "" // an erased run has no actor
 }
 
-// Events returns the events that a run has got since its last tail call.
+// Events returns the events that a run has received since its last tail call.
 func (p *Pending) Events() (events []*ledger.Offer) {
 	for i := range p.Keeps {
 		if k := &p.Keeps[i]; k.envelope != "" && k.succeeded() {

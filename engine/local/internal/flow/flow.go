@@ -42,7 +42,7 @@ type recorded struct {
 	Saved engine.Position
 	// History is the epoch of the replicated queue in which the record Saved was appended.
 	History string
-	// Places is the newest place that a request has got. Places order the flow.
+	// Places is the newest place that a request has received. Places order the flow.
 	Places uint64
 
 	// LastSession is the number of the newest session.

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// A plan lists all that happens again, also what the run itself repeats once it goes on: its renewed steps, the steps within renewed calls
+// A plan lists all that happens again, also what the run itself repeats once it continues: its renewed steps, the steps within renewed calls
 // and delegates, and the steps before its clean-ups. This file reads those from copies of the rows, as the act leaves them.
 
 // forecaster keeps the first error of its reads.
@@ -240,7 +240,7 @@ func withNewKeys(facts []keyFact) (list []engine.RedoStep) {
 	return list
 }
 
-// overCleanUps returns the fates of the steps over which a run goes back if its code goes on before its last clean-ups (replay.Run.GoBack).
+// overCleanUps returns the fates of the steps over which a run goes back if its code continues before its last clean-ups (replay.Run.GoBack).
 func (f *forecaster) overCleanUps(facts *repair.Record) map[*replay.Step]engine.RedoFate {
 	trail, entries := facts.Trail(), map[*replay.Step]rewind.Entry{}
 	if trail.Strict = facts.Edition.Has(edition.ProvenReplay); !trail.HasCleanedUp() {

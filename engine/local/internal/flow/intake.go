@@ -81,7 +81,7 @@ func (p *Pending) IsHeld() bool {
 	return p.IsPutBack() && !p.WakesAt().IsZero() && p.rests == 0 && p.Attempts == 0
 }
 
-// deliverStart delivers p, which has entered the flow or has got a place, unless p has to be held. A run gets its places first, so
+// deliverStart delivers p, which has entered the flow or has received a place, unless p has to be held. A run gets its places first, so
 // that the runs wait for places in the order of their starts.
 func (f *Flow) deliverStart(p *Pending) {
 	if _, misses := f.MissingPlace(p); misses || !f.holdsStart(p) {

@@ -141,7 +141,7 @@ func (p *Pending) tally() *engine.Tally {
 	return t
 }
 
-// delegator returns the invocation in memory that cannot go on without the delegate p, or nil.
+// delegator returns the invocation in memory that cannot continue without the delegate p, or nil.
 func (f *Flow) delegator(p *Pending) *Pending {
 	g := p.Request.Delegation
 	if g == nil || p.Status == Ended {

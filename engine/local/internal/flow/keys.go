@@ -38,7 +38,7 @@ type keyFact struct {
 	atMostOnce bool
 
 	inherited bool // it comes from an earlier repetition of the invocation, and the present one has not reached it
-	reported  bool // operators have got a report of the unused effect
+	reported  bool // operators have received a report of the unused effect
 
 	call  bool
 	cut   bool      // the call may have begun actions that are not on record
@@ -220,7 +220,7 @@ func (p *Pending) closeStep() {
 // undoneOutcome takes the place of the result of an action or call whose undo was sent.
 var undoneOutcome = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it was undone")}
 
-// spend notes that the undo of an action or call is sent while p goes on. The row is touched already.
+// spend notes that the undo of an action or call is sent while p continues. The row is touched already.
 func (p *Pending) spend(of engine.ID) {
 	if k := p.KeptOf(of); k != nil && k.kind == keptAction {
 		k.Outcome, k.doubt, k.saved = undoneOutcome, false, nil

@@ -77,7 +77,7 @@ func (p *Pending) AwaitsFix() bool {
 	return p.isLastFiring && p.isTriedFiring() && p.awaitsOperator() && errmark.Fixable.IsOn(p.End.Outcome.Failure)
 }
 
-// hasRecordedSteps reports whether the next attempt of p would go on from the results of an earlier one.
+// hasRecordedSteps reports whether the next attempt of p would continue from the results of an earlier one.
 func (p *Pending) hasRecordedSteps() bool { return len(p.Keeps) > 0 || len(p.Undos()) > 0 }
 
 // waitsAsNewFiring reports whether p is a resumed firing behind another request, and so no different from a firing that has not begun.

@@ -14,7 +14,7 @@ import (
 // aside describes a request that is parked or failed, or has been on its present actor. A change makes a new value.
 type aside struct {
 	place  uint64        // at which the request has first stepped aside
-	called bool          // a caller has got ErrParked, and has no key with which it could ask again
+	called bool          // a caller has received ErrParked, and has no key with which it could ask again
 	passed engine.Passed // Overtaken, MaybeOvertaken or empty
 }
 

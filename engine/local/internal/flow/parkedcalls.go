@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// A call with Once that is parked and does not rejoin its caller (rejoin.go) can go on in two ways: an operator resumes it, or its caller
+// A call with Once that is parked and does not rejoin its caller (rejoin.go) can continue in two ways: an operator resumes it, or its caller
 // makes the call again. Both together would do the work twice, so whichever comes first decides:
 //
 //   - If the call, or a call that led to it, is made again, the parked call never runs again.
@@ -185,7 +185,7 @@ func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 	return reports, nil
 }
 
-// leadsTo returns the name under which an operator decides on a parked call of the failed delegate p. It is empty if the code has gone on
+// leadsTo returns the name under which an operator decides on a parked call of the failed delegate p. It is empty if the code has continued
 // without that call.
 func (p *Pending) leadsTo(call engine.ID) string {
 	facts := p.Facts()

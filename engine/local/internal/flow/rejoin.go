@@ -13,7 +13,7 @@ import (
 
 // A resume, a redo or a renewal in edition 2 never repeats a parked call (spec/books/shipment.go). It marks the call's fact, so that the
 // caller's next attempt gets the id of the parked call. When the code comes to that call, the call rejoins its caller: it is resumed as a
-// nested call, with its results and its undos. So it goes on only after the steps that the run repeats before it, such as a lock.
+// nested call, with its results and its undos. So it continues only after the steps that the run repeats before it, such as a lock.
 //
 // The op is a resume that names the caller. Release 0.7 ignores the caller, and gets other ops (rejoinsubstitutes.go).
 

@@ -75,7 +75,7 @@ func (f *Flow) Remind(c *engine.ReminderChange, at engine.Position) {
 	f.supersedeLastFiring(ReminderKey{c.Actor, c.Name})
 	r := &Reminder{Reminder: c.Reminder, generation: at}
 	if old := f.Reminders.Get(c.Actor, c.Name); old != nil {
-		if r.continuesWithOtherLabels(old) { // its last firing may still wait, and must go on standing for the later ones
+		if r.continuesWithOtherLabels(old) { // its last firing may still wait, and must continue standing for the later ones
 			r.generation, r.repeats = old.generation, old.repeats
 		}
 		f.forget(old)

@@ -7,10 +7,10 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// A failed call that has made tail calls goes on at its last link: the steps before that have ended, and their writes and tells have no
+// A failed call that has made tail calls continues at its last link: the steps before that have ended, and their writes and tells have no
 // keys that would keep them from happening twice. It begins anew only if its failure has taken one of those steps back.
 
-// lastLink returns the step at which the next repetition of p goes on, or nil if that begins anew. The failure of p sends some undos.
+// lastLink returns the step at which the next repetition of p continues, or nil if that begins anew. The failure of p sends some undos.
 func (p *Pending) lastLink(undos []*engine.Request) *engine.Request {
 	if link := p.linkAhead(); link != nil {
 		return link

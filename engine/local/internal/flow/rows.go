@@ -17,7 +17,7 @@ import (
 // The rows of the flow in the store, as of the newest checkpoint:
 //
 //	'f' 'a'            -> the newest record of which the state has something
-//	'f' 'm'            -> where the journal goes on, epoch, counters, sessions
+//	'f' 'm'            -> where the journal continues, epoch, counters, sessions
 //	'f' 'o' ...        -> the large fields of a request, which only package store sees
 //	'f' 'q' id (16 B)  -> a request: pending, scheduled, parked or failed
 //	'f' 'r' type id name -> a reminder

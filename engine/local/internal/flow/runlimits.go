@@ -17,7 +17,7 @@ type runLimit struct {
 	engine.Limit
 	session uint64 // of the component that has declared the limit
 	version string // of that component
-	// since is Flow.Places at the time at which the workflow has got a limit. A later run cannot have begun without a ticket.
+	// since is Flow.Places at the time at which the workflow was given a limit. A later run cannot have begun without a ticket.
 	since uint64
 	// counted is true once all runs that have begun have tickets for the limit: see Recount.
 	counted bool

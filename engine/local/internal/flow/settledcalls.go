@@ -5,7 +5,7 @@ import (
 )
 
 // A call of a run that is parked for a settlement must not be repeated, since the repetition would send old keys, or pay under new ones.
-// So the run is parked at that call, and its code sees no error. If the settlement comes before the run is parked, the call goes on alone.
+// So the run is parked at that call, and its code sees no error. If the settlement comes before the run is parked, the call continues alone.
 // The run's stand-in (parkedcalls.go) then gets the outcome of the call, also if that is an error.
 
 // isAwaitedByRun reports whether p, which may be nil, is such a call.

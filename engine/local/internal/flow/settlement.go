@@ -72,7 +72,7 @@ func (p *Pending) withFindings() (list []*Kept) {
 	return list
 }
 
-// FindingAwaitsHost reports whether p has a finding that no component can have got, so that an operator can still correct it.
+// FindingAwaitsHost reports whether p has a finding that no component can have received, so that an operator can still correct it.
 func (p *Pending) FindingAwaitsHost() bool {
 	return p.Status == InFlow && !p.Hosted() && p.withFindings() != nil
 }

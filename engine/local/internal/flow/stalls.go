@@ -42,7 +42,7 @@ func (f *Flow) callsAhead(p *Pending) (calls []*Pending) {
 	return calls
 }
 
-// rejoiningAmong returns those of some callees that may go on with their callers.
+// rejoiningAmong returns those of some callees that may continue with their callers.
 func (f *Flow) rejoiningAmong(ids []engine.ID) (calls []*Pending) {
 	for _, id := range ids {
 		if call := f.Requests[id]; call.mayRejoin() && !call.Request.IsRun() {
@@ -52,7 +52,7 @@ func (f *Flow) rejoiningAmong(ids []engine.ID) (calls []*Pending) {
 	return calls
 }
 
-// GoesOnWith returns the former caller with which a parked call goes on, or nil if the call can only go on alone.
+// GoesOnWith returns the former caller with which a parked call continues, or nil if the call can only continue alone.
 func (f *Flow) GoesOnWith(call *Pending) *Pending {
 	for _, id := range call.FormerCallers() {
 		p := f.Requests[id]

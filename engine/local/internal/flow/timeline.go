@@ -186,7 +186,7 @@ func (p *Pending) timed(s *Step) TimedStep {
 	return t
 }
 
-// addEnd adds how a step has ended, or when it goes on. MayGoOn reports whether a wait that the code has left is still open.
+// addEnd adds how a step has ended, or when it continues. MayGoOn reports whether a wait that the code has left is still open.
 func (t *TimedStep) addEnd(s *Step, k *Kept, mayGoOn func() bool) {
 	switch b := k.failing; {
 	case k.Outcome != nil:

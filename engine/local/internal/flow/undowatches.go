@@ -10,8 +10,8 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// A run goes on only when the undos have ended that could take back its next effect: its own undos, and the Finallys of a child
-// whose result it waits for. The chore that lets the run go on lists these undos, and the sweep sets it aside until they have ended.
+// A run continues only when the undos have ended that could take back its next effect: its own undos, and the Finallys of a child
+// whose result it waits for. The chore that lets the run continue lists these undos, and the sweep sets it aside until they have ended.
 
 // Watches knows for which undo each chore that is set aside waits at present. It is not recorded: after an opening the sweep looks at
 // each such chore again.

@@ -116,7 +116,7 @@ func (l *line) stopAsking(e *Entry) {
 	e.loans.asks = nil
 }
 
-// countBorrower tells the lenders of an entry that the entry has got a place (by = 1), or gives its place up (by = -1).
+// countBorrower tells the lenders of an entry that the entry has received a place (by = 1), or gives its place up (by = -1).
 func (l *line) countBorrower(e *Entry, by int) {
 	for _, lender := range e.lenders() {
 		if lender.isGone() {

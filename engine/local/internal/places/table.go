@@ -211,7 +211,7 @@ func (t *Table) HasNext() bool {
 	})
 }
 
-// Next returns an entry that needs the sweep, or nil: a ticket that waits and has got a place or is outdated, or an ended ticket whose aftermath
+// Next returns an entry that needs the sweep, or nil: a ticket that waits and has received a place or is outdated, or an ended ticket whose aftermath
 // may be over. The ticket may be gone.
 func (t *Table) Next() (e *Entry) {
 	if len(t.due) > 0 {
@@ -244,7 +244,7 @@ func (t *Table) NoteEnd(id engine.ID) bool {
 	return true
 }
 
-// HasPlace reports whether a ticket has got a place, which may not be recorded yet.
+// HasPlace reports whether a ticket has received a place, which may not be recorded yet.
 func (t *Table) HasPlace(number uint64) bool {
 	e := t.entries[number]
 	return e != nil && e.inAll != nil

@@ -93,7 +93,7 @@ const (
 	// LimitsRuns sets or removes the limit on the open runs of the workflow Name. Body has the limit.
 	LimitsRuns WorkflowKind = iota + 70
 	// SetsTicket adds, changes or removes the ticket in Body. The op suspends its run if the ticket waits, and otherwise lets the run
-	// go on. With Shielded the run has begun, and stays where it is.
+	// continue. With Shielded the run has begun, and stays where it is.
 	SetsTicket
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
 
-// Each write and each sync of a blob file fails in turn, once. The process goes on, and no value is saved that cannot be read.
+// Each write and each sync of a blob file fails in turn, once. The process continues, and no value is saved that cannot be read.
 // The last write is the only write whose error stops the store.
 func TestAnErrorInABlobFileEndsNoProcess(t *testing.T) {
 	var retried, stoppedByWrites int

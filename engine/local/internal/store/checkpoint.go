@@ -24,7 +24,7 @@ func WriteAhead(b *pebble.Batch, at engine.Position) error {
 	return b.Set([]byte{keys.Flow, flow.RowAhead}, w.Buf, nil)
 }
 
-// RecordsOf returns the records of a state: the one at which the journal goes on, 0 if there
+// RecordsOf returns the records of a state: the one at which the journal continues, 0 if there
 // is no state, and the newest one of which it has something.
 func RecordsOf(db pebble.Reader) (marker, newest engine.Position, err error) {
 	var ahead engine.Position

@@ -17,7 +17,7 @@ import (
 // A copy of the data directory of a running engine is made file by file, so its journal may
 // be older than its store, and its store may lack files. So two earlier states lie beside the
 // store, which do not change. They share its files. A copying that takes less time than lies
-// between them has one that is whole and that its journal reaches, and opening goes on from
+// between them has one that is whole and that its journal reaches, and opening continues from
 // there:
 //
 //	DIR/state-earlier/MARKER/   as of the checkpoint of that record, 16 hexadecimal digits

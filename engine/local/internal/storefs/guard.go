@@ -110,7 +110,7 @@ func (g *Guard) Events(logger pebble.Logger) *pebble.EventListener {
 	}
 }
 
-// Gone reports whether the files of the store were deleted or moved: it would go on with
+// Gone reports whether the files of the store were deleted or moved: it would continue with
 // those that it has open, and the next opening would find nothing.
 func (g *Guard) Gone() bool {
 	name := g.manifest.Load()

@@ -456,6 +456,6 @@ func (v *Views) placeAt(id engine.ID, at engine.Position) (place, bool) {
 		}
 		entered = f.asked
 	}
-	// It may have gone on meanwhile, by a tail call.
+	// It may have continued meanwhile, by a tail call.
 	return place{r.Actor, r.Method, r.Step}, r.Step == 1 || entered <= at
 }

@@ -92,7 +92,7 @@ func (v *Views) selectEnded(x completed.Entry, q *engine.Query) (*engine.Info, e
 		return nil, err
 	}
 	kept, err := v.keptRunOf(in)
-	isLast := !mayBeOutdated || kept != nil && kept.At == x.At // the ledger forgets an outcome when its run goes on
+	isLast := !mayBeOutdated || kept != nil && kept.At == x.At // the ledger forgets an outcome when its run continues
 	if !isLast && err == nil {
 		isLast, err = v.isLast(x)
 	}

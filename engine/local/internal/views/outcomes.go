@@ -40,7 +40,7 @@ func (v *Views) readEnded(c completed.Entry) (_ *engine.Info, mayBeOutdated bool
 	return in, f.Flags&record.FlagKept != 0 || mayComeBack(r, in.Status), nil
 }
 
-// mayComeBack reports whether an ended invocation may go on under its id, after a redo or a renewal.
+// mayComeBack reports whether an ended invocation may continue under its id, after a redo or a renewal.
 func mayComeBack(r *engine.Request, s engine.Status) bool {
 	return r.IsRun() || s != engine.StatusDone && r.Delegation != nil
 }

@@ -150,7 +150,7 @@ func (v *Views) scanRecords(ctx context.Context, scan chronicle.Scan, give func(
 }
 
 // errJournalMoved ends a forward scan that may have missed records, since they have moved into the
-// history meanwhile. A further scan goes on behind the last record that was given.
+// history meanwhile. A further scan continues behind the last record that was given.
 var errJournalMoved = errors.New("a part of the journal has moved into the history")
 
 // uncatalogued is the number of ended invocations that a list examines before it asks the catalog.

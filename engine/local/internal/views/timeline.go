@@ -230,7 +230,7 @@ func (r *recollection) read(ops []byte) error {
 // mostReported bounds the bytes of the values in the report of a run.
 const mostReported = 1 << 20
 
-// InputAndEvents returns the JSON of all that a run has got since its last tail call. A value for which there is no room is left out.
+// InputAndEvents returns the JSON of all that a run has received since its last tail call. A value for which there is no room is left out.
 func InputAndEvents(run *flow.Pending) []byte {
 	type event struct {
 		Name  string          `json:"name"`

@@ -23,7 +23,7 @@ type Data interface {
 	Entries(a engine.Actor, name, from string, limit int) ([]engine.Cell, error)
 }
 
-// survey finds the names of one actor type in all recorded data, while the engine goes on.
+// survey finds the names of one actor type in all recorded data, while the engine continues.
 type survey struct {
 	report.Uses
 	data Data

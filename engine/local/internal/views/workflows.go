@@ -216,7 +216,7 @@ func (v *Views) describeExample(c *report.RunsOfCause) error {
 			row, err = v.src.EndedRow(id)
 		}
 	}
-	if in.LastError == nil { // the run has gone on meanwhile
+	if in.LastError == nil { // the run has continued meanwhile
 		return err
 	}
 	_, c.Differs = in.LastError.DiffersAt()

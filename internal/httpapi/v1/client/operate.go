@@ -93,7 +93,7 @@ func (c *Client) Invocation(ctx context.Context, id string) (v1.Invocation, erro
 // Act is the result of an operator's action on an invocation.
 type Act struct {
 	v1.Invocation
-	// Dropped: nothing is kept of it. Otherwise Pending: it ends, or goes on,
+	// Dropped: nothing is kept of it. Otherwise Pending: it ends, or continues,
 	// when its code has returned or its turn comes.
 	Dropped, Pending bool
 }
@@ -159,7 +159,7 @@ func (c *Client) Pause(ctx context.Context, a engine.Actor) error {
 	return err
 }
 
-// Unpause lets an actor go on.
+// Unpause lets an actor continue.
 func (c *Client) Unpause(ctx context.Context, a engine.Actor) error {
 	_, _, err := c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/unpause", nil, nil, nil)
 	return err

@@ -8,7 +8,7 @@
 //     redone runs have other rules, which the packages program and repairs check.
 //
 // One stop passes, and is counted: a redone run asks before a new effect if no dry pass comes to an effect that the redo has kept, as behind
-// an open question, or when a race has got another winner.
+// an open question, or when a race has another winner.
 //
 // Run more random programs with make sim-careless, and a single program with -from SEED -programs 1.
 package careless

@@ -72,7 +72,7 @@ func (n *Network) Host() *Host {
 func (h *Host) Hold(in, out bool) { h.n.change(func() { h.deaf, h.mute = in, out }) }
 
 // Stall holds back the bytes of those connections from the host for which pick returns true, in one direction. Resume lets the bytes
-// go on, or loses them with their connections.
+// continue, or loses them with their connections.
 func (h *Host) Stall(pick func(to *Host) bool) (resume func(lose bool)) {
 	h.n.mu.Lock()
 	flows := slices.Clone(h.flows)

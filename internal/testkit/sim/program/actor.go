@@ -38,10 +38,10 @@ type stamp struct {
 	Set     []int    `json:"set,omitempty"` // scripts that reminders are to run
 
 	Paid      []string `json:"paid,omitempty"`      // the keys of the charges that it has used
-	Unpaid    string   `json:"unpaid,omitempty"`    // a debt for which it has got the receipt of another one: see isBorrowed
+	Unpaid    string   `json:"unpaid,omitempty"`    // a debt for which it has received the receipt of another one: see isBorrowed
 	Delegates []told   `json:"delegates,omitempty"` // that it has sent
 	Won       []string `json:"won,omitempty"`       // the values of the delegates with which it has begun
-	Heard     []string `json:"heard,omitempty"`     // describes the answers that it has got
+	Heard     []string `json:"heard,omitempty"`     // describes the answers that it has received
 	Events    []event  `json:"events,omitempty"`    // that a run has received
 }
 

@@ -93,7 +93,7 @@ func WithGrowth(p *Program) *Program {
 }
 
 // restore is the trouble Restore of a cluster. All processes die at once. An operator copies the data that they have left to
-// new servers, on which their successors go on. It runs on the goroutine of the checks, since it replaces their session.
+// new servers, on which their successors continue. It runs on the goroutine of the checks, since it replaces their session.
 func (c *cluster) restore() error {
 	w := c.w
 	c.mu.Lock()

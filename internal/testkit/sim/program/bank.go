@@ -34,7 +34,7 @@ type charge struct {
 	undoDue    bool          // an error without doubt relies on that undo
 	step       uint32        // of the invocation that has sent it last
 	final      bool          // a committed DropUndos has followed it
-	undoSent   bool          // the bank has got its own undo
+	undoSent   bool          // the bank has received its own undo
 	refused    bool          // the bank has refused its last request
 	atMostOnce bool          // a release has declared that
 	paid       bool

@@ -121,7 +121,7 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	w.lastTry[action.Key()] = time.Now()
 }
 
-// tryEnded notes the answer that a try has got.
+// tryEnded notes the answer that a try has received.
 func (w *world) tryEnded(r *run, key string, answer error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -222,7 +222,7 @@ func (w *world) checkDoubt(id engine.ID, f *engine.Failure) {
 	}
 }
 
-// parkingSeen checks the error of a parked invocation that the caller of a script has got.
+// parkingSeen checks the error of a parked invocation that the caller of a script has received.
 func (w *world) parkingSeen(script int, id engine.ID, f *engine.Failure) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

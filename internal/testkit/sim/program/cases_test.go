@@ -100,7 +100,7 @@ func TestOperatorCancelsARest(t *testing.T) {
 }
 
 // An operator cancels a call by force while it waits for the next try, and its caller repeats the call. In memory the
-// fenced code goes on to its end, and after a rest it does not. Nothing shows that difference.
+// fenced code continues to its end, and after a rest it does not. Nothing shows that difference.
 func TestForcedCancelOfARest(t *testing.T) {
 	p := calm([]Request{{Verb: Tell}}, []Moment{{At: 2 * time.Minute, Trouble: Force}},
 		Script{Acts: []Act{{Verb: Once, Script: 1, Catch: Retry}}, End: Value},
@@ -185,7 +185,7 @@ func TestResumedCallOfASuspendedRun(t *testing.T) {
 	}
 }
 
-// A cancel ends a run's wait for a timer and a delegate that has succeeded, and the run goes on. The delegate is undone or reported.
+// A cancel ends a run's wait for a timer and a delegate that has succeeded, and the run continues. The delegate is undone or reported.
 func TestCancelHidesADelegate(t *testing.T) {
 	for _, undo := range []bool{false, true} {
 		p := calm([]Request{{Verb: Tell}}, []Moment{{At: time.Minute, Trouble: Stop}},
@@ -197,7 +197,7 @@ func TestCancelHidesADelegate(t *testing.T) {
 	}
 }
 
-// An operator ends a sleep of a run that has two. The other sleep goes on.
+// An operator ends a sleep of a run that has two. The other sleep continues.
 func TestWakeEndsOneSleep(t *testing.T) {
 	p := calm([]Request{{Verb: Tell}}, []Moment{{At: time.Minute, Trouble: TryNow}},
 		Script{Acts: []Act{{Verb: Timer, After: longWait}, {Verb: Timer, After: 2 * longWait}, {Verb: AwaitAll}}, End: Value})

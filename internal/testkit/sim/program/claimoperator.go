@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// claimOperator repairs and disturbs the claims. Any of its acts may be refused, since the run goes on meanwhile.
+// claimOperator repairs and disturbs the claims. Any of its acts may be refused, since the run continues meanwhile.
 type claimOperator struct {
 	*asking
 	*rand.Rand

@@ -161,7 +161,7 @@ func (c *cluster) finish() error {
 	return w.check()
 }
 
-// until waits until no failure goes on, and done reports true.
+// until waits until no failure continues, and done reports true.
 func (c *cluster) until(done func() (bool, error)) error {
 	for began := time.Now(); time.Since(began) < clusterTime; c.pause() {
 		if err := c.w.state(); err != nil {

@@ -18,7 +18,7 @@ const (
 	Unheard  Trouble = "unheard"   // the keeper dies, and its messages of the last moments are lost
 	Machine  Trouble = "machine"   // it dies together with a component
 	Rack     Trouble = "rack"      // it dies together with its standbys
-	Hang     Trouble = "hang"      // it is cut off from everything for some seconds, and goes on
+	Hang     Trouble = "hang"      // it is cut off from everything for some seconds, and continues
 	CutOff   Trouble = "cut off"   // it is cut off from the log only
 	Resign   Trouble = "resign"    // it closes
 	FallBack Trouble = "fall back" // it dies, and the shelf loses its last writes

@@ -76,7 +76,7 @@ func (w *world) withdraws(run engine.Actor, cancel func() bool) {
 	x.cancels = append(x.cancels, c)
 }
 
-// digestOperator repairs the digests. Any of its acts may be refused, since the run goes on meanwhile.
+// digestOperator repairs the digests. Any of its acts may be refused, since the run continues meanwhile.
 type digestOperator struct {
 	*rand.Rand
 	w     *world

@@ -192,7 +192,7 @@ func (w *world) hasCode(id engine.ID) bool {
 	return false
 }
 
-// endedTry is the last try of an action that has got the bank's value, or that the end of its attempt has cut off.
+// endedTry is the last try of an action that has received the bank's value, or that the end of its attempt has cut off.
 type endedTry struct {
 	by   *run
 	cut  bool

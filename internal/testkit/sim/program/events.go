@@ -59,10 +59,10 @@ type events struct {
 	acknowledged []event
 	tickets      []*ticket           // of the desks
 	canceled     []engine.Actor      // the desks that a client has canceled
-	received     []string            // the events that attempts of desks have got
+	received     []string            // the events that attempts of desks have received
 	served       map[string][]string // the events that desks have served, by idempotency key
 	hooks        []*ticket           // see fetchReplies
-	seenBy       map[event][]string  // the keys of the steps whose attempts have got the event
+	seenBy       map[event][]string  // the keys of the steps whose attempts have received the event
 }
 
 // sent notes offers, which are acknowledged unless there is an error.
@@ -97,7 +97,7 @@ func (a *asking) tell(ctx context.Context, c *dispatch.Component, call dispatch.
 	return c.Session().Origin().RunID(call.To), err
 }
 
-// receives notes an answer that the code of a run has got.
+// receives notes an answer that the code of a run has received.
 func (r *run) receives(a engine.Answered) {
 	e, all := event{r.inst.id.ID, a.Name, string(a.Value)}, &r.w.events
 	r.stamp.Events = append(r.stamp.Events, e)

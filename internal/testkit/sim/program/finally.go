@@ -26,7 +26,7 @@ type hold struct {
 	by         *invocation
 	// inside has the locks that the same checked run has taken later, and has held together with this one.
 	inside []*hold
-	got    bool      // the code has got the action's value
+	got    bool      // the code has received the action's value
 	freed  time.Time // zero while it is held
 }
 

@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/sim/program"
 )
 
-// TestRareForecasts runs programs whose runs go back, and whose unchanged code must then go on, in a rehearsal too.
+// TestRareForecasts runs programs whose runs go back, and whose unchanged code must then continue, in a rehearsal too.
 func TestRareForecasts(t *testing.T) {
 	for name, p := range map[string]*program.Program{
 		"a redo begins within an unwound clean-up": program.WithFinallys(withEverything(program.RandomWorkflows(1246))),

@@ -38,14 +38,14 @@ type invocation struct {
 	cut        bool        // a component has failed that held it
 	returnedAt time.Time   // when its newest attempt has returned an outcome; zero if it has not
 	tails      bool        // the script of that attempt ends with a tail call
-	undone     bool        // the bank has got the undo of this call or delegate
+	undone     bool        // the bank has received the undo of this call or delegate
 	parked     bool        // it was given up once
 	doubted    bool        // a try of an action of it has ended without an answer
 	open       []string    // the keys of such tries that have had no answer since
 	failures   map[int]int // counts the failed attempts of each script
 
 	isRun   bool              // of a workflow
-	way     map[string]*sight // the results that the attempts of a run have got, by place
+	way     map[string]*sight // the results that the attempts of a run have received, by place
 	hurried int               // counts the times that an operator has ended a wait of it
 	woken   int               // counts its sleeps that have ended early
 	sentAt  string            // the place at which a run has sent it, or empty
@@ -61,7 +61,7 @@ type invocation struct {
 	join        engine.ID         // of its newest attempt, if it is a delegate
 	delegatedAt map[string]uint32 // the step of each of its delegates
 	dropsAt     uint32            // the last step that has come to a DropUndos
-	declared    []string          // the charges and delegates that it had got by then
+	declared    []string          // the charges and delegates that it had received by then
 }
 
 // calledBy reports whether v is above, or is nested in it.
@@ -160,7 +160,7 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	req := try.Request()
 	v := w.place(req)
 	w.noteRenewal(v, req)
-	if v.above != nil && req.Caller == nil && req.Delegation == nil { // it has answered that it is parked, and goes on without an operator: see resumeOrSkip
+	if v.above != nil && req.Caller == nil && req.Delegation == nil { // it has answered that it is parked, and continues without an operator: see resumeOrSkip
 		v.parked, v.above = true, nil
 	}
 	if req.Caller != nil && req.Undo == nil { // a parked call may have rejoined another repetition of its caller
@@ -171,7 +171,7 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 	}
 	v.deadline = req.Deadline() // a crash may have lost the request that place has seen
 	v.script, v.isRun, v.wasCall = script, try.Run() != nil, v.nested
-	if earlier := w.earlierRepetition(v, req); earlier != nil { // it goes on at the last link of that repetition
+	if earlier := w.earlierRepetition(v, req); earlier != nil { // it continues at the last link of that repetition
 		v.name, v.script, v.sentAt = earlier.name, earlier.script, earlier.sentAt
 		return v
 	}

@@ -195,7 +195,7 @@ func (w *world) isRepeatable(v *invocation) bool {
 	return v.isRun || slices.ContainsFunc(slices.Concat(w.p.Clients...), func(r Request) bool { return r.Script == v.script && r.Key != "" })
 }
 
-// checkReceipt checks that an attempt gets the receipt that an earlier attempt has got at that place. The receipt is the key, so
+// checkReceipt checks that an attempt gets the receipt that an earlier attempt has received at that place. The receipt is the key, so
 // no failure excuses another one.
 func (w *world) checkReceipt(r *run, place, key string) {
 	w.mu.Lock()

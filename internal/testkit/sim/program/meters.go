@@ -35,7 +35,7 @@ const (
 // meterWorld knows which release has the bug of each meter.
 type meterWorld struct {
 	sync.Mutex
-	faulty map[engine.Actor]string // the first release that has got the meter's faulty tick
+	faulty map[engine.Actor]string // the first release that has received the meter's faulty tick
 }
 
 // WithMeters adds meters and their client to a program without a bank, and returns the program. The program needs edition 3.

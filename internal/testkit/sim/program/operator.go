@@ -71,7 +71,7 @@ func (w *world) intervene(f Failure, c *component) error {
 	return nil
 }
 
-// drain has components drain and leave, while the others go on. Then the schedule calls next.
+// drain has components drain and leave, while the others continue. Then the schedule calls next.
 func (w *world) drain(leaving []*component, next func() error) {
 	l, left := w.life, len(leaving)
 	for _, c := range leaving {
@@ -87,7 +87,7 @@ func (w *world) drain(leaving []*component, next func() error) {
 			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil {
 				return
 			}
-			if c.gone.Load() { // another takes its place, and a restart goes on without it
+			if c.gone.Load() { // another takes its place, and a restart continues without it
 				if left--; left == 0 && len(leaving) > 1 {
 					w.later(0, "the others have left", next)
 				}
@@ -453,7 +453,7 @@ func (w *world) tryNow() error {
 	return nil
 }
 
-// pauseLimits pauses the limits until longWait has passed, or lets them go on.
+// pauseLimits pauses the limits until longWait has passed, or lets them continue.
 func (w *world) pauseLimits(on bool) error {
 	w.setFull(false)
 	if on {

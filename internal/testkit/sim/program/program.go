@@ -9,7 +9,7 @@
 // components that host the types, clients that call, and failures at numbered
 // steps. It runs in virtual time, on a simulated disk; every goroutine stops
 // before and after each step that can fail ([sim.Watch], [sim.Gates]), and the
-// program's seed picks which goes on. So a run repeats exactly, and a failing
+// program's seed picks which continues. So a run repeats exactly, and a failing
 // seed can be made smaller.
 //
 // # Checks
@@ -44,7 +44,7 @@
 // is a verb of these programs.
 //
 // A program of [RandomWorkflows] has workflows beside all that. Every attempt of a run must get what the earlier attempts
-// have got, and its tells, calls and reads happen once. In twins, the runs of one program are suspended, and those of the
+// have received, and its tells, calls and reads happen once. In twins, the runs of one program are suspended, and those of the
 // other stay in memory. Every acknowledged offer or answer to a run is received once, still waits, or is reported.
 // With [WithReplies] and [WithDesks] that also holds for batches and for runs that follow each other, and every request gets one reply.
 // Those runs meet releases and repairs in [RandomDeskLives], and have twins in [RandomDeskTwin].
@@ -218,7 +218,7 @@ const (
 	Read      Verb = "read" // a read-only call
 )
 
-// Reaction is what a script does with the error of an act, other than to go on or to fail.
+// Reaction is what a script does with the error of an act, other than to continue or to fail.
 type Reaction string
 
 // The reactions.
@@ -238,7 +238,7 @@ type Act struct {
 
 	Catch     Reaction
 	UntilPaid int             // a charge makes up to so many actions, or a call so many calls, until one is not refused
-	Unchanged bool            // an error that the script passes on is the error that it has got
+	Unchanged bool            // an error that the script passes on is the error that it has received
 	Undo      bool            // the action, call or delegate has an undo
 	Function  bool            // that undo is a function
 	Saves     bool            // each try of the action saves its progress
@@ -286,7 +286,7 @@ type Trouble string
 // The kinds of failures.
 const (
 	Death     Trouble = "death"     // the component whose turn it is dies at its point
-	Suspicion Trouble = "suspicion" // it is declared failed, and goes on as a zombie
+	Suspicion Trouble = "suspicion" // it is declared failed, and continues as a zombie
 	Crash     Trouble = "crash"     // the process dies
 	Full      Trouble = "full"      // the disk takes no record until there is room again
 	Cancel    Trouble = "cancel"    // an operator cancels an invocation, any that has not ended
@@ -300,7 +300,7 @@ type Failure struct {
 	Step int
 	Trouble
 	Notice int // steps until a death is noticed
-	Back   int // steps until the component is there again, the disk has room, the actor goes on
+	Back   int // steps until the component is there again, the disk has room, the actor continues
 
 	Down time.Duration // see Moment
 }

@@ -171,7 +171,7 @@ func (g *booksGenerator) complete(a Act, actor int, nested, inRun bool) []Act {
 	return []Act{a}
 }
 
-// reaction picks what the script does with an error of an act: it goes on, fails, or does one of others.
+// reaction picks what the script does with an error of an act: it continues, fails, or does one of others.
 func (g *booksGenerator) reaction(a *Act, others ...Reaction) {
 	if n := g.IntN(len(others) + 2); n < len(others) {
 		a.Catch = others[n]

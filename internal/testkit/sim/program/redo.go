@@ -120,7 +120,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 	if v.renews(true); plan.From != "" {
 		clear(v.way)
 	}
-	for _, callee := range w.invocations { // a callee that is parked with the run goes on with it
+	for _, callee := range w.invocations { // a callee that is parked with the run continues with it
 		if callee.nested && callee.origin == v {
 			callee.renews(true)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
-// This file rehearses the open and parked runs of a program on its unchanged scripts. Each run must go on, and nothing may happen.
+// This file rehearses the open and parked runs of a program on its unchanged scripts. Each run must continue, and nothing may happen.
 
 // rehearseEvery is the number of steps of the schedule between two rehearsals.
 const rehearseEvery = 29

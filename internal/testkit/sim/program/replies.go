@@ -96,7 +96,7 @@ func (w *world) fetchReplies(drain func() error) error {
 	return drain()
 }
 
-// checkReplies checks that those requests have got the replies of the steps that have received their events.
+// checkReplies checks that those requests have received the replies of the steps that have received their events.
 func (c *checker) checkReplies(fates map[event][]string) {
 	for _, t := range c.events.hooks {
 		e := event{t.Actor.ID, t.Name, t.Key}

@@ -49,7 +49,7 @@ func (w *world) begins(r *run) {
 	w.enter(r)
 }
 
-// enters is called when the code of an attempt goes on.
+// enters is called when the code of an attempt continues.
 func (w *world) enters(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -25,7 +25,7 @@ type run struct {
 	out    []beside
 
 	invocation *invocation
-	sights     []*sight             // all that it has got so far
+	sights     []*sight             // all that it has received so far
 	endedAt    time.Time            // when its code has ended
 	actedLate  bool                 // it has begun a try after its cancel
 	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
@@ -39,8 +39,8 @@ type run struct {
 	round    int             // of its loop, from 0
 	final    []string        // the keys of the charges whose undos it has dropped
 	cleaning bool            // its present act cleans up
-	held     []*hold         // that it has got since its last DropUndos
-	released []*hold         // that it had got before
+	held     []*hold         // that it has received since its last DropUndos
+	released []*hold         // that it had received before
 	undoing  bool            // its present act has an undo
 	waives   []string        // the fees that it has left out
 	offers   []string        // that have answered its questions
@@ -56,7 +56,7 @@ func failed(message string, steps ...engine.ID) dispatch.Result {
 	return dispatch.Result{Failure: (&engine.Failure{Message: message}).From(steps...)}
 }
 
-// again is how an attempt ends that cannot go on: its component has failed, or
+// again is how an attempt ends that cannot continue: its component has failed, or
 // the call did not leave.
 func again(after time.Duration) dispatch.Result {
 	return dispatch.Result{Retry: &dispatch.Retry{After: after, Cause: fmt.Errorf("asked for")}}
@@ -313,7 +313,7 @@ func (r *run) broken(err error) *dispatch.Result {
 	return &res
 }
 
-// returned is the point at which a method has got the result that it has waited for, and
+// returned is the point at which a method has received the result that it has waited for, and
 // the turn.
 const returned sim.Kind = "return"
 

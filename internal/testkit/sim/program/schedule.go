@@ -38,7 +38,7 @@ func (w *world) note(format string, args ...any) {
 	}
 }
 
-// schedule lets one goroutine after the other go on, until all has drained.
+// schedule lets one goroutine after the other continue, until all has drained.
 func (w *world) schedule() error {
 	for {
 		synctest.Wait()
@@ -83,7 +83,7 @@ func (w *world) schedule() error {
 	}
 }
 
-// first returns the goroutine that goes on in a calm program: that of the first actor.
+// first returns the goroutine that continues in a calm program: that of the first actor.
 func (w *world) first(held []*sim.Held) *sim.Held {
 	return slices.MinFunc(held, func(x, y *sim.Held) int {
 		return cmp.Or(slices.Index(w.p.Actors, x.Actor)-slices.Index(w.p.Actors, y.Actor), cmp.Compare(x.Client, y.Client))
@@ -115,7 +115,7 @@ func (w *world) sleep() error {
 	}
 	if w.p.Bank { // the engine ends some invocations by itself
 		until = min(until, time.Since(w.began)+longWait)
-	} else if w.p.OpenRuns != nil { // a schedule would go on firing after a violation
+	} else if w.p.OpenRuns != nil { // a schedule would continue firing after a violation
 		until = min(until, time.Since(w.began)+time.Minute)
 	}
 	limit := time.NewTimer(until - time.Since(w.began))
@@ -299,7 +299,7 @@ func (w *world) purge() error {
 	return nil
 }
 
-// operate has an operator act on the life, and others go on meanwhile.
+// operate has an operator act on the life, and others continue meanwhile.
 func (w *world) operate(f Failure) error {
 	ctx, op := context.Background(), w.life.checker.Operator()
 	if f.Trouble == Pause {
@@ -331,7 +331,7 @@ func (w *world) operate(f Failure) error {
 	return nil
 }
 
-// unpause lets the actor that was paused first go on. A pause outlives the process.
+// unpause lets the actor that was paused first continue. A pause outlives the process.
 func (w *world) unpause() error {
 	w.setFull(false)
 	a := w.paused[0]

@@ -22,7 +22,7 @@ func replyOfDesk(events []string) string {
 	return ""
 }
 
-// deskReceives notes events that an attempt has got.
+// deskReceives notes events that an attempt has received.
 func (w *world) deskReceives(events []string) {
 	w.events.Lock()
 	defer w.events.Unlock()

@@ -11,7 +11,7 @@ import (
 )
 
 // A stock serves the requests of orders, a few in each step. Three of four steps end with a tail call, and a stock waits for
-// its requests without a limit. So no end of a run hides a request that has got no answer.
+// its requests without a limit. So no end of a run hides a request that has received no answer.
 
 const (
 	soldOut     = "sold out"

@@ -32,7 +32,7 @@ func (e *edited) hasSeveralBuilds() bool {
 	return slices.Contains(e.builds[slices.Index(e.builds[:], true)+1:], true)
 }
 
-// stretch does the act Stretch. The script goes on whatever the bank answers.
+// stretch does the act Stretch. The script continues whatever the bank answers.
 func (r *run) stretch(index int, a Act) *dispatch.Result {
 	place := r.placeOf(fmt.Sprint("stretch ", index))
 	for _, l := range a.Lines[r.inst.c.build] {

@@ -50,7 +50,7 @@ type turn struct {
 	hasEvidence bool // an event was acknowledged before its code began
 
 	stopped bool // somebody has tried to cancel or purge it
-	forced  bool // by force, so its code may go on as a zombie
+	forced  bool // by force, so its code may continue as a zombie
 	purged  bool
 	redone  bool // an operator has tried to let its tree go back
 	redoing bool // and that try has not returned

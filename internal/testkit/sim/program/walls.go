@@ -68,7 +68,7 @@ func (c *cluster) mayHost(p *process, eng engine.Engine) {
 	}
 }
 
-// disturbBus ends the connections of some processes to the bus a few times, while another failure goes on. Now and then the walls fall.
+// disturbBus ends the connections of some processes to the bus a few times, while another failure continues. Now and then the walls fall.
 // Neither may cost a session.
 func (c *cluster) disturbBus() {
 	if c.draw(12) == 0 {

@@ -12,7 +12,7 @@ import (
 // This file checks that every attempt of a method or a run takes the same way, and what a run sends happens once.
 // Each violation begins with "a run:".
 
-// sight is what an attempt has got from an action, a call, a tell, a read or a wait.
+// sight is what an attempt has received from an action, a call, a tell, a read or a wait.
 type sight struct {
 	text     string
 	failed   bool
@@ -30,7 +30,7 @@ type sight struct {
 // placeOf returns the key of invocation.way for the present round.
 func (r *run) placeOf(name string) string { return r.stamp.Key + " " + r.counted(name) }
 
-// passes checks that an attempt gets at a place of its script what the earlier attempts have got there.
+// passes checks that an attempt gets at a place of its script what the earlier attempts have arrived there.
 func (w *world) passes(r *run, name, text string, failed bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -54,7 +54,7 @@ func (w *world) passes(r *run, name, text string, failed bool) {
 	r.sights = append(r.sights, v.way[place])
 }
 
-// seals is called for an effect or the end of a wait. It makes the refusals final that an attempt has got so far.
+// seals is called for an effect or the end of a wait. It makes the refusals final that an attempt has received so far.
 func (w *world) seals(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -138,7 +138,7 @@ func (c *checker) checkRuns() {
 	}
 }
 
-// isBorrowed reports whether a checked run has got the outcome of another debt. Such an attempt begins again or is parked
+// isBorrowed reports whether a checked run has received the outcome of another debt. Such an attempt begins again or is parked
 // before it has an effect, so its way does not count.
 func (w *world) isBorrowed(r *run, key, debt string) bool {
 	w.mu.Lock()

@@ -69,7 +69,7 @@ func (r *run) doRound() (res *dispatch.Result) {
 	return r.await(len(r.script.Acts), Act{Verb: AwaitAll}) // a smaller program may lack the last wait
 }
 
-// branch does an act on a goroutine of its own. Join waits for that, and adds what the act has got to the stamp.
+// branch does an act on a goroutine of its own. Join waits for that, and adds what the act has reached the stamp.
 func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
 	b := &run{w: r.w, try: r.try, inst: r.inst, script: r.script, invocation: r.invocation, round: r.round, isBranch: true}
 	b.stamp = stamp{Key: r.stamp.Key, Script: r.stamp.Script, Attempt: r.stamp.Attempt}

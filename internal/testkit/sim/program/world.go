@@ -43,12 +43,12 @@ type Result struct {
 	// so another run of the seed may not fail.
 	Log string
 
-	Replies  int // counts the requests that have got a reply of their run
+	Replies  int // counts the requests that have received a reply of their run
 	Batched  int // counts the events that desks have received together with others
 	NextRuns int // counts the runs of desks that have followed another run
 
 	RepeatedStarts int // counts the redos that start a parcel again
-	HeldResults    int // counts the results that desks have got from runs which the engine has forgotten otherwise
+	HeldResults    int // counts the results that desks have received from runs which the engine has forgotten otherwise
 
 	RequestEnds map[string]bool // has "reply" and the code of each error with which a request of an order has ended
 	DigestCounts

@@ -178,7 +178,7 @@ func (c *claim) offersAt(in *engine.Info) (offers []command) {
 	return offers
 }
 
-// repair gives a command, and reports whether the life goes on. It ends if Pawl refuses a command of the script, since another life has the rest.
+// repair gives a command, and reports whether the life continues. It ends if Pawl refuses a command of the script, since another life has the rest.
 func (c *claim) repair(in *engine.Info) bool {
 	c.note("the run is parked: %s", in.Why)
 	if len(c.given) == mostStops {

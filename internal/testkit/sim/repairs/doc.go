@@ -1,7 +1,7 @@
 // Package repairs checks that a stop is a pause, and that a repair does what its plan says.
 //
 // A random program of edition 2 or 3, written with the public Go API, declares half of its steps. It meets outages that park its runs and callees,
-// refusals, bugs, changed inputs and crashes. Some programs go on after an error, in a loop or with a second card.
+// refusals, bugs, changed inputs and crashes. Some programs continue after an error, in a loop or with a second card.
 // An operator removes each cause, reads the plan, and does what Pawl advises. The life is then repeated for each other command that an error
 // has offered (offers_test.go). The partner judges:
 //

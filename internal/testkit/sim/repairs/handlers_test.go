@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// This file has the statements that go on after an error.
+// This file has the statements that continue after an error.
 
 // programWithHandlers returns a loop or a fall-back among other statements.
 func programWithHandlers(seed uint64) block {

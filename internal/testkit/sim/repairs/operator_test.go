@@ -47,7 +47,7 @@ func (l *life) repairOne() {
 		l.declaresOnce = l.declaresOnce || strings.Contains(in.Why, "Declare the call")
 	}
 	l.redoTooEarly()
-	for l.mend(); !maps.Equal(l.mended, l.partner.mend()); { // a release lets a patient run go on to its next trouble
+	for l.mend(); !maps.Equal(l.mended, l.partner.mend()); { // a release lets a patient run continue to its next trouble
 		l.mend()
 	}
 	stopped := slices.DeleteFunc(l.parked(), func(in engine.Info) bool { return !in.Request.IsRun() && in.Request.Delegation == nil })
@@ -67,7 +67,7 @@ func (l *life) repairOne() {
 	l.wait()
 	after := l.info(before.Request.ID)
 	isSame := after.Status == before.Status && after.Outcome.Failure.Message == before.Outcome.Failure.Message
-	isSame = isSame && len(l.parked()) == parked // else a callee has gone on alone
+	isSame = isSame && len(l.parked()) == parked // else a callee has continued alone
 	l.expect(!isSame || l.isGivenUp || !maps.Equal(l.mended, l.partner.met) || !slices.Equal(before.At, after.At), "the advice has not ended the stop: %s", after.Why)
 }
 

@@ -14,7 +14,7 @@ var (
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 )
 
-// settingOf returns a random program. Three of five programs go on after errors.
+// settingOf returns a random program. Three of five programs continue after errors.
 func settingOf(seed uint64) setting {
 	generate := randomProgram
 	if seed%5 < 3 {

@@ -22,7 +22,7 @@ const (
 	branches verb = "branches"
 	server   verb = "server" // create, firewall, the block, work, and delete as a clean-up
 
-	loop     verb = "loop"     // goes on after the error of a block, and returns all errors at its end
+	loop     verb = "loop"     // continues after the error of a block, and returns all errors at its end
 	migrate  verb = "migrate"  // must happen once
 	fallBack verb = "fallBack" // card A is declined, so card B pays
 	cardA    verb = "cardA"
@@ -62,7 +62,7 @@ const (
 	changes      style = "changes"        // like reworded, with another trouble
 	sameActor    style = "same actor"
 	withoutOnce  style = "without Once"
-	catches      style = "catches" // the code goes on after the error parked
+	catches      style = "catches" // the code continues after the error parked
 	givesUp      style = "gives up"
 	patiently    style = "patiently" // the error of a branch does not end the others
 )

@@ -39,7 +39,7 @@ type partners struct {
 	random  *rand.Rand
 	effects []*effect
 	sent    map[string]int  // by key, without the rejected requests
-	known   map[string]bool // the keys whose values the code has got, and the names of the posts that it knows to be unconfirmed
+	known   map[string]bool // the keys whose values the code has received, and the names of the posts that it knows to be unconfirmed
 	checked map[string]bool
 	busy    map[string]int // counts the running tries of each statement in the living process
 	// promised says for each post whether all its keys were first sent by a release that has declared it.

@@ -27,7 +27,7 @@ type step struct {
 	Verb    verb
 	HasUndo bool // of a post; each charge has an undo
 	Blocks  []block
-	// Handles is true if the code goes on without a confirmation of its post, or answers a refusal with Retry.
+	// Handles is true if the code continues without a confirmation of its post, or answers a refusal with Retry.
 	Handles bool
 }
 

@@ -34,7 +34,7 @@ type life struct {
 	crash  func() // ends the engine too; nil if the test cannot
 	random *rand.Rand
 
-	outcomes sync.Map // has the error, or nil, of each payment whose client has got one
+	outcomes sync.Map // has the error, or nil, of each payment whose client has received one
 }
 
 func (l *life) must(err error) {

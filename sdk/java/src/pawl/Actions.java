@@ -138,7 +138,7 @@ final class Actions {
   private Message orThrow(Message answer) {
     if (!(answer.get("error") instanceof Message problem)) return answer;
     if (problem.has("unconfirmed")) throw new InDoubt(problem, run.type());
-    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
+    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has continued with it.
     if (problem.has("unknown") && !problem.has("pawl") && run.type().has(Rule.DECLARED_REFUSALS) && !answer.has("replays")) throw new InDoubt(problem, run.type());
     Throwable e = Sources.note(exception(problem), problem);
     if (problem.has("undeclared")) Errors.UNDECLARED.add(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);

@@ -91,7 +91,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** Also waits until a child has released its directory, or goes on for other processes: it then ends its output. */
+  /** Also waits until a child has released its directory, or continues for other processes: it then ends its output. */
   @Override
   public void close() throws IOException {
     end();

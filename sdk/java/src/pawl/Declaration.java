@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Says what becomes of a step without an undo when a {@link Workflow} goes back over it: in a redo, when a parent retries its child,
- * and when a run goes on after a {@link Pawl#cleanUp}. It is an option of actions, and of {@link Target#declared}.
+ * and when a run continues after a {@link Pawl#cleanUp}. It is an option of actions, and of {@link Target#declared}.
  *
  * <p>Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator.
  */

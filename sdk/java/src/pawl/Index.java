@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Finds and counts actors by the recorded value of an {@link Indexed} field. Streams read page by page. It is immutable. */
 public final class Index<A extends Actor, V> {
-  /** An actor with its value. A later search can go on {@link #after} its cursor. */
+  /** An actor with its value. A later search can continue {@link #after} its cursor. */
   public record Found<A extends Actor, V>(Ref<A> ref, V value, String cursor) {}
 
   private record Item(String id, Json value, String cursor, long count) {}

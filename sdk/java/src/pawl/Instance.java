@@ -179,7 +179,7 @@ final class Instance {
         hosted.cells.get(i).set(actor, texts[i]);
       }
       decoded.replaceAll((i, before) -> hosted.cells.get(i).object(actor));
-    } catch (RuntimeException | Error e) { // no method may go on with a part of the changes
+    } catch (RuntimeException | Error e) { // no method may continue with a part of the changes
       var state = new HashMap<String, Json>();
       for (int i = 0; i < texts.length; i++) state.put(hosted.cells.get(i).name(), fuller.getOrDefault(i, texts[i]));
       state.keySet().removeAll(unrecorded);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The connection that the code of a transaction gets. It dies with that code, and so do its statements: a thread that outlives a
- * failed parallel stream would otherwise go on after the rollback, in auto-commit mode.
+ * failed parallel stream would otherwise continue after the rollback, in auto-commit mode.
  */
 final class Loan {
   private final ReadWriteLock calls = new ReentrantReadWriteLock();

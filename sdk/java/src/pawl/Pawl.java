@@ -109,7 +109,7 @@ public final class Pawl {
   }
 
   /**
-   * Replays the open and parked runs of these workflows as far as they have got. No action begins, and no run changes. Sample bounds
+   * Replays the open and parked runs of these workflows as far as they have received. No action begins, and no run changes. Sample bounds
    * the open runs of each workflow, and likewise the parked ones; 0 is for all. Ignore is as for check.
    */
   public static Rehearsal rehearse(Actor.Factory factory, Collection<Class<? extends Actor>> classes, int sample, String... ignore) {
@@ -329,7 +329,7 @@ public final class Pawl {
   /**
    * Is an {@link #undo} that is also sent if the invocation succeeds, such as the release of a lock. Unlike a finally block, it is not sent
    * while a run is parked or waits for a retry, and it needs no replay. In a workflow, {@link #dropUndos} and a tail call send it too, and
-   * the run goes on when it has ended. For a method of an actor there is {@link Target#asFinally}.
+   * the run continues when it has ended. For a method of an actor there is {@link Target#asFinally}.
    */
   public static Target<?, ?> undoFinally(Class<? extends UndoFunction<?, ?>> function) {
     return undo(function).asFinally();

@@ -158,7 +158,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * run has received it and ended or made a tail call, and parked while the run waits for an operator.
    *
    * <p>In a workflow a request is a step, and its key is null. The run waits on disk, also while the other run is parked. A cancel withdraws
-   * the request, and so does the timeout, which throws {@link Expired}. If the other run has received the request, the wait goes on.
+   * the request, and so does the timeout, which throws {@link Expired}. If the other run has received the request, the wait continues.
    *
    * @param timeout the time after which the wait ends with the error outcome_unknown while the request stays open, or null for none
    */
@@ -273,7 +273,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     Schedules.pause(this, name, true);
   }
 
-  /** Lets a paused schedule go on with its next time. */
+  /** Lets a paused schedule continue with its next time. */
   public void unpauseSchedule(String name) {
     Schedules.pause(this, name, false);
   }

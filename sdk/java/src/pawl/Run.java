@@ -23,7 +23,7 @@ final class Run implements Runnable {
   final Replay replay; // null unless it is a workflow, and the engine has the ability replay
   volatile boolean over; // it has ended, or no longer counts
   volatile PawlError mistake; // it fails the method, even if that catches it
-  /** Logs the exception of an action as it was thrown, by the exception that the method has got for it. */
+  /** Logs the exception of an action as it was thrown, by the exception that the method has received for it. */
   final Map<Throwable, Runnable> actionExceptions = Collections.synchronizedMap(new IdentityHashMap<>(0));
   ActorMethod method;
   int delegates; // so far
@@ -148,14 +148,14 @@ final class Run implements Runnable {
     return over && !(rests && own != null && own.finishes);
   }
 
-  /** Ends a dry pass whose code cannot go on without the real result of a new step. */
+  /** Ends a dry pass whose code cannot continue without the real result of a new step. */
   RuntimeException endPass() {
     report(Message.of("needs_result"));
     link.cancel(this, true);
     throw cancellation();
   }
 
-  /** Ends a run that cannot begin or go on now. */
+  /** Ends a run that cannot begin or continue now. */
   void postpone(String why) {
     link.end(this, writer, Message.of("end").with("run", number).with(Errors.again(new Retry(why))).line());
     writer.flush(false);
@@ -320,7 +320,7 @@ final class Run implements Runnable {
     return Message.parse(new String(line, 0, line.length - 1, UTF_8));
   }
 
-  /** Throws the reason why the code cannot go on. */
+  /** Throws the reason why the code cannot continue. */
   RuntimeException cancellation() {
     throw Unchecked.rethrow(whyOver());
   }

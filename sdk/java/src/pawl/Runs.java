@@ -191,7 +191,7 @@ public final class Runs {
 
   /**
    * Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done. If from is null, the run is replayed,
-   * and goes on where it is. Unless plan is null, any other redo is refused.
+   * and continues where it is. Unless plan is null, any other redo is refused.
    */
   public RedoPlan redo(String id, String from, RedoPlan plan) {
     return operate("redo", redoOf(id, from).with("digest", plan == null ? null : plan.digest()), RedoPlan.class);

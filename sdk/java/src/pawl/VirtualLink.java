@@ -14,7 +14,7 @@ abstract class VirtualLink extends Link {
   private static final long REST_PATIENCE = TimeUnit.SECONDS.toNanos(5);
 
   volatile Instant now;
-  volatile boolean concurrent; // code goes on while its requests are unanswered, which the engine cannot see
+  volatile boolean concurrent; // code continues while its requests are unanswered, which the engine cannot see
 
   VirtualLink(List<String> flags, String outbox, Options options) {
     super(() -> Dialer.child(flags, Map.of("PAWL_OUTBOX", outbox)), options);

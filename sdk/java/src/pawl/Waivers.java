@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The differences that this package finds itself, and for which an operator has let a workflow's run go on. The engine records them. */
+/** The differences that this package finds itself, and for which an operator has let a workflow's run continue. The engine records them. */
 final class Waivers {
   private static final int LONGEST_CAUSE = 400; // characters
 

@@ -65,7 +65,7 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
         else:
             os.kill(os.getpid(), signal.SIGTERM)  # also wakes the main thread
 
-    if not (own.explores or Process.test_engine):  # the data of a test are new, and its runner must go on
+    if not (own.explores or Process.test_engine):  # the data of a test are new, and its runner must continue
         own.on_dismissal = terminate
         warn_of_misfits(own, types)
     log_undefined_results(types)

@@ -23,7 +23,7 @@ from .._wire.marks import restore
 from .._wire.messages import Message
 from .rehearse import reading_link, request_with_code
 
-_PATIENCE = 1  # the seconds that serve waits for its check, which then goes on in the background
+_PATIENCE = 1  # the seconds that serve waits for its check, which then continues in the background
 
 
 def check(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction", ignore: Sequence[str] = ()) -> list[str]:

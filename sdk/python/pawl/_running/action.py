@@ -208,7 +208,7 @@ class Action:
                 reply = await self._succeeded(members, reply.get("quiet", False))
                 continue
             reply = await self._failed(own, error)
-        if self._run.failed:  # the code behind the action must not go on
+        if self._run.failed:  # the code behind the action must not continue
             raise self._error()
         if reply.get("guess"):
             return placeholder(self._run, reply, self._result)

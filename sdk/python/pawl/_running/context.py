@@ -35,12 +35,12 @@ class Try:
     finishes: bool = False  # only its time-out and the end of the attempt stop it
     stop: bool = False  # its code is told to stop
     stopped: bool = False  # its code has learnt of that, or of the deadline
-    ended: bool = False  # a thread of its code may go on
+    ended: bool = False  # a thread of its code may continue
     halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends
     facts: dict[str, Any] = field(default_factory=dict[str, Any])  # that a transaction or an agent adds to its ending
     # The adapters for agents set these three.
     apart: "tuple[asyncio.Future[Any], Callable[[], asyncio.Future[Any] | None]] | None" = None  # the task of its code, with `Watch.blocking_call`
-    leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code goes on
+    leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code continues
     continued: "Context | None" = None  # of the later action under which the code runs now
     job_has_begun: Callable[[], bool] | None = None  # see unfinished._spare
 
@@ -107,7 +107,7 @@ def maybe_running(what: str) -> "Run | None":
     if run and run.is_workflow and (run.over or run.failed):
         run.refusals.count()
         if run.refusals.ignored:
-            return run  # an error would not let the event loop go on
+            return run  # an error would not let the event loop continue
     if run and run.is_workflow and run.over and (run.rests or not run.ended):
         raise asyncio.CancelledError  # a finally block does its work when a later attempt really leaves it
     if run and (run.over or run.failed):

@@ -21,7 +21,7 @@ class Replay:
         self.stays = False  # the last answer to `idle` had `stay`
         # The timers and pool jobs of the code, each with a function that reports whether it is over.
         self.wakers: dict[object, Callable[[], bool]] = {}
-        self.losers: dict[Any, list[str]] = {}  # the tasks of losers.py, with the questions whose answers they have got
+        self.losers: dict[Any, list[str]] = {}  # the tasks of losers.py, with the questions whose answers they have received
         self.timers = Timers()
         self._seed: str = run["seed"]
         self._draws: dict[str, int] = {}

@@ -39,7 +39,7 @@ def _message_of(line: bytes) -> Any:
         return _parse(line.decode(), "line")
     except UnicodeDecodeError:
         m = _parse(line.decode(errors="replace"), "line")
-        if m["op"] != "done" or "state" in m:  # an actor must not go on with a changed state
+        if m["op"] != "done" or "state" in m:  # an actor must not continue with a changed state
             raise
     return m | {"error": {"code": "bad_payload", "message": "the answer is not UTF-8", "pawl": True}}
 

@@ -35,7 +35,7 @@ class _Shared(ssl.SSLSocket):
         return self._when_ready(super().send, data)
 
     def shutdown(self, how: int) -> None:
-        socket.socket.shutdown(self, how)  # that of SSLSocket would go on without TLS
+        socket.socket.shutdown(self, how)  # that of SSLSocket would continue without TLS
 
 
 def secure(sock: socket.socket, host: str | None, files: dict[str, str]) -> socket.socket:

@@ -300,7 +300,7 @@ class AgentActions:
             if self.run.replay:  # the lanes of a workflow share their names
                 record = await act_on(name, in_lane, self.lane.number, *options)
                 is_dry = "dry" in self.run.message or "rehearsal" in self.run.message
-                if is_dry and (record is None or type(record) is Placeholder):  # no framework can go on with either
+                if is_dry and (record is None or type(record) is Placeholder):  # no framework can continue with either
                     needs_result(self.run)
                 return record
             return await (act(name, code, *options) if actor is None else act(actor, name, code, *options))

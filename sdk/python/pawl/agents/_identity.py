@@ -17,7 +17,7 @@ class Identity(NamedTuple):
     context: object  # the object that the application passes to the tools
     prompt: str  # with the earlier prompts of the conversation
     shown: str  # in messages
-    continues: bool  # the run goes on where an earlier run has paused
+    continues: bool  # the run continues where an earlier run has paused
 
     def as_input(self) -> Message:
         context = None

@@ -80,7 +80,7 @@ class Durable(Recording):
         self._adapter = Adapter(
             actor, name, preview, plain_tools, model_policy, tool_policy, limits, _SIGNALS, _OWN_ERRORS, at_most_once
         )
-        self._parent: Step | None = None  # of a run that has got the capability because it is nested
+        self._parent: Step | None = None  # of a run that has received the capability because it is nested
         self._usage = RunUsage()
         self._history: list[ModelMessage] = []  # at the last model call
 

@@ -15,7 +15,7 @@ interface Running {
   abort: AbortController
 }
 
-/** @internal With `mayLeave`, code that uses Pawl or a field leaves its action, and goes on as code of the method. */
+/** @internal With `mayLeave`, code that uses Pawl or a field leaves its action, and continues as code of the method. */
 export class Journal {
   keyWasRead = false
   #key = '' // of the first part

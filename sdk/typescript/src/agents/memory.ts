@@ -129,7 +129,7 @@ export class Memory {
   }
 }
 
-/** The rule mistakesStop stops the run, whose replay would go on with another context. */
+/** The rule mistakesStop stops the run, whose replay would continue with another context. */
 function reportLoss(text: string): void {
   const run = context.getStore()?.run
   if (run && hasRule('mistakesStop')) run.complain('bad_payload', text)

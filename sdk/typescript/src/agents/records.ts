@@ -19,7 +19,7 @@ export interface End {
   seed?: string // likewise, for the ids of approvals
   changes?: Change[]
   again?: true // each replay runs the code
-  nested?: Record<string, End> // the step goes on
+  nested?: Record<string, End> // the step continues
   key?: string
 }
 

@@ -45,7 +45,7 @@ export async function check(classes: Servable[], { ignore = [] }: { ignore?: str
   return misfitsIn(found, types, ignore)
 }
 
-/** How long serve waits for its check, which then goes on in the background. */
+/** How long serve waits for its check, which then continues in the background. */
 const patience = 1000
 
 /** @internal Logs the misfits of classes that a link has begun to host. */

@@ -51,7 +51,7 @@ export interface RehearseOptions {
   ignore?: string[]
 }
 
-/** Replays the open and parked runs of these workflows as far as they have got. No action begins, and no run changes. */
+/** Replays the open and parked runs of these workflows as far as they have received. No action begins, and no run changes. */
 export async function rehearse(workflows: Servable[], { sample = 0, file, ignore = [] }: RehearseOptions = {}): Promise<Rehearsal> {
   const request = { op: 'rehearse', sample: String(sample), ignore, file: file === undefined ? file : await readFile(file, 'utf8') }
   const ask = (own: Link): Promise<Rehearsal> => {

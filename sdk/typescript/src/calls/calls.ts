@@ -72,7 +72,7 @@ export function undo(method: Fn | UndoFunction, input?: unknown): Undo {
 
 /**
  * Is an `undo` that is also sent if the invocation succeeds, such as the release of a lock. Unlike a `finally` block, it is not sent while
- * a run is parked or waits for a retry, and it needs no replay. In a workflow, `dropUndos` and a tail call send it too, and the run goes on
+ * a run is parked or waits for a retry, and it needs no replay. In a workflow, `dropUndos` and a tail call send it too, and the run continues
  * when it has ended.
  */
 export function undoFinally(declared: UndoFunction): Undo

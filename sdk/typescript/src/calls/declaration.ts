@@ -8,7 +8,7 @@ import type { Fields } from '../wire/messages.js'
 /**
  * An option of `act`, `actOn`, `once` and `delegate` for a step without an undo: `actOn('lock', take, door, repeatStep)`.
  *
- * It counts in a redo, when a parent retries its child, and when a run goes on after a `cleanUp`. Without a declaration
+ * It counts in a redo, when a parent retries its child, and when a run continues after a `cleanUp`. Without a declaration
  * Pawl cannot know whether the step has to happen again, and asks an operator.
  */
 export class Declaration {

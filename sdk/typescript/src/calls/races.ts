@@ -12,7 +12,7 @@ import { logOnce } from '../wire/logging.js'
 interface Listeners {
   all: number
   lost: number // those of races that have ended without the wait
-  unused: boolean // the engine knows that no code has got the event
+  unused: boolean // the engine knows that no code has received the event
 }
 
 const listenersOf = new WeakMap<object, Listeners>()

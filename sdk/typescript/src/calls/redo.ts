@@ -14,7 +14,7 @@ export interface RedoChoices {
 /** What `Workflow.redo` does with a run and its children. */
 export interface RedoPlan {
   run: string
-  /** The step at which the redo begins. Without one the run goes on where it is. */
+  /** The step at which the redo begins. Without one the run continues where it is. */
   from?: string
   /** The reason if that is not the step that was named. */
   why?: string

@@ -77,7 +77,7 @@ const times = new Set(['created', 'began', 'ended', 'until'])
 export const withDates = <T>(items: unknown): T[] =>
   (items as Fields[]).map(item => Object.fromEntries(Object.entries(item).map(([k, v]) => [k, times.has(k) ? new Date(v as string) : v])) as T)
 
-/** @internal Is `operate` for a list. An action reads as a client does, unless its code can go on as code of the method. */
+/** @internal Is `operate` for a list. An action reads as a client does, unless its code can continue as code of the method. */
 export function read<T>(name: string, input: Fields, convert: (value: unknown) => T | Promise<T>): Promise<T> {
   const c = context.getStore()
   const ask = (): Promise<T> => operate(name, input, convert)

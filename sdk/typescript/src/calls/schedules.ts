@@ -56,7 +56,7 @@ export async function schedules(of: object): Promise<ScheduleInfo[]> {
 /** Stops the firings of a schedule until `unpauseSchedule`, also if it is set again meanwhile. It throws `not_found` if there is no such schedule. */
 export const pauseSchedule = (name: string, actor: object): Promise<void> => operate('pause_schedule', { ...named(name, actor), paused: true }, () => {})
 
-/** Lets a paused schedule go on with its next time. */
+/** Lets a paused schedule continue with its next time. */
 export const unpauseSchedule = (name: string, actor: object): Promise<void> => operate('pause_schedule', { ...named(name, actor), paused: false }, () => {})
 
 /**

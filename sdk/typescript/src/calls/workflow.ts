@@ -135,7 +135,7 @@ export class Workflow<I = any, O = unknown> {
 
   /**
    * Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done. Without a step the run is
-   * replayed, and goes on where it is. With a plan, any other redo is refused.
+   * replayed, and continues where it is. With a plan, any other redo is refused.
    */
   redo(id: string, from = '', plan?: RedoPlan): Promise<RedoPlan> {
     return redoRun(this.name, id, { ...plan?.choices, from, digest: plan?.digest ?? '' })

@@ -18,7 +18,7 @@ import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
 
-/** The unexpected exception of an action as it was thrown, by the error that the method has got for it. */
+/** The unexpected exception of an action as it was thrown, by the error that the method has received for it. */
 export const liveExceptions = new WeakMap<object, { action: string; err: unknown }>()
 
 /** Logs the exception of an action with its own stack, which error trackers need. */
@@ -50,7 +50,7 @@ export class Action {
     while (reply.key) {
       const key = replay && reply.key
       const { members, thrown } = await unrepeated(() => this.#try(reply))
-      // The engine orders the ends of a workflow's steps, unless no other code of the run can have gone on since the act.
+      // The engine orders the ends of a workflow's steps, unless no other code of the run can have continued since the act.
       const alone = !replay || (run.requests.length === requestsIfAlone && !replay.hasTimer && !replay.validating)
       if (reply.quiet && alone && !members['error']) {
         reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now: replay?.endQuietly(unrepeated(() => Date.now())) }, run)
@@ -62,8 +62,8 @@ export class Action {
       if (thrown && !reply.error && !reply.key) throw this.#withLive(inDoubt(thrown[0], reply.unknown), thrown)
       live = thrown
     }
-    if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not go on
-    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has gone on with it.
+    if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not continue
+    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has continued with it.
     const keepsClass = reply.error?.pawl || reply.error?.undeclared || reply.replays
     if (reply.error?.unknown && hasRule('declaredRefusals') && !keepsClass) throw madeFrom(reply.error, new InDoubt(reply.error.message))
     if (replay && live && (reply.error?.thrown || reply.error?.stack) && !reply.error.code) this.#warnOfLostClass(live[0])

@@ -22,7 +22,7 @@ export interface Try {
   inTransaction?: boolean // its code runs in an open transaction
   facts?: Partial<Description> // that a transaction or an agent adds to its ending
   // The adapter for agents sets these two.
-  leave?: () => void // ends the action, whose code goes on as code of the method
+  leave?: () => void // ends the action, whose code continues as code of the method
   continued?: Context // of the action under which the code runs now
 }
 

@@ -102,7 +102,7 @@ export class Guard {
     this.#runs.splice(this.#runs.indexOf(run), 1)
   }
 
-  /** Notes that code of a method goes on. */
+  /** Notes that code of a method continues. */
   turn(): void {
     this.#turns++
   }

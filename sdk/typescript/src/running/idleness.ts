@@ -1,4 +1,4 @@
-// Tells the engine when the code of a workflow can only go on with the end of a step.
+// Tells the engine when the code of a workflow can only continue with the end of a step.
 
 import { createHook, type HookCallbacks } from 'node:async_hooks'
 import { context } from './context.js'

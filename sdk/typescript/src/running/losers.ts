@@ -1,10 +1,10 @@
-// An async function that has lost a race goes on, and may take an event. Nothing links its promise to its receive, but the code of a run
+// An async function that has lost a race continues, and may take an event. Nothing links its promise to its receive, but the code of a run
 // gets one end at a time. So this file notes which event has led to the code that runs, also through further steps. If a loser resolves in
 // such code, and nothing listens to that loser afterwards, the event is reported. The function has seen the event, so the run does not keep it.
 
 import { nextTick } from '../wire/timers.js'
 
-/** @internal An event that the code has got. The times in this file count the events, and the beginnings and ends of races. */
+/** @internal An event that the code has received. The times in this file count the events, and the beginnings and ends of races. */
 export interface Cause {
   question: string
   at: number

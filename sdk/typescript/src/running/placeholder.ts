@@ -4,10 +4,10 @@ import { PawlError } from '../wire/errors.js'
 import type { Message } from '../wire/messages.js'
 import type { Run } from './run.js'
 
-/** The runs that have got an object from `placeholder`. */
+/** The runs that have received an object from `placeholder`. */
 const holders = new WeakSet<Run>()
 
-/** Ends a dry pass whose code cannot go on without the real result of a new step. */
+/** Ends a dry pass whose code cannot continue without the real result of a new step. */
 export function needsResult(run: Run): never {
   if (!run.over && run.link.can('dry_pass')) run.link.send({ op: 'needs_result', run: run.message.run })
   throw new PawlError('ended', 'the code needs the real result of a new step')

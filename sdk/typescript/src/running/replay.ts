@@ -97,7 +97,7 @@ export class Replay {
     this.#sweepAt = firstSweep + 2 * this.#timers.length
   }
 
-  /** Whether the code may go on by itself. Libraries call `unref` on their background timers, so those do not count. */
+  /** Whether the code may continue by itself. Libraries call `unref` on their background timers, so those do not count. */
   get hasTimer(): boolean {
     return !!this.#timers?.some(t => !t._destroyed && t.hasRef())
   }

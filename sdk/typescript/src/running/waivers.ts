@@ -22,7 +22,7 @@ export class Waivers {
     return this.#causes.has(shortened(cause))
   }
 
-  /** Reports whether the run goes on, and waives a cause that an operator has just accepted. */
+  /** Reports whether the run continues, and waives a cause that an operator has just accepted. */
   passes(cause: string): boolean {
     if (this.#accepts) this.note(cause)
     return this.has(cause)

@@ -111,7 +111,7 @@ export const child = (flags: string[], env: object = {}): Dial => receiver => {
   if (engine.pid === undefined) return void engine.once('error', cannotStart) // in Deno such a process has no streams, and its methods throw
   const [to, from] = [engine.stdin as Socket, engine.stdout as Socket]
   from.on('close', () => {
-    engine.unref() // it may go on for other processes
+    engine.unref() // it may continue for other processes
     to.destroy()
     const end = engine.signalCode ?? engine.exitCode
     receiver.closed(new Error(`its process has ended${end === null ? '' : ` with ${end}`}`))

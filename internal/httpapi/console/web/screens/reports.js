@@ -1,4 +1,4 @@
-// Reports: effects and events about which Pawl cannot decide. Nothing waits for a report, and its run has gone on or has ended.
+// Reports: effects and events about which Pawl cannot decide. Nothing waits for a report, and its run has continued or has ended.
 import { Acts } from '../acts.js'
 import { actorPath, changed, invocationLink, link, parameters, pick, query } from '../address.js'
 import { useLive } from '../api.js'

@@ -11,7 +11,7 @@ import { SettleButton } from '../settle.js'
 import { ReportButtons, reportText } from './reports.js'
 import { Timeline } from './steps.js'
 
-/** Reports whether the code of a stopped run has got past its last step. */
+/** Reports whether the code of a stopped run has passed its last step. */
 const isPast = (run, step) => step?.status === 'done' && !run.differs
 
 function doing(run, step) {

@@ -19,7 +19,7 @@ async function read(path) {
   }
 }
 
-/** Pauses an actor, waits until none of its methods runs, does the work, and lets the actor go on. */
+/** Pauses an actor, waits until none of its methods runs, does the work, and lets the actor continue. */
 async function whilePaused({ path, type, actor }, work) {
   const running = 'invocations' + query({ type, id: actor, status: 'running,waiting,retrying' })
   await request('POST', path + '/pause')
