@@ -16,8 +16,8 @@ var update = flag.Bool("update", false, "write the folder generated from the tut
 var (
 	// program matches a block of code, whose first line is a comment with the name of its file.
 	program = regexp.MustCompile("(?s)```(?:go|ts|python|java|ini|xml|properties)\n\\S+ (\\S+)[^\n]*\n(.*?)```")
-	// repair matches the diff that corrects the tutorial's deliberate bug. The programs after that diff are optional extras.
-	repair = regexp.MustCompile("Correct the line:\n\n```diff\n-(.*\n)\\+(.*\n)```")
+	// repair matches the diff that fixes the tutorial's deliberate bug. The programs after that diff are optional extras.
+	repair = regexp.MustCompile("Fix the line:\n\n```diff\n-(.*\n)\\+(.*\n)```")
 )
 
 // tutorialFiles returns the programs of a tutorial, without its deliberate bug.
@@ -50,7 +50,7 @@ func TestProgramsMatchTheTutorials(t *testing.T) {
 		}
 		must(t, got.addFolder(folder))
 		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("%s differs from its tutorial. Edit the tutorial, and run go generate ./cmd/pawl/internal/initcmd\n%s", folder, diff)
+			t.Errorf("%s differs from its tutorial. Edit the tutorial in docs/sources, regenerate its page, and run go generate ./cmd/pawl/internal/initcmd\n%s", folder, diff)
 		}
 	}
 }
