@@ -54,3 +54,15 @@ func TestExamplesStandAlone(t *testing.T) {
 		}
 	})
 }
+
+// Every user downloads the module, so the golden archives, which grow by 5 MB with each release, stay out of it. The go command
+// leaves out each folder that has its own go.mod.
+func TestGoldenArchivesAreOutsideOfTheModule(t *testing.T) {
+	modules := filesEndingIn(t, "/go.mod")
+	for _, archive := range filesEndingIn(t, ".zip") {
+		isBelow := func(goMod string) bool { return below(archive, path.Dir(goMod)) }
+		if !slices.ContainsFunc(modules, isBelow) {
+			t.Errorf("%s is a part of the module that users download: give its folder a go.mod, as in api/testdata", archive)
+		}
+	}
+}
