@@ -47,8 +47,9 @@ var terms = []replacement{
 }
 
 var (
-	// names are code marks, link targets, commands, flags, attributes, paths and other identifiers, which keep their released spelling.
-	names = regexp.MustCompile("`[^`]*`|\\]\\([^)]*\\)|<!--.*?-->|\\{@\\w+ [^}]*\\}|\\$?\\{[^} ]*\\}|\\[[\\w.*]+\\]|" +
+	linkTarget = regexp.MustCompile(`\]\([^)]*\)`)
+	// names are code marks, commands, flags, attributes, paths and other identifiers, which keep their released spelling.
+	names = regexp.MustCompile("`[^`]*`|<!--.*?-->|\\{@\\w+ [^}]*\\}|\\$?\\{[^} ]*\\}|\\[[\\w.*]+\\]|" +
 		`\bpawl components\b|"\w+"|--[\w-]+|\w+=|[\w/]*\w[_./]\w[\w./]*|@\w+|\b[a-z]+[A-Z]\w*`)
 	// ordinaryUses are the field's own uses of the words above.
 	ordinaryUses = regexp.MustCompile(`(?i)\b(?:try(?: block| statement|/|-)|cancel (?:button|command|function|route)|` +
@@ -65,7 +66,7 @@ func DialectInComment(text string) []string { return find(text, phrases) }
 
 func find(text string, replacements []replacement) (complaints []string) {
 	const gap = " # " // so that the words around a name form no phrase
-	text = strings.Join(strings.Fields(text), " ")
+	text = linkTarget.ReplaceAllString(strings.Join(strings.Fields(text), " "), "")
 	text = ordinaryUses.ReplaceAllString(names.ReplaceAllString(text, gap), gap)
 	for _, r := range replacements {
 		for _, words := range r.pattern.FindAllString(text, -1) {

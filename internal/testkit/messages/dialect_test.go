@@ -9,7 +9,7 @@ func TestDialect(t *testing.T) {
 		"The keeper tells each component.":                               2,
 		"The leader (`keeper` in `pawl ps`) sets pawl_keeper_epoch.":     0,
 		"Run pawl components, or pass --component. role=x component=web": 0,
-		"Catch it in a try block, and see [rewinding](going-back.md).":   0,
+		"Catch it in a try block, and see [failover](#a-keeper-fails).":  0,
 		"The run continues when you deploy the fix.":                     0,
 	} {
 		if got := Dialect(text); len(got) != want {

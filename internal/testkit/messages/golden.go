@@ -32,7 +32,7 @@ type Golden struct {
 	texts map[string]string // by situation
 }
 
-// Open returns the collection for test/messages/NAME.txt. When the test and its subtests end, the collection is compared with that file,
+// Open returns the collection for the file NAME.txt in test/messages. When the test and its subtests end, the collection is compared with that file,
 // or written to it under the flag -messages. So one test must add all texts of a file.
 func Open(t *testing.T, name string) *Golden {
 	t.Helper()
