@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// Greeter is an actor: a plain type with durable cells and plain methods.
+// Greeter is an actor: an ordinary type with durable fields and ordinary methods.
 type Greeter struct {
 	count pawl.Value[int]
 }

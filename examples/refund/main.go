@@ -17,19 +17,15 @@ import (
 // Order is a workflow. A real order would call a bank and a carrier: see examples/orders.
 const Order pawl.Workflow[int, string] = "order"
 
-// Refund is the function that takes back a charge, whose input is an int and whose result is a string.
+// Refund undoes a charge. Its type names the charge's input, an int, and the charge's result, a string.
 const Refund pawl.UndoFunc[int, string] = "refund"
 
-// order charges the customer, waits for the warehouse, and ships. If it ends with an error, Pawl sends the undo of the charge.
+// order charges the customer, and ships. If it ends with a declared error, Pawl runs the undo of the charge.
 func order(ctx context.Context, cents int) (string, error) {
-	eachTry := pawl.Backoff{Timeout: 10 * time.Second}
-	if _, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo(), eachTry); err != nil {
+	if _, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo()); err != nil {
 		return "", err
 	}
-	if _, err := pawl.Receive[bool](ctx, "packed", pawl.Within(72*time.Hour)); err != nil {
-		return "", err
-	}
-	return pawl.Act(ctx, "ship", ship, eachTry)
+	return pawl.Act(ctx, "ship", ship)
 }
 
 func refund(ctx context.Context, cents int, key string, receipt *string) error {
@@ -42,7 +38,7 @@ func charge(ctx context.Context, cents int) (string, error) {
 	return pawl.StepID(ctx), nil // the idempotency key for the bank
 }
 
-// ship is refused. Without Final, Pawl would try it again, as after an outage of the carrier.
+// ship fails for good. Final declares that; without it, Pawl would retry, as during an outage of the carrier.
 func ship(context.Context) (string, error) {
 	return "", pawl.Final(errors.New("no carrier goes there"))
 }
@@ -60,17 +56,14 @@ func run(ctx context.Context) error {
 	}
 	defer app.Close()
 	pawl.Edition(app, 3)
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second}) // for each attempt of an action
 	pawl.RegisterUndo(app, Refund, refund)
 	pawl.RegisterWorkflow(app, Order, order)
 	if err := app.Start(ctx); err != nil {
 		return err
 	}
 	ctx, id := app.Context(ctx), rand.Text() // a second start with one id would find the first run
-	placed := Order.Start(ctx, id, 2500)
-	if err := pawl.Offer(ctx, Order.Ref(id), "packed", true); err != nil { // as the webhook of the warehouse would
-		return err
-	}
-	_, failure := placed.Wait(ctx)
+	_, failure := Order.Start(ctx, id, 2500).Wait(ctx)
 	err = Order.WaitUndos(ctx, id)
 	fmt.Println("the order failed:", failure)
 	return err
