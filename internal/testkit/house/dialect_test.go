@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/messages"
 )
 
-// The pages for users have the field's words. Only the glossary names the words that commands and metrics have in their place.
+// The pages for users have the field's words. The words of commands, metrics and released names stand in code marks.
 func TestDialectInPages(t *testing.T) {
 	for _, page := range append(filesEndingIn(t, ".md"), filesEndingIn(t, ".tmpl")...) {
 		find := messages.Dialect

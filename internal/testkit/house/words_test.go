@@ -18,7 +18,7 @@ var givenUp = regexp.MustCompile(`Kind|Runtime|Remind($|[^e])|Unremind`)
 // The glossary names what the Go SDK exports, and that keeps to it.
 func TestWords(t *testing.T) {
 	exported := exportedNames(t)
-	glossary := read(t, "docs/concepts/glossary.md")
+	glossary, _, _ := strings.Cut(read(t, "docs/concepts/glossary.md"), "## Other words in commands")
 	named := regexp.MustCompile("`(\\w+)`").FindAllStringSubmatch(glossary, -1)
 	if len(named) < 15 {
 		t.Errorf("found %d names in the glossary: has its form changed?", len(named))
