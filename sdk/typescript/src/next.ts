@@ -11,8 +11,10 @@ interface Config {
 const allRoutes = '/**'
 
 /**
- * Adds Pawl to a configuration of Next.js: `export default withPawl({ output: 'standalone' })`. All bundles then share
- * one copy of the package, and the standalone output contains the engine. Run `next build` in the project's directory.
+ * Wraps your Next.js configuration for Pawl: `export default withPawl({ output: 'standalone' })`.
+ *
+ * It keeps the package out of the bundles, so that they all share one copy, and adds the engine's program to the standalone output. Run
+ * `next build` in the project's directory.
  */
 export function withPawl<C extends object>(config: C): C {
   if (typeof config !== 'object') throw new TypeError('withPawl needs the object of a configuration: in a function, write return withPawl({ ... })')

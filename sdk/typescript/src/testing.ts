@@ -12,43 +12,60 @@ import { PawlError } from './wire/errors.js'
 import { child, type Connection } from './wire/transport.js'
 import { seconds, type Duration, type Message } from './wire/messages.js'
 
+/** The options of `explore`. */
 export interface ExploreOptions {
-  /** Deaths in one run, at most. Default: 2. With 0 the scenario runs once. */
+  /** The largest number of crashes to inject into one execution of the scenario. Default: 2. With 0, no crash is injected. */
   failures?: number
-  /** Cancels in one run, at most. They are for the invocations that the scenario begins with `start`. Default: 0. */
+  /** The largest number of cancellations to inject into one execution. They hit the invocations that the scenario starts with `start`. Default: 0. */
   cancels?: number
   /**
-   * Lost answers in one run, at most: an action has happened, and its try ends as by a time-out. Each is also explored with a
-   * refusal of the next try, so accept an error for which `outcomeUnknown` is true. Default: 0.
+   * The largest number of lost responses to inject into one execution: an action takes effect, but its attempt ends as if it had timed out.
+   * Default: 0.
+   *
+   * For each lost response, `explore` also tests the case that the retry throws a declared error. So your scenario must accept an error for
+   * which `outcomeUnknown` is true.
    */
   lostAnswers?: number
-  /** Every method leaves memory whenever its action waits, as only those of a class with `actionsOnly` may in production. A workflow always goes to disk at each wait. */
+  /**
+   * Makes every method leave memory, and run again later, whenever one of its actions has to wait. In production, that happens only in
+   * classes with `actionsOnly`. A workflow always leaves memory at each wait.
+   */
   rests?: boolean
-  /** Runs, at most. Those with fewer deaths come first. Default: 2,000. */
+  /** The largest number of executions of the scenario. Those with fewer crashes come first. Default: 2,000. */
   runs?: number
-  /** Repeats the one run that a report names. */
+  /** Repeats only one failing execution, for debugging. Copy the value from the failure's message. */
   schedule?: number[]
   /**
-   * The URL of a PostgreSQL for tests. The rows that a run commits to its outbox are sent whenever all code waits, so call
-   * `advance()` before you look at their effects.
+   * The URL of a PostgreSQL database for tests, whose outbox `explore` relays. Committed rows are delivered whenever all code is waiting,
+   * so call `advance()` before you check their effects.
    */
   outbox?: string
 }
 
+/** The result of an `explore` that found no failure. */
 export interface Report {
+  /** How many times the scenario was executed. */
   runs: number
-  /** False if the option `runs` has left schedules out. */
+  /** False if the option `runs` stopped the search before it had covered every combination of crashes. */
   complete: boolean
 }
 
 let previous: Promise<unknown> = Promise.resolve()
 
 /**
- * Runs a scenario once, then with the death of the process at each point, then with each pair of
- * deaths. Each run begins with empty data. It throws the timeline of the first run that fails.
+ * Tests your code against crashes. It runs the scenario once normally, then again with a crash at each possible point, and then with each
+ * pair of crashes. Each execution starts with empty data, in memory and on virtual time.
  *
- * In edition 3 it also replays each workflow after each step, and fails with the file and line of a timer, a thread or a use of
- * the network outside of an action. The comment `pawl:ignore` with a reason, on that line or the line above, silences a finding.
+ * ```ts
+ * await explore([order, refund], async () => {
+ *   assert.equal(await order.ref('17')(2500), 'shipped')
+ * })
+ * ```
+ *
+ * If an execution fails, it throws an error with a timeline of what happened. The scenario runs many times, so reset your mocks at its top.
+ *
+ * In edition 3 it also replays each workflow after each step. If the workflow uses a timer, a thread or the network outside of an action,
+ * the test fails with the file and line. To allow such a use, put the comment `pawl:ignore` and a reason on that line or the line above.
  */
 export function explore(classes: Servable[], scenario: () => unknown, options: ExploreOptions = {}): Promise<Report> {
   const { failures = 2, cancels, runs = 2000, schedule } = options
@@ -64,7 +81,10 @@ export function explore(classes: Servable[], scenario: () => unknown, options: E
   return report
 }
 
-/** Lets virtual time pass, and waits for all tells and timers until then. */
+/**
+ * Moves virtual time forward, and waits for all tells and timers that are due by then: `await advance('7d')`. Without an argument, it runs
+ * the work that is due now. It works only in `explore` and in tests that use the fixture.
+ */
 export async function advance(by: Duration = 0): Promise<void> {
   const link = exploration.link ?? installed.engines?.link()
   if (!link) throw new Error('advance works only in the scenario of explore, and in a test with the fixture: see pawl/vitest and pawl/node-test')
@@ -72,8 +92,11 @@ export async function advance(by: Duration = 0): Promise<void> {
 }
 
 /**
- * Gives each test an empty engine in memory, with virtual time, whatever `PAWL_ENGINE` and `connect` say. Call it with the hooks of Jest or
- * Mocha, in a file that runs before the tests. Vitest has `setupFiles: ['pawl/vitest']`, and Node `--import pawl/node-test`.
+ * Gives each test an empty in-memory engine with virtual time, whatever `PAWL_ENGINE` and `connect` say. Without it, a test could take real
+ * work from your engine and run it against your mocks.
+ *
+ * In Jest or Mocha, call `fixture(beforeEach, afterEach)` in a setup file. In Vitest, use `setupFiles: ['pawl/vitest']` instead, and in
+ * Node's runner `--import pawl/node-test`.
  */
 export function fixture(beforeEach: (hook: () => void) => unknown, afterEach: (hook: () => void) => unknown): void {
   installFixture()

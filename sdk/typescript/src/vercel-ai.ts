@@ -30,7 +30,7 @@ interface Tool {
 
 type PrepareStep = (step: { model: Model; messages: unknown[] }) => Promise<{ model?: Model | string } | undefined>
 
-/** The members of the SDK's settings that the adapter reads or changes. */
+/** The fields of the SDK's settings that the adapter reads or changes. */
 interface Settings extends Event {
   id?: string
   model?: unknown
@@ -45,13 +45,18 @@ interface Settings extends Event {
 }
 
 /**
- * Returns settings with which each model call, tool and callback is an action of the actor's running method:
- * `generateText(durable(this, { model, tools, prompt }))`. They are also for `streamText` and `new ToolLoopAgent`.
+ * Makes an agent of the Vercel AI SDK survive crashes: `generateText(durable(this, { model, tools, prompt }))`. Each model call, tool and
+ * callback becomes a recorded action of the running method, so a retry of the method does not repeat those that completed.
  *
- * Call it in the method. After a cancel the next model call throws `Stopped`.
+ * Call it inside the method, and pass the result to `generateText`, `streamText` or `new ToolLoopAgent`. After a cancellation, the next
+ * model call throws `Stopped`.
  */
 export function durable<S extends { model: unknown }>(actor: Actor, settings: S, options?: DurableOptions): S
-/** Is `durable` in a workflow, and for a sub-agent in a tool: `generateText(durable({ model, tools, prompt }))`. */
+/**
+ * Makes an agent of the Vercel AI SDK survive crashes, in a workflow or as a sub-agent in a tool:
+ * `generateText(durable({ model, tools, prompt }))`. Each model call, tool and callback becomes a recorded step. In a method of an actor,
+ * pass `this` first.
+ */
 export function durable<S extends { model: unknown }>(settings: S, options?: DurableOptions): S
 export function durable(...args: unknown[]): unknown {
   const [actor, settings, options = {}] = (args[0] instanceof Actor ? args : [undefined, ...args]) as [Actor | undefined, Settings & { model: unknown }, DurableOptions?]
@@ -103,7 +108,7 @@ function withActions(settings: Settings, actions: AgentActions): Settings {
   return {
     ...settings,
     ...parts,
-    ...(!actions.parent && { maxRetries: 0 }), // Pawl tries again, and counts the tries over restarts
+    ...(!actions.parent && { maxRetries: 0 }), // Pawl tries again, and counts the attempts over restarts
     // A ToolLoopAgent calls it for each run. The application may have replaced one of the parts.
     async prepareCall(call) {
       const own = Object.entries(durableParts(settings, actions.begin(identityOf(call)))) as [keyof Settings, unknown][]

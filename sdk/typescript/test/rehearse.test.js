@@ -43,7 +43,7 @@ test('check shows no value that a schema refuses', async () => {
   const quoting = { '~standard': { version: 1, vendor: 'test', validate: value => ({ issues: [{ message: `Expected a date but received "no ${value}"` }] }) } }
   const next = pawl.workflow('order', item => pawl.actOn('charge', () => ++effects, 100 * item, quoting), { checked: true })
   const misfits = (await pawl.check([next])).join('\n')
-  assert.match(misfits, /the action "charge" does not fit the code: .*Expected a date but received \.\.\./)
+  assert.match(misfits, /the action "charge" is not compatible with the code: .*Expected a date but received \.\.\./)
   assert.doesNotMatch(misfits, /no \d/)
 })
 

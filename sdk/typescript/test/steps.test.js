@@ -155,7 +155,7 @@ test('the actions of forEach run, and their errors fail the method and not the p
   const options = { input: program, encoding: 'utf8', cwd: fileURLToPath(new URL('..', import.meta.url)), env: { ...process.env, PAWL_ENGINE: join(dir, 'each') } }
   const { stdout, stderr, status } = spawnSync(process.execPath, ['--input-type=module'], options)
   assert.equal(status, 0, stderr)
-  assert.match(stdout, /^a\ndone\nrefused\nEach.run has returned before a try of the action "a2"/)
+  assert.match(stdout, /^a\ndone\nrefused\nEach.run has returned before an attempt of the action "a2"/)
 })
 
 /** Two orders charge through one queue, which starts the task of the second in the context of the first. The first then fails. */

@@ -61,7 +61,7 @@ test('an operator accepts a lost member for good', async () => {
 
 test('an operator accepts a result that the schema refuses', async () => {
   const run = await rolledBack({ cents: 500 }, plain, z.object({ cents: z.number().max(100) }))
-  await assert.rejects(run.result(), /does not fit the code/)
+  await assert.rejects(run.result(), /is not compatible with the code/)
   accept(run)
   assert.deepEqual(await run.result(), { cents: 500 })
 })

@@ -193,7 +193,7 @@ test('mistakes get an error that says what to write', async t => {
   t.mock.method(console, 'error', () => {})
   const mistakes = {
     'local variables': function () { this.count = 1 },
-    'move it behind the action': () => act('slow', () => sleep('nap', '1d')),
+    'move the call out of the action, to after it returns': () => act('slow', () => sleep('nap', '1d')),
     'a wait is used inside the action': async () => {
       const nap = sleep('nap', '1d')
       await act('slow', async () => await nap)

@@ -27,30 +27,40 @@ import { digestOf } from './memory.js'
 import { errorIn, formOf, Raised, recorded, restored, type End } from './records.js'
 import { counted, runningStep, Step } from './steps.js'
 
-/** The options of an adapter. */
+/** The options of `durable`. */
 export interface DurableOptions {
-  /** Begins the names of the actions. Default: `agent`. */
+  /** The prefix of the names of the agent's steps. Give agents that run at the same time in one method different names. Default: `agent`. */
   name?: string
-  /** A log of the actor, to whose previews the model's text is streamed. */
+  /** A `log` of the actor. The model's text is streamed to the clients that `follow` this log, as previews that are never stored. */
   preview?: Pick<Log<unknown>, 'preview'>
-  /** These tools and callbacks run as code of the method, not as actions, so they can call actors and make their own actions. */
+  /**
+   * The names of the tools and callbacks that run as ordinary code of the method or workflow, and not as actions. List a tool here if it
+   * calls actors or runs its own actions, because an action can do neither.
+   */
   plainTools?: readonly string[]
-  /** These tools are `atMostOnce`. After a crash or a try without an answer the run is parked for a settlement, since the model would call the tool again. */
+  /**
+   * The names of the tools that must never be retried automatically, because their provider takes no idempotency key. If such a tool loses
+   * its response, or the process crashes, Pawl parks the run until an operator says what happened. An error would not be safe here, because
+   * the model would call the tool again.
+   */
   atMostOnce?: readonly string[]
-  /** Default: 500 ms before the second try, and 8 tries unless the default policy is patient. */
+  /**
+   * How to retry a failed model call. By default the first retry comes after 500 ms. Edition 3 retries until the model answers; older
+   * editions make 8 attempts.
+   */
   modelPolicy?: Backoff
-  /** The default is that of `modelPolicy`. */
+  /** How to retry a failed tool. The default is the same as for `modelPolicy`. */
   toolPolicy?: Backoff
-  /** Each try of a model call waits for these. */
+  /** Limits on model calls, such as your provider's rate limit. Each attempt of a model call waits until all of them allow it. */
   limits?: readonly Limit[]
 }
 
-/** A cancel has stopped the agent. The code is `canceled`. */
+/** Thrown by an agent when its method or workflow is canceled. The `code` is `canceled`. Catch it to save the conversation so far. */
 export class Stopped<Message = unknown> extends PawlError {
-  /** The history so far: the prompt, a result for every tool call, and `text`. A later run can continue from it. */
+  /** The conversation so far: the prompt, a result for every tool call, and `text`. Pass it to a later call of the agent to continue. */
   messages: Message[] = []
 
-  /** `text` is what the model had streamed of its last answer. */
+  /** `text` is the part of its last response that the model had already streamed. */
   constructor(reason: string, readonly text = '') {
     super('canceled', reason)
   }
@@ -72,7 +82,7 @@ function addAdvice(e: PawlError): void {
 function checkAtMostOnce(tools: readonly string[], plainTools: readonly string[], isNested: boolean): void {
   if (!Array.isArray(tools)) throw new TypeError("atMostOnce must be an array of the names of tools: write atMostOnce: ['post']")
   for (const tool of tools) {
-    if (plainTools.includes(tool)) throw new TypeError(`the plain tool ${tool} is no action: give atMostOnce to the action in its code`)
+    if (plainTools.includes(tool)) throw new TypeError(`the plain tool ${tool} is not an action, so it cannot be listed in atMostOnce: give atMostOnce to the action in its code`)
     if (isNested) throw misuse('bad_method', `the tool ${tool} of a sub-agent is no action, and cannot be atMostOnce: give that tool to the outer agent`)
   }
 }
@@ -98,7 +108,7 @@ interface Work {
   limits?: readonly Limit[]
   hint?: Declaration
   call?: ToolCall
-  /** The application's own signal. Its abort is final, although a time-out otherwise asks for another try. */
+  /** The application's own signal. Its abort is final, although a time-out otherwise asks for another attempt. */
   caller?: AbortSignal
   /** The context that the code may change. */
   shared?: unknown
@@ -117,7 +127,7 @@ export class AgentActions {
   #lane?: { name: string; number: number }
   #modelCalls = 0
   #modelIsBusy = false
-  #inherits = false // the release a6e1fcd9 has recorded the last answer, and may have begun its tools
+  #inherits = false // the release a6e1fcd9 has recorded the last answer, and may have started its tools
   #fault?: PawlError // an error of Pawl in a tool, which the framework would only show to the model
   #prompt = ''
   #lastId: string = unrepeated(randomUUID)
@@ -134,7 +144,7 @@ export class AgentActions {
     const here = context.getStore()
     this.parent = here?.action ? runningStep.getStore()?.step : undefined
     if (!(actor instanceof Actor) && !here?.run?.inWorkflow && !runningStep.getStore()) throw new TypeError('the first argument must be the actor whose method runs the agent: pass this')
-    for (const other in unknown) throw new TypeError(`the options have ${other}: use name, preview, plainTools, atMostOnce, modelPolicy, toolPolicy and limits`)
+    for (const other in unknown) throw new TypeError(`durable has no option ${other}: use name, preview, plainTools, atMostOnce, modelPolicy, toolPolicy and limits`)
     if (!Array.isArray(plainTools)) throw new TypeError(`plainTools must be an array of names: write plainTools: ['${plainTools}']`)
     checkAtMostOnce(onceOnly, plainTools, !!this.parent)
     this.#actor = actor
@@ -157,7 +167,7 @@ export class AgentActions {
     return own
   }
 
-  /** Returns the actions of the run that has begun last, for the callbacks that all runs of an agent share. */
+  /** Returns the actions of the run that started last, for the callbacks that all runs of an agent share. */
   get latest(): AgentActions {
     return this.#first.#latest
   }
@@ -201,7 +211,7 @@ export class AgentActions {
       try {
         return { ...recorded(await request(takeSignal(), show)), prompt, seed: randomUUID() }
       } catch (e) {
-        if (signal().aborted) return { stopped: text } // it is recorded after a cancel, and dropped after a time-out
+        if (signal().aborted) return { stopped: text } // it is recorded after a cancellation, and dropped after a time-out
         last = e instanceof Retry && e.reason instanceof Error ? e.reason : e
         throw this.parent ? last : e // a nested agent keeps the retries of the framework
       }
@@ -222,13 +232,13 @@ export class AgentActions {
     }
   }
 
-  /** Adds the members of the last try's error to a Failure. The engine keeps only the text, so a step has the rest. */
+  /** Adds the fields of the last attempt's error to a Failure. The engine keeps only the text, so a step has the rest. */
   async #withMembers(name: string, givenUp: Failure, last: unknown): Promise<unknown> {
     const failed = await this.#act(`${name} error`, () => Promise.reject(new Raised(givenUp, { raised: formOf(last) })), readHint).catch((e: unknown) => e)
     return failed instanceof Raised ? Object.assign(givenUp, errorIn(failed.stepEnd().raised!), { code: '', name: givenUp.name }) : failed
   }
 
-  /** Returns the result of a tool. After a cancel it throws an error whose text is meant for the model. */
+  /** Returns the result of a tool. After a cancellation it throws an error whose text is meant for the model. */
   async callTool(tool: string, callId: string, input: unknown, caller: AbortSignal | undefined, shared: unknown, execute: (input: unknown, takeSignal: () => AbortSignal) => Promise<unknown>): Promise<unknown> {
     if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callTool(tool, callId, input, caller, shared, execute)
     const name = counted(this.#counts, `tool ${this.#modelCalls} ${tool} ${callId}`) // some servers give all calls the same id
@@ -244,7 +254,7 @@ export class AgentActions {
   }
 
   /**
-   * Returns the result of a callback. A cancel does not stop a callback. The variables of a closure cannot be recorded, so each
+   * Returns the result of a callback. A cancellation does not stop a callback. The variables of a closure cannot be recorded, so each
    * replay runs a callback that has waited for nothing and has taken no key.
    */
   async callBack(callback: string, callId: string | undefined, shared: unknown, call: () => unknown): Promise<unknown> {

@@ -42,6 +42,7 @@ export class Namesakes {
       const free = own.find(lane => !this.#taken.has(lane))
       if (free && this.#answered.has(number)) number = free
       else if (own.some(lane => (this.#taken.get(lane) ?? prompt) !== prompt)) {
+        // stored text: a run records this text when an operator accepts it, and a replay compares it.
         run.complain('bad_method', `one of the runs of agents with the name "${this.name}" has got the answers of another: put the added run under patched`)
       }
     }

@@ -9,10 +9,10 @@ import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 import { context } from '../running/context.js'
 
-/** @internal The path, the digest of the old value, and the new value unless the member was removed. */
+/** @internal The path, the digest of the old value, and the new value unless the field was removed. */
 export type Change = [path: unknown[], before: string, ...after: unknown[]]
 
-/** A value, and its members at one moment. */
+/** A value, and its fields at one moment. */
 interface View {
   value?: unknown
   members?: Map<unknown, View>
@@ -66,7 +66,7 @@ function memberOf(owner: unknown, key: unknown): unknown {
   return owner instanceof Map ? owner.get(key) : Object.getOwnPropertyDescriptor(Object(owner), key as string)?.value
 }
 
-/** Makes a change if the member has its old value. */
+/** Makes a change if the field has its old value. */
 function applied(root: unknown, [path, before, ...recorded]: Change): boolean {
   const [owner, key, after] = [path.slice(0, -1).reduce(memberOf, root), path.at(-1), structuredClone(recorded)]
   if (Object(owner) !== owner || key === '__proto__' || fingerprint(viewOf(memberOf(owner, key))) !== before) return false

@@ -14,7 +14,7 @@ export interface End {
   raised?: string // of formOf
   temporary?: boolean
   openKey?: string // of a nested step that may have happened
-  stopped?: string // the text of a model until a cancel
+  stopped?: string // the text of a model until a cancellation
   prompt?: string // the digest of the run's prompt, in the record of a model
   seed?: string // likewise, for the ids of approvals
   changes?: Change[]

@@ -31,7 +31,11 @@ export class Step {
 /** @internal `stray` is set in a tool of an agent that runs inside the step without `durable`. */
 export const runningStep = new AsyncLocalStorage<{ step: Step; stray?: { path?: string } }>()
 
-/** Returns the idempotency key of the running tool or callback. The key is the same in every try, also after a crash. */
+/**
+ * Returns the idempotency key of the running tool or callback of a `durable` agent. Send it to your provider with the request.
+ *
+ * The key is the same in every attempt, also after a crash, so the provider can recognize a retry. Anywhere else, `toolKey` throws.
+ */
 export function toolKey(): string {
   const { step, stray } = runningStep.getStore() ?? {}
   if (!step) throw misuse('not_in_method', 'toolKey works only in the tools and the recorded callbacks of a durable agent. This code runs again in each replay: put its effect in act')

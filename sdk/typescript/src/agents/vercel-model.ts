@@ -1,7 +1,7 @@
 // A language model of the Vercel AI SDK whose calls are actions.
 //
-// The types name only the members of the SDK's provider specification that this file reads. The package then needs no
-// dependency on `ai`, and passes on all other members unchanged.
+// The types name only the fields of the SDK's provider specification that this file reads. The package then needs no
+// dependency on `ai`, and passes on all other fields unchanged.
 
 import { hasRule } from '../wire/edition.js'
 import { Retry, ServerRetry } from '../wire/errors.js'
@@ -38,7 +38,7 @@ export interface Model {
   doStream(call: Call): PromiseLike<{ stream: ReadableStream<Part> }>
 }
 
-/** The members by which the errors of providers tell whether another try may help. */
+/** The fields by which the errors of providers tell whether another attempt may help. */
 interface ProviderError {
   message?: string
   code?: unknown
@@ -49,7 +49,7 @@ interface ProviderError {
   cause?: ProviderError
 }
 
-/** The codes and types of errors that another try cannot help, although they come with status 429 or inside a stream. */
+/** The codes and types of errors that another attempt cannot help, although they come with status 429 or inside a stream. */
 const lasting = /^(insufficient_quota|context_length_exceeded|invalid_prompt|invalid_request_error)$/
 
 const isLasting = (e?: ProviderError): boolean => lasting.test(String(e?.code ?? e?.type))
@@ -118,7 +118,7 @@ const withoutBodies = (answer: Answer): Answer => ({ ...answer, request: undefin
 /** A time is a string if its record is JSON. */
 const withDate = <T extends { timestamp?: Date | string }>(of: T): T => (of.timestamp ? { ...of, timestamp: new Date(of.timestamp) } : of)
 
-/** @internal The framework gets an answer only once it is recorded, since a stream cannot take back a failed try. */
+/** @internal The framework gets an answer only once it is recorded, since a stream cannot retract the text of a failed attempt. */
 export function durableModel(model: Model, actions: AgentActions, onError: (e: unknown) => never): Model {
   const stream = async (call: Call) => {
     const parts = await actions.callModel(call.abortSignal, (abortSignal, show) => retrying(() => readStream(model, { ...call, abortSignal }, show))).catch(onError)

@@ -10,5 +10,5 @@ export function warnIfUntested(): void {
   const found = versionOf('ai')
   if (!found || tested.includes(found)) return
   const nearest = tested.find(version => parseInt(version) === parseInt(found)) ?? tested.at(-1)
-  logOnce('warn', `Pawl's adapter is tested with ai ${tested.join(' and ')}, and finds ${found}: install ai@${nearest}, or test your agents with explore of pawl/testing`)
+  logOnce('warn', `Pawl's adapter is tested with ai ${tested.join(' and ')}, but you have ${found}: install ai@${nearest}, or test your agents with explore of pawl/testing`)
 }

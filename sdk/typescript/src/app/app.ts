@@ -7,9 +7,13 @@ import { typeOf, type Servable } from './type.js'
 import { seconds, type Duration } from '../wire/messages.js'
 
 /**
- * Hosts these classes of actors and these workflows, and keeps the process alive until `close`. At SIGTERM, Ctrl-C or
- * Ctrl-Break it closes and exits, unless the program has a listener of its own for the signal. It logs
- * the recorded data that the classes do not understand, as `check` finds them.
+ * Makes this process a worker for these workflows, undo functions and actor classes: `await serve(order, refund, Stock)`. Call it once at
+ * startup. Their work runs only in processes that serve them.
+ *
+ * The promise resolves when the engine knows them. The process then stays alive until you call `close`. On SIGTERM, Ctrl-C or Ctrl-Break,
+ * Pawl closes and exits, unless your program has its own listener for that signal.
+ *
+ * `serve` also logs a warning for stored data that is not compatible with this code, as `check` would find it.
  */
 export async function serve(...classes: Servable[]): Promise<void> {
   const host = link()
@@ -25,7 +29,12 @@ function onSignal(name: string): void {
   if (process.listenerCount(name) === 0) void close().then(() => process.exit())
 }
 
-/** Lets running methods end, and disconnects. Methods that take longer run again, later or elsewhere. */
+/**
+ * Shuts Pawl down in this process: waits for running methods to finish, and then disconnects from the engine. Call it at the end of a
+ * script, or in your own SIGTERM listener.
+ *
+ * A method that needs longer than `within` is not lost. It runs again, in another worker or after the restart.
+ */
 export async function close(within: Duration = '10s'): Promise<void> {
   await leave(seconds(within))
 }

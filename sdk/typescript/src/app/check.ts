@@ -31,12 +31,17 @@ interface Findings {
 }
 
 /**
- * Returns a sentence for everything recorded that these classes would not understand, without
- * hosting them. Types do not exist at run time, so a recorded field is compared with its first
- * value, and an input with its validator. `ignore` lists types (`'Cart'`), fields, methods and steps
- * (`'Order.note'`) that were changed on purpose.
+ * Checks, before you deploy, that this code is compatible with the stored data. Returns one sentence for each problem, so an empty array
+ * means that it found none. It serves nothing, and changes nothing.
  *
- * It also replays the open runs of workflows as `rehearse` does, at most `PAWL_CHECK_SAMPLE` of each, and prints their summary.
+ * ```ts
+ * const problems = await check([order, refund, Stock])
+ * ```
+ *
+ * Types do not exist at run time, so `check` compares a stored field with that field's initial value, and a stored input with its schema.
+ * It also replays open workflow runs as `rehearse` does, at most `PAWL_CHECK_SAMPLE` of each workflow, and prints a summary.
+ *
+ * If you changed something on purpose, list it in `ignore`: a type (`'Cart'`), or a field, method or step (`'Order.note'`).
  */
 export async function check(classes: Servable[], { ignore = [] }: { ignore?: string[] } = {}): Promise<string[]> {
   const types = classes.map(typeOf)
@@ -48,7 +53,7 @@ export async function check(classes: Servable[], { ignore = [] }: { ignore?: str
 /** How long serve waits for its check, which then continues in the background. */
 const patience = 1000
 
-/** @internal Logs the misfits of classes that a link has begun to host. */
+/** @internal Logs the misfits of classes that a link now hosts. */
 export async function warnOfMisfits(own: Link, classes: Servable[]): Promise<void> {
   const ignore = changedOnPurpose()
   if (ignore.includes('*') || classes.length === 0 || own.failure) return

@@ -3,10 +3,10 @@
 import { link } from '../calls/process.js'
 import { logLine } from '../wire/logging.js'
 
-/** A user of the console. The journal records the name with each of their acts. */
+/** A logged-in user of the web console. Pawl records the name with each command that the user gives. */
 export interface ConsoleUser {
   name: string
-  /** An operator may do everything, a viewer may read, and a monitor may read all but inputs, results and state. */
+  /** An operator may do everything. A viewer may only read. A monitor may only read, and sees no inputs, results or state. */
   role: 'operator' | 'viewer' | 'monitor'
 }
 
@@ -30,8 +30,14 @@ const bodyLimit = 8 << 20
 const ownHeaders = /^(cookie|authorization)$/ // of the application's login
 
 /**
- * Returns the web console as a handler: `app.use('/pawl', webConsole(request => ...))`. For each request
- * `identify` returns the user that the application has logged in. Without one the answer is 403.
+ * Returns a request handler for Express or `node:http` that serves Pawl's web console behind your application's own login.
+ *
+ * ```ts
+ * app.use('/pawl', webConsole(request => request.user && { name: request.user.name, role: 'viewer' }))
+ * ```
+ *
+ * Pawl calls `identify` for each request. Return the logged-in user, or nothing to respond with 403. Mount the handler before any JSON body
+ * parser, or its commands fail.
  */
 export function webConsole<R extends IncomingMessage = IncomingMessage>(
   identify: (request: R) => Identified | Promise<Identified>,
@@ -51,7 +57,7 @@ export function webConsole<R extends IncomingMessage = IncomingMessage>(
       response.writeHead(answer.status, answer.headers).end(Buffer.from(answer.body, 'base64'))
     } catch (error) {
       if (next) return next(error)
-      logLine('error', 'a request for the console has failed', { err: error })
+      logLine('error', 'a request for the console failed', { err: error })
       response.writeHead(500).end()
     }
   }

@@ -6,30 +6,36 @@ import { declareEdition, firstDefined, hasRule } from '../wire/edition.js'
 let givenPolicy: Backoff | undefined
 
 /**
- * Declares the rules for which the program is written. Call it above the first workflow, in the module that defines it, so that
- * tests, `check` and production have the same rules. Several modules may repeat the call.
+ * Selects the version of Pawl's rules that your program is written for. New programs use edition 3:
  *
- * `edition(3, backoff({ timeout: '10s' }))` also gives all actions a default policy. Without one, a try has no time-out. The backoff
- * of an action overrides the members that it sets.
+ * ```ts
+ * edition(3, backoff({ timeout: '10s' }), { runClock: true })
+ * ```
  *
- * `edition(3, policy, { runClock: true })` gives all code in a workflow the run's time, outside of its actions and of `outside`. Without it,
- * libraries and bundles have the machine's clock. A run keeps the clocks with which it has begun.
+ * Call it above your first workflow, in the module that defines that workflow, so that tests, `check` and production all get the same
+ * rules. Other modules may repeat the call. Without the call you get edition 1, which docs/reference/editions.md describes.
  *
- * Use edition 3 for new programs:
+ * In edition 3:
  *
- * - A replay must reach each recorded step before it takes a new step or ends. Otherwise the run goes to a release that fits, or
- *   is parked with its results and undos.
- * - In a workflow, the application's calls of `Date`, `Math.random` and `crypto.randomUUID` give the same values in each replay,
- *   and its call of `fetch` parks the run.
- * - The exception of an action is a refusal only if it is a Failure, or has a class in the workflow's option `errors`. After any
- *   other exception the action is tried again with the same key, until it has an answer.
- * - A try with an undo and a time-out runs to its answer, also after a cancel. Each try gets its own copy of its input.
- * - An unexpected exception parks a run, and an invocation that has undos. Such a run is tried once on each release that joins,
- *   unless it has cleaned up.
- * - `saveProgress` throws once the try is canceled or has timed out.
- * - A method passes `this` to its actions.
+ * - A failed action is retried with the same idempotency key until it returns a value or throws a declared (non-retryable) error. A
+ *   declared error is a `Failure`, or an instance of a class in the workflow's option `errors`.
+ * - If a workflow throws an undeclared error, Pawl parks (pauses) the run and runs no undo. The same goes for a method that has undos. Each
+ *   release that you deploy retries a parked run once, unless the run has already run a `cleanUp`.
+ * - A replay must reach every recorded step before it takes a new step or ends. Otherwise Pawl moves the run to a compatible release, or
+ *   parks it with its results and undos.
+ * - In your workflow's own code, `Date`, `Math.random` and `crypto.randomUUID` return the same values in each replay, and `fetch` parks the
+ *   run.
+ * - A cancellation does not interrupt an attempt of an action that has an undo and a timeout.
+ * - Each attempt of an action gets its own copy of the input.
+ * - `saveProgress` throws once the attempt is canceled or has timed out.
+ * - A method of an actor passes `this` as the first argument of its actions.
  *
- * A program without this call has edition 1. docs/reference/editions.md describes the older editions.
+ * @param number The edition.
+ * @param policy The default retry policy of all actions. Without it, an attempt has no timeout. An action's own `backoff` overrides only
+ * the fields that it sets.
+ * @param options With `runClock: true`, libraries and bundled code also read the run's replayable time inside a workflow. Without it they
+ * read the machine's clock, which differs in a replay. It applies to runs that start after you set it, and never inside actions or
+ * `outside`.
  */
 export function edition(number: 1 | 2 | 3, policy?: Backoff, { runClock = false, ...unknown }: { runClock?: boolean } = {}): void {
   for (const other in unknown) throw new TypeError(`edition has no option ${other}: use runClock`)
@@ -38,7 +44,7 @@ export function edition(number: 1 | 2 | 3, policy?: Backoff, { runClock = false,
     throw new TypeError(`a default policy needs edition 2 or 3, and a backoff: write edition(3, backoff({ timeout: '10s' }))`)
   }
   if (hasRule('patient', number) && policy?.members['patient'] === false) {
-    throw new TypeError(`the default policy of edition ${number} is patient: give patient: false or attempts to single actions`)
+    throw new TypeError(`the default policy of edition ${number} always retries until it has an answer: remove \`patient: false\` here, and set that or \`attempts\` in the backoff of a single action`)
   }
   declareEdition(number)
   if (runClock) declareRunClock()
@@ -53,7 +59,7 @@ function withRules(policy: Backoff): Backoff {
 
 function notePolicy(policy: Backoff): void {
   if (JSON.stringify(policy.members) === JSON.stringify(givenPolicy?.members)) return
-  if (givenPolicy) throw new Error('the program is declared with two default policies: a program has one')
+  if (givenPolicy) throw new Error('the program is declared with two default policies: pass the same backoff to every call of edition, or pass it only to the first call')
   if (firstDefined) throw new Error(`the default policy comes after ${firstDefined}: pass it to the first call of edition`)
   givenPolicy = policy
 }

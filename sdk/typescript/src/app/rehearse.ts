@@ -13,45 +13,56 @@ import type { Fields } from '../wire/messages.js'
 import { child } from '../wire/transport.js'
 import { typeOf, type Servable } from './type.js'
 
-/** Counts the runs of a workflow that would do the same. */
+/** One outcome of `rehearse`, shared by `count` runs of one workflow. */
 export interface Verdict {
   workflow: string
+  /**
+   * What these runs would do on this code. `goes_on` means that they would continue, and `differs` that the code does not match their
+   * recorded steps.
+   */
   forecast: 'goes_on' | 'new_step' | 'differs' | 'parks' | 'fails' | 'stalls' | 'unknown'
-  /** The runs are parked, and would do this after a resume. */
+  /** True if the runs are parked now. The forecast then says what they would do after a resume. */
   parked: boolean
-  /** The new steps that they would run late, at places that they have passed. */
+  /** The new steps that these runs have already passed in the code, and would therefore run late. */
   added: string[]
-  /** The step that differs, or else the last step before an error. */
+  /** The step that does not match the record. After an error, it is the last step before that error. */
   step: string
   reason: string
   count: number
-  /** The id of one of the runs. */
+  /** The id of one of these runs. */
   example: string
-  /** The two inputs or the error of that run. Keep it out of logs. */
+  /** For the example run: the recorded input and the new one, or the error. It may contain your users' data, so keep it out of logs. */
   detail: string
 }
 
-/** Says what the runs of workflows would do on this code. */
+/** The result of `rehearse`: what the existing runs would do if you deployed this code. */
 export interface Rehearsal {
-  /** A line for each workflow with runs. */
+  /** A text to print, with one line for each workflow that has runs. */
   summary: string
-  /** The sentences that `check` would return. */
+  /** One sentence for each incompatibility, as `check` returns them. Do not deploy unless it is empty. */
   misfits: string[]
+  /** The runs, grouped by what they would do. */
   verdicts: Verdict[]
-  /** Counts the runs that were not replayed, such as those outside of the sample. */
+  /** The number of runs that were not replayed, for example because they are outside of the sample. */
   omitted: number
 }
 
+/** The options of `rehearse`. */
 export interface RehearseOptions {
-  /** At most so many open runs of each workflow, and as many parked ones. Default: all. */
+  /** Replays at most this many open runs of each workflow, and as many parked runs. Default: all. */
   sample?: number
-  /** The path of a file from `pawl invocations save`. Only its run is replayed, and the application's engine is not used. */
+  /** The path of a file that `pawl invocations save` wrote. Only the run in that file is replayed, and your engine is not used. */
   file?: string
-  /** Workflows (`'order'`) and steps (`'order.audit'`) that were changed on purpose. */
+  /** The workflows (`'order'`) and steps (`'order.audit'`) that you changed on purpose, and that should not count as incompatible. */
   ignore?: string[]
 }
 
-/** Replays the open and parked runs of these workflows as far as they have received. No action begins, and no run changes. */
+/**
+ * Shows, before you deploy, what the open and parked runs of these workflows would do on this code:
+ * `console.log((await rehearse([order])).summary)`.
+ *
+ * It replays each run as far as its recorded steps go. No action runs and no run changes, so you can use it on production data.
+ */
 export async function rehearse(workflows: Servable[], { sample = 0, file, ignore = [] }: RehearseOptions = {}): Promise<Rehearsal> {
   const request = { op: 'rehearse', sample: String(sample), ignore, file: file === undefined ? file : await readFile(file, 'utf8') }
   const ask = (own: Link): Promise<Rehearsal> => {
@@ -78,7 +89,7 @@ export async function requestWithCode<T>(own: Link, types: Hosted[], request: Fi
 export function onRecordedData<T>(use: (own: Link) => Promise<T>): Promise<T> {
   const directory = missingDirectory()
   if (!directory) return use(link())
-  logLine('warn', `the data directory ${directory} does not exist, so there is nothing to check: is that the application's engine?`)
+  logLine('warn', `the data directory ${directory} does not exist, so there is nothing to check: set PAWL_ENGINE to your application's engine`)
   return onEmptyEngine(use)
 }
 

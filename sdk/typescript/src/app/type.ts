@@ -18,7 +18,7 @@ import { declaredEdition, hasRule, noteDefined } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
-/** A class of actors, a workflow, or an undo function. */
+/** Anything that `serve` accepts: an actor class, a workflow, or an undo function. */
 export type Servable = ActorClass | Workflow | UndoFunction
 
 /** Returns the type of a class, a workflow or an undo function for this process to host. It throws if that has a mistake. */
@@ -90,12 +90,12 @@ class Type implements Hosted {
     for (let p = of.prototype; p !== Actor.prototype; p = Object.getPrototypeOf(p)) {
       for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(p))) {
         if (typeof value !== 'function' || /^(_.*|constructor|activate|deactivate)$/.test(name) || this.methods.has(name)) continue
-        if (value.length > 1) throw new TypeError(`${this.name}.${name} has ${value.length} parameters: take one object, or name a helper #${name}`)
+        if (value.length > 1) throw new TypeError(`${this.name}.${name} has ${value.length} parameters: take one object instead, because a method of an actor has at most one input. If it is a helper, make it private: #${name}`)
         this.methods.set(name, value)
       }
     }
     for (const name of [...(of.readOnly ?? []), ...Object.keys(of.input ?? {})]) {
-      if (!this.methods.has(name)) throw new TypeError(`readOnly or input of ${this.name} names ${name}, which is none of its methods`)
+      if (!this.methods.has(name)) throw new TypeError(`static readOnly or static input of ${this.name} names ${name}, which is none of its methods: check the spelling`)
     }
     this.#blank = this.make('blank')
     const { object } = this.#blank

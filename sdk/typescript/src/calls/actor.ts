@@ -14,12 +14,12 @@ type Hidden = 'activate' | 'deactivate' | 'then' | `_${string}`
 
 declare const entry: unique symbol
 
-/** A log of a reference, which only `follow` takes. */
+/** A `log` field as seen through an actor reference, such as `Chat.ref(id).messages`. Pass it to `follow`. */
 export interface LogRef<V> {
   readonly [entry]: V
 }
 
-/** An actor as others see it: each method returns a promise, and each log can be followed. */
+/** A typed reference to an actor, from `Type.ref(id)`. It has the actor's methods, each returning a promise, and its logs, for `follow`. */
 export type Ref<A> = {
   readonly [M in keyof A as M extends Hidden ? never : A[M] extends Fn | Log<any> ? M : never]: A[M] extends Log<infer V> ? LogRef<V> : A[M] extends (...input: infer I) => infer O
     ? I extends [unknown?]
@@ -28,49 +28,73 @@ export type Ref<A> = {
     : never
 }
 
-/** A class of actors, with the static members that it may declare. */
+/** A class that extends `Actor`. Its options are optional static fields, such as `static readOnly = ['show']`. */
 export interface ActorClass {
   new (): Actor
-  /** The name of the type. Default: that of the class. A minified program must declare it. */
+  /** The name under which Pawl stores these actors. Default: the name of the class. Set it if you rename the class or minify your code. */
   type?: string
-  /** Methods that only read. They run at once on recorded state, beside the others. */
+  /** The names of the methods that only read. They run at once on the stored state, without waiting for other methods, and fail if they write. */
   readOnly?: readonly string[]
-  /** Fields by whose values `find` and `count` look actors up. */
+  /** The names of the fields that you want to search with `find` and `count`. */
   indexes?: readonly string[]
-  /** Limits, by method. */
+  /** A concurrency or rate limit for each method name: `{ send: limit('mail', { atOnce: 10 }) }`. */
   limits?: Record<string, Limit>
-  /** Policies for retries, by method. */
+  /**
+   * A retry policy for each method name: `{ send: backoff({ attempts: 5 }) }`. It governs retries of the whole method; its actions have
+   * their own.
+   */
   retried?: Record<string, Backoff>
-  /** The former names of fields and methods, by their present ones. A field inside a value has a path: `{ 'account.amount': 'cents' }`. */
+  /**
+   * Declares renamed fields and methods as `{ newName: 'oldName' }`, so that stored data and queued calls still work. For a field inside a
+   * value, use a path: `{ 'account.amount': 'cents' }`.
+   */
   was?: Record<string, string>
-  /** Validators of input, by method. */
+  /** A schema (Zod or another Standard Schema) for each method name. The method gets the parsed input; an invalid input fails with `bad_payload`. */
   input?: Record<string, Schema>
   /** How long an unused actor stays in memory. Default: 5 minutes. */
   idle?: Duration
   /**
-   * Parks an invocation that has undos after an unexpected exception, and holds them.
+   * Parks an invocation that has undos when it throws an unexpected exception, instead of running those undos.
    *
    * Deprecated: declare `edition(3)`, which does that for every class.
    */
   parkOnPanic?: boolean
-  /** Declares that the methods touch the outside world only in actions. A call then needs one commit instead of two. */
+  /** Promises that the methods have side effects only inside actions. A call then needs one commit instead of two, so it is faster. */
   actionsOnly?: boolean
 }
 
 let nextId = ''
 
 /**
- * The base of actors. Fields are durable state, and `#private` ones are memory. Methods run one at
- * a time. The optional methods `activate` and `deactivate` run when it enters and leaves memory.
+ * The base class of actors. An actor is an object with an id, whose fields survive crashes and whose methods run one at a time.
+ *
+ * ```ts
+ * class Counter extends Actor {
+ *   count = 0
+ *   add(n: number) { return this.count += n }
+ * }
+ * await serve(Counter)
+ * await Counter.ref('visits').add(1)
+ * ```
+ *
+ * Pawl stores the fields when a method succeeds, and discards the changes if it throws. So fields must hold data. Keep clients and caches
+ * in `#private` fields, which are only in memory. A method takes at most one parameter. If a crash interrupts it, it runs again, so put its
+ * side effects in `act`.
+ *
+ * The optional methods `activate` and `deactivate` run when the actor enters and leaves memory.
  */
 export abstract class Actor {
+  /** The id that was passed to `ref`. */
   declare readonly id: string
 
   constructor() {
     Object.defineProperty(this, 'id', { value: nextId })
   }
 
-  /** Refers to the actor with this id, wherever it runs. It needs no creation. */
+  /**
+   * Returns a reference through which any process can call the actor with this id. You never create an actor: it starts with its initial
+   * fields on first use.
+   */
   static ref<A extends Actor>(this: abstract new () => A, id: string): Ref<A> {
     return refer(this, id)
   }
@@ -82,7 +106,10 @@ export function construct(of: ActorClass, id: string): Actor {
   return new of()
 }
 
-/** Refers to the actor itself, for linters that reject `later('1h', this.expire)`. */
+/**
+ * Returns a reference to the running actor: `later('1h', self(this).expire)`. Use it if your linter rejects the unbound method in
+ * `later('1h', this.expire)`.
+ */
 export const self = <A extends Actor>(actor: A): Ref<A> => refer(actor.constructor, actor.id, actor)
 
 const target = Symbol('target')
@@ -121,14 +148,14 @@ export function actorOf(actor: object): Target['to'] {
   return to.to
 }
 
-/** @internal Returns the members of a message for a method of a reference, or of the running actor. */
+/** @internal Returns the fields of a message for a method of a reference, or of the running actor. */
 export function targetOf(method: Fn, input?: unknown): Target & { input: unknown } {
   input = data('input', input)
   const remote = (method as { [target]?: Target } | undefined)?.[target]
   if (remote && typeof method === 'function') return { ...remote, input }
   const run = context.getStore()?.run
   for (const [name, own] of run?.type.methods ?? []) if (own === method) return { to: run!.message.to, method: name, input }
-  throw misuse('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input), (this.method, input) or (workflow.ref(id), input), without calling it. For any other function there is act')
+  throw misuse('bad_method', 'a method of an actor is needed here, and then its input: write (Type.ref(id).method, input), (this.method, input) or (workflow.ref(id), input), without calling it. To run an ordinary function, use act or actOn')
 }
 
 /** @internal Returns the object whose own method this is: for `self(this).method` that one, and for `this.method` the given one. */
@@ -137,7 +164,7 @@ export function objectOf(method: Fn, running: object | undefined): object | unde
   return remote[target] ? remote[origin] : running
 }
 
-/** @internal Returns the members of a message for a log of a reference. */
+/** @internal Returns the fields of a message for a log of a reference. */
 export function logOf(log: object): { to: Target['to']; map: string; names?: FormerNames } {
   const { [target]: named, [owner]: of } = (log ?? {}) as { [target]?: Target; [owner]?: ActorClass }
   if (typeof log !== 'function' || !named || !of || named.method in of.prototype) throw new TypeError('follow needs a log of a reference: write follow(Type.ref(id).field)')

@@ -8,23 +8,27 @@ import { questionOf, type AskOptions } from './question.js'
 import { countListeners } from './races.js'
 import { begin, type Wait } from './waits.js'
 
-/** The options of `receiveBatch`. The schema and the example are those of one event. */
+/** The options of `receiveBatch`. `schema` and `example` describe one event, not the array. */
 export interface BatchOptions<T> extends AskOptions<T> {
-  /** The batch is complete with this number of events, from 1 to 1,000, or with the event that reaches 1 MiB. */
+  /** The largest number of events in a batch, from 1 to 1,000. The batch is also complete once its events reach 1 MiB. */
   most: number
-  /** It is complete when no event has come for this time. */
+  /** Completes the batch when no further event was sent for this long (a debounce). */
   quiet?: Duration
-  /** It is complete this long after its first event. */
+  /** Completes the batch this long after its first event, even if events keep arriving. */
   longest?: Duration
 }
 
 const names = ['most', 'quiet', 'longest', 'within', 'schema', 'example']
 
-/** The error `bad_payload` of a batch in which the schema has rejected some events. The run has received all events of the batch. */
+/**
+ * Thrown by `receiveBatch` if the schema rejects some events of the batch. The `code` is `bad_payload`.
+ *
+ * The whole batch is consumed, so catch this error and process `accepted`. No later `receiveBatch` returns those events.
+ */
 export class RejectedEvents<T = unknown> extends PawlError {
   /**
-   * @param accepted the other events, in their order
-   * @param rejected the rejected events, as they were sent
+   * @param accepted The valid events, in order.
+   * @param rejected The invalid events, as they were sent.
    */
   constructor(message: string, readonly accepted: T[], readonly rejected: unknown[]) {
     super('bad_payload', message)
@@ -48,17 +52,22 @@ function listOf(event: Schema): Schema {
 }
 
 /**
- * Lets a workflow wait for the events with a name, and returns at least one, in their order:
- * `await receiveBatch('note', { most: 100, quiet: '5m', longest: '1h' })`.
+ * In a workflow: waits for several events with this name, and returns them as one array, in order. Use it for a digest or a debounce:
  *
- * It is one step, and further events wait for the next batch. The times count from the moments at which the events were sent. Without
- * `quiet` and `longest`, the batch has the events that are there. It ends after `within` at the latest, and throws `Expired` if it has no event.
- * If the schema rejects some events, it throws `RejectedEvents`, which has the others.
+ * ```ts
+ * const notes = await receiveBatch('note', { most: 100, quiet: '5m', longest: '1h' })
+ * ```
+ *
+ * The batch has at least one event and counts as one step. Further events wait for the next batch. `quiet` and `longest` count from when
+ * the events were sent; without either, you get the events that have already arrived.
+ *
+ * The wait ends after `within` at the latest, and throws `Expired` if no event arrived. If the schema rejects some events, it throws
+ * `RejectedEvents`, which contains the valid ones.
  */
 export function receiveBatch<T = unknown>(name: string, options: BatchOptions<T>): Wait<T[]> {
   const run = runningWorkflow('receiveBatch', "collect the events in the actor's state")
-  if (!Number.isSafeInteger(options?.most)) throw new TypeError("receiveBatch needs the most events of a batch: write receiveBatch(name, { most: 100, quiet: '5m' })")
-  for (const other in options) if (!names.includes(other)) throw new TypeError(`receiveBatch has the option ${other}: use ${names.join(', ')}`)
+  if (!Number.isSafeInteger(options?.most)) throw new TypeError("receiveBatch needs the option most, the largest number of events in a batch: write receiveBatch(name, { most: 100, quiet: '5m' })")
+  for (const other in options) if (!names.includes(other)) throw new TypeError(`receiveBatch has no option ${other}: use ${names.join(', ')}`)
   const [quiet, longest] = [options.quiet, options.longest].map(time => (time === undefined ? time : seconds(time)))
   const validator = validatorOf(options.schema)
   run.link.need('replies')

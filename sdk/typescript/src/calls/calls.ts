@@ -11,21 +11,32 @@ import { UndoFunction } from './undofunction.js'
 import { PawlError } from '../wire/errors.js'
 import { moment, seconds, text, undoMethod, type Duration, type Fields, type Fn, type Message, type Target } from '../wire/messages.js'
 
-/** A method of a reference or of `this`, which is named and not called. */
+/** A method that you pass without calling it: `Order.ref('17').place`, `this.place`, or a workflow's `order.ref('17')`. */
 export type Method<I extends unknown[], O = unknown> = (...input: I) => O
 
-/** The input of a method, and further arguments. */
+/** The input of a method, followed by further arguments. The input is optional if the method needs none. */
 export type Args<I extends unknown[], More extends [unknown?] = []> = [] extends I ? [input?: I[0], ...More] : [input: I[0], ...More]
 
-/** Ends this method and begins another, in one step that no failure can split: `return tail(to.deposit, 5)`. */
+/**
+ * Ends this method or workflow and continues with another, atomically: `return tail(to.deposit, 5)`. No crash can come between the two, and
+ * the original caller gets the final result.
+ *
+ * You must return the result of `tail`, or the call fails with `tail_misuse`. In a workflow, a tail call to the same run is the way to loop
+ * without growing the record (continue-as-new).
+ */
 export function tail<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I>): Awaited<O>
 export function tail(method: Fn, input?: unknown): unknown {
   return running('tail').tail({ tail: targetOf(method, input) })
 }
 
-/** Runs a method exactly once if this one succeeds, without waiting for it. */
+/**
+ * Sends a one-way message: `tell(Mailer.ref('ann').send, text)`. The target method runs exactly once, and you do not wait for it.
+ *
+ * In a method, the message is sent only if that method succeeds. `tell` works only in a method or a workflow; elsewhere, use
+ * `await start(...)`.
+ */
 export function tell<I extends unknown[]>(method: Method<I>, ...input: Args<I>): void
-/** A workflow puts a declaration first: `tell(keepStep, mailer.send, text)`. */
+/** Sends a one-way message from a workflow, and declares whether a redo sends it again: `tell(keepStep, mailer.send, text)`. */
 export function tell<I extends unknown[]>(declared: Declaration, method: Method<I>, ...input: Args<I>): void
 export function tell(first: Fn | Declaration, ...rest: unknown[]): void {
   const run = running('tell', ': elsewhere use await start(method, input)')
@@ -33,33 +44,48 @@ export function tell(first: Fn | Declaration, ...rest: unknown[]): void {
   run.effect({ op: 'tell', ...targetOf(method, input), clean_up: context.getStore()?.cleansUp, declared: declaredOf(run, declared) })
 }
 
-/** A tell after a delay, or at a time. It survives every restart: `later('15m', this.expire)`. */
+/**
+ * Sets a durable timer that calls a method after a delay or at a `Date`: `later('15m', this.expire)`. Use it instead of `setTimeout`,
+ * because it survives restarts.
+ *
+ * Like `tell`, it works only in a method or a workflow, and a method that fails sets no timer. Elsewhere, use `start` with the option
+ * `after`.
+ */
 export function later<I extends unknown[]>(when: Duration | Date, method: Method<I>, ...input: Args<I>): void
 export function later(when: Duration | Date, method: Fn, input?: unknown): void {
-  if (when === undefined) throw new TypeError("later needs a delay or a Date, and has undefined: write later('15m', method)")
+  if (when === undefined) throw new TypeError("later needs a delay or a Date, but got undefined: write later('15m', method)")
   running('later', ': elsewhere use await start(method, input, { after })').effect({ op: 'tell', ...targetOf(method, input), ...moment(when) })
 }
 
-/** The result of `undo` and `undoFinally`. */
+/** An undo (compensation) for a step. Create it with `undo` or `undoFinally`, and pass it as an option of the step. */
 export class Undo {
   /** @internal */
   function?: UndoFunction
   /** @internal */
   finally?: true
 
-  /** The actor is that of the code which has made the undo. */
+  /** `actor` is the actor whose method created the undo. */
   constructor(readonly method: Fn, readonly input: unknown, readonly actor: object | undefined) {}
 
-  /** The actor, the method and the input of the undo. For `this.method`, read it in the running method. */
+  /** The actor, method and input that the undo calls. If the undo names `this.method`, read this only while that actor's method is running. */
   get target(): Target {
     const target = this.function ? { to: [this.function.name, ''], method: undoMethod } : { ...targetOf(this.method), input: this.input }
     return (this.finally ? { ...target, finally: true } : target) as Target
   }
 }
 
-/** An option of `act`, `once` and `delegate`: the function that takes it back if the invocation ends with an error. */
+/**
+ * Attaches an undo (compensation) to a step: `await actOn('charge', charge, cents, undo(refund))`. Declare `refund` with `undoFunction`.
+ * You can pass the result to `act`, `actOn`, `once` and `delegate`.
+ *
+ * Pawl runs the undo if the workflow or method later fails, for example with a `Failure` or a cancellation. In edition 3 an undeclared
+ * error, such as a `TypeError`, does not run it: Pawl parks the run until you deploy a fix.
+ */
 export function undo(declared: UndoFunction): Undo
-/** Likewise, with a method of an actor and its input. */
+/**
+ * Attaches an undo (compensation) that calls a method of an actor: `undo(stock.put, 2)`. Pawl runs it if the workflow or method later
+ * fails, for example with a `Failure` or a cancellation. In edition 3 an undeclared error parks the run instead.
+ */
 export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
 export function undo(method: Fn | UndoFunction, input?: unknown): Undo {
   if (method instanceof UndoFunction) {
@@ -71,11 +97,14 @@ export function undo(method: Fn | UndoFunction, input?: unknown): Undo {
 }
 
 /**
- * Is an `undo` that is also sent if the invocation succeeds, such as the release of a lock. Unlike a `finally` block, it is not sent while
- * a run is parked or waits for a retry, and it needs no replay. In a workflow, `dropUndos` and a tail call send it too, and the run continues
- * when it has ended.
+ * Like `undo`, but also runs when the workflow or method succeeds. Use it to release a lock:
+ * `actOn('lock', lock, door, undoFinally(unlock))`.
+ *
+ * Unlike a `finally` block, it does not run while the run is parked or waits for a retry, and it needs no replay. In a workflow,
+ * `dropUndos` and a tail call run it too, and wait for it to finish.
  */
 export function undoFinally(declared: UndoFunction): Undo
+/** Like `undo` with a method of an actor, but also runs when the workflow or method succeeds: `undoFinally(door.unlock)`. */
 export function undoFinally<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
 export function undoFinally(method: Fn | UndoFunction, input?: unknown): Undo {
   return Object.assign(undo(method as Method<[unknown]>, input), { finally: true as const })
@@ -92,9 +121,17 @@ export function undoOf(run: Run, option?: Undo, bound = false): Target | undefin
   return option.target
 }
 
-/** Makes a call once over all attempts of this method. A later attempt finds it by its name. */
+/**
+ * Calls another actor only once, even if a crash makes the calling method run again: `await once('take', stock.take, 2)`.
+ *
+ * A plain call in a method is repeated when that method is retried. `once` records the result under `name`, and a retry gets the recorded
+ * result. The last argument may be an `undo`.
+ */
 export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
-/** Gives an undo to a call that a workflow makes. A replay repeats no call, so the call needs no name: `once(stock.take, 2, undo(stock.put, 2))`. */
+/**
+ * In a workflow: calls an actor, with an undo or a redo declaration: `await once(stock.take, 2, undo(stock.put, 2))`. It needs no name,
+ * because a workflow never repeats a call in a replay.
+ */
 export function once<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
 export function once(...args: unknown[]): Promise<unknown> {
   const run = running('once', ': elsewhere use start(method, input, { key })')
@@ -105,47 +142,72 @@ export function once(...args: unknown[]): Promise<unknown> {
   return call({ op: 'call', ...targetOf(method, input), name: unnamed ? undefined : text('the name of a call', name), ...members })
 }
 
+/** The options of `start`. */
 export interface StartOptions {
-  /** Starts with the same key, for the same actor, are one invocation. */
+  /** An idempotency key. If you repeat a start with the same key for the same actor, you get the first invocation and nothing new starts. */
   key?: string
-  /** A delay, or the time at which the method begins. */
+  /** Delays the start by a duration, or until a `Date`. */
   after?: Duration | Date
-  /** A deadline, counted from the end of the delay, at which the invocation is cancelled. */
+  /** A deadline: Pawl cancels the invocation if it has not ended after this long. The time counts from the end of the delay in `after`. */
   within?: Duration
   /**
-   * Begins a new run of a workflow if the last run with its id has ended. The value is a key that names the start, so that a repetition
-   * begins no further run. Outside of methods the start waits for a canceled run, and for the last run's undos.
+   * Reuses a workflow id: starts a new run if the previous run with this id has ended. Without this option, `start` only finds the ended
+   * run.
+   *
+   * The value is the idempotency key of this start, so repeating the start creates no further run. Outside of methods, the start first
+   * waits until a canceled run and the previous run's undos have ended.
    */
   newRun?: string
 }
 
 /**
- * An invocation that is recorded. Any process can wait for it by its id. The result of a client's `start` belongs to the run that
- * the start has begun or found, and gives the error `not_found` once a later run has the id.
+ * A handle to a workflow run or a method call that has been durably started. You get it from `start` or `attach`.
+ *
+ * If a client started a workflow, the handle stays tied to the run that this start created or found. Once a later run reuses the id, the
+ * handle throws `not_found`.
  */
 export interface Invocation<O> {
+  /** The id of the invocation. Pass it to `attach` to get a handle in any process. */
   readonly id: string
   /**
-   * Whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
-   * Reading it throws the error `bad_method` if that is unknown, as in a method. A workflow uses `hasBegun`.
+   * True if this `start` created the workflow run. False if a run with that id already existed, in which case your input was ignored.
+   *
+   * Only a client knows this at once. Elsewhere, reading it throws `bad_method`; in a workflow, use `await hasBegun()`.
    */
   readonly began: boolean
   /**
-   * Is `began` for clients and for workflows of edition 3, where each call is a step. If such a workflow does not ask, and its start finds
-   * an ended run or a run with another input, operators get a report with the code `dropped_start`.
+   * Resolves to true if this `start` created the workflow run, and to false if a run with that id already existed. It works in clients and
+   * in workflows of edition 3, where each call is a recorded step.
+   *
+   * Suppose a workflow's start finds a run that has ended or has a different input. That is often a mistake, so unless you call `hasBegun`,
+   * Pawl lists a `dropped_start` in `pawl problems`.
    */
   hasBegun(): Promise<boolean>
+  /** Waits until the invocation ends, and returns its result or throws its error. */
   result(): Promise<O>
-  /** Describes the invocation, without waiting for its end. */
+  /** Returns the current status at once, without waiting for the invocation to end. */
   status(): Promise<Status>
   /**
-   * Ends the waits and actions of the invocation and of its callees, with the error `canceled`, which they may catch.
-   * It does not wait for the end, and does nothing after it. In a method it is recorded with the outcome.
+   * Requests cancellation. The waits and actions of the invocation, and of everything that it calls, throw a `PawlError` with the code
+   * `canceled`, which the code may catch.
+   *
+   * It does not wait for the invocation to end, and does nothing if it has already ended. In a method, the cancellation is recorded
+   * together with that method's outcome.
    */
   cancel(reason?: string): Promise<void>
 }
 
-/** Starts an invocation of its own, or the run of a workflow unless its id has one. The promise resolves when no failure can lose it. */
+/**
+ * Starts a workflow run or a method call in the background, and returns a handle to it:
+ *
+ * ```ts
+ * const run = await start(order.ref('17'), input)
+ * console.log(await run.result())
+ * ```
+ *
+ * Once the promise resolves, no crash can lose the work. If a run with this workflow id already exists, `start` returns that run and
+ * ignores your input; `began` tells you which happened.
+ */
 export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [options?: StartOptions]>): Promise<Invocation<Awaited<O>>>
 export function start(method: Fn, input?: unknown, { key, after, within, newRun }: StartOptions = {}): Promise<Invocation<unknown>> {
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
@@ -166,11 +228,11 @@ export function start(method: Fn, input?: unknown, { key, after, within, newRun 
 }
 
 function refuseResult(): never {
-  throw new PawlError('bad_method', 'a method or a workflow cannot wait for a start with newRun: delegate to a run with an id of its own')
+  throw new PawlError('bad_method', 'a method or a workflow cannot wait for a start with newRun: to wait for the result, use delegate, and give the child run an id of its own')
 }
 
 function refuseBegan(): never {
-  throw new PawlError('bad_method', 'it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3 with await invocation.hasBegun()')
+  throw new PawlError('bad_method', 'it is unknown whether this start created a run. Read began only in a client, on the result of starting a workflow, with an engine newer than 0.7. In a workflow of edition 3, use await invocation.hasBegun()')
 }
 
 function askWhetherBegan(startedBy: unknown): Promise<boolean> {
@@ -180,7 +242,10 @@ function askWhetherBegan(startedBy: unknown): Promise<boolean> {
   return request({ op: 'began', start: startedBy }, Boolean) // a placeholder becomes a boolean too
 }
 
-/** Refers to an invocation by its id. */
+/**
+ * Returns a handle to an existing invocation, from its `Invocation.id`, in any process. To find a run by its workflow id, use
+ * `order.attach(id)` instead.
+ */
 export const attach = <O = unknown>(id: string): Invocation<O> => invocation(id)
 
 /** `startedBy` is the number of the request with which a workflow has started the invocation. The message is the answer to a start. */

@@ -1,4 +1,4 @@
-// Cancels, the status of an invocation, and methods that run at every end of one.
+// Cancellations, the status of an invocation, and methods that run at every end of an invocation.
 
 import { maybeRunning, running } from '../running/context.js'
 import type { Failure } from '../wire/errors.js'
@@ -7,10 +7,11 @@ import { actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
 import { request } from './request.js'
 
-/** An invocation as it is now. */
+/** The current state of a workflow run or a method call, from `Invocation.status()`. */
 export interface Status {
+  /** `parked` means paused until a fix or an operator's command. */
   status: 'scheduled' | 'queued' | 'running' | 'waiting' | 'retrying' | 'parked' | 'failed' | 'done' | 'canceled'
-  /** Explains why it has not ended, or with which error it has. */
+  /** For people to read: why the invocation has not ended yet, or the error with which it ended. */
   why: string
   /** The actor of its current or last step, as `Type/id`. */
   actor: string
@@ -18,7 +19,7 @@ export interface Status {
   step: number
   attempts: number
   deadline?: Date
-  /** While it waits for many: how many of them have their answer. */
+  /** While it waits for several children or events: how many have a result, how many failed, and how many there are. */
   progress?: { answered: number; failed: number; total: number }
 }
 
@@ -40,18 +41,21 @@ export function statusOf(id: string, token?: string): Promise<Status> {
 }
 
 /**
- * Cancels the invocation that holds an actor, and those that wait there for answers: see `Invocation.cancel`.
- * It does nothing if there is none: for a run, `cancelRun` says so. Requests that are queued behind the holder still run.
+ * Cancels the invocation that is running on this actor, and the invocations that are waiting there for events. Calls that are still queued
+ * run as usual. See `Invocation.cancel` for what a cancellation does.
+ *
+ * If there is nothing to cancel, it silently does nothing. For a workflow, prefer `cancelRun`, which tells you.
  */
 export function cancel(actor: object, reason?: string): Promise<void> {
   return cancelHolders(actor, reason, false, () => {})
 }
 
 /**
- * Cancels the run of a workflow as `cancel` does, and reports whether it has found an open run.
+ * Requests cancellation of a workflow run: `await cancelRun(order.ref('17'), 'the customer changed their mind')`. Resolves to false if
+ * there is no open run with that id. See `Invocation.cancel` for what a cancellation does.
  *
- * With `orWait`, a cancel that finds none waits for its run, as an offer does. That run then ends as canceled before its code begins.
- * If the run has ended already, or does not start within 7 days, operators get a report.
+ * If the cancellation may arrive before the run starts, pass `orWait: true`. Pawl then stores it, and the run ends as canceled before its
+ * code starts. If the run has already ended, or does not start within 7 days, Pawl lists that in `pawl problems`.
  */
 export function cancelRun(run: Fn, reason?: string, { orWait = false }: { orWait?: boolean } = {}): Promise<boolean> {
   if (orWait) link().need('replies')
@@ -72,9 +76,11 @@ function cancelHolders<T>(actor: object, reason: string | undefined, waits: bool
 }
 
 /**
- * Runs a method of this actor once when the invocation ends, at whichever step and however it ends. Its input has the
- * `error` of the invocation, if there is one. If the last step is on this actor, it runs before the next request
- * here. A cancel does not reach it.
+ * Registers a method of this actor that runs once when the current invocation ends, whether it succeeds, fails or is canceled:
+ * `defer(this.release)`. It is like a `finally` that survives crashes and tail calls.
+ *
+ * The method gets `{ error }` if the invocation failed. It cannot be canceled. If the invocation ends on this actor, the method runs before
+ * the actor's next call.
  */
 export function defer(method: (end: { value: undefined; error?: undefined } | { value?: undefined; error: Failure }) => unknown): void {
   const run = running('defer')

@@ -1,14 +1,17 @@
-// What a cancel leaves alone: the steps that clean up, and the effects that are final.
+// The steps that clean up, which a cancellation does not stop, and the effects that are final.
 
 import { context, running, runningWorkflow } from '../running/context.js'
 import { request } from './request.js'
 
 /**
- * Runs code whose actions, calls, sleeps, questions and delegates no cancel and no deadline reaches:
- * `finally { await cleanUp(() => actOn('delete', deleteServer, server)) }`.
+ * Runs cleanup steps that must happen even after a cancellation or a deadline:
  *
- * Without it, a canceled method or workflow begins no action, and neither do its callees. Only a forced cancel ends the
- * code, so give its waits a limit.
+ * ```ts
+ * finally { await cleanUp(() => actOn('delete', deleteServer, server)) }
+ * ```
+ *
+ * Without `cleanUp`, a canceled workflow or method cannot start an action, and neither can the actors that it calls. Inside it, actions,
+ * calls, waits and children are stopped only by a forced cancellation, so give each wait a time limit.
  */
 export function cleanUp<T>(code: () => T): T {
   running('cleanUp').link.need('replay')
@@ -16,9 +19,11 @@ export function cleanUp<T>(code: () => T): T {
 }
 
 /**
- * Declares the effects of a workflow so far final: a later error or cancel does not send their undos. A loop awaits it at the
- * end of each round. It covers all branches, and the undos from before a tail call. It sends each `undoFinally` among them, and waits for
- * those. A step that has not returned its result keeps its undo.
+ * In a workflow: makes all completed steps final, so that a later failure or cancellation does not undo them. For example, a subscription
+ * calls `await dropUndos()` after each paid month, so that a failure in June does not refund May.
+ *
+ * It covers all parallel branches, and the steps from before a tail call. A step that has not returned yet keeps its undo. Each
+ * `undoFinally` of the completed steps runs now, and `dropUndos` waits for it.
  */
 export function dropUndos(): Promise<void> {
   runningWorkflow('dropUndos', 'return a value and continue with a tell').link.need('replay')

@@ -6,10 +6,11 @@ import { Entries } from '../running/map.js'
 import { misuse } from '../running/misuse.js'
 
 /**
- * In a method: removes the actor's fields, maps and logs, so that its state is that of a new actor. The fields get their first values at
- * once. Like any write, the removal is recorded when the method succeeds.
+ * In a method: deletes the actor's fields, maps and logs, so that it is like a new actor. The fields have their initial values at once.
+ * Like any write, the deletion is stored only if the method succeeds.
  *
- * The positions of a log begin again at 1, and its followers get a `gap`. Private fields, schedules, subscriptions and waiting requests stay.
+ * Log positions restart at 1, and clients that `follow` a log get a `gap`. `#private` fields, schedules, subscriptions and queued calls are
+ * kept.
  */
 export function clearState(): void {
   const run = running('clearState') as Execution

@@ -19,12 +19,12 @@ import { logOnce } from '../wire/logging.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
 import { text, type Fn } from '../wire/messages.js'
 
-/** The options of `database`. */
+/** The options of `database`. Without `isolation`, transactions use the connection's isolation level. */
 export type DatabaseOptions = { isolation?: Isolation }
 
 const levels: Isolation[] = ['read committed', 'repeatable read', 'serializable']
 
-/** A pool or an ORM whose transactions are actions. See `database`. */
+/** Your PostgreSQL pool or ORM, wrapped so that each transaction is a step that commits exactly once. Create it with `database`. */
 export class Database<C> {
   readonly #source: Source<C>
   readonly #isolation: Isolation | undefined
@@ -35,32 +35,39 @@ export class Database<C> {
     this.#isolation = isolation
   }
 
-  /** Makes a result with a Decimal a compile error. */
+  /** Pawl cannot record a `Decimal`, so this overload makes such a result a compile error. Convert the value, for example with `toFixed()`. */
   transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: WithDecimal<T>): DecimalResult<T>
   transact<T>(name: string, code: (tx: C) => T, ...options: WithDecimal<T>): DecimalResult<T>
   /**
-   * Runs code in a transaction, as the action with this name. Its statements commit once, together with its result,
-   * however often the action is tried. If they have committed before, the stored result is returned instead.
+   * In a method: runs `code` in a database transaction that commits exactly once: `await db.transact(this, 'book', tx => tx.query(...))`.
+   * Pawl stores the result in the same transaction, so a retry after a crash returns that result and does not run your statements again.
    *
-   * The client dies with the code, which must not commit or roll back. The code runs again after a serialization failure, a
-   * deadlock, a time-out and a lost connection, so it should have no effect outside of the transaction. Any other
-   * exception rolls the transaction back, and means the same as in `act`. The options are those of `act`; the method
-   * that an undo names should call `revert`.
+   * - Do not commit or roll back yourself, and do not use `tx` after `code` returns.
+   * - Have no side effects outside of the transaction, because `code` runs again after a serialization failure, a deadlock, a timeout or a
+   *   lost connection.
+   * - Any other exception rolls the transaction back, and is then treated as in `act`.
+   *
+   * The options are those of `act`. If you add an undo, its method should call `revert`.
    */
   transact<T>(owner: Owner, name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
+  /** In a workflow: runs `code` in a database transaction that commits exactly once. Prefer `transactOn`, which also checks the input in a replay. */
   transact<T>(name: string, code: (tx: C) => T, ...options: Option[]): Promise<Awaited<T>>
   transact(...args: unknown[]): Promise<unknown> {
     return actWith([...args, transaction], (name, code, key) => this.#commitOnce(name, code, key))
   }
 
-  /** Makes a result with a Decimal a compile error. */
+  /** Pawl cannot record a `Decimal`, so this overload makes such a result a compile error. Convert the value, for example with `toFixed()`. */
   transactOn<I, T>(name: string, code: (tx: C, input: I) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
   transactOn<I, T>(owner: Owner, name: string, code: (tx: C, input: I) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
   /**
-   * Is `transact` with an input, which must be data: `transactOn('status', setStatus, 'paid')` calls `setStatus(tx, 'paid')`.
-   * Prefer it in a workflow, whose replay then finds the transaction by its name and its input, as with `actOn`.
+   * In a workflow: runs a database transaction that commits exactly once. `await db.transactOn('status', setStatus, 'paid')` calls
+   * `setStatus(tx, 'paid')`.
+   *
+   * The input must be data. As with `actOn`, a replay matches the step by its name and its input. The rules of `transact` apply: do not
+   * commit or roll back yourself, and have no side effects outside of the transaction.
    */
   transactOn<I, T>(name: string, code: (tx: C, input: I) => T, input: I, ...options: Option[]): Promise<Awaited<T>>
+  /** `transactOn` for a method, which passes `this` first, or for a task in a shared queue, which passes its workflow's run. */
   transactOn<I, T>(owner: Owner, name: string, code: (tx: C, input: I) => T, input: I, ...options: Option[]): Promise<Awaited<T>>
   transactOn(...args: unknown[]): Promise<unknown> {
     const owner = isOwner(args[0]) ? args[0] : undefined
@@ -80,12 +87,15 @@ export class Database<C> {
   }
 
   /**
-   * Takes back a transaction, in the method that the undo of its `transact` names. If that transaction has committed, the
-   * code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
-   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs. A second revert
-   * of a committed transaction parks the undo, and so does a key whose row may have been pruned.
+   * Undoes a transaction exactly once. Call it in the method that you named as the undo of a `transact`.
+   *
+   * If that transaction committed, `code` gets its result, and your statements commit once. If it did not commit, `code` does not run, and
+   * Pawl makes sure that the transaction can never commit later. In the undo of a call or of an ordinary action, `code` never runs.
+   *
+   * Pawl parks the undo if you revert a committed transaction a second time, or if its row in `pawl_transactions` may have been pruned.
    */
   revert<T>(owner: Owner, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
+  /** `revert` without an owner. From edition 2 on, a method of an actor must pass `this` first. */
   revert<T>(name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert(...args: unknown[]): Promise<unknown> {
     return actWith([...args, transaction], (_, code, key) => {
@@ -93,7 +103,7 @@ export class Database<C> {
       const action = JSON.stringify(key)
       return tryTransaction(this.#source, this.#isolation, context.getStore()!.run!.message.inv, async (loan, receipt) => {
         if (receipt.state === 'committed' && receipt.result !== action) {
-          throw new ActionFault('another revert has taken this transaction back: move the statements into that revert, or use transact for them')
+          throw new ActionFault('another revert already undid this transaction: move the statements into that revert, or use transact for them')
         }
         if (receipt.state !== 'new') return
         const undone = await receipt.claim(undoneId())
@@ -122,13 +132,15 @@ function resultOf({ result }: KeyRow): unknown {
 }
 
 /**
- * Makes the transactions of a pool of `pg` usable as actions: `const db = database(new pg.Pool())`. The database needs
- * the table that `pawl database schema` prints. Without an isolation level, transactions have that of the connection.
+ * Wraps a `pg` pool, so that your transactions become steps that commit exactly once: `const db = database(new pg.Pool())`. Then use
+ * `db.transactOn` in a workflow, or `db.transact` in a method.
+ *
+ * Pawl needs a table in that database. Create it with `pawl database create`, or put the output of `pawl database schema` in a migration.
  */
 export function database<C extends PoolClient>(pool: Pool<C>, options?: DatabaseOptions): Database<C>
-/** Does the same for Drizzle on a pool of `pg`. The code gets a transaction of Drizzle. */
+/** Wraps Drizzle (on a `pg` pool), so that your transactions become steps that commit exactly once. Your code gets a Drizzle transaction. */
 export function database<Tx>(orm: Drizzle<Tx>, options?: DatabaseOptions): Database<Tx>
-/** Does the same for Kysely or Prisma. The code gets a transaction of that library. */
+/** Wraps Kysely or Prisma, so that your transactions become steps that commit exactly once. Your code gets a transaction of that library. */
 export function database<Tx>(orm: Kysely<Tx> | Prisma<Tx>, options?: DatabaseOptions): Database<Tx>
 export function database(source: object, { isolation }: DatabaseOptions = {}): Database<unknown> {
   if (isolation !== undefined && !levels.includes(isolation)) throw new TypeError(`the isolation level is ${isolation}: use ${levels.join(', ')}`)
@@ -140,8 +152,11 @@ SELECT $1, $2, $3, $4::text::json, $5::text::json FROM set_config('pawl.sender',
 const sender = (): string => process.env['PAWL_APP'] ?? ''
 
 /**
- * Tells a method if, and only if, an open transaction of pg, Drizzle, Kysely or Prisma commits: `await outbox(tx, order.place, input)`.
- * It inserts a row into `pawl_outbox`, and needs no engine. The engine relays the rows if it has the option `outbox`.
+ * Starts a workflow or calls a method if, and only if, your own database transaction commits: `await outbox(tx, order.ref(id), input)`. Use
+ * it instead of `start` after a commit, where a crash between the two would lose the start.
+ *
+ * `tx` is an open transaction of pg, Drizzle, Kysely or Prisma. The call only inserts a row into `pawl_outbox`, so it needs no connection
+ * to Pawl. The engine delivers the rows only if you set its option `outbox`.
  */
 export function outbox<I extends unknown[]>(tx: Queryable | OrmTransaction, method: Method<I>, ...input: Args<I>): Promise<void>
 export async function outbox(tx: Queryable | OrmTransaction, method: Fn, input?: unknown): Promise<void> {
@@ -152,24 +167,26 @@ export async function outbox(tx: Queryable | OrmTransaction, method: Fn, input?:
 }
 
 /**
- * Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`.
- * `{ orStartNext: input }` stands for `{ orStart: input, nextRun: true }`. After the commit, `request` with the same key gets the run's reply.
+ * Sends an event, as `offer` does, if and only if your own database transaction commits. See `outbox` for the setup.
+ *
+ * To also start the workflow, call `outbox` in the same transaction. `{ orStartNext: input }` means the same as
+ * `{ orStart: input, nextRun: true }` in `offer`. If you need the run's reply, call `request` with the same key after the commit.
  */
 export async function outboxOffer(tx: Queryable | OrmTransaction, actor: object, name: string, value: unknown, options: { key?: string; orStartNext?: unknown } = {}): Promise<void> {
   const { key, orStartNext } = options
   const start = 'orStartNext' in options ? startOf(actor, orStartNext) : undefined
   const input = orStartNext === undefined ? undefined : recorded(data('input', orStartNext))
-  const labels = { name: text('the name of an offer', name), key: key === undefined ? key : text('a key', key), input }
-  await insert(tx, [...actorOf(actor), start ? '@offer_next_run' : '@offer', recorded(present('the offer', value)), JSON.stringify(labels), sender()])
+  const labels = { name: text('the name of an event', name), key: key === undefined ? key : text('a key', key), input }
+  await insert(tx, [...actorOf(actor), start ? '@offer_next_run' : '@offer', recorded(present('the event', value)), JSON.stringify(labels), sender()])
 }
 
-/** Is `cancelRun` with `orWait` as a part of an open transaction. */
+/** Cancels a workflow run, as `cancelRun` with `orWait` does, if and only if your own database transaction commits. See `outbox` for the setup. */
 export async function outboxCancel(tx: Queryable | OrmTransaction, run: Fn, reason = ''): Promise<void> {
   await insert(tx, [...actorOf(run), '@cancel', JSON.stringify(reason && text('a reason', reason)), '{}', sender()])
 }
 
 async function insert(tx: object, row: unknown[]): Promise<void> {
-  const problem = 'the outbox is used outside of a transaction, so no rollback takes its row back: give it the client that has sent BEGIN, or the tx of your ORM'
+  const problem = 'the outbox is used outside of a transaction, so a rollback would not remove its row: give it the client that has sent BEGIN, or the tx of your ORM'
   const sql = queryableOf(tx)
   if (hasRule('mistakesStop') && autocommits(tx)) {
     await sql.query('SELECT 1') // a BEGIN that is not awaited may still be in the client's queue

@@ -1,4 +1,4 @@
-// What becomes of a step when a workflow goes back over it.
+// Declares whether a step runs again when a workflow rewinds past it.
 
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
@@ -6,44 +6,49 @@ import { hasRule } from '../wire/edition.js'
 import type { Fields } from '../wire/messages.js'
 
 /**
- * An option of `act`, `actOn`, `once` and `delegate` for a step without an undo: `actOn('lock', take, door, repeatStep)`.
+ * Says whether a step without an undo is safe to run again: `readStep`, `repeatStep` or `keepStep`. Pass it as an option of `act`, `actOn`,
+ * `once` or `delegate`: `actOn('lock', take, door, repeatStep)`.
  *
- * It counts in a redo, when a parent retries its child, and when a run continues after a `cleanUp`. Without a declaration
- * Pawl cannot know whether the step has to happen again, and asks an operator.
+ * It matters when a run rewinds past the step: in a redo, when a parent retries its child, or when a run continues after a `cleanUp`.
+ * Without a declaration Pawl cannot know what is safe, so an operator has to decide.
  */
 export class Declaration {
   /** An older engine may ignore a hint. */
   constructor(readonly word: 'read' | 'repeat' | 'keep' | 'callback', readonly isHint = false) {}
 }
 
-/** The step has no effect, like a query. A redo repeats it. A retry keeps its result. */
+/** A step option: the step only reads, like a query. A redo runs it again; a retry of the run keeps its recorded result. */
 export const readStep: Declaration = new Declaration('read')
-/** The step is safe to repeat, like a lock or a setting. It runs again with a new key. */
+/** A step option: the step is safe to repeat, like taking a lock. When the run rewinds past it, it runs again with a new idempotency key. */
 export const repeatStep: Declaration = new Declaration('repeat')
-/** The step must not happen twice, like a mail or a payout. It keeps its result. */
+/** A step option: the step must not happen twice, like an email or a payout. When the run rewinds past it, it keeps its recorded result. */
 export const keepStep: Declaration = new Declaration('keep')
 
 /**
- * An option of an action whose partner takes no idempotency key: `actOn('post', post, text, atMostOnce)`. It implies `keepStep`, and needs edition 2 or 3.
+ * An action option for a provider that takes no idempotency key, where a retry could do the work twice:
+ * `actOn('post', post, text, atMostOnce)`.
  *
- * Only `notDone` or an operator's settlement leads to a second try. After a crash or a try without an answer, the action throws an error for
- * which `outcomeUnknown` is true. If that error escapes from a workflow, the run is parked for a settlement.
+ * After a crash or a lost response, Pawl does not retry. The action throws an error for which `outcomeUnknown` is true. If your workflow
+ * does not catch it, the run is parked until an operator says what happened, with `pawl runs settle`. Throw `notDone` to allow a retry when
+ * you know that nothing happened.
+ *
+ * It implies `keepStep`, and needs edition 2 or 3.
  */
 export const atMostOnce: Declaration = new Declaration('keep')
 
 /** @internal The call of a model by an agent. */
 export const readHint = new Declaration('read', true)
-/** @internal No cancel reaches the callback of an agent, although it is no clean-up. */
+/** @internal No cancellation reaches the callback of an agent, although it is no clean-up. */
 export const callbackHint = new Declaration('callback', true)
 
-/** @internal Returns the member `declared` of a step. */
+/** @internal Returns the field `declared` of a step. */
 export function declaredOf(run: Run, declaration: Declaration | undefined): string | undefined {
   if (declaration === atMostOnce) throw misuse('bad_method', 'atMostOnce is only for an action: give it to the action that calls the partner, and keepStep to this step')
   if (declaration && !declaration.isHint) run.link.need('declare')
   return declaration?.word
 }
 
-/** @internal Returns the members of an `act` for its declarations. */
+/** @internal Returns the fields of an `act` for its declarations. */
 export function declaredOfAction(run: Run, name: string, declarations: Declaration[]): Fields {
   const isAtMostOnce = declarations.includes(atMostOnce)
   if (isAtMostOnce ? declarations.some(d => d.word !== 'keep') : declarations.length > 1) {

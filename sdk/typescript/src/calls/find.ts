@@ -15,18 +15,18 @@ type Indexable<A> = { [F in keyof A]-?: A[F] extends Scalar | undefined ? F : ne
 /** A value as JSON has it. */
 type Recorded<V> = V extends Date | bigint ? string : Exclude<V, undefined>
 
-/** The values from `from` on that are below `to`. A missing bound is open. */
+/** A range of values for `find`. `from` is included and `to` is not. Leave one out for an open range. */
 export interface Range<V> {
   from?: V
   to?: V
 }
 
-/** An actor that `find` has found. */
+/** An actor that `find` returns, with the value of the searched field. */
 export interface Found<A, V> {
   readonly id: string
   readonly ref: Ref<A>
   readonly value: V
-  /** For the option `after`, in any process. */
+  /** Pass this as the option `after` of `find` to continue after this actor. It is valid in any process. */
   readonly cursor: string
 }
 
@@ -52,8 +52,14 @@ function condition(v: unknown): Fields {
 }
 
 /**
- * Iterates over the actors whose field has a value, or one in a range, by value and then by id:
- * `for await (const { ref } of find(Order, 'status', 'waiting'))`. Each page of 100 shows the recorded state of one moment.
+ * Finds the actors whose field has a value, or lies in a range `{ from, to }`. The class must list the field in `static indexes`.
+ *
+ * ```ts
+ * for await (const { ref } of find(Order, 'status', 'waiting')) await ref.remind()
+ * ```
+ *
+ * The order is by value, and then by id. Results are read in pages of 100. Each page is a snapshot of the stored state, but the whole
+ * iteration is not.
  */
 export async function* find<A extends Actor, F extends Indexable<A>>(
   type: abstract new () => A, field: F, value: A[F] | Range<A[F]>, { after }: { after?: string } = {},
@@ -62,7 +68,7 @@ export async function* find<A extends Actor, F extends Indexable<A>>(
   for await (const hit of hits<Found<A, Recorded<A[F]>>>('select', type, field, search)) yield { ...hit, ref: refer<A>(type, hit.id) }
 }
 
-/** Returns the number of actors for each value of a field. */
+/** Counts the actors for each value of a field: `await count(Order, 'status')`. The class must list the field in `static indexes`. */
 export async function count<A extends Actor, F extends Indexable<A>>(type: abstract new () => A, field: F): Promise<Map<Recorded<A[F]>, number>> {
   const counts = new Map<Recorded<A[F]>, number>()
   for await (const hit of hits<{ value: Recorded<A[F]>; count: number }>('count', type, field)) counts.set(hit.value, hit.count)

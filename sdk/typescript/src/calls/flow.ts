@@ -24,16 +24,21 @@ import { handOver } from '../running/schemas.js'
 import { parsed, validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
 import { text, type Duration, type Fields, type Fn } from '../wire/messages.js'
 
-/** In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ''. */
+/** In an undo: returns the idempotency key of the action that is being undone, so that you can cancel that request. Elsewhere it returns ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
 
-/** Returns the idempotency key of the running action. In an undo function it is the undo's own key, which a refund needs. */
+/**
+ * Returns the idempotency key of the running action, for code that does not get the key as a parameter. It throws outside of an action.
+ *
+ * In an undo function it returns the undo's own key. Send that key with a refund, so that a retry does not refund twice.
+ */
 export function actionKey(): string {
   const key = context.getStore()?.try?.key
-  if (!key) throw misuse('not_in_method', 'actionKey works only in an action or an undo function. A tool has toolKey')
+  if (!key) throw misuse('not_in_method', 'actionKey works only in an action or an undo function. In the tool of an agent, use toolKey')
   return key
 }
 
+/** An option of `act` and `actOn`: an `undo`, a `backoff`, a `limit`, a schema of the result, or a declaration such as `atMostOnce`. */
 export type ActOption = Undo | Limit | Backoff | Schema | Declaration | undefined
 
 /** The options of an action whose result has a Decimal. A schema may convert that. */
@@ -51,51 +56,76 @@ export type Owner = Actor | WorkflowRun
 /** @internal */
 export const isOwner = (first: unknown): first is Owner => first instanceof Actor || first instanceof WorkflowRun
 
-/** Makes a result with a Decimal a compile error. */
+/** Pawl cannot record a `Decimal`, so this overload makes such a result a compile error. Convert the value, for example with `toFixed()`. */
 export function act<T>(owner: Owner, name: string, code: (key: string) => T, ...options: WithDecimal<T>): DecimalResult<T>
 export function act<T>(name: string, code: (key: string) => T, ...options: WithDecimal<T>): DecimalResult<T>
 /**
- * Does something outside of Pawl, and records the result: a later attempt of the method gets that
- * result instead. If the process dies in between, the code runs again with the same key.
+ * Runs a side effect, such as an HTTP request, as an action, and records its result. If the method is retried after a crash, it gets the
+ * recorded result and `code` does not run again.
  *
- * A Failure is a refusal: it says that nothing has happened, and is recorded and thrown. So is an exception whose class the workflow
- * lists in `errors`. After an error of the network, `retry` or `notDone`, the code runs again. It also does after any other exception, and the
- * tenth of those parks the invocation, unless its policy is patient.
- * The options are an undo, a `backoff`, a `Declaration`, up to four limits, for which each try waits, and a Standard Schema of the result.
- * A result that does not fit the schema parks the invocation, also if an earlier release has recorded the result.
+ * ```ts
+ * const receipt = await act(this, 'charge', key => bank.charge(cents, key), undo(this.refund, cents))
+ * ```
  *
- * A refusal after a try that may have happened keeps the undo and the key, and arrives as a plain Error: see `outcomeUnknown`.
- * A result that is not data parks the invocation.
+ * If the process dies before the result is recorded, `code` runs again with the same `key`. So send that idempotency key to your provider.
  *
- * A cancel aborts the `signal()` of the code. A value that the code still returns is recorded. Otherwise act throws
- * a PawlError with the code `canceled`, as all later actions do.
+ * What happens next depends on how `code` ends:
  *
- * A step ends after its open actions. Once the method has returned or failed, no further try begins; after a failure,
- * the `signal()` of the running tries is aborted.
+ * - It returns a value: Pawl records it. A value that is not data, or that the schema rejects, parks the invocation. So does a recorded
+ *   value that a later release's schema rejects.
+ * - It throws a declared error, meaning a `Failure` or a class in the workflow's option `errors`: this says that nothing happened. Pawl
+ *   records the error and throws it to you. But if an earlier attempt may have taken effect, you get a plain `Error` for which
+ *   `outcomeUnknown` is true, and the undo and the key are kept.
+ * - It throws anything else, including `retry` and `notDone`: Pawl retries it. Edition 3 retries until it has an answer, whereas edition 2
+ *   parks the invocation after ten unexpected exceptions.
  *
- * A try runs to its answer if it has a `timeout` and no `progressTimeout`, and is `atMostOnce` or, in edition 3, has an undo. No cancel and no
- * failure aborts its signal, so its undo cannot overtake it. After a cancel the undo gets its value, and act throws `canceled`.
+ * A cancellation aborts `signal()`. If `code` still returns a value, Pawl records it. Otherwise `act` throws a `PawlError` with the code
+ * `canceled`, and so do all later actions.
  *
- * The first argument, `this`, ties the action to the method that holds this actor, also behind a shared queue or pool.
- * There a workflow passes its run.
+ * An attempt is not interrupted by a cancellation or a failure if it has a `timeout`, no `progressTimeout`, and either `atMostOnce` or (in
+ * edition 3) an undo. That way the undo cannot overtake it. After a cancellation the undo gets the value, and `act` throws `canceled`.
+ *
+ * Await every action. Once the method has returned or failed, no further attempt starts, and a failure aborts the `signal()` of the running
+ * attempts. The method ends only after those attempts.
+ *
+ * @param owner `this` in a method. It ties the action to this actor, even if a shared queue or pool runs the code. In such a queue, a
+ * workflow passes its run.
+ * @param options In any order: an `undo`, a `backoff`, a declaration such as `atMostOnce`, up to four limits, and a schema of the result.
  */
 export function act<T>(owner: Owner, name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
-/** Makes an action of the workflow in whose async context it is called. A method must pass `this` first. */
+/**
+ * In a workflow: runs a side effect as an action, and records its result: `await act('charge', key => bank.charge(cents, key))`. Prefer
+ * `actOn`, which also checks the input in a replay, and whose comment has the rules.
+ *
+ * In a method of an actor, you must pass `this` first.
+ */
 export function act<T>(name: string, code: (key: string) => T, ...options: ActOption[]): Promise<Awaited<T>>
 export function act(...args: unknown[]): Promise<unknown> {
   return withOwner('act', args, begin)
 }
 
-/** Makes a result with a Decimal a compile error. */
+/** Pawl cannot record a `Decimal`, so this overload makes such a result a compile error. Convert the value, for example with `toFixed()`. */
 export function actOn<I, T>(name: string, code: (input: I, key: string) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
 export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: string) => T, input: I, ...options: WithDecimal<T>): DecimalResult<T>
 /**
- * Is `act` with an input, which must be data: `actOn('charge', charge, order)` calls `charge(order, key)`. A replay finds the
- * record by the name and the input, and parks the run instead of using the result for another input.
+ * Runs a side effect, such as an HTTP request, as a step of a workflow. Pawl records the result, so a replay does not run the function
+ * again.
  *
- * In edition 3 each try gets its own copy of the input as it is at this call.
+ * ```ts
+ * const receipt = await actOn('charge', charge, order, undo(refund)) // calls charge(order, key)
+ * ```
+ *
+ * After a crash, a timeout or an unexpected exception, Pawl calls the function again with the same `key`. Send that idempotency key to your
+ * provider, or the effect may happen twice. To stop the retries, throw a `Failure`: it says that nothing happened, and your workflow can
+ * catch it. See `act` for cancellation and the other details.
+ *
+ * The input and the result must be data. A replay matches the step by its name and its input, and parks the run if the input has changed.
+ * In edition 3, each attempt gets its own copy of the input as it was at this call.
+ *
+ * @param options In any order: an `undo`, a `backoff`, a declaration such as `atMostOnce`, up to four limits, and a schema of the result.
  */
 export function actOn<I, T>(name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
+/** Runs `code(input, key)` as an action, as `act` does. A method passes `this` first. A task in a shared queue passes its workflow's run. */
 export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
 export function actOn(...args: unknown[]): Promise<unknown> {
   const [name, code] = isOwner(args[0]) ? args.slice(1) : args
@@ -103,7 +133,7 @@ export function actOn(...args: unknown[]): Promise<unknown> {
   return actOnCopies(args, (perform, nextInput, key) => perform(nextInput(), key))
 }
 
-/** @internal Is `actOn` with its arguments, for a try that may call the code more than once. */
+/** @internal Is `actOn` with its arguments, for an attempt that may call the code more than once. */
 export function actOnCopies(args: unknown[], oneTry: (code: Fn, nextInput: () => unknown, key: string) => unknown): Promise<unknown> {
   return withOwner('actOn', args, (bound, [name, code, input, ...options]) => {
     running('actOn').link.need('replay')
@@ -143,7 +173,7 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   const schemas = options.filter(isSchema)
   const declared = declaredOfAction(run, name, options.filter(o => o instanceof Declaration))
   const undos = options.filter(o => o && o !== transaction && o !== ofTool && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
-  if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema`)
+  if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema: remove the duplicate or unknown option`)
   if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
   const policy = policies[0] ? withDefaults(policies[0]) : defaultPolicy
   if (policy?.members['patient'] || policy?.members['key_life']) run.link.need('patience')
@@ -165,15 +195,15 @@ function hasTimer(run: Run): boolean {
   return !!method && racing.get(method)!
 }
 
-/** @internal The question that a delegate answers. The end of its run names it by its number. */
+/** @internal The `Question` that has the outcome of a child. The end of its run names it by its number. */
 export class Delegated implements Question<never> {
   constructor(readonly run: Run, name: string, readonly number: number) {
     parts.set(this, { run, name, id: number })
   }
 
   get id(): never {
-    if (this.run.inWorkflow) throw new PawlError('bad_method', 'a delegate has no id: wait for it with its wait(), or with all or any')
-    throw new PawlError('bad_method', 'a delegate starts when the method ends: wait for it with onAll, onAny or onAnswer')
+    if (this.run.inWorkflow) throw new PawlError('bad_method', 'the result of delegate(...) has no id: wait for it with its wait(), or with all or any')
+    throw new PawlError('bad_method', 'the child of delegate(...) starts only when the method ends: wait for it with onAll, onAny or onAnswer')
   }
 
   wait(): Promise<never> {
@@ -204,7 +234,7 @@ export function waitFor(what: string, member: 'all' | 'any', questions: Iterable
   run.link.need('offers')
   const all = [...questions]
   const listed = all.map(q => {
-    if (q instanceof Delegated && q.run !== run) throw new PawlError('tail_misuse', `${what} has a delegate of another attempt`)
+    if (q instanceof Delegated && q.run !== run) throw new PawlError('tail_misuse', `${what} got a child of another attempt of the method: call delegate(...) in the same method, and keep its result in a local variable`)
     if (q instanceof Delegated) return q.number
     if (!q?.id) throw new TypeError(`${what} needs the results of delegate(...) and of await ask(...)`)
     return q.id
@@ -213,10 +243,19 @@ export function waitFor(what: string, member: 'all' | 'any', questions: Iterable
 }
 
 /**
- * Asks a person or another system. The subject is shown with the question. An answer that does not fit the schema, or
- * else the example, is refused, and the question stays open. The method gets the answer as the schema parses it.
+ * Opens a wait for an event (signal) from a person or another system, and returns it without blocking. Use it instead of `receive` if you
+ * need the wait's `id` first, for example for an approval link:
  *
- * For `onAnswer`, also declare the schema as the `static input` of the next method, so that it outlasts the process.
+ * ```ts
+ * const approval = await ask<boolean>('approval', expense, { within: '3d' })
+ * await actOn('mail', sendLink, approval.id) // the link's handler calls answer(id, true)
+ * const isApproved = await approval.wait()
+ * ```
+ *
+ * Operators see `subject` with the wait. If an `answer` does not match `schema` (or, without a schema, the shape of `example`), Pawl
+ * rejects it and the wait stays open. Your code gets the value as the schema parses it.
+ *
+ * If you continue with `onAnswer`, also put the schema in the next method's `static input`, or a restart loses the schema.
  */
 export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T; schema?: AnswerSchema<T> } = {}): Promise<Question<T>> {
   const [run, validator] = [running('ask'), validatorOf(options.schema)]
@@ -229,20 +268,33 @@ export function ask<T>(name: string, subject?: unknown, options: { within?: Dura
   })
 }
 
-/** Ends this method, and begins another with the answer. The actor is free meanwhile: `return onAnswer(question, this.decided)`. */
+/**
+ * In a method: ends this method, and calls another when the event arrives: `return onAnswer(await ask('approval'), this.decided)`. The
+ * actor can serve other calls meanwhile. In a workflow, use `await question.wait()` instead.
+ */
 export function onAnswer<T, O>(question: Question<T>, method: (answer: Answer<T>) => O): Awaited<O> {
   if (question instanceof Delegated) return waitFor('onAnswer', 'any', [question], method) as Awaited<O>
-  if (!question?.id) throw new TypeError('onAnswer needs a question: write onAnswer(await ask(...), this.method)')
+  if (!question?.id) throw new TypeError('onAnswer needs the result of ask: write onAnswer(await ask(...), this.method)')
   const run = running('onAnswer')
   return run.tail({ ...continuation(run, method, [question], false), inv: question.id }) as Awaited<O>
 }
 
-/** Answers a question: by its id, or by its actor and name. The first answer counts. */
+/**
+ * Sends an event to the wait with this id, which comes from `ask`. Only the first answer counts.
+ *
+ * Inside a method or a workflow, call it in an action. If the event may arrive before anything waits for it, use `offer`.
+ */
 export function answer(id: string, value: unknown): Promise<void>
+/**
+ * Sends an event to a run or an actor that is already waiting for it: `await answer(order.ref(id), 'approval', true)`. Only the first
+ * answer counts.
+ *
+ * It throws if nothing is waiting for that name. If the event may arrive early, as a webhook can, use `offer`.
+ */
 export function answer(actor: object, name: string, value: unknown): Promise<void>
 export async function answer(of: string | object, ...rest: unknown[]): Promise<void> {
   const { run, action } = context.getStore() ?? {}
-  if (run && !action) throw misuse('bad_method', 'an answer counts at once, whatever becomes of the method: give it inside act')
-  const inv = typeof of === 'string' ? text('an id', of) : await link().value({ op: 'find', to: actorOf(of), name: text('the name of a question', rest.shift() as string) }, run)
+  if (run && !action) throw misuse('bad_method', 'answer takes effect at once, even if this method or workflow fails or runs again: call it inside act, or use offer')
+  const inv = typeof of === 'string' ? text('an id', of) : await link().value({ op: 'find', to: actorOf(of), name: text('the name of an event', rest.shift() as string) }, run)
   await link().value({ op: 'answer', inv, value: present('the answer', rest[0]) }, run)
 }

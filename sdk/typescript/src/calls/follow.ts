@@ -10,15 +10,15 @@ import { logOf, targetOf, type LogRef } from './actor.js'
 import type { Args, Method } from './calls.js'
 import { link } from './process.js'
 
-/** A change of a log or of its preview. `follow` continues behind its cursor. */
+/** One change that `follow` yields; check its `kind`. To continue after a disconnect, pass the last `cursor` to `follow`. */
 export type Update<V> = { cursor: string } & (
-  /** Append the value. It is committed, and comes once and in order. */
+  /** A new log entry. It is committed, and you get each entry once and in order. */
   | { kind: 'entry'; position: number; value: V }
-  /** Append the text to that of the action. With `cut`, further text is dropped. */
+  /** More preview text from a running action: append it to that action's text. `cut` means that further text was dropped. */
   | { kind: 'preview'; action: string; try: number; text: string; cut?: true }
-  /** Clear the texts of all actions. Those that still hold come again, whole. */
+  /** Clear the preview texts of all actions. Previews that are still valid are sent again in full. */
   | { kind: 'reset'; reason: 'retry' | 'ended' | 'resumed' }
-  /** Entries were trimmed before the client had them, or the log was removed. The next one has this position. */
+  /** You missed entries, because the log was trimmed or deleted. The next entry has this position. */
   | { kind: 'gap'; position: number }
 )
 
@@ -65,12 +65,15 @@ class Reader {
   }
 }
 
-/** Values without end, for `for await`. Nothing is queued for a slow reader. The `return` of an iterator also ends its wait. */
+/**
+ * An endless stream from `follow` or `watch`. Read it with `for await`, or pass it to `sse`. Nothing is buffered for a slow reader. Calling
+ * `return` on the iterator ends the stream, even while it waits.
+ */
 export class Stream<T> implements AsyncIterable<T> {
   /** @internal */
   constructor(readonly request: Fields, readonly convert: (sent: Sent) => T) {
     const what = String(request['op'])
-    if (maybeRunning(what)) throw new PawlError('bad_method', `${what} is for clients, and would hold the actor: subscribe to a topic instead`)
+    if (maybeRunning(what)) throw new PawlError('bad_method', `${what} is for clients, because it would block this method or workflow: subscribe to a topic instead`)
   }
 
   [Symbol.asyncIterator](): Required<Omit<AsyncIterator<T, undefined>, 'throw'>> {
@@ -89,9 +92,15 @@ export class Stream<T> implements AsyncIterable<T> {
 }
 
 /**
- * Yields the entries of a log, and then each change: `for await (const update of follow(Chat.ref(id).messages))`.
- * After is the cursor of the last update that the client has, or '-20' for the last 20 entries. A cursor is valid
- * in every process and after every failure. The stream waits while the engine is away.
+ * Streams an actor's log to a client: first the existing entries, and then each change as it happens.
+ *
+ * ```ts
+ * for await (const update of follow(Chat.ref(id).messages)) if (update.kind === 'entry') show(update.value)
+ * ```
+ *
+ * To continue an earlier stream, pass the `cursor` of its last update as `after`. A cursor stays valid in every process and after every
+ * crash. Pass `'-20'` to start with the last 20 entries. If the engine is unreachable, the stream waits. It throws inside a method or a
+ * workflow.
  */
 export function follow<V>(log: LogRef<V>, after?: string | null): Stream<Update<V>> {
   const { names, ...named } = logOf(log)
@@ -103,8 +112,10 @@ export function follow<V>(log: LogRef<V>, after?: string | null): Stream<Update<
 }
 
 /**
- * Yields the result of a read-only method, now and whenever it differs: `watch(Customer.ref(id).show)`. The method
- * runs after committed writes to its actor, at most every 50 ms, so states may be skipped. Its error ends the stream.
+ * Streams the result of a read-only method to a client: once now, and again whenever the result changes. `watch(Customer.ref(id).show)`.
+ *
+ * The method runs after each committed write to its actor, but at most every 50 ms, so you may not see every state. If it throws, the
+ * stream ends with that error.
  */
 export function watch<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I>): Stream<Awaited<O>>
 export function watch(method: Fn, input?: unknown): Stream<unknown> {
@@ -144,11 +155,16 @@ async function* events(reader: Reader): AsyncGenerator<string> {
 }
 
 /**
- * Sends a stream of `follow` or `watch` as server-sent events: as a Response, or to that of Node or Express. Each message
- * has the JSON of an update or a result. Its id is the cursor, which a browser's EventSource sends as Last-Event-ID
- * when it comes back. An error is logged, and its code sent as the event `end`.
+ * Turns a stream from `follow` or `watch` into a `Response` with server-sent events, for a browser's `EventSource`.
+ *
+ * Each message has the JSON of one update or result. For `follow`, the message id is the cursor. The browser sends it as `Last-Event-ID`
+ * when it reconnects, so pass that header to `follow`. If the stream fails, Pawl logs the error and sends its code as the event `end`.
  */
 export function sse(stream: Stream<unknown>): Response
+/**
+ * Writes a stream from `follow` or `watch` as server-sent events to a response of Node or Express. Resolves when the stream ends or the
+ * client disconnects.
+ */
 export function sse(stream: Stream<unknown>, to: ServerResponse): Promise<void>
 export function sse(stream: Stream<unknown>, to?: ServerResponse): Response | Promise<void> {
   const reader = new Reader({ ...stream.request, within: heartbeat })

@@ -24,7 +24,7 @@ import { workflowMethod, type Fields, type Labels, type Message, type Target } f
 
 interface Wait {
   run?: Run
-  background: boolean // a method has begun its code with outside
+  background: boolean // a method started its code with outside
   line: string
   resolve(m: Message): void
   reject(e: Error): void
@@ -108,7 +108,7 @@ export class Link implements Receiver, Host {
     this.#hold()
   }
 
-  /** Throws if the engine lacks an ability. Call it before sending an op or a member that older engines do not know. */
+  /** Throws if the engine lacks an ability. Call it before sending an op or a field that older engines do not know. */
   need(ability: string): void {
     if (this.#abilities?.includes(ability) === false) throw new PawlError('bad_method', `the engine lacks the ability ${ability}: use an engine that is as new as the SDK`)
     if (this.#abilities || this.#needed.has(ability)) return
@@ -143,7 +143,7 @@ export class Link implements Receiver, Host {
     for (const wait of this.waits.values()) this.#write(wait.line) // their keys make them count once
   }
 
-  /** Sends a message, with further members that are encoded already. */
+  /** Sends a message, with further fields that are encoded already. */
   send(m: Fields, members = ''): string {
     if (m['method'] === workflowMethod || (m['undo'] as Target | undefined)?.method === workflowMethod) this.need('workflows')
     mark(m)

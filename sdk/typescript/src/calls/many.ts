@@ -13,14 +13,18 @@ import { request } from './request.js'
 
 /** The options of `offer`. */
 export interface OfferOptions<I = unknown> {
+  /** An idempotency key, such as the id of a webhook delivery. Of several events with the same name and key, only the first is delivered. */
   key?: string
-  /** Starts the run of a workflow with this input in the same commit, unless there is a run. For no input, write `orStart: undefined`. */
+  /**
+   * Starts the workflow with this input if no run with this id exists, atomically with the event (signal-with-start). If the workflow takes
+   * no input, write `orStart: undefined`.
+   */
   orStart?: I
-  /** Throws `not_found` if the run has ended, unless it has received an offer with this name and key. It is for clients only. */
+  /** Throws `not_found` if the run has already ended, unless it received an event with this name and key. Only clients can use this option. */
   unlessEnded?: boolean
-  /** With `orStart`: starts the next run with this id if the present run has ended, or ends without receiving the offer. */
+  /** Needs `orStart`. If the current run has ended, or ends without receiving the event, Pawl starts a new run with the same id for the event. */
   nextRun?: boolean
-  /** In a workflow: says what a redo does with the offer. */
+  /** In a workflow: `keepStep` or `repeatStep`, which says whether a redo sends the event again. */
   declared?: Declaration
 }
 
@@ -32,11 +36,17 @@ export function startOf(run: object, input: unknown): Target {
 }
 
 /**
- * Sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
+ * Sends an event (signal) to a workflow run or an actor, which gets it with `receive` or `ask`. Pawl buffers the event until then, so it
+ * may arrive early. With a `key` it may also arrive twice, as webhooks do:
  *
- * The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of those
- * with one key the first counts. Offers and keys last 7 days, or while their run is open. In a method, an offer is sent with the outcome.
- * An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
+ * ```ts
+ * await offer(order.ref(id), 'paid', payment, { key: delivery.id })
+ * ```
+ *
+ * Events with the same name are delivered in order, each once, to the oldest active wait. Pawl keeps events and their keys for 7 days, or
+ * for as long as their run is open. If the run ends without receiving an event, Pawl lists that in `pawl problems`.
+ *
+ * In a method, the event is sent only if the method succeeds.
  */
 export function offer<A extends object>(actor: A, name: string, value: unknown, options: OfferOptions<A extends Fn ? Parameters<A>[0] : never> = {}): Promise<void> {
   const [m, run] = [offerOf(actor, name, value, options), maybeRunning('offer')]
@@ -50,23 +60,29 @@ export function offerOf(actor: object, name: string, value: unknown, options: Of
   const start = 'orStart' in options ? startOf(actor, options.orStart) : undefined
   if (nextRun && !start) throw new TypeError('nextRun needs the input of that run: write { orStart: input, nextRun: true }')
   return {
-    op: 'offer', ...start, to: actorOf(actor), name: text('the name of an offer', name), value: present('the offer', value),
+    op: 'offer', ...start, to: actorOf(actor), name: text('the name of an event', name), value: present('the event', value),
     key: key === undefined ? key : text('a key', key), unless_ended: unlessEnded || undefined, next_run: nextRun || undefined,
   }
 }
 
+/** The options of `delegate`. */
 export interface DelegateOptions extends Omit<StartOptions, 'key'> {
-  /** Takes back a success for which the step no longer waits, as after `onAny`, or when the invocation ends with an error. */
+  /** Compensates for a child that succeeded, if the parent later fails or no longer waits for the child, as after losing an `any` or `onAny`. */
   undo?: Undo
-  /** Says whether the delegate runs again when its workflow goes back. */
+  /** `readStep`, `repeatStep` or `keepStep`, which says whether the child runs again when the parent rewinds past it. */
   declared?: Declaration
 }
 
 /**
- * Makes a tell whose outcome answers the question that it returns. It needs no await.
+ * Starts a child workflow or method call, and returns a handle for its outcome. Do not await `delegate` itself:
  *
- * It starts after the success of this method, which must end with `onAll`, `onAny` or `onAnswer` for all its delegates.
- * In a workflow it starts at the next wait of any kind. An error of a delegate is its answer. A step has at most 10,000 delegates.
+ * ```ts
+ * const children = parcels.map(parcel => delegate(parcel.id, ship.ref(parcel.id), parcel))
+ * const results = await all(children) // each has a value or an error
+ * ```
+ *
+ * In a workflow, the child starts at the next wait of any kind. In a method, it starts after the method succeeds, and the method must end
+ * with `onAll`, `onAny` or `onAnswer` for all of its children. One step can have at most 10,000 children.
  */
 export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
 export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo, declared }: DelegateOptions = {}): Question<unknown> {
@@ -74,24 +90,27 @@ export function delegate(name: string, method: Fn, input?: unknown, { after, wit
   run.link.need('offers')
   if (undo) run.link.need('delegate_undo')
   const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
-  run.effect({ op: 'delegate', name: text('the name of a delegate', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), declared: declaredOf(run, declared), clean_up: context.getStore()?.cleansUp })
+  run.effect({ op: 'delegate', name: text('the name of a child', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), declared: declaredOf(run, declared), clean_up: context.getStore()?.cleansUp })
   return new Delegated(run, name, run.delegates++)
 }
 
 /**
- * Ends this method, and begins another with all answers, in the given order: `return onAll(bills, this.billed)`.
+ * In a method: ends this method, and calls another with the results of all these children and waits, in the given order:
+ * `return onAll(bills, this.billed)`. In a workflow, use `all`.
  *
- * Meanwhile the actor is free, and the invocation is on disk. After a cancel, the method runs when the delegates have
- * ended; those that had not finished have the error `canceled`.
+ * Meanwhile the actor can serve other calls, and the wait is stored on disk. After a cancellation, the method is called once the children
+ * have ended; unfinished children have the error `canceled`.
  */
 export function onAll<T, O>(questions: Iterable<Question<T>>, method: (results: Result<T>[]) => O): Awaited<O> {
   return waitFor('onAll', 'all', questions, method) as Awaited<O>
 }
 
 /**
- * Ends this method, and begins another with the first answer, which may be an error. The other questions are withdrawn,
- * and the other delegates are cancelled. A delegate that succeeds all the same is taken back by its undo, or else
- * reported to operators.
+ * In a method: ends this method, and calls another with the first result of these children and waits, which may be an error. In a workflow,
+ * use `any`.
+ *
+ * Pawl closes the other waits and cancels the other children. If such a child succeeds anyway, Pawl runs its undo, or lists it in
+ * `pawl problems` if it has none.
  */
 export function onAny<T, O>(questions: Iterable<Question<T>>, method: (result: Result<T>) => O): Awaited<O> {
   return waitFor('onAny', 'any', questions, method) as Awaited<O>

@@ -48,7 +48,12 @@ export function warnOfRealWork(): void {
   if (warning) logOnce('warn', warning)
 }
 
-/** Says where the engine is, if `PAWL_ENGINE` does not, and where log lines go. Call it before any other use of Pawl. */
+/**
+ * Configures the connection to the engine, and the logger: `connect({ engine: 'http://pawl:7071' })`. It is optional: by default Pawl uses
+ * `PAWL_ENGINE`, or else the folder `./data`.
+ *
+ * Call it before `serve` and before any call or start, or it throws. It only stores the options; Pawl connects on first use.
+ */
 export function connect(where: Options): void {
   if (own && !own.failure) throw new Error('connect comes too late: call it before serve and before the first call')
   const { logger } = where
@@ -57,8 +62,10 @@ export function connect(where: Options): void {
 }
 
 /**
- * Reports whether this process takes work, for a readiness probe. It is false before `serve` has joined, while the connection
- * to the engine is lost, and from the beginning of `close` or of a drain. It does not ask the database.
+ * Returns true if this process is accepting work. Use it in a readiness probe.
+ *
+ * It is false until `serve` has reached the engine, while the connection is lost, and once `close` or a drain starts. It does not query the
+ * database.
  */
 export function ready(): boolean {
   return fixture.engines?.hosts() ?? own?.takesWork() ?? false

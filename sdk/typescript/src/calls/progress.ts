@@ -1,4 +1,4 @@
-// The progress of a long action, with which its next try begins.
+// The progress of a long action, with which its next attempt begins.
 
 import { context, interruptionOf, type Try } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
@@ -15,7 +15,7 @@ export function runningTry(what: string): { run: Run; action: string; own: Try; 
   return { run, action, own, cleansUp }
 }
 
-/** Returns the message that saves a value, and restarts the progressTimeout of the try. */
+/** Returns the message that saves a value, and restarts the progressTimeout of the attempt. */
 function saving(what: string, progress: unknown): [Fields, Run] {
   const { run, action, own } = runningTry(what)
   run.link.need('progress')
@@ -24,36 +24,39 @@ function saving(what: string, progress: unknown): [Fields, Run] {
   return [{ op: 'progress', name: action, key: own.key, turn: own.turn, value }, run]
 }
 
-/** Throws the reason if the try has been told to stop. Edition 1 only logs that. */
+/** Throws the reason if the attempt has been told to stop. Edition 1 only logs that. */
 function stopIfOver(what: string): void {
   const { run, own, cleansUp } = runningTry(what)
   const stop = [own.signal, interruptionOf(run, own, cleansUp)].find(signal => signal?.aborted)
   if (!stop) return
-  if (!hasRule('progressStopsTry')) return logOnce('warn', `an action of ${run.name} saves progress after its try was told to stop: end its loop when signal() is aborted, or declare edition(3), in which ${what} throws`)
+  if (!hasRule('progressStopsTry')) return logOnce('warn', `an action of ${run.name} saves progress after its attempt was told to stop: end its loop when signal() is aborted, or declare edition(3), in which ${what} throws`)
   own.listens = true
   throw stop.reason
 }
 
-/** The engine records the value of a try that is over too: it may be the id of a paid job. */
+/** The engine records the value of an attempt that is over too: it may be the id of a paid job. */
 function send(message: Fields, run: Run): void {
   if (hasRule('progressStopsTry') ? run.link.counts(run) : !run.over) run.link.send({ ...message, run: run.message.run })
 }
 
 /**
- * In an action: records how far it has come, as data of at most 64 KiB. Its next try has the same key, and gets the value from
- * `savedProgress`. It waits for nothing, so a crash can lose the newest values: see `commitProgress`.
+ * In a long action: saves a checkpoint (heartbeat), so that a retry can continue from there. The next attempt has the same idempotency key,
+ * and reads the value with `savedProgress`. The value must be data of at most 64 KiB.
  *
- * After a cancel, a time-out of the try or a lost connection it sends the value, and then throws the reason of `signal()`, so that the
- * loop around it ends. No cancel reaches a try that runs to its answer, so give a long action with an undo a `progressTimeout`.
+ * It does not wait, so a crash can lose the latest values. Use `commitProgress` for a value that must not be lost.
  *
- * An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
+ * After a cancellation, a timeout or a lost connection, it still sends the value, and then throws the reason of `signal()`, which ends your
+ * loop. An action with an undo and a `timeout` is not interrupted by a cancellation, so give a long one a `progressTimeout`.
+ *
+ * Saved progress shows that the action had an effect. So if it later throws a `Failure`, the action is in doubt (it may or may not have
+ * taken effect), and keeps its undo, its key and its progress.
  */
 export function saveProgress(progress: unknown): void {
   send(...saving('saveProgress', progress))
   stopIfOver('saveProgress')
 }
 
-/** Is `saveProgress`, but resolves when no crash can lose the value. */
+/** Like `saveProgress`, but resolves only when no crash can lose the value. Use it for the id of a job that you must not start twice. */
 export async function commitProgress(progress: unknown): Promise<void> {
   const [message, run] = saving('commitProgress', progress)
   if (run.over && hasRule('progressStopsTry')) send(message, run)
@@ -61,14 +64,16 @@ export async function commitProgress(progress: unknown): Promise<void> {
   stopIfOver('commitProgress')
 }
 
-/** In an action: returns the progress that its earlier tries have saved last, or undefined. */
+/** In an action: returns the last value that an earlier attempt passed to `saveProgress` or `commitProgress`, or undefined if there is none. */
 export function savedProgress<T>(): T | undefined {
   return received('the progress', runningTry('savedProgress').own.saved) as T | undefined
 }
 
 /**
- * In an undo function, or in an action of another undo: returns the progress that the undone action has saved last, such as the id of
- * a job to stop. It is undefined if that action has saved nothing, or has returned a value. `savedProgress` has the undo's own progress.
+ * In an undo function, or in an action of an undo method: returns the last progress of the action that is being undone, such as the id of a
+ * job to stop.
+ *
+ * It is undefined if that action saved nothing or returned a value. For the undo's own progress, use `savedProgress`.
  */
 export function undoneProgress<T>(): T | undefined {
   const { run } = runningTry('undoneProgress')

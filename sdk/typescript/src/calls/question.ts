@@ -7,40 +7,54 @@ import { shapeOf, validatorOf, type AnswerSchema, type Schema } from '../values/
 import type { Failure } from '../wire/errors.js'
 import { seconds, text, type Duration, type Fields } from '../wire/messages.js'
 
-/** An open question, whose answer is a T. */
+/** A pending result of type T: an event that `ask` waits for, or the outcome of a child that `delegate` started. */
 export interface Question<T> {
-  /** Identifies the question for `answer`, in a link or for a webhook. */
+  /** The id to pass to `answer`. Put it in a link, or give it to a webhook. The result of `delegate` has no id, and throws. */
   readonly id: string
-  /** Waits for the answer. A workflow waits on disk. A method holds its actor meanwhile, so use `onAnswer` there unless the answer comes within seconds. */
+  /**
+   * Waits for the value. A workflow can wait for months. A method blocks its actor meanwhile, so use `onAnswer` there unless the value
+   * arrives within seconds.
+   */
   wait(): Promise<T>
   /**
-   * In a workflow: ends a question that has lost an `any`. It takes no more answers, and a wait for it throws `Expired`. An answer that
-   * has come already waits for the next question with the name. It does nothing once the code has received the answer.
+   * In a workflow: stops waiting for the event, typically after this wait lost an `any`. Pawl accepts no further `answer` for it, and
+   * `wait()` throws `Expired`.
+   *
+   * An event that has already arrived is kept for the next wait with the same name. If your code has already received the event, `close`
+   * does nothing.
    */
   close(): Promise<void>
-  /** In a workflow: replies, once, to the event that the code has received from the question. The sender of a `request` gets the value. */
+  /** In a workflow: sends a reply to the event that your code received here. The caller of `request` gets the value. You can reply only once. */
   reply(value: unknown): Promise<void>
 }
 
-/** The options of a question. */
+/** The options of `receive` and `ask`. */
 export interface AskOptions<T> {
-  /** Without an answer in this time, the question ends with the error `Expired`. */
+  /** A timeout. If no event arrives within this time, the wait throws `Expired`. Default: wait forever. */
   within?: Duration
+  /** A sample event. If there is no `schema`, Pawl rejects an `answer` that has a different shape. */
   example?: T
+  /**
+   * A schema of the event, such as one from Zod, or a JSON Schema. Pawl rejects an `answer` that does not match, and your code gets the
+   * parsed value.
+   */
   schema?: AnswerSchema<T>
 }
 
-/** The input of the method that `onAnswer` names. Without an answer in time, the error has the code `expired`. */
+/** The outcome of a wait: either `value` or `error`. The method that you pass to `onAnswer` gets it. After a timeout, `error.code` is `expired`. */
 export type Answer<T> = { value: T; error?: undefined } | { value?: undefined; error: Failure }
 
-/** An answer with its name, and with its value or its error. */
+/**
+ * One outcome of `all`, `any`, `onAll` or `onAny`: the `name` of the wait or child, and either `value` or `error`. Check `error`, because
+ * it is not thrown.
+ */
 export type Result<T> = Answer<T> & { name: string }
 
-/** @internal A sleep, a question or a delegate, as a wait lists it. */
+/** @internal A sleep, a `Question` or a child, as a wait lists it. */
 export interface Part {
   readonly run: Run
   readonly name: string
-  /** The id, or the number of a delegate. */
+  /** The id, or the number of a child. */
   readonly id: string | number | Promise<string>
   readonly validator?: Schema
   readonly isSleep?: boolean
@@ -51,10 +65,10 @@ export interface Part {
 /** @internal The parts of the values that `sleep`, `receive`, `ask` and `delegate` have returned. */
 export const parts = new WeakMap<object, Part>()
 
-/** @internal Returns the request that asks a question. */
+/** @internal Returns the request that asks a `Question`. */
 export function questionOf(run: Run, name: string, subject: unknown, options: AskOptions<unknown>): Fields & { name: string } {
   const validator = validatorOf(options.schema)
   const shape = validator ? { ...shapeOf(options.schema), decoder: decoderOf(run.type, validator) } : shapeOf(options.schema)
   const within = options.within === undefined ? undefined : Math.max(seconds(options.within), 1e-6) // an older engine takes 0 for no limit
-  return { op: 'ask', name: text('the name of a question', name), input: data('the subject', subject), value: data('the example', options.example), shape, within }
+  return { op: 'ask', name: text('the name of an event', name), input: data('the subject', subject), value: data('the example', options.example), shape, within }
 }

@@ -36,7 +36,7 @@ export function noteValue(wait: object): void {
   const listeners = listenersOf.get(wait)
   if (!listeners?.lost || listeners.lost < listeners.all) return
   const { run, name } = parts.get(wait)!
-  logOnce('warn', `${run.name} has not got an event "${name}", since its receive had lost a Promise.race and still waited: use any, whose losers take no event`)
+  logOnce('warn', `${run.name} missed an event "${name}": a receive that had lost a Promise.race was still waiting, and consumed it. Replace Promise.race with Pawl's any({ ... }), whose losers take no event`)
   tellEngine(wait, listeners, true)
 }
 

@@ -3,26 +3,26 @@
 import { text, type Fields } from '../wire/messages.js'
 import { operate } from './runs.js'
 
-/** Decides on the steps of a redo that are not declared, by their names. */
+/** Your decisions for the steps of a redo that have no undo and no declaration such as `keepStep`. Both lists contain step names. */
 export interface RedoChoices {
-  /** The steps that keep their results, and the questions that keep their answers. */
+  /** These steps keep their recorded results, and these waits keep their events. */
   keep?: string[]
-  /** The steps that run again, and the questions that are asked again. */
+  /** These steps run again, and these waits wait for a new event. */
   repeat?: string[]
 }
 
-/** What `Workflow.redo` does with a run and its children. */
+/** What a redo does to each step of a run and of its children. `Workflow.planRedo` returns it as a preview, and `Workflow.redo` as a receipt. */
 export interface RedoPlan {
   run: string
-  /** The step at which the redo begins. Without one the run continues where it is. */
+  /** The step from which the run is repeated. If it is absent, the run continues where it is. */
   from?: string
-  /** The reason if that is not the step that was named. */
+  /** The reason, if `from` is not the step that you named. */
   why?: string
   steps?: {
     name: string
     kind: string
     fate: 'again' | 'was_undone' | 'undo' | 'report' | 'repeat' | 'keeps_result' | 'same_key' | 'keeps_answer' | 'goes_on'
-    /** What happens again within a call or a delegate. */
+    /** The steps that run again inside this call or child. */
     below?: RedoPlan['steps']
   }[]
   children?: RedoPlan[]

@@ -20,23 +20,28 @@ function callingReplay(): Replay | undefined {
 const draw = (name: string): Buffer => callingReplay()?.draw(name) ?? randomBytes(16)
 
 /**
- * Returns a number in [0, 1) that is the same in each replay of a workflow. Each call returns another number. The name says what
- * the number is for, so that a release can add a use without changing the others. Make secrets in an action instead.
- * In an action and outside of workflows, the number is not repeatable.
+ * Returns a random number in [0, 1) that is the same in each replay of a workflow. Each call returns a new number.
+ *
+ * Each `name` has its own sequence, so a release can add a call with a new name without changing the other numbers. The numbers are derived
+ * from the run's identity, so generate secrets in an action instead. In an action and outside of workflows, you get an ordinary random
+ * number.
  */
 export const random = (name = ''): number => fractionOf(draw(name))
 
-/** Is `random` for a UUID of version 4. */
+/**
+ * Returns a version 4 UUID that is the same in each replay of a workflow. Each `name` has its own sequence, as in `random`. Do not use it
+ * as a secret.
+ */
 export function uuid(name = ''): string {
   return uuidOf(draw(name))
 }
 
 /**
- * Returns an id that no other run of the calling workflow has, not even an earlier or a later run with the same id. Use it for the runs and
- * children that a run starts: `await start(delivery.ref(uniqueId()), address)`.
+ * In a workflow: returns an id that no other run of this workflow has, even if a workflow id is reused. Use it to name the runs and
+ * children that you start, so that they do not collide with those of an earlier run: `await start(delivery.ref(uniqueId()), address)`.
  *
- * It is the id of the run, such as `o-17`, and has a number behind it if that id may have had a run before: `o-17@2`. It stays the same
- * in a redo and after a tail call, so in a loop add the round to it.
+ * It is the run's id, such as `o-17`, with a suffix if that id may have been used before: `o-17@2`. It stays the same after a redo or a
+ * tail call, so in a loop, append the round.
  */
 export function uniqueId(): string {
   const run = context.getStore()?.run
@@ -46,16 +51,26 @@ export function uniqueId(): string {
 }
 
 /**
- * Lets a release change a workflow only for the future of its open runs: `if (await patched('audit')) ...`. The result is false
- * where the run has already passed without the change, and true from the run's present place on. Outside of workflows it is true.
+ * Lets you add or remove steps of a workflow that has open runs. Without it, such a change parks those runs, because the code no longer
+ * matches their recorded steps.
  *
- * If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it. A place
- * is a call stack. So a patch can move a step across a wait, and a loop changes at its next round.
+ * ```ts
+ * if (await patched('audit')) await actOn('audit', audit, order)
+ * ```
+ *
+ * It returns false while a run replays a part that it ran before your change, and true from the run's current point on. Outside of
+ * workflows it returns true.
+ *
+ * If you check one name at several points (call stacks), only the point that the run reached first can change the result, and the others
+ * repeat that result. So a patch can move a step across a wait, and a loop switches at its next round.
  */
 export function patched(name: string): Promise<boolean> {
   text('the name of a patch', name)
   return callingReplay() ? request({ op: 'patched', name, stack: stackOf(callingWorkflow()!, name, patched as Fn) }) : Promise.resolve(true)
 }
 
-/** Reports whether an earlier attempt of a workflow's run has already run this code. It is for logs and metrics, and must not decide on a step. */
+/**
+ * Returns true while a workflow replays code that it has already run. Use it to avoid duplicate logs and metrics. Never let it decide
+ * whether a step runs, or the replay becomes nondeterministic.
+ */
 export const replaying = (): boolean => callingReplay()?.replays ?? false

@@ -14,21 +14,28 @@ import { link } from './process.js'
 
 /** The options of `request`. */
 export interface RequestOptions<I = unknown> extends Omit<OfferOptions<I>, 'unlessEnded'> {
-  /** Ends the wait with the error `outcome_unknown`, and the request stays open. A workflow withdraws the request instead, and gets `Expired`. */
+  /**
+   * How long to wait for the reply. A client then gets `outcome_unknown`, and the request stays open. A workflow withdraws the request, and
+   * gets `Expired`.
+   */
   timeout?: Duration
-  /** In a workflow: takes back the effect of the request, as for an action. */
+  /** In a workflow: an undo (compensation) for the effect of the request, as for an action. */
   undo?: Undo
 }
 
 /**
- * Makes an offer to the run of a workflow, and returns the run's `reply`: `await request(checkout.ref(id), 'coupon', code, { key })`.
+ * Sends an event to a workflow run, and waits for the run's `reply` (an update):
+ * `await request(checkout.ref(id), 'coupon', code, { key })`. If you repeat a request with the same key, you get the first reply again.
  *
- * A request with a known key gets the first reply to that key. It throws `not_found` if the run has ended without receiving the request,
- * `bad_payload` if the value does not fit, `no_reply` if the run has received it and ended or made a tail call, and `parked` while the run
- * waits for an operator.
+ * It throws a `PawlError` with one of these codes:
  *
- * In a workflow a request is a step, which takes no key. The run waits on disk, also while the other run is parked. A cancel withdraws the
- * request, or waits for its end if the other run has received it. A method makes a request inside `act`, with the key of the action.
+ * - `not_found`: the run ended without receiving the request.
+ * - `bad_payload`: the run's schema rejects the value.
+ * - `no_reply`: the run received the request, and then ended or made a tail call without replying.
+ * - `parked`: the run is waiting for an operator.
+ *
+ * In a workflow, a request is a step and takes no key. It keeps waiting while the other run is parked. A cancellation withdraws it, or
+ * waits for its end if the other run has received it. In a method, call `request` inside `act`, with the action's key.
  */
 export function request<R = unknown, W extends Fn = Fn>(run: W, name: string, value: unknown, options: RequestOptions<Parameters<W>[0]> = {}): Promise<R> {
   const code = context.getStore()
@@ -48,7 +55,7 @@ function asStep(run: Run, m: Fields, { undo, declared }: RequestOptions): Promis
 
 async function asClient(members: () => Fields, { key, undo }: RequestOptions): Promise<unknown> {
   const code = context.getStore()
-  if (code?.run && !code.action) throw misuse('bad_method', 'a request counts at once, whatever becomes of the method: make it inside act, or in a workflow')
+  if (code?.run && !code.action) throw misuse('bad_method', 'a request takes effect at once, even if this method fails or runs again: make it inside act, or in a workflow')
   if (undo) throw misuse('bad_method', 'only the request of a workflow takes an undo: inside an action, give the undo to that action')
   const m = { ...members(), reply: true, of: code?.run?.message.run, action: code?.try?.key }
   link().need('replies')
@@ -61,8 +68,10 @@ async function asClient(members: () => Fields, { key, undo }: RequestOptions): P
 }
 
 /**
- * Lets a workflow refuse the requests with a name, which would otherwise wait for as long as the run is open. The requests that wait, and all
- * later ones, get `not_found`. That holds over tail calls, until the run asks for the name again. A plain `offer` still waits.
+ * In a workflow: rejects all waiting and future requests with this name, which get `not_found`. Call it when the run stops handling them,
+ * such as coupons after checkout. Otherwise their callers wait until the run ends.
+ *
+ * It lasts across tail calls, until the run waits for that name again. Events from a plain `offer` are still buffered.
  */
 export function refuseRequests(name: string): Promise<void> {
   const run = runningWorkflow('refuseRequests', 'throw a Failure')

@@ -11,13 +11,13 @@ export function call(m: Fields & Target): Promise<unknown> {
   return run ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
 }
 
-/** By the ops that no rollback takes back. */
-const sendings: Record<string, string> = { start: 'a start', offer: 'an offer', publish: 'an event', request: 'a request', answer: 'an answer', stop: 'a cancel' }
+/** The names, for messages, of the ops that a rollback does not undo. */
+const sendings: Record<string, string> = { start: 'a start', offer: 'an event', publish: 'an event', request: 'a request', answer: 'an answer', stop: 'a cancellation' }
 
 /** Pawl sees only its own transactions, whose code can send through `outside`. */
 function warnOfTransaction(op: string): void {
   if (!sendings[op] || !context.getStore()?.originTry?.inTransaction) return
-  logOnce('warn', `${sendings[op]}${at(new Error())} is sent inside a transaction, and a rollback does not take it back: send it after the commit, or through the outbox`)
+  logOnce('warn', `${sendings[op]}${at(new Error())} is sent inside a transaction, and a rollback does not undo it: send it after the commit, or through the outbox`)
 }
 
 /** Makes a request, from a method or from outside. `see` gets the whole answer. */

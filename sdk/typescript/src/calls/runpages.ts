@@ -6,29 +6,29 @@ import { errorOf, type Failure } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
 import { filterOf, read, withDates, type RunFilter, type RunInfo } from './runs.js'
 
-/** Selects runs for `Workflow.page`. */
+/** The options of `Workflow.page`: a filter, and the page to read. */
 export interface RunPageFilter extends RunFilter {
-  /** The `next` of the page before. Without it, or if it is empty, the page is the first. */
+  /** The `next` of the previous page. Leave it out, or pass an empty value, for the first page. */
   cursor?: string | null | undefined
-  /** Reads the inputs, results and errors too. */
+  /** Set it to also get each run's input, result and error. */
   values?: boolean
 }
 
-/** A run on a page. It has these members only with `values: true`. */
+/** A run in a `RunPage`. It has `input`, `result` and `error` only if you passed `values: true`. */
 export interface ListedRun<I = unknown, O = unknown> extends RunInfo {
-  /** That of the start, or of the last tail call. An ended run has it until the history drops that run. */
+  /** The input of the start, or of the last tail call. For an ended run, it is available until the run leaves the history. */
   input?: I
   result?: O
-  /** With which it has ended or was parked. */
+  /** The error with which the run ended or was parked. */
   error?: Failure
-  /** Says why the input or the result cannot be decoded, and is therefore missing. */
+  /** If the input or the result is missing because it could not be decoded, this says why. */
   unreadable?: string
 }
 
-/** A part of a list of runs. */
+/** One page of runs, from `Workflow.page`. */
 export interface RunPage<I = unknown, O = unknown> {
   runs: ListedRun<I, O>[]
-  /** The cursor of the next page, if a run follows. It needs no escapes in a URL. */
+  /** Pass this as `cursor` to get the next page. It is absent on the last page, and safe to put in a URL. */
   next?: string
 }
 

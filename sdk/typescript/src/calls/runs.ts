@@ -7,61 +7,66 @@ import type { Status } from './cancel.js'
 import { link } from './process.js'
 import { request } from './request.js'
 
-/** Selects runs for `Workflow.runs`. */
+/** The filter of `Workflow.runs`. A run must match all fields that you set. */
 export interface RunFilter {
-  /** Reads only the run with this id, however many runs there are. */
+  /** Only the run with this id. This is a direct lookup, however many runs there are. */
   id?: string
+  /** Only runs with this status, or with one of these. */
   status?: Status['status'] | Status['status'][]
+  /** Only runs that have all these labels. See `setLabel`. */
   labels?: Record<string, string>
-  /** The name of a step at which they work, wait or have stopped. */
+  /** Only runs that are working, waiting or stopped at the step with this name. */
   at?: string
-  /** The version of the application that has begun them, or `none`. */
+  /** Only runs that this version of your application started. `none` selects runs that were started without a version. */
   release?: string
-  /** Created, ended or parked at this time or later. */
+  /** Only runs that were created, ended or parked at this time or later. */
   since?: Date
-  /** Created before this time. */
+  /** Only runs that were created before this time. */
   until?: Date
-  /** Lets `since` and `until` bound only this time, so that adjacent ranges have no run in common. */
+  /** Applies both `since` and `until` to only the creation time or only the end time, so that adjacent ranges never share a run. */
   by?: 'created' | 'ended'
-  /** At most 10,000. Default: 100. */
+  /** The largest number of runs to return, up to 10,000. Default: 100. */
   limit?: number
 }
 
-/** A run that `Workflow.runs` has found. */
+/** A summary of one workflow run, from `Workflow.runs`. */
 export interface RunInfo extends Pick<Status, 'status' | 'why'> {
   id: string
-  /** Those of `setLabel`, and those of its start (`withLabel`) without the trace context. */
+  /** The labels from `setLabel`, and those that its start had from `withLabel`, except for the trace context. */
   labels: Record<string, string>
-  /** The steps at which it works or waits. Of a parked or failed run: where it has stopped. */
+  /** The names of the steps at which the run is working or waiting. For a parked or failed run, the step at which it stopped. */
   at: string[]
+  /** The version of your application that started the run. */
   release: string
   created: Date
   ended?: Date
 }
 
-/** A step of a run, as `Workflow.steps` returns it. */
+/** One step of a run, from `Workflow.steps`. */
 export interface StepInfo {
-  /** Such as `remind`, and `remind#2` when the name comes again. */
+  /** The name of the step, such as `remind`. A repeated name gets a number: `remind#2`. */
   name: string
+  /** `question` is a wait for an event, `offer` a sent event, and `delegate` a child. */
   kind: 'action' | 'call' | 'tell' | 'offer' | 'schedule' | 'cancel' | 'delegate' | 'sleep' | 'question'
   status: Exclude<Status['status'], 'scheduled'>
-  /** The idempotency key of an action, or the invocation of a call, a tell or a delegate. */
+  /** For an action, its idempotency key. For a call, a tell or a child, the id of that invocation. */
   id?: string
-  /** Plain JSON of up to 120 bytes. `excerpt` has the beginning of a longer input. */
+  /** The input as plain JSON, if it has at most 120 bytes. Otherwise `excerpt` has its beginning. */
   input?: unknown
   excerpt?: string
-  /** Plain JSON of up to 4 KiB. `size` has the bytes of a longer result. */
+  /** The result as plain JSON, if it has at most 4 KiB. Otherwise `size` has its length in bytes. */
   value?: unknown
   size?: number
   error?: string
-  /** The action has no result, and may have happened. */
+  /** True if the action has no result, but may have taken effect. */
   doubt?: boolean
+  /** The number of attempts of the action. */
   tries?: number
-  /** What an action without a value has saved last with `saveProgress`, as plain JSON of up to 4 KiB. */
+  /** For an action without a result: the last value that it passed to `saveProgress`, as plain JSON of up to 4 KiB. */
   progress?: unknown
   began: Date
   ended?: Date
-  /** The end of an open sleep, the expiry of an open question, or the next try of an action. */
+  /** When an open sleep ends, when an open wait for an event times out, or when an action is retried next. */
   until?: Date
 }
 
@@ -84,7 +89,7 @@ export function read<T>(name: string, input: Fields, convert: (value: unknown) =
   return c?.action && !c.try?.leave ? outside(ask) : ask()
 }
 
-/** @internal Returns the input of a list. A workflow records its text, so the order of the members must stay. */
+/** @internal Returns the input of a list. A workflow records its text, so the order of the fields must stay. */
 export function filterOf(workflow: string, { status = [], ...filter }: RunFilter): Fields {
   for (const [key, value] of Object.entries(filter.labels ?? {})) text(`the label ${key}`, value) // undefined would select all runs
   if ('id' in filter) text('the id of a run', filter.id!)
@@ -102,12 +107,15 @@ export const runsOf = (workflow: string, filter: RunFilter): Promise<RunInfo[]> 
 export const stepsOf = (workflow: string, id: string): Promise<StepInfo[]> => read('steps', { workflow, id: text('the id of a run', id) }, withDates<StepInfo>)
 
 /**
- * Sets a label of the present run of a workflow, by which lists find the run. An empty value removes the label. A label is no step, so a
- * release may add it for open runs. Unlike `withLabel` it is not passed on. A run may use 32 keys, and a key or a value has at most 256 bytes.
+ * In a workflow: labels the current run, so that you can search for it. After `setLabel('customer', 'ann')`,
+ * `order.runs({ labels: { customer: 'ann' } })` finds the run. An empty value removes the label.
+ *
+ * A label is not a step, so you can add this call while runs are open. Unlike `withLabel`, it is not passed on to calls and children. A run
+ * may use 32 keys, and a key or a value may have 256 bytes.
  */
 export function setLabel(key: string, value: string): void {
   const run = maybeRunning('setLabel')
-  if (!run?.inWorkflow) throw misuse('bad_method', 'setLabel works only in a workflow: an actor is found by an index')
+  if (!run?.inWorkflow) throw misuse('bad_method', 'setLabel works only in a workflow: to search for actors, list a field in static indexes, and use find')
   run.link.need('operate')
   run.effect({ op: 'label', name: text('the key of a label', key), text: value === '' ? '' : text(`the label ${key}`, value) })
 }

@@ -17,22 +17,39 @@ const need = (ability: string): void => (maybeRunning('schedule')?.link ?? link(
 
 const actorOrSelf = (what: string, actor?: object) => (actor ? actorOf(actor) : running(`${what} without an actor`).message.to)
 
-/** How many of the firings run that were due while the engine was down. Default: `once`. */
+/** What to do about the firings that were missed while the engine was down: run one of them, all, or none. Default: `once`. */
 type Missed = { misfire?: 'once' | 'all' | 'none' }
 
 /**
- * What a firing of a workflow does while an earlier run of the schedule, or its undo, is open. A skipped firing is a run that ends as
- * canceled. While one firing waits, further firings are skipped, except with `misfire: 'all'`. Default: `allow`.
+ * What a workflow's schedule does if it is due while an earlier run of the schedule, or that run's undo, is still open. Default: `allow`.
+ *
+ * `skip` records the firing as a canceled run. `wait` lets one firing wait and skips further ones, unless you set `misfire: 'all'`.
  */
 type Overlapping = { overlap?: 'allow' | 'skip' | 'wait' }
 
-/** A deadline for each firing. It counts from the moment at which the firing is made, and includes the wait for an earlier run or a limit. */
+/** A deadline for each firing. It counts from the firing, so it includes any wait for an earlier run or for a limit. */
 type Deadline = { within?: Duration }
 
-/** A cron expression in UTC, one in a time zone, a period, or one time. Calendar months keep the day and the time of `from`, which is the first firing, or else of now. */
+/**
+ * When a schedule fires:
+ *
+ * - `'0 9 * * *'`: a cron expression, in UTC.
+ * - `{ cron: '0 9 * * *', zone: 'Europe/Berlin' }`: a cron expression in a time zone.
+ * - `{ every: '1h' }`: at a fixed interval.
+ * - `{ months: 1, from }`: every so many calendar months, on the day and at the time of `from`, which is the first firing. Without `from`,
+ *   the current day and time are used.
+ * - `{ after: '3d' }`: once, after a delay or at a `Date`.
+ *
+ * The object forms also take `misfire`, `overlap` and `within`.
+ */
 export type When = string | (Missed & Overlapping & Deadline & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Date } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
 
-/** Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing. */
+/**
+ * Runs a workflow or a method on a durable schedule: `await schedule('daily', '0 9 * * *', report.ref('acme'))`.
+ *
+ * It replaces the schedule with the same name on that reference. Setting the same repeating schedule again changes nothing, so you can call
+ * it at every startup. In a method, it takes effect only if the method succeeds.
+ */
 export function schedule<I extends unknown[]>(name: string, when: When, method: Method<I>, ...input: Args<I>): Promise<void>
 export function schedule(name: string, when: When, method: Fn, input?: unknown): Promise<void> {
   const w: Missed & Overlapping & Deadline & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date; months?: number; from?: Date } = typeof when === 'string' ? { cron: when } : when
@@ -49,19 +66,21 @@ export function schedule(name: string, when: When, method: Fn, input?: unknown):
   return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString(), overlap, each_within: within })
 }
 
-/** Removes a schedule of an actor, by default of the running one. */
+/** Deletes the schedule with this name. Pass the reference that it was set for; in a method, the default is the running actor. */
 export const unschedule = (name: string, actor?: object): Promise<void> =>
   change({ op: 'unschedule', name: text('the name of a schedule', name), to: actorOrSelf('unschedule', actor) })
 
-/** Each subscribed actor receives every event exactly once, and all of them in the same order. */
+/** A durable publish/subscribe topic. Each subscribed actor receives every event exactly once, and all subscribers see the same order. */
 export interface Topic<E> {
+  /** Sends an event to all subscribers. In a method, it is sent only if the method succeeds. */
   publish(event: E): Promise<void>
+  /** Subscribes a method of an actor, which is then called with each event: `orders.subscribe(this.onOrder)`. */
   subscribe(method: (event: E) => unknown): Promise<void>
-  /** Ends the subscription of an actor, by default of the running one. */
+  /** Ends the subscription of an actor. In a method, the default is the running actor. */
   unsubscribe(actor?: object): Promise<void>
 }
 
-/** Names a topic, which needs no creation: `const orders = topic<Order>('orders')`. */
+/** Returns the publish/subscribe topic with this name: `const orders = topic<Order>('orders')`. You do not need to create it first. */
 export function topic<E>(name: string): Topic<E> {
   text('the name of a topic', name)
   return {

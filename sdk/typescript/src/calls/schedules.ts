@@ -7,18 +7,18 @@ import { read } from './runs.js'
 import { Workflow } from './workflow.js'
 import { text, type Fields } from '../wire/messages.js'
 
-/** A schedule that `schedules` has found. */
+/** One schedule, as `schedules` lists it. */
 export interface ScheduleInfo {
-  /** The id in the reference for which it was set. */
+  /** The id in the reference that the schedule was set for, such as `acme` in `report.ref('acme')`. */
   id: string
   name: string
   paused: boolean
-  /** When the next firing is due; absent during a pause. */
+  /** When the schedule fires next. It is absent while the schedule is paused. */
   next?: Date
   last?: Date
-  /** The period in milliseconds. */
+  /** The interval in milliseconds, if the schedule has one. */
   every?: number
-  /** For calendar months it has the form `@every 1 months from 2027-01-31T09:00:00`. */
+  /** The cron expression. A schedule in calendar months has the form `@every 1 months from 2027-01-31T09:00:00`. */
   cron?: string
   zone?: string
   overlap: 'allow' | 'skip' | 'wait'
@@ -40,7 +40,10 @@ function infoOf(item: Fields): ScheduleInfo {
   return info as unknown as ScheduleInfo
 }
 
-/** Lists the schedules of a reference, or all those of a workflow, by id and name: `await schedules(report.ref('acme'))`, `await schedules(report)`. */
+/**
+ * Lists schedules, ordered by id and name. `schedules(report.ref('acme'))` lists those of one reference, and `schedules(report)` all those
+ * of a workflow.
+ */
 export async function schedules(of: object): Promise<ScheduleInfo[]> {
   const [type, id] = of instanceof Workflow ? [of.name] : actorOf(of)
   const all: ScheduleInfo[] = []
@@ -53,23 +56,30 @@ export async function schedules(of: object): Promise<ScheduleInfo[]> {
   return all
 }
 
-/** Stops the firings of a schedule until `unpauseSchedule`, also if it is set again meanwhile. It throws `not_found` if there is no such schedule. */
+/**
+ * Pauses a schedule until you call `unpauseSchedule`. Calling `schedule` again does not unpause it, so a restart leaves it paused. Throws
+ * `not_found` if there is no such schedule.
+ */
 export const pauseSchedule = (name: string, actor: object): Promise<void> => operate('pause_schedule', { ...named(name, actor), paused: true }, () => {})
 
-/** Lets a paused schedule continue with its next time. */
+/** Unpauses a schedule, which then fires at its next regular time. */
 export const unpauseSchedule = (name: string, actor: object): Promise<void> => operate('pause_schedule', { ...named(name, actor), paused: false }, () => {})
 
 /**
- * Fires a schedule now, also during a pause, and returns the id of the run, or '' for an actor's method. The firing obeys overlap and limits.
- * Triggers with the same key fire once, so pass a key in code that can run again, such as an action.
+ * Fires a schedule once, now, even if it is paused. Returns the id of the workflow run, or '' if the schedule calls a method. The
+ * schedule's `overlap` and any limits still apply.
+ *
+ * Triggers with the same `key` fire only once. So pass a key in code that may be retried, such as an action.
  */
 export const triggerSchedule = (name: string, actor: object, options: { key?: string } = {}): Promise<string> =>
   operate('trigger_schedule', { ...named(name, actor), key: text('the key of a trigger', options.key ?? randomUUID()) })
 
 /**
- * Starts a run for each time of a workflow's schedule from one time up to, but not including, another. It returns the ids of the runs that it
- * has started, and of those that it has found. A firing that was skipped or canceled before it began, or whose `keep` is over, gets a new run.
- * It throws `bad_payload` for a range with a firing in the future, or with over 1,000 firings.
+ * Runs a workflow's schedule for a past period, for example after an outage. It starts one run for each scheduled time from `from` up to,
+ * but not including, `until`. It returns the ids of the runs that it `started`, and of the existing runs that it `found`.
+ *
+ * A time gets a new run if its firing was skipped, was canceled before it started, or ended longer ago than the workflow's `keep`. It
+ * throws `bad_payload` if the range has a firing in the future, or over 1,000 firings.
  */
 export function backfillSchedule(name: string, actor: object, from: Date, until: Date): Promise<{ started: string[]; found: string[] }> {
   for (const time of [from, until]) if (!Number.isFinite(time?.getTime?.())) throw new TypeError(`the range of a backfill needs two valid Dates; it has ${time}`)

@@ -3,11 +3,11 @@
 import { runningTry } from './progress.js'
 
 /**
- * In an action: returns the fencing token of the present try. It is greater than the token of each try that began earlier on the same
- * actor or run, whatever the action, method or process. A store that rejects a write whose token is less than that of its last write
- * is therefore safe from a write that lands after its timeout.
+ * In an action: returns a fencing token for this attempt. Use it if a write could arrive late, after its timeout, and overwrite a newer
+ * write. Store the token with each write, and let your store reject a write that has a lower token than the stored one.
  *
- * A token has 36 characters. Store and compare it as a string.
+ * The token is greater than that of every earlier attempt on the same actor or run, in any action, method or process. It has 36 characters;
+ * store and compare it as a string.
  */
 export function tryToken(): string {
   const { run, own } = runningTry('tryToken')

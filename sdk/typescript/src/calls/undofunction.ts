@@ -6,10 +6,13 @@ import { noteDefined } from '../wire/edition.js'
 import { text } from '../wire/messages.js'
 import { validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
 
-/** The code of an undo function. It gets the input of the step, its idempotency key, and its result, which is undefined for a step in doubt. */
+/**
+ * The function that you pass to `undoFunction`. It gets the input, the idempotency key and the result of the step to undo. The result is
+ * undefined if the step is in doubt (it may or may not have taken effect).
+ */
 export type UndoCode<I, O> = (input: I, key: string, result: O | undefined) => unknown
 
-/** The result of `undoFunction`. */
+/** A named undo (compensation), from `undoFunction`. Pass it to `serve`, and attach it to a step with `undo`. */
 export class UndoFunction<I = any, O = any> {
   /** @internal Undefined if another process hosts the function. */
   readonly code: UndoCode<I, O> | undefined
@@ -27,18 +30,26 @@ export class UndoFunction<I = any, O = any> {
 }
 
 /**
- * Declares a function that takes steps back: `undoFunction('refund', (cents, key) => bank.cancel(key))`. Pass the result to `serve`, and
- * name it in `undo` or `undoFinally`. The name is recorded, so later releases must keep it.
+ * Declares an undo (compensation) for an action:
  *
- * A step in doubt has no result, so cancel the key where the provider allows that. The code runs as an action with the options here, a
- * `backoff` and limits: it is tried again as any action is. After a Failure or its last try, the undo is parked.
- * `actionKey()` is the idempotency key for the code's own request.
+ * ```ts
+ * const refund = undoFunction('refund', (cents: number, key) => bank.cancel(key))
+ * await actOn('charge', charge, 2500, undo(refund)) // in a workflow
+ * ```
  *
- * A further option is a Standard Schema of the step's whole input. If that drops a member which another release has added, the
- * code does not run, and the undo waits for a release that fits.
+ * Pass it to `serve` too, or no process can run it. Pawl records the name, so keep that name in later releases.
+ *
+ * The function gets the input, the idempotency key and the result of the step. The result is undefined if the step is in doubt (it may or
+ * may not have taken effect), so cancel by key if your provider allows that. For the undo's own request, use `actionKey()` as the
+ * idempotency key.
+ *
+ * Pawl retries the function like any action. If it throws a `Failure` or runs out of attempts, the undo is parked for an operator.
+ *
+ * @param options A `backoff`, limits, and a schema of the step's whole input. If that schema would drop a field that another release added,
+ * the function does not run, and the undo waits for a compatible release.
  */
 export function undoFunction<I = any, O = any>(name: string, code: UndoCode<I, O>, ...options: (Backoff | Limit | Schema)[]): UndoFunction<I, O>
-/** Declares an undo function that another process hosts, in any language. */
+/** Refers to an undo function that another process serves, in any language, so that you can pass it to `undo`. */
 export function undoFunction<I = any, O = any>(name: string): UndoFunction<I, O>
 export function undoFunction(name: string, ...rest: unknown[]): UndoFunction {
   text('the name of an undo function', name)

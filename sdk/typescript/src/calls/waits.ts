@@ -13,8 +13,10 @@ import { parts, questionOf, type Answer, type AskOptions, type Part, type Questi
 import { countListeners, derivedFrom, noteListener, noteValue } from './races.js'
 
 /**
- * The result of `sleep` and `receive`. It has begun already. Await it, or pass it to `all` or `any`. The engine hears of the wait
- * only then, so a `receive` that has lost an `any` takes no offer meanwhile.
+ * The promise that `sleep` and `receive` return. Await it, or pass it to `all` or `any`. If you do neither, Pawl parks the run.
+ *
+ * Its time counts from the call, but a `receive` consumes an event only while you wait for it. So a `receive` that lost an `any` consumes
+ * no event.
  */
 export class Wait<T> implements Promise<T> {
   readonly [Symbol.toStringTag] = 'Wait'
@@ -34,18 +36,21 @@ export class Wait<T> implements Promise<T> {
     return this.then().finally(end)
   }
 
-  /** Ends a `receive` that has lost an `any`, as `Question.close` does. It does nothing for a sleep. */
+  /** Ends a `receive` that lost an `any`, so that it accepts no further `answer`. See `Question.close`. For a `sleep` it does nothing. */
   close(): Promise<void> {
     return closeOne(this)
   }
 
-  /** Replies, once, to the event that the code has received, or to each event of the batch. The sender of a `request` gets the value. */
+  /**
+   * Sends a reply to the event that your code received here, or to each event of a batch. The caller of `request` gets the value. You can
+   * reply only once.
+   */
   reply(value: unknown): Promise<void> {
     return replyTo(this, value)
   }
 }
 
-/** @internal Sends the request that begins a sleep or a question. */
+/** @internal Sends the request that begins a sleep or a `Question`. */
 export function begin<T>(run: Run, what: string, m: Fields & { name: string }, validator?: Schema): Wait<T> {
   const [wait, begun] = [new Wait<T>(), run.places.note()]
   const id = run.link.value(m, run) as Promise<string>
@@ -57,8 +62,11 @@ export function begin<T>(run: Run, what: string, m: Fields & { name: string }, v
 }
 
 /**
- * Lets a workflow wait for a duration, counted from the first time that the run came here, or until a `Date`. The name
- * says why it sleeps, and operators see it. After a cancel it throws a PawlError with the code `canceled`.
+ * In a workflow: waits for a duration or until a `Date`: `await sleep('trial', '14d')`. Use it instead of `setTimeout`, because it survives
+ * restarts, and a long sleep frees the run's memory.
+ *
+ * The duration counts from when the run first reached this call. Operators see the name, so let it say why the run sleeps. If the run is
+ * canceled, `sleep` throws a `PawlError` with the code `canceled`.
  */
 export function sleep(name: string, until: Duration | Date): Wait<void> {
   const run = runningWorkflow('sleep', "continue with later('15m', this.method)")
@@ -67,28 +75,40 @@ export function sleep(name: string, until: Duration | Date): Wait<void> {
 }
 
 /**
- * Lets a workflow wait for an `offer` or an `answer` with this name: `await receive('paid', { within: '7d', schema: Payment })`.
- * It throws `Expired` after `within`. The options are those of `ask`.
+ * In a workflow: waits for the event (signal) with this name, and returns its value. Send the event with `offer` or `answer`.
+ *
+ * ```ts
+ * const payment = await receive('paid', { within: '7d', schema: Payment })
+ * ```
+ *
+ * It throws `Expired` if no event arrives within `within`. To wait for the first of several things, use `any` and not `Promise.race`, whose
+ * losing `receive` would still consume the next event.
  */
 export function receive<T = unknown>(name: string, options: AskOptions<T> = {}): Wait<T> {
   const run = runningWorkflow('receive', 'write return onAnswer(await ask(name), this.method)')
   if (typeof options !== 'object' || !options || '~standard' in options) throw new TypeError(`receive takes a name and options: write receive(name, { within: '7d', schema })`)
-  for (const other in options) if (!['within', 'schema', 'example'].includes(other)) throw new TypeError(`receive has the option ${other}: use within, schema and example`)
-  // The question then shares the record of its wait. Beside open work, the run might go to disk before that wait, and lose the time limit.
+  for (const other in options) if (!['within', 'schema', 'example'].includes(other)) throw new TypeError(`receive has no option ${other}: use within, schema and example`)
+  // The wait for the event then shares one record with its request. Beside open work, the run might go to disk before that wait, and lose the time limit.
   const waits = run.hasOpenWork() ? undefined : true
   return countListeners(begin(run, 'receive', { ...questionOf(run, name, undefined, options), waits }, validatorOf(options.schema)))
 }
 
-/** Something for which `all` and `any` can wait: the result of `sleep`, `receive`, `delegate` or `await ask`. */
+/** Anything that `all` and `any` accept: the result of `sleep`, `receive`, `delegate` or `await ask`. For actions and calls, use `Promise.all`. */
 export type Awaitable<T = unknown> = Wait<T> | Question<T>
 
 type ValueOf<W> = W extends Wait<infer T> ? T : W extends Question<infer T> ? T : never
 
 /**
- * Lets a workflow wait until all have their answers, and returns them in that order, each with its value or its error.
- * After a cancel it throws, when the delegates have ended.
+ * In a workflow: waits for all of these sleeps, events and children, and returns their outcomes in the same order. Each outcome has a
+ * `value` or an `error`; check for errors, because they are not thrown. For actions and calls, use `Promise.all`.
+ *
+ * If the run is canceled, `all` waits until the children have ended, and then throws.
  */
 export function all<const W extends readonly Awaitable[]>(waits: W): Promise<{ -readonly [K in keyof W]: Result<ValueOf<W[K]>> }>
+/**
+ * In a workflow: waits for all of these sleeps, events and children. Each outcome has a `value` or an `error`; check for errors, because
+ * they are not thrown.
+ */
 export function all<W extends Awaitable>(waits: Iterable<W>): Promise<Result<ValueOf<W>>[]>
 export function all(waits: Iterable<Awaitable>): Promise<unknown> {
   const run = runningWorkflow('all', 'write return onAll(questions, this.method)')
@@ -98,17 +118,25 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
 }
 
 /**
- * Lets a workflow wait for the first answer, which may be an error. Its `name` is its key in the object:
+ * In a workflow: waits for the first of several sleeps, events and children. The outcome has the winner's key as `name`, and a `value` or
+ * an `error`.
  *
- *     const first = await any({ paid: receive<Payment>('paid'), late: sleep('grace', '7d') })
- *     if (first.name === 'paid') ...
+ * ```ts
+ * const first = await any({ paid: receive<Payment>('paid'), late: sleep('grace', '7d') })
+ * if (first.name === 'late') await actOn('remind', remind, id)
+ * ```
  *
- * A `receive` that loses takes no offer, whereas the loser of `Promise.race` still waits. The other delegates are cancelled as by `onAny`,
- * and in edition 3 the wait lasts until they have ended.
- * The other sleeps and questions stay open: wait for them again, or `receive` with the same name again. A `sleep` with the same name begins anew.
+ * Use it instead of `Promise.race`, whose losing `receive` would still consume the next event. With `any`:
+ *
+ * - Losing children are canceled, as in `onAny`. In edition 3, `any` returns only after they have ended.
+ * - Losing sleeps and receives stay open, and consume no event. You can wait for them again, or call `receive` again with the same name. A
+ *   new `sleep` with the same name starts its time again.
  */
 export function any<W extends Record<string, Awaitable>>(waits: W): Promise<{ [K in keyof W]-?: Answer<ValueOf<W[K]>> & { name: K } }[keyof W]>
-/** Waits for the first of a list. The `name` is the one given to `sleep`, `receive`, `ask` or `delegate`. */
+/**
+ * In a workflow: waits for the first in a list of sleeps, events and children. The outcome's `name` is the name that you gave to `sleep`,
+ * `receive`, `ask` or `delegate`.
+ */
 export function any<W extends Awaitable>(waits: Iterable<W>): Promise<Result<ValueOf<W>>>
 export function any(waits: Iterable<Awaitable> | Record<string, Awaitable>): Promise<unknown> {
   const run = runningWorkflow('any', 'write return onAny(questions, this.method)')
@@ -130,20 +158,20 @@ export function awaitOne<T>(awaitable: object): Promise<T> {
   })
 }
 
-/** @internal Closes a question of a workflow. */
+/** @internal Closes a `Question` of a workflow. */
 export function closeOne(question: object): Promise<void> {
-  const run = runningWorkflow('close', 'let the end of the method withdraw the question')
+  const run = runningWorkflow('close', 'let the end of the method close the wait')
   const { id, name } = partsOf(run, 'close', [question])[0]!
-  if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a delegate, and only a question can be closed: cancel its actor`)
+  if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a child, and only a wait for an event can be closed: to stop the child, use cancelRun or cancel`)
   run.link.need('events')
   return run.track('close', (async () => void (await run.link.value({ op: 'close', inv: await id }, run)))())
 }
 
-/** @internal Replies to the event of a question. */
+/** @internal Replies to the event of a `Question`. */
 export function replyTo(question: object, value: unknown): Promise<void> {
   const run = runningWorkflow('reply', 'return the result of a call')
   const { id, name } = partsOf(run, 'reply', [question])[0]!
-  if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a delegate, and only an event can get a reply`)
+  if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a child, and only an event can get a reply`)
   const reply = present('the reply', value)
   run.link.need('replies')
   return run.track('reply', (async () => void (await run.link.value({ op: 'reply', inv: await id, value: reply }, run)))())

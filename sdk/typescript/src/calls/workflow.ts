@@ -23,50 +23,64 @@ import { isMinified } from '../wire/minified.js'
 /** The options of `workflow`. */
 export interface WorkflowOptions {
   /**
-   * Parks a run, with its results and undos, after an unexpected exception and at each difference between a replay and the record.
+   * Parks a run, keeping its results and undos, after an unexpected exception or a nondeterministic replay.
    *
-   * Deprecated: declare `edition(3)`, in which every workflow is checked.
+   * Deprecated: declare `edition(3)`, which does that for every workflow.
    */
   checked?: boolean
   /**
-   * The classes of the exceptions that are refusals of its actions, besides Failures, such as the card error of a payment client. The
-   * function gets such an exception with its nearest listed class, its message, its causes and its fields that are data, the first time
-   * and in a replay. One with the status 408, 429 or 5xx is no refusal.
+   * A library's error classes that count as declared (non-retryable) errors, like `Failure`: `errors: [Stripe.errors.StripeCardError]`. If
+   * an action throws one, Pawl does not retry, and your workflow can catch it. An error with the HTTP status 408, 429 or 5xx is still
+   * retried.
+   *
+   * The workflow gets an instance of the nearest listed class, with the message, the causes and the fields that are data. It gets the same
+   * in each replay.
    */
   errors?: readonly ErrorClass[]
-  /** How long an ended run keeps its id and its result. Default: 7 days. */
+  /**
+   * How long Pawl keeps an ended run's result. During that time, a start with the same id finds that run instead of starting a new one.
+   * Default: 7 days.
+   */
   keep?: Duration
-  /** A validator of the input, such as a schema of Zod. The function gets the input as the validator has parsed it the first time. */
+  /** A schema of the input, such as one from Zod. The function gets the parsed input. Pawl records that value, so a replay gets the same one. */
   input?: Schema
-  /** A policy for retries of the function as a whole. Each action has its own. */
+  /** The retry policy for the workflow function as a whole. It does not apply to actions, which each have their own policy. */
   retried?: Backoff
-  /** Limits the runs whose code runs. */
+  /** Limits the runs that are executing code. To also count runs that are sleeping or parked, use `limitRuns`. */
   limit?: Limit
   /**
-   * Bounds the open runs, by `atOnce` and `each`: `limit('refunds', { share: 'tenant', each: 3 })`. A run has its place until the run and
-   * its undos have ended, also while it sleeps or is parked. Further runs wait on disk.
+   * Limits the number of open runs, by `atOnce` and `each`. `limit('refunds', { share: 'tenant', each: 3 })` allows three for each tenant.
+   *
+   * A run holds its concurrency slot until the run and its undos have ended, even while it sleeps or is parked. Further runs wait on disk.
    */
   limitRuns?: Limit
   /**
-   * Parks a run that has undos after an unexpected exception, and holds them.
+   * Parks a run that has undos when it throws an unexpected exception, instead of running those undos.
    *
    * Deprecated: declare `edition(3)`, which does that for every workflow.
    */
   parkOnPanic?: boolean
   /**
-   * The former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and the result that it has
-   * recorded. If the names have ids, end both with a star.
+   * Declares renamed steps as `{ newName: 'oldName' }`, for actions, sleeps, children and named calls. Without it, renaming a step parks
+   * the open runs that recorded the old name. With it, they keep the recorded name and result.
+   *
+   * If the names end in an id, end both with a star: `{ 'collect/*': 'charge/*' }`.
    */
   was?: Record<string, string>
 }
 
 /**
- * The run of a workflow with one id. It is a method for `start`, `tell`, `delegate`, `schedule`, `undo`, `tail` and `outbox`, and
- * an actor for `offer`, `answer` and `cancel`. Calling it starts the run and waits for the result.
+ * A reference to the workflow run with one id, from `order.ref(id)`. Call it to start the run and wait for its result.
+ *
+ * You can also pass it to `start`, `tell`, `delegate`, `schedule`, `undo`, `tail` and `outbox`, which start the run, and to `offer`,
+ * `answer` and `cancel`, which address it.
  */
 export type WorkflowRef<I, O> = (...input: undefined extends I ? [input?: I] : [input: I]) => Promise<O>
 
-/** The third argument of a workflow's function. The task of a shared queue passes it first to `actOn`, `act` or `transact`. */
+/**
+ * The third argument of a workflow's function. You need it only inside a shared queue such as `p-queue`, which may run your task in another
+ * run's async context. Pass it first there: `queue.add(() => actOn(run, 'charge', charge, order))`.
+ */
 export class WorkflowRun {
   readonly #run: Run
 
@@ -83,7 +97,7 @@ export class WorkflowRun {
   }
 }
 
-/** The result of `workflow`. */
+/** A declared workflow, from `workflow`. Pass it to `serve`, start runs through `ref`, and inspect them with `runs` and `steps`. */
 export class Workflow<I = any, O = unknown> {
   /** @internal Undefined if another process hosts the workflow. */
   readonly code: Fn | undefined
@@ -99,74 +113,107 @@ export class Workflow<I = any, O = unknown> {
     this.file = file
   }
 
-  /** Refers to the run with this id: `await start(trial.ref('ann'), input)`. */
+  /** Returns a reference to the run with this id, without starting it. Start it with `await start(trial.ref('ann'), input)`. */
   ref(id: string): WorkflowRef<I, O> {
     return methodOf([this.name, text('the id of a run', id)], workflowMethod) as WorkflowRef<I, O>
   }
 
-  /** Lists runs, the last changed first: `await order.runs({ labels: { customer: 'ann' }, at: 'ship' })`. */
+  /**
+   * Lists this workflow's runs, most recently changed first: `await order.runs({ labels: { customer: 'ann' }, at: 'ship' })`. The default
+   * limit is 100; for more, see `page`.
+   */
   runs(filter: RunFilter = {}): Promise<RunInfo[]> {
     return runsOf(this.name, filter)
   }
 
   /**
-   * Returns one page of `runs`: `await order.page({ labels: { customer: 'ann' }, limit: 20, cursor })`. A page ends early after 4 MiB. A run
-   * that changes between two pages moves to the first page. It throws `bad_payload` for a malformed cursor.
+   * Lists this workflow's runs one page at a time: `await order.page({ labels: { customer: 'ann' }, limit: 20, cursor })`. Pass the page's
+   * `next` as the following `cursor`.
+   *
+   * A page ends early after 4 MiB. A run that changes while you are paging moves to the first page. A malformed cursor throws
+   * `bad_payload`.
    */
   page<Input = I>(filter: RunPageFilter = {}): Promise<RunPage<Input, O>> {
     // With I in the result, a workflow would no longer be assignable to one with a narrower input.
     return pageOf(this.name, filter, this.options.input) as Promise<RunPage<Input, O>>
   }
 
-  /** Returns the steps of a run in the order of their beginnings. It throws `not_found` if there is no such run. */
+  /** Returns the steps of the run with this id, in the order in which they started. Throws `not_found` if there is no such run. */
   steps(id: string): Promise<StepInfo[]> {
     return stepsOf(this.name, id)
   }
 
-  /** Resolves when a run has ended, and so have its undos and those of its children. It throws `parked` if the run or one of the undos waits for an operator. */
+  /**
+   * Waits until the run, its undos and its children's undos have all ended. A failed run's `result()` can throw before its undos finish, so
+   * call this before you check a refund. Throws `parked` if the run or an undo is waiting for an operator.
+   */
   waitUndos(id: string): Promise<void> {
     return operate('undos', { workflow: this.name, id: text('the id of a run', id) }, () => {})
   }
 
-  /** Returns what `redo` would do, and changes nothing. Pass the plan to `redo` for the choices to count. */
+  /** Previews `redo`: returns what would happen to each step, and changes nothing. To apply your `choices`, pass the returned plan to `redo`. */
   planRedo(id: string, from = '', choices?: RedoChoices): Promise<RedoPlan> {
     return redoRun(this.name, id, { ...choices, from, dry_run: true })
   }
 
   /**
-   * Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done. Without a step the run is
-   * replayed, and continues where it is. With a plan, any other redo is refused.
+   * Rewinds a waiting, parked or failed run, so that it repeats its steps starting at the step `from`. Returns what it did with each step.
+   * Without `from`, the run is only replayed, and continues where it is.
+   *
+   * If you pass a plan from `planRedo`, Pawl rejects the redo unless it would do exactly what the plan says.
    */
   redo(id: string, from = '', plan?: RedoPlan): Promise<RedoPlan> {
     return redoRun(this.name, id, { ...plan?.choices, from, digest: plan?.digest ?? '' })
   }
 
-  /** Refers to the run with this id, and does not start one. If there is none, its `result()` and `status()` throw `not_found`. */
+  /**
+   * Returns a handle to the existing run with this id, and never starts one. If there is no such run, the handle's `result()` and
+   * `status()` throw `not_found`.
+   */
   attach(id: string): Promise<Invocation<O>> {
     return request({ op: 'find', to: [this.name, text('the id of a run', id)], method: workflowMethod }, found => attach<O>(found as string))
   }
 }
 
 /**
- * Declares a workflow: a function that may wait for months. It gets the input, the id of its run, and the run. Pass the result to `serve`.
+ * Declares a workflow: an async function that survives crashes and can wait for months. Pass the result to `serve`, and start a run with
+ * `start(order.ref(id), input)`.
  *
- * The id of a run is its idempotency key. While the run is open, and for 7 days after its end, a start with that id finds
- * the run, whatever its input.
+ * ```ts
+ * const order = workflow('order', async (cents: number, id) => {
+ *   await actOn('charge', charge, cents, undo(refund))
+ *   if (!await receive<boolean>('packed')) throw new Failure('out of stock')
+ * })
+ * ```
  *
- * For a wait of over two minutes, a run goes to disk: its promises never settle, so no `catch` or `finally` runs. When the wait
- * is over, the function runs again from its top, and gets the recorded results in their first order. So it must use the network
- * only in actions, take times and random values from `now`, `random` and `uuid`, keep its state in local variables, and wait with
- * `sleep` instead of `setTimeout`. Its calls and tells happen once.
+ * After a crash or a wait of over two minutes, Pawl replays the function from the top, and each completed step returns its recorded result,
+ * in the original order. Calls and tells are not repeated. So the function must be deterministic:
+ *
+ * - Use the network only inside actions (`actOn`).
+ * - Wait with `sleep`, not with `setTimeout`.
+ * - Keep state in local variables.
+ * - Take times and random values from `now`, `random` and `uuid`. In edition 3, `Date`, `Math.random` and `crypto.randomUUID` work too.
+ *
+ * When a waiting run leaves memory, its promises never settle, so no `catch` or `finally` runs at that point.
+ *
+ * If the function throws a `Failure`, the run fails and Pawl runs its undos. In edition 3 an undeclared error, such as a plain `Error`, is
+ * treated as a bug: Pawl parks the run and undoes nothing until you deploy a fix.
+ *
+ * The run's id is its idempotency key. While the run is open, and by default for 7 days afterward, a start with that id finds the existing
+ * run, whatever the input.
  */
 export function workflow<I = void, O = void>(name: string, code: (input: I, id: string, run: WorkflowRun) => O, options?: WorkflowOptions): Workflow<I, Awaited<O>>
-/** Declares a workflow that another process hosts, in any language: `workflow<string, Plan>('trial')`. */
+/**
+ * Refers to a workflow that another process serves, in any language, so that you can start and inspect its runs:
+ * `workflow<string, Plan>('trial')`.
+ */
 export function workflow<I = any, O = unknown>(name: string): Workflow<I, O>
 export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOptions]): Workflow {
   text('the name of a workflow', name)
   const [code, { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was, ...unknown } = {}] = rest
   const mistake = (what: string) => new TypeError(`the workflow ${name} ${what}`)
   if (rest.length > 0 && typeof code !== 'function') throw mistake('needs a function: write workflow(name, async input => { ... }, options)')
-  for (const other in unknown) throw mistake(`has the option ${other}: use keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors and was`)
+  for (const other in unknown) throw mistake(`has no option ${other}: use keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors and was`)
   if (keep !== undefined && seconds(keep) <= 0) throw mistake(`must keep its runs for a positive time, not ${keep}`)
   if (input !== undefined && !input?.['~standard']?.validate) throw mistake('needs a Standard Schema as its option input, such as one of Zod')
   if (retried !== undefined && !(retried instanceof Backoff)) throw mistake('needs a policy as its option retried: write backoff({ attempts: 5 })')

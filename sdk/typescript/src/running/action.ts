@@ -1,4 +1,4 @@
-// Performs an action: asks the engine for each try, runs the code, and reports its end.
+// Performs an action: asks the engine for each attempt, runs the code, and reports its end.
 // This file makes few promises, since AsyncLocalStorage calls hooks for each of them.
 
 import { data, valueOf } from '../values/data.js'
@@ -50,7 +50,7 @@ export class Action {
     while (reply.key) {
       const key = replay && reply.key
       const { members, thrown } = await unrepeated(() => this.#try(reply))
-      // The engine orders the ends of a workflow's steps, unless no other code of the run can have continued since the act.
+      // The engine orders the ends of a workflow's steps, unless no other code of the run can have continued since the message `act`.
       const alone = !replay || (run.requests.length === requestsIfAlone && !replay.hasTimer && !replay.validating)
       if (reply.quiet && alone && !members['error']) {
         reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now: replay?.endQuietly(unrepeated(() => Date.now())) }, run)
@@ -74,7 +74,7 @@ export class Action {
     return recorded && this.schema ? this.#fitting(() => parsedRecord(run, 'the result', this.schema!, value), () => value) : value
   }
 
-  /** Waits for the answer to a failed try. The step waits for it too, unless the engine says that another try follows. */
+  /** Waits for the answer to a failed attempt. The step waits for it too, unless the engine says that another attempt follows. */
   #verdict(answer: Promise<Message>, key: string): Promise<Message> {
     const listeners = (this.run.onAgain ??= new Map())
     return new Promise((resolve, reject) => {
@@ -100,8 +100,8 @@ export class Action {
     try {
       return await (run.replay ? run.replay.validate(decode()) : decode())
     } catch (e) {
-      const text = `the record of the action "${this.name}" does not fit the code: ${withoutValues(problemOf(e).message)}. Let the code accept the record, and resume the invocation`
-      if (run.replay) return run.waivers.passes(`the record of ${this.name}`) ? asRecorded() : run.park(`${text}, or resume it with --accept recorded to go on as the code is`)
+      const text = `the record of the action "${this.name}" is not compatible with the code: ${withoutValues(problemOf(e).message)}. Change the action's schema or the workflow's errors to accept the record, and resume the invocation`
+      if (run.replay) return run.waivers.passes(`the record of ${this.name}`) ? asRecorded() : run.park(`${text}, or resume it with --accept recorded to continue with the code as it is`)
       const error = new PawlError('bad_state', text)
       await this.#request({ op: 'acted', error: problemOf(error), happened: true })
       throw error
@@ -118,11 +118,11 @@ export class Action {
     const { run, name } = this
     const text = run.failed
       ? `the action "${name}" is stopped, since ${run.name} has failed`
-      : `${run.name} has returned before a try of the action "${name}"${run.places.at(this.begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
+      : `${run.name} has returned before an attempt of the action "${name}"${run.places.at(this.begun)}: await all of its work, with for...of, Promise.all or Promise.allSettled instead of forEach`
     return inDoubt(new PawlError(run.failed ? 'ended' : 'bad_method', text), tried)
   }
 
-  /** Waits for an answer that may allow a try. The end of the method ends the wait; its return spares a prompt one, which waits for no limit and no time. */
+  /** Waits for an answer that may allow an attempt. The end of the method ends the wait; its return spares a prompt one, which waits for no limit and no time. */
   #nextTry(answer: Promise<Message>, prompt: boolean, tried: boolean): Promise<Message> {
     const { run } = this
     const givenUp = () => run.failed || (run.returned && !prompt)
@@ -172,7 +172,7 @@ export class Action {
     if (thrown) return this.#ending(meaningOf(thrown[0]), own)
     try {
       const what = `the result of the action "${name}"`
-      // A schema whose members are all optional would make an empty object of an Observable.
+      // A schema whose fields are all optional would make an empty object of an Observable.
       return { members: { value: data(what, this.schema && !isObservable(value) ? await parsedResult(run, what, this.schema, value) : value) } }
     } catch (e) {
       return parking(e)

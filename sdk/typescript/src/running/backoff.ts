@@ -4,37 +4,54 @@ import { membersOf, TimedOut } from '../wire/errors.js'
 import { seconds, type Duration, type Fields } from '../wire/messages.js'
 import { clearTimeout, setTimeout } from '../wire/timers.js'
 
-/** How often, after which waits, and for which errors an action or a method is tried again. */
+/** The options of `backoff`: how often, after which delays, and for which errors Pawl retries an action or a method. */
 export interface Policy {
-  /** After so many the error stays. Default: no limit. */
+  /**
+   * The largest number of attempts, including the first. Default: no limit.
+   *
+   * When an action uses them up, its last error decides. After a network error, a timeout, a `retry` or an error that `on` selects, your
+   * code gets the error. After any other undeclared error, Pawl parks the run.
+   */
   attempts?: number
-  /** The first wait, which doubles up to `max`. Default: 100 ms. */
+  /** The delay before the first retry. It doubles with each retry, up to `max`. Default: 100 ms. */
   first?: Duration
-  /** Default: a minute. */
+  /** The longest delay between two attempts. Default: a minute, which grows in edition 3 as `patient` describes. */
   max?: Duration
-  /** Aborts the `signal()` of a try. The next try waits for its code. In edition 3 its late end counts, unless it has taken the signal or failed to save progress. */
+  /**
+   * The time limit of one attempt. When it passes, Pawl aborts the attempt's `signal()`. JavaScript cannot stop your function, so the retry
+   * waits until it ends: pass `signal()` to `fetch`.
+   *
+   * In edition 3, a result that arrives after the timeout still counts, unless the attempt called `signal()` or a save of its progress
+   * threw.
+   */
   timeout?: Duration
-  /** Ends a try of an action as `timeout` does, if the try has not called `saveProgress` or `commitProgress` for so long. */
+  /**
+   * A heartbeat timeout for a long action. It ends an attempt, as `timeout` does, that has not called `saveProgress` or `commitProgress`
+   * for this long.
+   */
   progressTimeout?: Duration
   /**
-   * Tries an action until it has a value or a refusal: any other exception counts like an error of the network. Without `max`, the longest wait
-   * grows to a tenth of the trouble's age, and at most to 15 minutes. Give `atMostOnce` to an action whose provider takes no idempotency key.
+   * Retries an action after any undeclared error, until it returns a value or throws a declared error. This is the default in edition 3.
+   *
+   * Unless you set `max`, the longest delay grows to a tenth of the time for which the action has been failing, up to 15 minutes. If your
+   * provider takes no idempotency key, retries are not safe: use `atMostOnce`.
    */
   patient?: boolean
   /**
-   * The time for which the provider remembers an idempotency key. An action in doubt whose key is older parks its invocation until an operator
-   * settles it. Default: 23 hours if the policy is patient, and else no limit.
+   * How long your provider remembers an idempotency key. After that time a retry could repeat the effect. So if the action is still in
+   * doubt, Pawl parks the run until an operator settles it (says what happened). Default: 23 hours with `patient`, as in edition 3;
+   * otherwise no limit.
    */
   keyLife?: Duration
-  /** Selects further errors to try again. */
+  /** Return true for further errors that Pawl should retry: `on: e => e instanceof Busy`. */
   on?: (error: unknown) => boolean
 }
 
-/** The result of `backoff`. */
+/** A retry policy. Create it with `backoff`. */
 export class Backoff {
   constructor(readonly members: { first?: number; max?: number; timeout?: number; progress_timeout?: number } & Fields, readonly on?: Policy['on'], readonly progressTimeout?: number) {}
 
-  /** @internal An AggregateError is also selected if all of its members are. An error of `on` selects nothing. */
+  /** @internal An AggregateError is also selected if all of its errors are. An error of `on` selects nothing. */
   selects(e: unknown): boolean {
     try {
       return !!this.on && (!!this.on(e) || (e instanceof AggregateError && membersOf(e).every(member => this.on!(member))))
@@ -43,7 +60,7 @@ export class Backoff {
     }
   }
 
-  /** @internal Runs a try, whose signal also follows that of its action. One that is late throws TimedOut, unless `countsLate` is true at its end. */
+  /** @internal Runs an attempt, whose signal also follows that of its action. One that is late throws TimedOut, unless `countsLate` is true at its end. */
   async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void, lift?: () => void) => unknown, countsLate: () => boolean): Promise<unknown> {
     const { members: { timeout }, progressTimeout } = this
     if (timeout === undefined && progressTimeout === undefined) return code()
@@ -51,7 +68,7 @@ export class Backoff {
     const follow = () => abort.abort(outer.reason)
     let late: TimedOut | undefined
     const abortAfter = (limit: number | undefined, what: string) =>
-      limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new TimedOut(`the try has ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
+      limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new TimedOut(`the attempt ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
     const timer = abortAfter(timeout, 'timed out after')
     let stall = abortAfter(progressTimeout, 'saved no progress for')
     const lift = (): void => {
@@ -84,7 +101,7 @@ export function setDefaultPolicy(policy: Backoff): void {
 /** @internal */
 export const isPatient = (policy = defaultPolicy): boolean => !!policy?.members['patient']
 
-/** @internal Returns a policy with the members that it leaves to the default policy. A default wait yields to a contradicting own wait. */
+/** @internal Returns a policy with the fields that it leaves to the default policy. A default wait yields to a contradicting own wait. */
 export function withDefaults(own: Backoff, inheritsTimeLimits = true): Backoff {
   if (!defaultPolicy || own instanceof Complete) return own
   const members = { ...defaultPolicy.members }
@@ -95,12 +112,17 @@ export function withDefaults(own: Backoff, inheritsTimeLimits = true): Backoff {
   return new Complete(members, own.on ?? defaultPolicy.on, members.progress_timeout)
 }
 
-/** Makes a policy, for `edition`, for `act` and for the `static retried` of a class: `const policy = backoff({ attempts: 8, timeout: '10s' })`. */
+/**
+ * Creates a retry policy with exponential backoff: `backoff({ attempts: 8, timeout: '10s' })`.
+ *
+ * Pass it to `edition` as the default for all actions, or to one `actOn` or `act`, where it overrides only the fields that it sets. For
+ * whole methods, use it in a class's `static retried`.
+ */
 export function backoff({ attempts, first, max, timeout, progressTimeout, patient, keyLife, on, ...unknown }: Policy): Backoff {
-  for (const other in unknown) throw new TypeError(`the backoff has ${other}: use attempts, first, max, timeout, progressTimeout, patient, keyLife and on`)
-  if (patient !== undefined && typeof patient !== 'boolean') throw new TypeError('patient of a backoff must be true or false')
+  for (const other in unknown) throw new TypeError(`backoff has no option ${other}: use attempts, first, max, timeout, progressTimeout, \`patient\`, keyLife and on`)
+  if (patient !== undefined && typeof patient !== 'boolean') throw new TypeError('the option `patient` of a backoff must be true or false')
   if (attempts !== undefined && !(Number.isSafeInteger(attempts) && attempts > 0)) throw new TypeError(`attempts of a backoff must be a positive integer, not ${attempts}`)
-  if (on !== undefined && typeof on !== 'function') throw new TypeError('on of a backoff must be a function: write on: e => e instanceof Busy')
+  if (on !== undefined && typeof on !== 'function') throw new TypeError('the option on of a backoff must be a function: write on: e => e instanceof Busy')
   const positive = (d?: Duration) => {
     if (d !== undefined && !(seconds(d) > 0)) throw new RangeError(`the times of a backoff must be positive, not ${d}`)
     return d === undefined ? d : seconds(d)
@@ -111,7 +133,7 @@ export function backoff({ attempts, first, max, timeout, progressTimeout, patien
 /** @internal Returns the policies of a class for the hello. */
 export function backoffsOf(retried: Record<string, Backoff>): Fields {
   return Object.fromEntries(Object.entries(retried).map(([method, b]) => {
-    if (!(b instanceof Backoff)) throw new TypeError(`the policy of ${method} is none: write backoff({ attempts: 5 })`)
+    if (!(b instanceof Backoff)) throw new TypeError(`static retried has an invalid policy for ${method}: write backoff({ attempts: 5 })`)
     if (b.progressTimeout) throw new TypeError(`only an action saves progress, so the policy of ${method} cannot have a progressTimeout`)
     return [method, b.members]
   }))

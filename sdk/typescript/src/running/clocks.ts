@@ -1,7 +1,7 @@
 // Decides which callers in an exact run get the run's time and random values.
 //
 // A replay must see the kind of values that the first attempt has seen. So a run records its reach when it begins, as a waiver, and keeps
-// it on every later release. A run without that record has begun in a bundle without runClock, or on an older release of Pawl.
+// it on every later release. A run without that record started in a bundle without runClock, or on an older release of Pawl.
 
 import { logOnce } from '../wire/logging.js'
 import { sourceOf, type Source } from './caller.js'

@@ -7,9 +7,9 @@ import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import { text, type Labels, type Description } from '../wire/messages.js'
 
-/** @internal One try of an action. */
+/** @internal One attempt of an action. */
 export interface Try {
-  turn?: number // tells the tries of an action apart
+  turn?: number // tells the attempts of an action apart
   key?: string
   token?: string // see tryToken
   saved?: unknown // the progress with which it begins
@@ -29,8 +29,8 @@ export interface Try {
 /** @internal */
 export interface Context {
   run?: Run
-  origin?: Run // the method that has begun this code with outside
-  originTry?: Try // the try that has done so
+  origin?: Run // the method that started this code with outside
+  originTry?: Try // the attempt that has done so
   action?: string
   try?: Try
   labels?: Labels
@@ -54,10 +54,10 @@ export function leaveAction(): boolean {
 export function maybeRunning(what: string): Run | undefined {
   const c = context.getStore()
   if (c?.run?.inWorkflow && !c.action && mutes(c.run)) return c.run
-  if (c?.run?.onDisk) throw misuse('ended', `${what} is used after ${c.run.name} has gone to disk, as happens behind a promise that is not Pawl's: wait with sleep, and do other work in act`)
+  if (c?.run?.onDisk) throw misuse('ended', `${what} is used after ${c.run.name} has gone to disk. This happens when a workflow awaits a promise that is not Pawl's: wait with sleep, and do other work in act`)
   if (c?.run?.over || c?.run?.failed) throw misuse('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
   if (c?.action && leaveAction()) return c.run
-  if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a later attempt may skip: move it behind the action`)
+  if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a replay or retry skips once its result is recorded: move the call out of the action, to after it returns`)
   if (c?.run?.replay?.wokenByOthers()) reportForeignWait(c.run)
   return c?.run
 }
@@ -66,14 +66,14 @@ export function maybeRunning(what: string): Run | undefined {
 function reportForeignWait(run: Run): void {
   const text = `${run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`
   if (!hasRule('mistakesStop')) logOnce('warn', text)
-  else if (!run.waivers.passes("a promise that is not Pawl's")) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to go on as the code is`)
+  else if (!run.waivers.passes("a promise that is not Pawl's")) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to continue with the code as it is`)
 }
 
 /** Counts a step that a workflow begins after its end, and reports whether the run is muted. */
 function mutes(run: Run): boolean {
   if (run.over || run.failed) run.refusals++
   if (!run.muted) return false
-  logOnce('error', `${run.name} catches the errors of its ended attempt in a loop, and is stopped: throw every error on that the code does not expect`)
+  logOnce('error', `${run.name} catches the errors of its ended attempt in a loop, and is stopped: rethrow every error that your code does not expect`)
   if (!run.failed) run.goToDisk()
   return true
 }
@@ -106,7 +106,7 @@ export function running(what: string, advice = ''): Run {
 export function runningWorkflow(what: string, instead: string): Run {
   const run = maybeRunning(what)
   if (!run) throw misuse('not_in_method', `${what} works only in a workflow`)
-  if (!run.inWorkflow) throw misuse('bad_method', `${what} works only in a workflow, since ${run.name} would hold its actor meanwhile: write a workflow, or ${instead}`)
+  if (!run.inWorkflow) throw misuse('bad_method', `${what} works only in a workflow, since ${run.name} would block its actor meanwhile: write a workflow, or ${instead}`)
   run.link.need('workflows')
   return run
 }
@@ -125,26 +125,36 @@ export function inMethodOf<T>(actor: object, what: string, code: () => T): T {
   return context.run({ run, labels: run.message.labels }, code)
 }
 
-/** The method that is running. */
+/** Describes the running method or workflow. `current()` returns it. */
 export interface Current {
+  /** The actor or the workflow run, as `Type/id`. */
   actor: string
   method: string
+  /** The id of the invocation, as `attach` takes it. */
   invocation: string
   step: number
+  /** The number of this attempt of the method or workflow, not of an action. */
   attempt: number
-  /** The time for which a firing or a delayed request was scheduled, however late it runs. A tail call keeps it. */
+  /**
+   * The time for which a schedule or a delayed call was due, even if it runs late. Use it to pick the day of a daily report. A tail call
+   * keeps it.
+   */
   due?: Date
 }
 
-/** Describes the method that is running; undefined outside of methods. */
+/** Returns the actor, method and invocation that are running, for example for your logs. Outside of methods and workflows it returns undefined. */
 export function current(): Current | undefined {
   const m = context.getStore()?.run?.message
   return m && { actor: m.to.join('/'), method: m.method, invocation: m.inv, step: m.step, attempt: m.try, ...(m.due && { due: new Date(m.due) }) }
 }
 
 /**
- * Returns a signal that is aborted when the running method no longer counts. In an action, a cancel, a time-out and a
- * failure of the method abort it too. Of those, only the time-out reaches a try that runs to its answer: see `act`.
+ * Returns an `AbortSignal` that tells your code to stop. Pass it to requests in an action, or a timeout cannot end them:
+ * `fetch(url, { signal: signal() })`.
+ *
+ * It is aborted when this attempt of the method no longer counts, for example after a lost connection to the engine. In an action it is
+ * also aborted by a timeout, a cancellation, or a failure of the method. The last two do not interrupt an action with an undo and a
+ * timeout: see `act`.
  */
 export function signal(): AbortSignal {
   const own = context.getStore()?.try
@@ -158,22 +168,30 @@ export function signalForPawl(): AbortSignal {
   return own ? (own.signal ?? interruptionOf(run, own, cleansUp)) : run.signal(false)
 }
 
-/** @internal Returns the signal by which a run stops a try. */
+/** @internal Returns the signal by which a run stops an attempt. */
 export const interruptionOf = (run: Run, own: Try, cleansUp: true | undefined): AbortSignal => (own.finishes ? run.finishingSignal() : run.signal(!cleansUp))
 
-/** @internal Reports whether the end of a try is whole although the try was told to stop, since its code cannot have noticed that. */
+/** @internal Reports whether the end of an attempt is whole although the attempt was told to stop, since its code cannot have noticed that. */
 export const countsLate = (own: Try): boolean => !own.listens && hasRule('lateEndings')
 
-/** Runs code that belongs to no method, such as a timer that a method starts. */
+/**
+ * Runs code as if no method or workflow were running. Use it for background work that outlives a method, such as a timer, whose calls to
+ * Pawl would otherwise throw `ended`.
+ *
+ * Pawl does not record this code. In a workflow it sees the machine's clock and may use `fetch`, and each replay runs it again.
+ */
 export function outside<T>(code: () => T): T {
   const { run, origin = run, try: own, originTry = own } = context.getStore() ?? {}
   return context.run({ origin, originTry }, code)
 }
 
-/** Returns a label of the request, such as `traceparent` or a tenant. */
+/** Returns a label that a caller set with `withLabel`, such as a tenant or `traceparent`, or undefined if there is none. */
 export const label = (name: string): string | undefined => context.getStore()?.labels?.[name]
 
-/** Runs code whose requests, and all that they cause, carry a label. */
+/**
+ * Runs code with a label, which Pawl passes on to every call, run and action that the code causes:
+ * `withLabel('tenant', 'acme', () => start(...))`. Read it there with `label`.
+ */
 export function withLabel<T>(name: string, value: string, code: () => T): T {
   const c = context.getStore()
   return context.run({ ...c, labels: { ...c?.labels, [text('the name of a label', name)]: String(value) } }, code)
@@ -183,26 +201,30 @@ export function withLabel<T>(name: string, value: string, code: () => T): T {
 export const clock: { virtual?: string } = {}
 
 /**
- * Returns the time: that of the machine, and in `explore` the virtual one. In a workflow, outside of its actions, the time is
- * the same in each replay: that at which the run was started, or at which its last action, call or wait has ended.
+ * Returns the current time in a way that is safe to replay. In a workflow, it is the time at which the run started or its last action, call
+ * or wait ended. So it is the same in each replay, and does not advance between steps.
+ *
+ * In actions and everywhere else, it is the machine's time, or the virtual time in `explore`.
  */
 export const now = (): Date => new Date(callingWorkflow()?.replay?.now ?? clock.virtual ?? Date.now())
 
-/** The subject of a hook. The name is that of the method or the action. */
+/** What a hook of `around` is wrapping. `actor` is `Type/id`, and `name` is the name of the method or the action. */
 export interface Operation {
   kind: 'method' | 'action' | 'call'
   actor: string
   name: string
 }
 
-/** A hook calls next once, and returns its result. */
+/** Middleware for `around`. It must call `next` once, and return its result. */
 export type Hook = (operation: Operation, next: () => Promise<unknown>) => Promise<unknown>
 
 const hooks: Hook[] = []
 
 /**
- * Adds a hook around every method, action and call of this process. The first one is the outermost. Hooks do not see the
- * steps that a workflow replays. When a run goes to disk, `next` returns undefined.
+ * Adds middleware around every method, action and call of this process, for example for tracing or metrics. The hook that you add first is
+ * the outermost.
+ *
+ * Hooks are not called for the steps that a workflow replays. When a waiting run leaves memory, `next` resolves to undefined.
  */
 export const around = (hook: Hook): void => void hooks.push(hook)
 

@@ -27,7 +27,7 @@ export class Deactivations {
     if (!done) return undefined
     return new Promise(resolve => {
       const late = setTimeout(() => {
-        logLine('warn', `deactivate of ${actor} has not ended after 5 seconds, and the actor is activated again beside it`)
+        logLine('warn', `deactivate of ${actor} has not ended after 5 seconds, so the actor is activated again while it still runs: make deactivate finish sooner`)
         resolve()
       }, longestWait)
       void done.then(() => {

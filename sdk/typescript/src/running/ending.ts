@@ -1,4 +1,4 @@
-// Describes how a try of an action has ended. The engine decides what follows.
+// Describes how an attempt of an action has ended. The engine decides what follows.
 
 import { isAborted, ofNetwork } from '../values/network.js'
 import { problemOf } from '../values/problem.js'
@@ -11,7 +11,7 @@ import type { Description, Fields, Problem } from '../wire/messages.js'
 import { isPatient, type Backoff } from './backoff.js'
 import type { Run } from './run.js'
 
-/** The end of a try: the members of its `acted`, and its exception. */
+/** The end of an attempt: the fields of its `acted`, and its exception. */
 export interface Ending {
   members: Fields & { ending?: Description }
   thrown?: [unknown]
@@ -23,13 +23,13 @@ export const recordedAs = new WeakMap<object, [unknown, Description]>()
 /** Returns the end that parks the invocation, with the action in doubt. */
 export const parking = (e: unknown): Ending => ({ members: { error: problemOf(e), happened: true }, thrown: [e] })
 
-/** Returns the end of a try for which the method no longer waits. */
+/** Returns the end of an attempt for which the method no longer waits. */
 export const abandoned = (e: PawlError): Ending => ({ members: { error: problemOf(inDoubt(e, false)) }, thrown: [e] })
 
-/** Describes such a try if its code has not begun, so that it adds no doubt. */
+/** Describes such an attempt if its code has not begun, so that it adds no doubt. */
 export const notBegun: Description = { kind: 'abandoned', idle: true }
 
-/** Returns the end of a try whose code has thrown. `facts` has what a transaction or an agent knows of the try. */
+/** Returns the end of an attempt whose code has thrown. `facts` has what a transaction or an agent knows of the attempt. */
 export function endingOf(run: Run, e: unknown, policy: Backoff | undefined, facts: Partial<Description> | undefined): Ending {
   if (e instanceof ActionFault) return parking(new PawlError('bad_method', e.message))
   const [cause, description] = recordedAs.get(e as object) ?? [e, describe(run, e, policy)]
@@ -63,7 +63,7 @@ export function isUnexplained({ kind, place, selected, retry_after, status = 0, 
   return hasRule('declaredRefusals') && !isKnown && (kind === 'unknown' || (kind === 'listed' && (status === 408 || status === 429 || status >= 500)))
 }
 
-/** Returns the members of an `acted` for an engine up to 0.7, which leaves the decision to the SDK. */
+/** Returns the fields of an `acted` for an engine up to 0.7, which leaves the decision to the SDK. */
 function forOlderEngine(ending: Description, e: unknown, error: Problem): Fields {
   const { kind, place, selected, retry_after, after = retry_after, rolled_back, text } = ending
   if (isUnexplained(ending, e)) return { retry: true, unexpected: true }

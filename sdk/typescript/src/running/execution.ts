@@ -30,7 +30,7 @@ export interface Instance {
   after?: Promise<void> // the deactivation of the actor's last object, for which the first run waits
   state?: State // undefined until it has been activated
   guard?: Guard // of the state
-  recorded: Fields // the state for another try, if activate has failed
+  recorded: Fields // the state for another attempt, if activate has failed
 }
 
 /** A class or a workflow that this process hosts. */
@@ -111,7 +111,7 @@ export class Execution extends Run {
     }
   }
 
-  /** Passes an input on, after the validator of the method or of the question, if there is one. */
+  /** Passes an input on, after the validator of the method or of the `Question`, if there is one. */
   #checked(input: unknown, name: string | undefined, use: (value: unknown) => unknown): unknown {
     const m = this.message
     const schema = this.type.of.input?.[m.method] ?? (m.answer || m.answers ? handedOver(m, name) : undefined)
@@ -176,7 +176,7 @@ export class Execution extends Run {
     if (this.#waitsFor(work => work.action, () => this.#fail(thrown))) return this.interrupt(new PawlError('ended', `${this.name} has failed`))
     const e = meaningOf(thrown)
     const left = { discarded: this.#state?.rollBack() || undefined, in_activate: this.#failedInActivate || undefined }
-    const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own tries
+    const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own attempts
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     noteFailure(this, e)
     if (!again) this.#reportUnread()

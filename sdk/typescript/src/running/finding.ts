@@ -9,7 +9,7 @@ import { codeOf, Failure, inherits, thrownCodes } from '../wire/errors.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Run } from './run.js'
 
-/** Returns the members of the acted. */
+/** Returns the fields of the acted. */
 export async function verdictOn(run: Run, finding: Message, schema: Schema | undefined): Promise<Fields> {
   if (finding.refusal) return { finding: true, ...onRefusal(finding.refusal, finding.text ?? '', run.type.errors ?? []) }
   return { finding: true, text: await unfitValue(run, finding, schema).catch(e => problemOf(e).message || 'the result does not fit') }
@@ -24,7 +24,7 @@ function onRefusal(code: string, message: string, listed: readonly ErrorClass[])
   if (other) return { error: { message, thrown: thrownOf(Object.setPrototypeOf(new Error(message), other.prototype), listed) } }
   const declared = listed.filter(isFailure).map(codeOf)
   if (declared.length === 0 || [...declared, ...thrownCodes()].includes(code)) return {}
-  const choices = [...declared, ...others.map(c => c.name), 'Failure for a refusal without a class']
+  const choices = [...declared, ...others.map(c => c.name), 'Failure for a declared error without a class']
   return { text: `the workflow's option errors has no class with the code ${code}: use ${choices.join(', ')}` }
 }
 

@@ -41,7 +41,7 @@ export function intercept(owner: object | undefined, name: string, instead: (cal
     return (run && instead({ run, caller: callerOf(wrapper), self: this, callee: wrapper })) ?? Reflect.apply(original as Fn, this, args)
   }
   Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } })
-  wrappers.add(Object.setPrototypeOf(wrapper, original)) // a mock keeps its members
+  wrappers.add(Object.setPrototypeOf(wrapper, original)) // a mock keeps its fields
   if (Reflect.set(owner!, name, wrapper) && (owner === nodeCrypto || owner === process || httpModules?.includes(owner!))) updateImports()
 }
 

@@ -75,7 +75,7 @@ export class Guard {
   }
 
   #inAction(run: Run, action: string, name: string, place = ''): void {
-    const change = `changes ${this.state.type}.${name}${place}, and a later attempt may skip it: return the value, and assign it behind the action`
+    const change = `changes ${this.state.type}.${name}${place}, but a retry of the method skips a completed action, and would lose the change: return the value, and assign it after the action`
     run.complain('read_only', `the action "${action}" ${change}`, `an action of ${run.name} ${change}`)
   }
 

@@ -1,4 +1,4 @@
-// The input of each try. All tries have one idempotency key, so they must send the same request.
+// The input of each attempt. All attempts have one idempotency key, so they must send the same request.
 
 import { copyOf } from '../values/copy.js'
 import { data, isData } from '../values/data.js'
@@ -6,10 +6,10 @@ import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import { textOf } from '../wire/marks.js'
 
-/** Returns a function that gives a try its input. `what` names the step in a warning. */
+/** Returns a function that gives an attempt its input. `what` names the step in a warning. */
 export function inputOfTries<I>(what: string, input: I): () => I {
   if (hasRule('inputsCopied')) {
-    const recorded = copyOf(input) // the caller may change its object before a try begins
+    const recorded = copyOf(input) // the caller may change its object before an attempt begins
     return () => copyOf(recorded)
   }
   if (!hasRule('inputsWatched') || typeof input !== 'object') return () => input
@@ -18,7 +18,7 @@ export function inputOfTries<I>(what: string, input: I): () => I {
     const text = isData(input) ? textOf(data(what, input)) : ''
     first ??= text
     if (text !== first) {
-      logOnce('warn', `${what} has changed its input, so its next try may send another request under the same key: change a copy, or declare edition(3), in which each try gets one`)
+      logOnce('warn', `${what} has changed its input, so its next attempt may send another request under the same key: change a copy, or declare edition(3), in which each attempt gets a copy`)
     }
     return input
   }

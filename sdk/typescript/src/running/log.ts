@@ -8,26 +8,34 @@ import { misuse } from './misuse.js'
 import type { Run } from './run.js'
 import { entryOf } from './unknownfields.js'
 
-/** A field to which entries are appended, at the same cost at any length. Entries have positions from 1, and never change. */
+/**
+ * An append-only field of an actor, such as the messages of a chat. Appending costs the same at any length. Positions start at 1, and
+ * entries never change. Use it only in that actor's methods.
+ */
 export interface Log<V> extends AsyncIterable<V> {
+  /** Adds an entry at the end. It is stored only if the method succeeds. */
   append(value: V): void
-  /** Keeps the last n entries. Each call frees the space of at most 10,000 others; `trim(0)` frees all. */
+  /** Removes all but the last `n` entries. One call frees the space of at most 10,000 removed entries, but `trim(0)` frees all. */
   trim(n: number): void
-  /** Removes all entries, as `trim(0)` does. Later entries continue the positions. */
+  /** Removes all entries, as `trim(0)` does. Positions do not restart: the next entry gets the next number. */
   clear(): void
+  /** Returns the number of entries that the log has now. */
   length(): Promise<number>
   /** Returns the last n entries, the oldest first. */
   last(n: number): Promise<V[]>
-  /** Iterates over positions and entries, up to the one that is the last when it begins. */
+  /** Iterates over `[position, entry]` pairs, starting at the position `from`. Entries that are appended during the iteration are not included. */
   entries(from?: number): AsyncIterable<[number, V]>
   /**
-   * In an action: shows text to those who follow the log, until the try fails or the step ends. The text is
-   * never recorded. Beyond 1 MiB it is dropped, and readers see `cut`.
+   * In an action: streams temporary text, such as a model's tokens, to the clients that `follow` this log. The text is never stored, and is
+   * cleared when the attempt fails or the step ends. Text beyond 1 MiB is dropped, and clients see `cut`.
    */
   preview(text: string): void
 }
 
-/** Declares a log, which clients read as it grows with `follow`: `messages = log<Message>()`. */
+/**
+ * Declares an append-only log as a public field of an actor: `messages = log<Message>()`. Use it instead of an array that keeps growing, or
+ * to let clients stream new entries with `follow`.
+ */
 export const log = <V>(): Log<V> => new LogField<V>()
 
 interface Page {
@@ -76,7 +84,7 @@ export class LogField<V> implements Log<V> {
     this.trim(0)
   }
 
-  /** For each try whose text ends inside a character, the first half of that character. */
+  /** For each attempt whose text ends inside a character, the first half of that character. */
   readonly #halves = new Map<string, string>()
 
   preview(text: string): void {

@@ -76,7 +76,7 @@ export class Losers {
     this.#resolved.add(racer)
   }
 
-  /** Returns the questions whose events have only reached losers. An event that has decided the same race or a later race is in use. */
+  /** Returns the ids of the waits whose events have only reached losers. An event that has decided the same race or a later race is in use. */
   takeUnread(): Set<string> {
     const questions = new Set<string>()
     for (const racer of this.#resolved) {

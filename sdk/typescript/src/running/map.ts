@@ -9,19 +9,25 @@ import type { Run } from './run.js'
 import { entryOf } from './unknownfields.js'
 import { text } from '../wire/messages.js'
 
-/** A field whose entries are read and written one by one, so it can be larger than memory. */
+/**
+ * A field of an actor whose entries are loaded and stored one by one, so it can be larger than memory. Use it only in that actor's methods.
+ * Writes are stored if the method succeeds.
+ */
 export interface LargeMap<V> extends AsyncIterable<[string, V]> {
-  /** Returns a copy of a value: after changing it, set it again. */
+  /** Returns a copy of the value, or undefined. If you change the copy, call `set` to store it; in edition 3 the method fails otherwise. */
   get(key: string): Promise<V | undefined>
   has(key: string): Promise<boolean>
   set(key: string, value: V): void
   delete(key: string): void
   clear(): void
-  /** Iterates in the order of the keys' bytes, beginning at `from`. */
+  /** Iterates over `[key, value]` pairs in the byte order of the keys, starting at the key `from`. */
   entries(from?: string): AsyncIterable<[string, V]>
 }
 
-/** Declares a large map: `seats = map<Seat>()`. */
+/**
+ * Declares a large map with string keys as a public field of an actor: `seats = map<Seat>()`. Use it instead of a `Map` that grows large,
+ * because an ordinary field is loaded and stored whole.
+ */
 export const map = <V>(): LargeMap<V> => new Entries<V>()
 
 const page = 256

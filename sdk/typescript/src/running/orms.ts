@@ -1,4 +1,4 @@
-// The transactions of Drizzle, Kysely and Prisma. Pawl imports none of these packages, and knows their objects by their members.
+// The transactions of Drizzle, Kysely and Prisma. Pawl imports none of these packages, and knows their objects by their fields.
 
 import { stateOf } from '../values/sqlstate.js'
 import { ActionFault, PawlError, Retry } from '../wire/errors.js'
@@ -128,7 +128,7 @@ function callbackSource(orm: Handle, queryable: Orm['queryable'], inTransaction:
 
 const isConnected = (sql: Queryable): Promise<boolean> => sql.query('SELECT 1').then(() => true, e => stateOf(e) !== '')
 
-const unreadable = 'the errors of this database client have no SQLSTATE, so Pawl cannot tell a refusal from a lost connection: use Kysely on pg, or Prisma 7'
+const unreadable = 'the errors of this database client have no SQLSTATE, so Pawl cannot tell a rejected statement from a lost connection: use Kysely on pg, or Prisma 7'
 
 /** Reports whether a client gets an error from the server, and passes it on without its SQLSTATE. */
 async function hidesStates(sql: Queryable): Promise<boolean> {

@@ -9,7 +9,7 @@ import { PawlError } from '../wire/errors.js'
 import { reportReading } from './reading.js'
 import type { Run } from './run.js'
 
-/** The note of an accepted value. Both members are absent if the parsed value is not data. */
+/** The note of an accepted value. Both fields are absent if the parsed value is not data. */
 interface Note {
   unchanged?: true
   parsed?: unknown
@@ -19,7 +19,7 @@ function noteOf(raw: unknown, value: unknown): unknown {
   return data('the parsed value', isDeepStrictEqual(raw, value) ? { unchanged: true } : isData(value) ? { parsed: value } : {})
 }
 
-/** Returns the input of a workflow, or the answer to a question, as the schema has parsed it the first time. */
+/** Returns the input of a workflow, or the answer to a `Question`, as the schema has parsed it the first time. */
 export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unknown, question?: { name: string; id: string }): Promise<unknown> {
   const { replay, link } = run
   const [what, name] = question === undefined ? ['input', 'input'] : ['the answer', `answer ${question.name}`]
@@ -29,7 +29,7 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   const accepted = end.status === 'fulfilled'
   const lost = accepted && question === undefined && !replay.replays && run.message.from_newer && lostMembers(raw, end.value).next().value?.path
   if (lost) {
-    const remedy = 'deploy that release, or resume the run with --accept recorded to go on without the member'
+    const remedy = 'deploy that release, or resume the run with --accept recorded to continue without the field'
     return run.park(`a newer release has started the run with input${lost}, which is not in the schema: ${remedy}`)
   }
   if (accepted) reportReading(run, schema, raw, end, question?.id)
@@ -43,19 +43,19 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   const note = valueOf(reply) as Note
   if (!accepted) reportReading(run, schema, raw, undefined, question?.id)
   if (!accepted && run.hasRule('checkedRuns') && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
-    const remedy = 'restore its name or give it a default, and resume the run. With --accept recorded the run goes on without the member'
-    return run.park(`the schema demands a member that the run has not recorded (${withoutValues(end.reason.message)}): ${remedy}`)
+    const remedy = 'restore its name or give it a default, and resume the run. With --accept recorded the run continues without the field'
+    return run.park(`the schema requires a field that the run has not recorded (${withoutValues(end.reason.message)}): ${remedy}`)
   }
   if (!note.unchanged && !('parsed' in note)) {
     if (accepted || run.waivers.passes(`the schema of ${what}`)) return accepted ? present : raw
-    const remedy = 'correct the schema and resume the run, or resume it with --accept recorded to go on with the unparsed value'
-    return run.park(`the schema refuses a value that it has accepted (${withoutValues(String(end.reason))}), and its result was not data: ${remedy}`)
+    const remedy = 'fix the schema and resume the run, or resume it with --accept recorded to continue with the unparsed value'
+    return run.park(`the schema rejects a value that it accepted earlier (${withoutValues(String(end.reason))}), and its result was not data: ${remedy}`)
   }
   const first = note.unchanged ? raw : note.parsed
   return accepted ? withAddedMembers(first, end.value) : first
 }
 
-/** Parses the input of an undo. If the schema drops a member, it throws the error that leaves the undo to another release. */
+/** Parses the input of an undo. If the schema drops a field, it throws the error that leaves the undo to another release. */
 export async function parsedWhole(run: Run, schema: Schema, raw: unknown): Promise<unknown> {
   const unfit = (why: string) => new PawlError('bad_state', `the undo ${run.type.name} does not fit its step, since ${why}: deploy the release that has made the step`)
   const value = await parsed('input', schema, raw).catch((e: Error) => Promise.reject(unfit(`its schema rejects ${withoutValues(e.message)}`)))
@@ -64,7 +64,7 @@ export async function parsedWhole(run: Run, schema: Schema, raw: unknown): Promi
   return value
 }
 
-/** A release may add a member with a default to a schema. */
+/** A release may add a field with a default to a schema. */
 function withAddedMembers(first: unknown, present: unknown): unknown {
   if (Array.isArray(first) && Array.isArray(present)) return first.map((item, i) => withAddedMembers(item, present[i]))
   if (!isRecord(first) || !isRecord(present)) return first
@@ -76,10 +76,10 @@ export async function parsedResult(run: Run, what: string, schema: Schema, raw: 
   const value = await parsed(what, schema, raw)
   if (run.checked) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(defaultCause(name, member)) // the schema has added them
   if (await parsed(what, schema, value).then(again => isDeepStrictEqual(again, value), () => false)) return value
-  throw new PawlError('bad_payload', `the schema for ${what} changes or refuses its own output: transform the value in the action's function`)
+  throw new PawlError('bad_payload', `the schema for ${what} changes or rejects its own output: transform the value in the action's function`)
 }
 
-/** Parses the recorded result of an action. It throws if the result does not fit, or loses a member. */
+/** Parses the recorded result of an action. It throws if the result does not fit, or loses a field. */
 export async function parsedRecord(run: Run, what: string, schema: Schema, recorded: unknown): Promise<unknown> {
   const value = await parsed(what, schema, recorded)
   for (const { path, name, member, isRenamed } of lostMembers(recorded, value)) {

@@ -1,4 +1,4 @@
-// The results of new steps in a dry pass, in which the engine finds out without effects whether the code fits a run.
+// The results of new steps in a dry pass, in which the engine finds out without effects whether the code is compatible with a run.
 
 import { PawlError } from '../wire/errors.js'
 import type { Message } from '../wire/messages.js'

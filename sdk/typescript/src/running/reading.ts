@@ -1,10 +1,10 @@
-// Tells the engine which members of a run's input or event a schema drops. The engine parks the run if a release drops a further one.
+// Tells the engine which fields of a run's input or event a schema drops. The engine parks the run if a release drops a further one.
 
 import { lacksMember, lostByShape, lostMembers, shapeLike } from '../values/members.js'
 import { inputShapeOf, type Schema } from '../values/shape.js'
 import type { Run } from './run.js'
 
-/** Sends the message members. Without `parsed` the schema has rejected the value, and without `question` the value is the input. */
+/** Sends the message `members`. Without `parsed` the schema has rejected the value, and without `question` the value is the input. */
 export function reportReading(run: Run, schema: Schema, raw: unknown, parsed: { value: unknown } | undefined, question: string | undefined): void {
   if (typeof raw !== 'object' || !raw || run.over || !run.message.edition) return
   const shape = inputShapeOf(schema)

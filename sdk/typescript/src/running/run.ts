@@ -78,7 +78,7 @@ class Watched<T> extends Promise<T> {
   }
 }
 
-/** A request or an action that a method has begun. */
+/** A request or an action that a method started. */
 export interface Work {
   what: string
   begun?: Error // of Places
@@ -88,7 +88,7 @@ export interface Work {
   settled: boolean
 }
 
-/** After so many refused steps, the code of an ended workflow is taken to catch the refusals in a loop. */
+/** After so many rejected steps, the code of an ended workflow is taken to catch those errors in a loop. */
 const mostRefusals = 100
 
 const placesOfMethods = new WeakMap<object, Places>()
@@ -106,7 +106,7 @@ export abstract class Run {
   /** How far the code of the method is. After its return or failure, the step still waits for open actions. */
   stage: 'running' | 'returned' | 'failed' = 'running'
   delegates = 0 // so far
-  refusals = 0 // of the steps that a workflow has begun after its end
+  refusals = 0 // of the steps that a workflow started after its end
   tries = 0 // counts the actions whose code runs
   afterTries?: () => void
   /** Ends the open hooks of a workflow, whose promises would never settle after its end. */
@@ -118,7 +118,7 @@ export abstract class Run {
   protected open?: Set<Work>
   #unawaited?: Set<() => string>
   #onStage?: Set<() => void>
-  /** By the keys of the actions that have reported a failed try. */
+  /** By the keys of the actions that have reported a failed attempt. */
   onAgain?: Map<string, () => void>
   #waivers?: Waivers
   #abort?: AbortController
@@ -203,7 +203,12 @@ export abstract class Run {
     this.#onStage?.forEach(f => f())
   }
 
-  /** Reports code that is probably wrong, but may be meant: an error from edition 2 on, in `explore` and in a checked workflow, and otherwise a warning. */
+  /**
+   * Reports code that is probably wrong, but may be meant: an error from edition 2 on, in `explore` and in a checked workflow, and
+   * otherwise a warning.
+   *
+   * A workflow's run records `text` when an operator accepts it, so a text that a workflow can get must not change.
+   */
   complain(code: string, text: string, warning = text): void {
     if (this.link.where || ((this.checked || hasRule('mistakesStop')) && !this.waivers.passes(text))) this.mistake ??= new PawlError(code, text)
     else logOnce('warn', warning)
@@ -217,7 +222,7 @@ export abstract class Run {
     return (inAction ? (this.#abortActions ??= new AbortController()) : (this.#abort ??= new AbortController())).signal
   }
 
-  /** Returns the signal of the tries that run to their answers. */
+  /** Returns the signal of the attempts that run to their answers. */
   finishingSignal(): AbortSignal {
     return (this.#abortFinishing ??= new AbortController()).signal
   }
@@ -227,7 +232,7 @@ export abstract class Run {
     ;(this.#abortActions ??= new AbortController()).abort(reason)
   }
 
-  /** Aborts the signals of both kinds of tries, since the engine no longer takes their ends. */
+  /** Aborts the signals of both kinds of attempts, since the engine no longer takes their ends. */
   stopTries(reason: Error): void {
     this.interrupt(reason)
     ;(this.#abortFinishing ??= new AbortController()).abort(reason)

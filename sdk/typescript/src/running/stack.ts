@@ -41,7 +41,7 @@ function isPartOf(short: Frame[], long: Frame[]): boolean {
 
 const firstPlaces = new WeakMap<Run, Map<string, Frame[]>>()
 
-/** Returns the member stack for a call of top: empty at the place that has asked for the name first. */
+/** Returns the field `stack` for a call of top: empty at the place that has asked for the name first. */
 export function stackOf(run: Run, name: string, top: Fn): string {
   const all = framesBelow(top)
   const end = all.findIndex(frame => isSame(frame, bottom))

@@ -76,7 +76,7 @@ export class State {
     return this.#fields
   }
 
-  /** Replaces the fields by the recorded ones. It passes on the members of their values that the code may miss. */
+  /** Replaces the fields by the recorded ones. It passes on the fields of their values that the code may miss. */
   load(state: Fields, report?: (name: string, found: UnknownField) => void): void {
     this.#cleared = false
     for (const name in state) if (!(name in this.object)) this.object[name] = undefined
@@ -111,7 +111,7 @@ export class State {
   }
 
   /**
-   * Passes the changes to send, as members of the message m; afterwards they count as recorded. First
+   * Passes the changes to send, as fields of the message m; afterwards they count as recorded. First
    * values are recorded with the first change, or at once if they differ from object to object.
    */
   commit(m: Fields, send: (members: string) => void): void {

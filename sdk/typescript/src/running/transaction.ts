@@ -1,4 +1,4 @@
-// One try of a transaction that is an action. The Go package database explains the protocol.
+// One attempt of a transaction that is an action. The Go package database explains the protocol.
 
 import { classOf, failedTransaction, stateOf, undefinedTable } from '../values/sqlstate.js'
 import { ActionFault, PawlError, Retry } from '../wire/errors.js'
@@ -53,7 +53,7 @@ const storeResult = `UPDATE pawl_transactions SET result = $3 WHERE key = $4 RET
 const notesPruned = "SELECT to_regclass('pawl_transactions_pruned') IS NOT NULL AS holds"
 const prunedSince = "SELECT EXISTS (SELECT FROM pawl_transactions_pruned WHERE owner IN ('', $1) AND until >= $2::text::timestamptz) AS holds"
 
-/** How often one try runs a transaction that conflicts with others. It has certainly not committed, whereas a failed try is in doubt. */
+/** How often one attempt runs a transaction that conflicts with others. It has certainly not committed, whereas a failed attempt is in doubt. */
 const conflictRuns = 10
 
 /** @internal Awaits one of Pawl's own steps. Unless the server has sent its error, the connection has failed. */
@@ -71,7 +71,7 @@ type Work<Tx, T> = (loan: Lender<Tx>, row: KeyRow) => Promise<T>
 
 /**
  * @internal Runs work in a transaction that holds the row of a key. An error counts only when a second transaction has found no
- * row, since the code may have committed before it failed. After a refusal that transaction closes the action's key, if an earlier try may still commit.
+ * row, since the code may have committed before it failed. After a declared error that transaction closes the action's key, if an earlier attempt may still commit.
  */
 export async function tryTransaction<Tx, T>(source: Source<Tx>, isolation: Isolation | undefined, key: string, work: Work<Tx, T>): Promise<T> {
   const { run, try: thisTry } = context.getStore()!
@@ -134,7 +134,7 @@ async function commit(tx: Queryable): Promise<void> {
   if ('command' in answer && answer.command === 'ROLLBACK') throw rolledBack()
 }
 
-/** Lends a client, and rolls back after an error. A cancel or a time-out closes its connection, which also rolls back. */
+/** Lends a client, and rolls back after an error. A cancellation or a time-out closes its connection, which also rolls back. */
 async function withClient<C extends PoolClient, T>(pool: Pool<C>, code: (tx: C) => Promise<T>): Promise<T> {
   const stop = signal()
   const client = await own(pool.connect())
@@ -190,5 +190,5 @@ async function checkNotPruned(tx: Queryable, key: string): Promise<void> {
 
 function endedByCode(key: string): ActionFault {
   return new ActionFault('the code of the transaction has committed or rolled back: leave that to Pawl. ' +
-    `Then take back its statements, delete the key ${key} from pawl_transactions, and resume the invocation`)
+    `Then undo its statements, delete the key ${key} from pawl_transactions, and resume the invocation`)
 }

@@ -28,7 +28,7 @@ export class Waivers {
     return this.has(cause)
   }
 
-  /** Tells a release that lacks a member that the member has had its default. */
+  /** Tells a release that lacks a field that the field has had its default. */
   noteDefault(cause: string): void {
     if (this.#causes.size < roomForDefaults && cause.length < longestCause) this.note(cause)
   }

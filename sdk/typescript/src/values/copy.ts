@@ -6,7 +6,7 @@ import { isRecord } from './data.js'
 
 type Copies = Map<object, unknown>
 
-/** Returns a copy of all parts that are data. It shares the others, such as a client, and the members that no encoding sees. */
+/** Returns a copy of all parts that are data. It shares the others, such as a client, and the fields that no encoding sees. */
 export function copyOf<T>(value: T, copies?: Copies): T {
   if (typeof value !== 'object' || !value) return value
   return (copies?.get(value) ?? copyObject(value, copies ?? new Map())) as T

@@ -88,7 +88,7 @@ class Encoder extends MarkWriter {
     return plain
   }
 
-  /** Other languages see an undefined member of an object as absent, and one of a Map as null. */
+  /** Other languages see an undefined field of an object as absent, and one of a Map as null. */
   #members(object: Fields, depth: number, ofMap = false): Fields {
     const entries = Object.entries(object).filter(([name, v]) => v !== undefined || ofMap || this.mark(nameMark(name), false))
     for (const entry of entries) {

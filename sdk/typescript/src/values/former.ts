@@ -5,7 +5,7 @@ import type { Fields } from '../wire/messages.js'
 import { isRecord } from './data.js'
 import { isEmpty } from './members.js'
 
-/** The members of the op unknown_field. */
+/** The fields of the op unknown_field. */
 export interface UnknownField {
   stored: string
   own: string
@@ -93,7 +93,7 @@ export class FormerNames {
 
 /**
  * Looks for a field that may have been renamed. Types do not exist at run time, so it compares a recorded value with the first value of its
- * field: the recorded object lacks a member, and has a further one of the same type. Another form of a union differs in a text such as its kind.
+ * field: the recorded object lacks a field, and has a further one of the same type. Another form of a union differs in a text such as its kind.
  */
 export function findRenamed(first: unknown, recorded: unknown, path = ''): UnknownField | undefined {
   if (!isRecord(first) || !isRecord(recorded)) return undefined

@@ -1,4 +1,4 @@
-// The members of a recorded value that its schema drops.
+// The fields of a recorded value that its schema drops.
 
 import { isDeepStrictEqual } from 'node:util'
 import { textOf } from '../wire/marks.js'
@@ -10,7 +10,7 @@ export interface LostMember {
   place: string
   name: string
   member: unknown
-  /** Its object has gained another member. */
+  /** Its object has gained another field. */
   isRenamed: boolean
 }
 
@@ -20,7 +20,7 @@ const membersOf = (v: object): Map<string, unknown> => new Map(Object.entries(v 
 
 const below = (place: string, name: string): string => (place ? `${place}.${name}` : name)
 
-/** Yields the members of one value that are not empty, and that another value lacks. */
+/** Yields the fields of one value that are not empty, and that another value lacks. */
 export function* lostMembers(recorded: unknown, value: unknown, parent = '', parentPlace = ''): Generator<LostMember, undefined> {
   if (typeof recorded !== 'object' || typeof value !== 'object' || !recorded || !value || ArrayBuffer.isView(recorded)) return
   const [before, after] = [membersOf(recorded), membersOf(value)]
@@ -33,14 +33,14 @@ export function* lostMembers(recorded: unknown, value: unknown, parent = '', par
   }
 }
 
-/** The keywords of a JSON Schema that name members. */
+/** The keywords of a JSON Schema that name fields. */
 interface Shape {
   properties?: Record<string, Shape>
   additionalProperties?: unknown
   items?: Shape
 }
 
-/** Yields the places of the members of a value that are not empty, and that its JSON Schema does not name. The schema need not accept the value. */
+/** Yields the places of the fields of a value that are not empty, and that its JSON Schema does not name. The schema need not accept the value. */
 export function* lostByShape(recorded: unknown, shape: Shape | undefined, parent = ''): Generator<string, undefined> {
   if (Array.isArray(recorded) && shape?.items) for (const item of recorded) yield* lostByShape(item, shape.items, parent)
   const properties = shape?.properties
@@ -51,7 +51,7 @@ export function* lostByShape(recorded: unknown, shape: Shape | undefined, parent
   }
 }
 
-/** Reports whether a JSON Schema names a member that a value lacks. */
+/** Reports whether a JSON Schema names a field that a value lacks. */
 export function lacksMember(recorded: unknown, shape: Shape | undefined): boolean {
   if (Array.isArray(recorded)) return recorded.some(item => lacksMember(item, shape?.items))
   return isRecord(recorded) && Object.entries(shape?.properties ?? {}).some(([name, part]) => !Object.hasOwn(recorded, name) || lacksMember(recorded[name], part))
@@ -63,5 +63,5 @@ export function shapeLike(value: unknown): Shape {
   return isRecord(value) ? { properties: Object.fromEntries(Object.entries(value).map(([name, member]) => [name, shapeLike(member)])) } : {}
 }
 
-/** Returns the cause of the waiver which says that a member has had its default. */
+/** Returns the cause of the waiver which says that a field has had its default. */
 export const defaultCause = (name: string, member: unknown): string => `default ${name} ${isData(member) ? textOf(data('', member)) : ''}`

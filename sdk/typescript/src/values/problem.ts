@@ -1,4 +1,4 @@
-// Exceptions as members of messages.
+// Exceptions as fields of messages.
 
 import { inspect } from 'node:util'
 import { hasRule } from '../wire/edition.js'

@@ -1,8 +1,11 @@
-// The shape of the answer to a question, which the engine checks.
+// The shape of the answer to a `Question`, which the engine checks.
 
 import { PawlError } from '../wire/errors.js'
 
-/** A JSON Schema, or a schema of a library that can write one by Standard JSON Schema, as Zod and ArkType can. */
+/**
+ * The schema of an event, for `receive` and `ask`: a JSON Schema, or a schema that can convert itself to one (Standard JSON Schema), as
+ * those of Zod and ArkType can.
+ */
 export type AnswerSchema<T> =
   | { readonly '~standard': { readonly types?: { readonly output: T } | undefined } }
   | { readonly '~standard'?: undefined; readonly [keyword: string]: unknown }
@@ -80,7 +83,7 @@ export function converts(schema: Schema): boolean {
   }
 }
 
-/** @internal The errors of `parsed` for values that lack a member which the schema demands. */
+/** @internal The errors of `parsed` for values that lack a field which the schema demands. */
 export const incomplete = new WeakSet<object>()
 
 const keyOf = (part: PropertyKey | { key: PropertyKey }): PropertyKey => (typeof part === 'object' ? part.key : part)

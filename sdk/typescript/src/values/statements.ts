@@ -4,7 +4,7 @@ import type { Fields } from '../wire/messages.js'
 
 const isPgResult = (v: Fields): boolean => typeof v['addCommandComplete'] === 'function' && Array.isArray(v['rows'])
 
-/** The members of Kysely's InsertResult, UpdateResult, DeleteResult and MergeResult. A minifier changes the names of the classes. */
+/** The fields of Kysely's InsertResult, UpdateResult, DeleteResult and MergeResult. A minifier changes the names of the classes. */
 const kyselyCounts = ['numInsertedOrUpdatedRows', 'numUpdatedRows', 'numDeletedRows', 'numChangedRows']
 
 /** Returns such an answer, or a list of them, as plain objects with its counts and rows. Other values stay as they are. */

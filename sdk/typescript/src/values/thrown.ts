@@ -77,7 +77,7 @@ function describe(e: Error, listed: readonly ErrorClass[], seen: Set<Error>): Th
 }
 
 /**
- * Returns the member `thrown` of a problem, or undefined if that would add nothing. Without a list of classes, an unexpected
+ * Returns the field `thrown` of a problem, or undefined if that would add nothing. Without a list of classes, an unexpected
  * exception becomes a Failure, with the fields and causes of the exception.
  */
 export function thrownOf(e: unknown, listed: readonly ErrorClass[] | undefined): Problem['thrown'] {

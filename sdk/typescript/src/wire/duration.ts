@@ -2,7 +2,7 @@
 
 type Unit = 'ms' | 's' | 'm' | 'h' | 'd' | 'w' | 'min' | `${'second' | 'minute' | 'hour' | 'day' | 'week'}${'' | 's'}`
 
-/** Milliseconds, or numbers with units: `'15m'`, `'1h30m'`, `'7 days'`. */
+/** A length of time: a number of milliseconds, or a string with units such as `'15m'`, `'1h30m'` or `'7 days'`. */
 export type Duration = number | `${number}${string}${Unit}`
 
 const units = new Map(Object.entries({

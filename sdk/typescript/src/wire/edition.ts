@@ -10,27 +10,27 @@ const rules = {
   checkedRuns: 2,
   /** Code that is probably wrong is refused or parked, and not only logged. */
   mistakesStop: 2,
-  /** Only a declared error is a refusal. Any other exception leaves its action in doubt. */
+  /** Only a declared error says that an action had no effect. Any other exception leaves its action in doubt. */
   declaredRefusals: 2,
   /** A method passes `this` to its actions. */
   actionsNameActor: 2,
-  /** `saveProgress` throws once its try has been told to stop. */
+  /** `saveProgress` throws once its attempt has been told to stop. */
   progressStopsTry: 2,
   /** An event that an async function takes after losing a race is reported. */
   losersReported: 2,
   /** An action may be declared `atMostOnce`. */
   atMostOnce: 2,
-  /** A try that changes the input of the next try is logged. */
+  /** An attempt that changes the input of the next attempt is logged. */
   inputsWatched: 2,
-  /** The default policy is patient. */
+  /** The default policy retries an action until it has an answer. */
   patient: 3,
   /** New runs are exact, and have repeatable globals: see running/globals.ts. */
   exactRuns: 3,
   /** The slips in the code of an exact run are stopped or named: see running/slips.ts. */
   slipsNamed: 3,
-  /** Each try gets its own copy of its input. */
+  /** Each attempt gets its own copy of its input. */
   inputsCopied: 3,
-  /** The end of a try counts after its time-out too, unless its code has listened for an interruption. */
+  /** The end of an attempt counts after its time-out too, unless its code has listened for an interruption. */
   lateEndings: 3,
   /** The time-out also covers the promises in an array that an undo function or a revert returns. */
   jobsTimeOut: 3,
@@ -38,9 +38,9 @@ const rules = {
   serverWaits: 3,
   /** The undeclared error of a step keeps that mark through an agent, and as the cause of a bug, so that a release tries the step again. */
   declaredAnswers: 3,
-  /** In an exploration, a death aborts the signals of the running tries. */
+  /** In an exploration, a death aborts the signals of the running attempts. */
   deathsStopTries: 3,
-  /** A workflow can ask whether its start has begun a run. */
+  /** A workflow can ask whether its start created a run. */
   startReplies: 3,
 }
 

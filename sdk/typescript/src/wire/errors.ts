@@ -28,7 +28,7 @@ export const hidden = (value: unknown): PropertyDescriptor => ({ value, writable
 /** The recorded exceptions of actions that were no Failure, whatever their class and code are now. A handler of Failure matches them too. */
 export const rebuilt = new WeakSet<object>()
 
-/** The code of each recorded exception that is a refusal, since its workflow lists its class. */
+/** The code of each recorded exception that is a declared error, since its workflow lists its class. */
 export const listedRefusals = new WeakMap<object, string>()
 
 /** The classes that this process has thrown, by code. */
@@ -38,15 +38,22 @@ const classes = new Map<string, Function>()
 export const thrownCodes = (): Iterable<string> => classes.keys()
 
 /**
- * An error that callers expect: `class SoldOut extends Failure {}`. Callers in any language catch
- * it by its class, and its fields travel with it. The code is the name of the class, or its
- * `static code`, which a minified program must declare. Any other exception reaches the caller as a Failure with an empty code.
+ * A declared (non-retryable) error: an expected business outcome, such as `class SoldOut extends Failure {}`.
  *
- * `static holdsForKey = true` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. From edition 2 on such a
- * refusal reaches its handler also after a crash or a lost answer, where any other becomes an error in doubt. Use it only if the provider
- * would have repeated an earlier success under that key.
+ * - Thrown in an action, it says that nothing happened. Pawl does not retry, and your workflow or method can catch it.
+ * - Thrown in a workflow, it fails the run: Pawl runs the undos, and the caller gets the error. In edition 3, a plain `Error` parks the run
+ *   instead.
+ *
+ * Callers in any process or language can catch it by its class, and its fields travel with it. To recognize a business outcome, use your
+ * subclass or `isRefusal`. `instanceof Failure` is too wide: it also matches a `PawlError`, and an unexpected exception of a method, which
+ * reaches the caller as a `Failure` with an empty `code`.
+ *
+ * Suppose an action's response is lost, and the retry throws a `Failure`. The first attempt may have succeeded, so from edition 2 on your
+ * code gets an error for which `outcomeUnknown` is true instead. Set `static holdsForKey = true` on the class to get the `Failure` itself.
+ * Do so only if your provider always repeats its first response for an idempotency key, as Stripe does for status 402.
  */
 export class Failure extends Error {
+  /** Identifies the error across processes. It is the name of the class, or the class's `static code`, which you must set if you minify your code. */
   declare readonly code: string
 
   constructor(message?: string, options?: { cause?: unknown }) {
@@ -65,7 +72,10 @@ export class Failure extends Error {
   }
 }
 
-/** An error of Pawl itself, with a code such as `no_method`, `deadlock` or `expired`. */
+/**
+ * An error from Pawl itself, and not from your code. Check its `code`, such as `canceled`, `expired` or `no_method`;
+ * docs/reference/errors.md lists them all.
+ */
 export class PawlError extends Failure {
   constructor(code: string, message: string) {
     super(message)
@@ -76,7 +86,10 @@ export class PawlError extends Failure {
 // A minifier renames these classes, whose names are shown and recorded.
 for (const [name, c] of Object.entries({ Failure, PawlError })) Object.defineProperty(c, 'name', { value: name })
 
-/** Matches the PawlError of a time-out, such as that of `receive` after `within`: `e instanceof Expired`. A cancel does not match. */
+/**
+ * Use `e instanceof Expired` to catch a timeout, such as that of `receive` after `within`. It matches a `PawlError` with the code
+ * `expired`, and not a cancellation.
+ */
 export abstract class Expired extends PawlError {
   declare readonly code: 'expired'
 
@@ -85,7 +98,7 @@ export abstract class Expired extends PawlError {
   }
 }
 
-/** @internal From edition 2 on, the error of an action that may have happened. It is no Failure, so no handler of refusals gets it. */
+/** @internal From edition 2 on, the error of an action that may have happened. It is no Failure, so no handler of declared errors gets it. */
 export class InDoubt extends Error {
   readonly code = ''
 
@@ -101,10 +114,13 @@ export class Retry extends Error {
   }
 }
 
-/** `throw retry(cause, '5s')` runs the method or action again. Without a time, the waits grow. */
+/**
+ * Asks Pawl to run the current action or method again: `throw retry(cause, '5s')`. Pawl waits exactly `after`, or uses the growing backoff
+ * if you leave it out. If you know that the action's attempt had no effect, throw `notDone` instead.
+ */
 export const retry = (cause: unknown, after?: Duration): Error => new Retry(cause, after === undefined ? after : seconds(after))
 
-/** @internal Ends a try that has exceeded a time-out of its policy. */
+/** @internal Ends an attempt that has exceeded a time-out of its policy. */
 export class TimedOut extends Retry {}
 
 /** @internal Its wait is that of a server, which does not replace the backoff of an action. */
@@ -114,10 +130,15 @@ export class ServerRetry extends Retry {}
 export class NotDone extends ServerRetry {}
 
 /**
- * `throw notDone(cause)` tries an action again, and declares that this whole try has had no effect, as after the status 429 or 401. So a later
- * refusal reaches its handler, the key does not age, and an action that is `atMostOnce` gets another try. The doubt of earlier tries stays.
+ * Asks Pawl to retry an action, and promises that this attempt had no effect at all: `throw notDone(cause)`. Use it for a response such as
+ * 429 or 401. Do not use it if an earlier request in the same attempt succeeded.
  *
- * `after`, or else the Retry-After in the cause, only lengthens the backoff. Outside of an action it is `retry`.
+ * After other errors, Pawl must assume that the attempt may have taken effect. After `notDone`, a later `Failure` still reaches your
+ * `catch`, the key's `keyLife` does not start to count, and even an `atMostOnce` action is retried. If an earlier attempt may have taken
+ * effect, that doubt remains.
+ *
+ * `after`, or else a `Retry-After` header in the cause, can only lengthen the backoff. Outside of an action, `notDone` is the same as
+ * `retry`.
  */
 export const notDone = (cause: unknown, after?: Duration): Error => new NotDone(cause, after === undefined ? after : seconds(after))
 
@@ -148,14 +169,23 @@ export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
   return e
 }
 
-/** Tells whether the action or request that has failed with this error may still have happened. */
+/**
+ * Returns true if the action or request that threw this error may still have taken effect, for example because its response was lost. Do
+ * not fall back to an alternative, such as another card, because both could succeed. Rethrow the error instead.
+ */
 export const outcomeUnknown = (e: unknown): boolean =>
   doubted.has(e as object) || membersOf(e).some(member => doubted.has(member as object) || hasCode(member, 'outcome_unknown', 'fenced'))
 
 /**
- * Tells whether an action, a call or a run has refused, so that the code may try something else, such as another card. A refusal is a
- * Failure, or an exception whose class the workflow lists in `errors`.
- * It is false for a bug, for an error of Pawl such as a cancel, and if the outcome is unknown. `instanceof Failure` also matches those.
+ * Returns true for a declared error: a `Failure`, or an instance of a class in the workflow's option `errors`. The action, call or run
+ * definitely said no, so you can safely try an alternative, such as another card.
+ *
+ * ```ts
+ * if (!isRefusal(e)) throw e // the first line of your catch block
+ * ```
+ *
+ * It is false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Prefer it to `instanceof Failure`,
+ * which can match those too.
  */
 export const isRefusal = (e: unknown): e is Failure =>
   (listedRefusals.has(e as object) || (inherits(e, Failure) && !inherits(e, PawlError) && !rebuilt.has(e as object) && !!(e as Failure).code)) && !outcomeUnknown(e)
@@ -166,13 +196,13 @@ export const isMistake = (e: unknown): boolean =>
 
 const hasCode = (e: unknown, ...codes: string[]): boolean => inherits(e, PawlError) && codes.includes((e as PawlError).code)
 
-/** Returns the errors in an AggregateError, at any depth. Any other error is its own only member. */
+/** Returns the errors in an AggregateError, at any depth. For any other error it returns only that error. */
 export function membersOf(e: unknown, depth = 0): unknown[] {
   return e instanceof AggregateError && e.errors?.length > 0 && depth < 8 ? e.errors.flatMap(member => membersOf(member, depth + 1)) : [e]
 }
 
 /**
- * Returns the error that an AggregateError stands for: a cancel in it, or else a retry, or else a Failure if it
+ * Returns the error that an AggregateError stands for: a cancellation in it, or else a retry, or else a Failure if it
  * has nothing else. Of several Failures, those of Pawl and those in doubt come first.
  */
 export function meaningOf(e: unknown): unknown {

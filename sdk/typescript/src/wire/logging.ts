@@ -1,9 +1,9 @@
 // The log lines of the package and of the engine.
 
-/** The facts of a log line, such as `actor`, `method`, `action` and `invocation`. `err` is the exception, as it was thrown. */
+/** The context of a log line, such as `actor`, `method`, `action` and `invocation`. `err` is the original exception, if there is one. */
 export type LogDetails = { err?: unknown } & Record<string, unknown>
 
-/** Takes a log line. For pino: `(level, message, details) => logger[level](details, message)`. */
+/** Receives Pawl's warnings and errors. For pino: `(level, message, details) => logger[level](details, message)`. */
 export type Logger = (level: 'warn' | 'error', message: string, details: LogDetails) => void
 
 const toConsole: Logger = (level, message, details) => ('err' in details ? console[level](`pawl: ${message}:`, details.err) : console[level](`pawl: ${message}`))

@@ -28,7 +28,7 @@ export class MarkWriter {
   }
 }
 
-/** Returns the note for a member of an object that is undefined. */
+/** Returns the note for a field of an object that is undefined. */
 export const nameMark = (name: string): string => JSON.stringify(name).replaceAll(',', '\\u002c')
 
 const bytes = (plain: unknown): Buffer => Buffer.from(plain as string, 'base64')

@@ -26,7 +26,7 @@ export interface Problem {
   pawl?: boolean
   detail?: unknown
   stack?: string
-  thrown?: { node?: string } // other languages have other members
+  thrown?: { node?: string } // other languages have other fields
   unknown?: boolean
   undeclared?: boolean // it parks the invocation if it escapes
   unconfirmed?: boolean // of an action that is at most once
@@ -34,7 +34,7 @@ export interface Problem {
   steps?: string[] // from which it comes
 }
 
-/** How a try of an action has ended. */
+/** How an attempt of an action has ended. */
 export interface Description {
   kind: 'refusal' | 'listed' | 'network' | 'aborted' | 'retry' | 'not_done' | 'signal' | 'misuse' | 'abandoned' | 'unknown'
   place?: 'transaction' | 'agent' | 'model'
@@ -54,7 +54,7 @@ export interface Description {
   text?: string
 }
 
-/** A message of the engine. Its op decides which members it has. */
+/** A message of the engine. Its op decides which fields it has. */
 export interface Message extends Target {
   op: string
   n: number
@@ -82,30 +82,30 @@ export interface Message extends Target {
   ahead?: Message[] // of an idle: the recorded answers that come next
   of?: number // of such an answer: the position of its request among the open ones with its op and name
   first?: number // the position of the answer to a wait for any
-  rests?: boolean // the cancel is that of a workflow's run which goes to disk
+  rests?: boolean // the cancellation is that of a workflow's run which goes to disk
   unknown?: boolean
   key?: string
   turn?: number
-  fence?: string // the token of the try that this answer allows
-  began?: boolean // the start has begun a run
-  run_token?: string // names the run that the start has begun or found
+  fence?: string // the token of the attempt that this answer allows
+  began?: boolean // the start created a run
+  run_token?: string // names the run that the start created or found
   unique_id?: string // of a run
   guess?: boolean // a dry pass has no result for this new step
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker
   from_newer?: boolean // a newer release has started the run, or has recorded the undo
   edition?: number // of a workflow's run, whatever that of the code is
-  exact?: boolean // the run has begun, or made its tail call, under edition 3
+  exact?: boolean // the run started, or made its tail call, under edition 3
   level?: string // of a log line
   text?: string
   attributes?: [name: string, value: string][]
-  progress?: unknown // of the action that the run takes back
-  closes_unless?: string // if a refusal closes the key of this try's transaction: the classes of SQLSTATE that are no refusals
-  finding?: boolean // an operator's value or refusal takes the place of this try
-  refusal?: string // the code of that refusal
-  strict?: boolean // that value must have no further member
-  finishes?: boolean // only its time-out and the end of the attempt interrupt this try
-  quiet?: boolean // the value of this try needs no answer
+  progress?: unknown // of the action that the run undoes
+  closes_unless?: string // if a declared error closes the key of this attempt's transaction: the classes of SQLSTATE that do not count as declared
+  finding?: boolean // an operator's value or declared error takes the place of this attempt
+  refusal?: string // the code of that declared error
+  strict?: boolean // that value must have no further field
+  finishes?: boolean // only its time-out and the end of the method's attempt interrupt this attempt of the action
+  quiet?: boolean // the value of this attempt needs no answer
   labels?: Labels
   can?: string[]
   within?: number
@@ -118,28 +118,34 @@ export interface Message extends Target {
   replays?: boolean
 }
 
-/** Where the engine is. */
+/** The options of `connect`. */
 export interface Options {
   /**
-   * A data directory, `unix:PATH` or `http(s)://HOST:PORT` of a `pawl serve`, or the URL of an
-   * engine such as `postgres://...`. Default: `PAWL_ENGINE`, or else `./data`.
+   * Where Pawl stores its data: a directory, the address of a `pawl serve` (`unix:PATH` or `http(s)://HOST:PORT`), or the URL of an engine
+   * such as `postgres://...`. Default: `PAWL_ENGINE`, or else `./data`.
    */
   engine?: string
-  /** The token of the server. Default: `PAWL_TOKEN`. */
+  /** The access token for a `pawl serve`. Default: `PAWL_TOKEN`. */
   token?: string
-  /** How many methods run at once, without those that wait for Pawl and read-only ones. Default: 1,000. */
+  /** How many methods this process runs at once. Read-only methods, and methods that are waiting for Pawl, do not count. Default: 1,000. */
   runs?: number
-  /** The name of this build, for `pawl ps` and for upgrades. Default: `PAWL_APP_VERSION`. */
+  /**
+   * The version of your application, such as a commit. Pawl shows it in `pawl ps`, and uses it to tell releases apart in an upgrade.
+   * Default: `PAWL_APP_VERSION`.
+   */
   version?: string
-  /** The URL of your PostgreSQL, whose table `pawl_outbox` the engine relays. Default: `PAWL_OUTBOX`. A `pawl serve` takes it as `--outbox` instead. */
+  /**
+   * The URL of your PostgreSQL database. Set it if you use `outbox`, so that the engine delivers the rows of `pawl_outbox`. Default:
+   * `PAWL_OUTBOX`. If you connect to a `pawl serve`, pass `--outbox` to that server instead.
+   */
   outbox?: string
-  /** Takes the warnings and errors of the package and of the engine. Default: `console.warn` and `console.error`. */
+  /** Receives the warnings and errors of this package and of the engine. Default: `console.warn` and `console.error`. */
   logger?: Logger
 }
 
 export { seconds, type Duration }
 
-/** Returns the members of a message for a delay or a time. */
+/** Returns the fields of a message for a delay or a time. */
 export function moment(when: Duration | Date | undefined): Fields {
   if (when === undefined) return {}
   if (!(when instanceof Date)) return { after: seconds(when) }
@@ -151,7 +157,7 @@ export function moment(when: Duration | Date | undefined): Fields {
 /** Returns a name or a key. Plain JavaScript could pass anything, and the engine would end the connection. */
 export function text(what: string, value: string): string {
   if (typeof value !== 'string' || value === '' || /\p{Surrogate}/u.test(value)) {
-    throw new TypeError(`${what} must be a string of Unicode characters that is not empty; it is ${JSON.stringify(value)}`)
+    throw new TypeError(`${what} must be a non-empty string of valid Unicode; it is ${JSON.stringify(value)}`)
   }
   return value
 }

@@ -11,7 +11,7 @@ export function fromSteps<E>(steps: string[] | undefined, e: E): E {
   return e
 }
 
-/** Returns the steps whose errors an exception is, or has among its causes and members. Without any it returns undefined. */
+/** Returns the steps whose errors an exception is, or has among its causes and aggregated errors. Without any it returns undefined. */
 export function stepsOf(thrown: unknown): string[] | undefined {
   const [steps, all] = [new Set<string>(), new Set([thrown])]
   for (const e of all) {

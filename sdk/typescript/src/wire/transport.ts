@@ -25,7 +25,7 @@ export interface Connection {
 export interface Receiver {
   opened(connection: Connection): void
   line(text: string): void
-  /** After a PawlError another try is useless. */
+  /** After a PawlError another attempt is useless. */
   closed(why: Error): void
 }
 
