@@ -105,7 +105,7 @@ export function running(what: string, advice = ''): Run {
 /** @internal Returns the run of the calling workflow. `instead` is the advice for a method. */
 export function runningWorkflow(what: string, instead: string): Run {
   const run = maybeRunning(what)
-  if (!run) throw misuse('not_in_method', `${what} works only in a workflow`)
+  if (!run) throw misuse('not_in_method', `${what} works only in a workflow: call it inside the function that you pass to workflow(...)`)
   if (!run.inWorkflow) throw misuse('bad_method', `${what} works only in a workflow, since ${run.name} would block its actor meanwhile: write a workflow, or ${instead}`)
   run.link.need('workflows')
   return run
