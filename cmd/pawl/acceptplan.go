@@ -16,14 +16,14 @@ const inputInPlan = "@input"
 
 // acceptNote returns the plan of a resume with --accept: for each step what happens to it, and in how many of the runs.
 func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
-	changed := "has changed, and keeps its recorded result"
+	changed := "has a different input, and keeps its recorded result"
 	inDoubt := "may have happened with the recorded input, and its key is SENT AGAIN with the new input: settle it instead"
-	cause := "does not fit the code, and the run goes on as the code is"
-	lossy := "has changed: its type lacks recorded members, and the run goes on WITHOUT them"
+	cause := "does not match the code, and the run continues with the code as it is"
+	lossy := "has changed: its type lacks recorded fields, and the run continues WITHOUT them"
 	if accept == engine.AcceptNew {
-		cause = "does not fit the code, and parks the run again"
+		cause = "does not match the code, and parks the run again"
 		lossy = cause
-		changed = "has changed, and RUNS AGAIN without an undo of the recorded step"
+		changed = "has a different input, and RUNS AGAIN without an undo of the recorded step"
 		inDoubt = "may have happened with the recorded input, and RUNS AGAIN with a new key: settle it instead"
 	}
 	counts := map[string]int{}
@@ -44,7 +44,7 @@ func acceptNote(accept engine.Acceptance, runs []v1.ActedOn) string {
 			count(steps, changed)
 			count(plan.InDoubt, inDoubt)
 			count(plan.Causes, cause)
-			count(plan.Abandons, "has happened, and is abandoned with a report")
+			count(plan.Abandons, "has happened, and is abandoned and listed in pawl problems")
 			count(plan.Unproven, "has happened, and the code may not reach it")
 		}
 	}

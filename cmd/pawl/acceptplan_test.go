@@ -26,7 +26,7 @@ func TestThePlanOfAcceptCountsRuns(t *testing.T) {
 	})
 	want := `the plan of --accept new, with the number of runs:
   2  aml is new, and RUNS
-  1  collect has happened, and is abandoned with a report
+  1  collect has happened, and is abandoned and listed in pawl problems
   1  take is new, and RUNS`
 	if got != want {
 		t.Errorf("the plan is\n%s\nwant\n%s", got, want)

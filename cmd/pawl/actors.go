@@ -15,9 +15,9 @@ func (c *commands) actorsCommand() *cobra.Command {
 	most, prefix, state := 0, "", ""
 	ls := &cobra.Command{Use: "ls TYPE", Short: "List the actors of a type that have state or pending requests", Args: cli.Args(1, 1), ValidArgsFunction: c.CompleteType}
 	ls.Flags().IntVar(&most, "limit", 100, "maximum number of rows; 0: all")
-	ls.Flags().StringVar(&prefix, "prefix", "", "whose ids begin with this")
-	ls.Flags().StringVar(&state, "state", "", "that are busy, parked or paused")
-	where := ls.Flags().String("where", "", "by an indexed cell: CELL=VALUE, or CELL=FROM..BELOW; a value is JSON, or else a string")
+	ls.Flags().StringVar(&prefix, "prefix", "", "only actors whose ids start with this text")
+	ls.Flags().StringVar(&state, "state", "", "only actors in this state: busy, parked or paused")
+	where := ls.Flags().String("where", "", "find by an indexed durable field: CELL=VALUE, or the range CELL=FROM..BELOW; a value is JSON, or else a string")
 	ls.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
 			if err := cli.KnownType(cmd.Context(), cl, args[0]); err != nil {
@@ -45,9 +45,9 @@ func (c *commands) actorsCommand() *cobra.Command {
 	}
 	return cli.Noun("actors", "Find, count, pause and purge actors",
 		c.Watchable(ls), c.actorsCount(), c.actorHistory(),
-		c.actorAct("pause", "Begin nothing on the actors until they are unpaused", "paused", (*client.Client).Pause),
+		c.actorAct("pause", "Pause actors: start no method on them until you unpause them", "paused", (*client.Client).Pause),
 		c.actorAct("unpause", "Let paused actors continue", "unpaused", (*client.Client).Unpause),
-		c.actorAct("deactivate", "Drop the actors from memory; their state stays", "deactivated", (*client.Client).Deactivate),
+		c.actorAct("deactivate", "Remove actors from memory; their durable state stays", "deactivated", (*client.Client).Deactivate),
 		c.purgeCommand(), c.eraseCommand(),
 	)
 }

@@ -120,5 +120,5 @@ func passedNote(chosen []v1.ActedOn) string {
 	if lines == nil {
 		return ""
 	}
-	return fmt.Sprintf("this resumes %d request(s) that may no longer be wanted, and that the commands of pawl problems leave out:\n%s", len(lines), strings.Join(lines, "\n"))
+	return fmt.Sprintf("this resumes %d request(s) that may no longer be wanted, because their actor or caller continued without them. The commands in pawl problems leave them out:\n%s", len(lines), strings.Join(lines, "\n"))
 }

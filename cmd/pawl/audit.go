@@ -22,23 +22,15 @@ import (
 
 func (c *commands) auditCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "audit [TYPE[/ID]]", Short: "List the acts of operators, the newest first", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
-		Long: `List the acts of operators, the newest first.
-
-An act is a request or a command that may change something. A person is unverified unless a login
-has named them. The status unknown means that the act is under way, or may or may not have happened.
-With -o json an act has all its objects.`,
-		Example: `  pawl audit --since 7d
-  pawl audit Order/17
-  pawl audit --person alice --action purge -o jsonl --limit 0`,
+		Use: "audit [TYPE[/ID]]", Short: "List the commands that operators gave, newest first", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
 	}
 	var since, until string
-	person := cmd.Flags().String("person", "", "only acts of this person: a name, or USER@HOST")
-	action := cmd.Flags().String("action", "", "only acts with this action, such as cancel or set-state")
-	status := cmd.Flags().String("status", "", "only acts with these statuses, with commas between: done, accepted, partial, failed, unknown")
-	c.MomentFlag(cmd, &since, "since", "only acts from this time on, or how long ago, such as 7d")
-	c.MomentFlag(cmd, &until, "until", "only acts before this time")
-	most := cmd.Flags().Int("limit", 100, "at most so many; 0 for all")
+	person := cmd.Flags().String("person", "", "only commands of this person: a name, or USER@HOST")
+	action := cmd.Flags().String("action", "", "only commands of this kind, such as cancel or set-state")
+	status := cmd.Flags().String("status", "", "only commands with these statuses, separated by commas: done, accepted, partial, failed, unknown")
+	c.MomentFlag(cmd, &since, "since", "only commands since this time, or since this long ago, such as 7d")
+	c.MomentFlag(cmd, &until, "until", "only commands before this time")
+	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		of, err := typeOrActorArg(args)
 		if err != nil {
@@ -49,7 +41,7 @@ With -o json an act has all its objects.`,
 		return c.With(cmd, func(cl *client.Client) error {
 			err := c.Watched(cmd.Context(), func() (*cli.List, error) { return actList(cl.Acts(cmd.Context(), filter, *most), *most) })
 			if err == nil && c.HadGaps() { // a script that copies the trail must notice
-				return &cli.Failure{Exit: v1.ExitNobody, Text: "the list may lack acts", Next: "repeat the command when all shards answer"}
+				return &cli.Failure{Exit: v1.ExitNobody, Text: "the list may be incomplete", Next: "repeat the command when all shards answer"}
 			}
 			return err
 		})
@@ -60,7 +52,7 @@ With -o json an act has all its objects.`,
 var actColours = map[audit.Status]cli.Colour{audit.Partial: cli.Yellow, audit.Failed: cli.Red, audit.Unknown: cli.Yellow}
 
 func actList(acts iter.Seq2[audit.Act, error], most int) (*cli.List, error) {
-	l := &cli.List{Head: []string{"TIME", "PERSON", "ACTION", "OBJECT", "STATUS", "DETAILS"}, Empty: "no acts"}
+	l := &cli.List{Head: []string{"TIME", "PERSON", "ACTION", "OBJECT", "STATUS", "DETAILS"}, Empty: "no commands are recorded"}
 	for a, err := range acts {
 		if errors.Is(err, engine.ErrNotFound) {
 			return nil, &cli.Failure{Exit: v1.ExitNotFound, Text: "the release of this server has no audit trail", Next: "upgrade it, or ask a server that is upgraded"}

@@ -19,20 +19,16 @@ import (
 func (c *commands) schedulesBackfill() *cobra.Command {
 	var in v1.Backfill
 	cmd := &cobra.Command{
-		Use: "backfill WORKFLOW/ID NAME --from TIME", Short: "Start the firings of a range of times that have no run", Args: cli.Args(2, 2),
-		Long: `Start the firings of a range of times that have no run, were skipped for overlap, or were canceled before they began.
-An ended run counts only while it keeps its id, by default for 7 days. An older firing runs again.
-The plan and the result mark such firings, and on a terminal the command asks before it starts them.`,
-		Example:           "  pawl schedules backfill report/sales nightly --from 2026-05-01 --until 2026-05-04 --dry-run",
+		Use: "backfill WORKFLOW/ID NAME --from TIME", Short: "Start the runs that a schedule missed in a range of time", Args: cli.Args(2, 2),
 		ValidArgsFunction: c.CompleteTarget,
 	}
-	c.MomentFlag(cmd, &in.From, "from", "the beginning of the range: 3d, 2026-01-02, or 2026-01-02T15:04:05Z")
+	c.MomentFlag(cmd, &in.From, "from", "the start of the range: 3d, 2026-01-02, or 2026-01-02T15:04:05Z")
 	c.MomentFlag(cmd, &in.Until, "until", "the end, which is not part of the range (default: now)")
 	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "show which firings would start, and change nothing")
 	yes := cmd.Flags().Bool("yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if in.From == "" {
-			return cli.Usagef("give the beginning of the range, as in --from 3d")
+			return cli.Usagef("give the start of the range, as in --from 3d")
 		}
 		return c.onActor(cmd, args[0], func(cl *client.Client, a engine.Actor) error {
 			if !in.DryRun && !*yes && cli.IsTerminal(c.In) {
@@ -106,18 +102,18 @@ func describeBackfill(workflow string, done *v1.Backfilled, isPlan bool) string 
 func adviseOnBackfill(workflow string, done *v1.Backfilled, isPlan bool) string {
 	var b strings.Builder
 	if n := len(done.Unknown); n > 0 {
-		times, advice := timeOfFiring(done.Unknown[0]), "Cancel the new runs that are not wanted."
+		times, advice := timeOfFiring(done.Unknown[0]), "Cancel the new runs that you do not want."
 		if n > 1 {
 			times += " to " + timeOfFiring(done.Unknown[n-1])
 		}
 		if isPlan {
-			advice = "Leave the times that have run out of the range."
+			advice = "Choose a range without the times that already ran."
 		}
 		fmt.Fprintf(&b, "Pawl does not know whether %d of these firings have run (%s): it forgets a run after its Keep, or at a purge. %s\n",
 			n, cli.Visible(times), advice)
 	}
 	if n := len(done.Canceled); n > 0 {
-		fmt.Fprintf(&b, "%d run(s) were canceled after their code had begun, so a part of their work may be done. To repeat such a firing, purge its run and backfill again: %s\n",
+		fmt.Fprintf(&b, "%d run(s) were canceled after their code had started, so a part of their work may be done. To repeat such a firing, purge its run and backfill again: %s\n",
 			n, shell.Command("pawl purge", "", workflow+"/"+done.Canceled[0]))
 	}
 	return b.String()

@@ -23,17 +23,7 @@ import (
 func (c *commands) backupCommand() *cobra.Command {
 	keep, verify, keyFile := 0, false, ""
 	cmd := &cobra.Command{
-		Use: "backup DIR", Short: "Copy the data of a running application into a directory", Args: cli.Args(1, 1),
-		Long: `Copy the data of a running application into a directory: state, reminders, pending
-invocations and retained outcomes. The copy is of one moment, and the application continues
-meanwhile. DIR may hold many copies. They share unchanged data, so a copy needs space only
-for the changes since the last one. pawl restore puts one into an engine.
-
-With a key the copy is encrypted, on every kind of engine. An encrypted engine is not copied
-without a key.`,
-		Example: `  pawl backup /backups/shop
-  pawl backup /backups/shop --keep 14
-  pawl backup /backups/shop --verify`,
+		Use: "backup DIR", Short: "Back up the data of a running application into a directory", Args: cli.Args(1, 1),
 	}
 	cmd.Flags().IntVar(&keep, "keep", 0, "keep this many of the newest copies in DIR and remove the others; 0: keep all")
 	cmd.Flags().BoolVar(&verify, "verify", false, "make no copy, but read all copies in DIR and report damage; needs no application")
@@ -114,7 +104,7 @@ func (c *commands) verifyCopies(cmd *cobra.Command, dir, keyFile string) error {
 		return err
 	}
 	if len(all) == 0 {
-		return &cli.Failure{Exit: v1.ExitNotFound, Text: dir + " has no copy", Next: shell.Command("pawl backup", "", dir)}
+		return &cli.Failure{Exit: v1.ExitNotFound, Text: dir + " has no backup", Next: shell.Command("pawl backup", "", dir)}
 	}
 	if err := backup.Verify(all, keys); errors.Is(err, backup.ErrNeedsKey) {
 		return adviseOnKey(err)

@@ -19,7 +19,7 @@ import (
 const backupKeyAdvice = "name the file of the key with --encryption-key-file, or set " + encryption.Variable
 
 func backupKeyFlag(cmd *cobra.Command, file *string) {
-	cmd.Flags().StringVar(file, "encryption-key-file", "", "the keys of the copies; else "+encryption.FileParameter+" of the engine's URL, or "+encryption.Variable)
+	cmd.Flags().StringVar(file, "encryption-key-file", "", "the file with the keys that encrypt the backups; default: "+encryption.FileParameter+" of the engine's URL, or "+encryption.Variable)
 }
 
 // backupKeys returns the keys in the file of the flag, in that of an engine's URL, or in the variable. It returns nil if there are none.

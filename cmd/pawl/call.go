@@ -25,15 +25,12 @@ func (c *commands) callCommand() *cobra.Command {
 	var wait, within time.Duration
 	var idOnly, anyway bool
 	cmd := &cobra.Command{
-		Use:   "call TYPE/ID METHOD [JSON|@file|-]",
-		Short: "Call a method and print its result",
-		Example: `  pawl call Account/alice Deposit '{"amount": 5}'
-  pawl call Account/alice Deposit @deposit.json --key order-17
-  pawl call Report/2026 Build --wait 10s || pawl invocations wait ID`,
+		Use:               "call TYPE/ID METHOD [JSON|@file|-]",
+		Short:             "Call a method of an actor and print its result",
 		Args:              cli.Args(2, 3),
 		ValidArgsFunction: c.CompleteTarget,
 	}
-	cmd.Flags().StringVar(&key, "key", "", "idempotency key: requests to one actor with the same key run once")
+	cmd.Flags().StringVar(&key, "key", "", "idempotency key: the actor runs only the first request with this key")
 	waitFlag(cmd, &wait, "how long to wait for the result")
 	cmd.Flags().DurationVar(&within, "within", 0, "deadline: cancel the invocation after this time")
 	cmd.Flags().BoolVar(&idOnly, "id-only", false, "do not wait: print the id of the invocation")
@@ -61,7 +58,7 @@ func (c *commands) callCommand() *cobra.Command {
 		}
 		if idOnly {
 			if r.ID == "" {
-				return cli.Usagef("%s is a read-only method: it leaves no invocation and has no id", t.Method)
+				return cli.Usagef("%s is a read-only method, so its calls are not recorded and have no id: leave out --id-only", t.Method)
 			}
 			fmt.Fprintln(c.Out, r.ID)
 			return nil
@@ -73,21 +70,17 @@ func (c *commands) callCommand() *cobra.Command {
 
 // waitFlag adds --wait, which without a value given waits until it is there.
 func waitFlag(cmd *cobra.Command, wait *time.Duration, text string) {
-	cmd.Flags().DurationVar(wait, "wait", -1, text+" (default: until it is there)")
+	cmd.Flags().DurationVar(wait, "wait", -1, text+" (default: no limit)")
 	cmd.Flags().Lookup("wait").DefValue = "0s" // which help leaves out: the text says it
 }
 
 func (c *commands) startCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "start WORKFLOW/ID [JSON|@file|-]",
-		Short: "Start the run of a workflow, unless there is one",
-		Example: `  pawl start trial/ann '"ann@example.org"'
-  pawl start claim/17 2500 --label tenant=acme
-  pawl start subscription/ann '"pro"' --new-run checkout-17
-  pawl invocations show trial/ann`,
-		Args: cli.Args(1, 2),
+		Short: "Start a run of a workflow, unless a run with that id exists",
+		Args:  cli.Args(1, 2),
 	}
-	key := cmd.Flags().String("new-run", "", "begin a new run if the last run has ended; starts with the same `key` begin one run")
+	key := cmd.Flags().String("new-run", "", "start a new run if the last run with this id has ended; repeating the command with the same `key` starts only one")
 	c.sends(cmd, key, func(args []string) []string { return slices.Insert(args, 1, engine.WorkflowMethod) })
 	return cmd
 }
@@ -95,14 +88,12 @@ func (c *commands) startCommand() *cobra.Command {
 func (c *commands) tellCommand() *cobra.Command {
 	var key string
 	cmd := &cobra.Command{
-		Use:   "tell TYPE/ID METHOD [JSON|@file|-]",
-		Short: "Send a message that cannot be lost, and do not wait for its method",
-		Example: `  pawl tell Account/alice Close --delay 24h
-  pawl tell Mailer/eu Send @mail.json --key mail-99 --id-only`,
+		Use:               "tell TYPE/ID METHOD [JSON|@file|-]",
+		Short:             "Send a request to an actor without waiting for its result",
 		Args:              cli.Args(2, 3),
 		ValidArgsFunction: c.CompleteTarget,
 	}
-	cmd.Flags().StringVar(&key, "key", "", "idempotency key: requests to one actor with the same key run once")
+	cmd.Flags().StringVar(&key, "key", "", "idempotency key: the actor runs only the first request with this key")
 	c.sends(cmd, &key, slices.Clone)
 	return cmd
 }
@@ -119,7 +110,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 	var delay, wait, within time.Duration
 	var idOnly, anyway bool
 	labels := labelFlag(cmd)
-	cmd.Flags().DurationVar(&delay, "delay", 0, "begin only after this time")
+	cmd.Flags().DurationVar(&delay, "delay", 0, "run the method only after this delay")
 	cmd.Flags().DurationVar(&within, "within", 0, "deadline: cancel the invocation this long after its delay")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait this long for the method to end")
 	cmd.Flags().BoolVar(&idOnly, "id-only", false, "print the id of the invocation, and nothing else")
@@ -150,7 +141,7 @@ func (c *commands) sends(cmd *cobra.Command, key *string, target func(args []str
 			return cli.Interrupted(r.ID, err)
 		}
 		if r.Began != nil && !*r.Began {
-			fmt.Fprintf(c.Errs, "no run has begun: %s has a run already. Only --new-run KEY replaces a run, and only after its end\n", cli.Visible(t.Type+"/"+t.ID))
+			fmt.Fprintf(c.Errs, "nothing was started: %s has a run already. To start another after that run has ended, add --new-run KEY\n", cli.Visible(t.Type+"/"+t.ID))
 		}
 		if wait > 0 {
 			if r, err = cl.WaitForRun(cmd.Context(), r.ID, r.RunToken, wait); err != nil {
@@ -181,7 +172,7 @@ func (c *commands) result(r client.Result) error {
 		if r.Status != "" {
 			status = ": it is " + string(r.Status)
 		}
-		return &cli.Unknown{ID: r.ID, Cause: errors.New("the wait has ended, not the invocation" + status)}
+		return &cli.Unknown{ID: r.ID, Cause: errors.New("stopped waiting, but the invocation continues" + status)}
 	}
 	switch c.Format {
 	case "":

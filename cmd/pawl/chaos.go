@@ -27,7 +27,7 @@ type chaosCLI struct {
 func (c *commands) chaosCommand() *cobra.Command {
 	s := &chaosCLI{commands: c}
 	cmd := &cobra.Command{
-		Use: "chaos FILE", Short: "Kill and stop the processes of an application, and report its outages", Args: cli.Args(1, 1),
+		Use: "chaos FILE", Short: "Kill and stop your application's processes at random, and measure the outages", Args: cli.Args(1, 1),
 		Long: `Starts the processes that FILE names, kills or stops them at random, and reports the outages.
 
   nodes:                     # groups of processes that fail together
@@ -54,7 +54,7 @@ report.json cover all results in that directory. docs/operate/chaos.md describes
 		},
 	}
 	f := cmd.Flags()
-	f.Uint64Var(&s.seed, "seed", 0, "decides the order, the victims and the pauses (default: random)")
+	f.Uint64Var(&s.seed, "seed", 0, "random seed for the order of the failures, their processes and the pauses (default: random)")
 	f.StringVar(&s.results, "results", "chaos-results", "the directory of results and reports")
 	f.BoolVar(&s.dry, "dry-run", false, "check the file, list the failures, and start nothing")
 	f.BoolVar(&s.keep, "keep", false, "keep ${DIR} with the output of all processes, as after a run that fails")

@@ -19,8 +19,8 @@ import (
 const fiveLines = `pawl dev -- python3 bank.py                     # an application in ./data, with the console
 pawl types                                      # what runs in ./data, and its methods
 pawl call Account/alice Deposit '{"amount": 5}' # call a method, wait for its result
-pawl state ls Account/alice                     # look into an actor
-pawl invocations ls -w                          # what happens now
+pawl state ls Account/alice                     # show an actor's state
+pawl invocations ls -w                          # watch what is running
 `
 
 // commands has a method for each command that calls, inspects or changes actors.
@@ -45,5 +45,7 @@ func root(shared *cli.CLI) *cobra.Command {
 	for _, cmd := range withoutApplication {
 		cli.Ignoring(cmd, cli.ApplicationFlags...)
 	}
-	return c.Root(fiveLines, slices.Concat(own, serve.Commands(shared), doctor.Commands(shared), databasecmd.Commands(shared), withoutApplication)...)
+	top := c.Root(fiveLines, slices.Concat(own, serve.Commands(shared), doctor.Commands(shared), databasecmd.Commands(shared), withoutApplication)...)
+	describe(top, helpEntries())
+	return top
 }

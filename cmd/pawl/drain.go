@@ -22,19 +22,10 @@ const drainSlack = 30 * time.Second
 func (c *commands) drainCommand() *cobra.Command {
 	var grace time.Duration
 	cmd := &cobra.Command{
-		Use: "drain [COMPONENT]", Short: "End a component after its running methods have finished", Args: cli.Args(0, 1),
-		Long: `End a component: it begins no more methods, finishes the running ones, returns its other
-requests to the engine, and leaves. Its process ends with it: a program in Go
-by itself, pawl run with the exit code of its command, which gets SIGTERM. A method that
-still runs after --grace is cut off, and retried elsewhere or later.
-
-COMPONENT may be omitted if only one hosts actors. The command returns when the
-component has left.`,
-		Example: `  pawl drain
-  pawl drain shop-1 --grace 1m`,
+		Use: "drain [COMPONENT]", Short: "Shut down a worker after its running methods finish", Args: cli.Args(0, 1),
 		ValidArgsFunction: c.completeComponent,
 	}
-	cmd.Flags().DurationVar(&grace, "grace", 0, "time for running methods to finish; default: the component's setting")
+	cmd.Flags().DurationVar(&grace, "grace", 0, "time for running methods to finish; default: the worker's setting")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if grace < 0 {
 			return cli.Usagef("--grace %v is negative", grace)
@@ -86,11 +77,11 @@ func onlyComponent(ctx context.Context, cl *client.Client) (string, error) {
 	}
 	switch len(names) {
 	case 0:
-		return "", &cli.Failure{Exit: v1.ExitNotFound, Text: "no component hosts actors", Next: "pawl ps lists the components"}
+		return "", &cli.Failure{Exit: v1.ExitNotFound, Text: "no worker hosts actors", Next: "pawl ps lists the workers"}
 	case 1:
 		return names[0], nil
 	}
-	return "", cli.Usagef("there are %d components; say which: %s", len(names), strings.Join(names, ", "))
+	return "", cli.Usagef("there are %d workers; name the one to drain: %s", len(names), strings.Join(names, ", "))
 }
 
 // awaitLeave returns when the component is a member no more. Where it was the
@@ -108,7 +99,7 @@ func (c *commands) awaitLeave(ctx context.Context, cl *client.Client, name strin
 		case ctx.Err() != nil:
 			return &cli.Failure{
 				Exit: v1.ExitFailed, Text: fmt.Sprintf("%s has not left yet: %v", name, context.Cause(ctx)),
-				Next: "pawl ps; it goes on draining, and pawl drain waits again",
+				Next: "the worker is still draining. Run pawl drain again to keep waiting, or check pawl ps",
 			}
 		case err != nil && gone(err):
 			return nil

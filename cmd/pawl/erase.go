@@ -12,16 +12,11 @@ import (
 
 func (c *commands) eraseCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "erase TYPE/ID", Short: "Purge an actor, and remove its invocations from lists, history, later backups and the files", Args: cli.Args(1, 1),
-		Long: `Purge an actor, and remove its invocations with their inputs, results and errors.
-
-Lists, history, events and later backups lack them at once. The command prints the time by
-which the files do. A request with an old idempotency key does not run again, and the run of a
-workflow keeps its id. The command first names the undos that it will send.`,
-		Example: `  pawl actors erase Customer/ann`, ValidArgsFunction: c.CompleteTarget,
+		Use: "erase TYPE/ID", Short: "Delete an actor and every record of its invocations", Args: cli.Args(1, 1),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	yes := cmd.Flags().Bool("yes", false, "do not ask")
-	dryRun := cmd.Flags().Bool("dry-run", false, "say which invocations would be canceled and which undos sent, and change nothing")
+	dryRun := cmd.Flags().Bool("dry-run", false, "say which invocations would be canceled and which undos would run, and change nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		a, err := cli.ActorArg(args[0])
 		if err != nil {
@@ -46,9 +41,9 @@ workflow keeps its id. The command first names the undos that it will send.`,
 			if c.Format != "" {
 				return c.JSON(done, "")
 			}
-			files := "the files of the hosts keep the data as long as their journal and history"
+			files := "the hosts' files keep the data until their journal and history expire"
 			if !done.FilesBy.IsZero() {
-				files = "the files follow by " + done.FilesBy.Local().Format(time.DateTime+" MST") + " if the engine runs"
+				files = "the data leaves the engine's files by " + done.FilesBy.Local().Format(time.DateTime+" MST") + " if the engine runs"
 			}
 			_, err = fmt.Fprintf(c.Out, "%s erased, with %d invocation(s); %s\n", cli.Visible(a.String()), done.Invocations, files)
 			return err

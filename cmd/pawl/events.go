@@ -21,25 +21,17 @@ func (c *commands) eventsCommand() *cobra.Command {
 	var actor string
 	follow := false
 	cmd := &cobra.Command{
-		Use: "events", Short: "Show the events of the application", Args: cli.Args(0, 0),
-		Long: `Show the events of the application.
-
-Without -f it prints the retained events, oldest first. With -f it prints new events, also
-across restarts of the application. --after continues after an event. Events are in order
-for each actor and for each invocation.`,
-		Example: `  pawl events -f
-  pawl events -f --actor Account/alice
-  pawl events --event failure,park -o jsonl`,
+		Use: "events", Short: "Show what the application does: requests, results and failures", Args: cli.Args(0, 0),
 	}
 	flags := cmd.Flags()
 	flags.BoolVarP(&follow, "follow", "f", false, "wait for new events, until interrupted")
-	flags.StringVar(&actor, "actor", "", "of the actor TYPE/ID")
-	flags.StringVar(&f.Type, "type", "", "of actors of this type")
-	flags.StringVar(&f.Method, "method", "", "of this method")
-	flags.StringVar(&f.Invocation, "invocation", "", "of the invocation with this id")
-	flags.StringSliceVar(&f.Kinds, "event", nil, "of these kinds: send, outcome, failure, park, ...")
-	flags.StringVar(&f.After, "after", "", "begin after this position, copied from an event; 0: with the oldest kept")
-	flags.BoolVar(&f.All, "all", false, "of Pawl's own types too")
+	flags.StringVar(&actor, "actor", "", "only events of the actor TYPE/ID")
+	flags.StringVar(&f.Type, "type", "", "only events of actors of this type")
+	flags.StringVar(&f.Method, "method", "", "only events of this method")
+	flags.StringVar(&f.Invocation, "invocation", "", "only events of the invocation with this id")
+	flags.StringSliceVar(&f.Kinds, "event", nil, "only events of these kinds: send, outcome, failure, park, ...")
+	flags.StringVar(&f.After, "after", "", "start after this position, copied from an event; 0: start with the oldest retained event")
+	flags.BoolVar(&f.All, "all", false, "include the events of Pawl's internal types")
 	_ = cmd.RegisterFlagCompletionFunc("event", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		var words []string
 		for _, k := range engine.EventKinds {
@@ -56,7 +48,7 @@ for each actor and for each invocation.`,
 				return err
 			}
 			if f.Type != "" && f.Type != a.Type {
-				return cli.Usagef("either --actor or --type")
+				return cli.Usagef("give either --actor or --type, not both")
 			}
 			f.Type, f.ID = a.Type, a.ID
 		}

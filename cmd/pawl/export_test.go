@@ -61,9 +61,9 @@ func TestExportKeepsTextAsText(t *testing.T) {
 	if n := len(exported(t, s.url, "--limit", "3")); n != 3 {
 		t.Errorf("--limit 3 gives %d rows", n)
 	}
-	s.says("-w goes with", "runs ls -o csv -w")
-	s.says("goes with -o csv", "runs ls --values")
-	s.says("it is table, json, jsonl or id", "runs cancel subscription/Zoë -o csv")
+	s.says("-w works only with", "runs ls -o csv -w")
+	s.says("--values needs -o csv", "runs ls --values")
+	s.says("use table, json, jsonl or id", "runs cancel subscription/Zoë -o csv")
 }
 
 func TestExportHasRunsThatChangeBetweenPages(t *testing.T) {

@@ -165,7 +165,7 @@ func bequeathFerries(t *testing.T, engineURL, id string) {
 		succeeds(t, passenger.Start(f.ctx, fmt.Sprint(id, ":", seat), seat).Err())
 	}
 	succeeds(t, pawl.Offer(f.ctx, passenger.Ref(fmt.Sprint(id, ":", passengers-1)), "seat", fmt.Sprint("seat ", passengers-1)))
-	comesToPrint(t, "wait to begin", "problems", "--app", "orders", "--engine", engineURL)
+	comesToPrint(t, "wait to start", "problems", "--app", "orders", "--engine", engineURL)
 }
 
 // inheritFerries finishes the work that bequeathFerries has left.

@@ -22,17 +22,11 @@ func (c *commands) followCommand() *cobra.Command {
 	var after string
 	var last uint
 	cmd := &cobra.Command{
-		Use: "follow TYPE/ID LOG", Short: "Print the entries of a log as they come, with its previews", Args: cli.Args(2, 2),
-		Long: `Print the entries of a log as they come, with its previews.
-
-It runs until it is interrupted, also across restarts of the application. With -o jsonl it
-prints each update, whose cursor --after takes.`,
-		Example: `  pawl follow Chat/7 messages
-  pawl follow Chat/7 messages --last 10 -o jsonl`,
+		Use: "follow TYPE/ID LOG", Short: "Print the entries of an actor's log as they are appended", Args: cli.Args(2, 2),
 		ValidArgsFunction: c.CompleteFlagActor,
 	}
-	cmd.Flags().StringVar(&after, "after", "", "begin after the update with this cursor")
-	cmd.Flags().UintVarP(&last, "last", "n", 0, "begin with the last so many entries (default: all)")
+	cmd.Flags().StringVar(&after, "after", "", "start after the update with this cursor")
+	cmd.Flags().UintVarP(&last, "last", "n", 0, "start with this many of the latest entries (default: all)")
 	cmd.MarkFlagsMutuallyExclusive("after", "last")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		a, err := cli.ActorArg(args[0])
@@ -54,10 +48,6 @@ prints each update, whose cursor --after takes.`,
 func (c *commands) watchCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "watch TYPE/ID METHOD [JSON|@file|-]", Short: "Print the result of a read-only method whenever it changes", Args: cli.Args(2, 3),
-		Long: `Print the result of a read-only method whenever it changes, each on one line.
-
-It runs until it is interrupted, also across restarts of the application.`,
-		Example:           `  pawl watch Account/alice Balance`,
 		ValidArgsFunction: c.CompleteTarget,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			t, input, err := c.targetArgs(args)
@@ -121,7 +111,7 @@ func (p *updatePrinter) print(u *v1.Update) (err error) {
 		return p.JSON(u, "")
 	}
 	if u.Kind == live.Preview && !u.Cut {
-		if head := fmt.Sprintf("%s, try %d: ", cli.Visible(u.Action), u.Try); head != p.open {
+		if head := fmt.Sprintf("%s, attempt %d: ", cli.Visible(u.Action), u.Try); head != p.open {
 			p.endLine()
 			p.open = head
 			fmt.Fprint(p.Out, p.Paint(cli.Dim, head))

@@ -11,10 +11,10 @@ import (
 )
 
 func (c *commands) indexesCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "indexes", Short: "List the cells by which actors can be found", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "indexes", Short: "List the indexed fields by which you can find actors", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/indexes", nil, func(l *cli.List, all *report.Indexes) {
-			l.Head, l.Empty = []string{"TYPE", "CELL", "ACTORS", "STATUS"}, "no cell has an index"
+			l.Head, l.Empty = []string{"TYPE", "CELL", "ACTORS", "STATUS"}, "no durable field has an index"
 			for _, x := range all.Items {
 				status := "ready"
 				if x.Building {
@@ -29,9 +29,7 @@ func (c *commands) indexesCommand() *cobra.Command {
 
 func (c *commands) actorsCount() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "count TYPE CELL[=VALUE]", Short: "Count actors by the values of an indexed cell", Args: cli.Args(2, 2), ValidArgsFunction: c.CompleteType,
-		Example: `  pawl actors count Order status
-  pawl actors count Order amount=1000..`,
+		Use: "count TYPE CELL[=VALUE]", Short: "Count actors by the values of an indexed field", Args: cli.Args(2, 2), ValidArgsFunction: c.CompleteType,
 	}
 	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -23,7 +23,7 @@ import (
 )
 
 func (c *commands) invocationsCommand() *cobra.Command {
-	cmd := cli.Noun("invocations", "List, inspect and operate invocations",
+	cmd := cli.Noun("invocations", "List, inspect and repair calls, tells and runs",
 		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(), c.stepsCommand(), c.saveCommand(),
 		c.cancelCommand(), c.resumeCommand(), c.redoCommand(), c.retryCommand(), c.settleCommand(), c.answerCommand(), c.skipCommand(),
 	)
@@ -39,40 +39,40 @@ func (c *commands) invocationsCommand() *cobra.Command {
 // filterFlags are the flags that select invocations.
 func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	if c.ofRuns {
-		cmd.Flags().StringVar(&f.Type, "workflow", "", "of this workflow")
-		cmd.Flags().StringVar(&f.Prefix, "prefix", "", "whose ids begin with this")
-		c.MomentFlag(cmd, &f.Until, "until", "created before then; see --by")
+		cmd.Flags().StringVar(&f.Type, "workflow", "", "only runs of this workflow")
+		cmd.Flags().StringVar(&f.Prefix, "prefix", "", "only runs whose ids start with this text")
+		c.MomentFlag(cmd, &f.Until, "until", "only those created before this time; see --by")
 		_ = cmd.RegisterFlagCompletionFunc("workflow", c.CompleteType)
 	} else {
 		c.actorFilterFlags(cmd, f)
 	}
-	cli.WordsFlag(cmd, &f.Status, "status", "one or more, with commas, of "+strings.Join(statusWords(), ", "))
-	cmd.Flags().StringVar(&f.Error, "with-error", "", "whose last error contains this text")
-	cmd.Flags().StringVar(&f.Cause, "cause", "", "with this cause, as pawl problems names it")
-	c.MomentFlag(cmd, &f.Since, "since", "created, ended or parked since then: 10m, 7d, 2026-01-02, or 2026-01-02T15:04:05Z; see --by")
-	cmd.Flags().StringVar(&f.By, "by", "", "created or ended: --since and --until bound only that time, so adjacent ranges do not overlap")
+	cli.WordsFlag(cmd, &f.Status, "status", "only these statuses, separated by commas: "+strings.Join(statusWords(), ", "))
+	cmd.Flags().StringVar(&f.Error, "with-error", "", "only those whose last error contains this text")
+	cmd.Flags().StringVar(&f.Cause, "cause", "", "only those with this cause, an id from pawl problems")
+	c.MomentFlag(cmd, &f.Since, "since", "only those created, ended or parked since this time: 10m, 7d, 2026-01-02, or 2026-01-02T15:04:05Z; see --by")
+	cmd.Flags().StringVar(&f.By, "by", "", "the time that --since and --until refer to: created or ended; with it, adjacent ranges do not overlap")
 	_ = cmd.RegisterFlagCompletionFunc("by", cobra.FixedCompletions([]string{"created", "ended"}, cobra.ShellCompDirectiveNoFileComp))
-	cmd.Flags().Func("label", "runs with this label, as `KEY=VALUE`; may be repeated", func(label string) error {
+	cmd.Flags().Func("label", "only runs with this label, as `KEY=VALUE`; may be repeated", func(label string) error {
 		f.Label = strings.TrimPrefix(f.Label+","+cmp.Or(label, "="), ",")
 		_, err := engine.ParseLabelFilter(f.Label)
 		return err
 	})
-	cmd.Flags().StringVar(&f.At, "at", "", "runs that work, wait or have stopped at the step with this name; * stands for any text")
-	cmd.Flags().StringVar(&f.Release, "release", "", "runs that this version of the application has begun, or none")
+	cmd.Flags().StringVar(&f.At, "at", "", "only runs that are running, waiting or stopped at the step with this name; * stands for any text")
+	cmd.Flags().StringVar(&f.Release, "release", "", "only runs started by this version of the application; none: runs without a version")
 	_ = cmd.RegisterFlagCompletionFunc("status", cobra.FixedCompletions(statusWords(), cobra.ShellCompDirectiveNoFileComp))
 }
 
 // actorFilterFlags are the flags of filterFlags that the commands for runs lack.
 func (c *commands) actorFilterFlags(cmd *cobra.Command, f *client.Filter) {
-	cmd.Flags().StringVar(&f.Type, "type", "", "of actors of this type")
-	cmd.Flags().StringVar(&f.ID, "id", "", "of the actor with this id")
-	cmd.Flags().StringVar(&f.Method, "method", "", "of this method")
-	cmd.Flags().StringVar(&f.Only, "only", "", "runs (of workflows, for as long as they keep their ids), or reports")
-	cmd.Flags().StringVar(&f.Prefix, "prefix", "", "of actors whose ids begin with this")
-	cli.WordsFlag(cmd, &f.Form, "form", "one or more of call, tell, nested")
-	cmd.Flags().StringVar(&f.Root, "root", "", "nested in this invocation, at any depth")
-	cmd.Flags().StringVar(&f.Key, "key", "", "with this idempotency key")
-	c.MomentFlag(cmd, &f.Until, "until", "created before then; see --by. With --since, --until or --id, the history is searched too")
+	cmd.Flags().StringVar(&f.Type, "type", "", "only invocations of actors of this type")
+	cmd.Flags().StringVar(&f.ID, "id", "", "only invocations of the actor with this id")
+	cmd.Flags().StringVar(&f.Method, "method", "", "only invocations of this method")
+	cmd.Flags().StringVar(&f.Only, "only", "", "only runs (of workflows, for as long as they keep their ids), or only reports (items for review)")
+	cmd.Flags().StringVar(&f.Prefix, "prefix", "", "only invocations of actors whose ids start with this text")
+	cli.WordsFlag(cmd, &f.Form, "form", "only these forms of request: call, tell, nested")
+	cmd.Flags().StringVar(&f.Root, "root", "", "only invocations nested in this one, at any depth")
+	cmd.Flags().StringVar(&f.Key, "key", "", "only the invocation with this idempotency key")
+	c.MomentFlag(cmd, &f.Until, "until", "only those created before this time; see --by. With --since, --until or --id, the history is searched too")
 	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 }
 
@@ -104,7 +104,7 @@ func (c *commands) completeInvocation(cmd *cobra.Command, _ []string, _ string) 
 
 func checkFilter(f client.Filter) error {
 	if view.CheckBy(engine.TimeOf(f.By)) != nil {
-		return cli.Usagef("--by %s: it is created or ended", f.By)
+		return cli.Usagef("--by %s is not valid: use created or ended", f.By)
 	}
 	names := statusWords()
 	for status := range strings.SplitSeq(f.Status, ",") {
@@ -114,7 +114,7 @@ func checkFilter(f client.Filter) error {
 		if near := v1.Nearest(status, names); near != "" {
 			return cli.Usagef("there is no status %s. Did you mean %s?", status, near)
 		}
-		return cli.Usagef("there is no status %s; there is %s", status, strings.Join(names, ", "))
+		return cli.Usagef("there is no status %s; use one of %s", status, strings.Join(names, ", "))
 	}
 	return nil
 }
@@ -124,12 +124,9 @@ func (c *commands) invocationsLs() *cobra.Command {
 	most := 0
 	cmd := &cobra.Command{
 		Use: "ls", Short: "List invocations, the newest first", Args: cli.Args(0, 0),
-		Example: `  pawl invocations ls --status parked
-  pawl invocations ls --type Account --id alice --since 10m
-  pawl invocations ls --status retrying -o id`,
 	}
 	c.filterFlags(cmd, &f)
-	cmd.Flags().StringVar(&f.Order, "order", "", "oldest or longest first, in at most 10,000 rows")
+	cmd.Flags().StringVar(&f.Order, "order", "", "list the oldest or the longest first (oldest, longest); shows at most 10,000 rows")
 	cmd.Flags().IntVar(&most, "limit", 50, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := checkFilter(f); err != nil {
@@ -264,7 +261,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("release", cli.Visible(in.Release))
 	line("attempts", strconv.Itoa(in.Attempts)+lostText(in.Lost))
 	if in.Action != "" {
-		line("action", cli.Visible(fmt.Sprintf("%s (try %d has failed)", in.Action, in.Tries)))
+		line("action", cli.Visible(fmt.Sprintf("%s (attempt %d failed)", in.Action, in.Tries)))
 	}
 	line("last error", cli.Visible(wording.Plain(in.LastError)))
 	line("next attempt", cli.Moment(in.NextAttempt))
@@ -282,7 +279,7 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("unanswered", partsText(in.Progress.Open))
 	line("failed answers", partsText(in.Progress.Failures))
 	if in.DelegateOf != "" {
-		line("delegate of", in.DelegateOf+", as "+cli.Visible(in.DelegateName))
+		line("child of", in.DelegateOf+", as "+cli.Visible(in.DelegateName))
 	}
 	line("caller", in.Caller)
 	if in.Root != in.Caller {
@@ -306,7 +303,7 @@ func lostText(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", of which %d ended by the death of their process", n)
+	return fmt.Sprintf(", of which %d ended because their process died", n)
 }
 
 func ranText(d time.Duration) string {
@@ -332,7 +329,7 @@ func (c *commands) invocationsWait() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "wait ID...", Short: "Wait for the outcomes of invocations and print their results", Args: cli.Args(1, -1),
 	}
-	waitFlag(cmd, &wait, "how long")
+	waitFlag(cmd, &wait, "how long to wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
 			for _, id := range args[1:] { // before it waits for the first

@@ -23,13 +23,13 @@ import (
 func (c *commands) limitsCommand() *cobra.Command {
 	return cli.Noun("limits", "Show the calls that wait for limits, and change limits",
 		c.Watchable(c.limitsLs()), c.limitsSet(),
-		c.limitsVerb("pause", "paused", "Let nothing begin under a limit", func(o *engine.Override) { o.Paused = true }),
+		c.limitsVerb("pause", "paused", "Pause a limit: start no new work under it", func(o *engine.Override) { o.Paused = true }),
 		c.limitsVerb("unpause", "unpaused", "End the pause of a limit", func(o *engine.Override) { o.Paused = false }),
-		c.limitsVerb("reset", "reset", "Put the limit of the code in force again", func(o *engine.Override) { *o = engine.Override{} }))
+		c.limitsVerb("reset", "reset", "Restore the numbers that the code gives a limit", func(o *engine.Override) { *o = engine.Override{} }))
 }
 
 func (c *commands) limitsLs() *cobra.Command {
-	cmd := &cobra.Command{Use: "ls [NAME]", Short: "List the limits, the runs that have their places, and the calls that have waited longest", Args: cli.Args(0, 1)}
+	cmd := &cobra.Command{Use: "ls [NAME]", Short: "List the limits, the runs that hold their slots, and the calls that have waited longest", Args: cli.Args(0, 1)}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return showReportWith(c, cmd, "/v1/limits", nil, func(cl *client.Client, l *cli.List, all *report.Limits) {
 			rows := 5 // of each limit
@@ -93,14 +93,14 @@ func addPlaces(l *cli.List, x *report.Limit, rows int, status func(report.Place)
 		l.Add(p, "", "", x.Name, p.Type+"/"+p.Actor, share, cli.Short(time.Since(p.Since)), status(p))
 	}
 	if len(shown) < len(x.Places) {
-		l.Say("%d of %d places; %s shows more", len(shown), max(x.Running, len(x.Places)), shell.Command("pawl limits ls", "", x.Name))
+		l.Say("%d of %d slots; %s shows more", len(shown), max(x.Running, len(x.Places)), shell.Command("pawl limits ls", "", x.Name))
 	}
 }
 
 // statusOfPlace returns the status of the run that has a place.
 func statusOfPlace(ctx context.Context, cl *client.Client, p report.Place) string {
 	if p.Lent {
-		return "has lent its place to a child"
+		return "lent its slot to a child"
 	}
 	if p.Ended {
 		return "has ended; its undos or children are open"
@@ -132,22 +132,20 @@ func allowance(l engine.Limit) string {
 
 func (c *commands) limitsSet() *cobra.Command {
 	var to engine.Override
-	cmd := c.limitsVerb("set", "set", "Change the given numbers of a limit, until it is reset", func(o *engine.Override) {
+	cmd := c.limitsVerb("set", "set", "Override the numbers of a limit", func(o *engine.Override) {
 		o.AtOnce, o.Each = cmp.Or(to.AtOnce, o.AtOnce), cmp.Or(to.Each, o.Each)
 		if to.Rate > 0 {
 			o.Rate, o.Per = to.Rate, to.Per
 		}
 	})
-	cmd.Example = `  pawl limits set bank --at-once 2
-  pawl limits set model --rate 100 --per 1m`
-	cmd.Flags().IntVar(&to.AtOnce, "at-once", 0, "so many run at once")
-	cmd.Flags().IntVar(&to.Each, "each", 0, "so many run at once for each share")
-	cmd.Flags().IntVar(&to.Rate, "rate", 0, "so many begin in the period --per")
+	cmd.Flags().IntVar(&to.AtOnce, "at-once", 0, "maximum number that run at once")
+	cmd.Flags().IntVar(&to.Each, "each", 0, "maximum number that run at once for each share, such as each tenant")
+	cmd.Flags().IntVar(&to.Rate, "rate", 0, "maximum number that start in the period --per")
 	cmd.Flags().DurationVar(&to.Per, "per", 0, "the period of --rate, such as 1s")
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		for flag, n := range map[string]int{"at-once": to.AtOnce, "each": to.Each, "rate": to.Rate} {
 			if n <= 0 && cmd.Flags().Changed(flag) {
-				return cli.Usagef("--%s must be positive; %s lets nothing begin", flag, shell.Command("pawl limits pause", "", args[0]))
+				return cli.Usagef("--%s must be positive; to let nothing start, use %s", flag, shell.Command("pawl limits pause", "", args[0]))
 			}
 		}
 		if to == (engine.Override{}) || (to.Rate == 0) != (to.Per == 0) {
@@ -161,7 +159,7 @@ func (c *commands) limitsSet() *cobra.Command {
 // limitsVerb returns a command that changes the override of a limit.
 func (c *commands) limitsVerb(verb, done, short string, change func(*engine.Override)) *cobra.Command {
 	cmd := &cobra.Command{Use: verb + " NAME", Short: short, Args: cli.Args(1, 1)}
-	anyway := cmd.Flags().Bool("anyway", false, "even if the limit was not used since the engine started")
+	anyway := cmd.Flags().Bool("anyway", false, "change the limit even if it was not used since the engine started")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
 			var all report.Limits

@@ -14,10 +14,10 @@ import (
 
 func (c *commands) offerCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "offer TYPE/ID NAME JSON|@file|-", Short: "Send an event to a run or an actor; it is stored until it is received", Args: cli.Args(3, 3),
-		Example: `  pawl offer Invoice/17 paid/ch_1 '{"amount":90}' --key evt_1`, ValidArgsFunction: c.CompleteTarget,
+		Use: "offer TYPE/ID NAME JSON|@file|-", Short: "Send an event to a run or an actor; Pawl stores it until it is received", Args: cli.Args(3, 3),
+		ValidArgsFunction: c.CompleteTarget,
 	}
-	key := cmd.Flags().String("key", "", "of the offers with one actor, name and key, only the first counts")
+	key := cmd.Flags().String("key", "", "idempotency key: of the events with the same actor, name and key, only the first is delivered")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		a, err := cli.ActorArg(args[0])
 		if err != nil {
@@ -37,10 +37,10 @@ func (c *commands) offerCommand() *cobra.Command {
 
 func (c *commands) offersCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "offers [TYPE[/ID]]", Short: "List the offered events that are not received yet", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
+		Use: "offers [TYPE[/ID]]", Short: "List the stored events that no run or actor has received yet", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
 	}
-	name := cmd.Flags().String("name", "", "only offers of this name")
-	most := cmd.Flags().Int("limit", 100, "at most so many; 0 for all")
+	name := cmd.Flags().String("name", "", "only events with this name")
+	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		of, err := typeOrActorArg(args)
 		if err != nil {
@@ -54,7 +54,7 @@ func (c *commands) offersCommand() *cobra.Command {
 }
 
 func offerList(offers iter.Seq2[v1.Offer, error]) (*cli.List, error) {
-	l := &cli.List{Head: []string{"ACTOR", "NAME", "KEY", "MADE", "EXPIRES", "VALUE"}, Empty: "no unused offers"}
+	l := &cli.List{Head: []string{"ACTOR", "NAME", "KEY", "MADE", "EXPIRES", "VALUE"}, Empty: "no stored events wait to be received"}
 	for o, err := range offers {
 		if err != nil {
 			return nil, err

@@ -18,7 +18,6 @@ import (
 // bulk is an operator's act on invocations, by their ids or by a filter.
 type bulk struct {
 	verb, short string
-	required    string // flags that the examples need
 	done        string // the invocation's state afterwards: "canceled"
 	ends        bool   // it ends the invocation, which running code may delay
 	do          func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error)
@@ -39,7 +38,6 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use: b.verb + " ID... | --type T --status S ...", Short: b.short, Args: cobra.ArbitraryArgs,
-		Example: fmt.Sprintf("  pawl invocations %[1]s 3sv8t2hm9q4xw-1a%[2]s\n  pawl invocations %[1]s --type Account --since 10m%[2]s --dry-run", b.verb, b.required),
 	}
 	c.filterFlags(cmd, &f)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the selected "+c.noun()+"s, and change nothing")
@@ -94,7 +92,7 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 	}
 	l := &cli.List{Empty: "there are no such " + c.noun() + "s"}
 	if b.verb == "resume" && f.Only == "" {
-		l.Empty += ". A filter leaves out the reports of unused effects and events: resume a report by its id, or add --only reports"
+		l.Empty += ". A filter leaves out reports (items for review), because resuming one can run an undo. To include them, add --only reports"
 	}
 	for _, one := range out.Items {
 		if c.ofRuns {
@@ -135,7 +133,7 @@ func undosNote(all map[string][]report.Owed) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return "an end with an error sends these undos: " + countUndos(slices.Concat(slices.Collect(maps.Values(all))...))
+	return "ending with an error runs these undos: " + countUndos(slices.Concat(slices.Collect(maps.Values(all))...))
 }
 
 func countUndos(undos []report.Owed) string {
@@ -233,7 +231,7 @@ func (c *commands) acted(b bulk, id string, act *client.Act) error {
 func (c *commands) cancelCommand() *cobra.Command {
 	var in v1.Cancel
 	cmd := c.bulkCommand(bulk{
-		verb: "cancel", short: "End invocations with the error canceled", done: "canceled", ends: true,
+		verb: "cancel", short: "Cancel invocations: end them with the error canceled", done: "canceled", ends: true,
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.Cancel(cmd.Context(), id, in)
 		},
@@ -241,7 +239,7 @@ func (c *commands) cancelCommand() *cobra.Command {
 		soft: &in.Soft,
 	})
 	cmd.Flags().StringVar(&in.Reason, "reason", "", "message for the callers")
-	cmd.Flags().BoolVar(&in.Force, "force", false, "do not wait for running code, its callees included: its effects are discarded; each actor stays locked until its code returns")
+	cmd.Flags().BoolVar(&in.Force, "force", false, "do not wait for running code or its callees, and discard their writes; each actor stays locked until its code returns")
 	cmd.Flags().BoolVar(&in.Soft, "soft", false, "cancel as the application does: a method may catch the error, and keep its writes and result")
 	return cmd
 }
@@ -249,19 +247,21 @@ func (c *commands) cancelCommand() *cobra.Command {
 func (c *commands) resumeCommand() *cobra.Command {
 	var in v1.Resume
 	cmd := c.bulkCommand(bulk{
-		verb: "resume", short: "Let parked invocations go on", done: "resumed",
+		verb: "resume", short: "Continue parked invocations", done: "resumed",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.Resume(cmd.Context(), id, in)
 		},
 		many: func() v1.Many { return v1.Many{Resume: in} },
 	})
-	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for runs whose replay differs from their record: a step with another input gets the recorded result (recorded), or runs as a new step (new); a step in the place of a recorded one runs only with new; --dry-run shows the plan")
-	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "for runs that ask about undeclared steps or an old answer: a step that keeps its result; may be repeated; --dry-run shows the plan")
-	cmd.Flags().StringArrayVar(&in.Repeat, "repeat", nil, "for such runs: a step that runs again; may be repeated")
+	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for a run parked by a nondeterministic replay: recorded (a step whose input changed gets "+
+		"its recorded result) or new (it runs as a new step, as does a step that replaces a recorded one); --dry-run shows the plan")
+	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "if the parked run needs your choice about a step or an old event: the step that keeps its result; "+
+		"may be repeated; --dry-run shows the plan")
+	cmd.Flags().StringArrayVar(&in.Repeat, "repeat", nil, "if the parked run needs your choice about a step or an old event: the step that runs again; may be repeated")
 	clearProgressFlag(cmd, &in.ClearProgress)
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if in.Accept.Check() != nil {
-			return cli.Usagef("--accept is recorded or new")
+			return cli.Usagef("--accept must be recorded or new")
 		}
 		return nil
 	}
@@ -271,7 +271,7 @@ func (c *commands) resumeCommand() *cobra.Command {
 func (c *commands) retryCommand() *cobra.Command {
 	var in v1.Retry
 	cmd := c.bulkCommand(bulk{
-		verb: "retry", short: "Begin the next try of retrying invocations now, or end the sleep of a workflow", done: "tried now",
+		verb: "retry", short: "Retry failing invocations now, or wake a sleeping workflow", done: "tried now",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.TryNow(cmd.Context(), id, in.ClearProgress...)
 		},
@@ -282,12 +282,12 @@ func (c *commands) retryCommand() *cobra.Command {
 }
 
 func clearProgressFlag(cmd *cobra.Command, actions *[]string) {
-	cmd.Flags().StringArrayVar(actions, "clear-progress", nil, "an action that begins without its saved progress, such as the id of a lost job; it keeps its key; may be repeated")
+	cmd.Flags().StringArrayVar(actions, "clear-progress", nil, "start this action without its saved progress, such as the id of a lost job; it keeps its idempotency key; may be repeated")
 }
 
 func (c *commands) skipCommand() *cobra.Command {
 	return c.bulkCommand(bulk{
-		verb: "skip", short: "Drop parked steps and release the actors that they hold", done: "skipped",
+		verb: "skip", short: "Give up parked invocations, and free the actors that they hold", done: "skipped",
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.Skip(cmd.Context(), id)
 		},
@@ -299,8 +299,7 @@ func (c *commands) answerCommand() *cobra.Command {
 	var in v1.Answer
 	var outcome outcomeFlags
 	cmd := c.bulkCommand(bulk{
-		verb: "answer", short: "End invocations with a value or an error of your own", done: "answered", ends: true,
-		required: ` --value '"paid"'`,
+		verb: "answer", short: "End invocations with a result or an error that you supply", done: "answered", ends: true,
 		do: func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error) {
 			return cl.Answer(cmd.Context(), id, in)
 		},
@@ -328,7 +327,7 @@ func (c *commands) answerOf(o outcomeFlags) (in v1.Answer, err error) {
 	case (o.message != "") == (o.value != ""):
 		err = cli.Usagef("an answer needs either --value JSON, null if there is no result, or --error MESSAGE")
 	case o.code != "" && o.message == "":
-		err = cli.Usagef("--code goes with --error")
+		err = cli.Usagef("--code needs --error")
 	case o.message != "":
 		in.Error = &v1.AnswerError{Code: o.code, Message: o.message}
 	default:

@@ -18,7 +18,7 @@ import (
 
 func (c *commands) psCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "ps", Short: "List the components, their types, and the counts of the engine", Args: cli.Args(0, 0),
+		Use: "ps", Short: "List the workers, the types that they host, and the engine's totals", Args: cli.Args(0, 0),
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
@@ -28,7 +28,7 @@ func (c *commands) psCommand() *cobra.Command {
 					return nil, err
 				}
 				comps.Items = slices.DeleteFunc(comps.Items, func(m v1.Component) bool { return m.Name == c.Guest })
-				l := &cli.List{Head: []string{"COMPONENT", "SESSION", "UP", "LIVE", "TYPES", "VERSION"}, All: comps, Empty: "no component has joined"}
+				l := &cli.List{Head: []string{"COMPONENT", "SESSION", "UP", "LIVE", "TYPES", "VERSION"}, All: comps, Empty: "no worker has joined"}
 				for _, m := range comps.Items {
 					l.Add(m, m.Name, "", m.Name, strconv.FormatUint(m.Session, 10), cli.Ago(m.Joined), strconv.Itoa(m.Live),
 						strings.Join(m.Types, ", "), m.Version)
@@ -100,7 +100,7 @@ func (c *commands) typesCommand() *cobra.Command {
 
 func (c *commands) versionCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "version", Short: "Print the version, the format of its data, and the protocols that it speaks", Args: cli.Args(0, 0),
+		Use: "version", Short: "Print Pawl's version, its data format and its protocol versions", Args: cli.Args(0, 0),
 		RunE: func(*cobra.Command, []string) error {
 			switch c.Format {
 			case "json", "jsonl":

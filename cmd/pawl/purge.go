@@ -18,19 +18,11 @@ func (c *commands) purgeCommand() *cobra.Command {
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use: "purge TYPE/ID... | --type T --older D", Short: "Delete actors with their state, reminders and pending invocations", Args: cli.Args(0, -1),
-		Long: `Delete actors: cancel their pending invocations, and delete their state, reminders and
-subscriptions. An actor on which a method runs is not deleted.
-
---type and --older select the actors of a type that have been idle for that long.
-Idleness is read from the journal, which has to reach back that far (retain= of the
-engine's URL).`,
-		Example: `  pawl purge Cart/17
-  pawl purge --type Cart --older 24h --dry-run`,
 		ValidArgsFunction: c.CompleteTarget,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&typ, "type", "", "actors of this type, with --older")
-	flags.DurationVar(&older, "older", 0, "actors that have been idle for this long")
+	flags.DurationVar(&older, "older", 0, "only actors that have been idle for this long")
 	flags.BoolVar(&dryRun, "dry-run", false, "list the selected actors, and change nothing")
 	flags.BoolVar(&yes, "yes", false, "do not ask")
 	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
@@ -58,7 +50,7 @@ engine's URL).`,
 			}
 			if !yes {
 				c.Table(l)
-				if err := c.Confirm(fmt.Sprintf("Drop the state of %d actor(s)?", len(actors))); err != nil {
+				if err := c.Confirm(fmt.Sprintf("Delete %d actor(s) with their state?", len(actors))); err != nil {
 					return err
 				}
 			}

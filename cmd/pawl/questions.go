@@ -15,10 +15,10 @@ import (
 
 func (c *commands) questionsCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "questions [TYPE[/ID]]", Short: "List the events and decisions for which runs and actors wait (questions)", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
+		Use: "questions [TYPE[/ID]]", Short: "List the events that runs and actors are waiting for", Args: cli.Args(0, 1), ValidArgsFunction: c.CompleteTarget,
 	}
-	name := cmd.Flags().String("name", "", "only questions of this name")
-	most := cmd.Flags().Int("limit", 100, "at most so many; 0 for all")
+	name := cmd.Flags().String("name", "", "only waits for the event with this name")
+	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		of, err := typeOrActorArg(args)
 		if err != nil {
@@ -40,7 +40,7 @@ func typeOrActorArg(args []string) (engine.Actor, error) {
 }
 
 func questionList(questions iter.Seq2[v1.Question, error]) (*cli.List, error) {
-	l := &cli.List{Head: []string{"ID", "ACTOR", "NAME", "ASKED", "EXPIRES", "SUBJECT", "SHAPE"}, Empty: "no open questions"}
+	l := &cli.List{Head: []string{"ID", "ACTOR", "NAME", "ASKED", "EXPIRES", "SUBJECT", "SHAPE"}, Empty: "nothing waits for an event"}
 	for q, err := range questions {
 		if err != nil {
 			return nil, err
@@ -56,12 +56,12 @@ func questionList(questions iter.Seq2[v1.Question, error]) (*cli.List, error) {
 
 func (c *commands) replyCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "answer (QUESTION | TYPE/ID NAME) JSON|@file|-", Short: "Send the event for which a run or an actor waits now, by the id or the name of its question", Args: cli.Args(2, 3),
-		Example: `  pawl answer Order/17 approval '{"ok":true}'`, ValidArgsFunction: c.CompleteTarget,
+		Use: "answer (QUESTION | TYPE/ID NAME) JSON|@file|-", Short: "Send an event to a run or an actor that is waiting for it", Args: cli.Args(2, 3),
+		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 2 && strings.Contains(args[0], "/") {
-			return cli.Usagef("after the actor come the name of the question and the answer")
+			return cli.Usagef("after TYPE/ID, give the name of the event and its value, as in: pawl answer Order/17 approval true")
 		}
 		answer, err := c.inputArg(args[len(args)-1])
 		switch {

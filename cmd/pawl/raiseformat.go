@@ -10,9 +10,7 @@ import (
 func (c *commands) raiseFormatCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use: "raise-format", Short: "Finish an upgrade of Pawl: give the data the keeper's format", Args: cli.Args(0, 0),
-		Long: "Finish an upgrade of Pawl: give the data the keeper's format.\n\nData keep the format of the older release, which can take them back, until this command or " +
-			"the first use of a feature raises it. Afterwards only a backup leads back. pawl doctor reports data whose format withholds a feature.",
+		Use: "raise-format", Short: "Finish an upgrade of Pawl: switch the data to the new format", Args: cli.Args(0, 0),
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

@@ -19,7 +19,7 @@ func TestReady(t *testing.T) {
 	relay := rig.Start(t, "relay", nil, "pawl", "serve", "--app", "orders", "--engine", h.url(), "--listen", "127.0.0.1:0")
 	at := "--engine=http://" + relay.Line(" tcp=")
 	prints(t, v1.ExitDone, "", "ready", at)
-	finds(t, "0 of 1 components host Stock", "ready", at, "--wait", "0", "--replicas", "Stock=1")
+	finds(t, "0 of 1 workers host Stock", "ready", at, "--wait", "0", "--replicas", "Stock=1")
 	shelf := spawnPawl(t, "shelf", h.url())
 	prints(t, v1.ExitDone, "", "ready", at, "--replicas", "Stock=1")
 

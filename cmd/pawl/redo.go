@@ -22,13 +22,12 @@ func (c *commands) redoCommand() *cobra.Command {
 	var order v1.Redo
 	var dryRun, yes bool
 	cmd := &cobra.Command{
-		Use: "redo ID... | --type T --status S ...", Short: "Let runs of workflows repeat their steps from one on", Args: cobra.ArbitraryArgs,
-		Example: "  pawl invocations redo order/ann --from ship\n  pawl invocations redo --type order --since 2h --from ship --dry-run",
+		Use: "redo ID... | --type T --status S ...", Short: "Rewind runs of workflows to a step, and run them again from there", Args: cobra.ArbitraryArgs,
 	}
 	c.filterFlags(cmd, &f)
-	cmd.Flags().StringVar(&order.From, "from", "", "the first step that runs again; without it a run is replayed, and goes on where it is")
-	cmd.Flags().StringArrayVar(&order.Keep, "keep", nil, "a step that keeps its result, or a question that keeps its answer; * stands for any text; may be repeated")
-	cmd.Flags().StringArrayVar(&order.Repeat, "repeat", nil, "a step that runs again, or a question that is asked again; likewise")
+	cmd.Flags().StringVar(&order.From, "from", "", "the first step that runs again; without it, the run is replayed and continues at its present step")
+	cmd.Flags().StringArrayVar(&order.Keep, "keep", nil, "a step that keeps its result, or a wait that keeps its event; * stands for any text; may be repeated")
+	cmd.Flags().StringArrayVar(&order.Repeat, "repeat", nil, "a step that runs again, or a wait that needs a new event; * stands for any text; may be repeated")
 	clearProgressFlag(cmd, &order.ClearProgress)
 	cmd.Flags().BoolVar(&order.Again, "again", false, "also redo the runs that were redone from this step already")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would happen again, and change nothing")
@@ -105,12 +104,12 @@ var fateWords = map[engine.RedoFate]string{
 	engine.RedoAgain:       "runs again",
 	engine.RedoWasUndone:   "was undone, and runs again",
 	engine.RedoUndo:        "is undone first, and runs again",
-	engine.RedoReport:      "happens a second time; its first effect has no undo, and is reported",
+	engine.RedoReport:      "happens a second time; its first effect has no undo, and is listed in pawl problems",
 	engine.RedoRepeat:      "has happened, and runs again",
 	engine.RedoKeepsResult: "keeps its result",
 	engine.RedoSameKey:     "may have happened, and runs again with the same key",
-	engine.RedoKeepsAnswer: "keeps its answer",
-	engine.RedoGoesOn:      "goes on",
+	engine.RedoKeepsAnswer: "keeps its event",
+	engine.RedoGoesOn:      "continues",
 	engine.RedoAsks:        "has happened, and needs your choice",
 }
 
@@ -119,10 +118,13 @@ var missingFateWords = map[engine.RedoFate]string{
 	engine.RedoAgain:     "is dropped",
 	engine.RedoWasUndone: "was undone",
 	engine.RedoUndo:      "is undone",
-	engine.RedoReport:    "has happened, has no undo, and is reported",
+	engine.RedoReport:    "has happened, has no undo, and is listed in pawl problems",
 	engine.RedoRepeat:    "has happened, and is dropped",
 	engine.RedoSameKey:   "may have happened",
 }
+
+// kindWords has the usual words for two kinds of steps, whose names in JSON are released.
+var kindWords = map[string]string{"question": "wait for", "delegate": "child"}
 
 // choicesNote returns the plan of a resume with choices.
 func choicesNote(ctx context.Context, cl *client.Client, in v1.Resume, runs []v1.ActedOn) (string, error) {
@@ -137,7 +139,7 @@ func choicesNote(ctx context.Context, cl *client.Client, in v1.Resume, runs []v1
 	var text strings.Builder
 	text.WriteString(describePlans(&plans))
 	for _, id := range slices.Sorted(maps.Keys(plans.Refused)) {
-		fmt.Fprintf(&text, "%s is refused: %v\n", cli.Visible(cmp.Or(plans.Refused[id].Actor, id)), plans.Refused[id])
+		fmt.Fprintf(&text, "%s is rejected: %v\n", cli.Visible(cmp.Or(plans.Refused[id].Actor, id)), plans.Refused[id])
 	}
 	return strings.TrimSpace(text.String()), nil
 }
@@ -160,13 +162,13 @@ func describePlans(plans *v1.Redone) string {
 	if (&engine.RedoPlan{Children: plans.Items}).Undecided() != nil {
 		b.WriteString("Pawl cannot know whether these steps should happen again. The redo needs a choice for each:\n")
 	} else if len(open) > 0 {
-		b.WriteString("Pawl cannot know whether these steps should happen again. Without a choice it does as shown, with a report:\n")
+		b.WriteString("Pawl cannot know whether these steps should happen again. Unless you choose, it follows the plan above, and lists each in pawl problems:\n")
 	}
 	for _, name := range slices.Sorted(maps.Keys(open)) {
 		fmt.Fprintf(&b, "  --keep %[1]s or --repeat %[1]s\n", shell.Word(name))
 	}
 	if len(open) > 0 {
-		b.WriteString("A choice is about the recorded steps, whose inputs `pawl runs show` lists. A round of a loop that has no record runs in either case.\n")
+		b.WriteString("Your choice applies to the recorded steps, whose inputs `pawl runs show` lists. A loop iteration that was never recorded runs in either case.\n")
 	}
 	return b.String()
 }
@@ -207,7 +209,7 @@ func describePlan(plan *engine.RedoPlan, indent string) string {
 	}
 	b.WriteString(describePlanSteps(plan.Steps, indent))
 	if name := plan.KeptRefusal; name != "" {
-		fmt.Fprintf(&b, "%s%s keeps its error. If the run has stopped because of that error, and no later step has taken its place, redo it with --from %s\n",
+		fmt.Fprintf(&b, "%s%s keeps its error. If the run stopped because of that error, and no later step replaced this one, redo it with --from %s\n",
 			indent, cli.Visible(name), shell.Word(name))
 	}
 	if plan.FailsAgain {
@@ -231,15 +233,15 @@ func describePlanSteps(steps []engine.RedoStep, indent string) string {
 			fate = "may have happened, and is not tried again, since it must happen at most once"
 		}
 		if s.MayBeCause {
-			fate = "has failed, perhaps with the error of the run: repeat it only if no later step has taken its place"
+			fate = "failed, and may have caused the run's error: repeat it only if no later step replaced it"
 		}
 		if s.Missing {
-			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not come to it"
+			fate = cmp.Or(missingFateWords[s.Fate], fate) + "; the deployed code does not reach it"
 		}
 		if s.Overtaken {
-			fate += ", although later requests to its actor have passed it"
+			fate += ", although its actor has since run later requests"
 		}
-		fmt.Fprintf(&b, "%sthe %s %s %s\n%s", indent, s.Kind, cli.Visible(s.Name), fate, describePlanSteps(s.Below, indent+"  "))
+		fmt.Fprintf(&b, "%sthe %s %s %s\n%s", indent, cmp.Or(kindWords[string(s.Kind)], string(s.Kind)), cli.Visible(s.Name), fate, describePlanSteps(s.Below, indent+"  "))
 	}
 	return b.String()
 }

@@ -94,7 +94,7 @@ func TestARedoThatWouldOnlyFailAgainIsRefused(t *testing.T) {
 			s.fix.Store("")
 			s.isMended.Store(true)
 			if edition > 1 { // only a strict plan names the refusal
-				redo("flattened", v1.ExitRefused, "refused step with --from 'charge#1'")
+				redo("flattened", v1.ExitRefused, "failed step with --from 'charge#1'")
 			}
 			redo("flattened", v1.ExitDone, "is redone", "--from", "charge#1")
 			comesToPrint(t, `"paid"`, "--engine", url, "runs", "show", "kiosk/flattened")

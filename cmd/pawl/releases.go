@@ -16,7 +16,7 @@ import (
 )
 
 func (c *commands) releasesCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "releases", Short: "Show which versions of the application open runs still need, and roll back", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "releases", Short: "Show which versions of your application open runs still need, and roll back", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		err := showReport(c, cmd, "/v1/releases", nil, drawReleases)
 		if err == nil && c.HadGaps() { // a script must not retire a release for which it sees no runs
@@ -26,13 +26,13 @@ func (c *commands) releasesCommand() *cobra.Command {
 	}
 	cmd.AddCommand(
 		c.useReleaseCommand(),
-		c.barCommand("bar", "barred", "Give no more work to a release; its runs and actors leave it at their next wait", true),
+		c.barCommand("bar", "barred", "Stop giving work to a release", true),
 		c.barCommand("unbar", "unbarred", "Let a barred release get work again", false))
 	return c.Watchable(cmd)
 }
 
 func drawReleases(l *cli.List, all *report.Releases) {
-	l.Head, l.Empty = []string{"RELEASE", "STATE", "COMPONENTS", "OPEN RUNS"}, "no component has stated a version: set PAWL_APP_VERSION"
+	l.Head, l.Empty = []string{"RELEASE", "STATE", "COMPONENTS", "OPEN RUNS"}, "no worker has a version: set PAWL_APP_VERSION"
 	needs := &cli.List{Head: []string{"NEEDED", "BY RUNS", "PARKED", "WORKFLOW", "DIFFERS AT", "ON", "EXAMPLE"}}
 	var sentences []string
 	for _, r := range all.Items {
@@ -65,7 +65,7 @@ func stateOfRelease(r report.Release) string {
 	return "up"
 }
 
-const currentIsDown = "%s is current, and none of its components is up: start one, since runs may wait for it"
+const currentIsDown = "%s is current, and none of its workers is up: start one, since runs may wait for it"
 
 // noteRetirement says how far the change to the current release has come.
 func noteRetirement(l *cli.List, r report.Release) {
@@ -87,13 +87,6 @@ func noteRetirement(l *cli.List, r report.Release) {
 func (c *commands) useReleaseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "use VERSION", Short: "Make a release current, as for a roll-back: other releases get only the work that needs them", Args: cli.Args(1, 1),
-		Long: `Make a release current, and end its bar. It gets all new runs, the open runs that fit it,
-and the actors. The other releases retire: they get only the work that needs them.
-"pawl releases" says when they can go.
-
-A release that first joins later, such as a correction, gets work without this command.
-The retiring releases stay so until you make one of them current.`,
-		Example: `  pawl releases use v41`,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.With(cmd, func(cl *client.Client) error {

@@ -60,7 +60,7 @@ func TestReleasesShowWhatRunsNeed(t *testing.T) {
 	_ = app.Close()
 
 	app = deploy("v2", "pay")
-	comesToPrint("a release is up that takes its work v1 is current, and none of its components is up", "releases")
+	comesToPrint("a release is up that takes its work v1 is current, and none of its workers is up", "releases")
 	saved := t.TempDir()
 	prints(t, v1.ExitDone, "main", "backup", saved)
 	_ = app.Close()

@@ -41,13 +41,13 @@ func effectsOfRemoval(ctx context.Context, cl *client.Client, a engine.Actor) (s
 	}
 	text := fmt.Sprintf("this cancels %d invocation(s) of %s\n", len(open.Items), cli.Visible(a.String())) + reachNote(open.Reach)
 	if sent != nil {
-		text += "it sends these undos: " + countUndos(sent) + "\n"
+		text += "it runs these undos: " + countUndos(sent) + "\n"
 	}
 	if dropped != nil {
 		text += "unless you cancel first, it drops these undos: " + countUndos(dropped) + "\n"
 	}
 	if names := effectsThatStay(timeline, sent); names != nil {
-		text += "it does not take back these steps: " + strings.Join(names, ", ") + "\n"
+		text += "it does not undo these steps: " + strings.Join(names, ", ") + "\n"
 	}
 	var reports strings.Builder
 	for _, one := range open.Items {

@@ -47,7 +47,7 @@ func showReportWith[T any](c *commands, cmd *cobra.Command, path string, p param
 }
 
 func (c *commands) problemsCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "problems", Short: "Show the invocations that keep failing, are parked or blocked, or may end their process, by their cause", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "problems", Short: "Show what is failing, parked or blocked, grouped by cause, and what to do", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/problems", nil, func(l *cli.List, all *report.Problems) {
 			if c.Format == "id" { // scripts give these ids to --cause, which selects none of these
@@ -127,17 +127,17 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 		l.Say("%d more failed tells are parked on disk, and not grouped here. List all parked work: pawl invocations ls --status parked", all.OnDisk)
 	}
 	if all.Overdue > 0 {
-		l.Say("%d run(s) have not gone on a minute after the end of their wait: pawl waits shows what holds them up", all.Overdue)
+		l.Say("%d run(s) have not continued although their wait ended over a minute ago: pawl waits shows what holds them up", all.Overdue)
 	}
 	if all.HeldStarts > 0 {
-		l.Say("%d run(s) wait to begin, the oldest for %s: their workers or the engine do not keep up. If that lasts, see pawl waits, and add workers", all.HeldStarts, cli.Short(all.HeldFor))
+		l.Say("%d run(s) wait to start, the oldest for %s: their workers or the engine do not keep up. If that lasts, see pawl waits, and add workers", all.HeldStarts, cli.Short(all.HeldFor))
 	}
 	if i := slices.IndexFunc(all.Failing, func(p *report.Problem) bool { return p.InTrouble > 0 }); i >= 0 {
-		l.Say("retrying actions go on by themselves when their cause is gone. If a healthy action always times out, deploy a larger time-out for it.\n"+
-			"if a provider repeats a stored error for a key, settle the actions: %s", settleAll(all.Failing[i], "--status retrying --cause "+all.Failing[i].Cause))
+		l.Say("retrying actions continue by themselves when their cause is gone. If a healthy action always times out, deploy a larger timeout for it.\n"+
+			"if a provider keeps returning a stored error for an idempotency key, settle the actions: %s", settleAll(all.Failing[i], "--status retrying --cause "+all.Failing[i].Cause))
 	}
 	if all.Retrying > 0 {
-		l.Say("try them now: pawl invocations retry --cause CAUSE")
+		l.Say("to retry them now: pawl invocations retry --cause CAUSE")
 	}
 	for _, p := range all.Items {
 		if text := repairOfProblem(p); text != "" {
@@ -148,8 +148,9 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 		l.Say("if the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle --cause CAUSE")
 	}
 	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return isReport(p) && repairOfProblem(p) == "" }) {
-		l.Say("a report names an effect or an event that no run has used. List the reports: pawl invocations ls --cause CAUSE\n" +
-			"to take an effect back, if its report has an undo: pawl invocations resume ID\nto keep the effect, or when you have dealt with a report: pawl invocations skip ID")
+		l.Say("a report is an item for your review: an effect or an event that no run used. List the reports: pawl invocations ls --cause CAUSE\n" +
+			"to undo an effect, if its report has an undo: pawl invocations resume ID\n" +
+			"to keep the effect, or when you have dealt with a report: pawl invocations skip ID")
 	}
 }
 
@@ -192,8 +193,8 @@ func methodName(n report.Name) string { return wording.Code(n.Type, n.Method) }
 
 func (c *commands) statsCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "stats", Short: "Show rates, errors and times by method", Args: cli.Args(0, 0)}
-	window := cmd.Flags().String("window", "10m", "of the steps that have ended in this time, up to 24h")
-	typ := cmd.Flags().String("type", "", "of actors of this type")
+	window := cmd.Flags().String("window", "10m", "count the steps that ended within this time, up to 24h")
+	typ := cmd.Flags().String("type", "", "only actors of this type")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/stats", parameters{"window": *window, "type": *typ}, func(l *cli.List, s *report.Stats) {
 			l.Head, l.Empty = []string{"METHOD", "STEPS", "PER SECOND", "ERRORS", "FAILED TRIES", "P50", "P99", "TOTAL QUEUED", "TOTAL RUNNING"}, "no step has ended in this time"
@@ -282,12 +283,12 @@ func sayWaits(l *cli.List, s *report.Step) {
 	answers := s.Answers
 	answeredBy := func(t time.Time) {
 		for ; len(answers) > 0 && (t.IsZero() || !answers[0].Time.After(t)); answers = answers[1:] {
-			l.Say("%s has the answer to %q: %s", who, answers[0].Name, cmp.Or(answers[0].Error, cli.Brief(answers[0].Value, 80)))
+			l.Say("%s received the event %q: %s", who, answers[0].Name, cmp.Or(answers[0].Error, cli.Brief(answers[0].Value, 80)))
 		}
 	}
 	for _, x := range s.Sleeps {
 		if answeredBy(x.Began); x.Ended.IsZero() {
-			l.Say("%s has begun the sleep %q, until %s", who, x.Name, cli.Moment(x.Until))
+			l.Say("%s started the sleep %q, until %s", who, x.Name, cli.Moment(x.Until))
 		} else {
 			l.Say("%s has slept for %s (%s)", who, ranText(max(x.Ended.Sub(x.Began), time.Microsecond)), x.Name)
 		}
@@ -296,7 +297,7 @@ func sayWaits(l *cli.List, s *report.Step) {
 }
 
 func (c *commands) actorHistory() *cobra.Command {
-	cmd := &cobra.Command{Use: "history TYPE/ID", Short: "Show the last steps of an actor, and the cells that each wrote", Args: cli.Args(1, 1), ValidArgsFunction: c.CompleteTarget}
+	cmd := &cobra.Command{Use: "history TYPE/ID", Short: "Show the last steps of an actor, and the fields that each wrote", Args: cli.Args(1, 1), ValidArgsFunction: c.CompleteTarget}
 	all := cmd.Flags().Bool("all", false, "read the whole journal, not only its newest 50,000 records")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		a, err := cli.ActorArg(args[0])

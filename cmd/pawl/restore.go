@@ -29,28 +29,13 @@ func (c *commands) restoreCommand() *cobra.Command {
 	var to, name, keyFile string
 	var ls, dryRun bool
 	cmd := &cobra.Command{
-		Use: "restore DIR", Short: "Put a copy made by pawl backup into an engine", Args: cli.Args(1, 1),
-		Long: `Put a copy made by pawl backup into an engine that has no data yet: the newest copy in DIR,
-or the one named by --copy. The engine may be of another kind than the one that was copied.
-
-Stop the application that was copied before this one is started: both would run the
-requests that were pending when the copy was made.
-
-With shards=N in the URL the copy is divided among N shards. N must be a multiple of the
-number of shards that were copied. A copy in which open trees of invocations span groups
-is refused before anything is created, with a list of those trees.
-
-An engine on PostgreSQL or Kafka gets a new data key, and is encrypted if its URL or
-PAWL_ENCRYPTION_KEY gives a key. --encryption-key-file only opens the copy.`,
-		Example: `  pawl restore /backups/shop --ls
-  pawl restore /backups/shop --to local:./data
-  pawl restore /backups/shop --to 'postgres://db/shop?shards=4' --dry-run`,
+		Use: "restore DIR", Short: "Restore a backup into an engine that has no data yet", Args: cli.Args(1, 1),
 	}
 	f := cmd.Flags()
 	f.StringVar(&to, "to", "", "URL of the engine, as an application opens it; else --engine, PAWL_ENGINE or local:"+cli.StandardData)
 	f.StringVar(&name, "copy", "", "the copy, as --ls lists it; default: the newest")
 	f.BoolVar(&ls, "ls", false, "list the copies, and restore none")
-	f.BoolVar(&dryRun, "dry-run", false, "only check that the copy is intact, and fits the shards of the URL; connects to no engine")
+	f.BoolVar(&dryRun, "dry-run", false, "only check that the copy is intact, and is compatible with the shards of the URL; connects to no engine")
 	backupKeyFlag(cmd, &keyFile)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		all, err := backup.List(args[0])
@@ -80,7 +65,7 @@ PAWL_ENCRYPTION_KEY gives a key. --encryption-key-file only opens the copy.`,
 			c.warnOfLosses(b, backup.NewestWhole(all))
 			return c.restore(cmd.Context(), b, to, dryRun)
 		}
-		return &cli.Failure{Exit: v1.ExitNotFound, Text: args[0] + " has no copy " + name, Next: shell.Command("pawl restore", "--ls", args[0])}
+		return &cli.Failure{Exit: v1.ExitNotFound, Text: strings.TrimSpace(args[0] + " has no backup " + name), Next: shell.Command("pawl restore", "--ls", args[0])}
 	}
 	return cmd
 }
@@ -181,7 +166,7 @@ func (c *commands) fill(ctx context.Context, b *backup.Copy, to string) (err err
 	defer func() { err = errors.Join(err, eng.Close()) }()
 	a, ok := eng.(engine.Archive)
 	if !ok {
-		return cli.Usagef("--to %s: another process keeps that engine; stop it, and name its data", engine.Redact(to))
+		return cli.Usagef("--to %s: another process has that engine open; stop that process, and give its data directory to --to", engine.Redact(to))
 	}
 	return a.Import(c.restoring(ctx, b), loaded(b, c.tellCopy("read")))
 }

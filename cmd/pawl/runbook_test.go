@@ -60,7 +60,7 @@ func (h *trio) move(from, to string) {
 
 func (h *trio) replace(i int) {
 	h.t.Helper()
-	prints(h.t, v1.ExitDone, "The old data are in", "hosts", "replace", "--data", h.data(i))
+	prints(h.t, v1.ExitDone, "The old data is in", "hosts", "replace", "--data", h.data(i))
 }
 
 // ends waits until a host has ended with an error.
@@ -225,7 +225,7 @@ func TestRunbookReturningHostProvesALoss(t *testing.T) {
 	h.start(0, 1, 2)
 	h.keeper(2)
 	h.taken(1)
-	h.doctor(a, "an operator has accepted")
+	h.doctor(a, "an operator accepted the loss")
 	comesToPrint(t, "data="+h.data(a), "audit", "--action", "accept-loss", "--status", "done", "--engine", h.url())
 	prints(t, v1.ExitDone, `"losses"`, "ps", "-o", "json", "--engine", h.url()) // the source of the metric and the alert
 }

@@ -22,13 +22,13 @@ func (c *commands) runsCommand() *cobra.Command {
 	c = &commands{CLI: c.CLI, ofRuns: true}
 	show, settle := c.runsShow(), c.settleCommand()
 	acts := []*cobra.Command{c.resumeCommand(), c.redoCommand(), c.cancelCommand()}
-	for i, text := range []struct{ short, example string }{
-		{"Let parked runs go on; their recorded steps are not repeated", "  pawl runs resume order/ann\n  pawl runs resume --workflow order --at ship --dry-run"},
-		{"Let runs repeat their steps from one on", "  pawl runs redo order/ann --from ship\n  pawl runs redo --workflow order --since 2h --from ship --dry-run"},
-		{"End runs with the error canceled, and send their undos", "  pawl runs cancel order/ann\n  pawl runs cancel --workflow order --label customer=ann --dry-run"},
+	for i, short := range []string{
+		"Continue parked runs from where they stopped",
+		"Rewind runs to a step, and run them again from there",
+		"Cancel runs: end them with the error canceled, and run their undos",
 	} {
 		cmd := acts[i]
-		cmd.Use, cmd.Short, cmd.Example = cmd.Name()+" WORKFLOW/ID... | --workflow W --status S ...", text.short, text.example
+		cmd.Use, cmd.Short = cmd.Name()+" WORKFLOW/ID... | --workflow W --status S ...", short
 		cmd.ValidArgsFunction = c.completeRun
 	}
 	show.ValidArgsFunction, settle.ValidArgsFunction = c.completeRun, c.completeRun
@@ -84,9 +84,7 @@ func (c *commands) completeRun(cmd *cobra.Command, _ []string, begun string) ([]
 func (c *commands) runsLs() *cobra.Command {
 	f, most, withValues := client.Filter{Only: string(engine.KeptRuns)}, 0, false
 	cmd := &cobra.Command{
-		Use: "ls", Short: "List the runs that are open or keep their ids, the last changed first", Args: cli.Args(0, 0),
-		Example: "  pawl runs ls --status parked,failed\n  pawl runs ls --workflow order --at ship\n  pawl runs ls --label customer=ann -o id\n" +
-			"  pawl runs ls --by ended --since 2026-05-03 --until 2026-05-04 -o csv > runs.csv",
+		Use: "ls", Short: "List open and recently ended runs, most recently changed first", Args: cli.Args(0, 0),
 		Annotations: map[string]string{cli.WritesCSV: "true"},
 	}
 	c.filterFlags(cmd, &f)
@@ -103,7 +101,7 @@ func (c *commands) runsLs() *cobra.Command {
 			return c.With(cmd, func(cl *client.Client) error { return c.exportRuns(cmd.Context(), cl, f, most, withValues) })
 		}
 		if withValues {
-			return cli.Usagef("--values goes with -o csv")
+			return cli.Usagef("--values needs -o csv")
 		}
 		return c.With(cmd, func(cl *client.Client) error {
 			return c.Watched(cmd.Context(), func() (*cli.List, error) { return listRuns(cmd.Context(), cl, f, most) })
@@ -155,7 +153,7 @@ type shownRun struct {
 
 func (c *commands) runsShow() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "show WORKFLOW/ID", Short: "Show a run with its steps, and what has stopped it", Args: cli.Args(1, 1), Example: "  pawl runs show order/ann",
+		Use: "show WORKFLOW/ID", Short: "Show a run with its steps, and why it stopped", Args: cli.Args(1, 1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.With(cmd, func(cl *client.Client) (err error) {

@@ -135,7 +135,7 @@ func TestHeldStartsAreShown(t *testing.T) {
 	for _, id := range []string{"a", "b", "c", "d"} {
 		succeeds(t, pawl.Workflow[int, int]("import").Start(s.app.Context(t.Context()), id, 1).Err())
 	}
-	s.reaches(`3 run\(s\) wait to begin, the oldest for .*pawl waits`, "problems")
+	s.reaches(`3 run\(s\) wait to start, the oldest for .*pawl waits`, "problems")
 	s.serves("/metrics", "pawl_runs_held 3\n")
 }
 
@@ -205,7 +205,7 @@ func TestErasureOfRuns(t *testing.T) {
 	s.reaches(`waiting +2\n`, "invocations count")
 	s.says(`tried now`, "invocations retry subscription/"+ended)
 	s.reaches(`done +1\n`, "invocations count")
-	const effects = `cancels 1 invocation.*\nit sends these undos: 1 Invoice.Note\nit does not take back these steps: mail\n`
+	const effects = `cancels 1 invocation.*\nit runs these undos: 1 Invoice.Note\nit does not undo these steps: mail\n`
 	s.says(effects+"$", "actors erase --dry-run subscription/"+open)
 	s.says(effects, "purge --dry-run subscription/"+open)
 	s.says(effects+".* erased", "actors erase --yes subscription/"+open)
@@ -245,7 +245,7 @@ func TestAdviceLeadsToReports(t *testing.T) {
 	s.reaches(`waiting +1\n`, "invocations count")
 	s.reaches("is redone", "invocations redo subscription/ann --from mail --yes")
 	s.reaches(`unused_effect.*\na report .* List the reports: pawl invocations ls --cause`, "problems")
-	s.says("resume a report by its id", "invocations resume --status parked --yes")
+	s.says("A filter leaves out reports .* add --only reports", "invocations resume --status parked --yes")
 	cause, _ := command(t, "--engine", s.url, "problems", "-o", "id")
 	s.says("parked .*unused_effect", "invocations ls --cause "+strings.Fields(cause)[0])
 }

@@ -15,11 +15,6 @@ import (
 func (c *commands) saveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "save ID FILE", Short: "Save an open or parked run of a workflow, to replay it in a test or a debugger", Args: cli.Args(2, 2),
-		Long: `Save an open or parked run of a workflow, to replay it in a test or a debugger.
-
-The file has the input and all results of the run, and the secret from which the ids of the
-application's questions are derived. Keep a file from production as private as a backup.`,
-		Example: "  pawl invocations save order/ann ann.json",
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.With(cmd, func(cl *client.Client) error {

@@ -19,11 +19,11 @@ import (
 )
 
 func (c *commands) schedulesCommand() *cobra.Command {
-	cmd := cli.Noun("schedules", "List, change, run, backfill and pause the reminders of workflows and actors",
+	cmd := cli.Noun("schedules", "List, change, run, backfill and pause scheduled work (reminders)",
 		c.Watchable(c.schedulesLs()), c.schedulesSet(), c.schedulesBackfill(),
-		c.schedulesVerb("run", "started", "Tell the methods of reminders now, besides their schedules"),
-		c.schedulesVerb("pause", "paused", "Stop the firings of reminders"),
-		c.schedulesVerb("unpause", "unpaused", "Let paused reminders go on with their next times"),
+		c.schedulesVerb("run", "started", "Fire reminders now, in addition to their schedules"),
+		c.schedulesVerb("pause", "paused", "Pause reminders, so that they do not fire"),
+		c.schedulesVerb("unpause", "unpaused", "Let paused reminders fire again"),
 		c.schedulesVerb("rm", "removed", "Remove reminders"))
 	cmd.Aliases = []string{"reminders"}
 	return cmd
@@ -102,14 +102,12 @@ func (c *commands) schedulesSet() *cobra.Command {
 	var in v1.SetReminder
 	anyway := false
 	cmd := &cobra.Command{
-		Use: "set TYPE/ID NAME [METHOD [JSON|@file|-]]", Short: "Set a reminder; without a method, change only the given parts", Args: cli.Args(2, 4),
-		Example: `  pawl schedules set Depot/main count Count --cron '0 2 * * *' --zone Europe/Vienna
-  pawl schedules set Depot/main count --cron '0 4 * * *'`,
+		Use: "set TYPE/ID NAME [METHOD [JSON|@file|-]]", Short: "Create or change a reminder", Args: cli.Args(2, 4),
 		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.Flags().StringVar(&in.Cron, "cron", "", "minute, hour, day, month and weekday, or a shorthand such as @daily")
 	cmd.Flags().StringVar(&in.Zone, "zone", "", "the time zone of --cron, such as Europe/Vienna; UTC by default")
-	cmd.Flags().StringVar(&in.Delay, "delay", "", "until it first fires, such as 10m")
+	cmd.Flags().StringVar(&in.Delay, "delay", "", "time until the reminder first fires, such as 10m")
 	cmd.Flags().StringVar(&in.At, "at", "", "when it first fires, such as 2026-01-02T15:04:05Z")
 	cmd.Flags().StringVar(&in.Every, "every", "", "the period, if it repeats")
 	cmd.Flags().StringVar(&in.Misfire, "misfire", "", "how many missed firings run after an outage: once (the default), all or none")
@@ -186,7 +184,7 @@ func (c *commands) schedulesVerb(verb, done, short string) *cobra.Command {
 func (c *commands) didToReminder(verb, done string, a engine.Actor, r *v1.Reminder) error {
 	if verb == "run" && r.Overlap != "" {
 		done = "fired"
-		fmt.Fprintf(c.Errs, "the firing obeys overlap: %s, and may be skipped: pawl runs ls --workflow %s --prefix %s\n",
+		fmt.Fprintf(c.Errs, "the schedule has overlap: %s, so this firing may be skipped. Check with: pawl runs ls --workflow %s --prefix %s\n",
 			r.Overlap, shell.Word(a.Type), shell.Word(a.ID+"@"+r.Name+"@"))
 	}
 	return c.Did(done, r.Name+" of "+a.String())

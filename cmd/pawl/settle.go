@@ -20,23 +20,18 @@ func (c *commands) settleCommand() *cobra.Command {
 	var outcome outcomeFlags
 	var detail string
 	var many settleManyFlags
-	target, command, example := "ID", "pawl invocations settle", "3sv8t2hm9q4xw-1a"
+	target := "ID"
 	if c.ofRuns {
-		target, command, example = "WORKFLOW/ID", "pawl runs settle", "order/ann"
+		target = "WORKFLOW/ID"
 	}
 	cmd := &cobra.Command{
-		Use: "settle " + target + " [STEP] | --cause C ... | --csv FILE", Short: "Tell Pawl what has become of actions in doubt", Args: cli.Args(0, 2),
-		Long: "Tell Pawl what has become of actions in doubt.\n\nWithout a finding, the command stops further tries, and prints the idempotency key of each action in doubt. " +
-			"Look that key up at the provider, or the effect itself if the provider takes no keys. Then run one of the printed commands.\n\n" +
-			"A value or a refusal counts when the code has accepted it. Until then you can correct it.",
-		Example: fmt.Sprintf("  %[1]s %[2]s\n  %[1]s %[2]s charge --seen 7c2m9xq4 --value '\"ch_4821\"'\n"+
-			"  %[1]s --status parked -o csv > doubts.csv\n  %[1]s --csv doubts.csv --dry-run", command, example),
+		Use: "settle " + target + " [STEP] | --cause C ... | --csv FILE", Short: "Tell Pawl whether an action in doubt took effect", Args: cli.Args(0, 2),
 		Annotations: map[string]string{cli.WritesCSV: "true"},
 	}
-	outcome.declare(cmd, "the action has happened, with this result as JSON, @file or -", "the action is refused, with this message")
+	outcome.declare(cmd, "the action took effect, with this result as JSON, @file or -", "the provider rejected the action: your code gets a declared error with this message")
 	cmd.Flags().StringVar(&detail, "detail", "", "the fields of the error as JSON, @file or -")
-	cmd.Flags().BoolVar(&in.NewKey, "new-key", false, "the action has not happened, and is tried with a new idempotency key")
-	cmd.Flags().StringVar(&in.Seen, "seen", "", "the mark that the command has printed without a step; the settlement is refused after a further try")
+	cmd.Flags().BoolVar(&in.NewKey, "new-key", false, "the action did not take effect: retry it with a new idempotency key")
+	cmd.Flags().StringVar(&in.Seen, "seen", "", "the mark that this command prints when you give it only the id; Pawl rejects the settlement if the action was attempted again since")
 	c.declareSettleMany(cmd, &many)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		hasFinding, err := c.readFinding(&in, outcome, detail)
@@ -48,12 +43,12 @@ func (c *commands) settleCommand() *cobra.Command {
 		}
 		switch in.Step = strings.Join(args[1:], ""); {
 		case many != settleManyFlags{yes: many.yes}:
-			return cli.Usagef("an id goes with no filter, --csv, --step, --asked or --dry-run")
+			return cli.Usagef("with an id, leave out the filter, --csv, --step, --asked and --dry-run")
 		case c.Format == "csv":
 			return errOnlyListsAreCSV()
 		case in.Step == "" && in.Seen == "" && !hasFinding:
 		case in.Step == "" || in.Seen == "":
-			return cli.Usagef("a settlement needs the step and --seen: %s prints both", shell.Command(cmd.CommandPath(), "", args[0]))
+			return cli.Usagef("a settlement needs the step and --seen. To get the full command, run: %s", shell.Command(cmd.CommandPath(), "", args[0]))
 		case !hasFinding:
 			return cli.Usagef(needsOneFinding)
 		}
@@ -62,13 +57,13 @@ func (c *commands) settleCommand() *cobra.Command {
 	return cmd
 }
 
-const needsOneFinding = "a settlement needs one of --value JSON, --error MESSAGE with --code CODE, and --new-key"
+const needsOneFinding = "a settlement needs one of --value JSON (it took effect), --new-key (it did not), and --error MESSAGE with --code CODE (the provider rejected it)"
 
 // readFinding sets the answer of a settlement, and reports whether the flags have a finding.
 func (c *commands) readFinding(in *v1.Settlement, outcome outcomeFlags, detail string) (_ bool, err error) {
 	switch {
 	case detail != "" && outcome.message == "":
-		return false, cli.Usagef("--detail goes with --error")
+		return false, cli.Usagef("--detail needs --error")
 	case outcome == outcomeFlags{}:
 		return in.NewKey, nil
 	case in.NewKey:
@@ -87,7 +82,7 @@ func (c *commands) settled(id, step string, act *client.Act) error {
 		switch {
 		case d.Step != step:
 		case d.Rejected != "":
-			return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("the code of %s has rejected the settlement: %s. Correct the command, and repeat it", cli.Visible(id), cli.Visible(d.Rejected))}
+			return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("the code of %s has rejected the settlement: %s. Fix the command, and repeat it", cli.Visible(id), cli.Visible(d.Rejected))}
 		case d.Unaccepted:
 			done = "settled and resumed. The code has not examined the settlement yet: pawl problems will show a rejection"
 		}
@@ -103,9 +98,9 @@ func (c *commands) settle(cmd *cobra.Command, cl *client.Client, id string, in v
 	case in.Step != "" || c.Format != "":
 		return c.settled(id, in.Step, &act)
 	case act.Status.InFlow() && len(act.Doubts) == 0:
-		return fmt.Errorf("%s is not parked yet, since a try is still running or no worker is up: repeat the command", name)
+		return fmt.Errorf("%s is not parked yet, since an attempt is still running or no worker is up: repeat the command", name)
 	case len(act.Doubts) == 0:
-		return fmt.Errorf("%s is %s, and has no action in doubt: the action of an undo, a callee or a child needs the id of that invocation, from pawl invocations ls", name, act.Status)
+		return fmt.Errorf("%s is %s, and has no action in doubt. If the action belongs to an undo, a callee or a child, use the id of that invocation, from pawl invocations ls", name, act.Status)
 	}
 	for _, d := range act.Doubts {
 		fmt.Fprintln(c.Out, verdictText(d)+doubtText(d, cmd.CommandPath(), id))
@@ -122,7 +117,7 @@ func verdictText(d engine.Doubt) string {
 	case d.Rejected != "":
 		return cli.Visible(fmt.Sprintf("The code has rejected the last settlement of %s: %s.", d.Step, d.Rejected)) + "\n"
 	case d.Unaccepted:
-		return fmt.Sprintf("The code has not examined the last settlement of %s yet, so you can still correct it.\n", cli.Visible(d.Step))
+		return fmt.Sprintf("The code has not examined the last settlement of %s yet, so you can still replace it.\n", cli.Visible(d.Step))
 	}
 	return ""
 }
@@ -133,9 +128,9 @@ func effectOfResume(doubts []engine.Doubt) string {
 	case !slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return !d.Unaccepted }):
 		return "After a resume the code examines the last settlement again."
 	case !slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return d.AtMostOnce }):
-		return "A resume tries again with the same key, unless that key is too old."
+		return "If you resume instead, Pawl retries with the same key, unless that key is too old."
 	case slices.ContainsFunc(doubts, func(d engine.Doubt) bool { return !d.AtMostOnce && !d.Settled }):
-		return noRepeat + " It tries each other action with the same key, unless that key is too old."
+		return noRepeat + " It retries each other action with the same key, unless that key is too old."
 	}
 	return noRepeat
 }
@@ -146,7 +141,7 @@ func doubtText(d engine.Doubt, name, id string) string {
 		return shell.Command(name, "--seen "+shell.Word(d.Seen)+" "+flags, id, d.Step)
 	}
 	if d.Settled {
-		return fmt.Sprintf("%s is settled as having happened. To correct its result:\n  %s\n", cli.Visible(d.Step), command("--value JSON"))
+		return fmt.Sprintf("%s is settled as having happened. To replace its result:\n  %s\n", cli.Visible(d.Step), command("--value JSON"))
 	}
 	age := ""
 	if !d.Since.IsZero() {
@@ -157,7 +152,9 @@ func doubtText(d engine.Doubt, name, id string) string {
 		inquiry = "It must happen at most once. Look for its effect at the provider, which may not know the key"
 	}
 	return fmt.Sprintf("%s may have happened. %s %s%s.\n"+
-		"If it has happened, with the result that its function would have returned (null if it has none):\n  %s\nIf it has not, and no request is still on its way:\n  %s\n"+
-		"If it was refused, with the exact class name or registered code of that error; this drops its undo:\n  %s\n",
+		"If it happened, give the result that its function would have returned (null if it has none):\n"+
+		"  %s\nIf it did not, and no request is still on its way, retry with a new key:\n"+
+		"  %s\nIf the provider rejected it, give the error's exact class name or registered code; its undo then never runs:\n"+
+		"  %s\n",
 		cli.Visible(d.Step), inquiry, d.Key, age, command("--value JSON"), command("--new-key"), command("--error MESSAGE --code CODE"))
 }

@@ -27,7 +27,7 @@ func (c *commands) declareSettleMany(cmd *cobra.Command, f *settleManyFlags) {
 	c.filterFlags(cmd, &f.filter)
 	cmd.Flags().StringVar(&f.file, "csv", "", "a `FILE` with a finding for each key, or -; a filter with -o csv writes the file to fill in")
 	cmd.Flags().StringVar(&f.step, "step", "", "with a filter: the name of the action; * stands for any text")
-	cmd.Flags().StringVar(&f.asked, "asked", "", "a `TIME` before you asked the provider, as the list of a filter prints it; an action that may have had a try since is left out")
+	cmd.Flags().StringVar(&f.asked, "asked", "", "a `TIME` before you asked the provider, as printed with the list of keys; an action that may have been attempted since then is left out")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "with a filter or a file: show the plan, and change nothing")
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "do not ask")
 }
@@ -41,7 +41,7 @@ func (f *settleManyFlags) check(cmd *cobra.Command, hasFinding bool) error {
 	case hasFile && (hasFinding || f.step != ""):
 		return cli.Usagef("the file has the findings, so --csv takes no --step, --value, --error or --new-key")
 	case hasFinding && (f.step == "" || f.asked == ""):
-		return cli.Usagef("a finding for a filter needs --step and --asked: the command prints both for the filter alone")
+		return cli.Usagef("to settle all actions of a filter, give --step and --asked: run the command with only the filter, which prints both")
 	}
 	return checkFilter(f.filter)
 }
@@ -76,7 +76,7 @@ func (c *commands) settleMany(cmd *cobra.Command, f *settleManyFlags, finding v1
 }
 
 func errOnlyListsAreCSV() error {
-	return cli.Usagef("-o csv lists the keys of a filter, and goes with no id, finding or file")
+	return cli.Usagef("-o csv lists the keys that a filter selects: leave out the id, the finding and --csv")
 }
 
 // findingsIn returns the content of a file, up to one byte more than the server takes.
@@ -114,7 +114,7 @@ func (c *commands) listDoubts(cmd *cobra.Command, cl *client.Client, f *settleMa
 	}
 	fmt.Fprintln(c.Errs, nextSteps(cmd.CommandPath(), &out, isOutdated))
 	if out.Trying > 0 && !f.dryRun {
-		return fmt.Errorf("%d %s(s) are not parked yet, since a try is still running or no worker is up: list them later with --status parked", out.Trying, c.noun())
+		return fmt.Errorf("%d %s(s) are not parked yet, since an attempt is still running or no worker is up: list them later with --status parked", out.Trying, c.noun())
 	}
 	return err
 }
@@ -160,7 +160,7 @@ func (c *commands) settleAsPlanned(cmd *cobra.Command, cl *client.Client, f *set
 		return err
 	}
 	if n := len(keysIn(&out, v1.KeyLeftOut)) + len(keysIn(&out, v1.KeyRejected)); n > 0 && !f.dryRun {
-		return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("%d finding(s) do not count: correct the rejected ones, list the keys again that were left out, and repeat the command", n)}
+		return &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("%d finding(s) were not applied: fix the rejected ones, list the keys that were left out again, and repeat the command", n)}
 	}
 	return nil
 }

@@ -123,12 +123,12 @@ func testSettleFromAFile(t *testing.T, url string) {
 	rows[0][2], rows[2][3], rows[4][1] = "null", "buonced", "no"
 	p.says(`(?s)nothing is settled.*\nline 6: the finding is "no"`, p.fromFile(rows...)+" --yes")
 	rows[4][1] = "not happened"
-	p.says(fmt.Sprintf(`(?s)\n%d to settle.*say --yes`, n), p.fromFile(rows...))
+	p.says(fmt.Sprintf(`(?s)\n%d to settle.*add --yes`, n), p.fromFile(rows...))
 
 	p.says("resumed", "runs resume "+rows[1][5])
 	p.reaches(fmt.Sprintf(`parked +%d +payroll`, n), "problems")
 	p.says(`\n10 settled\n`, p.fromFile(rows[5:15]...)+" --yes") // as after an interruption
-	p.says(fmt.Sprintf(`(?s)further try.*the result is null.*registered as buonced.*\n%d settled\n10 not in doubt.*\n1 left out\n2 rejected.*3 finding`, n-13), p.fromFile(rows...)+" --yes")
+	p.says(fmt.Sprintf(`(?s)attempted again since.*the result is null.*registered as buonced.*\n%d settled\n10 not in doubt.*\n1 left out\n2 rejected.*3 finding`, n-13), p.fromFile(rows...)+" --yes")
 
 	rows[0][2], rows[2][3] = "tr_0", "bounced"
 	p.says(`(?s)\n2 settled.*\n1 left out`, p.fromFile(rows...)+" --yes")
@@ -143,7 +143,7 @@ func TestSettleSeveralActionsOfARun(t *testing.T) {
 	p := openPayrolls(t, freshEngine(t), pawl.Backoff{First: time.Hour, Max: time.Hour})
 	p.start("ann", wages{Wires: 3})
 	p.reaches(`(?s)(wire/\d +action +retrying.*){3}`, "runs show payroll/ann")
-	p.says("park 1 run.* say --yes", "runs settle --status retrying")
+	p.says("park 1 run.* add --yes", "runs settle --status retrying")
 	rows := p.export("--status", "retrying", "--yes")
 	for _, row := range rows {
 		row[1], row[2] = "happened", row[6]
@@ -187,7 +187,7 @@ func TestSettleByAFilter(t *testing.T) {
 	p.says("payroll/bob .*left out", ofProvider+asked+" --yes")
 	p.says("stays parked", "runs settle payroll/bob")
 	const all = "runs settle --workflow payroll --yes --step "
-	p.says("needs --step and --asked", all+"wire/* --new-key")
+	p.says("give --step and --asked", all+"wire/* --new-key")
 	p.says(`\n2 settled\n1 left out`, all+"wire/* --new-key"+asked)
 	p.says(`\n1 rejected`, all+"post --value null"+asked)
 	p.reaches("payroll/di", "runs ls --status parked")

@@ -75,7 +75,7 @@ func TestCommandsCoverAllShards(t *testing.T) {
 	}
 
 	shows(3, `shard \d: .*\n  keeper `, "ps")
-	shows(3, `shard \d: 1, all up to date; the keeper is \S`, "doctor")
+	shows(3, `shard \d: 1, all up to date; the leader is \S`, "doctor")
 	flags = " --engine http://" + addr // is quicker than joining the shards
 
 	do("limits pause bank --anyway")

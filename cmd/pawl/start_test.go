@@ -46,7 +46,7 @@ func TestAStartWaitsForItsOwnRun(t *testing.T) {
 func TestStartOfANewRun(t *testing.T) {
 	hostPlan(t, 1)
 	prints(t, v1.ExitDone, "basic", "start", "plan/ann", `"basic"`, "--wait=1m")
-	prints(t, v1.ExitDone, "no run has begun", "start", "plan/ann", `"pro"`)
+	prints(t, v1.ExitDone, "nothing was started", "start", "plan/ann", `"pro"`)
 	prints(t, v1.ExitDone, `"began":false`, "start", "plan/ann", `"pro"`, "-o", "jsonl")
 	prints(t, v1.ExitDone, `"began":true`, "start", "plan/ann", `"pro"`, "--new-run=c1", "-o", "jsonl")
 	for range 2 {

@@ -52,7 +52,7 @@ func (c *commands) stateCommand() *cobra.Command {
 		})
 	}
 	get := &cobra.Command{
-		Use: "get TYPE/ID KEY [ENTRY]", Short: "Print one value: a cell, a map, or an entry of a map", Args: cli.Args(2, 3),
+		Use: "get TYPE/ID KEY [ENTRY]", Short: "Print a durable field, or one entry of a map", Args: cli.Args(2, 3),
 		ValidArgsFunction: c.CompleteTarget,
 	}
 	get.RunE = func(cmd *cobra.Command, args []string) error {
@@ -80,7 +80,7 @@ func (c *commands) stateCommand() *cobra.Command {
 
 func (c *commands) stateSet() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "set TYPE/ID KEY [ENTRY] JSON|@file|-", Short: "Set a cell, or an entry of a map, to a value", Args: cli.Args(3, 4),
+		Use: "set TYPE/ID KEY [ENTRY] JSON|@file|-", Short: "Set a durable field, or one entry of a map", Args: cli.Args(3, 4),
 		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -94,7 +94,7 @@ func (c *commands) stateSet() *cobra.Command {
 				return err
 			}
 			if types, err := cl.Types(cmd.Context()); err == nil && !cli.IsHosted(a.Type, types) {
-				fmt.Fprintf(c.Errs, "the value was not checked, since no component hosts %s: if the cell cannot decode it, calls of the actor are parked\n", a.Type)
+				fmt.Fprintf(c.Errs, "the value was not checked, since no worker hosts %s: if it does not decode as the field's type, calls of the actor are parked\n", a.Type)
 			}
 			return c.Did("set", cellName(a, key, entry))
 		})
@@ -105,7 +105,7 @@ func (c *commands) stateSet() *cobra.Command {
 func (c *commands) stateRm() *cobra.Command {
 	yes := false
 	cmd := &cobra.Command{
-		Use: "rm TYPE/ID KEY [ENTRY]", Short: "Remove a cell, a map, or an entry of a map", Args: cli.Args(2, 3),
+		Use: "rm TYPE/ID KEY [ENTRY]", Short: "Remove a durable field, or one entry of a map", Args: cli.Args(2, 3),
 		ValidArgsFunction: c.CompleteTarget,
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")

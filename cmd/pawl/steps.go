@@ -24,8 +24,7 @@ func stepsPath(id string) string { return "/v1/invocations/" + v1.Segment(id) + 
 
 func (c *commands) stepsCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "steps ID", Short: "Show the steps of a workflow's run, with their inputs, results, tries and times", Args: cli.Args(1, 1),
-		Example: "  pawl invocations steps order/ann",
+		Use: "steps ID", Short: "Show the steps of a workflow's run, with their inputs, results, attempts and times", Args: cli.Args(1, 1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return showReport(c, cmd, stepsPath(args[0]), nil, drawSteps)
@@ -85,7 +84,7 @@ func endOfStep(s *report.RunStep) string {
 func outcomeOfStep(s *report.RunStep) string {
 	switch {
 	case s.Status == engine.StatusRetrying:
-		return s.Error + "; next try " + cli.Moment(s.Until)
+		return s.Error + "; next attempt " + cli.Moment(s.Until)
 	case !s.Until.IsZero():
 		return "until " + cli.Moment(s.Until)
 	case s.Doubt:

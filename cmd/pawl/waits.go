@@ -17,12 +17,10 @@ import (
 
 func (c *commands) waitsCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "waits", Short: "Show every waiting call, behind the actor that holds it up", Args: cli.Args(0, 0),
-		Example: `  pawl waits -w
-  pawl waits --at 5m`,
+		Use: "waits", Short: "Show the waiting calls, grouped by the actor that holds them up", Args: cli.Args(0, 0),
 	}
 	at := new(string)
-	c.MomentFlag(cmd, at, "at", "the picture of a moment in the last 10 minutes: 5m, or 2026-01-02T15:04:05Z")
+	c.MomentFlag(cmd, at, "at", "show the waits at a moment in the last 10 minutes: 5m (ago), or 2026-01-02T15:04:05Z")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/waits", parameters{"at": *at}, c.drawWaits)
 	}
@@ -104,7 +102,7 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	text := strings.TrimSpace(wording.Method(h.Method) + " is " + h.State)
 	switch {
 	case h.State == report.NoHost:
-		text = "no component has it"
+		text = "no worker has it"
 	case h.State == report.Limited && h.Paused:
 		text = "is paused: " + shell.Command("pawl limits unpause", "", h.Limit)
 	case h.State == report.Limited:
@@ -112,13 +110,13 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	case h.State == report.Overload, h.State == report.Overlap:
 		text = h.Why
 	case h.State == report.Question:
-		text = "waits for the answer to a question: see pawl questions"
+		text = "waits for an event: see pawl questions"
 	case h.State == report.Circle:
-		text = "is in a circle of calls that wait for each other; cancel " + h.ID
+		text = "is in a cycle of calls that wait for each other; cancel " + h.ID
 	case h.Action != "" && h.NextAttempt.After(w.At):
-		text += fmt.Sprintf(", try %d in %s", h.Tries+1, cli.Short(h.NextAttempt.Sub(w.At)))
+		text += fmt.Sprintf(", attempt %d of the action in %s", h.Tries+1, cli.Short(h.NextAttempt.Sub(w.At)))
 	case h.Action != "":
-		text += fmt.Sprintf(", at try %d", h.Tries+1)
+		text += fmt.Sprintf(", at attempt %d of the action", h.Tries+1)
 	case h.NextAttempt.After(w.At):
 		text += fmt.Sprintf(", attempt %d in %s", h.Attempts+1, cli.Short(h.NextAttempt.Sub(w.At)))
 	case !h.Began.IsZero():

@@ -110,7 +110,7 @@ func (o *operator) checkUnits() {
 	o.run("systemctl is-active pawl-backup.timer; systemctl stop pawl-backup.timer") // the test chooses the moments
 	o.run("systemd-analyze security --offline=true --threshold=20 /usr/lib/systemd/system/pawl@.service")
 	o.until("echo $(ss -Hltun | awk '{print $5}' | sort)", "^127.0.0.1:7071 127.0.0.1:7072 127.0.0.1:7073$")
-	o.until("PAWL_TOKEN= pawl ready", "give the token")
+	o.until("PAWL_TOKEN= pawl ready", "needs a token")
 	for _, file := range []string{"/etc/pawl/pawl.env", "/etc/pawl/key.pem", "/etc/pawl/people", "/var/lib/pawl/h1/data"} {
 		o.until("setpriv --reuid 65534 --regid 65534 --clear-groups cat "+file, "Permission denied")
 	}
@@ -207,7 +207,7 @@ func (o *operator) replaceSecrets() {
 	token, paid := o.run("echo $PAWL_TOKEN"), o.paid()
 	o.follow("Make the secrets")
 	o.follow("Replace the secrets")
-	o.until("PAWL_TOKEN="+token+" pawl ps", "give the token")
+	o.until("PAWL_TOKEN="+token+" pawl ps", "needs a token")
 	if got := o.paid(); got != paid {
 		o.t.Errorf("%d of %d orders are left", got, paid)
 	}

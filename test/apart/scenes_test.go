@@ -41,7 +41,7 @@ func replicas(p *platform) {
 	for _, command := range []string{"ps", "doctor"} {
 		c := p.pawl(owner, command)
 		p.exitCode(c) // the doctor may warn of this machine's settings
-		isNamed := strings.Contains(c.Output(), "direct connection to the keeper: p2, p3.")
+		isNamed := strings.Contains(c.Output(), "direct connection to the leader: p2, p3.")
 		if isRelayed := p.network != open && !*routed; isNamed != isRelayed {
 			p.t.Errorf("pawl %s is to name the relayed processes:\n%s", command, c.Output())
 		}

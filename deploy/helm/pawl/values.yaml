@@ -5,9 +5,9 @@ imagePullSecrets: []
 app: main # the name of the application
 
 # server: one server with a volume. hosts: servers with a volume each, which take over from each other.
-# shared: keepers without volumes, on PostgreSQL or on Kafka and Redis.
+# shared: servers without volumes, on PostgreSQL or on Kafka and Redis.
 shape: hosts
-replicas: 3 # of hosts, where it cannot change later, or of keepers
+replicas: 3 # the number of servers; with shape: hosts it cannot change later
 engine: "" # shared: the URL of the engine, without passwords
 flags: [] # more flags of pawl serve, such as --keys=24h
 

@@ -142,7 +142,7 @@ func (r *Report) ScalePlot() *Plot {
 	g, bars := r.Group(chaos.One), []bar{{r.Beside.Name, r.Beside.Detection, r.Beside.Outage}}
 	for i, t := range []Times{g.Keeper, g.Others} {
 		if t.Count > 0 {
-			bars = append(bars, bar{[]string{"Pawl, the node of the keeper", "Pawl, another node"}[i], t.Detection.Median, t.Outage})
+			bars = append(bars, bar{[]string{"Pawl, the node of the leader", "Pawl, another node"}[i], t.Detection.Median, t.Outage})
 		}
 	}
 	bottom := 50 * float64(len(bars))

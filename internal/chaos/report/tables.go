@@ -96,7 +96,7 @@ func (r *Report) Typical() string {
 	}
 	text := "The typical outage after the death of one node lasted " + Time(g.All.Outage.Median)
 	if g.Keeper.Count > 0 && g.Others.Count > 0 {
-		text += ", and " + Time(g.Keeper.Outage.Median) + " if it had the keeper"
+		text += ", and " + Time(g.Keeper.Outage.Median) + " if it had the leader"
 	}
 	if r.Beside != nil {
 		text += "; in " + r.Beside.Name + " " + Time(r.Beside.Outage.Median)
@@ -117,7 +117,7 @@ func (g Group) Phases() Table {
 	}
 	row("Outage", g.All.Outage)
 	if g.Keeper.Count > 0 && g.Others.Count > 0 {
-		row(Number(g.Keeper.Count)+" with the keeper", g.Keeper.Outage)
+		row(Number(g.Keeper.Count)+" with the leader", g.Keeper.Outage)
 		row(Number(g.Others.Count)+" without", g.Others.Outage)
 	}
 	row("Detection", g.All.Detection)

@@ -31,7 +31,7 @@ const (
 
 // The errors of Login.
 var (
-	ErrWrongToken = errors.New("the token is not known here")
+	ErrWrongToken = errors.New("this server does not accept the token: check PAWL_TOKEN or --token-file")
 	ErrTooMany    = errors.New("too many wrong tokens from this address: wait a minute")
 )
 
@@ -98,7 +98,7 @@ func (d *Door) holder(token digest) Person {
 	}
 	readable := d.people.roles != nil
 	if err := d.load(); err != nil && readable {
-		d.log.Error("none of the people is admitted until their file is repaired", "error", err)
+		d.log.Error("no person can log in until the file of --people is fixed", "error", err)
 	}
 	return d.people.byToken[token]
 }

@@ -18,7 +18,7 @@ func TestActOfTheConsoleIsInTheTrail(t *testing.T) {
 	}
 	picture(p, "audit")
 	p.Click("td a", "Mailbox/ines")
-	p.Shows(".say", "1 act is listed")
+	p.Shows(".say", "1 command is listed")
 	p.Click("td button", "Show…")
 	p.Shows("dialog", "Mailbox/otto")
 	picture(p, "audit-act")

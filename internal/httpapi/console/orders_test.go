@@ -117,31 +117,31 @@ func TestQuestionsAboutOrders(t *testing.T) {
 	o.Size(1440, 900)
 	o.ask("is all well", func() {
 		o.Shows(".say", "12 calls keep failing.")
-		o.Shows(".item", "12 retrying Order.Place, action charge /charges: 503 Service Unavailable 1 failed try, next in")
-		o.Shows(".large", "12 failed tries")
+		o.Shows(".item", "12 retrying Order.Place, action charge /charges: 503 Service Unavailable 1 failed attempt, next in")
+		o.Shows(".large", "12 failed attempts")
 	})
 	o.ask("why is order 17 not shipped", func() {
 		o.search("17")
-		o.Shows(".say", "Order/17 waits for the answer to approval.")
+		o.Shows(".say", "Order/17 waits for the event approval.")
 		o.Shows(".question-card", "amount 5000")
 	})
 	o.ask("was it charged, and under which key", func() {
 		o.search("order 17")
 		o.Shows(".waterfall .entry", "action charge")
-		o.Shows(".facts", "1 try key "+key+` result "ch_17" undo: Refund Order/17`)
+		o.Shows(".facts", "1 attempt key "+key+` result "ch_17" undo: Refund Order/17`)
 		o.click(".waterfall a", "action charge")
 		o.Shows(".side", "Status done Key "+key)
 	})
 	o.ask("what will a cancel refund", func() {
 		o.search("17")
 		o.click(".side button", "Cancel…")
-		o.Shows("dialog", "Refund Order/17 takes back the action charge, key "+key+`, result "ch_17"`)
-		o.Shows("dialog", "Add Stock/tea 2 takes back the call Take Stock/tea")
+		o.Shows("dialog", "Refund Order/17 undoes the action charge, key "+key+`, result "ch_17"`)
+		o.Shows("dialog", "Add Stock/tea 2 undoes the call Take Stock/tea")
 	})
 	o.ask("which orders does the outage hold up", func() {
 		o.click(".item a", "action charge")
 		o.Shows(".say", "12 invocations match.")
-		o.Shows("tbody tr", "try 2 in ")
+		o.Shows("tbody tr", "attempt 2 in ")
 		for order := 20; order < 32; order++ {
 			o.Shows("tbody tr", fmt.Sprint("retrying Order/", order, ` Place action "charge"`))
 		}
@@ -156,7 +156,7 @@ func TestQuestionsAboutOrders(t *testing.T) {
 			t.Errorf("the metrics lack %s", line)
 		}
 	}
-	s.until("events:latest?event=action&type=Order&id=23", `"why":"try 1 has failed: /charges`)
+	s.until("events:latest?event=action&type=Order&id=23", `"why":"attempt 1 of the action failed: /charges`)
 
 	outside.down.Store(false)
 	o.ask("can they go on", func() {
@@ -171,7 +171,7 @@ func TestQuestionsAboutOrders(t *testing.T) {
 		o.click("dialog button", "Cancel 1 invocation")
 		o.Shows(".facts", "undone by Refund Order/17")
 		o.Shows(".waterfall .entry", "action refund")
-		o.Shows(".facts", "takes back charge")
+		o.Shows(".facts", "undoes charge")
 		o.Shows(".state", `"canceled"`)
 	})
 	o.ask("list the orders", func() {

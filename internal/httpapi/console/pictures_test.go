@@ -75,7 +75,7 @@ func TestPicturesOfWorkflows(t *testing.T) {
 	s.badRelease([]string{"bob"}, []string{"gil"})
 	p := s.open("")
 	p.Size(1280, 560)
-	s.visit(p, screen{path: "runs/order/bob", shows: "takes back charge"})
+	s.visit(p, screen{path: "runs/order/bob", shows: "undoes charge"})
 	picture(p, "console-run")
 	s.picturesOf(p, "", s.screens())
 
@@ -102,7 +102,7 @@ func TestPicturesOfWorkflows(t *testing.T) {
 func picturesOfOrders(t *testing.T, p *browser.Page) {
 	s, _ := badDayOfOrders(t, *traffic)
 	p.Size(1280, 640)
-	s.visit(p, screen{says: "keep failing", shows: "open question"})
+	s.visit(p, screen{says: "keep failing", shows: "awaited event"})
 	work(300)
 	picture(p, "console-overview")
 	s.do("POST", "invocations:cancel", `{"filter": {"type": "Order", "id": "17"}, "reason": "the customer has called"}`)

@@ -28,7 +28,7 @@ func TestScreens(t *testing.T) {
 		accessible(t, p, to.name)
 	}
 	p.Click("button", "Drain…")
-	p.Shows("dialog", "No other component hosts")
+	p.Shows("dialog", "No other worker hosts")
 	accessible(t, p, "dialog")
 }
 
@@ -76,7 +76,7 @@ func TestEmptyScreens(t *testing.T) {
 	p.Shows(".say", "Nothing is failing, parked or held up.")
 	for key, says := range map[string]string{
 		"w": "Every call goes straight through", "p": "parked calls appear here", "i": "No invocation matches",
-		"q": "other questions wait here", "a": "No actor matches", "s": "delayed tells wait here", "o": "No call has ended",
+		"q": "other awaited events appear here", "a": "No actor matches", "s": "delayed tells wait here", "o": "No call has ended",
 	} {
 		p.Press("g", key)
 		p.Shows(".empty", says)
@@ -234,10 +234,10 @@ func TestShards(t *testing.T) {
 	server := rig.Start(t, "server", nil, command(t), "serve", "--app", "roastery", "--listen", "127.0.0.1:0", "--engine", rig.Postgres(t, "").URL()+"?shards=3")
 	s.url = "http://" + server.Line("/ui/ tcp=")
 	p := s.open("components")
-	p.Shows(".say", "can take over from each keeper.")
+	p.Shows(".say", "can take over from each leader.")
 	p.Shows("h2", "Hosts of shard 2")
 	picture(p, "shards")
-	p.Wait(`[...document.querySelectorAll("td")].filter(cell => cell.textContent.trim() === "keeper").length === 3`)
+	p.Wait(`[...document.querySelectorAll("td")].filter(cell => cell.textContent.trim() === "leader").length === 3`)
 }
 
 // The console of a host that is not the keeper shows the hosts, and the keeper's reports.
@@ -250,7 +250,7 @@ func TestHosts(t *testing.T) {
 	s.must(err)
 	s.url = servers.HTTP((keeper + 1) % 3)
 	p := s.open("components")
-	p.Shows(".say", "2 hosts can take over from the keeper.")
+	p.Shows(".say", "2 hosts can take over from the leader.")
 	p.Shows("td", "none")
 	servers.Kill((keeper + 2) % 3)
 	p.Shows(".say", "1 host is down.")

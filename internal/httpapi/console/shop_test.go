@@ -244,7 +244,7 @@ func (s *shop) badDay() []screen {
 		{"schedules", "schedules", "1 reminder and 1 delayed tell wait", "stocktaking"},
 		{"events", "events?type=Mailbox", "4 of the last", bounce},
 		{"audit", "audit", "acts are listed, the newest first.", "set-schedule"},
-		{"components", "components", "No component hosts Invoice.", "shop-1 joined"},
+		{"components", "components", "No worker hosts Invoice.", "shop-1 joined"},
 	}
 }
 

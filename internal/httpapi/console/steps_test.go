@@ -91,7 +91,7 @@ func TestStepsOfARun(t *testing.T) {
 	picture(p, "workflow-steps")
 
 	p.Click(".top button", "Try now")
-	p.Shows("dialog", "begins its next try")
+	p.Shows("dialog", "starts its next attempt")
 	s.do("POST", "invocations/parcel%2Fann0/retry", "") // the run recovers while the dialog is open
 	s.until("invocations/parcel%2Fann0", `"sleeps_until"`)
 	p.Click("dialog button", "Try now")
@@ -107,6 +107,6 @@ func TestStepsOfARun(t *testing.T) {
 	s.until("offers", `"lost"`)
 	p.Go(s.url + "/ui/actors/parcel/ann0")
 	p.Click("button", "Purge…")
-	p.Shows("dialog", "It does not take back these steps: ")
+	p.Shows("dialog", "It does not undo these steps: ")
 	p.Shows("dialog", "It drops these unused events: lost")
 }

@@ -36,7 +36,7 @@ func TestWorkflowIsWoken(t *testing.T) {
 	p.Shows(".say", "trial/ann is done")
 	p.Click(".side a", "History")
 	p.Shows(".facts", "sleep trial for")
-	p.Shows(".facts", "answer to paid 49")
+	p.Shows(".facts", "received paid 49")
 	picture(p, "workflow-story")
 }
 

@@ -176,7 +176,7 @@ func (h *Handler) cell(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if c.Log = bounds; !ok && len(c.Entries) == 0 && r.URL.Query().Get("from") == "" {
-		return problem(engine.ErrNotFound, "%s has no cell %s", a, key)
+		return problem(engine.ErrNotFound, "%s has no durable field %s", a, key)
 	}
 	if err := h.settle(w, r); err != nil {
 		return err

@@ -87,7 +87,7 @@ func (h *Handler) keepOrLog(ctx context.Context, act *audit.Act, patience time.D
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
 	if err := h.trail.Write(ctx, h.rt.Session(), act); err != nil {
-		h.cfg.Logger.Warn("the audit trail may lack this act or its outcome", "act", act, "error", err)
+		h.cfg.Logger.Warn("this command or its outcome may be missing from the audit trail", "act", act, "error", err)
 	}
 }
 

@@ -102,7 +102,7 @@ func (h *Handler) endDirectAct(r *http.Request, sender *audit.Act, in *DirectAct
 		return nil, err
 	}
 	if !act.Direct || !act.Ended.IsZero() || act.Person != sender.Person || act.Verified != sender.Verified {
-		return nil, problem(CodeConflict, "only the person that has reported an act can report its outcome, and only once")
+		return nil, problem(CodeConflict, "only the person who recorded a command can record its outcome, and only once")
 	}
 	act.End(in.Status, "", time.Now())
 	return act, h.trail.Write(r.Context(), h.rt.Session(), act)

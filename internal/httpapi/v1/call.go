@@ -211,7 +211,7 @@ func (h *Handler) methodOf(typ, method string) (*engine.Method, error) {
 	names = slices.Compact(names)
 	p := problem(engine.ErrNoMethod, "%s has no method %s; it has %s", typ, method, strings.Join(names, ", "))
 	if method == engine.WorkflowMethod {
-		p.Detail = typ + " is an actor type and no workflow: call or tell one of its methods " + strings.Join(names, ", ")
+		p.Detail = typ + " is an actor type, not a workflow: call or tell one of its methods: " + strings.Join(names, ", ")
 	} else if near := Nearest(method, names); near != "" {
 		p.Detail = typ + " has no method " + method + ". Did you mean " + near + "?"
 	}
@@ -284,7 +284,7 @@ func (h *Handler) waitOf(r *http.Request) (time.Duration, error) {
 func due(delay, at string) (time.Time, error) {
 	switch {
 	case delay != "" && at != "":
-		return time.Time{}, problem(CodeBadRequest, "either delay or at")
+		return time.Time{}, problem(CodeBadRequest, "give either delay or at, not both")
 	case at != "":
 		t, err := time.Parse(time.RFC3339Nano, at)
 		if err != nil {

@@ -20,11 +20,11 @@ func (h *Handler) chosen(ctx context.Context, in *Many, b *bulk) ([]ActedOn, err
 func (h *Handler) choose(ctx context.Context, in *Many, b *bulk) (list []ActedOn, err error) {
 	switch {
 	case len(in.IDs) > 0 && len(in.Filter) > 0:
-		return nil, problem(CodeBadRequest, "either ids or a filter")
+		return nil, problem(CodeBadRequest, "give either ids or a filter, not both")
 	case len(in.IDs) > 0:
 		return h.named(ctx, in, b)
 	case len(in.If)+len(in.Shown) > 0:
-		return nil, problem(CodeBadRequest, "if and shown go with ids")
+		return nil, problem(CodeBadRequest, "if and shown need ids")
 	}
 	q, err := queryOfFields(in.Filter)
 	if err == nil && q == (engine.Query{By: q.By}) {

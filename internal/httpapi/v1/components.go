@@ -127,10 +127,10 @@ func (h *Handler) ready(w http.ResponseWriter, r *http.Request) error {
 	s := h.rt.Session()
 	select {
 	case <-s.Fenced():
-		return problem(engine.ErrFenced, "this component was declared failed; start the process again")
+		return problem(engine.ErrFenced, "this worker was declared failed; start the process again")
 	default:
 	}
-	late := &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the engine has not shown for %v that it records: its disk or file system hangs, or the way to it", readyWait)}
+	late := &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the engine has not confirmed a write for %v: its disk, its file system or the connection to it hangs", readyWait)}
 	ctx, cancel := context.WithTimeoutCause(namingGaps(r.Context(), w), readyWait, late)
 	defer cancel()
 	if err := s.Operator().Ready(ctx); err != nil {

@@ -37,13 +37,13 @@ func (h *Handler) drain(w http.ResponseWriter, r *http.Request) error {
 		for _, m := range s.Members().All() {
 			names = append(names, m.Name)
 		}
-		p := problem(engine.ErrNotFound, "there is no component %s", name)
+		p := problem(engine.ErrNotFound, "there is no worker %s", name)
 		if near := Nearest(name, names); near != "" {
 			p.Detail += ". Did you mean " + near + "?"
 		}
 		return p
 	case engine.ErrNoMethod:
-		return problem(CodeConflict, "component %s is not one that can be drained from here: end its process (SIGTERM), which drains it", name)
+		return problem(CodeConflict, "the worker %s cannot be drained from here: send its process SIGTERM, which drains it", name)
 	}
 	if err != nil {
 		return err

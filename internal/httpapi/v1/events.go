@@ -183,7 +183,7 @@ func (s *stream) run(ctx context.Context, h *Handler) {
 		defer close(watched)
 		select {
 		case <-h.rt.Session().Fenced():
-			cancel(problem(engine.ErrFenced, "this component has ended; ask another one, behind the last position"))
+			cancel(problem(engine.ErrFenced, "this process has ended; ask another one, starting after the last position"))
 		case <-ctx.Done():
 		}
 	}()
@@ -379,7 +379,7 @@ func (out *Event) tellInvocation(e *engine.Event) {
 	in.Why = in.Explain(e.Time)
 	if e.Kind == engine.EventAction && e.Failure != nil {
 		if in.Why = e.Failure.Text(); e.Attempt > 0 {
-			in.Why = fmt.Sprintf("try %d has failed: %s", e.Attempt, in.Why)
+			in.Why = fmt.Sprintf("attempt %d of the action failed: %s", e.Attempt, in.Why)
 		}
 	}
 	v := view.Of(&in)

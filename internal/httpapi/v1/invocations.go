@@ -76,7 +76,7 @@ func runTokenOf(r *http.Request) (uint64, error) {
 	}
 	token, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return 0, problem(CodeBadRequest, "run_token=%s: use the member run_token of the answer to a start", text)
+		return 0, problem(CodeBadRequest, "run_token=%s: use the field run_token of the answer to a start", text)
 	}
 	return token, nil
 }

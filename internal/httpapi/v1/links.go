@@ -90,7 +90,7 @@ func (l *link) end(err error) {
 		p = problem(engine.ErrUnavailable, "try again later")
 	}
 	if l.person {
-		l.page(p.Status, "No answer was taken", "<p>"+html.EscapeString(p.Detail)+"</p>")
+		l.page(p.Status, "Your answer was not accepted", "<p>"+html.EscapeString(p.Detail)+"</p>")
 	} else {
 		write(l.w, p.Status, "application/problem+json", p)
 	}

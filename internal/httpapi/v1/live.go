@@ -50,7 +50,7 @@ func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 	placed := f.Placed()
 	first, err := f.Present(r.Context())
 	if errors.Is(err, live.ErrNoLog) {
-		return problem(engine.ErrNotFound, "the cell %s of %s is not a log", r.PathValue("log"), actorOf(r))
+		return problem(engine.ErrNotFound, "the field %s of %s is not a log", r.PathValue("log"), actorOf(r))
 	}
 	if err != nil {
 		return err
@@ -96,7 +96,7 @@ func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if len(h.rt.Session().Members().Hosting(c.To.Type)) == 0 {
-		return problem(engine.ErrNotFound, "no component hosts the type %q", c.To.Type)
+		return problem(engine.ErrNotFound, "no worker hosts the type %q", c.To.Type)
 	}
 	if m != nil && !m.ReadOnly {
 		return problem(engine.ErrNoMethod, "%s.%s is not read-only, and cannot be watched", c.To.Type, c.Method)

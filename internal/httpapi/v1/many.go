@@ -63,7 +63,7 @@ func (in *Resume) apply(ctx context.Context, op engine.Operator, id engine.ID) e
 	case in.Accept != "":
 		return problem(engine.ErrBadPayload, "a resume has either accept, or keep and repeat")
 	case info.Status != engine.StatusParked || info.LastError.Undeclared() == nil:
-		return errors.New("it does not ask about a step: resume it without keep and repeat, or redo it")
+		return errors.New("it needs no choice about a step: resume it without --keep and --repeat, or redo it")
 	}
 	return op.Redo(engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: choices}), id, "", "")
 }
@@ -387,7 +387,7 @@ func (l eventLog) addBusy(ctx context.Context, before time.Time, busy map[engine
 		}
 	}
 	if !whole && (oldest.IsZero() || oldest.After(before)) {
-		return problem(CodeConflict, "the journal does not reach back to %s: it is kept for retain= of the engine's URL; say a shorter time, or ids",
+		return problem(CodeConflict, "the journal does not reach back to %s: it is kept for retain= of the engine's URL; give a shorter time, or ids",
 			before.UTC().Format(time.RFC3339))
 	}
 	return nil

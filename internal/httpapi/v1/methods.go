@@ -45,7 +45,7 @@ func (h *Handler) getType(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if out.Hosts == nil {
-		return problem(engine.ErrNotFound, "no component hosts %s; GET /v1/types lists the types", out.Name)
+		return problem(engine.ErrNotFound, "no worker hosts %s; GET /v1/types lists the types", out.Name)
 	}
 	b, err := json.Marshal(out)
 	if err != nil {

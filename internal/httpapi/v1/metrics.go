@@ -27,16 +27,16 @@ func gauges(ctx context.Context, s engine.Session) ([]gauge, error) {
 	return []gauge{
 		{"pawl_in_flow", "Invocations that are queued, running, waiting or retrying.", float64(st.InFlow)},
 		{"pawl_scheduled", "Delayed tells whose time has not come.", float64(st.Scheduled)},
-		{"pawl_parked", "Invocations that are parked: an operator has to act.", float64(st.Parked)},
+		{"pawl_parked", "Invocations that are parked: paused until a fix or an operator's command.", float64(st.Parked)},
 		{"pawl_reminders", "Reminders that are set.", float64(st.Reminders)},
-		{"pawl_questions", "Questions that wait for an answer.", float64(st.Questions)},
+		{"pawl_questions", "Open waits for an event.", float64(st.Questions)},
 		{"pawl_paused", "Actors that an operator has paused.", float64(len(st.Paused))},
-		{"pawl_components", "Living members.", float64(len(s.Members().All()))},
-		{"pawl_components_relayed", "Those that cannot connect to a keeper, and reach it through the database, which is slower.", float64(len(st.Relayed))},
+		{"pawl_components", "Connected processes: workers and clients.", float64(len(s.Members().All()))},
+		{"pawl_components_relayed", "Processes that cannot connect to the leader, and reach it through the database, which is slower.", float64(len(st.Relayed))},
 		{"pawl_epoch", "The engine's epoch.", float64(st.Epoch)},
 		{"pawl_journal_bytes", "Size of the journal.", float64(st.JournalBytes)},
-		{"pawl_last_position", "The newest record.", float64(st.Last)},
-		{"pawl_committed_position", "The newest record that counts.", float64(st.Committed)},
+		{"pawl_last_position", "Position of the newest record in the journal.", float64(st.Last)},
+		{"pawl_committed_position", "Position of the newest committed record.", float64(st.Committed)},
 		{"pawl_pending", "Deprecated: use pawl_in_flow.", float64(st.InFlow)},
 		{"pawl_failed", "Deprecated, and 0: pawl_parked counts the tells that have failed.", 0},
 	}, nil
@@ -70,18 +70,18 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	}
 	list = append(list,
 		gauge{"pawl_waiting_calls", "Calls that wait for their turn or for an answer.", float64(t.Waiting)},
-		gauge{"pawl_longest_wait_seconds", "Age of the oldest of those calls.", t.Longest.Seconds()},
-		gauge{"pawl_retrying", "Invocations of which an attempt or a try of an action has failed, and another follows.", float64(t.Retrying)},
-		gauge{"pawl_retrying_tries", "The most tries that have failed in a row for one of those. Polling and progress end a row.", float64(t.Tries)},
-		gauge{"pawl_retrying_in_trouble", "Those whose action has failed ten times in a row, without progress or a requested wait.", float64(t.InTrouble)},
+		gauge{"pawl_longest_wait_seconds", "Age of the oldest waiting call.", t.Longest.Seconds()},
+		gauge{"pawl_retrying", "Invocations that are retrying after a failed attempt of the method or of an action.", float64(t.Retrying)},
+		gauge{"pawl_retrying_tries", "The most consecutive failed attempts of any retrying invocation. Polling and saved progress reset the count.", float64(t.Tries)},
+		gauge{"pawl_retrying_in_trouble", "Invocations whose action failed ten times in a row, without progress or a requested wait.", float64(t.InTrouble)},
 		gauge{"pawl_runs_sleeping", "Runs of workflows that only wait for a time.", float64(t.Runs.Sleeping)},
-		gauge{"pawl_runs_waiting", "Runs of workflows that wait for an answer or a delegate.", float64(t.Runs.Waiting)},
-		gauge{"pawl_runs_overdue", "Runs of workflows that have not gone on a minute after the end of their wait.", float64(t.Runs.Overdue)},
-		gauge{"pawl_runs_held", "Runs of workflows that have not begun, and wait on disk until workers and engine keep up.", float64(t.Runs.Held)},
-		gauge{"pawl_runs_held_seconds", "Wait of the oldest of those runs.", t.Runs.HeldFor.Seconds()},
+		gauge{"pawl_runs_waiting", "Runs of workflows that wait for an event or a child workflow.", float64(t.Runs.Waiting)},
+		gauge{"pawl_runs_overdue", "Runs of workflows that have not continued although their wait ended over a minute ago.", float64(t.Runs.Overdue)},
+		gauge{"pawl_runs_held", "Runs of workflows that have not started, and wait on disk until the workers and the engine catch up.", float64(t.Runs.Held)},
+		gauge{"pawl_runs_held_seconds", "How long the oldest run that has not started has waited on disk.", t.Runs.HeldFor.Seconds()},
 		gauge{"pawl_dying", "1 if processes die repeatedly: three times during one request, or five times in 10 minutes.", dying},
 		gauge{"pawl_engine_faults", "Conditions of the engine or its storage that need an operator, although calls may still be served.", float64(t.Faults)},
-		gauge{"pawl_unhosted_calls", "Calls that wait because no component has a type or method.", float64(t.Unhosted)},
+		gauge{"pawl_unhosted_calls", "Calls that wait because no worker has a type or method.", float64(t.Unhosted)},
 	)
 	var hosts []Keeper
 	if t.Replicated {
@@ -99,15 +99,15 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		fmt.Fprintf(&x, "%s %v\n", g.name, g.value)
 	}
 	x.shards(shards, hosts)
-	x.limits("running", "Methods and actions that run under a limit, or with of=runs the places that are taken.", t.Limits, func(l *report.Limit) any { return l.Running })
+	x.limits("running", "Methods and actions that run under a limit, or with of=runs the concurrency slots that are taken.", t.Limits, func(l *report.Limit) any { return l.Running })
 	x.limits("waiting", "Methods, actions or runs that wait for a limit.", t.Limits, func(l *report.Limit) any { return l.Waiting })
 	x.limits("paused", "1 while an operator has paused the limit.", t.Limits, func(l *report.Limit) any { return map[bool]int{true: 1}[l.Override.Paused] })
-	x.limits("longest_wait_seconds", "Age of the oldest of those waits.", t.Limits, func(l *report.Limit) any { return l.Longest.Seconds() })
+	x.limits("longest_wait_seconds", "Age of the oldest wait for the limit.", t.Limits, func(l *report.Limit) any { return l.Longest.Seconds() })
 	x.family("pawl_step_errors_total", "counter", "Steps that have ended with an error.")
 	for i := range t.Methods {
 		fmt.Fprintf(&x, "pawl_step_errors_total{%s} %d\n", methodLabels(&t.Methods[i]), t.Methods[i].Errors)
 	}
-	x.family("pawl_failed_tries_total", "counter", "Attempts, and tries of actions, that have failed and are repeated.")
+	x.family("pawl_failed_tries_total", "counter", "Failed attempts of methods and actions that are retried.")
 	for i := range t.Methods {
 		fmt.Fprintf(&x, "pawl_failed_tries_total{%s} %d\n", methodLabels(&t.Methods[i]), t.Methods[i].FailedTries)
 	}
@@ -135,8 +135,8 @@ func replicationGauges(hosts []Keeper, shards int) []gauge {
 	}
 	return []gauge{
 		{"pawl_last_loss_timestamp_seconds", "When the engine last continued without acknowledged work; 0: never.", lost},
-		{"pawl_candidates", "Processes that can take the engine over.", float64(candidates)},
-		{"pawl_hosts_down", "Candidates that the keeper does not reach.", float64(down)},
+		{"pawl_candidates", "Processes that can become the leader.", float64(candidates)},
+		{"pawl_hosts_down", "Standbys that the leader cannot reach.", float64(down)},
 		{"pawl_replication_lag_records", "The most records that a standby lacks.", float64(lag)},
 	}
 }

@@ -43,7 +43,7 @@ func (h *Handler) startAndOffer(kind engine.OfferKind) func(http.ResponseWriter,
 			return err
 		}
 		if in.Value == nil {
-			return problem(CodeBadRequest, `the body needs the "value" of the offer, and may have the "input" of the run`)
+			return problem(CodeBadRequest, `the body needs the "value" of the event, and may have the "input" of the run`)
 		}
 		if _, err := h.methodOf(actorOf(r).Type, engine.WorkflowMethod); err != nil {
 			return err
@@ -59,7 +59,7 @@ func (h *Handler) doOffer(w http.ResponseWriter, r *http.Request, o dispatch.Off
 	o.Actor, o.Name, o.Key, o.StartsNext = actorOf(r), r.PathValue("name"), key, nextRun
 	o.UnlessEnded, err = flag(r.URL.Query().Get, "unless_ended")
 	if o.Actor.Check() != nil || o.Name == "" {
-		return problem(CodeBadRequest, "an offer needs the type and the id of an actor, and a name")
+		return problem(CodeBadRequest, "an event needs the type and the id of an actor, and a name")
 	}
 	if err = cmp.Or(err, badKey, badFlag); err != nil {
 		return err

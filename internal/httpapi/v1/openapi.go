@@ -100,10 +100,10 @@ func (r *described) responses() object {
 	}
 	switch r.out.(type) {
 	case result:
-		all["202"] = object{"description": "it goes on", "content": content(Accepted{})}
+		all["202"] = object{"description": "the invocation continues", "content": content(Accepted{})}
 		all["204"] = object{"description": "done, without a value"}
 	case acted:
-		all["202"] = object{"description": "it goes on, or ends once its code has returned", "content": content(r.out)}
+		all["202"] = object{"description": "the invocation continues, or ends once its code has returned", "content": content(r.out)}
 		all["204"] = object{"description": "nothing is kept of it"}
 	case anyJSON:
 		all["204"] = object{"description": "an empty value"}

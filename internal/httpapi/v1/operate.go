@@ -180,7 +180,7 @@ func (h *Handler) setLimit(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		if o == (engine.Override{}) {
-			return problem(CodeBadRequest, `the body changes nothing: {"paused":true} lets nothing begin, and DELETE restores the limit of the code`)
+			return problem(CodeBadRequest, `the body changes nothing: {"paused":true} lets nothing start, and DELETE restores the limit of the code`)
 		}
 	}
 	switch err := h.rt.Session().Operator().SetLimit(r.Context(), r.PathValue("name"), o); {

@@ -157,9 +157,9 @@ func (h *Handler) redoOne(ctx context.Context, text string, in *Redo) (*engine.R
 
 // errFailsAgain refuses a redo that would count as done, and change nothing.
 func errFailsAgain(plan *engine.RedoPlan) error {
-	const text = "no step would run again, and on the deployed code the run would stop with the same error. Deploy a correction first, or "
+	const text = "no step would run again, and on the deployed code the run would stop with the same error. Deploy a fix first, or "
 	if step := keptRefusalIn(plan); step != "" {
-		return fmt.Errorf(text+"repeat the refused step with --from %s if no later step has taken its place", shell.Word(step))
+		return fmt.Errorf(text+"repeat the failed step with --from %s if no later step replaced it", shell.Word(step))
 	}
 	return errors.New(text + "name a step to repeat with --from")
 }

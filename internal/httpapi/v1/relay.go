@@ -25,7 +25,7 @@ func (x *Relay) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/v1/health/live":
 		_ = h.live(w, r) // it needs no handler, and its answer can be encoded
 	default:
-		p := problem(engine.ErrUnavailable, "this process reaches no keeper of the engine; its log says why")
+		p := problem(engine.ErrUnavailable, "this process reaches no leader of the engine; its log says why")
 		write(w, p.Status, "application/problem+json", p)
 	}
 }

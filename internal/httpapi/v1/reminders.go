@@ -193,7 +193,7 @@ func (in *SetReminder) setTimes(ch *engine.Reminder) (err error) {
 		next, err := cron.Next(in.Cron, in.Zone, time.Now())
 		switch {
 		case in.Every != "":
-			return problem(CodeBadRequest, "either every or cron")
+			return problem(CodeBadRequest, "give either every or cron, not both")
 		case err != nil:
 			return problem(CodeBadRequest, "cron=%s: %s", in.Cron, err)
 		}

@@ -42,7 +42,7 @@ func scalar(text string) []byte {
 func (h *Handler) search(r *http.Request, s engine.Search) (_ engine.Hits, err error) {
 	s.Type, s.Cursor = r.URL.Query().Get("type"), r.URL.Query().Get("cursor")
 	if s.Type == "" || s.Index == "" {
-		return engine.Hits{}, problem(CodeBadRequest, "name a type and its cell; GET /v1/indexes lists them")
+		return engine.Hits{}, problem(CodeBadRequest, "name a type and its indexed field; GET /v1/indexes lists them")
 	}
 	if s.Limit, err = limit(r); err != nil {
 		return engine.Hits{}, err
@@ -77,7 +77,7 @@ func asStrings(ctx context.Context, op engine.Operator, s engine.Search) engine.
 func (h *Handler) actorsWhere(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	if q.Get("prefix") != "" || q.Get("state") != "" {
-		return problem(CodeBadRequest, "where does not go with prefix or state: leave one out")
+		return problem(CodeBadRequest, "where cannot be combined with prefix or state: leave one out")
 	}
 	hits, err := h.search(r, searchOf(q.Get("where")))
 	if err != nil {

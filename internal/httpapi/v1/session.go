@@ -54,7 +54,7 @@ func Guard(h http.Handler, door *access.Door) http.Handler {
 		if r.Header.Get("Authorization") != "" {
 			door.LogFailure(r, access.ErrWrongToken)
 		}
-		p := problem(CodeUnauthorized, "give the token: Authorization: Bearer TOKEN (PAWL_TOKEN of the command line)")
+		p := problem(CodeUnauthorized, "this server needs a token, and yours is missing or wrong. On the command line, set PAWL_TOKEN or --token-file. Over HTTP, send Authorization: Bearer TOKEN")
 		w.Header().Set("WWW-Authenticate", `Bearer realm="pawl"`)
 		write(w, p.Status, "application/problem+json", p)
 	})

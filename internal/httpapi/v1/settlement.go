@@ -40,7 +40,7 @@ func (in *Settlement) finding() (*engine.Outcome, error) {
 	case hasOutcome == in.NewKey || in.Value != nil && in.Error != nil:
 		return nil, problem(CodeBadRequest, "a settlement needs exactly one of value (null if the action has no result), error and new_key")
 	case in.Error != nil && in.Error.Code == "":
-		return nil, problem(CodeBadRequest, "a refusal needs the code by which the application knows the error: its registered code, or the name of its class")
+		return nil, problem(CodeBadRequest, "a settlement with an error needs the code by which the application knows that error: its registered code, or the name of its class")
 	case in.NewKey:
 		return nil, nil
 	}

@@ -13,7 +13,7 @@ import (
 // The plan of a SettleMany gives each key its state. A planned key has the mark engine.Doubt.Seen, so the engine refuses its settlement
 // after a try that follows the plan.
 
-const triedSince = "the action may have had a further try since the provider was asked: list its key again, and ask again"
+const triedSince = "the action may have been attempted again since you asked the provider: list its key again, and ask again"
 
 // plan gives an action its finding. Either seen or asked shows whether that finding is outdated.
 func (x *SettledKey) plan(o *engine.Outcome, seen string, asked time.Time) {
@@ -57,12 +57,12 @@ func (h *Handler) planFile(ctx context.Context, in *SettleMany) (*SettledMany, e
 	rows, err := findings.Read(in.CSV)
 	switch unseen := slices.IndexFunc(rows, func(r findings.Row) bool { return r.Seen == "" }); {
 	case err != nil:
-		return nil, problem(CodeBadRequest, "nothing is settled, since the file needs a correction:\n%v", err)
+		return nil, problem(CodeBadRequest, "nothing is settled, because the file has mistakes:\n%v", err)
 	case len(rows) == 0:
 		return nil, problem(CodeBadRequest, "no row of the file has a finding: write happened, not happened or refused in that column")
 	case unseen >= 0 && in.Asked.IsZero():
-		return nil, problem(CodeBadRequest, "nothing is settled, since line %d lacks the mark seen, which shows that no try has followed the provider's answer: "+
-			"fill in the exported file, or state when the provider was asked (--asked)", rows[unseen].Line)
+		return nil, problem(CodeBadRequest, "nothing is settled, because line %d lacks the mark seen, which proves that no attempt followed the provider's "+
+			"answer. Fill in the exported file, or give the time at which you asked the provider (--asked)", rows[unseen].Line)
 	}
 	list, err := h.withKeysOf(ctx, rows)
 	if err != nil {

@@ -83,7 +83,7 @@ func (x *exposition) shards(shards []Shard, hosts []Keeper) {
 	if shards == nil {
 		return
 	}
-	x.family("pawl_shard_keeper", "gauge", "1 for the process that keeps a shard.")
+	x.family("pawl_shard_keeper", "gauge", "1 for the leader of a shard.")
 	for _, k := range hosts {
 		if engine.KeeperRole(k.Role) == engine.RoleKeeper {
 			fmt.Fprintf(x, "pawl_shard_keeper{shard=\"%d\",component=\"%s\"} 1\n", k.Shard, escapeLabel(cmp.Or(k.Component, k.Address)))

@@ -37,7 +37,7 @@ func (h *Handler) unlessStalled(do serve) serve {
 				return context.Cause(ctx) // names the shard
 			}
 			return problem(engine.ErrUnavailable,
-				"the engine does not answer: its disk hangs, or it has no keeper (with --hosts, more than half of the hosts must run)")
+				"the engine does not answer: its disk hangs, or it has no leader (with --hosts, more than half of the hosts must run)")
 		}
 		return err
 	}

@@ -66,7 +66,7 @@ func (c *Cancel) apply(ctx context.Context, op engine.Operator, id engine.ID) er
 
 func (c *Cancel) check() error {
 	if c.Soft && c.Force {
-		return problem(CodeBadRequest, "a cancel is either soft or by force")
+		return problem(CodeBadRequest, "a cancellation cannot be both soft and forced")
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func ListenTCP(ctx context.Context, address, token string, secure *tls.Config) (
 	}
 	mutual := secure != nil && secure.ClientAuth == tls.RequireAndVerifyClientCert
 	if token == "" && !mutual && !secret.Local(host) {
-		return nil, fmt.Errorf("listen on %s: everybody who reaches it could do everything: give a token or mutual TLS, or listen on 127.0.0.1", address)
+		return nil, fmt.Errorf("listen on %s: anyone who can reach this address would have full access: give a token or mutual TLS, or listen on 127.0.0.1", address)
 	}
 	var lc net.ListenConfig
 	l, err := lc.Listen(ctx, "tcp", address)

@@ -116,7 +116,7 @@ func (h *Handler) condition(r *http.Request, k engine.Key) error {
 	if (match == "" || ok && (match == "*" || match == etag(v))) && (none == "" || none == "*" && !ok) {
 		return nil
 	}
-	p := problem(CodeConflict, "the value is not the one that the condition names; read it again")
+	p := problem(CodeConflict, "the value changed since you read it, so the condition failed; read it again")
 	p.Status = http.StatusPreconditionFailed
 	return p
 }

@@ -75,8 +75,8 @@ func (g *gate) handler(h http.Handler) http.Handler {
 // check returns why r is refused.
 func (g *gate) check(r *http.Request) error {
 	if name := hostname(r.Host); !g.anyHost && !local(name) && !g.names[name] {
-		return fmt.Errorf("the request is for the host %q, as one of a web page that abuses DNS would be (DNS rebinding): "+
-			"use localhost or an address, or allow the name with --allow-host", name)
+		return fmt.Errorf("the request is for the host %q, which this server does not allow, to prevent DNS rebinding: use localhost or an address, or "+
+			"allow the name with --allow-host", name)
 	}
 	site, origin := r.Header.Get("Sec-Fetch-Site"), r.Header.Get("Origin")
 	switch {

@@ -29,18 +29,18 @@ func (c *commands) benchCall() *cobra.Command {
 	var asJSON bool
 	var profile string
 	cmd := &cobra.Command{
-		Use: "call", Short: "Calls that add to durable counters, beside a bare probe of the same job", Args: cli.Args(0, 0),
+		Use: "call", Short: "Measure calls to durable counters, compared with the same job without Pawl", Args: cli.Args(0, 0),
 		Example: "  pawl bench call --clients 64 --keys 1000 --durability disk",
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.Job, "job", bench.JobCounter, "counter, or order: a workflow runs three actions")
 	f.BoolVar(&o.ActionsOnly, "actions-only", false, "give the actors the option ActionsOnly, so that a call needs one commit")
-	f.IntVar(&o.Clients, "clients", 1, "clients, each of which waits for one call after the other")
+	f.IntVar(&o.Clients, "clients", 1, "number of clients, each making one call at a time")
 	f.IntVar(&o.Keys, "keys", 1, "counters")
 	f.IntVar(&o.Depth, "depth", 1, "calls in one operation, each nested in the one before")
 	f.StringVar(&o.Durability, "durability", measure.Process, "process or disk")
-	f.DurationVar(&o.Duration, "duration", 5*time.Second, "how long")
-	f.IntVar(&o.Ops, "ops", 0, "or how many operations")
+	f.DurationVar(&o.Duration, "duration", 5*time.Second, "how long to measure")
+	f.IntVar(&o.Ops, "ops", 0, "number of operations to measure, in place of --duration")
 	f.BoolVar(&o.Cancellable, "cancellable", false, "call with a context that can end, which costs a hand-over to another goroutine")
 	f.StringVar(&profile, "cpuprofile", "", "write a profile of the calls to this file, for go tool pprof")
 	f.StringVar(&o.Engine, "on", "", "URL of an engine without data, such as postgres://..., in place of the embedded one")
@@ -76,7 +76,10 @@ func (c *commands) benchCall() *cobra.Command {
 func (c *commands) benchSize() *cobra.Command {
 	var o bench.SizeOptions
 	var asJSON bool
-	cmd := &cobra.Command{Use: "size", Short: "The memory of a process after calls and with actors", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{
+		Use: "size", Short: "Measure a process's memory after many calls, and with many actors", Args: cli.Args(0, 0),
+		Example: "  pawl bench size",
+	}
 	f := cmd.Flags()
 	f.IntVar(&o.Few, "few", 100_000, "calls")
 	f.IntVar(&o.Many, "many", 10_000_000, "more calls")
@@ -97,7 +100,8 @@ func (c *commands) benchReopen() *cobra.Command {
 	var o bench.ReopenOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "reopen", Short: "The time from a restart after kill -9 to the first answer", Args: cli.Args(0, 0),
+		Use: "reopen", Short: "Measure the time from a restart after kill -9 to the first answer", Args: cli.Args(0, 0),
+		Example: "  pawl bench reopen",
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.Durability, "durability", measure.Process, "process or disk")
@@ -121,7 +125,10 @@ func (c *commands) benchReopen() *cobra.Command {
 func (c *commands) benchCheckpoint() *cobra.Command {
 	var o bench.CheckpointOptions
 	var asJSON bool
-	cmd := &cobra.Command{Use: "checkpoint", Short: "What calls see of checkpoints", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{
+		Use: "checkpoint", Short: "Measure how checkpoints affect the latency of calls", Args: cli.Args(0, 0),
+		Example: "  pawl bench checkpoint",
+	}
 	f := cmd.Flags()
 	f.IntVar(&o.Clients, "clients", 64, "clients")
 	f.IntVar(&o.Keys, "keys", 100_000, "number of counters that a checkpoint writes")
@@ -147,7 +154,7 @@ func (c *commands) benchNeighbours() *cobra.Command {
 	var o bench.NeighboursOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "neighbours", Short: "Calls to a quiet actor while others ask much of the engine, beside calls in peace", Args: cli.Args(0, 0),
+		Use: "neighbours", Short: "Measure calls to a quiet actor with and without heavy load on other actors", Args: cli.Args(0, 0),
 		Example: "  pawl bench neighbours --load purge --load list-all",
 	}
 	f := cmd.Flags()
@@ -176,11 +183,11 @@ func (c *commands) benchNeighbours() *cobra.Command {
 }
 
 func (c *commands) benchMesh() *cobra.Command {
-	return c.benchInRounds("mesh", "Messages between actors of two processes, beside bare TCP and a Go channel", bench.Mesh)
+	return c.benchInRounds("mesh", "Measure messages between two processes, compared with bare TCP and a Go channel", bench.Mesh)
 }
 
 func (c *commands) benchOverhead() *cobra.Command {
-	return c.benchInRounds("overhead", "Mesh, queue, replication and calls in one table, each beside its bare probe", bench.Overhead)
+	return c.benchInRounds("overhead", "Measure the mesh, the queue, replication and calls, each against a baseline without Pawl", bench.Overhead)
 }
 
 // benchInRounds returns a benchmark whose only options are the number and length of its rounds.

@@ -15,7 +15,7 @@ func (c *commands) benchHTTP() *cobra.Command {
 	var o bench.HTTPOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "http", Short: "Calls over HTTP to an application behind pawl run, beside bare HTTP to it", Args: cli.Args(0, 0),
+		Use: "http", Short: "Measure HTTP calls through pawl run, compared with direct HTTP", Args: cli.Args(0, 0),
 		Example: "  pawl bench http --dir /var/lib/pawl --rounds 9",
 	}
 	f := cmd.Flags()
@@ -45,7 +45,8 @@ func (c *commands) benchServe() *cobra.Command {
 	var o bench.ServeOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "serve", Short: "Calls to a Go component behind pawl serve, beside the same in one process", Args: cli.Args(0, 0),
+		Use: "serve", Short: "Measure calls to a Go worker through pawl serve, compared with one process", Args: cli.Args(0, 0),
+		Example: "  pawl bench serve",
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.Rounds, "rounds", 5, "rounds of each job, in which both sides take turns; medians are shown")
@@ -74,13 +75,14 @@ func (c *commands) benchRecovery() *cobra.Command {
 	var o bench.RecoveryOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "recovery", Short: "What callers see when a component, or the server, is killed or stopped, and when others join", Args: cli.Args(0, 0),
+		Use: "recovery", Short: "Measure the outage when a worker or the server is killed or stopped, or workers join", Args: cli.Args(0, 0),
+		Example: "  pawl bench recovery",
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.Rounds, "rounds", 5, "rounds of each job; medians are shown, and the longest of all")
 	f.IntVar(&o.Failures, "failures", 3, "failures of each kind in a round")
 	f.DurationVar(&o.Duration, "duration", 2*time.Second, "how long a round of calls while others join and leave")
-	f.DurationVar(&o.Heartbeat, "heartbeat-timeout", 3*time.Second, "of the server")
+	f.DurationVar(&o.Heartbeat, "heartbeat-timeout", 3*time.Second, "the server's heartbeat timeout")
 	benchFlags(cmd, &o.Dir, &asJSON)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if o.Rounds < 1 || o.Failures < 1 || o.Duration <= 0 || o.Heartbeat <= 0 {

@@ -16,8 +16,8 @@ func (c *commands) benchKafka() *cobra.Command {
 	var o bench.KafkaOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "kafka [URL]", Short: "Calls and failures on Kafka and Redis, beside bare Kafka and direct HTTP", Args: cli.Args(0, 1),
-		Long: `Measures calls and failures on Kafka and Redis, beside bare Kafka and direct HTTP.
+		Use: "kafka [URL]", Short: "Measure calls and failures on Kafka and Redis, compared with bare Kafka and direct HTTP", Args: cli.Args(0, 1),
+		Long: `Measures calls and failures on Kafka and Redis, compared with bare Kafka and direct HTTP.
 
 Without a URL the command starts brokers and a Redis on this machine, which needs Java 17,
 Maven and redis-server. With the URL of an engine it uses those servers: it creates topics
@@ -56,7 +56,7 @@ func sharedBenchFlags(cmd *cobra.Command, o *bench.SharedOptions) {
 	f.IntSliceVar(&o.Clients, "clients", []int{64, 1024}, "clients of the jobs with many")
 	f.IntVar(&o.Keys, "keys", 1000, "counters of the jobs with many clients")
 	f.DurationVar(&o.Duration, "duration", time.Second, "duration of a round with many clients")
-	f.IntVar(&o.Live, "live", 100_000, "actors in memory when the keeper ends")
+	f.IntVar(&o.Live, "live", 100_000, "actors in memory when the leader ends")
 	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
 		if min(o.Rounds, o.Calls, o.Keys, o.Live, slices.Min(o.Clients)) < 1 || o.Duration <= 0 {
 			return cli.Usagef("--rounds, --calls, --clients, --keys, --duration and --live are at least 1")

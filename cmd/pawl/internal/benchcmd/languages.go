@@ -16,14 +16,15 @@ func (c *commands) benchLanguages() *cobra.Command {
 	var o bench.LanguagesOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "languages", Short: "Calls in Node, Python and Java, beside KAR's clients and Restate; in a checkout of Pawl", Args: cli.Args(0, 0),
+		Use: "languages", Short: "Measure calls in Node, Python and Java, compared with KAR and Restate; needs a checkout of Pawl", Args: cli.Args(0, 0),
+		Example: "  pawl bench languages --language python --alone",
 	}
 	languages, durabilities := []string{"node", "python", "java"}, []string{measure.Process, measure.Disk}
 	f := cmd.Flags()
 	f.IntVar(&o.Rounds, "rounds", 5, "rounds of each job, in which all sides take turns; medians are shown")
 	f.DurationVar(&o.Duration, "duration", time.Second, "how long a round of one side")
-	f.StringSliceVar(&o.Languages, "language", languages, "one or several")
-	f.StringSliceVar(&o.Durabilities, "durability", durabilities, "one or both")
+	f.StringSliceVar(&o.Languages, "language", languages, "the languages to measure: node, python, java")
+	f.StringSliceVar(&o.Durabilities, "durability", durabilities, "the durabilities to measure: process, disk")
 	f.BoolVar(&o.Alone, "alone", false, "leave out KAR's clients, Restate and DBOS, and their download")
 	f.BoolVar(&o.Postgres, "postgres", false, "measure instead an order from Python on a private PostgreSQL, beside DBOS for Python")
 	benchFlags(cmd, &o.Dir, &asJSON)

@@ -13,7 +13,7 @@ func (c *commands) benchLive() *cobra.Command {
 	var o bench.LiveOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "live", Short: "Appends to a long and a short log, streams of previews, and many readers", Args: cli.Args(0, 0),
+		Use: "live", Short: "Measure appends to logs, streams of previews, and many readers", Args: cli.Args(0, 0),
 		Example: "  pawl bench live --streams 100 --on pawl:./data",
 	}
 	f := cmd.Flags()

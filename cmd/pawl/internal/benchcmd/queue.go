@@ -13,7 +13,7 @@ func (c *commands) benchQueue() *cobra.Command {
 	var o bench.QueueOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "queue", Short: "The queue on one host, beside a bare mapped log", Args: cli.Args(0, 0),
+		Use: "queue", Short: "Measure the queue on one host, compared with a bare memory-mapped log", Args: cli.Args(0, 0),
 		Example: "  pawl bench queue --dir /var/lib/pawl --rounds 9",
 	}
 	f := cmd.Flags()
@@ -38,7 +38,7 @@ func (c *commands) benchReplica() *cobra.Command {
 	var o bench.ReplicaOptions
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "replica", Short: "The queue on two and three hosts over loopback, beside bare TCP and a bare flush", Args: cli.Args(0, 0),
+		Use: "replica", Short: "Measure the queue on two and three hosts over loopback, compared with bare TCP and a bare flush", Args: cli.Args(0, 0),
 		Example: "  pawl bench replica --dir /var/lib/pawl --rounds 9",
 	}
 	f := cmd.Flags()

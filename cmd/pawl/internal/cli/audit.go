@@ -65,7 +65,7 @@ func (c *CLI) Recorded(ctx context.Context, app *client.Client, action string, d
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), guestPatience)
 	defer cancel()
 	if _, lost := app.ReportAct(ctx, v1.DirectAct{ID: id, Status: statusOf(err)}); lost != nil {
-		fmt.Fprintln(c.Errs, "pawl: the audit trail may lack the outcome:", Visible(lost.Error()))
+		fmt.Fprintln(c.Errs, "pawl: the outcome of this command may be missing from the audit trail:", Visible(lost.Error()))
 	}
 	return err
 }
@@ -78,7 +78,7 @@ func (c *CLI) RecordedIn(dir, action string, do func() error) error {
 	err := do()
 	act.End(statusOf(err), "", time.Now())
 	if lost := audit.Leave(dir, act); lost != nil && err == nil {
-		fmt.Fprintln(c.Errs, "pawl: the audit trail may lack this act:", lost)
+		fmt.Fprintln(c.Errs, "pawl: this command may be missing from the audit trail:", lost)
 	}
 	return err
 }

@@ -37,7 +37,7 @@ type CLI struct {
 func (c *CLI) Root(examples string, commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "pawl",
-		Short:         "Call, inspect and operate a running Pawl application",
+		Short:         "Run, inspect and repair a Pawl application: its workflows and its actors",
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.ArbitraryArgs,
@@ -68,9 +68,9 @@ func (c *CLI) Root(examples string, commands ...*cobra.Command) *cobra.Command {
 	root.SetFlagErrorFunc(badFlag)
 	root.CompletionOptions.HiddenDefaultCmd = false
 	flags := root.PersistentFlags()
-	flags.StringVar(&c.Engine, "engine", "", "where the application is: a data directory, unix:PATH, http(s)://HOST:PORT or the URL of its engine; else PAWL_ENGINE")
-	flags.StringVar(&c.App, "app", "", "with --engine kafka://...: name of the application; else PAWL_APP, or main")
-	flags.StringVar(&c.TokenFile, "token-file", "", "the file with the token of http(s)://HOST:PORT; else PAWL_TOKEN")
+	flags.StringVar(&c.Engine, "engine", "", "where the application is: a data directory, unix:PATH, http(s)://HOST:PORT or the URL of its engine; default $PAWL_ENGINE")
+	flags.StringVar(&c.App, "app", "", "with --engine kafka://...: name of the application; default $PAWL_APP, or main")
+	flags.StringVar(&c.TokenFile, "token-file", "", "the file with the token for an --engine that is reached over the network; default $PAWL_TOKEN")
 	flags.StringVarP(&c.Format, "output", "o", "", "table for people (the default); json, jsonl or id for programs")
 	_ = flags.SetAnnotation("output", MayBeEmpty, []string{"true"}) // it is there
 	root.AddCommand(commands...)
@@ -84,7 +84,7 @@ func (c *CLI) Root(examples string, commands ...*cobra.Command) *cobra.Command {
 func checkEmpty(cmd *cobra.Command) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if f.Value.Type() == "string" && f.Value.String() == "" && f.Annotations[MayBeEmpty] == nil {
-			err = Usagef("--%s is empty; leave it out if it is to say nothing", f.Name)
+			err = Usagef("--%s is empty: give it a value, or leave it out. Is a shell variable not set?", f.Name)
 		}
 	})
 	return err
@@ -128,7 +128,7 @@ func unknownCommand(cmd *cobra.Command, word string) error {
 func Args(least, most int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) < least || most >= 0 && len(args) > most {
-			return Usagef("use it as: %s", cmd.UseLine())
+			return Usagef("wrong number of arguments; use it as: %s", cmd.UseLine())
 		}
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 // Confirm asks a question on a terminal. Without one it refuses: a program
 // says --yes.
 func (c *CLI) Confirm(question string) error {
-	nobody := Usagef("%s Nobody is here to ask: say --yes", question)
+	nobody := Usagef("%s Nothing was changed, because there is no terminal to ask on. To confirm, add --yes", question)
 	if !IsTerminal(c.In) {
 		return nobody
 	}
@@ -29,7 +29,7 @@ func (c *CLI) Confirm(question string) error {
 	case "y", "yes":
 		return nil
 	}
-	return &Failure{Exit: v1.ExitRefused, Text: "not done"}
+	return &Failure{Exit: v1.ExitRefused, Text: "not confirmed, so nothing was changed"}
 }
 
 // Caution is Confirm for a risk that the command cannot rule out, and has no evidence of. Without a

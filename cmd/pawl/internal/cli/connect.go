@@ -44,7 +44,7 @@ func (c *CLI) Connect(ctx context.Context) (*client.Client, error) {
 	}
 	return nil, &Failure{
 		Exit: v1.ExitNobody,
-		Text: "nobody reachable: no --engine, no PAWL_ENGINE, no " + StandardData + "/" + v1.SocketName +
+		Text: "no application found: no --engine, no PAWL_ENGINE, no " + StandardData + "/" + v1.SocketName +
 			", and nothing listens on " + StandardPort,
 		Next: "start the application here, or say where it is: " + engineForms,
 	}
@@ -117,7 +117,7 @@ func noType(typ string, types []v1.Type) *Failure {
 	if near := nearestType(typ, types); near != "" {
 		f.Text += ". Did you mean " + near + "?"
 	} else if len(types) > 0 {
-		f.Text += ": nobody hosts it, and nothing is recorded of it. There is " + strings.Join(namesOf(types), ", ")
+		f.Text += ": no worker hosts it, and nothing is recorded about it. The known types are " + strings.Join(namesOf(types), ", ")
 	}
 	return f
 }
@@ -150,16 +150,16 @@ func (c *CLI) Sendable(ctx context.Context, cl *client.Client, typ string, anywa
 	}
 	if i < 0 && !anyway && nearestType(typ, types) != "" {
 		f := noType(typ, types)
-		f.Next = "pawl types lists them with their methods; --anyway sends it, to wait for a component that hosts " + typ
+		f.Next = "pawl types lists the types with their methods. To send the request anyway, add --anyway: it then waits for a worker that hosts " + typ
 		return f
 	}
-	fmt.Fprintf(c.Errs, "nobody hosts %s now: it waits for a component that does\n", Visible(typ))
+	fmt.Fprintf(c.Errs, "no worker hosts %s now: the request waits until one does\n", Visible(typ))
 	return nil
 }
 
 // AnywayFlag adds the flag that sends a request although its type looks misspelt.
 func AnywayFlag(cmd *cobra.Command, anyway *bool) {
-	cmd.Flags().BoolVar(anyway, "anyway", false, "send the request even if the type is unknown and looks misspelt")
+	cmd.Flags().BoolVar(anyway, "anyway", false, "send the request even if the type is unknown and looks misspelled")
 }
 
 // With runs do with the application found.

@@ -80,9 +80,9 @@ func (c *CLI) Meaning(err error) (exit v1.Exit, next string) {
 	}
 	if u, ok := errors.AsType[*Unknown](err); ok {
 		if u.ID == "" {
-			return v1.ExitOutcomeUnknown, "it may or may not happen: look with pawl invocations ls; with --key it can be sent again"
+			return v1.ExitOutcomeUnknown, "the request may or may not have arrived. Check with pawl invocations ls. If you gave --key, repeating the command is safe"
 		}
-		return v1.ExitOutcomeUnknown, "it goes on: " + shell.Command("pawl invocations wait", "", u.ID)
+		return v1.ExitOutcomeUnknown, "the invocation continues. To get its result: " + shell.Command("pawl invocations wait", "", u.ID)
 	}
 	if _, ok := errors.AsType[*client.Unreachable](err); ok {
 		return v1.ExitNobody, "start the application, or say where it is: " + engineForms
@@ -110,10 +110,10 @@ func nextOf(p *v1.Problem) string {
 	switch p.Code {
 	case engine.ErrNotFound:
 		if p.Status == http.StatusGone && p.Invocation == "" { // events
-			return "pawl events --after 0 begins with the oldest event that is kept"
+			return "pawl events --after 0 starts with the oldest event that is kept"
 		}
 	case engine.ErrParked:
-		return fmt.Sprintf("pawl invocations show %[1]s; then resume, answer, skip or cancel %[1]s", shell.Word(p.Invocation))
+		return fmt.Sprintf("pawl invocations show %[1]s says why it is parked. Then run pawl invocations resume, answer, skip or cancel %[1]s", shell.Word(p.Invocation))
 	case engine.ErrOutcomeUnknown:
 		return shell.Command("pawl invocations wait", "", p.Invocation)
 	case engine.ErrNoHost:
@@ -125,7 +125,7 @@ func nextOf(p *v1.Problem) string {
 	case engine.ErrNoMethod:
 		return "pawl types lists the methods of types in Go; those of other languages are in their source"
 	case engine.ErrUnavailable:
-		return "look into the log of the application"
+		return "read the application's log, or run pawl doctor"
 	}
 	return ""
 }

@@ -25,7 +25,7 @@ import (
 const guestPatience = 10 * time.Second
 
 // SharedAdvice says what to do when an application on other systems does not answer.
-const SharedAdvice = "if the application runs, its servers hold it up: mend what pawl doctor finds on them; else start it"
+const SharedAdvice = "start the application. If it is already running, its servers are not answering: run pawl doctor on them, and fix what it finds"
 
 // Shared reports whether a name is the URL of an engine on other systems, such as kafka://.
 // No /v1 answers at its addresses.

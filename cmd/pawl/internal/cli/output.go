@@ -125,7 +125,7 @@ func (c *CLI) Show(l *List) error {
 
 // BadFormat returns the error for an unknown value of --output.
 func BadFormat(format string) error {
-	return Usagef("-o %s: it is table, json, jsonl or id", format)
+	return Usagef("-o %s is not a format: use table, json, jsonl or id", format)
 }
 
 // checkFormat refuses a format before anything is done, not only when its result

@@ -60,7 +60,7 @@ func (c *CLI) CheckAddress(name string) error {
 	if fi, missing := os.Stat(name); missing != nil || !fi.IsDir() {
 		return Usagef("%s", err)
 	}
-	fmt.Fprintf(c.Errs, "pawl: the data are in a directory on this machine, since one of that name exists; %v\n", err)
+	fmt.Fprintf(c.Errs, "pawl: the data is in a directory on this machine, since one of that name exists; %v\n", err)
 	return nil
 }
 

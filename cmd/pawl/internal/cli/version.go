@@ -41,6 +41,6 @@ func RelayedText(components []v1.Component) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "relayed through the database, for lack of a direct connection to the keeper: " + strings.Join(names, ", ") +
+	return "relayed through the database, for lack of a direct connection to the leader: " + strings.Join(names, ", ") +
 		". That is slower, and takes one more connection for each process"
 }

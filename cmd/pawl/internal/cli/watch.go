@@ -54,7 +54,7 @@ func (c *CLI) Watched(ctx context.Context, get func() (*List, error)) error {
 	}
 }
 
-func unwatchable() error { return Usagef("-w goes with tables, -o jsonl and -o id") }
+func unwatchable() error { return Usagef("-w works only with tables, -o jsonl and -o id") }
 
 // Again shows a list in place of the one before.
 func (c *CLI) Again(l *List) {

@@ -31,6 +31,7 @@ func Commands(shared *cli.CLI) []*cobra.Command {
 func (c *commands) schemaCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "schema", Short: "Print the statements that create the tables, for your migrations", Args: cli.Args(0, 0),
+		Example: "  pawl database schema > migrations/pawl.sql",
 		RunE: func(*cobra.Command, []string) error {
 			_, err := fmt.Fprint(c.Out, schema)
 			return err

@@ -29,8 +29,9 @@ func (c *commands) pruneCommand() *cobra.Command {
 	var older string
 	var dryRun, unowned bool
 	cmd := &cobra.Command{
-		Use: "prune URL", Short: "Delete the keys of transactions that no invocation can need", Args: cli.Args(1, 1),
-		Long: `Delete the keys of transactions that no invocation can need.
+		Use: "prune URL", Short: "Delete the rows of pawl_transactions that are no longer needed", Args: cli.Args(1, 1),
+		Long: `Delete the rows of pawl_transactions that are no longer needed. Each row is the key by which
+Pawl knows that a transaction committed, and keeps it from running twice.
 
 It asks the running application about each row of pawl_transactions. A row stays while the
 invocation that wrote it, a caller that may repeat that invocation, or its undo is pending or
@@ -70,7 +71,7 @@ deleted then parks its undo.`,
 	}
 	cmd.Flags().StringVar(&older, "older", "7d", "how long a key stays after the end of its invocations")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count the keys, and delete none")
-	cmd.Flags().BoolVar(&unowned, "unowned", false, "take the rows without an owner for those of this application")
+	cmd.Flags().BoolVar(&unowned, "unowned", false, "treat the rows without an owner as this application's, and prune them too")
 	return cmd
 }
 

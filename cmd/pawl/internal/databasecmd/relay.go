@@ -36,7 +36,7 @@ func Relay(ctx context.Context, db *sql.DB, eng engine.Engine, app string, log *
 		for ctx.Err() == nil {
 			err := relayOnce(ctx, db, eng, pawl.Config{App: app, Logger: log, Version: "pawl " + release.Version()}, joined)
 			if joined(); err != nil && ctx.Err() == nil {
-				log.Warn("the relay of the outbox cannot join the engine, and tries again", "error", err)
+				log.Warn("the relay of the outbox cannot join the engine, and retries", "error", err)
 			}
 			select {
 			case <-time.After(time.Second):

@@ -35,7 +35,7 @@ func parseURL(text string) (*pgx.ConnConfig, error) {
 	prefix := scheme.FindString(text)
 	if prefix == "" {
 		if !keywords.MatchString(text) || dotNet.MatchString(text) {
-			return nil, errors.New("this is no URL of PostgreSQL")
+			return nil, errors.New("this is not a PostgreSQL URL")
 		}
 		return pgx.ParseConfig(text)
 	}

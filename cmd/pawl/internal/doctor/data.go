@@ -32,11 +32,11 @@ const (
 func examineSpace(free uint64, err error) finding {
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
-		return finding{"space", true, "not looked at on this system"}
+		return finding{"space", true, "not checked on this system"}
 	case err != nil:
 		return finding{"space", false, err.Error()}
 	case free < leastSpace:
-		return finding{"space", false, fmt.Sprintf("%s are free, under %s: free some, or have less kept (retain= of the engine's URL)",
+		return finding{"space", false, fmt.Sprintf("only %s are free, which is under %s: free some space, or keep less history (retain= in the engine's URL)",
 			cli.BytesText(int64(free)), cli.BytesText(leastSpace))} //nolint:gosec // under leastSpace
 	}
 	return finding{"space", true, cli.BytesText(int64(min(free, 1<<62))) + " are free"} //nolint:gosec // bounded
@@ -47,13 +47,13 @@ func examineSpace(free uint64, err error) finding {
 func examineInodes(free, all uint64, err error) finding {
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
-		return finding{"inodes", true, "not looked at on this system"}
+		return finding{"inodes", true, "not checked on this system"}
 	case err != nil:
 		return finding{"inodes", false, err.Error()}
 	case all == 0:
 		return finding{"inodes", true, "the file system makes them as needed"}
 	case free < leastNodes:
-		return finding{"inodes", false, fmt.Sprintf("%d of %d are free, under %d: the disk has room for few more files; remove some, or have less kept (retain= of the engine's URL)",
+		return finding{"inodes", false, fmt.Sprintf("%d of %d are free, under %d: the disk has room for few more files; remove some, or keep less history (retain= in the engine's URL)",
 			free, all, leastNodes)}
 	}
 	return finding{"inodes", true, fmt.Sprintf("%d of %d are free", free, all)}
@@ -62,7 +62,7 @@ func examineInodes(free, all uint64, err error) finding {
 func examineFiles(limit uint64, err error) finding {
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
-		return finding{"open files", true, "not looked at on this system"}
+		return finding{"open files", true, "not checked on this system"}
 	case err != nil:
 		return finding{"open files", false, err.Error()}
 	case limit < leastFiles:
@@ -92,8 +92,7 @@ func examineTimes(dir string, now time.Time) finding {
 		return finding{"file times", false, err.Error()}
 	}
 	if ahead := newest.Sub(now); ahead > mostSkew {
-		return finding{"file times", false, fmt.Sprintf("files are newer than the clock by %v: it was set back; "+
-			"reminders wait until it has caught up; set it", ahead.Round(time.Second))}
+		return finding{"file times", false, fmt.Sprintf("files are newer than the clock by %v, so the clock was set back. Reminders wait until it catches up: set the clock", ahead.Round(time.Second))}
 	}
 	return finding{"file times", true, "none is ahead of the clock"}
 }
@@ -107,7 +106,7 @@ func examineFileSystem(dir string) finding {
 	defer func() { _ = d.Close() }()
 	k, ok := d.(interface{ Kind() (string, bool, error) })
 	if !ok {
-		return finding{"file system", true, "not looked at on this system"}
+		return finding{"file system", true, "not checked on this system"}
 	}
 	kind, coherent, err := k.Kind()
 	return fileSystemFinding(kind, coherent, err)
@@ -130,7 +129,7 @@ func examineSocket(ctx context.Context, dir, name string) finding {
 	fi, err := os.Lstat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return finding{name, true, "not there: nobody serves it"}
+		return finding{name, true, "it does not exist, so no process serves this directory"}
 	case err != nil:
 		return finding{name, false, err.Error()}
 	case fi.Mode().Type() != fs.ModeSocket:
@@ -140,10 +139,10 @@ func examineSocket(ctx context.Context, dir, name string) finding {
 	}
 	conn, err := socket.Dial(ctx, path)
 	if err != nil {
-		return finding{name, false, "nobody answers, its process was killed: start it again, which replaces the socket, or remove " + path}
+		return finding{name, false, "nobody answers, because its process was killed: start the process again, which replaces the socket, or remove " + path}
 	}
 	_ = conn.Close()
-	return finding{name, true, "somebody answers"}
+	return finding{name, true, "a process answers"}
 }
 
 // examineJournal reports which process has the journal open, and whether this binary can

@@ -36,7 +36,10 @@ type finding struct {
 func (c *commands) doctorCommand() *cobra.Command {
 	dir := cli.StandardData
 	var listens []string
-	cmd := &cobra.Command{Use: "doctor", Short: "Check the engine, its data directory or its servers, and the clock", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{
+		Use: "doctor", Short: "Check the engine, its data and its servers, and say how to fix each fault", Args: cli.Args(0, 0),
+		Example: "  pawl doctor\n  pawl doctor --data ./data --listen 127.0.0.1:7070",
+	}
 	cmd.Flags().StringVar(&dir, "data", cli.StandardData, "the data directory")
 	cmd.Flags().StringArrayVar(&listens, "listen", nil, "check that HOST:PORT is free, or name the process that uses it; repeatable")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -163,7 +166,7 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 	}
 	if len(homeless) > 0 {
 		slices.Sort(homeless)
-		return append(out, finding{"types", false, fmt.Sprintf("nobody hosts %v: start a component that does", homeless)})
+		return append(out, finding{"types", false, fmt.Sprintf("no worker hosts %v: start a worker that does", homeless)})
 	}
 	return append(out, finding{"types", true, fmt.Sprintf("%d, all hosted", len(types))})
 }
@@ -207,7 +210,7 @@ var earliest = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 func examineClock() finding {
 	now := time.Now()
 	if now.Before(earliest) {
-		return finding{"clock", false, "it says " + now.Format(time.RFC3339) + ": reminders would be late; set it"}
+		return finding{"clock", false, "it says " + now.Format(time.RFC3339) + ": reminders would be late; set the clock"}
 	}
 	return finding{"clock", true, now.Format(time.RFC3339)}
 }

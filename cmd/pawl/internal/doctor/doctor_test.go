@@ -91,7 +91,7 @@ func TestDoctorOfPorts(t *testing.T) {
 	}()
 	who := "held by process " + strconv.Itoa(os.Getpid()) + " ("
 	if runtime.GOOS != "linux" {
-		who = "held by a process that the system does not tell"
+		who = "held by an unknown process"
 	}
 	if f := examinePort(t.Context(), l.Addr().String()); f.OK || !strings.Contains(f.Says, who) || !strings.Contains(f.Says, "--listen") {
 		t.Errorf("another's: %+v, want %q", f, who)

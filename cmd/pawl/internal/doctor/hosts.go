@@ -37,13 +37,14 @@ func (c *commands) hostsCommand() *cobra.Command {
 		return cmd
 	}
 	replace := &cobra.Command{
-		Use: "replace", Short: "Set the data of a stopped host aside, so that it gets those of the keeper",
-		Long: `Set the data of a stopped host aside, so that it gets those of the keeper.
+		Use: "replace", Short: "Set a stopped host's data aside, so that the host copies the leader's data",
+		Long: `Set a stopped host's data aside, so that the host copies the leader's data.
 
 Use it for damaged data, and always after a disk snapshot was restored. Nothing is deleted.
-If the host has more records than the other hosts that answer, it names that number and asks.
-It reaches them with the token and the certificates of --engine, --token-file or the environment.
-At its next start the host is filled while the keeper answers. Then the others refuse its old data.`,
+If the host has more records than the other hosts that answer, the command says how many, and asks.
+It reaches those hosts with the token and the certificates of --engine, --token-file or the environment.
+At its next start the host copies the data from the leader, which keeps serving. From then on, the
+other hosts reject its old data.`,
 		Example: `  systemctl stop pawl@h2 && pawl hosts replace --data /var/lib/pawl/h2/data && systemctl start pawl@h2 && pawl ready`,
 	}
 	yes := replace.Flags().BoolP("yes", "y", false, "do not ask, even if the other hosts lack records of this one")
@@ -57,9 +58,10 @@ At its next start the host is filled while the keeper answers. Then the others r
 				return "", err
 			}
 			return c.repair(dir, "replace-host", setDataAside)
-		}, "The old data are in %s. Start the host, and delete them when pawl ready succeeds."),
+		}, "The old data is in %s. Start the host, and delete the old data when pawl ready succeeds."),
 		onData(&cobra.Command{
-			Use: "accept-loss", Short: "Let a host go on that has stopped because acknowledged records are missing",
+			Use: "accept-loss", Short: "Accept that acknowledged records are lost, so that a host that stopped for that reason can start",
+			Example: "  pawl hosts accept-loss --data /var/lib/pawl/h1/data",
 		}, func(_ context.Context, dir string) (string, error) {
 			if local.StoppedByLoss(dir) == nil { // there is no act, and dir may be any directory
 				return local.AcceptLoss(dir)
@@ -82,7 +84,7 @@ func (c *commands) repair(dir, action string, do func(dir string) (string, error
 func checkStoppedHost(dir string) error {
 	journal := filepath.Join(dir, "journal")
 	if _, err := os.Stat(filepath.Join(journal, queue.CopyMark)); errors.Is(err, fs.ErrNotExist) {
-		return cli.Usagef("%s has no data of one of several hosts: name them with --data. A host with an empty directory only needs to be started", dir)
+		return cli.Usagef("%s is not the data directory of a host of pawl serve --hosts: name that directory with --data. If the host's directory is empty, just start the host", dir)
 	}
 	d, err := queue.OS().OpenDir(journal, false)
 	if err != nil {
@@ -131,13 +133,13 @@ func examineContent(ctx context.Context, dir string) (out []finding) {
 	case err != nil:
 		out = append(out, finding{"membership", false, err.Error()})
 	case hosts != nil:
-		out = append(out, finding{"membership", true, "the data belong to --hosts " + strings.Join(hosts, ",")})
+		out = append(out, finding{"membership", true, "the data belongs to --hosts " + strings.Join(hosts, ",")})
 	}
 	if err := local.StoppedByLoss(dir); err != nil {
 		out = append(out, finding{"loss", false, err.Error()})
 	}
 	for _, path := range local.AcceptedLosses(dir) {
-		out = append(out, finding{"loss", false, "acknowledged records were lost, and an operator has accepted that: reconcile the application, then move " + path + " away"})
+		out = append(out, finding{"loss", false, "acknowledged records were lost, and an operator accepted the loss: compare the application's data with your outside records, then move " + path + " away"})
 	}
 	switch r, err := verifyJournal(journal); {
 	case errors.Is(err, fs.ErrNotExist):
@@ -149,7 +151,7 @@ func examineContent(ctx context.Context, dir string) (out []finding) {
 		out = append(out, finding{"records", true, cli.BytesText(r.Bytes) + " of journal are intact"})
 	}
 	if why, needed := local.NeededState(dir); needed {
-		return append(out, finding{"state", false, "this host waits for the state of the keeper: " + why})
+		return append(out, finding{"state", false, "this host waits for a copy of the leader's state: " + why})
 	}
 	switch n, err := local.VerifyState(ctx, dir); {
 	case errors.Is(err, fs.ErrNotExist):

@@ -16,7 +16,7 @@ import (
 )
 
 // noKeeper replaces the error of a command that has waited for the engine in vain.
-const noKeeper = "no keeper answers"
+const noKeeper = "no leader answers"
 
 // examinePeers asks the running host of a data directory why there is no keeper. It reports nothing if no host
 // runs there, or if the host has a keeper.
@@ -41,12 +41,12 @@ func examinePeers(ctx context.Context, dir string) (out []finding) {
 			voters++
 		}
 		if h.Host == own.Refused {
-			out = append(out, finding{"loss", false, fmt.Sprintf("this host has acknowledged records that %s lacked as the keeper, so that host has stopped: keep the data of this host. "+
-				"Run pawl doctor --data on the other hosts, which says how to go on", h.Name)})
+			out = append(out, finding{"loss", false, fmt.Sprintf("this host has acknowledged records that %s lacked when it was the leader, so that host "+
+				"stopped. Keep the data of this host. Run pawl doctor --data on the other hosts, which says what to do", h.Name)})
 		}
 	}
 	if o.Source == 0 || voters < o.Promises {
-		out = append(out, finding{"keeper", false, fmt.Sprintf("there is none; %d hosts must vote, and %d can: %s. Run pawl doctor --data on the hosts that are not connected",
+		out = append(out, finding{"keeper", false, fmt.Sprintf("there is no leader; %d hosts must vote, and %d can: %s. Run pawl doctor --data on the hosts that are not connected",
 			o.Promises, voters, strings.Join(others, "; "))})
 	}
 	return out

@@ -38,7 +38,7 @@ func examinePort(ctx context.Context, address string) finding {
 
 // holder names the process that listens at an address.
 func holder(address string) string {
-	const unknown = "a process that the system does not tell: of another user or container"
+	const unknown = "an unknown process, probably of another user or container"
 	_, text, _ := net.SplitHostPort(address)
 	port, err := strconv.ParseUint(text, 10, 16)
 	if err != nil {

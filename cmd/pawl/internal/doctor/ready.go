@@ -26,15 +26,15 @@ const SteadyFor = 2 * time.Second
 func (c *commands) readyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "ready", Short: "Wait until the engine and all its hosts are up", Args: cli.Args(0, 0),
-		Long: `Wait until the engine records, and all its hosts are up and have caught up.
+		Long: `Wait until the engine accepts writes, and all its hosts are up and have caught up.
 
-Several hosts must stay so for two seconds. Run it between the restarts of a rolling upgrade.
-If the time is over, it says what is missing.`,
+Run it between the restarts of a rolling upgrade. With several hosts, all must stay ready for two
+seconds. If the wait times out, the command says what is missing.`,
 		Example: `  systemctl restart pawl@h1 && pawl ready
   systemctl restart pawl-app@1 && pawl ready --replicas Order=3,Stock=3`,
 	}
-	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait; 0: look once")
-	replicas := cmd.Flags().StringToInt("replicas", nil, "TYPE=N: also wait until N components host the type")
+	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait; 0: check once")
+	replicas := cmd.Flags().StringToInt("replicas", nil, "TYPE=N: also wait until N workers host the type")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var since time.Time // of the good looks in a row
 		for end := time.Now().Add(*wait); ; time.Sleep(200 * time.Millisecond) {
@@ -95,7 +95,7 @@ func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int)
 			}
 		}
 		if have < want {
-			return false, &cli.Failure{Exit: v1.ExitFound, Text: fmt.Sprintf("%d of %d components host %s", have, want, typ), Next: "pawl ps lists them"}
+			return false, &cli.Failure{Exit: v1.ExitFound, Text: fmt.Sprintf("%d of %d workers host %s", have, want, typ), Next: "pawl ps lists them"}
 		}
 	}
 	return len(all.Keepers) > max(len(all.Shards), 1), nil
@@ -110,7 +110,7 @@ func examineShards(durability string, hosts []v1.Keeper, shards int) (out []find
 		own := v1.OfShard(hosts, shard)
 		f := examineHosts(durability, own)
 		if keeper := slices.IndexFunc(own, func(k v1.Keeper) bool { return engine.KeeperRole(k.Role) == engine.RoleKeeper }); f.OK && keeper >= 0 {
-			f.Says += "; the keeper is " + cmp.Or(own[keeper].Component, own[keeper].Address)
+			f.Says += "; the leader is " + cmp.Or(own[keeper].Component, own[keeper].Address)
 		}
 		f.Says = fmt.Sprintf("shard %d: %s", shard, f.Says)
 		out = append(out, f)
@@ -131,13 +131,13 @@ func examineHosts(durability string, hosts []v1.Keeper) finding {
 		case role == engine.RoleDown:
 			return finding{"hosts", false, cmp.Or(h.Address, h.Component) + " is down: start it, or read its log"}
 		case role == engine.RoleFilling:
-			return finding{"hosts", false, h.Address + " is being filled, and cannot take over yet: wait, or read its log"}
+			return finding{"hosts", false, h.Address + " is still copying the data, and cannot take over yet: wait, or read its log"}
 		case h.Lag != nil && *h.Lag > mostLag:
 			return finding{"hosts", false, fmt.Sprintf("%s: if it does not catch up, check its disk and its network", cli.KeeperText(h))}
 		}
 	}
 	if !kept {
-		return finding{"hosts", false, "the keeper does not answer: try again, or read its log"}
+		return finding{"hosts", false, "the leader does not answer: try again, or read its log"}
 	}
 	return finding{"hosts", true, fmt.Sprintf("%d, all up to date", len(hosts))}
 }
@@ -154,5 +154,5 @@ func examineStandbys(durability string, processes []v1.Keeper) []finding {
 		return nil
 	}
 	return []finding{{"standbys", false, "the log does not answer the processes of " + strings.Join(down, ", ") +
-		", so they cannot take over: read their logs, and check their way to the servers"}}
+		", so they cannot take over: read their logs, and check their connection to the servers"}}
 }

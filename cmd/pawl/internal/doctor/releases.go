@@ -23,5 +23,5 @@ func examineReleases(components []v1.Component) []finding {
 	for _, release := range slices.Sorted(maps.Keys(hosts)) {
 		groups = append(groups, release+" on "+strings.Join(hosts[release], ", "))
 	}
-	return []finding{{"releases", false, "upgrade the hosts of an older release, since its faults return when such a host is the keeper: " + strings.Join(groups, "; ")}}
+	return []finding{{"releases", false, "upgrade the hosts that run an older release, because its bugs return whenever such a host is the leader: " + strings.Join(groups, "; ")}}
 }

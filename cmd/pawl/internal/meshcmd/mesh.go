@@ -36,12 +36,15 @@ one's own, signed as those of the nodes are.`
 	f.StringVar(&m.cert, "tls-cert", "", "with TLS: the file of this observer's certificate")
 	f.StringVar(&m.key, "tls-key", "", "with TLS: the file of its key")
 	f.StringVar(&m.ca, "tls-ca", "", "with TLS: the file of the certificate that signs the nodes'")
-	f.DurationVar(&m.timeout, "timeout", 3*time.Second, "for an answer")
+	f.DurationVar(&m.timeout, "timeout", 3*time.Second, "how long to wait for an answer")
 	return cmd
 }
 
 func (m *meshCLI) lsCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "ls [NODE]", Short: "List the members, as a node sees them", Args: cli.Args(0, 1)}
+	cmd := &cobra.Command{
+		Use: "ls [NODE]", Short: "List the nodes of the mesh, as one node sees them", Args: cli.Args(0, 1),
+		Example: "  pawl mesh ls --node ann=127.0.0.1:7400",
+	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return m.with(cmd.Context(), func(n *mesh.Node) error {
 			return m.Watched(cmd.Context(), func() (*cli.List, error) {
@@ -87,6 +90,7 @@ func (m *meshCLI) statusCommand() *cobra.Command {
 	var prefix string
 	cmd := &cobra.Command{
 		Use: "status [NODE]", Short: "Show the links, counters and actors of a node", Args: cli.Args(0, 1),
+		Example: "  pawl mesh status bob --node ann=127.0.0.1:7400",
 	}
 	cmd.Flags().StringVar(&prefix, "actors", "", "only actors with this name prefix")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -185,8 +189,9 @@ func (m *meshCLI) pingCommand() *cobra.Command {
 	var count int
 	cmd := &cobra.Command{
 		Use: "ping [[ACTOR@]NODE]", Short: "Measure the round trip to a node, and check that an actor exists", Args: cli.Args(0, 1),
+		Example: "  pawl mesh ping ear@bob --node ann=127.0.0.1:7400",
 	}
-	cmd.Flags().IntVar(&count, "count", 3, "how often")
+	cmd.Flags().IntVar(&count, "count", 3, "number of pings")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if count < 1 {
 			return cli.Usagef("--count is at least 1")
@@ -222,6 +227,7 @@ func (m *meshCLI) shutdownCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use: "shutdown ACTOR@NODE", Short: "Shut an actor down: it rejects new messages and handles the waiting ones", Args: cli.Args(1, 1),
+		Example: "  pawl mesh shutdown ear@bob --node ann=127.0.0.1:7400",
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

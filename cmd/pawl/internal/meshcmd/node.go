@@ -125,7 +125,7 @@ func (m *meshCLI) reach(ctx context.Context, n *mesh.Node, p mesh.Peer) error {
 		if failed && sent.Err != nil || ctx.Err() != nil {
 			return &cli.Failure{
 				Exit: v1.ExitNobody, Text: fmt.Sprintf("node %s does not answer at %s: %s", p.ID, p.Addr, cause(err)),
-				Next: "is it there, by this name, with this secret or TLS? " + nodeHint,
+				Next: "check that the node runs at that address, with this name, and with the same secret or TLS. " + nodeHint,
 			}
 		}
 		select {

@@ -16,11 +16,12 @@ import (
 func (m *meshCLI) topCommand() *cobra.Command {
 	t := top{meshCLI: m}
 	cmd := &cobra.Command{
-		Use: "top [NODE]", Short: "Show the busiest actors of a node, again and again", Args: cli.Args(0, 1),
+		Use: "top [NODE]", Short: "Show the busiest actors of a node, refreshed until you interrupt it", Args: cli.Args(0, 1),
+		Example: "  pawl mesh top --node ann=127.0.0.1:7400",
 	}
 	f := cmd.Flags()
-	f.IntVar(&t.count, "count", 0, "how often; 0: until interrupted")
-	f.DurationVar(&t.every, "every", time.Second, "how often it is asked")
+	f.IntVar(&t.count, "count", 0, "number of refreshes; 0: until interrupted")
+	f.DurationVar(&t.every, "every", time.Second, "time between refreshes")
 	f.IntVar(&t.lines, "lines", 20, "number of actors to show")
 	f.StringVar(&t.prefix, "actors", "", "only actors with this name prefix")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -28,12 +28,13 @@ type appendFlags struct {
 func (q *queues) append() *cobra.Command {
 	a := appendFlags{queues: q}
 	c := &cobra.Command{
-		Use:   "append DIR",
-		Short: "Append the lines of standard input",
+		Use:     "append DIR",
+		Short:   "Append the lines of standard input",
+		Example: "  echo hello | pawl queue append ./orders",
 		Long: "Append each line of standard input as an entry to a queue, which no other process may have open\n" +
 			"for appending. A missing queue is created. All entries are flushed when the command ends.\n\n" +
 			"With -c FILE and --host HOST, DIR is the name of a queue in that file. The entries of a replicated queue go\n" +
-			"to that host, which must be running and be the source. All entries count when the command succeeds.",
+			"to that host, which must be running and be the source. All entries are committed when the command succeeds.",
 		Args: cli.Args(1, 1),
 		RunE: func(c *cobra.Command, args []string) error { return a.run(c, args[0]) },
 	}

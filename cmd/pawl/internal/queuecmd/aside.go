@@ -12,8 +12,9 @@ import (
 func (q *queues) aside() *cobra.Command {
 	e := entries{queues: q}
 	c := &cobra.Command{
-		Use:   "aside DIR [FILE]",
-		Short: "List the torn-* files with messages that were set aside, or print one",
+		Use:     "aside DIR [FILE]",
+		Short:   "List the torn-* files with messages that were set aside, or print one",
+		Example: "  pawl queue aside ./orders",
 		Long: "List the files with messages that were set aside after a crash, by a repair or by a take-over.\n" +
 			"With FILE, print the readable messages in that file. Each line begins with the offset of the\n" +
 			"message in its cycle, because its index may belong to another message now. The output of\n" +

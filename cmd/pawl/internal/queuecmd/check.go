@@ -14,11 +14,12 @@ import (
 
 func (q *queues) verify() *cobra.Command {
 	return &cobra.Command{
-		Use:   "verify DIR",
-		Short: "Read and check every byte of a queue",
-		Long: "Read and check every byte of a queue. The command fails if there is damage; see repair. A torn\n" +
-			"tail is reported without failing, because the next opening sets it aside. So is a hint: a fault\n" +
-			"that affects no entry.",
+		Use:     "verify DIR",
+		Short:   "Read and check every byte of a queue",
+		Example: "  pawl queue verify ./orders",
+		Long: "Read and check every byte of a queue. If there is damage, the command fails: see pawl queue repair.\n" +
+			"Two findings are reported without failing. A torn tail is an incomplete last write, which the next\n" +
+			"opening sets aside. A hint is a fault that affects no entry.",
 		Args: cli.Args(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			b := q.Bar()
@@ -73,8 +74,9 @@ func reportList(r *queue.Report) *cli.List {
 func (q *queues) repair() *cobra.Command {
 	var dry, last bool
 	c := &cobra.Command{
-		Use:   "repair DIR",
-		Short: "Remove damage, so that a queue opens again",
+		Use:     "repair DIR",
+		Short:   "Remove damage, so that a queue opens again",
+		Example: "  pawl queue repair ./orders --dry-run",
 		Long: "Remove damage from a queue, so that it opens again. No process may have it open for appending.\n" +
 			"Unreadable entries are given up, after their bytes were copied to torn-* files with a report; no\n" +
 			"index is reused. If there is a copy of the damaged files, restore it instead.",
@@ -132,13 +134,14 @@ func repairList(r *queue.RepairReport, dry bool) *cli.List {
 func (q *queues) replicationRepair() *cobra.Command {
 	var always, yes bool
 	c := &cobra.Command{
-		Use:   "repair DIR",
-		Short: "Make a stopped host copy a damaged queue again from the other hosts",
+		Use:     "repair DIR",
+		Short:   "Make a stopped host copy a damaged queue again from the other hosts",
+		Example: "  pawl queue replication repair orders -c file.yaml --host two",
 		Long: "Read and check every byte of a stopped host's copy of a queue. If there is damage, the directory is\n" +
 			"renamed, with all its files, and the host copies the queue again from the others when it starts.\n" +
-			"Until then it makes no promises. Nothing is deleted: remove the renamed directory once the status\n" +
+			"Until then it does not vote in a take-over. Nothing is deleted: remove the renamed directory once the status\n" +
 			"shows that the host is whole. Named tailers of the copy start again too. Make sure that the others\n" +
-			"have all entries that count: if this host is the only one left, use `pawl queue repair` instead.",
+			"have all committed entries: if this host is the only one left, use `pawl queue repair` instead.",
 		Args: cli.Args(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if hosts, _ := replica.StoredHosts(args[0]); hosts != nil && always && !yes { // the journal of pawl serve --hosts

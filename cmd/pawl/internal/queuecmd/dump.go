@@ -109,10 +109,11 @@ type dumpFlags struct {
 func (q *queues) dump() *cobra.Command {
 	d := dumpFlags{entries: entries{queues: q}}
 	c := &cobra.Command{
-		Use:   "dump DIR",
-		Short: "Print the entries of a queue",
-		Args:  cli.Args(1, 1),
-		RunE:  func(c *cobra.Command, args []string) error { return d.run(c, args[0]) },
+		Use:     "dump DIR",
+		Short:   "Print the entries of a queue",
+		Example: "  pawl queue dump ./orders --limit 10",
+		Args:    cli.Args(1, 1),
+		RunE:    func(c *cobra.Command, args []string) error { return d.run(c, args[0]) },
 	}
 	d.add(c)
 	q.addUncommitted(c)

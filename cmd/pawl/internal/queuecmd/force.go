@@ -44,11 +44,11 @@ func weighForce(o *replica.Overview) (overruled, unknown string) {
 	}
 	for _, h := range o.Hosts {
 		if h.Reached && *h.Appended > best.Index {
-			overruled += fmt.Sprintf("%s has %s entries more than the history that would go on, and would set them aside. ", h.Name, surplus(*h.Appended, best.Index))
+			overruled += fmt.Sprintf("%s has %s entries more than the history that would continue, and would set them aside. ", h.Name, surplus(*h.Appended, best.Index))
 		}
 	}
 	if len(away) > 0 {
-		unknown = fmt.Sprintf("The queue would go on behind entry %v. Later entries on %s, which cannot be reached, would be lost.", best.Index, strings.Join(away, " and "))
+		unknown = fmt.Sprintf("The queue would continue behind entry %v. Later entries on %s, which cannot be reached, would be lost.", best.Index, strings.Join(away, " and "))
 	}
 	return strings.TrimSpace(overruled), unknown
 }

@@ -70,5 +70,5 @@ func (q *queues) reading(dir string, do func(*queue.Queue) error) (err error) {
 
 // addUncommitted adds the flag with which a command prints all entries of a replicated queue.
 func (q *queues) addUncommitted(c *cobra.Command) {
-	c.Flags().BoolVar(&q.uncommitted, "uncommitted", false, "in a replicated queue, also print the entries that do not count yet")
+	c.Flags().BoolVar(&q.uncommitted, "uncommitted", false, "in a replicated queue, also print the entries that are not committed yet")
 }

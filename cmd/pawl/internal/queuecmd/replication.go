@@ -82,13 +82,15 @@ func (q *queues) replicationTakeOver() *cobra.Command {
 	var limit time.Duration
 	var force, yes bool
 	c := &cobra.Command{
-		Use:   "takeover [QUEUE]",
-		Short: "Make a running host the source of a queue whose source has failed",
-		Long: "Make the running host the source of a queue: it waits for the promises of enough hosts, and copies\n" +
-			"the entries that it lacks from them. With --force it continues with the hosts that it can reach:\n" +
-			"entries that counted and that only other hosts have are lost. The state of each host is printed.\n" +
-			"If that would overrule a host with more entries, it names their number and asks.\n" +
-			"If too few hosts are left for an entry to count, it says so, and names the ways on.",
+		Use:     "takeover [QUEUE]",
+		Short:   "Make a running host the source of a queue whose source has failed",
+		Example: "  pawl queue replication takeover orders -c file.yaml --host two",
+		Long: "Make the running host the source of a queue, which is the host that appends. The host first needs\n" +
+			"the promises (votes) of enough hosts, and copies the entries that it lacks from them.\n\n" +
+			"With --force it continues with only the hosts that it can reach, and prints the state of each.\n" +
+			"Committed entries that only unreachable hosts have are then lost. If a reachable host has more\n" +
+			"entries than would be kept, the command says how many, and asks. If too few hosts are left to\n" +
+			"commit an entry, it says what you can do.",
 		Args: cli.Args(0, 1),
 		RunE: func(c *cobra.Command, args []string) error {
 			names, err := w.names(args)

@@ -33,8 +33,9 @@ type queueServeFlags struct {
 func (q *queues) serve() *cobra.Command {
 	s := queueServeFlags{queues: q}
 	c := &cobra.Command{
-		Use:   "serve -c FILE --host HOST",
-		Short: "Run a host: keep copies of queues, and take over on request",
+		Use:     "serve -c FILE --host HOST",
+		Short:   "Run a host: keep copies of queues, and take over on request",
+		Example: "  pawl queue serve -c file.yaml --host one",
 		Long: "Run one of the hosts in the file: open its replicated queues, copy them from and to the other hosts,\n" +
 			"and answer `pawl queue append` and `pawl queue replication` on a socket beside them. An interrupt closes\n" +
 			"the queues cleanly. A Go program can run its host itself instead (package queue/replica/config).",

@@ -19,9 +19,10 @@ type statsReport struct {
 
 func (q *queues) stats() *cobra.Command {
 	return &cobra.Command{
-		Use:   "stats DIR",
-		Short: "Show the size of a queue, and the positions of its named tailers",
-		Args:  cli.Args(1, 1),
+		Use:     "stats DIR",
+		Short:   "Show the size of a queue, and the positions of its named tailers",
+		Example: "  pawl queue stats ./orders",
+		Args:    cli.Args(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			return q.reading(args[0], func(opened *queue.Queue) (err error) {
 				r := statsReport{Stats: opened.Stats(), Files: opened.Cycles()}
@@ -85,9 +86,10 @@ func positionList(ps []queue.PositionInfo, files []queue.CycleInfo) *cli.List {
 func (q *queues) positions() *cobra.Command {
 	var remove string
 	c := &cobra.Command{
-		Use:   "positions DIR",
-		Short: "List the positions of named tailers, or remove one",
-		Args:  cli.Args(1, 1),
+		Use:     "positions DIR",
+		Short:   "List the positions of named tailers, or remove one",
+		Example: "  pawl queue positions ./orders",
+		Args:    cli.Args(1, 1),
 		RunE: func(_ *cobra.Command, args []string) (err error) {
 			open := queue.OpenReadOnly
 			if remove != "" {

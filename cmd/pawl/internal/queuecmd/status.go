@@ -109,7 +109,7 @@ func whyAppendsWait(o *replica.Overview) string {
 	if o.Source == 0 || goesOnAlone || len(o.Hosts)-len(away) >= o.Need {
 		return ""
 	}
-	return fmt.Sprintf("appends to %[1]s wait: an entry counts once %[2]d hosts hold it, and %[3]s cannot be reached. To go on:\n"+
+	return fmt.Sprintf("appends to %[1]s wait: an entry counts once %[2]d hosts hold it, and %[3]s cannot be reached. To continue:\n"+
 		"  - start %[3]s again, with an empty directory if the disk is lost; or\n"+
 		"  - let entries count on one disk: give the queue `strategy: any, whenOver: flush` and no automaticTakeOver in the\n"+
 		"    file of each host, restart those that run, and run `pawl queue replication takeover %[1]s --force` on the source",

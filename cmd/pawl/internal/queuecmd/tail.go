@@ -20,8 +20,9 @@ type tailFlags struct {
 func (q *queues) tail() *cobra.Command {
 	t := tailFlags{entries: entries{queues: q}}
 	c := &cobra.Command{
-		Use:   "tail DIR",
-		Short: "Print the last entries of a queue, and with -f new ones",
+		Use:     "tail DIR",
+		Short:   "Print the last entries of a queue, and with -f new ones",
+		Example: "  pawl queue tail ./orders -f",
 		Long: "Print the last entries of a queue, and with -f new ones. A message of a service is shown as its\ntype and its payload.\n\n" +
 			"With --name the position is stored under that name: the command continues where the last one\n" +
 			"with that name has ended, or begins with the first entry if there was none. It commits an entry\n" +

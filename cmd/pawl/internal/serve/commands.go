@@ -30,9 +30,10 @@ func (c *commands) runCommand() *cobra.Command {
 	cfg := sidecar.Config{}
 	watch, durable := false, ""
 	cmd := &cobra.Command{
-		Use:   "run --app NAME [flags] -- COMMAND [ARGS]",
-		Short: "Run an application process, in any language, with its runtime",
-		Args:  cobra.ArbitraryArgs,
+		Use:     "run --app NAME [flags] -- COMMAND [ARGS]",
+		Short:   "Run your application process, in any language, behind Pawl's HTTP runtime",
+		Example: "  pawl run --app shop --actors Cart --engine pawl:./data -- node cart.js",
+		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if watch {
 				return pair.Watch(c.In)
@@ -67,14 +68,14 @@ func (c *commands) runCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&cfg.App, "app", "", "name of the application (required)")
 	f.StringSliceVar(&cfg.Actors, "actors", nil, "actor types that the command hosts")
-	f.StringSliceVar(&cfg.Methods, "methods", nil, "their methods, as TYPE.METHOD: requests for other methods go to other components (default: not known)")
+	f.StringSliceVar(&cfg.Methods, "methods", nil, "their methods, as TYPE.METHOD: requests for other methods go to other workers (default: not known)")
 	f.StringVar(&cfg.Service, "service", "", "name of the service that the command provides")
 	f.StringVar(&cfg.Engine, "engine", "local:./data", "URL of the engine")
 	f.StringVar(&durable, "durability", "", "of the engine: process, disk; default the engine's own")
 	f.DurationVar(&cfg.Grace, "grace", 0, "time for running methods to finish at the end (default 10s)")
-	f.DurationVar(&cfg.MissingTimeout, "missing-timeout", 0, "how long to wait for a component that hosts a type (default 2m); with pawl serve, the server's setting applies")
-	f.DurationVar(&cfg.BusyTimeout, "busy-timeout", 0, "how long a call waits for its turn on an actor; negative: for ever (default 2m)")
-	f.DurationVar(&cfg.IdleAfter, "idle-after", 0, "how long an actor may be idle before the command lets it go (default 10s)")
+	f.DurationVar(&cfg.MissingTimeout, "missing-timeout", 0, "how long to wait for a worker that hosts a type (default 2m); with pawl serve, the server's setting applies")
+	f.DurationVar(&cfg.BusyTimeout, "busy-timeout", 0, "how long a call waits for its turn on an actor; negative: forever (default 2m)")
+	f.DurationVar(&cfg.IdleAfter, "idle-after", 0, "how long an actor may be idle before the command removes it from memory (default 10s)")
 	f.DurationVar(&cfg.RequestTimeout, "request-timeout", 0, "value of KAR_REQUEST_TIMEOUT for clients (default none)")
 	f.BoolVar(&cfg.H2C, "h2c", false, "speak HTTP/2 without TLS to the command")
 	f.IntVar(&cfg.AppPort, "app-port", 0, "port at which the command listens (default a free one)")

@@ -15,7 +15,7 @@ func (s *serveCLI) openDoor() (err error) {
 	case s.token.Text == "" && s.people == "":
 		return nil
 	case s.token.Text == "":
-		return cli.Usagef("--people needs --token-file too: without a token anybody could join as a component, which may do everything")
+		return cli.Usagef("--people needs --token-file too: without a token anybody could join as a worker, which may do everything")
 	}
 	if s.door, err = access.NewDoor(s.token.Text, s.people, s.log); err != nil {
 		return cli.Usagef("--people: %v", err)

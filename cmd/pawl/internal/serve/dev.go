@@ -31,11 +31,11 @@ func (c *commands) devCommand() *cobra.Command {
 	s := &serveCLI{commands: c, durability: "process", history: standardHistory, historyBytes: standardHistoryBytes, inMemory: standardInMemory}
 	loop := dev.Loop{Out: c.Out, Errs: c.Errs}
 	cmd := &cobra.Command{
-		Use: "dev [flags] -- COMMAND [ARGS]", Short: "Run an application with engine and console, and restart it on every save", Args: cli.Args(1, -1),
-		Long: `Run an application with engine and console, and restart it on every save.
+		Use: "dev [flags] -- COMMAND [ARGS]", Short: "Run your application with an engine and the console, and restart it on every save", Args: cli.Args(1, -1),
+		Long: `Run your application with an engine and the web console, and restart it on every save.
 
-Running methods may finish first, and actors go on from their state. After each start, pawl dev
-reports the recorded fields and the pending methods that the code no longer has.`,
+Before a restart, running methods get time to finish. Actors keep their durable state. After each
+start, pawl dev warns about stored fields and pending methods that your code no longer has.`,
 		Example: "  npx --no-install pawl dev -- node shop.mjs\n  pawl dev -- python shop.py",
 		RunE: func(cmd *cobra.Command, command []string) error {
 			if c.Engine != "" {

@@ -42,13 +42,15 @@ func (c *commands) embedCommand() *cobra.Command {
 	var o explore.Options
 	var exploring, relays bool
 	cmd := &cobra.Command{
-		Use: "embed", Short: "Be the engine of the parent process, over standard input and output", Args: cli.Args(0, 0),
-		Long: `Be the engine of the parent process, over standard input and output.
+		Use: "embed", Short: "Run the engine for a TypeScript, Python or Java program (the SDKs start this command)", Args: cli.Args(0, 0),
+		Example: "  pawl embed --engine ./data",
+		Long: `Run the engine for the parent process, over standard input and output.
 
-The packages for other languages start this command; docs/reference/protocol.md has its messages.
+You rarely run it yourself: the SDKs for other languages start it.
+docs/reference/protocol.md has its messages.
 It opens --engine, by default ./data. If another process has that directory open, it passes the
 connection on to that process. It ends with its input, and ignores Ctrl-C and SIGTERM, so that
-the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it then goes on while other
+the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it keeps running while other
 processes use it: it closes its output, and logs to embed.log in the directory.
 With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -68,9 +70,9 @@ With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&exploring, "explore", false, "run the parent's test scenario on an engine in memory, with a death at every point")
-	f.IntVar(&o.Failures, "failures", 2, "with --explore: deaths in one run, at most")
-	f.IntVar(&o.Cancels, "cancels", 0, "with --explore: cancels in one run, at most")
+	f.BoolVar(&exploring, "explore", false, "run the parent's test scenario on an engine in memory, with a crash at every point")
+	f.IntVar(&o.Failures, "failures", 2, "with --explore: maximum number of crashes in one run")
+	f.IntVar(&o.Cancels, "cancels", 0, "with --explore: maximum number of cancellations in one run")
 	f.IntVar(&o.LostAnswers, "lost-answers", 0, "with --explore: lost answers of actions in one run, at most")
 	f.BoolVar(&o.Rests, "rests", false, "with --explore: a method leaves memory whenever its action waits")
 	f.BoolVar(&relays, "relay", false, "with --explore: relay the outbox that PAWL_OUTBOX names")

@@ -65,29 +65,30 @@ type serveCLI struct {
 }
 
 // allowHostHelp is for ports that ask for no token and speak no TLS.
-const allowHostHelp = "a name by which a proxy or a web page may ask for the port, NAME or NAME:PORT; any number of times"
+const allowHostHelp = "a host name that a proxy or a web page may use for this server, NAME or NAME:PORT; may be repeated"
 
 // serveCommand hosts the embedded engine for the processes of a machine.
 func (c *commands) serveCommand() *cobra.Command {
 	s := &serveCLI{commands: c}
 	cmd := &cobra.Command{
-		Use: "serve", Short: "Host the engine in a data directory for several processes", Args: cli.Args(0, 0),
-		Long: `Host the engine in a data directory for several processes.
+		Use: "serve", Short: "Run the engine as a server that several processes share", Args: cli.Args(0, 0),
+		Long: `Run the engine as a server that several processes share. Its data is in a directory.
 
-Processes of this machine reach it as pawl:DIR, over a socket of their owner's;
-others as pawl://HOST:PORT, with a token, TLS or both. /v1 and the web console (/ui/) answer
-at both places, too.
+Processes of this machine reach it as pawl:DIR, over a socket that only its owner may use.
+Other machines reach it as pawl://HOST:PORT, with a token, TLS or both. Both addresses
+also serve the HTTP API (/v1) and the web console (/ui/).
 
-With --hosts it is one of three or more hosts, each with a copy of the data. One is the
-keeper; if it fails, another takes over. Components name all: pawl://H1:PORT,H2:PORT,H3:PORT.
+With --hosts the server is one of three or more hosts, each with a copy of the data. One is the
+leader ("keeper" in pawl ps); if it fails, another takes over. Give your workers all addresses:
+pawl://H1:PORT,H2:PORT,H3:PORT.
 
 With --engine local:DIR?PARAMETERS in place of --data, it takes each parameter of that engine,
 also with --hosts. A parameter in the URL of an engine replaces the flag for it.
 
-With --engine kafka://... the data are in those systems. The process becomes the keeper before
-the components do, which open the same URL. Its port serves only /v1.
+With --engine kafka://... the data is in Kafka and Redis. The process becomes the leader before
+the workers do, which open the same URL. Its port serves only /v1.
 
-With --engine pawl://... it is a relay: it serves /v1 of that engine, and follows its keeper.`,
+With --engine pawl://... it is a relay: it serves /v1 of that engine, and follows its leader.`,
 		Example: `  pawl serve --app shop
   pawl run --app shop --actors Cart --engine pawl:./data -- node cart.js
   pawl serve --app shop --engine 'local:./data?forget_ids=90d'
@@ -106,7 +107,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.StringVar(&s.listen, "listen", cli.StandardPort, "HOST:PORT for TCP; empty: the sockets in the directory only")
 	_ = f.SetAnnotation("listen", cli.MayBeEmpty, []string{"true"}) // it is there
 	f.StringVar(&s.app, "app", "main", "name of the application")
-	f.StringVar(&s.durability, "durability", "disk", "when a record is committed: process or disk; with --hosts it is replicated")
+	f.StringVar(&s.durability, "durability", "disk", "when a record counts as committed: process (survives a crash of the process) or disk (survives a power loss); with --hosts it is replicated")
 	f.StringSliceVar(&s.peers, "hosts", nil, "HOST:PORT of three or more hosts that take over from each other, in the same order on each")
 	f.StringVar(&s.host, "host", "", "which of --hosts this is, as HOST or HOST:PORT; it listens on that port (default: the name of the machine)")
 	f.StringVar(&s.peerCA, "host-ca", "", "with --hosts and TLS: the file of the authority of their certificates (default: --client-ca, or those of the machine)")
@@ -118,16 +119,16 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.StringVar(&s.clients, "client-ca", "", "with mutual TLS: the file of the authority that signs the clients' certificates")
 	f.Var(&s.hosts, "allow-host", allowHostHelp)
 	f.StringVar(&s.trace, "trace", "", "write a trace of all events to this file")
-	f.DurationVar(&s.heartbeat, "heartbeat-timeout", 3*time.Second, "silence after which a component is failed")
-	f.DurationVar(&s.grace, "grace", 250*time.Millisecond, "how long a component whose connection ended may take to come back")
-	f.DurationVar(&s.missing, "missing-timeout", 2*time.Minute, "how long a request waits for a component that hosts its type")
-	f.DurationVar(&s.gather, "resume-timeout", time.Second, "how long a new server waits for the components of the last one")
+	f.DurationVar(&s.heartbeat, "heartbeat-timeout", 3*time.Second, "how long a worker may be silent before it is declared failed")
+	f.DurationVar(&s.grace, "grace", 250*time.Millisecond, "how long a worker whose connection ended may take to reconnect")
+	f.DurationVar(&s.missing, "missing-timeout", 2*time.Minute, "how long a request waits for a worker that hosts its type")
+	f.DurationVar(&s.gather, "resume-timeout", time.Second, "how long a new server waits for the workers of the previous server to reconnect")
 	f.StringVar(&s.history, "history", standardHistory, "how long ended invocations can be looked up; 0: only while the journal has them")
-	f.IntVar(&s.inMemory, "in-memory", standardInMemory, "requests, and timers, above which tells that cannot begin soon and far timers wait on disk")
-	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "the size of that history at most")
-	f.Func("pending-bytes", "the `size` of the arguments of pending requests at which senders get overloaded (default: 256MiB, or a quarter of Go's memory limit if that is less)", s.setPendingBytes)
+	f.IntVar(&s.inMemory, "in-memory", standardInMemory, "number of requests, and of timers, to keep in memory; beyond it, tells that cannot start soon and distant timers wait on disk")
+	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "maximum size of the history of ended invocations")
+	f.Func("pending-bytes", "total `size` of the inputs of pending requests, above which senders get the error overloaded (default: 256MiB, or a quarter of Go's memory limit if that is less)", s.setPendingBytes)
 	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
-	f.StringVar(&s.offers, "offers", "", "how long an unused offer, and the key of any offer, lasts (default: 7d)")
+	f.StringVar(&s.offers, "offers", "", "how long Pawl stores an event that no run has received, and the idempotency key of any event (default: 7d)")
 	f.StringVar(&s.outboxURL, "outbox", "", outboxHelp)
 	return cmd
 }
@@ -160,7 +161,7 @@ func (s *serveCLI) checkFlags(given func(flag string) bool) error {
 		}
 	}
 	if s.isRelay() && slices.ContainsFunc([]string{"keys", "offers", "history", "history-bytes", "in-memory", "pending-bytes", "trace", "resume-timeout", "missing-timeout"}, given) {
-		return cli.Usagef("a relay keeps no engine: give --keys, --history, --in-memory, --pending-bytes, --trace and the time-outs to the server")
+		return cli.Usagef("a relay has no engine of its own: give --keys, --history, --in-memory, --pending-bytes, --trace and the time-outs to the server")
 	}
 	switch several := given("hosts"); {
 	case s.Engine != "" && !cli.Shared(s.Engine) && !s.isRelay():

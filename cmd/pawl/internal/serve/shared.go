@@ -74,7 +74,7 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 			if ctx.Err() != nil || !errors.Is(err, engine.ErrUnavailable) {
 				return unlessEnded(ctx, err)
 			}
-			s.log.Warn("/v1 cannot join the engine, and tries again", "error", err) // the others may need this host
+			s.log.Warn("/v1 cannot join the engine, and retries", "error", err) // the others may need this host
 			select {
 			case <-time.After(time.Second):
 			case <-ctx.Done():

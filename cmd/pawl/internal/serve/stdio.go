@@ -75,6 +75,6 @@ func detach(parent io.Closer, logFile string, log *slog.Logger) {
 		}
 	}
 	if err := system.Detach(logFile); err != nil {
-		log.Warn("the engine goes on for other processes, and cannot detach from its parent", "error", err)
+		log.Warn("the engine continues for other processes, and cannot detach from its parent", "error", err)
 	}
 }

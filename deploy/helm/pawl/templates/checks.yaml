@@ -1,6 +1,6 @@
 {{- with .Values }}
 {{- if ne (eq .shape "shared") (regexMatch "^(postgres|postgresql|kafka)://" .engine) }}
-  {{- fail "shape: shared and engine: postgres://... or kafka://... go together" }}
+  {{- fail "shape: shared and engine: postgres://... or kafka://... go together: set both, or neither" }}
 {{- end }}
 {{- if regexMatch "://[^/@?]*:[^/@?]*@|[?&]password=" .engine }}
   {{- fail "engine has a password, which every reader of pods would see: put it into the Secret of secrets.env" }}

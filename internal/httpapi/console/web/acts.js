@@ -13,23 +13,23 @@ import { Reach, Undos } from './undos.js'
 
 // An act has the label of its button, the question of its dialog, and the word for the notice afterwards. `ofRuns` replaces its effect for runs.
 const verbs = {
-  retry: { label: 'Try now', ask: n => `Try ${n} now?`, needs: 'retrying', done: 'Began the next try of', effect: 'Each begins its next try at once. An action keeps its idempotency key.' },
-  wake: { label: 'Wake now', ask: n => `Wake ${n} now?`, route: 'retry', needs: 'waiting', done: 'Ended the sleep of', effect: 'Each goes on as if the time of its sleep were over.' },
+  retry: { label: 'Try now', ask: n => `Try ${n} now?`, needs: 'retrying', done: 'Started the next attempt of', effect: 'Each starts its next attempt at once. An action keeps its idempotency key.' },
+  wake: { label: 'Wake now', ask: n => `Wake ${n} now?`, route: 'retry', needs: 'waiting', done: 'Ended the sleep of', effect: 'Each continues as if its sleep were over.' },
   resume: {
     label: 'Resume',
     needs: 'parked',
     done: 'Resumed',
-    effect: 'Each method runs again with the same input. Its recorded actions are not repeated, except those that were refused.',
-    ofRuns: 'Each goes on with the code that is deployed now. Recorded steps are not repeated. If there are exceptions, a plan below lists them.',
+    effect: 'Each method runs again with the same input. Its recorded actions are not repeated, except those that ended with a declared error.',
+    ofRuns: 'Each continues with the code that is deployed now. Recorded steps are not repeated. If there are exceptions, a plan below lists them.',
     body: ({ accept }) => (accept ? { accept } : {}),
   },
-  skip: { label: 'Skip', needs: 'parked', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor goes on.', undos: 'This sends' },
+  skip: { label: 'Skip', needs: 'parked', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor continues with the next request.', undos: 'This sends' },
   answer: {
     label: 'Set result',
     ask: n => `Set the result of ${n}?`,
     done: 'Set the result of',
     effect: 'Each ends with the result that you enter here. Its method does not run again, and its caller cannot tell the difference.',
-    undos: 'An error sends',
+    undos: 'An error runs',
     fields: () => html`<${ValueFields} label="Result (null if there is none)" /><${Field} label="Or an error" name="message" />`,
     body: fields => (fields.message ? { error: { message: fields.message } } : { value: valueOf(fields) }),
   },
@@ -57,9 +57,9 @@ const fates = {
   runs: 'New, and will run',
   changed: 'Changed',
   in_doubt: 'May have happened with the recorded input, and will be sent again with the new input unless you settle it',
-  abandons: 'Happened, and will be abandoned with a report',
+  abandons: 'Happened, and will be abandoned and listed under Reports',
   unproven: 'Happened, and perhaps no longer reached',
-  causes: 'Does not fit the code, and is accepted only with the recorded results',
+  causes: 'Does not match the code, and is accepted only with the recorded results',
 }
 
 /** Shows the plans of some runs whose replay differs, and asks for the decision. */
@@ -68,9 +68,9 @@ const Accept = ({ plans }) => html`
     const steps = [...new Set(plans.flatMap(plan => plan?.[fate] ?? []))]
     return steps.length > 0 && html`<li>${words}: ${steps.slice(0, 20).join(', ')}${steps.length > 20 && ` and ${number(steps.length - 20)} more`}</li>`
   })}</ul>
-  <label>If the replay still differs from the record<select name="accept">
+  <label>If the code still does not match the recorded steps<select name="accept">
     <option value="">Park the run again</option>
-    <option value="recorded">Go on with the recorded result</option>
+    <option value="recorded">Continue with the recorded result</option>
     <option value="new">Run the step as a new step, without undoing the recorded one</option>
   </select></label>`
 
@@ -116,7 +116,7 @@ function Confirm({ verb, words, selected, counted = selected.length, filter, owe
   const count = many(found.length, noun)
   return html`
     <${Dialog} title=${ask(count, label)} verb=${verb === 'cancel' ? `Cancel ${count}` : label} waits=${!found.length} submit=${submit}>
-      ${counted !== selected.length && html`<p class="plum">The page has counted ${number(counted)}, and the act applies to ${number(selected.length)}.</p>`}
+      ${counted !== selected.length && html`<p class="plum">The page has counted ${number(counted)}, and the command applies to ${number(selected.length)}.</p>`}
       <p class="second">${noun === 'run' ? ofRuns : effect}</p>
       <ul>
         ${[...names.values()].slice(0, 5).map(name => html`<li>${name}</li>`)}

@@ -39,7 +39,7 @@ const entries = [
   [{ path: 'overview', title: 'Overview', All: Overview, beginsGroup: true }],
   [
     { path: 'waits', title: 'Waits', hint: 'what holds work up', tab: 'Calls', All: Waits },
-    { path: 'questions', title: 'Questions', All: Questions },
+    { path: 'questions', title: 'Awaited events', All: Questions },
     { path: 'limits', title: 'Limits', All: Limits },
   ],
   [
@@ -49,7 +49,7 @@ const entries = [
   ],
   [{ path: 'actors', title: 'Actors', tab: 'By id', All: Actors, One: Actor }, { path: 'find', title: 'Actors by value', tab: 'By value', All: Find }],
   [{ path: 'schedules', title: 'Schedules', All: Schedules }],
-  [{ path: 'components', title: 'Components', All: Components }],
+  [{ path: 'components', title: 'Workers', All: Components }],
   [{ path: 'audit', key: 'u', title: 'Audit trail', All: Audit }],
 ]
 const screens = [...entries.flat(), { path: 'search', All: Search }]

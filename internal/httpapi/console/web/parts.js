@@ -29,7 +29,7 @@ const shapes = {
   circle: again,
   limit: 'M1.5 2.5h9L7 6.5V10H5V6.5z',
 }
-const words = { no_host: 'no host', circle: 'deadlock', limit: 'at its limit', question: 'waits for an answer' }
+const words = { no_host: 'no host', circle: 'deadlock', limit: 'at its limit', question: 'waits for an event' }
 
 /** A status has a shape and a word, and a colour only if it needs attention. */
 export const Status = ({ of, children }) => html`

@@ -10,7 +10,7 @@ export function ClearProgress({ id, onChange }) {
   const [run] = useLive(id && `invocations/${id}/steps`, { every: 3600, stale: 0 })
   return run?.steps.filter(s => s.progress !== undefined).map(s => html`
     <${Check} key=${s.name} name=${prefix + s.name} onChange=${event => onChange?.(s.name, event.target.checked)}
-      label="Clear the saved progress of ${s.name}, so that the action begins anew with the same key" />`)
+      label="Clear the saved progress of ${s.name}, so that the action starts over with the same idempotency key" />`)
 }
 
 /** Returns the part of a request's body for the values of a dialog with those boxes. */

@@ -28,7 +28,7 @@ function From({ on, from, set }) {
   const names = new Set([...run?.steps.slice(-200).map(s => (isOne ? exactStep(s.name) : stepName(s.name))) ?? [], ...(from ? [from] : [])])
   return html`
     <label>From the step<select name="from" value=${from} onChange=${event => set(event.target.value)}>
-      <option value="">None: replay, and go on at the present step</option>
+      <option value="">None: replay, and continue at the present step</option>
       ${[...names].map(name => html`<option value=${name}>${name.replace(/#1$/, '')}</option>`)}
     </select></label>`
 }
@@ -70,22 +70,22 @@ function Redo({ on, from: first = '', then }) {
   return html`
     <${Dialog} title=${plans.length ? `Redo ${count}?` : 'Redo'} verb=${plans.length > 0 && `Redo ${count}`} waits=${isPlanning || asks} submit=${redo} wide>
       <${From} on=${on} from=${wish.from} set=${from => setWish({ ...wish, from, choices: {} })} />
-      <p class="second">The steps before keep their results. The runs go on with the code that is deployed now.</p>
+      <p class="second">The earlier steps keep their results. This step and the later ones run again, with the code that is deployed now.</p>
       <div class="plans" aria-busy=${isPlanning}>
         ${shown.groups?.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} choices=${wish.choices} choose=${choose} overrules=${overrules} />`)}
         ${!shown.wish && html`<p class="third">Planning…</p>`}
       </div>
       ${has(s => s.choose) && html`<p class="plum">Pawl cannot know whether the marked steps should happen again.${' '}
-        ${asks ? 'Choose for each.' : 'Without your choice it does as shown, with a report.'}</p>`}
+        ${asks ? 'Choose for each.' : 'Unless you choose, it follows the plan, and lists each under Reports.'}</p>`}
       ${has(s => !s.choose && hasHappened.includes(s.fate)) && html`<${Check} checked=${overrules} onChange=${() => setOverrules(!overrules)} label="Overrule the plan for other steps" />`}
       <${ClearProgress} id=${on.ids?.[0]} onChange=${clear} />
       ${(shown.already || wish.again) && html`<${Check} checked=${wish.again} onChange=${() => setWish({ ...wish, again: !wish.again })}
-        label="Also the ${shown.already ? many(shown.already.length, 'run') : 'runs'} that an earlier redo has begun at this step" />`}
+        label="Also the ${shown.already ? many(shown.already.length, 'run') : 'runs'} that were already redone from this step" />`}
       ${shown.error && html`<p class="red" role="alert">${shown.error.message}</p>`}
       ${shown.items?.length === 0 && !shown.refused && !shown.already && html`<p class="red">No run is selected any more.</p>`}
       <${Refusals} of=${shown.refused} />
       ${shown.refused && order.keep.length + order.repeat.length > 0 && html`
-        <p><button type="button" class="button" onClick=${() => setWish({ ...wish, choices: {} })}>Take back my choices</button></p>`}
+        <p><button type="button" class="button" onClick=${() => setWish({ ...wish, choices: {} })}>Reset my choices</button></p>`}
     <//>`
 }
 

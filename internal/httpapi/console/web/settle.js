@@ -9,14 +9,14 @@ import { Act, html } from './parts.js'
 const findings = {
   happened: {
     label: 'It has happened',
-    effect: 'The code gets this result, if it fits the type of the action. The action keeps its undo.',
+    effect: 'The code gets this result, if it decodes as the result type of the action. The action keeps its undo.',
     fields: () => html`<label>Result, as JSON (null if the action has none)<textarea name="json" required spellcheck=${false} rows="3" /></label>`,
     body: fields => ({ value: valueOf(fields) }),
   },
-  missing: { label: 'It has not happened', effect: 'The action is tried with a new key. Make sure that no request is still on its way.', body: () => ({ new_key: true }) },
+  missing: { label: 'It has not happened', effect: 'Pawl retries the action with a new idempotency key. Make sure that no request is still on its way.', body: () => ({ new_key: true }) },
   refused: {
     label: 'It was refused',
-    effect: 'The code gets this error. The undo of the action is dropped.',
+    effect: 'The provider rejected the action. The code gets this error, and the undo of the action never runs.',
     fields: () => html`<${Field} label="Code, or the name of the class" name="code" required /><${Field} label="Message" name="message" required />
       <${Field} label="Fields of the error, as JSON, if it has any" name="json" />`,
     body: ({ code, message, ...fields }) => ({ error: { code: code.trim(), message, detail: valueOf(fields) } }),
@@ -43,7 +43,7 @@ export function Settlement({ id, doubts }) {
     <${Dialog} title="What has become of ${doubt.step}?" verb="Settle" submit=${submit} waits=${!finding}>
       ${doubts.length > 1 && html`<label>Action<select value=${doubt.step} onChange=${event => setDoubt(doubts[event.target.selectedIndex])}>
         ${doubts.map(d => html`<option value=${d.step}>${d.step}</option>`)}</select></label>`}
-      ${doubt.settled ? html`<p>The action is settled as having happened. You can correct its result.</p>` : html`
+      ${doubt.settled ? html`<p>The action is settled as having happened. You can replace its result.</p>` : html`
         <p>${inquiry(doubt)} <code>${doubt.key}</code>${doubt.since && `, first sent up to ${duration(now() - time(doubt.since))} ago`}.</p>
         ${Object.entries(findings).map(([name, { label }]) => html`
           <label class="check"><input type="radio" name="finding" checked=${name === chosen} onChange=${() => choose(name)} />${label}</label>`)}`}
@@ -56,10 +56,10 @@ export function Settlement({ id, doubts }) {
 function Hold({ id }) {
   async function submit() {
     const { status, doubts } = await settle(id, {})
-    if (!doubts) throw new Error(`It is ${status}, with nothing to settle. If a try is still running, repeat this when the try has ended.`)
+    if (!doubts) throw new Error(`It is ${status}, with nothing to settle. If an attempt is still running, repeat this when the attempt has ended.`)
     open(html`<${Settlement} id=${id} doubts=${doubts} />`)
   }
-  return html`<${Dialog} title="Stop the tries?" verb="Park" submit=${submit}><p>The invocation stays parked until you settle or resume it.</p><//>`
+  return html`<${Dialog} title="Stop the retries?" verb="Park" submit=${submit}><p>The invocation stays parked until you settle or resume it.</p><//>`
 }
 
 /** The button for one invocation, if it has an action in doubt. */

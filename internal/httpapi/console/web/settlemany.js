@@ -11,7 +11,7 @@ const send = async body => (await request('POST', 'invocations:settle', { body }
 
 // The states of keys with their words and colours. Those that need attention come first.
 const states = [
-  ['rejected', 'rejected by the code: correct the file, and choose it again', 'red'],
+  ['rejected', 'rejected by the code: fix the file, and choose it again', 'red'],
   ['left_out', 'left out', 'red'],
   ['not_in_doubt', 'not in doubt, and skipped: settled already, ended or unknown', 'amber'],
   ['in_doubt', 'in doubt, without a finding in the file', 'amber'],

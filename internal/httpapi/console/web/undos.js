@@ -7,9 +7,9 @@ const json = value => html`<span class="mono">${cut(JSON.stringify(value), 120)}
 
 function TakenBack({ of: { action, call, deferred } }) {
   if (deferred) return 'is deferred: it runs at every end'
-  if (call) return `takes back the call ${callName(call)}`
+  if (call) return `undoes the call ${callName(call)}`
   if (!action) return null
-  return html`takes back the action <b>${action.name}</b>, key <span class="mono">${action.key}</span>
+  return html`undoes the action <b>${action.name}</b>, key <span class="mono">${action.key}</span>
     ${action.status !== 'done' ? ', which may have happened' : action.value !== undefined && html`, result ${json(action.value)}`}`
 }
 

@@ -93,7 +93,7 @@ func Open(name string) (*Client, error) {
 		}
 		c.overSocket(path)
 	case atPort:
-		return nil, fmt.Errorf("open %s: nobody answers /v1 by %s://; use unix:PATH, a data directory, http(s)://HOST:PORT or pawl://HOST:PORT", c.engine, scheme)
+		return nil, fmt.Errorf("open %s: %s:// is not a known kind of address; use unix:PATH, a data directory, http(s)://HOST:PORT or pawl://HOST:PORT", c.engine, scheme)
 	default:
 		c.overSocket(filepath.Join(name, v1.SocketName))
 	}

@@ -55,7 +55,7 @@ func (c *Client) awaitReady(ctx context.Context, base string) error {
 	for answered := false; ; answered = true {
 		resp, err := c.http.Do(r)
 		if err != nil && answered {
-			return fmt.Errorf("%s reaches no keeper: more than half of the hosts must run", r.Host)
+			return fmt.Errorf("%s reaches no leader: more than half of the hosts must run", r.Host)
 		}
 		if err != nil {
 			return err

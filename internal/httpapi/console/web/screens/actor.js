@@ -35,7 +35,7 @@ const purge = ({ path, type, actor }) => attempt(async () => {
     <p>This deletes its state, reminders and subscriptions, and cancels ${many(dry.value.items.length, 'invocation')}. It cannot be undone.</p>
     ${undos.has(false) && html`<${Undos} title="This sends" of=${undos.get(false)} />`}
     ${undos.has(true) && html`<${Undos} title="Unless you cancel first, this drops" of=${undos.get(true)} />`}
-    ${effects.length > 0 && html`<p>It does not take back these steps: <b>${cut(effects.join(', '), 300)}</b></p>`}
+    ${effects.length > 0 && html`<p>It does not undo these steps: <b>${cut(effects.join(', '), 300)}</b></p>`}
     ${events.length > 0 && html`<p>It drops these unused events: <b>${cut(events.join(', '), 300)}</b></p>`}
     <${Field} label="Type the word purge" required pattern="purge" />
   <//>`)
@@ -52,7 +52,7 @@ function Doing({ history: { paused, parked, line: [first] = [] }, holder, questi
     return html`${{ retrying: 'keeps trying', parked: 'is held by the parked', no_host: 'has no host for' }[holder?.state] ?? (limited || 'runs')} ${method}`
   }
   if (parked) return `has ${many(parked, 'parked call')}`
-  if (questions.length) return questions.length > 1 ? `waits for ${questions.length} answers` : `waits for the answer to ${questions[0].name}`
+  if (questions.length) return questions.length > 1 ? `waits for ${questions.length} events` : `waits for the event ${questions[0].name}`
   return open.length ? html`waits to run <a href=${invocationLink(open[0].id)}>${methodName(open[0].method)}</a>` : 'is idle'
 }
 
@@ -81,7 +81,7 @@ function ActorStory({ story, own }) {
 
 const Questions = ({ of }) => of.length > 0 && html`
   <section>
-    <h2>Open questions</h2>
+    <h2>Awaited events</h2>
     ${of.map(q => html`<div class="question-card" key="${q.invocation} ${q.name}">
       <p class="spread"><a class="medium" href=${invocationLink(q.invocation)}>${q.name}</a><span class="second">${duration(now() - time(q.asked))} ago</span></p>
       <p class="why"><${Short} of=${q.subject} /></p>

@@ -30,7 +30,7 @@ export function Actors() {
   const say = types && !type ? 'The application has no actor type yet.' : types && page && html`
     ${type} has ${(page.next || present.cursor) && 'more than '}${many(page.items.length, `${present.state ?? ''} actor`)}
     ${present.prefix && ` beginning with ${present.prefix}`}.${' '}
-    ${hosts.length ? html`<em>${many(hosts.length, 'component hosts', 'components host')} it.</em>` : html`<span class="red">No component hosts it.</span>`}`
+    ${hosts.length ? html`<em>${many(hosts.length, 'worker hosts', 'workers host')} it.</em>` : html`<span class="red">No worker hosts it.</span>`}`
   const tools = type && html`
     <${Tabs} name="state" choices=${['', 'busy', 'parked', 'paused'].map(s => [s, s || 'all'])} />
     <${Act} onClick=${() => call({ type })}>Call…<//>`

@@ -29,7 +29,7 @@ function show(a) {
       ['From', [a.via, a.address, a.direct && 'straight to the data'].filter(Boolean).join(', ')],
       ['Time', a.time],
       ['Status', html`<${Outcome} of=${a} />`],
-      ['Outcome', !a.ended && 'None is recorded. The act is under way, or its process has ended. It may or may not have happened.'],
+      ['Outcome', !a.ended && 'None is recorded. The command is still running, or its process ended. It may or may not have taken effect.'],
       ...Object.entries(a.details ?? {}),
     ]} />
     ${a.objects && html`<${Table} columns=${['Object', 'Invocation', 'Refused']}>
@@ -39,7 +39,7 @@ function show(a) {
         <td class="grow red">${o.refused}</td>
       </tr>`)}
     <//>`}
-    ${a.more > 0 && html`<p class="second">The trail has no room for ${many(a.more, 'further object')} of this act.</p>`}
+    ${a.more > 0 && html`<p class="second">The trail has no room for ${many(a.more, 'further object')} of this command.</p>`}
   <//>`)
 }
 
@@ -48,9 +48,9 @@ export function Audit() {
   const rows = page?.items ?? []
   const unknown = rows.filter(a => a.status === 'unknown').length
   const say = page && (rows.length
-    ? html`${many(rows.length, 'act is', 'acts are')} listed, the newest first.${' '}
+    ? html`${many(rows.length, 'command is', 'commands are')} listed, the newest first.${' '}
       ${unknown > 0 && html`<em>${many(unknown, 'outcome is', 'outcomes are')} unknown.</em>`}`
-    : 'No act is listed.')
+    : 'No command is listed.')
   return html`
     <${Screen} title="Audit trail" say=${say} error=${error}>
       <${Filter} names=${names} example="person:alice  action:cancel  type:Order  id:17  since:7d" />
@@ -66,8 +66,8 @@ export function Audit() {
             <td><button type="button" class="button row" onClick=${() => show(a)}>Show…</button></td>
           </tr>`)}
         <//>`}
-      ${page && !rows.length && html`<${Empty} title="The acts of operators appear here" command="pawl audit">
-        Each cancel, resume, purge or edit is kept with its person, its time and its outcome.<//>`}
+      ${page && !rows.length && html`<${Empty} title="The commands of operators appear here" command="pawl audit">
+        Each cancellation, resume, purge or edit is kept with its person, its time and its outcome.<//>`}
       <${Pages} next=${page?.next} />
     <//>`
 }

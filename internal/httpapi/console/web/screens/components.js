@@ -1,4 +1,4 @@
-// Components, and the hosts that keep the engine.
+// The workers, and the hosts of the engine.
 import { segment } from '../address.js'
 import { now, request, useLive } from '../api.js'
 import { Dialog, open } from '../dialog.js'
@@ -9,14 +9,15 @@ import { word } from '../shell.js'
 import { Releases } from './releases.js'
 
 const changes = { join: 'joined', leave: 'left', lost: 'was lost; its calls run again' }
+const roleWords = { keeper: 'leader', candidate: 'standby' }
 const durabilities = { process: 'the operating system has it', disk: 'it is on the disk', replicated: 'it is replicated' }
 
 function drain(component, all) {
   const only = component.types.filter(type => !all.some(c => c !== component && c.types.includes(type)))
   const submit = body => request('POST', `components/${segment(component.name)}/drain`, { body }).then(() => `${component.name} is draining.`)
   open(html`<${Dialog} title="Drain ${component.name}?" verb="Drain" submit=${submit}>
-    <p>It finishes its running calls, gives the others back, and ends.</p>
-    ${only.length > 0 && html`<p class="red">No other component hosts ${only.join(', ')}: their calls will wait.</p>`}
+    <p>It finishes its running calls, returns the others to the engine, and ends.</p>
+    ${only.length > 0 && html`<p class="red">No other worker hosts ${only.join(', ')}: their calls will wait.</p>`}
     <${Field} label="Time for running calls, such as 30s" name="grace" placeholder="its own setting" />
   <//>`)
 }
@@ -30,10 +31,10 @@ function Sentence({ hosting, types, keepers = [], shards }) {
   const down = Math.max(...counts('down'))
   const candidates = Math.min(...counts('candidate'))
   return html`
-    ${missing.length > 0 && html`<span class="red">No component hosts ${missing.join(', ')}. </span>`}
+    ${missing.length > 0 && html`<span class="red">No worker hosts ${missing.join(', ')}. </span>`}
     ${down > 0 && html`<span class="red">${many(down, 'host is', 'hosts are')} down. </span>`}
-    ${many(hosting.length, 'component hosts', 'components host')} ${many(hosted.size, 'type')}.${' '}
-    <em>${keepers.length ? `${many(candidates, 'host')} can take over from ${shards ? 'each' : 'the'} keeper.` : !missing.length && hosted.size > 0 && 'Each type has a host.'}</em>`
+    ${many(hosting.length, 'worker hosts', 'workers host')} ${many(hosted.size, 'type')}.${' '}
+    <em>${keepers.length ? `${many(candidates, 'host')} can take over from ${shards ? 'each' : 'the'} leader.` : !missing.length && hosted.size > 0 && 'Each type has a host.'}</em>`
 }
 
 const Hosts = ({ title, keepers, children }) => html`
@@ -43,7 +44,7 @@ const Hosts = ({ title, keepers, children }) => html`
     <${Table} columns=${['Host', 'Role', 'Lag']}>
       ${keepers.map(k => html`<tr>
         <td class="strong">${k.address ?? k.component} <span class="second">${k.address && children && k.component}</span></td>
-        <td><${Status} of=${{ keeper: 'running', candidate: 'done' }[k.role] ?? 'failed'}>${k.role}<//></td>
+        <td><${Status} of=${{ keeper: 'running', candidate: 'done' }[k.role] ?? 'failed'}>${roleWords[k.role] ?? k.role}<//></td>
         <td class="grow second">${k.role === 'keeper' ? '' : k.lag === undefined ? 'not known' : k.lag ? many(k.lag, 'record') + ' behind' : 'none'}</td>
       </tr>`)}
     <//>
@@ -55,15 +56,15 @@ export function Components() {
   const [waits] = useLive('waits', { every: 10 })
   const [stats] = useLive('stats?window=1m', { every: 10 })
   const [history] = useLive('components:history', { every: 10 })
-  if (!all || !types) return html`<${Screen} title="Components and hosts" error=${error} />`
+  if (!all || !types) return html`<${Screen} title="Workers and hosts" error=${error} />`
   const { engine, keepers, shards } = all
   const hosting = all.items.filter(c => c.types.length)
   const rateOf = c => sum(stats?.methods.filter(m => c.types.includes(m.type)) ?? [], m => m.rate)
   return html`
-    <${Screen} title="Components and hosts" say=${html`<${Sentence} hosting=${hosting} types=${types.items} keepers=${keepers} shards=${shards} />`}>
-      ${!hosting.length ? html`<${Empty} title="No component hosts actors" command="pawl run --app ${word(all.app ?? 'APP')} --actors TYPE -- COMMAND">
+    <${Screen} title="Workers and hosts" say=${html`<${Sentence} hosting=${hosting} types=${types.items} keepers=${keepers} shards=${shards} />`}>
+      ${!hosting.length ? html`<${Empty} title="No worker hosts actors" command="pawl run --app ${word(all.app ?? 'APP')} --actors TYPE -- COMMAND">
           Start a program that hosts actor types.<//>` : html`
-        <${Table} columns=${['Component', 'Types', ['Version', 'wide'], ['actors in memory', 'right wide'], ['queued', 'right'],
+        <${Table} columns=${['Worker', 'Types', ['Version', 'wide'], ['actors in memory', 'right wide'], ['queued', 'right'],
           ['calls/s of its types', 'right wide'], ['joined', 'right wide'], '']}>
           ${hosting.map(c => html`<tr key=${c.name}>
             <td class="strong"><span class="name">${c.name}</span></td>
@@ -99,7 +100,7 @@ export function Components() {
             ['Journal', (engine.journal_bytes / 1e6).toFixed(1) + ' MB'],
             ['Records in it', number(engine.records)],
             ['Epoch', engine.epoch],
-            ['Components that only call', number(all.items.length - hosting.length)],
+            ['Clients, which only call', number(all.items.length - hosting.length)],
             ['Version of Pawl', all.version],
           ]} />
         </section>

@@ -15,7 +15,7 @@ const kinds = [
   ['action', 'Actions'],
   ['resume,redo,try_now,cancel,overrule,pause,unpause,limit,purge', 'Repairs'],
   ['write', 'Writes'],
-  ['join,leave,lost,epoch', 'Components'],
+  ['join,leave,lost,epoch', 'Workers'],
 ]
 
 function change({ key, entry, old, value, removed }) {
@@ -65,7 +65,7 @@ export function Events() {
           </tr>`)}
         <//>`}
       ${page && !rows.length && html`<${Empty} title="Each change of the application is an event" command="pawl events -f">
-        Requests, outcomes, writes, and the acts of operators with their names.<//>`}
+        Requests, outcomes, writes, and the commands of operators with their names.<//>`}
       ${page && rows.length < 100 && !present.deep && html`<p class="pages"><a class="button" href=${changed({ deep: 'true' })}>Search the whole journal</a></p>`}
     <//>`
 }

@@ -17,7 +17,7 @@ function Sentence({ rows }) {
   const last = rows.findLast(r => !r.caller)
   const verb = { done: 'took', failed: 'failed after', canceled: 'was canceled after', parked: 'was parked after', scheduled: 'has been scheduled for' }[last.step.status]
   const [took, how, row] = most(rows.filter(r => !r.linked).flatMap(r => [
-    [r.began - r.sent, r.step.question ? 'waiting for an answer in' : 'queued for', r],
+    [r.began - r.sent, r.step.question ? 'waiting for an event in' : 'queued for', r],
     [length(r.own), 'running in', r],
     [length(r.retrying), 'retrying in', r],
     [length(r.parked), 'parked at', r],
@@ -43,7 +43,7 @@ function runsOf(list, same) {
 const Events = ({ title, of }) => of.length > 0 && html`<h3>${title}</h3><ul class="notes">${of.map(n => html`
   <li><span class="third">${clock(time(n.time))}</span> ${n.title}${n.person && ` by ${n.person}`}<p class="second">${n.error}</p></li>`)}</ul>`
 
-const eventWords = { try_now: 'try now', stop: 'cancel requested:', overrule: 'ended by an operator', ask: 'question', due: 'became due' }
+const eventWords = { try_now: 'try now', stop: 'cancel requested:', overrule: 'ended by an operator', ask: 'wait for an event', due: 'became due' }
 
 function notesOf(row) {
   const own = row.notes.filter(n => n.event !== 'action' && n.event !== 'begin')
@@ -57,21 +57,21 @@ function notesOf(row) {
 
 function ActionDetails({ row: { action: a, step } }) {
   const waits = a.status === 'retrying' && !step.ended
-  const tries = runsOf(a.failures ?? [], (x, y) => x.error === y.error).map(t => ({ ...t, title: t.until ? `tries ${t.try} to ${t.until.try}` : `try ${t.try}` }))
+  const tries = runsOf(a.failures ?? [], (x, y) => x.error === y.error).map(t => ({ ...t, title: t.until ? `attempts ${t.try} to ${t.until.try}` : `attempt ${t.try}` }))
   return html`
     <div class="side">
       <h2>Action ${a.name}</h2>
       <${Facts} of=${[
         ['Of', html`<${StepLink} of=${step} />`],
-        ['Status', html`<${Status} of=${a.status === 'retrying' && !waits ? 'failed' : a.status} />${a.doubt && ', but an earlier try may have happened'}`],
+        ['Status', html`<${Status} of=${a.status === 'retrying' && !waits ? 'failed' : a.status} />${a.doubt && ', but an earlier attempt may have happened'}`],
         ['Key', html`<span class="mono key">${a.key}</span>`],
         ['Began', clock(a.began)],
-        ['Tries', a.tries + (waits ? ', ' + nextTry(a.next) : '')],
-        ['Last try took', nanoseconds(a.ran_ns)],
+        ['Attempts', a.tries + (waits ? ', ' + nextTry(a.next) : '')],
+        ['Last attempt took', nanoseconds(a.ran_ns)],
         ['Undo', a.undo && (a.undo.id ? html`<${UndoOf} of=${a.undo} />` : `${callName(a.undo)}, if the call fails`)],
       ]} />
       ${waits && html`<${Acts} on=${{ ids: [step.id] }} offer=${['retry', 'cancel']} />`}
-      <${Events} title="Failed tries" of=${tries} />
+      <${Events} title="Failed attempts of the action" of=${tries} />
       ${a.status === 'done' && html`<h3>Result</h3><${Json} of=${a.value} absent=${a.size ? 'It is too long to show here.' : 'nothing'} />`}
     </div>`
 }
@@ -96,7 +96,7 @@ function StepDetails({ row, info, first }) {
         ['Created', clock(row.sent) + (step.person ? ` by ${step.person}` : '')],
         ['Origin', (step.caller || step.reminder) && html`<${Origin} of=${step} />`],
         ['Deadline', !over && info?.deadline && clock(info.deadline)],
-        [step.question ? 'Until the answer' : 'Queued', duration(row.began - row.sent)],
+        [step.question ? 'Until the event' : 'Queued', duration(row.began - row.sent)],
         ['Callees, actions', row.others.length && some(row.end - row.began - length([...row.own, ...row.retrying, ...row.parked, ...row.onDisk]))],
         ['Waiting on disk', some(length(row.onDisk))],
         ['Retrying', some(length(row.retrying))],
@@ -107,7 +107,7 @@ function StepDetails({ row, info, first }) {
       ]} />
       ${asking && html`<div class="buttons">
         ${(!info?.progress || info.progress.open?.some(p => !p.delegate)) &&
-          html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Its question</a>`}
+          html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Send its event</a>`}
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
       ${info?.passed && html`<${Advice} of=${info.advice} />`}

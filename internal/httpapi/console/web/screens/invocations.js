@@ -27,7 +27,7 @@ function Cells({ of }) {
     <td class="right wide second">${clock(of.created)}</td>
     <td class="right">${duration(took)}</td>
     <td class="right wide third">${of.status === 'retrying' && of.last_error
-      ? html`<span class="amber">try ${(of.tries ?? of.attempts) + (of.tries || !of.began ? 1 : 0)} ${whenNext(of.next_attempt)}</span>`
+      ? html`<span class="amber">attempt ${(of.tries ?? of.attempts) + (of.tries || !of.began ? 1 : 0)} ${whenNext(of.next_attempt)}</span>`
       : of.attempts > 1 && of.attempts + ' attempts'}</td>`
 }
 
@@ -84,7 +84,7 @@ export function Invocations() {
         With since:7d or an id, the history is searched too. Leave out a part of the filter, or make one.<//>`}
       <${Pages} next=${page?.next} />
       ${ids.length > 0 && html`
-        <div class="bar" role="toolbar" aria-label="Acts on the selected invocations">
+        <div class="bar" role="toolbar" aria-label="Commands for the selected invocations">
           <b>${number(chosen === 'all' ? fit : ids.length)} selected</b>
           ${chosen !== 'all' && !unfiltered && fit > ids.length &&
             html`<button class="button quiet" onClick=${() => setChosen('all')}>All ${number(fit)} that match</button>`}

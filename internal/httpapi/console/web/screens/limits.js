@@ -45,7 +45,7 @@ function change(limit) {
     override(limit, { at_once: Number(at_once), each: Number(each), rate: Number(rate), per_ns: rate ? per_ns : 0, paused: old.paused })
   const field = (name, label) => html`<${Field} label=${label} name=${name} type="number" min="1" defaultValue=${old[name]} placeholder=${code[name]} />`
   open(html`<${Dialog} title="Limit ${limit.name}" verb="Set" submit=${submit}>
-    <p>An empty field follows the code. ${limit.open_runs ? 'Open runs keep their places.' : 'Calls that run go on.'}</p>
+    <p>An empty field follows the code. ${limit.open_runs ? 'Open runs keep their slots.' : 'Running calls continue.'}</p>
     ${field('at_once', 'At once')}
     ${limit.share && field('each', `At once for each ${limit.share}`)}
     ${!limit.open_runs && field('rate', `Starts per ${nanoseconds(per_ns)}`)}
@@ -69,12 +69,12 @@ function StatusOfRun({ id }) {
 }
 
 const Places = ({ of: l }) => html`
-  <${Table} class="stack" columns=${['Has a place', l.share ?? '', ['for', 'right'], 'Status']}>
+  <${Table} class="stack" columns=${['Holds a slot', l.share ?? '', ['for', 'right'], 'Status']}>
     ${l.places.slice(0, 10).map(p => html`<tr key=${p.id}>
       <td><a class="row name" href=${invocationLink(p.id)}>${p.type}/${p.actor}</a></td>
       <td class="second">${p.share}</td>
       <td class="right">${duration(now() - time(p.since))}</td>
-      <td class="grow second">${p.lent ? 'has lent its place to a child' : p.ended ? 'has ended; its undos or children are open' : html`<${StatusOfRun} id=${p.id} />`}</td>
+      <td class="grow second">${p.lent ? 'lent its slot to a child' : p.ended ? 'has ended; its undos or children are open' : html`<${StatusOfRun} id=${p.id} />`}</td>
     </tr>`)}
   <//>`
 
@@ -111,6 +111,6 @@ export function Limits() {
     <${Screen} title="Limits" say=${say} error=${error}>
       ${all?.items.map(l => html`<${Limit} key=${keyOf(l)} of=${l} />`)}
       ${all && !worst && html`<${Empty} title="Limits appear here when they are first used" command="pawl limits ls">
-        A limit lets so many methods or actions run at once, or in a time, or so many runs be open. You can lower or pause it here in an outage.<//>`}
+        A limit bounds how many methods, actions or runs are active at once, or start in a period. During an outage, you can lower or pause it here.<//>`}
     <//>`
 }

@@ -33,7 +33,7 @@ function Plots({ stats: { series, outside, from, at, interval_ns } }) {
       <div>
         <p class="second">Errors since ${clock(from)}</p>
         <p class="large">${number(sum(series, p => p.errors))}<small>failed calls</small>
-          <span class=${series.some(p => p.failed_tries) ? 'amber' : ''}>${number(sum(series, p => p.failed_tries ?? 0))}</span><small>failed tries</small></p>
+          <span class=${series.some(p => p.failed_tries) ? 'amber' : ''}>${number(sum(series, p => p.failed_tries ?? 0))}</span><small>failed attempts</small></p>
         <${Plot} times=${times} format=${number}
           lines=${[{ values: points.map(p => p.failed_tries ?? 0), stroke: 'amber-fill' }, { values: points.map(p => p.errors), stroke: 'red', fill: 'red-wash' }]} />
       </div>
@@ -60,7 +60,7 @@ const Holders = ({ holders, spells, questions }) => html`
         <span><${ActorLink} of=${s} row /> <span class="third">at ${clock(s.from)}</span></span>
         <span><b>${number(s.peak.waiting)}</b> <span class="third">held up, up to ${nanoseconds(s.longest_ns)}</span></span>
       </div>`) ?? html`<p class="item second">No actor keeps others waiting.</p>`)}
-    ${questions > 0 && html`<div class="item"><a class="row" href=${link('questions')}><${Status} of="question">${many(questions, 'open question')}<//></a></div>`}
+    ${questions > 0 && html`<div class="item"><a class="row" href=${link('questions')}><${Status} of="question">${many(questions, 'awaited event')}<//></a></div>`}
   </section>`
 
 const Problems = ({ failing = [], items }) => html`
@@ -85,7 +85,7 @@ function Methods({ methods }) {
   return html`
     <section>
       <h2>Where the time goes</h2>
-      <${Table} columns=${['Method', ['calls', 'wide'], ...['calls/s', 'p50', 'p99', 'errors'].map(c => [c, 'right']), ['failed tries', 'right wide'], [key, 'wide share']]}>
+      <${Table} columns=${['Method', ['calls', 'wide'], ...['calls/s', 'p50', 'p99', 'errors'].map(c => [c, 'right']), ['failed attempts', 'right wide'], [key, 'wide share']]}>
         ${rows.map(({ type, method, ...m }) => html`<tr key=${type + method}>
           <td><a class="row name" href=${isWorkflow({ method }) ? workflowLink(type) : link('invocations', { type, method })}>
             ${method.startsWith('@') ? type : html`<span class="second">${type}.</span>${method}`}</a></td>

@@ -24,7 +24,7 @@ export const ProblemLink = ({ of, look = '' }) => html`
 
 export const errorOf = ({ error, action }) => (action ? plain(error).replace(/^action ".*?": /, '') : plain(error))
 
-export const Tries = ({ of }) => html`${of.count > 1 && of.tries > 1 && 'up to '}${many(of.tries, 'failed try', 'failed tries')}, ${nextTry(of.next)}`
+export const Tries = ({ of }) => html`${of.count > 1 && of.tries > 1 && 'up to '}${many(of.tries, 'failed attempt', 'failed attempts')}, ${nextTry(of.next)}`
 
 /** The buttons of a problem. Requests that were passed are never resumed together. With `brief` there is only the advised act. */
 export function ProblemActs({ of, brief }) {
@@ -71,7 +71,7 @@ const Running = ({ of, why }) => html`
       : html`<${Acts} on=${{ ids: [of.id] }} offer=${['answer', 'cancel']} />`}
   </article>`
 
-/** The band of work that has no error and cannot go on. */
+/** The band of work that has no error and cannot continue. */
 const Blocked = ({ of }) => html`
   <article class="cause">
     <p class="large amber">${number(of.count)}</p>
@@ -132,7 +132,7 @@ export function Problems() {
   const parked = all && all.parked - (all.reports ?? 0)
   const calm = all && !parked && !all.retrying && !all.dying && !all.stalled && !all.on_disk && !all.blocked && !all.behind && !all.faults
   const say = all && (calm ? 'Nothing is failing or parked.' : html`<${ProblemsSentence} of=${all} />
-    <em>${all.faults ? 'Act before you restart or deploy.' : parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code has to be corrected.' : all.blocked ? 'It goes on when you remove the cause.' : all.behind ? 'The queued requests still run in their order.' : 'They are tried again automatically.'}</em>`)
+    <em>${all.faults ? 'Act before you restart or deploy.' : parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code needs a fix.' : all.blocked ? 'It continues when you remove the cause.' : all.behind ? 'The queued requests still run in their order.' : 'They are tried again automatically.'}</em>`)
   return html`
     <${Screen} title="Problems" say=${say} error=${error}>
       ${all?.faults?.map(f => html`<${Fault} key=${f.cause + f.error} of=${f} />`)}

@@ -21,8 +21,8 @@ export function answer(q) {
 /** Answers that have come before their questions. */
 export const Offers = ({ of, named }) => of?.length > 0 && html`
   <section>
-    <h2>Unused offers</h2>
-    ${named && html`<p class="second">Each is an event that is stored until a question of its name receives it.</p>`}
+    <h2>Events not yet received</h2>
+    ${named && html`<p class="second">Pawl stores each event until its run or actor waits for that name.</p>`}
     ${of.map(o => html`<div class="item">
       <span><span class="medium name">${o.name === '@cancel' ? 'a cancel' : o.name}</span> ${named && html`<${ActorLink} of=${o} />`}</span>
       <span class="second right">${duration(now() - time(o.made))} ago</span>
@@ -37,14 +37,14 @@ export function Questions() {
   const [rows] = useSteady(page?.items, keyOf)
   const oldest = most(page?.items ?? [], q => -time(q.asked))
   const say = page && (oldest
-    ? html`${(page.next || parameters().cursor) && 'More than '}${many(page.items.length, 'question waits', 'questions wait')} for an answer.${' '}
+    ? html`${(page.next || parameters().cursor) && 'More than '}${many(page.items.length, 'event is', 'events are')} awaited.${' '}
       <em><${ActorLink} of=${oldest} /> has waited ${duration(now() - time(oldest.asked))} for ${oldest.name}.</em>`
-    : 'No question is open.')
+    : 'Nothing waits for an event.')
   return html`
-    <${Screen} title="Questions" say=${say} error=${error}>
+    <${Screen} title="Awaited events" say=${say} error=${error}>
       <${Filter} names=${names} example="type:Order  name:approval" />
       ${rows.length > 0 && html`
-        <${Table} class="stack" columns=${['Question', 'Actor', 'Subject', ['Created', 'right'], ['Expires', 'right wide'], '']}>
+        <${Table} class="stack" columns=${['Event', 'Actor', 'Subject', ['Created', 'right'], ['Expires', 'right wide'], '']}>
           ${rows.map(q => html`<tr key=${keyOf(q)}>
             <td><a class="name medium" href=${invocationLink(q.invocation)}>${q.name}</a></td>
             <td><${ActorLink} of=${q} /></td>
@@ -56,8 +56,8 @@ export function Questions() {
             </div></td>
           </tr>`)}
         <//>`}
-      ${page && !rows.length && html`<${Empty} title="Approvals and other questions wait here" command="pawl questions">
-        A method asks, and its flow goes on when a person or a webhook answers, even days later.<//>`}
+      ${page && !rows.length && html`<${Empty} title="Approvals and other awaited events appear here" command="pawl questions">
+        A workflow or a method waits for an event, and continues when a person or a webhook sends it, even days later.<//>`}
       <${Pages} next=${page?.next} />
       <${Offers} of=${offers?.items} named />
       ${offers?.next && html`<p class="second">These are the first 20. The filter finds the others.</p>`}

@@ -9,17 +9,17 @@ function bar({ version, barred, summary }) {
   const verb = barred ? 'Unbar' : 'Bar'
   const submit = () => request('POST', `releases/${segment(version)}/${verb.toLowerCase()}`).then(() => `${version} ${barred ? 'gets work again' : 'is barred'}.`)
   open(html`<${Dialog} title="${verb} ${version}?" verb=${verb} submit=${submit}>
-    ${barred ? html`<p>Its components get work again, also the parked runs that they may continue.</p>` : html`
-      <p>Its components get no more runs, undos or requests to actors. The runs and methods in their memory leave at their next wait: drain the components to end that at once.</p>
-      ${summary && html`<p class="red">${summary}. They will be parked until a release fits.</p>`}`}
+    ${barred ? html`<p>Its workers get work again, also the parked runs that they may continue.</p>` : html`
+      <p>Its workers get no more runs, undos or requests to actors. The runs and methods in their memory leave at their next wait: drain the workers to end that at once.</p>
+      ${summary && html`<p class="red">${summary}. They will be parked until you deploy a compatible release.</p>`}`}
   <//>`)
 }
 
 function makeCurrent({ version, components }) {
   const submit = () => request('POST', `releases/${segment(version)}/use`).then(() => `${version} is current.`)
   open(html`<${Dialog} title="Make ${version} current?" verb="Make current" submit=${submit}>
-    <p>Its components get all new runs, the open runs that fit them, and the actors. The other releases get only the work that needs them. A release that first joins later gets work as usual.</p>
-    ${!components && html`<p class="red">No component of ${version} is up. Runs may wait until you start one.</p>`}
+    <p>Its workers get all new runs, the open runs that are compatible with their code, and the actors. The other releases get only the work that needs them. A release that first joins later gets work as usual.</p>
+    ${!components && html`<p class="red">No worker of ${version} is up. Runs may wait until you start one.</p>`}
   <//>`)
 }
 

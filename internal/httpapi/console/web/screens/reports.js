@@ -11,7 +11,7 @@ const titles = {
   unused_effect: 'an effect that was not used', unused_event: 'an event that no run has received',
   not_cleaned_up: 'something that was not cleaned up', input_differs: 'a step whose input differs',
   replaced_run: 'a failed run that the next run has replaced', failed_firing: 'a scheduled run that has failed',
-  dropped_start: 'a start that has begun no run', unknown_field: 'a stored field that the code lacks',
+  dropped_start: 'a start that created no run', unknown_field: 'a stored field that the code lacks',
   partly_done: 'a method that is partly done', skipped_firing: 'firings that were skipped during a backfill',
   machine_clock: "a bundled workflow that reads the machine's clock",
 }
@@ -27,7 +27,7 @@ export const reportText = message => plain(message).replace(/^\w+: /, '').replac
 export function ReportButtons({ of, on, calm }) {
   const undo = of.method.startsWith('@') ? of.type : of.method
   const words = of.report.undo ? {
-    send: { label: `Send the ${undo}`, effect: `Pawl sends the undo ${codeName(of)}, which takes the effect back.` },
+    send: { label: `Send the ${undo}`, effect: `Pawl sends the undo ${codeName(of)}, which reverses the effect.` },
     close: { label: 'Keep it', effect: `The effect stays, and ${codeName(of)} is never sent.` },
   } : { close: { label: 'Mark as handled', effect: 'Pawl has nothing to send, and only closes the report. If something has to be done, do it by hand first.' } }
   return html`<${Acts} on=${on} count=${of.count} offer=${Object.keys(words)} words=${words} calm=${calm} />`
@@ -71,6 +71,6 @@ export function Reports() {
         <${Table} class="stack reports" columns=${['About', 'Report', ['Value', 'wide'], ['Since', 'right wide'], '']}>${rows.map(x => html`<${Row} key=${x.id} of=${x} />`)}<//></section>`}
       <${Pages} next=${page?.next} />
       ${counts?.total === 0 && html`<${Empty} title="Reports appear here" command="pawl invocations ls --only reports">
-        Pawl reports an effect that its run has not used, a method that is partly done, an event that no run has received, and a clean-up that has failed.<//>`}
+        A report is an item for your review: an effect that its run has not used, a method that is partly done, an event that no run has received, or a clean-up that failed.<//>`}
     <//>`
 }

@@ -36,10 +36,10 @@ function afterthought(run, step, { steps = [], undos = [] }) {
   const open = sent.filter(u => u.status !== 'done')
   if (open.length) return `The undo ${codeName(open[0])} is ${open[0].status}.`
   if (sent.length) return sent.length > 2 ? `${sent.length} steps are undone.` : `${sent.map(u => steps[u.step].name).join(' and ')} ${sent.length > 1 ? 'are' : 'is'} undone.`
-  if (run.status === 'parked') return run.differs ? 'Its replay differs from its record.' : 'It waits for your decision.'
-  if (run.status === 'retrying' && run.tries) return `${many(run.tries, 'failed try', 'failed tries')}, ${nextTry(run.next_attempt)}.`
+  if (run.status === 'parked') return run.differs ? 'The code does not match its recorded steps (nondeterministic replay).' : 'It waits for your decision.'
+  if (run.status === 'retrying' && run.tries) return `${many(run.tries, 'failed attempt', 'failed attempts')}, ${nextTry(run.next_attempt)}.`
   if (run.status !== 'waiting') return !isOver(run.status) && !run.why?.startsWith('since') && run.status !== 'scheduled' && plain(run.why)
-  return step?.kind === 'sleep' ? `It goes on ${whenNext(step.until)}.` : run.at_since && `It has waited for ${duration(now() - time(run.at_since))}.`
+  return step?.kind === 'sleep' ? `It continues ${whenNext(step.until)}.` : run.at_since && `It has waited for ${duration(now() - time(run.at_since))}.`
 }
 
 /** A failed child is redone through its parent, and a cancel is final. */
@@ -83,7 +83,7 @@ function About({ run }) {
       ${(run.input !== undefined || !isOver(run.status)) && html`<h3>Input</h3><${Json} of=${run.input} />`}
       ${run.status === 'done' && html`<h3>Result</h3><${Json} of=${run.value} />`}
       <ul class="further">
-        <li><a class="linked" href=${runLink(run, { history: '1' })}>History, with each try and each act of an operator</a></li>
+        <li><a class="linked" href=${runLink(run, { history: '1' })}>History, with each attempt and each command of an operator</a></li>
         <li><a class="linked" href=${link(actorPath(type, actor))}>Unused events, pause and purge</a></li>
         ${!isOver(run.status) && mayAct() && html`<li><a class="linked" href=${`${root}invocations/${run.id}/saved`} download=${`${type}-${actor}.json`}
           title="Keep the file as private as a backup">Save for a replay</a></li>`}

@@ -43,7 +43,7 @@ function Sentence({ count, given: { type, at, status, release, label } }) {
   const verb = { failed: one ? 'has failed' : 'have failed', retrying: one ? 'keeps failing' : 'keep failing' }[status]
     ?? (status ? `${one ? 'is' : 'are'} ${status.includes(',') ? (status.split(',').some(isOver) ? status.replaceAll(',', ' or ') : 'on the way') : status}` : at && (one ? 'is' : 'are'))
   return html`${many(count, 'run')}${type && html` of <a href=${workflowLink(type)}>${type}</a>`}${label && ` with ${label}`}${verb && ` ${verb}`}${at && ` at ${at}`}.${' '}
-    ${release && html`<em>${release === 'none' ? 'Their release is not known.' : `${release} has begun ${one ? 'it' : 'them'}.`}</em>`}`
+    ${release && html`<em>${release === 'none' ? 'Their release is not known.' : `${release} started ${one ? 'it' : 'them'}.`}</em>`}`
 }
 
 export function Runs() {
@@ -78,7 +78,7 @@ export function Runs() {
         A run is listed while it is open, and for 7 days after its end, or for the Keep of its workflow.<//>`}
       <${Pages} next=${page?.next} />
       ${selected.length > 0 && html`
-        <div class="bar" role="toolbar" aria-label="Acts on the selected runs">
+        <div class="bar" role="toolbar" aria-label="Commands for the selected runs">
           <b>${number(selected.length)} selected</b>
           <${Buttons} on=${{ ids: selected.map(x => x.id) }} present=${[...new Set(selected.map(x => x.status))]} at=${selected[0].status === 'failed' ? commonStep(selected) : undefined} then=${() => setChosen([])} />
           <button class="button quiet" aria-label="Select none" onClick=${() => setChosen([])}>×</button>

@@ -69,7 +69,7 @@ const Details = ({ of: s, undo, redo }) => html`
     ${redo && html`<div class="buttons"><${RedoButton} on=${{ ids: [redo.id] }} from=${redo.from}>Redo from ${s.name}…<//></div>`}
   </div>`
 
-/** The steps of a child, below its row. A delegate that is a method has none. */
+/** The steps of a child, below its row. A child that is a method has none. */
 function Child({ id, depth, ...shared }) {
   const [child] = useLive('invocations/' + id, { every: 3 })
   const [timeline] = useLive(child?.run && `invocations/${id}/steps`, { every: 3 })

@@ -16,7 +16,7 @@ export function Origin({ of: { link: how, caller, undoes, reminder, person } }) 
   const from = caller && html`<${StepLink} of=${caller} action=${undoes} />`
   if (how === 'reminder') return html`fired by the reminder ${reminder}${from && html`, which ${from} has set`}`
   if (!from) return person ? `by ${person}` : 'from outside'
-  return html`${{ tell: 'told by', undo: 'an undo of', deferred: 'deferred by', delegate: 'a delegate of' }[how] ?? 'called by'} ${from}`
+  return html`${{ tell: 'told by', undo: 'an undo of', deferred: 'deferred by', delegate: 'a child of' }[how] ?? 'called by'} ${from}`
 }
 
 /** An undo has an id once it is sent. */
@@ -27,7 +27,7 @@ export const resultOf = action => (!seesPayloads() ? '' : action.size ? `${numbe
 function actionFacts({ action: a, step }) {
   const error = a.status !== 'done' && a.failures?.at(-1).error
   return [
-    a.status === 'retrying' && !step.ended ? html`<span class="amber">${many(a.tries, 'failed try', 'failed tries')}, ${nextTry(a.next)}</span>` : many(a.tries, 'try', 'tries'),
+    a.status === 'retrying' && !step.ended ? html`<span class="amber">${many(a.tries, 'failed attempt', 'failed attempts')}, ${nextTry(a.next)}</span>` : many(a.tries, 'attempt', 'attempts'),
     html`key <span class="mono key">${a.key}</span>`,
     error ? html`<span class="red">${cut(error, 200)}</span>` : resultOf(a) && html`result <span class="mono">${cut(resultOf(a), 80)}</span>`,
     (a.doubt || (a.status === 'retrying' && step.ended)) && 'it may have happened',
@@ -57,7 +57,7 @@ const behindAnother = (step, rows) => step.status === 'queued' &&
 
 /** Returns the answers and the ended sleeps of a step, in the order of their times. */
 function waitFacts({ answers = [], sleeps = [] }) {
-  const answer = a => html`answer to <b>${a.name}</b>${a.person && ` by ${a.person}`}${' '}
+  const answer = a => html`received <b>${a.name}</b>${a.person && ` by ${a.person}`}${' '}
     ${a.error ? html`<span class="red">${cut(a.error, 200)}</span>` : html`<span class="mono">${cut(resultOf(a), 120)}</span>`}`
   return [
     ...answers.map(a => [time(a.time), answer(a)]),
@@ -71,7 +71,7 @@ function stepFacts(row, rows) {
   const explained = row.below.some(r => !r.linked && (r.action ? r.action.status === 'retrying' : !r.step.ended))
   return [
     !row.caller && row.chain === row && html`${clock(row.sent)}, <${Origin} of=${step} />`,
-    undone && html`takes back <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? callName(undone.step)}</a>`,
+    undone && html`undoes <a class="linked" href=${rowLink(undone)}>${undone.action?.name ?? callName(undone.step)}</a>`,
     step.ended ? step.error && html`<span class="red">${cut(plain(step.error), 200)}</span>` : !explained && plain(behindAnother(step, rows) ? step.why?.split(';')[0] : step.why),
     ...waitFacts(step),
     step.undo && html`<${UndoOf} of=${step.undo} />`,
@@ -151,7 +151,7 @@ function Row({ row, rows, axis, chosen }) {
     </div>`
 }
 
-const legend = { line: 'queued', own: 'running', others: 'in a callee or an action', attempt: 'a failed try', person: 'waits for an answer, sleeps, or is parked' }
+const legend = { line: 'queued', own: 'running', others: 'in a callee or an action', attempt: 'a failed attempt', person: 'waits for an event, sleeps, or is parked' }
 
 export const Story = ({ rows, axis, chosen, partial }) => html`
   <div class="waterfall">
@@ -159,4 +159,4 @@ export const Story = ({ rows, axis, chosen, partial }) => html`
     ${foldSiblings(rows, chosen).map(row => html`<${Row} row=${row} rows=${rows} axis=${axis} chosen=${chosen} />`)}
   </div>
   <div class="legend">${Object.entries(legend).map(([kind, text]) => html`<span><i class=${kind} />${text}</span>`)}</div>
-  ${partial && html`<p class="second">Steps may be missing: there are too many, or they are no longer kept. The page of a step goes on from there.</p>`}`
+  ${partial && html`<p class="second">Steps may be missing: there are too many, or they are no longer kept. Open a step to see the steps from there on.</p>`}`

@@ -15,7 +15,7 @@ export function HolderStatus({ of: { state, attempts, tries, action, paused, typ
   if (state === 'limit' && paused) return html`<${Status} of="paused" />`
   if (state === 'overload' || state === 'overlap') return html`<${Status} of="limit">${state === 'overload' ? 'overloaded' : 'waits for an earlier firing'}<//>`
   const words = {
-    retrying: action ? `${action}, ${many(tries, 'failed try', 'failed tries')}` : `attempt ${attempts}`,
+    retrying: action ? `${action}, ${many(tries, 'failed attempt', 'failed attempts')}` : `attempt ${attempts}`,
     no_host: missing === type ? 'no host' : `no host has ${missing}`, queued: 'about to begin', canceled: 'canceled, still running',
   }
   return html`<${Status} of=${state}>${words[state]}<//>`
@@ -56,7 +56,7 @@ function Band({ holder: h, scale, at, past }) {
         ${h.outside > 1 && h.outside < h.held && html`<p class="second">for ${number(h.outside)} requests from outside</p>`}
         ${trend && html`<p class="second">${trend}</p>`}
         ${!past && h.state === 'paused' && html`<div class="buttons"><${PauseButton} path=${actorPath(h.type, h.actor)} paused /></div>`}
-        ${h.state === 'question' && html`<div class="buttons"><a class="button" href=${link('questions', { type: h.type, id: h.actor })}>Its question</a></div>`}
+        ${h.state === 'question' && html`<div class="buttons"><a class="button" href=${link('questions', { type: h.type, id: h.actor })}>Send its event</a></div>`}
         ${!past && ['parked', 'retrying', 'circle'].includes(h.state) &&
           html`<${Acts} on=${{ ids: [h.id] }} offer=${{ parked: ['resume', 'skip'], retrying: ['retry', 'cancel'] }[h.state] ?? ['answer', 'cancel']} calm=${h.state === 'retrying'} />`}
       </div>

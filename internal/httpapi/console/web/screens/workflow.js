@@ -58,7 +58,7 @@ function Releases({ of: { name: type, releases } }) {
   }
   return html`
     <section>
-      <h2>Releases<span class="third">by the runs that they have begun</span></h2>
+      <h2>Releases<span class="third">by the runs that they started</span></h2>
       <${Table} class="stack counts" columns=${['Release', ...counted.map(([title]) => [title, 'right']), '']}>${[...unused, ...releases].slice(0, 10).map(row)}<//>
     </section>`
 }
@@ -74,7 +74,7 @@ export function Workflow({ names: [name] }) {
   const { outages, causes } = troublesOf([w], problems)
   return html`
     <${Screen} ...${frame} say=${html`<${RunsSentence} workflows=${[w]} filter=${{ type }} />`}>
-      ${!w.hosted && html`<p class="banner">No process has this workflow, so its runs cannot go on.</p>`}
+      ${!w.hosted && html`<p class="banner">No process has this workflow, so its runs cannot continue.</p>`}
       <${Outages} of=${outages} />
       <${Causes} of=${causes} />
       ${w.steps ? html`<${Steps} of=${w} />` : html`<${Empty} title="Its steps appear here" command=${command('pawl start', '', type + '/ID', 'INPUT')}>Pawl learns them from the runs.<//>`}
