@@ -211,6 +211,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 // failed takes the error of a try. It returns the end of the action, or nothing when the next try may run.
 func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
 	ending, err := a.describe(err)
+	// stored text: a replay builds this error again, and package report recognizes it
 	givenUp := Final(fmt.Errorf("give up the action %q after try %d: %w", name, a.Try(), unanswered{err}))
 	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a refusal
 		return a.giveUp(ctx, givenUp)
@@ -260,14 +261,34 @@ type unanswered struct{ error }
 
 func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown} }
 
-// refuse returns the error for something that the code of an action must not do.
-func (a *action) refuse(what string) error {
-	return a.app.logged(misuse(ErrReadOnly, fmt.Errorf("the action %q cannot %s, since a retry of the method skips it: do that after Act, with the result", a.Name(), what)))
+// refuse returns the error for something that the code of an action must not do. A replay skips that code, so its effect would be lost.
+func (a *action) refuse(did, fix string) error {
+	caller := "method"
+	if a.run() != nil {
+		caller = "workflow"
+	}
+	return a.app.logged(misuse(ErrReadOnly, fmt.Errorf("action %q %s into the %s, after %[1]q returns", a.Name(), did+". "+fix, caller)))
+}
+
+// refuseCall is refuse for a function of Pawl. Its name is "" if it is not known.
+func (a *action) refuseCall(function string) error {
+	switch function {
+	case "Act", "ActOn":
+		return a.refuse("started another action", "Actions cannot be nested. Move the inner call")
+	case "":
+		return a.refuse("tried to call or send through Pawl", "An action cannot call actors, start runs or send events. Move that call")
+	}
+	return a.refuse("called "+function, "An action cannot wait for Pawl or take steps. Move that call")
+}
+
+// refuseChange is refuse for a write to the state of the actor.
+func (a *action) refuseChange(state fmt.Stringer) error {
+	return a.refuse("tried to change "+state.String(), "An action cannot change durable fields. Return the value, and move the write")
 }
 
 // stepOrigin is originOf for a function that only methods may call.
 func stepOrigin(ctx context.Context, what string) (origin, error) {
-	o, err := originOf(ctx)
+	o, err := originFor(ctx, what)
 	if dispatch.From(ctx) == nil || err == nil && o.try == nil {
 		err = misuse(ErrNotInMethod, fmt.Errorf("%s: %w", what, errNeedsMethod))
 	}
@@ -288,7 +309,7 @@ func (a *App) placed(err error) error {
 func (a *App) logged(err error) error {
 	place := callerPlace()
 	if _, known := a.misuses.LoadOrStore(place, true); !known {
-		a.cfg.Logger.Warn("a method misuses Pawl", "at", place, "error", err)
+		a.cfg.Logger.Warn("a workflow or a method misuses Pawl", "at", place, "error", err)
 	}
 	return err
 }

@@ -31,7 +31,7 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 		}
 	}()
 	if err := decode(c, value, reflect.New(t).Interface()); err != nil {
-		return fmt.Errorf("%s is no %v: %w", what, t, err)
+		return fmt.Errorf("%s does not decode as %v: %w", what, t, err)
 	}
 	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
 		return nil
@@ -41,11 +41,11 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 	case gaps[0] == "":
 		return fmt.Errorf("%s is null, and the code needs a %v", what, t)
 	default:
-		return fmt.Errorf("%s lacks members of %v: %s", what, t, strings.Join(gaps, ", "))
+		return fmt.Errorf("%s lacks fields of %v: %s", what, t, strings.Join(gaps, ", "))
 	}
 	needsAll := a.IsStrict() || a.run() != nil && a.run().Checked()
 	if member := exactjson.LostMember(value, t, !needsAll); member != "" {
-		return fmt.Errorf("%s has the member %q, which %v lacks", what, member, t)
+		return fmt.Errorf("%s has the field %q, which %v lacks", what, member, t)
 	}
 	return nil
 }
@@ -54,13 +54,13 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 func (a *action) settledRefusal(f engine.Failure) (*engine.Failure, error) {
 	switch r := errcodec.RegisteredUnder(f.Code); {
 	case r == nil && f.Code != engine.RefusalWithoutClass:
-		codes := append(errcodec.Codes(), engine.RefusalWithoutClass+" for a refusal that is not registered")
+		codes := append(errcodec.Codes(), engine.RefusalWithoutClass+" for a declared error that is not registered")
 		return nil, fmt.Errorf("no error is registered as %s: use %s", f.Code, strings.Join(codes, ", "))
 	case r != nil && r.Type != nil:
 		if len(f.Detail) == 0 || string(f.Detail) == "null" {
 			f.Detail = []byte("{}")
 		}
-		return &f, a.checkSettledValue(exactjson.Codec{}, "the detail of the refusal", f.Detail, r.Type)
+		return &f, a.checkSettledValue(exactjson.Codec{}, "the detail of the error", f.Detail, r.Type)
 	}
 	return &f, nil
 }

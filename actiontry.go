@@ -74,7 +74,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	if a.backoff.Timeout <= 0 {
 		return around(ctx, a.app.hooks, op, f)
 	}
-	late := fmt.Errorf("the try has timed out after %v: %w", a.backoff.Timeout, context.DeadlineExceeded)
+	late := fmt.Errorf("the attempt timed out after %v: %w", a.backoff.Timeout, context.DeadlineExceeded)
 	ctx, cancel := context.WithTimeoutCause(ctx, a.backoff.Timeout, late)
 	defer cancel()
 	v, err := around(ctx, a.app.hooks, op, f)
@@ -123,7 +123,7 @@ func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, enco
 		if a.Try() > 1 && encoded != nil {
 			if now, err := encode(a.app.cfg.Codec, in); err == nil && !a.app.codec.sameValue(now, encoded) {
 				encoded = nil
-				a.app.cfg.Logger.Warn("a try of an action has changed its input, so the next try sends other data with the same key: change only a copy",
+				a.app.cfg.Logger.Warn("an action has changed its input, so its next attempt sends different data with the same idempotency key. Change only a copy of the input",
 					"action", a.Name(), "invocation", a.try.ID())
 			}
 		}

@@ -58,8 +58,8 @@ func (t *actorType) actor(id string) engine.Actor { return engine.Actor{Type: t.
 // orphan logs a recorded key that no cell has, once for each key. The key is kept.
 func (t *actorType) orphan(key, id string) {
 	if _, known := t.orphans.LoadOrStore(key, true); !known {
-		t.app.cfg.Logger.Warn("recorded state has a key without a cell: it is kept; "+
-			"a renamed cell is tagged `pawl:\"new,was=old\"`", "type", t.rt.Name, "key", key, "first_seen_at", id)
+		t.app.cfg.Logger.Warn("stored state has a key that matches no durable field of the actor. The value is kept. "+
+			"If you renamed the field, tag it `pawl:\"new,was=old\"`", "type", t.rt.Name, "key", key, "first_seen_at", id)
 	}
 }
 

@@ -162,7 +162,7 @@ func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, e
 func (a *Admin) component() (*dispatch.Component, error) {
 	comp := a.app.comp.Load()
 	if comp == nil {
-		return nil, &Error{Code: ErrNoApp, Err: fmt.Errorf("app %s is not started", a.app.cfg.App)}
+		return nil, &Error{Code: ErrNoApp, Err: fmt.Errorf("app %s is not started: call app.Start(ctx) first", a.app.cfg.App)}
 	}
 	return comp, nil
 }

@@ -67,7 +67,7 @@ func answerOrigin(ctx context.Context, what string) (origin, error) {
 	}
 	o, err := originOf(ctx)
 	if err == nil && o.try != nil {
-		err = misuse(ErrBadMethod, errors.New(what+" counts at once, whatever becomes of the method: give it inside Act"))
+		err = misuse(ErrBadMethod, errors.New(what+" takes effect at once, and would be sent again if this code ran again: send it inside Act or ActOn"))
 	}
 	return o, err
 }

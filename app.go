@@ -190,7 +190,7 @@ func (a *App) Start(ctx context.Context) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.mu.member != nil && !a.mu.closed {
-		return fmt.Errorf("start app %s: it has started", a.cfg.App)
+		return fmt.Errorf("start app %s: it has started already; call Start only once", a.cfg.App)
 	}
 	return a.start(ctx)
 }
@@ -301,7 +301,7 @@ func (a *App) drainAndClose(ctx context.Context, grace time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
 	if err := a.Drain(ctx); err != nil {
-		a.cfg.Logger.Warn("not everything ended in time; the rest will be retried", "app", a.cfg.App, "error", err)
+		a.cfg.Logger.Warn("some methods were still running at the end of the drain; they will be retried", "app", a.cfg.App, "error", err)
 	}
 	return a.Close()
 }

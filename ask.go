@@ -177,7 +177,7 @@ func (i *instance) argument(try *dispatch.Attempt, payload []byte, in any) error
 	}
 	r, ok := in.(answered)
 	if !ok {
-		return errors.New("the method continues after a question, so it must take a pawl.Result")
+		return errors.New("the method continues after a wait for an event, so it must take a pawl.Result")
 	}
 	r.setAnswer(i.t.app, req.After.Name, &engine.Outcome{Value: req.Payload, Failure: req.After.Failure})
 	return nil

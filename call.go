@@ -172,12 +172,12 @@ func (r *request) applyTell(opts []TellOption) error {
 	}
 	for _, o := range opts {
 		if own, ok := o.(offerOption); ok {
-			return r.about(misuse(ErrBadMethod, errors.New(own.name+" is an option of Offer and Request only")))
+			return r.about(misuse(ErrBadMethod, errors.New(own.name+" is an option of Offer and Request only: remove it from this call")))
 		}
 		r.call = o.tellOption(r.call)
 	}
 	if r.call.Undo != nil {
-		return r.about(misuse(ErrBadMethod, errors.New("a tell cannot have an undo, since nobody learns its outcome: use Delegate, or Call with Once")))
+		return r.about(misuse(ErrBadMethod, errors.New("a tell cannot have an undo, because Pawl does not wait for its result: use Delegate, or Call with Once")))
 	}
 	return r.checkOptions()
 }

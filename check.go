@@ -32,7 +32,7 @@ type MisfitError struct {
 
 // Error returns the misfits, one on each line.
 func (e *MisfitError) Error() string {
-	return "this build does not fit the recorded data or the open runs:\n  " + strings.Join(e.Misfits, "\n  ")
+	return "this build is not compatible with the stored data or the open runs:\n  " + strings.Join(e.Misfits, "\n  ")
 }
 
 // Check compares the registered types with the recorded data. Call it instead of [App.Start]
@@ -194,7 +194,7 @@ func (a *App) warnOfMisfits(ctx context.Context) {
 		a.cfg.Logger.Warn("cannot compare the types with the recorded data", "error", err)
 	}
 	for _, misfit := range misfits {
-		a.cfg.Logger.Warn("this build does not understand recorded data", "misfit", misfit)
+		a.cfg.Logger.Warn("this build is not compatible with some stored data", "misfit", misfit)
 	}
 }
 
@@ -206,7 +206,7 @@ func changedOnPurpose() []string {
 // conflict logs, once for each key, that a cell has values under two of its names.
 func (t *actorType) conflict(counts, hidden, id string) {
 	if _, known := t.orphans.LoadOrStore(hidden, true); !known {
-		t.app.cfg.Logger.Warn("a conflict of was: a cell has values under two of its names. The newer name counts, and both are kept; "+
+		t.app.cfg.Logger.Warn("a conflict of was: a durable field has values under its old and its new name. The newer name counts, and both are kept; "+
 			"set the right value and delete the other with pawl state", "type", t.rt.Name, "key", counts, "was", hidden, "first_seen_at", id)
 	}
 }

@@ -49,7 +49,7 @@ func DropUndos(ctx context.Context) error {
 	}
 	run := o.try.Run()
 	if run == nil {
-		return misuse(ErrBadMethod, errors.New("only a workflow can drop its undos: a method drops them by returning a value, and can continue with a tell"))
+		return misuse(ErrBadMethod, errors.New("only a workflow can drop its undos. In a method, return a value, which drops them, and do the remaining work in a tell"))
 	}
 	err = run.DropUndos()
 	run.LeaveIfResting()

@@ -87,7 +87,10 @@ func (o *origin) run() *dispatch.Run {
 
 // originOf returns the origin of calls with ctx. If ctx carries an app and belongs to a method
 // of another app, the caller is a client of the former.
-func originOf(ctx context.Context) (origin, error) {
+func originOf(ctx context.Context) (origin, error) { return originFor(ctx, "") }
+
+// originFor is originOf with the name of the calling function, for the error inside an action.
+func originFor(ctx context.Context, function string) (origin, error) {
 	if try, ok := ctx.(*dispatch.Attempt); ok {
 		return methodOrigin(try)
 	}
@@ -96,18 +99,19 @@ func originOf(ctx context.Context) (origin, error) {
 		o, err := methodOrigin(try)
 		if err == nil && (app == nil || app == o.app) {
 			if a := actionOf(ctx); a != nil {
-				return origin{}, a.refuse("call, tell, ask, wait or act")
+				return origin{}, a.refuseCall(function)
 			}
 			o.detached, _ = ctx.Value(detachedKey{}).(bool)
 			return o, canceledBranch(ctx, o.run())
 		}
 	}
 	if app == nil {
-		return origin{}, misuse(ErrNoApp, errors.New("the context comes neither from App.Context nor from a method"))
+		return origin{}, misuse(ErrNoApp, errors.New("the context comes neither from App.Context nor from a method. "+
+			"Pass app.Context(ctx), or inside a workflow or an actor the ctx that Pawl gave you"))
 	}
 	comp := app.comp.Load()
 	if comp == nil {
-		return origin{}, misuse(ErrNoApp, errors.New("the app is not started"))
+		return origin{}, misuse(ErrNoApp, errors.New("the app is not started: call app.Start(ctx) first"))
 	}
 	return origin{app: app, comp: comp}, nil
 }
@@ -122,7 +126,8 @@ func methodOrigin(try *dispatch.Attempt) (origin, error) {
 }
 
 // errNeedsMethod is the cause of an ErrNotInMethod.
-var errNeedsMethod = errors.New("the context is not that of a method")
+var errNeedsMethod = errors.New("the context is not that of a method or a workflow. " +
+	"Call this inside a workflow or an actor's method, with the ctx that Pawl gave you")
 
 // inMethod returns the attempt to which ctx belongs. Outside of methods it panics with the
 // caller's file and line.

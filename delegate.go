@@ -98,7 +98,7 @@ func prepareJoin[A, T, In, Out any](
 	join := &dispatch.Join{All: what == "OnAll", Parts: make([]*dispatch.Question, len(qs))}
 	for i, q := range qs {
 		if q == nil || q.q == nil && q.err == nil {
-			return request{}, nil, misuse(ErrTailMisuse, errors.New(what+" has a question that comes from neither Ask nor Delegate"))
+			return request{}, nil, misuse(ErrTailMisuse, errors.New(what+" received a Question that is nil or a zero value: pass the results of Ask or Delegate"))
 		}
 		if join.Parts[i] = q.q; q.err != nil {
 			return request{}, nil, q.err

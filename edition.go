@@ -29,7 +29,7 @@ func Edition(app *App, number int) {
 	g, place := &app.reg, callerPlace()
 	switch {
 	case g.closed:
-		panic(misuse(ErrNoApp, fmt.Errorf("declare edition %d: the app has started", number)))
+		panic(misuse(ErrNoApp, fmt.Errorf("declare edition %d: the app has started. Call pawl.Edition before app.Start", number)))
 	case number < 1 || number > int(engine.NewestEdition):
 		g.errs = append(g.errs, at(place, fmt.Errorf("this release of Pawl has the editions 1 to %d, and not %d", engine.NewestEdition, number)))
 	case g.edition != 0 && g.edition != engine.Edition(number):

@@ -98,7 +98,8 @@ func (k Type[A]) Count(ctx context.Context, cell string) (map[string]int, error)
 func searchOrigin(ctx context.Context) (origin, error) {
 	o, err := originOf(ctx)
 	if err == nil && o.run() != nil {
-		err = misuse(ErrBadMethod, errors.New("a workflow cannot search, since the result would change whenever its function runs again: call a method that does"))
+		err = misuse(ErrBadMethod, errors.New("a workflow cannot search with Find or Count, because the result could change in a replay: "+
+			"search in a method of an actor, and call that method"))
 	}
 	return o, err
 }

@@ -306,7 +306,8 @@ func (i *instance) enter(ctx context.Context, what fmt.Stringer) *dispatch.Attem
 		panic(misuse(ErrNotInMethod, fmt.Errorf("use %v: %w", what, errNeedsMethod)))
 	}
 	if own, ok := try.Instance().(*instance); !ok || own != i {
-		panic(misuse(ErrNotInMethod, fmt.Errorf("use %v of %v: the context is that of %v",
+		panic(misuse(ErrNotInMethod, fmt.Errorf("use %v of %v: the context is that of %v. "+
+			"An actor can use only its own durable fields, so use pawl.Call to reach the other actor",
 			what, i.t.actor(i.id), try.Self())))
 	}
 	if err := try.Check(); err != nil {
@@ -321,15 +322,15 @@ func (i *instance) change(ctx context.Context, what fmt.Stringer) {
 		panic(readOnly(try, what))
 	}
 	if a := actionOf(ctx); a != nil {
-		panic(a.refuse("change " + what.String()))
+		panic(a.refuseChange(what))
 	}
 }
 
 func readOnly(try *dispatch.Attempt, what fmt.Stringer) *Error {
-	e := misuse(ErrReadOnly, fmt.Errorf("a read-only method cannot change %v", what))
+	e := misuse(ErrReadOnly, fmt.Errorf("a read-only method cannot change %v: remove the write, or remove pawl.ReadOnly from the registration", what))
 	e.Actor, e.Method = try.Self().String(), try.Method()
 	return e
 }
 
-var errCopied = errors.New("the cell is a copy, or its actor was not created by Pawl: " +
-	"use cells only in actors of registered types, and do not copy them")
+var errCopied = errors.New("this durable field is a copy, or its actor was not created by Pawl. " +
+	"Call the actor with pawl.Call, and do not copy a pawl.Value, Map or Log. To call a method directly in a test, use pawltest.Context")

@@ -83,9 +83,9 @@ func nameMethod(pc uintptr, a reflect.Type) (string, *Error) {
 		}
 	}
 	return "", &Error{Code: ErrBadMethod, Err: at(funcPlace(pc), fmt.Errorf(
-		"%s is not a method expression of %v: write (%v).Method; "+
-			"in generic code, or for a closure, use an interface that is not a type parameter: "+
-			"type API interface{ Method(context.Context, In) (Out, error) }, and API.Method",
+		"%s is not a method expression of %v: write (%v).Method, because Pawl calls methods by name. "+
+			"In generic code, declare an interface, such as "+
+			"type API interface{ Method(context.Context, In) (Out, error) }, and pass API.Method",
 		shortSymbol(symbol), a, a))}
 }
 

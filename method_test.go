@@ -77,7 +77,7 @@ func TestBadMethods(t *testing.T) {
 	for name, err := range map[string]error{
 		"closure":        methodOfErr(bound),
 		"plain function": methodOfErr(Exported),
-		"in generic":     inGeneric[int](),
+		"In generic":     inGeneric[int](),
 		"nil":            methodOfErr[*named, int, int](nil),
 	} {
 		if !errors.Is(err, ErrBadMethod) {

@@ -50,7 +50,7 @@ func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOpti
 		if own, ok := opt.(offerOption); ok {
 			err = cmp.Or(err, own.apply(&offer, app))
 		} else if call = opt.tellOption(call); optionOfCalls(&call) != "" {
-			return offer, misuse(ErrBadMethod, fmt.Errorf("an offer cannot have the option %s: it takes Key, UnlessEnded, OrStart, NextRun and a Declaration", optionOfCalls(&call)))
+			return offer, misuse(ErrBadMethod, fmt.Errorf("an event cannot have the option %s: remove it. Offer takes Key, UnlessEnded, OrStart, NextRun and a Declaration", optionOfCalls(&call)))
 		}
 	}
 	if offer.Key, offer.Declared = call.Key, call.Declared; err != nil {
@@ -101,7 +101,7 @@ func UnlessEnded() TellOption {
 func (w Workflow[In, Out]) OrStart(in In) TellOption {
 	return offerOption{"OrStart", func(o *dispatch.Offer, app *App) (err error) {
 		if o.Starts = true; o.Actor.Type != string(w) {
-			return misuse(ErrBadMethod, fmt.Errorf("the offer goes to %v, so it cannot start the workflow %s", o.Actor, w))
+			return misuse(ErrBadMethod, fmt.Errorf("the event goes to %v, so it cannot start the workflow %s: use OrStart of the workflow that receives the event", o.Actor, w))
 		}
 		if o.Input, err = encode(app.cfg.Codec, in); err != nil {
 			return badPayload("encode", "argument", in, err)

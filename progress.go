@@ -69,7 +69,7 @@ func decodeProgress[T any](a *action, what string, saved []byte) (progress T, er
 		err = losesMember(a.try, a.app, saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
-		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not fit the code: %w", what, faultOfDecoding(err)))
+		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not decode as the type that the code expects: %w", what, faultOfDecoding(err)))
 		return progress, &dispatch.ActionFault{Err: a.try.Fault(a.Name(), misfit)}
 	}
 	return progress, nil
@@ -105,7 +105,7 @@ func runningAction(ctx context.Context, what string) (*action, error) {
 // watchProgress returns f with the ProgressTimeout of the action's policy.
 func (a *action) watchProgress(f func(context.Context) (any, error)) func(context.Context) (any, error) {
 	return func(ctx context.Context) (any, error) {
-		stalled := fmt.Errorf("the try has saved no progress for %v: %w", a.backoff.ProgressTimeout, context.DeadlineExceeded)
+		stalled := fmt.Errorf("the attempt saved no progress for %v: %w", a.backoff.ProgressTimeout, context.DeadlineExceeded)
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		a.stall.Store(time.AfterFunc(a.backoff.ProgressTimeout, func() { cancel(stalled) }))

@@ -21,7 +21,7 @@ import (
 // losesMember returns an error if a type lacks a member of a recorded value that is not empty.
 func losesMember(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
 	if member := exactjson.LostMember(app.membersFor(value, t), t, app.mayRemoveFields(try.Edition())); member != "" {
-		return fmt.Errorf("the recorded value has the member %q, which %v lacks", member, t)
+		return fmt.Errorf("the recorded value has the field %q, which %v lacks", member, t)
 	}
 	return nil
 }
@@ -66,7 +66,7 @@ func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Typ
 		return nil
 	}
 	if err := losesMember(try, app, args.AsValue(value), t); err != nil {
-		return misuse(ErrBadState, fmt.Errorf("the undo has not run: %w. Deploy a release whose type has that member", err))
+		return misuse(ErrBadState, fmt.Errorf("the undo has not run: %w. Deploy a release whose type has that field", err))
 	}
 	return nil
 }
@@ -78,8 +78,8 @@ func parkIfInputLossy[In any](try *dispatch.Attempt, app *App) {
 		return
 	}
 	if member := exactjson.LostMember(app.membersFor(args.AsValue(try.Request().Payload), t), t, false); member != "" {
-		run.Park(fmt.Errorf("the newer release %s has started the run with the member %q, which %v lacks: deploy that release, or resume "+
-			"the run with --accept recorded to go on without the member", try.Request().Release, member, t))
+		run.Park(fmt.Errorf("the newer release %s started the run with the field %q, which %v lacks: deploy that release, or resume "+
+			"the run with --accept recorded to continue without the field", try.Request().Release, member, t))
 		run.LeaveIfResting()
 	}
 }
@@ -96,8 +96,8 @@ func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, on
 	if member == "" {
 		return nil
 	}
-	err := fmt.Errorf("the recorded result of %s has the member %q, which %v lacks: give the field the tag `json:%q` and resume the run, "+
-		"or resume it with --accept recorded to go on without the member", of, member, t, member)
+	err := fmt.Errorf("the recorded result of %s has the field %q, which %v lacks. If you renamed the field, give it the tag `json:%q` and resume the run. "+
+		"To continue without the field, resume with --accept recorded", of, member, t, member)
 	run.Park(err)
 	run.LeaveIfResting()
 	return misuse(ErrBadState, err)
@@ -110,7 +110,7 @@ func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out 
 		return out, nil
 	}
 	if run := runOf(ctx); run != nil && run.Checked() && Replaying(ctx) {
-		if err := parkIfLossy[T](run, app, "a call or a delegate", o.Value, true); err != nil {
+		if err := parkIfLossy[T](run, app, "a call or a child workflow", o.Value, true); err != nil {
 			return out, err
 		}
 	}

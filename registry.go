@@ -54,7 +54,7 @@ func (r *registration) warnOfIgnoredName(field, reason string) {
 // begin returns the registration of a type that has no name and no methods yet.
 func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *registration {
 	if g.closed {
-		panic(misuse(ErrNoApp, fmt.Errorf("register %v: the app has started", p)))
+		panic(misuse(ErrNoApp, fmt.Errorf("register %v: the app has started. Register all workflows and actors before app.Start", p)))
 	}
 	if g.byName == nil {
 		g.byName, g.byType = map[string]*actorType{}, map[reflect.Type]*actorType{}
@@ -72,7 +72,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts []TypeOption) {
 	r := g.begin(app, p, newActor)
 	if p.Kind() != reflect.Pointer || p.Elem().Kind() != reflect.Struct {
-		r.mistake("an actor must be a pointer to a struct")
+		r.mistake("an actor must be a pointer to a struct, such as *Account")
 		g.errs = append(g.errs, r.errs...)
 		return
 	}
@@ -88,7 +88,7 @@ func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts
 		r.mistakeAt(funcPlace(m.Func.Pointer()), format, args...)
 	})
 	if len(r.t.rt.Methods) == 0 && len(r.errs) == 0 {
-		r.mistake("the type has no callable method: func(ctx context.Context, in In) (Out, error)")
+		r.mistake("the type has no callable method. Add an exported method of the form func(ctx context.Context, in In) (Out, error)")
 	}
 	g.complete(r, opts)
 }

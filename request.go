@@ -66,15 +66,16 @@ func (r *request) encode(in any) error {
 func (r *request) checkOptions() error {
 	switch c := &r.call; {
 	case c.NewRun && !c.Tracked:
-		return r.about(misuse(ErrBadMethod, errors.New("NewRun is an option of Workflow.Start only")))
+		return r.about(misuse(ErrBadMethod, errors.New("NewRun is an option of Workflow.Start only: remove it from this call")))
 	case c.Once != "" && r.try == nil:
 		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make: use Key outside of methods")))
 	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):
-		return r.about(misuse(ErrBadMethod, errors.New("only a nested call with Once can have an Undo, and its method must not be read-only")))
+		return r.about(misuse(ErrBadMethod, errors.New("only a nested call with Once can have an Undo, and its method must not be read-only. "+
+			"Make the call in a workflow, or in a method with pawl.Once(name)")))
 	case c.Within > 0 && r.readOnly:
 		return r.about(misuse(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
 	case c.Once != "" && c.Key != "":
-		return r.about(misuse(ErrBadMethod, errors.New("a call cannot have both Key and Once")))
+		return r.about(misuse(ErrBadMethod, errors.New("a call cannot have both Key and Once: use Once inside a method, and Key elsewhere")))
 	default:
 		return r.about(cmp.Or(
 			engine.CheckName("key", c.Key, engine.KeyLimit),

@@ -20,7 +20,8 @@ import (
 func SetLabel(ctx context.Context, key, value string) error {
 	run := runOf(ctx)
 	if run == nil {
-		return misuse(ErrBadMethod, errors.New("only the code of a workflow can set a label, outside of its actions: an actor is found by an index"))
+		return misuse(ErrBadMethod, errors.New("only the code of a workflow can set a label, outside of its actions. "+
+			"To find actors, put an index on a durable field and use pawl.Find"))
 	}
 	return run.SetLabel(key, value)
 }

@@ -40,7 +40,7 @@ func TailSelf[A, In, Out any](
 ) (out Out, err error) {
 	try := dispatch.From(ctx)
 	if try == nil {
-		return out, misuse(ErrNotInMethod, errors.New("a tail call is for methods"))
+		return out, misuse(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call"))
 	}
 	self := try.Self()
 	r, err := prepare(ctx, Ref[A]{Type: self.Type, ID: self.ID}, m)
@@ -70,7 +70,7 @@ func (t *tailCall) Is(target error) bool { return target == error(ErrTailCall) }
 // tail makes the tail call and returns its error value.
 func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
 	if r.try == nil {
-		return r.about(misuse(ErrNotInMethod, errors.New("a tail call is for methods")))
+		return r.about(misuse(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call")))
 	}
 	if err := r.try.Check(); err != nil {
 		return err
@@ -127,7 +127,7 @@ func (t *tailCall) end(err error) dispatch.Result {
 	case err == error(t): //nolint:errorlint // exactly this value
 		return dispatch.Result{Tail: &t.call}
 	case err == nil:
-		return t.misused("dropped: the method returned no error")
+		return t.misused("dropped: the method returned no error. Write: return pawl.TailCall(...)")
 	case errors.Is(err, ErrTailCall):
 		return t.misused("wrapped or joined: its error must be returned as it is")
 	}

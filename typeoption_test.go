@@ -40,10 +40,10 @@ func TestMisplacedOptionIsNamed(t *testing.T) {
 	const refund UndoFunc[int, int] = "refund"
 	ctx := app.Context(t.Context())
 	for want, err := range map[string]error{
-		"an offer cannot have the option Once":            Offer(ctx, order.Ref("a"), "paid", 1, Key("k"), Once("x")),
-		"an offer cannot have the option Within":          Offer(ctx, order.Ref("a"), "paid", 1, Within(time.Hour)),
-		"an offer cannot have the option After or At":     Offer(ctx, order.Ref("a"), "paid", 1, After(time.Hour)),
-		"an offer cannot have the option Undo or Finally": Offer(ctx, order.Ref("a"), "paid", 1, refund.Undo()),
+		"an event cannot have the option Once":            Offer(ctx, order.Ref("a"), "paid", 1, Key("k"), Once("x")),
+		"an event cannot have the option Within":          Offer(ctx, order.Ref("a"), "paid", 1, Within(time.Hour)),
+		"an event cannot have the option After or At":     Offer(ctx, order.Ref("a"), "paid", 1, After(time.Hour)),
+		"an event cannot have the option Undo or Finally": Offer(ctx, order.Ref("a"), "paid", 1, refund.Undo()),
 		"NextRun is an option of Offer":                   order.Start(ctx, "a", 1, NextRun()).Err(),
 		"OrStart is an option of Offer":                   order.Start(ctx, "a", 1, order.OrStart(1)).Err(),
 		"UnlessEnded is an option of Offer":               Publish(ctx, Topic[int]("news"), 1, UnlessEnded()),

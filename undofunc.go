@@ -110,8 +110,8 @@ func (u *UndoOption) fits(input, result reflect.Type) error {
 	if u == nil || u.method != nil || takes(u.input, input) && takes(u.result, result) {
 		return nil
 	}
-	return misuse(ErrBadMethod, fmt.Errorf("the undo function %s takes back steps with the input %v and the result %v, and this step has %v and %v: "+
-		"declare those types, or pawl.None for a value that the function does not need", u.to.Type, u.input, u.result, input, result))
+	return misuse(ErrBadMethod, fmt.Errorf("the undo function %s is declared for steps with the input %v and the result %v, but this step has %v and %v: "+
+		"declare those types in its pawl.UndoFunc, or pawl.None for a value that the function does not need", u.to.Type, u.input, u.result, input, result))
 }
 
 // undoFits is UndoOption.fits for the options of a call.

@@ -50,7 +50,7 @@ func noteUnknownMembers[T any](i *instance, s *scan.Cell, rec []byte, v *T) {
 			return
 		}
 		i.t.orphans.Store(s, true)
-		i.t.app.cfg.Logger.Warn("a recorded value has a member that its type lacks. Writes keep the member, unless PAWL_CHECK_IGNORE names the cell",
+		i.t.app.cfg.Logger.Warn("a stored value has a field that its type lacks. Writes keep that field; to drop it, add TYPE.KEY to PAWL_CHECK_IGNORE",
 			"type", i.t.rt.Name, "key", s.Name, "first_seen_at", i.id, "error", err)
 	}
 	if found := exactjson.FindUnknown(rec, reflect.TypeFor[T]()); found.Field != "" {
@@ -90,8 +90,8 @@ func withUnknownMembers[T any](i *instance, s *scan.Cell, rec, next []byte) ([]b
 	}
 	kept, err := exactjson.Keep(rec, known, next)
 	if err != nil {
-		return nil, &Error{Code: ErrBadState, Err: fmt.Errorf("%v has a recorded member that its type lacks, and %w: "+
-			"restore the field, or set PAWL_CHECK_IGNORE=%s.%s to drop the member", s, err, t.rt.Name, s.Name)}
+		return nil, &Error{Code: ErrBadState, Err: fmt.Errorf("%v has a recorded field that its type lacks, and %w: "+
+			"restore the field, or set PAWL_CHECK_IGNORE=%s.%s to drop it", s, err, t.rt.Name, s.Name)}
 	}
 	if !bytes.Equal(recoded[T](t.codec, withPresentNames[T](s, kept)), recoded[T](t.codec, next)) { // the type's own decoder, or a former name, reads such a member
 		return next, nil

@@ -56,7 +56,7 @@ type Awaitable interface {
 
 func (q *Question[T]) question() (*dispatch.Question, error) {
 	if q == nil || q.q == nil && q.err == nil {
-		return nil, misuse(ErrBadMethod, errors.New("the question comes from none of Ask, Timer and Delegate"))
+		return nil, misuse(ErrBadMethod, errors.New("this Question is nil or a zero value: use the result of Ask, Timer or Delegate"))
 	}
 	return q.q, q.err
 }
@@ -134,7 +134,7 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 	j := &dispatch.Join{All: what != "Any", Parts: make([]*dispatch.Question, len(qs))}
 	for i := 0; i < len(qs) && err == nil; i++ {
 		if qs[i] == nil {
-			return nil, 0, misuse(ErrBadMethod, errors.New(what+" has a question that is nil"))
+			return nil, 0, misuse(ErrBadMethod, errors.New(what+" received a nil argument: pass the results of Ask, Timer or Delegate"))
 		}
 		j.Parts[i], err = qs[i].question()
 	}
@@ -157,7 +157,7 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 func refuseDeadline(ctx context.Context, try *dispatch.Attempt) error {
 	own, _ := try.Deadline()
 	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
-		return misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, which begins anew whenever the function runs again: "+
+		return misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, because each replay would restart the timeout: "+
 			"use Within, or Any with a Timer"))
 	}
 	return nil

@@ -124,7 +124,7 @@ type attachment struct {
 // wait returns the outcome. A run records it.
 func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 	if a.undecided {
-		return nil, misuse(ErrBadMethod, errors.New("a method or a workflow cannot wait for a start with NewRun: delegate to a run with an id of its own"))
+		return nil, misuse(ErrBadMethod, errors.New("a method or a workflow cannot wait for a start with NewRun: use Delegate, with a unique id for the child"))
 	}
 	if a.isHeld {
 		if err := a.try.SendHeldStart(a.id); err != nil {

@@ -80,7 +80,7 @@ func (r *keyRow) store(ctx context.Context, result string) error {
 
 func (r *keyRow) endedByCode() error {
 	return fault(pawl.ErrBadMethod, fmt.Errorf("the code of the transaction has committed or rolled back: leave that to Pawl. "+
-		"Then take back its statements, delete the key %s from pawl_transactions, and resume the invocation", r.key))
+		"Then undo its statements by hand, delete the key %s from pawl_transactions, and resume the invocation", r.key))
 }
 
 // fault returns an error that parks the invocation.

@@ -80,7 +80,7 @@ func Revert[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(cont
 func revertOnce[T any](ctx context.Context, receipt *keyRow, undone string, f func(T) error) error {
 	action := strconv.Quote(pawl.StepID(ctx))
 	if receipt.state == stateCommitted && receipt.result.String != action {
-		return fault(pawl.ErrBadMethod, errors.New("another revert has taken this transaction back: move the statements into that revert, or use transact for them"))
+		return fault(pawl.ErrBadMethod, errors.New("another revert already undid this transaction: move the statements into that Revert, or use Transact for them"))
 	}
 	if receipt.state != stateNew {
 		return nil

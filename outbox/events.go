@@ -36,7 +36,7 @@ func OfferPgx[A, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], na
 func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, value any, labels map[string]string) error {
 	encoded, err := exactjson.Marshal(value, exactjson.PlainJSON)
 	if err != nil {
-		return fmt.Errorf("encode the offer %q: %w", labels["name"], err)
+		return fmt.Errorf("encode the event %q: %w", labels["name"], err)
 	}
 	return add(ctx, exec, to, method, encoded, labels)
 }
@@ -72,7 +72,7 @@ func CancelPgx[In, Out, Tag any](ctx context.Context, tx PgxTx[Tag], run pawl.Re
 }
 
 func cancel[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), run pawl.Ref[A], reason string) error {
-	if err := engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit); err != nil {
+	if err := engine.CheckSize("the reason of the cancellation", len(reason), engine.ReasonLimit); err != nil {
 		return err
 	}
 	encoded, _ := json.Marshal(reason) // a string always encodes
@@ -86,7 +86,7 @@ func (x *row) offer(labels map[string]string) (dispatch.Offer, error) {
 		var reason string
 		if x.input != nil {
 			if err := json.Unmarshal(x.input, &reason); err != nil {
-				return dispatch.Offer{}, fmt.Errorf("the input of a cancel is its reason, as a string: %w", err)
+				return dispatch.Offer{}, fmt.Errorf("the input of a row with the method @cancel must be the reason, as a JSON string: %w", err)
 			}
 		}
 		return dispatch.CancelOffer(to, reason, x.key)

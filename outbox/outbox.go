@@ -38,7 +38,7 @@ const Schema = `CREATE TABLE IF NOT EXISTS pawl_outbox (
 	method text NOT NULL CHECK (octet_length(method) BETWEEN 1 AND 128),
 	input  json, -- NULL for a method without an argument
 	labels json, -- an object of strings, such as {"traceparent": "..."}
-	error  text  -- why the row cannot be sent; set it to NULL for another try
+	error  text  -- why the row cannot be sent; set it to NULL to retry
 )`
 
 // The owner is a setting, which the default of the column app reads. So the statement also fits a table without [Owners].

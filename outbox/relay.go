@@ -59,7 +59,7 @@ func (r *Relay) Run(ctx context.Context) {
 		if failures++; err == nil {
 			failures = 0
 		} else if failures&(failures-1) == 0 && ctx.Err() == nil { // the 1st, 2nd, 4th and so on
-			r.Logger.Warn("outbox: rows wait", "failures", failures, "error", err)
+			r.Logger.Warn("outbox: rows wait because the relay cannot send them; it keeps retrying", "failures", failures, "error", err)
 		}
 		if moved == 0 {
 			pause(ctx, r.Every)

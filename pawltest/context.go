@@ -131,7 +131,7 @@ func Asked[Subject any](ctx context.Context, name string) (subject Subject) {
 	defer r.mu.Unlock()
 	i := slices.IndexFunc(r.asks, func(a *engine.Ask) bool { return a.Name == name })
 	if i < 0 {
-		r.t.Fatalf("Asked: there is no question %q", name)
+		r.t.Fatalf("Asked: the method did not call pawl.Ask with the name %q", name)
 	}
 	if err := decode(r.asks[i].Subject, &subject); err != nil {
 		r.t.Fatalf("Asked: decode the subject of %q: %v", name, err)

@@ -31,6 +31,7 @@ func (w *World) failIfNotDeterministic(run *attempt, why *engine.Failure) {
 	unchanged := w.mu.onlyBuild[run.ID] != build{}
 	w.mu.Unlock()
 	if _, differs := why.DiffersAt(); differs && unchanged && w.cfg.explores {
-		w.giveUp("the workflow of %s is not deterministic: its replay differs on the same code. The command pawlvet names the usual causes", run.Actor)
+		w.giveUp("the workflow of %s is not deterministic: a replay of the same code did not match the run's recorded steps. "+
+			"Run go tool pawlvet ./... to find the usual causes, such as time.Now or a range over a map", run.Actor)
 	}
 }

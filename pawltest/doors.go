@@ -70,5 +70,5 @@ func (w *World) door(part string) (engine.Engine, error) {
 			return &door{c}, nil
 		}
 	}
-	return nil, fmt.Errorf("open engine: the world has no component %q", part)
+	return nil, fmt.Errorf("open engine: the world has no worker %q", part)
 }

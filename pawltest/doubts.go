@@ -19,8 +19,9 @@ func (e *event) isUnconfirmed() bool {
 func unconfirmedActions(events []event) (hints []string) {
 	for _, e := range events {
 		if e.isUnconfirmed() {
-			hints = append(hints, fmt.Sprintf("the action %q of %v happens at most once, so it is not tried again: accept one effect or none. "+
-				"Handle its error with pawl.OutcomeUnknown, or a run waits for an operator's settlement.", e.text, e.by))
+			hints = append(hints, fmt.Sprintf("the action %q of %v happens at most once, so Pawl does not retry it after a crash or a lost response. "+
+				"Your test must accept one effect or none. "+
+				"Handle its error with pawl.OutcomeUnknown. Otherwise the run is parked until an operator says whether the action took effect.", e.text, e.by))
 		}
 	}
 	return hints

@@ -39,5 +39,5 @@ func replayHints(events []event) []string {
 		return nil
 	}
 	return []string{"this schedule replays each workflow after each step. The function must take the same steps each time, " +
-		"and touch the outside only in pawl.Act."}
+		"and must have its side effects only in pawl.Act."}
 }

@@ -155,7 +155,7 @@ func TestMistakesAreFound(t *testing.T) {
 			"pawl.Value",
 		}},
 		"a slice changed in place": {sliceInPlace, []string{
-			"Cart.Rename changed the value of the cell Cart.items in place",
+			"Cart.Rename changed the value of the durable field Cart.items in place",
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -106,10 +106,10 @@ func TestMistakesInFlows(t *testing.T) {
 			_, _ = pawl.Act(ctx, "a", stepID)
 			return pawl.Act(ctx, "a", stepID)
 		},
-		`the action "a" cannot change`: func(ctx context.Context, s *Script) (string, error) {
+		`action "a" tried to change`: func(ctx context.Context, s *Script) (string, error) {
 			return pawl.Act(ctx, "a", func(ctx context.Context) (string, error) { return s.Note(ctx, "x") })
 		},
-		`the action "a" cannot call`: func(ctx context.Context, _ *Script) (string, error) {
+		`action "a" tried to call`: func(ctx context.Context, _ *Script) (string, error) {
 			return pawl.Act(ctx, "a", func(ctx context.Context) (string, error) { return pawl.Call(ctx, script, (*Script).Note, "") })
 		},
 		`with Once can have an Undo`: func(ctx context.Context, _ *Script) (string, error) {
@@ -125,7 +125,7 @@ func TestMistakesInFlows(t *testing.T) {
 			}
 			return "", err
 		},
-		`give it inside Act`: func(ctx context.Context, _ *Script) (string, error) { return "", pawl.Answer(ctx, script, "q", "") },
+		`send it inside Act`: func(ctx context.Context, _ *Script) (string, error) { return "", pawl.Answer(ctx, script, "q", "") },
 		`parked: bad_state`: func(ctx context.Context, _ *Script) (string, error) {
 			if pawl.Attempt(ctx) == 1 {
 				_, _ = pawl.Act(ctx, "a", func(context.Context) (int, error) { return 1, nil })

@@ -42,7 +42,7 @@ func earlyWrites(events []event) (hints []string) {
 		succeeds := func(later event) bool {
 			return later.kind == ended && later.by.step() == e.by.step() && later.by.n == e.by.n && later.outcome.Failure == nil
 		}
-		hint := fmt.Sprintf("%s was called back while %s waited, so Pawl has recorded the writes of that method so far. They stay if the method fails, "+
+		hint := fmt.Sprintf("%s was called back while %s waited, so Pawl recorded the waiting method's writes early. They stay if the method fails, "+
 			"and count twice if it runs again. If %[3]s only reads, register its type with pawl.ReadOnly((*%[4]s).%[3]s); otherwise write after the call.",
 			nameOf(e.callBack.Request), nameOf(e.by.Request), e.callBack.Method, e.callBack.Actor.Type)
 		if !slices.ContainsFunc(events[i:], succeeds) && !slices.Contains(hints, hint) {
@@ -147,9 +147,9 @@ func (t twice) hint() string {
 		args = fmt.Sprintf(", first with %s and then with %s", value(t.first.req.Payload), value(t.second.req.Payload))
 	}
 	r := t.first.req
-	return fmt.Sprintf("%s called %s twice%s: in attempt %d and, after that had died, in attempt %d. "+
-		"With pawl.Once(%q) the retry joins the call of the earlier attempt; "+
-		"or, if it is the last that the step does, end the step with it: pawl.TailCall.",
+	return fmt.Sprintf("%s called %s twice%s: in attempt %d, and again in attempt %d after a crash. "+
+		"Add pawl.Once(%q) to the call, so that a retry gets the result of the first call. "+
+		"If the call is the method's last statement, you can use pawl.TailCall instead.",
 		nameOf(t.first.by.Request), nameOf(r), args, t.first.by.n, t.second.by.n,
 		strings.ToLower(r.Method))
 }
@@ -164,15 +164,15 @@ func runAgain(events []event) []string {
 		for _, later := range events[i:] {
 			if later.kind == begins && later.by.n > 1 && later.by.ID == e.at.run.ID && later.by.Step == e.at.run.Step {
 				if later.by.IsRun() {
-					hints = append(hints, fmt.Sprintf("%s is a workflow, which runs from its top after each wait and each death: "+
-						"do all that touches the outside in pawl.Act, and give the service pawl.StepID(ctx) as its idempotency key. "+
+					hints = append(hints, fmt.Sprintf("%s is a workflow, so its function runs again from the top after each long wait and each crash. "+
+						"Move every side effect into pawl.Act, and give the service pawl.StepID(ctx) as its idempotency key. "+
 						"If it takes no key, use pawl.AtMostOnce.", later.by.Actor))
 					break
 				}
-				hints = append(hints, fmt.Sprintf("%s ran again from its beginning. Its first attempt has recorded nothing, "+
-					"but what it did outside (to memory that is shared, a file, a service) stays done. "+
-					"Read in one step and write in the next, entered by pawl.TailSelf with the value; or do it in pawl.Act, and give the service "+
-					"pawl.StepID(ctx) as its idempotency key.", nameOf(later.by.Request)))
+				hints = append(hints, fmt.Sprintf("%s ran again from its beginning after a crash, "+
+					"and so repeated its side effects, such as writes to a file, a service or shared memory. "+
+					"Move them into pawl.Act, and give the service "+
+					"pawl.StepID(ctx) as its idempotency key. Or read in one method, and pass the value with pawl.TailSelf to a second method that writes.", nameOf(later.by.Request)))
 				break
 			}
 		}

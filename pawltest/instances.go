@@ -100,13 +100,13 @@ func (w *World) outlastingFields(events []event) (hints []string) {
 		stays := slices.ContainsFunc(m.uses[i+1:], func(later *use) bool { return later.actor == u.actor && !later.isCallBack })
 		switch {
 		case u.isCallBack && changes != "":
-			hint = fmt.Sprintf("the call back %s has failed, and the method that waits goes on with its change of %s.", nameOf(u.by.Request), changes)
+			hint = fmt.Sprintf("the call back %s failed, but the waiting method still sees its change of %s.", nameOf(u.by.Request), changes)
 		case stays && (changes != "" || w.plan.keeps):
 			hint = fmt.Sprintf("%s has failed without a write, so its actor stays in memory, with its change of %s.", nameOf(u.by.Request), cmp.Or(changes, "any plain field"))
 		default:
 			continue
 		}
-		if hint += " Pawl undoes only the writes of cells. Check first and change the plain field afterwards, or make it a pawl.Value."; !slices.Contains(hints, hint) {
+		if hint += " Pawl discards only the writes to durable fields. Change an ordinary field only after all checks pass, or make it a pawl.Value."; !slices.Contains(hints, hint) {
 			hints = append(hints, hint)
 		}
 	}
@@ -130,7 +130,7 @@ func (w *World) lostFields() (hints []string) {
 	for _, u := range w.mu.memory.uses {
 		for _, field := range w.mu.memory.ownChanges(u) {
 			hints = append(hints, fmt.Sprintf("%s is a plain field: what %s.%s wrote into it is gone when the actor leaves memory, "+
-				"which here it does %s. If it is state, make it a pawl.Value.", field, u.by.Actor.Type, u.by.Method, when))
+				"which in this test happens %s. To keep the value, make the field a pawl.Value.", field, u.by.Actor.Type, u.by.Method, when))
 		}
 	}
 	slices.Sort(hints)

@@ -96,7 +96,7 @@ func TestExploreFindsAFieldThatARefusalWithoutAWriteHasChanged(t *testing.T) {
 
 func TestExploreFindsAFieldThatAFailedCallBackHasChanged(t *testing.T) {
 	report, _, _ := pawltest.Find(t, using((*Quota).Ask, 5000, 11))
-	if !strings.Contains(report, "5011 are used") || !strings.Contains(report, "hint: the call back Quota/q.Use has failed, and the method that waits goes on with its change of Quota.cached.") {
+	if !strings.Contains(report, "5011 are used") || !strings.Contains(report, "hint: the call back Quota/q.Use failed, but the waiting method still sees its change of Quota.cached.") {
 		t.Errorf("the report:\n%s", report)
 	}
 }

@@ -18,7 +18,7 @@ func LostAnswers(n int) Option { return optionFunc(func(c *config) { c.lostAnswe
 // beforeAnswer is the step at which an answer can be lost. Nothing else fails there, since BeforeResult follows.
 const beforeAnswer Step = "answer"
 
-var errLost = fmt.Errorf("the try has timed out: pawltest has lost its answer: %w", context.DeadlineExceeded)
+var errLost = fmt.Errorf("the attempt timed out, because pawltest dropped its response: %w", context.DeadlineExceeded)
 
 // Tries implements probe.Losing.
 func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error) {
@@ -27,8 +27,8 @@ func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (
 		return code()
 	}
 	if _, doomed := o.w.doomed.LoadAndDelete(a.Key()); doomed {
-		o.w.note(event{kind: started, text: fmt.Sprintf("the next try of the action %q is refused", a.Name())})
-		return nil, pawl.Final(&pawl.AppError{Code: dispatch.ExploredRefusal, Message: "pawltest refuses the try after a lost answer"})
+		o.w.note(event{kind: started, text: fmt.Sprintf("the next attempt of the action %q is refused", a.Name())})
+		return nil, pawl.Final(&pawl.AppError{Code: dispatch.ExploredRefusal, Message: "pawltest rejects the attempt that follows a lost response"})
 	}
 	v, err := code()
 	if err != nil {
@@ -51,7 +51,7 @@ func lostAnswers(events []event) (hints []string) {
 	for _, e := range events {
 		if e.kind == answerLost && !e.atMostOnce {
 			hints = append(hints, fmt.Sprintf("the action %q of %v has happened, but its answer was lost. Give the service pawl.StepID(ctx) as "+
-				"its idempotency key, so that it recognises the next try; if it takes no key, use pawl.AtMostOnce. "+
+				"its idempotency key, so that it recognizes the retry; if it takes no key, use pawl.AtMostOnce. "+
 				"If pawl.OutcomeUnknown is true for an error, the action may have "+
 				"happened: give it a pawl.Undo, and try nothing else in its place.", e.text, e.by))
 		}

@@ -45,7 +45,7 @@ func (o observer) Acts(try *dispatch.Attempt, name string) {
 // Touched implements probe.Probe.
 func (o observer) Touched(try *dispatch.Attempt, cell string) {
 	o.w.said.keep(fmt.Sprintf(
-		"%s.%s changed the value of the cell %s in place, without Set: the change is not recorded, and is gone in the next run. "+
+		"%s.%s changed the value of the durable field %s in place, without Set. Pawl does not record that change, so it is lost. "+
 			"Change it in Edit, or Set a copy.", try.Self().Type, try.Method(), cell), true)
 }
 

@@ -261,7 +261,7 @@ func offers(who string, all []engine.Offer) (lines []line) {
 		case engine.OfferReply:
 			what = fmt.Sprintf("replies to %q", o.Name)
 		case engine.OfferCancel:
-			what = fmt.Sprintf("leaves a cancel for %v", o.Actor)
+			what = fmt.Sprintf("leaves a cancellation for %v", o.Actor)
 		case engine.OfferWithdrawal:
 			if o.Name == engine.StartName { // it only reads the reply to a start
 				continue

@@ -92,7 +92,7 @@ func TestMisfitsAreLogged(t *testing.T) {
 		}
 	}
 	take(2)
-	expect("a conflict of was", `names the cell" type=Till key=total`, `names the cell" type=Till key=prices`)
+	expect("a conflict of was", `to PAWL_CHECK_IGNORE" type=Till key=total`, `to PAWL_CHECK_IGNORE" type=Till key=prices`)
 	stop()
 	must(t, <-ended)
 

@@ -74,7 +74,7 @@ func TestReplayAfterARelease(t *testing.T) {
 		"changes an input":       {old: "a nap b", next: "c nap b", parked: `"pay" has the input "c"`, paid: "a b"},
 		"removes a call":         {old: "1 nap 2", next: "nap 2", parked: "has the input 2", sum: 3},
 		"removes an action":      {old: "a nap 2", next: "nap 2", checked: true, parked: "no longer reaches", sum: 2, paid: "a"},
-		"renames a field":        {old: "1 cents nap", next: "1 amount nap", parked: `the member "Cents"`, sum: 1},
+		"renames a field":        {old: "1 cents nap", next: "1 amount nap", parked: `the field "Cents"`, sum: 1},
 		"fails in the replay":    {old: "1 nap", next: "1 fail nap", parked: `before the sleep "nap"`, sum: 1},
 		"panics":                 {old: "1 nap", next: "1 nap panic", checked: true, parked: "a bug", sum: 1},
 	} {

@@ -451,7 +451,7 @@ func TestMistakesInWorkflows(t *testing.T) {
 			go func() { errs <- pawl.Sleep(ctx, "nap", 2*day) }()
 			return <-errs
 		},
-		"do that after Act": func(ctx context.Context) error {
+		`after "slow" returns`: func(ctx context.Context) error {
 			_, err := pawl.Act(ctx, "slow", func(ctx context.Context) (int, error) { return 0, pawl.Sleep(ctx, "nap", day) })
 			return err
 		},
