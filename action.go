@@ -15,59 +15,78 @@ import (
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
-// Act runs f, an action on the outside world, and records its result under a name. If the method or workflow runs again, Act
-// returns that result and does not run f. In a [Workflow], prefer [ActOn], whose input a replay can compare.
+// Act runs f as an action: code with a side effect, such as an HTTP request. Pawl records the result under the name. If
+// your workflow or method runs again, Act returns the recorded result and does not run f. In a [Workflow], prefer
+// [ActOn], which also detects a changed input.
 //
 //	receipt, err := pawl.Act(ctx, "charge", func(ctx context.Context) (string, error) {
 //		return bank.Charge(ctx, pawl.StepID(ctx), amount)
 //	}, Refund.Undo())
 //
-// f begins when all that the method has seen is committed. It runs again if the process dies
-// before its result is recorded, so pass [StepID] to the outside as an idempotency key. With its
-// context, f cannot change cells, call or tell ([ErrReadOnly]). The method keeps its actor
-// meanwhile, and may run several actions side by side on goroutines.
+// If the process dies before the result is recorded, f runs again. So pass [StepID] to the service as an idempotency
+// key. If the service takes no key, see [AtMostOnce].
 //
-// A step ends after its open actions. When the method returns, their contexts end and no further try
-// begins. Its outcome is recorded, and its undos are sent, only when each f has returned. The result of
-// such an f is not recorded, since it may be incomplete, and Act returns [ErrEnded].
+// Actions cannot be nested. Inside f you also cannot change durable fields, call actors or wait for events: those calls
+// fail with [ErrReadOnly]. Return a value, and do that work after Act.
 //
-// In edition 3 an undo does not overtake its action. If the action has an [Undo] and a Timeout, and no ProgressTimeout, only that time-out
-// ends the context of f. After a cancel, a failed branch or a lost race, Act waits for f, records its value for the undo, and returns the cancel.
+// The name says what is done, such as "ship/"+sku, and has at most 1 KiB. A workflow may repeat a name. In a method
+// each action needs a different name, or Act returns [ErrKeyReused]; the order of the actions does not matter.
 //
-// The name has at most 1 KiB and says what is done, such as "ship/"+sku. The order of actions
-// does not matter. A name that is used twice in one attempt is [ErrKeyReused]; in a [Workflow] it counts up.
+// # Errors and retries
 //
-// An error of the network, a time-out, a deadlock or an outage of a database, and a [Temporary] error leave it open whether
-// the action has happened. f then runs again with the same key, after 100 ms to 1 minute and without end,
-// unless a [Backoff] says otherwise. If Act gives up, the action is in doubt.
+// If f returns a declared error, which is one that is registered ([RegisterError]) or marked [Final], Pawl takes that
+// as proof that the action had no effect. It records the error like a result, and Act returns it as an [AppError]. If
+// your code then returns [Retry], the action runs again with a new key.
 //
-// An error that is marked [Final] or registered ([RegisterError]) is a refusal: it says that
-// nothing has happened. It is recorded like a result, and Act returns it as an [AppError]. If the method then returns [Retry], the
-// action runs again with a new key. No error is a refusal once ctx has ended, as it does in an errgroup: Act then gives up.
+// After any other error, such as a timeout or a 503, Pawl runs f again with the same key. By default it retries without
+// a limit, and the wait between attempts grows from 100 ms. Set a [Backoff] or a [DefaultPolicy] to change that. When
+// the Attempts of the policy are used up:
 //
-// After any other error, such as a plain 503, f runs again with the same key: under a patient policy ([DefaultPolicy]) until it has an answer.
-// Otherwise, after ten tries or the Attempts of a [Backoff], the
-// invocation is parked with its undos, and its code never sees that error. Only a final error of a database, such as a violated constraint,
-// is returned at once. The action is then in doubt, and an invocation that passes the error on is treated as after a panic.
+//   - after a network error, a timeout, a deadlock or an outage of a database, or a [Temporary] error, Act returns an
+//     error for which [OutcomeUnknown] is true;
+//   - after any other error, Pawl parks the invocation and runs no undo. Your code never sees that error. Before
+//     edition 3 this also happens after ten attempts, unless the policy sets [Backoff.Patient].
 //
-// The action is in doubt once a try has ended without an answer, or an attempt that may have begun
-// it was cut off. A refusal then speaks only for its own try: the undo stays, so does the key after
-// [Retry], and [OutcomeUnknown] is true for the error. errors.Is and errors.As do not find that refusal.
-// A refusal that is marked [HoldsForKey] ends the doubt, and so does that of a [ReadStep].
+// A permanent error of a database, such as a violated constraint, is not retried. Act returns it at once and the action
+// is in doubt. If your code returns that error, Pawl treats it like a panic.
 //
-// An error that is marked [NotDone] adds no doubt. For a partner without idempotency keys, see [AtMostOnce].
+// If the result cannot be encoded, is too large, or no longer decodes as T ([ErrBadState]), Pawl parks the invocation
+// and runs no undo, whatever your code returns.
 //
-// A long action calls [SaveProgress], so that its next try need not begin anew.
+// # Actions in doubt
 //
-// A [Workflow] waits for the next try on disk, and a method in memory. While more than 1,000 actions
-// of a process wait, a method leaves memory if its next try is more than a minute away, or its type has
-// [ActionsOnly]: Act returns [ErrEnded], nothing that the method then does counts, and it runs again
-// when the wait is over. It stays if that would repeat a call or a write, or if ctx has a deadline.
+// Suppose the first attempt transfers the money but its response is lost, and the retry fails with "insufficient
+// funds". The action is in doubt: it may or may not have taken effect. A crash during an attempt has the same result.
 //
-// A cancel ([Future.Cancel]) ends the context of any other f. Act then returns [ErrCanceled], unless f
-// returns a value or has a recorded result; see also [CleanUp]. If the result cannot be
-// encoded, is too large, or does not fit T any more ([ErrBadState]), the invocation is parked with
-// its undos, whatever the method returns.
+// Pawl then does not trust a later declared error. errors.Is and errors.As do not find that error, [OutcomeUnknown] is
+// true, the undo stays registered, and [Retry] keeps the same key. There are three exceptions: an error marked
+// [HoldsForKey] ends the doubt, so does the declared error of a [ReadStep], and an error marked [NotDone] causes no
+// doubt.
+//
+// # Cancellation
+//
+// If the action has an [Undo] and a Timeout, and no ProgressTimeout, only that timeout ends the context of f, so that
+// the undo cannot overtake the action. After a cancellation, a failed branch or a lost race, Act waits for f, records
+// its value for the undo, and then returns the cancellation error.
+//
+// For other actions, a cancellation ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
+// still returns a value or has a recorded result. See also [CleanUp]. Once ctx has ended, as it does in an errgroup, no
+// error counts as declared, and Act stops retrying.
+//
+// # Details
+//
+// f starts only when everything that your code has seen is committed. A long action should call [SaveProgress], so that
+// a retry need not start over.
+//
+// A method keeps its actor locked during an action, and may run several actions in parallel on goroutines. If the
+// method returns before them, their contexts end and they are not retried. Pawl records the method's result and runs
+// its undos only when each f has returned. The result of such an f is not recorded, because it may be incomplete, and
+// Act returns [ErrEnded].
+//
+// A workflow waits for a retry on disk, and a method in memory. While more than 1,000 actions of a process are waiting,
+// Pawl frees a method whose retry is more than a minute away, or whose type has [ActionsOnly]: Act returns [ErrEnded],
+// Pawl ignores whatever the method then does, and the method runs again when the wait is over. The method stays in
+// memory if running it again would repeat a call or a write, or if ctx has a deadline.
 func Act[T any](ctx context.Context, name string, f func(context.Context) (T, error), opts ...ActOption) (out T, err error) {
 	o, err := stepOrigin(ctx, "Act")
 	if err != nil {
@@ -76,13 +95,17 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 	return perform(ctx, &action{origin: o, inputType: reflect.TypeFor[None]()}, name, f, opts)
 }
 
-// ActOn is [Act] for a function that takes an input. Prefer it in a [Workflow]:
+// ActOn runs f(ctx, in) as an action: code with a side effect, such as charging a card. Pawl records the result, so a
+// replay returns that result and does not run f again. It is the usual way for a [Workflow] to reach the outside world:
 //
 //	receipt, err := pawl.ActOn(ctx, "charge", bank.Charge, order)
 //
-// A replay finds the result by the name and the input, so it cannot get the result of another order. If the run has
-// this action on record with another input, it is parked. The input must be encodable like the argument of a call.
-// In edition 3 each try gets its own copy of the input. Fields that are not encoded, such as a client, are shared.
+// Pawl retries f until it returns a value or a declared error ([RegisterError]), so f should send [StepID] as an
+// idempotency key. [Act] has the full rules.
+//
+// Unlike Act, ActOn also compares the input. If a replay reaches the action with a different input, Pawl parks the run,
+// so that your code cannot get the receipt of another order. The input must be encodable, by default as JSON. Each
+// attempt gets its own copy of the input, except for fields that are not encoded, such as a client.
 func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, In) (T, error), in In, opts ...ActOption) (out T, err error) {
 	o, err := stepOrigin(ctx, "ActOn")
 	if err != nil {
@@ -103,7 +126,7 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 		opt.actOption(a)
 	}
 	if err := a.undo.fits(a.inputType, a.resultType); err != nil {
-		return out, o.app.placed(err)
+		return out, o.app.logged(err)
 	}
 	res, err := a.outcome(ctx, name, func(ctx context.Context) (any, error) { return f(ctx) })
 	if o.run().LeaveIfResting(); err != nil {
@@ -129,7 +152,8 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 	return out, err
 }
 
-// ActOption is an option of [Act]: [Undo], a [Backoff], a [Declaration], [AtMostOnce], or up to four of [Limit] and [Limit.Cost].
+// ActOption is an option of [Act] and [ActOn]: an [Undo], a [Backoff], a [Declaration], [AtMostOnce], or up to four
+// limits ([Limit], [Limit.Cost]).
 type ActOption interface{ actOption(*action) }
 
 // action is a call of Act.
@@ -208,12 +232,12 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	}
 }
 
-// failed takes the error of a try. It returns the end of the action, or nothing when the next try may run.
+// failed takes the error of an attempt. It returns the end of the action, or nothing when the next attempt may run.
 func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
 	ending, err := a.describe(err)
 	// stored text: a replay builds this error again, and package report recognizes it
 	givenUp := Final(fmt.Errorf("give up the action %q after try %d: %w", name, a.Try(), unanswered{err}))
-	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a refusal
+	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a declared error
 		return a.giveUp(ctx, givenUp)
 	}
 	if fault, ok := errors.AsType[*dispatch.ActionFault](err); ok && !Temporary(err) {
@@ -256,7 +280,7 @@ func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
 	return o, cmp.Or(a.End(o), a.Withhold(ctx), a.try.Check(), a.try.Returned())
 }
 
-// unanswered is the error of a try that may have happened.
+// unanswered is the error of an attempt that may have happened.
 type unanswered struct{ error }
 
 func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown} }

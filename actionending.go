@@ -18,7 +18,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sqlstate"
 )
 
-// describe returns the ending of a try whose code has failed, and the error of that code. Package fate decides what follows.
+// describe returns the ending of an attempt whose code has failed, and the error of that code. Package fate decides what follows.
 func (a *action) describe(err error) (e fate.Ending, _ error) {
 	if t, ok := errors.AsType[*dispatch.TransactionError](err); ok {
 		if e = (fate.Ending{Place: fate.Transaction, RolledBack: t.RolledBack, ForKey: t.ForKey, KeyClosed: t.KeyClosed}); err == error(t) { //nolint:errorlint // a hook's wrapper stays

@@ -56,14 +56,16 @@ func (e *AppError) returned() (list []returnedError) {
 	return list
 }
 
-// Is lets errors.Is find an unregistered error that the action of a workflow has returned, by its type and its message.
+// Is lets errors.Is find an unregistered error that an action of a workflow returned, such as sql.ErrNoRows. It
+// compares the type and the message, so the result is the same in a replay.
 func (e *AppError) Is(target error) bool {
 	return slices.ContainsFunc(e.returned(), func(x returnedError) bool {
 		return x.Type == errorTypeName(reflect.TypeOf(target)) && hasMessage(target, x.Message) && errcodec.RegisteredAs(target) == nil
 	})
 }
 
-// As lets errors.As find such an error, if its exported fields restore an error with the same message.
+// As lets errors.As find an unregistered error that an action of a workflow returned. That works only if the exported
+// fields of the error are enough to rebuild it with the same message.
 func (e *AppError) As(target any) bool {
 	to, list := reflect.ValueOf(target).Elem(), e.returned()
 	for i, x := range list {

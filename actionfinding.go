@@ -50,7 +50,7 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 	return nil
 }
 
-// settledRefusal returns a refusal in which errors.Is and errors.As find the registered error.
+// settledRefusal returns a declared error in which errors.Is and errors.As find the registered error.
 func (a *action) settledRefusal(f engine.Failure) (*engine.Failure, error) {
 	switch r := errcodec.RegisteredUnder(f.Code); {
 	case r == nil && f.Code != engine.RefusalWithoutClass:

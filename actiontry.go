@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/structcopy"
 )
 
-// tryContext is the context of one try of an action. Code that outlives its try still finds that try here, and not the present one.
+// tryContext is the context of one attempt of an action. Code that outlives its attempt still finds that attempt here, and not the present one.
 type tryContext struct {
 	context.Context
 	action *action
@@ -30,7 +30,7 @@ func (c *tryContext) Value(key any) any {
 	return c.Context.Value(key)
 }
 
-// tryOf returns the try to which ctx belongs, or nil outside of actions.
+// tryOf returns the attempt to which ctx belongs, or nil outside of actions.
 func tryOf(ctx context.Context) *tryContext {
 	c, _ := ctx.Value(tryKey{}).(*tryContext)
 	return c
@@ -84,7 +84,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	return v, err
 }
 
-// watchedContext notes whether the code of a try may know of its time-out.
+// watchedContext notes whether the code of an attempt may know of its time-out.
 type watchedContext struct {
 	context.Context
 	noticed *atomic.Bool

@@ -12,16 +12,19 @@ import (
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
-// Admin inspects and operates an application. Each change is committed before its method
-// returns. Methods return [ErrNotFound] if the invocation does not exist, and [ErrNoApp] before
-// [App.Start]. They are safe for concurrent use.
+// Admin lets a program do what an operator does with the pawl command: list, cancel, resume and repair invocations. Get
+// it from [App.Admin].
+//
+// Each change is committed before the method returns. The methods return [ErrNotFound] if the invocation does not
+// exist, and [ErrNoApp] before [App.Start]. They are safe for concurrent use.
 type Admin struct{ app *App }
 
-// Admin returns an Admin for the whole application, including its other components.
+// Admin returns an [Admin] for the whole application, including the work of its other workers.
 func (a *App) Admin() *Admin { return &Admin{a} }
 
-// Invocations iterates over the selected invocations, newest first. An error ends the
-// iteration.
+// Invocations iterates over the runs and actor requests that match q, newest first. An error ends the iteration.
+//
+//	for inv, err := range app.Admin().Invocations(ctx, pawl.Query{Status: pawl.StatusParked}) { ... }
 func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
 	return func(yield func(Invocation, error) bool) {
 		comp, err := a.component()
@@ -59,56 +62,62 @@ func (a *Admin) Invocation(ctx context.Context, id string) (Invocation, error) {
 	return inv, err
 }
 
-// Cancel ends an invocation with [ErrCanceled]. If its method is running, its actions, waits and
-// nested calls are cancelled as by [Future.Cancel]; the invocation ends when the method returns, and
-// its writes and result are discarded. Otherwise it ends at once.
+// Cancel ends an invocation with [ErrCanceled]. If its code is not running, it ends at once. Otherwise its actions,
+// waits and nested calls are canceled as by [Future.Cancel], and it ends when the code returns. Its writes and its
+// result are then discarded.
 func (a *Admin) Cancel(ctx context.Context, id, reason string) error {
 	return a.on(id, "cancel", func(op engine.Operator, id engine.ID) error {
 		return op.Cancel(ctx, id, reason, false)
 	})
 }
 
-// Resume runs a parked invocation again. It goes to the end of the flow, and a tell no longer has its deadline.
+// Resume runs a parked invocation again. Call it after you have removed the cause. The invocation joins the end of the
+// queue, and a tell loses its deadline.
 //
-// In edition 2, a run that has passed on [ErrParked] and its parked callee continue together, whichever is resumed. The resume of a parked run
-// repeats no refused step, unless a bug has parked the run again where its last resume has found it.
+// If a run is parked because it returned the [ErrParked] of a callee, resuming either one continues both. Resuming a
+// run does not repeat a step that ended with a declared error, unless a bug has parked the run again at the same point
+// as before its last resume.
 //
-// Any other parked [Once] call succeeds once. If its caller has repeated the call, Resume only ends it; skip the call to send the undos that
-// it holds. A repetition after the resume gets the result of the resumed call, or [ErrParked] if that call has not succeeded by then.
+// Any other parked call with [Once] succeeds at most once. If its caller has already repeated the call, Resume only
+// ends the parked call; use [Admin.Skip] to run its undos instead. If the caller repeats the call after the resume, it
+// gets the result of the resumed call, or [ErrParked] if that call has not succeeded yet.
 func (a *Admin) Resume(ctx context.Context, id string) error {
 	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error { return op.Resume(ctx, id) })
 }
 
-// Acceptance is a decision for [Admin.ResumeAccepting].
+// Acceptance tells [Admin.ResumeAccepting] what to do with a step whose input no longer matches its record.
 type Acceptance string
 
-// With both decisions the run continues without the recorded effects that its code no longer reaches, and operators get a report of each.
+// With both values, the run also continues past recorded steps that its code no longer reaches. Pawl lists each such effect in `pawl problems`.
 const (
-	AcceptRecorded Acceptance = "recorded" // a step with another input gets the recorded result
-	AcceptNew      Acceptance = "new"      // such a step runs as a new step
+	AcceptRecorded Acceptance = "recorded" // a step with a different input returns the recorded result
+	AcceptNew      Acceptance = "new"      // a step with a different input runs again, as a new step
 )
 
-// ResumeAccepting is [Admin.Resume] for the run of a workflow that is parked because its replay differs from its record. The
-// decision covers the differences that the run's error names. Any other difference parks the run again.
+// ResumeAccepting resumes a run that is parked because the code does not match the run's recorded steps. Use it if the
+// change is intended and you do not want to deploy compatible code. It accepts only the differences that the run's
+// error names. Any other difference parks the run again.
 func (a *Admin) ResumeAccepting(ctx context.Context, id string, accept Acceptance) error {
 	return a.on(id, "resume", func(op engine.Operator, id engine.ID) error {
 		return op.ResumeAccepting(ctx, id, engine.Acceptance(accept))
 	})
 }
 
-// TryNow ends the wait of an invocation for its next attempt, or for the next tries of its actions. For a run
-// that is not retrying it ends the sleep that is due first. Otherwise it returns [ErrNotFound].
+// TryNow retries a waiting invocation, or its waiting actions, at once instead of after the backoff. For a run that is
+// not retrying, it ends the sleep that is due first. It returns [ErrNotFound] if there is no such wait.
 func (a *Admin) TryNow(ctx context.Context, id string) error {
 	return a.on(id, "try", func(op engine.Operator, id engine.ID) error { return op.TryNow(ctx, id) })
 }
 
-// Skip drops a parked step, and releases the actor if the step holds it.
+// Skip abandons a parked invocation instead of running it again. Pawl runs its undos, and unlocks the actor if the
+// invocation holds it.
 func (a *Admin) Skip(ctx context.Context, id string) error {
 	return a.on(id, "skip", func(op engine.Operator, id engine.ID) error { return op.Skip(ctx, id) })
 }
 
-// Answer ends an invocation with the result out, or with err if err is not nil. If its method
-// is running, the invocation ends when the method returns, as for [Admin.Cancel].
+// Answer ends an invocation by hand: its caller gets out, or err if err is not nil. If the code is running, the
+// invocation ends when the code returns, as with [Admin.Cancel]. To send an event to a run, use the function [Answer]
+// or [Offer] instead.
 func (a *Admin) Answer(ctx context.Context, id string, out any, err error) error {
 	o := &engine.Outcome{}
 	if err != nil {
@@ -124,8 +133,7 @@ func (a *Admin) Answer(ctx context.Context, id string, out any, err error) error
 	return a.on(id, "answer", func(op engine.Operator, id engine.ID) error { return op.Answer(ctx, id, o) })
 }
 
-// Pause prevents invocations from beginning on an actor until [Admin.Unpause]. The pause
-// survives restarts.
+// Pause stops new invocations from starting on an actor until you call [Admin.Unpause]. The pause survives restarts.
 func (a *Admin) Pause(ctx context.Context, typ, id string) error {
 	return a.onActor(typ, id, "pause", func(op engine.Operator, a engine.Actor) error { return op.Pause(ctx, a) })
 }
@@ -144,11 +152,14 @@ func (a *Admin) Purge(ctx context.Context, typ, id string) error {
 	})
 }
 
-// Erase is [Admin.Purge] that also removes the actor's invocations, with their inputs, results and errors, from all
-// lists, histories, events and later backups. A request with one of their keys does not run again, and ends with
-// [ErrNotFound]. Values that the actor has passed on to other actors belong to those, and stay.
+// Erase deletes an actor's data, for example for a privacy request. Like [Admin.Purge] it deletes the state. It also
+// removes the actor's invocations, with their inputs, results and errors, from all lists, histories, events and later
+// backups.
 //
-// It returns the time by which a running engine has removed the data from its files too, on all its hosts. That is zero for
+// If a client repeats a request with one of their idempotency keys, the request does not run again and fails with
+// [ErrNotFound]. Values that the actor passed to other actors are not erased.
+//
+// filesBy is the time by which a running engine will have removed the data from its files on all hosts. It is zero for
 // an engine on PostgreSQL or Kafka.
 func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, err error) {
 	err = a.onActor(typ, id, "erase", func(_ engine.Operator, actor engine.Actor) error {
@@ -211,9 +222,12 @@ func parseID(id string) (engine.ID, error) {
 	return parsed, nil
 }
 
-// UseRelease makes the components with a version the current release, as for a roll-back, and ends their bar. They get all work that they can do, and the
-// other releases of their types only the work that needs them. The choice outlasts restarts. A release that first joins later shares the work with
-// the chosen release. UseRelease returns [ErrNotFound] for a version that has never joined.
+// UseRelease makes the workers with the given [Config.Version] the current release, for example to roll back. They get
+// all the work that they can do, and other releases get only the work that needs them. UseRelease also lifts an
+// [Admin.Bar] of that version.
+//
+// The choice survives restarts. A release that joins for the first time afterwards shares the work with the chosen
+// release. UseRelease returns [ErrNotFound] if no worker with that version has ever joined.
 func (a *Admin) UseRelease(ctx context.Context, version string) error {
 	op, err := a.operator()
 	if err != nil {
@@ -222,11 +236,14 @@ func (a *Admin) UseRelease(ctx context.Context, version string) error {
 	return op.UseRelease(ctx, version)
 }
 
-// Bar keeps the components with a version from getting runs, undos and requests to actors, even those that no other release fits. A run
-// in their memory continues until it goes to disk, and an actor until its queue is empty. The bar outlasts restarts. Bar returns [ErrNotFound] for a version that has never joined.
+// Bar stops a bad release: workers with the given version get no more runs, undos or actor requests, even if no other
+// release can take that work. A run that is already in their memory continues until it waits on disk, and an actor
+// until its queue is empty.
+//
+// The bar survives restarts. Bar returns [ErrNotFound] if no worker with that version has ever joined.
 func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }
 
-// Unbar ends [Admin.Bar].
+// Unbar lets the workers with the given version get work again after [Admin.Bar].
 func (a *Admin) Unbar(ctx context.Context, version string) error { return a.bar(ctx, version, false) }
 
 func (a *Admin) bar(ctx context.Context, version string, on bool) error {

@@ -17,10 +17,12 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// Answer answers the open question of an actor that has the given name, and returns when the
-// answer is committed. It returns [ErrNotFound] if there is none, and [ErrKeyReused] if there are
-// several. A sender that may repeat its answer, such as a webhook or a web page, must use
-// [AnswerID] or [Offer]: by then, the name may be that of a later question.
+// Answer sends an event to a run or an actor that is already waiting for an event with this name ([Receive], [Ask]). It
+// returns when the event is committed. Unlike [Offer] it buffers nothing: it returns [ErrNotFound] if nothing is
+// waiting, and [ErrKeyReused] if several waits have the name.
+//
+// If the sender may repeat itself, as a webhook or a web page does, use [AnswerID] or [Offer]. A repeated Answer could
+// otherwise end a later wait with the same name.
 func Answer[A any](ctx context.Context, of Ref[A], name string, answer any) error {
 	op, b, err := answerer(ctx, answer)
 	if err != nil {
@@ -29,10 +31,12 @@ func Answer[A any](ctx context.Context, of Ref[A], name string, answer any) erro
 	return engine.ReplyByName(ctx, op, of.actor(), name, b)
 }
 
-// AnswerID answers a question by its [Question.ID], and returns when the answer is committed. The
-// first answer counts: for 24 hours the same one again is no error, and another one is
-// [ErrAnswered]. It returns [ErrNotFound] if the question is not open, and [ErrBadPayload] if the
-// answer has another shape than the question expects. A method answers in an action ([Act]).
+// AnswerID sends an event to the one wait that has this [Question.ID], and returns when the event is committed. Only
+// the first event counts: for 24 hours, sending the same value again succeeds, and a different value fails with
+// [ErrAnswered].
+//
+// It returns [ErrNotFound] if the wait is not open, and [ErrBadPayload] if the value does not have the shape that the
+// wait expects. In a workflow or a method, call AnswerID inside an action ([Act]).
 func AnswerID(ctx context.Context, id string, answer any) error {
 	op, b, err := answerer(ctx, answer)
 	if err != nil {
@@ -72,30 +76,30 @@ func answerOrigin(ctx context.Context, what string) (origin, error) {
 	return o, err
 }
 
-// OpenQuestion describes a question that has no answer yet. The HTTP API and the command line show
-// the same fields.
+// OpenQuestion describes a wait for an event that has not arrived yet. [Admin.Questions] lists them. The HTTP API and
+// the command line show the same fields.
 type OpenQuestion struct {
 	ID         string
 	Name       string
 	Type       string // type of the actor
 	Actor      string // id of the actor
-	Method     string // that has asked
+	Method     string // the method that waits
 	Invocation string
 	Subject    json.RawMessage // {"base64": "..."} if it is not JSON
-	Example    json.RawMessage // an empty answer; nil if its shape is not known
-	Shape      json.RawMessage // the JSON Schema of an answer; nil if the asker has given none
+	Example    json.RawMessage // an empty value of the expected type; nil if its shape is not known
+	Shape      json.RawMessage // the JSON Schema of the expected event; nil if the waiting code gave none
 	Asked      time.Time
 	Expires    time.Time // zero for never
 }
 
-// QuestionQuery selects open questions. A zero field selects all.
+// QuestionQuery filters [Admin.Questions] and [Admin.Offers]. An empty field matches everything.
 type QuestionQuery struct {
 	Type, ID string // of the actor
 	Name     string
 }
 
-// Questions iterates over the selected open questions, by actor and name. An error ends the
-// iteration.
+// Questions iterates over the open waits for events that match q, such as pending approvals, sorted by actor and name.
+// An error ends the iteration.
 func (a *Admin) Questions(ctx context.Context, q QuestionQuery) iter.Seq2[OpenQuestion, error] {
 	return func(yield func(OpenQuestion, error) bool) {
 		op, err := a.operator()
@@ -115,9 +119,11 @@ func (a *Admin) Questions(ctx context.Context, q QuestionQuery) iter.Seq2[OpenQu
 	}
 }
 
-// AnswerLink returns a link that proposes an answer to the question with an id, for a mail. base is
-// the URL of an [App.AnswerHandler]. With a nil answer it is the URL for a webhook. AnswerLink
-// panics if the answer cannot be encoded as JSON.
+// AnswerLink returns a link with which a person can send an event, such as "Approve" in an email. base is the URL of an
+// [App.AnswerHandler], id is a [Question.ID], and answer is the value that the page proposes.
+//
+// With a nil answer it returns a URL to which a webhook can post its own value. AnswerLink panics if answer cannot be
+// encoded as JSON.
 func AnswerLink(base, id string, answer any) string {
 	link := strings.TrimSuffix(base, "/") + "/" + id
 	if answer == nil {
@@ -130,12 +136,12 @@ func AnswerLink(base, id string, answer any) string {
 	return link + "?answer=" + url.QueryEscape(string(b))
 }
 
-// AnswerHandler returns the handler for the links of [AnswerLink]. The last segment of the path is
-// the id of a question. GET shows the question with a button, and changes nothing, since mail
-// programs fetch links. POST answers, with that form or with a JSON body.
+// AnswerHandler returns the HTTP handler for the links of [AnswerLink]. The last segment of the path is a
+// [Question.ID]. GET shows a page with a button and changes nothing, because mail programs prefetch links. POST sends
+// the event, from that form or from a JSON body.
 //
-// Everyone who has the link can see the subject and give any answer. If that is too much, put
-// the handler behind your own login. It needs the default codec.
+// Anyone who has the link can see the subject and send any value. If that is not acceptable, put the handler behind
+// your own login. The handler needs the default codec.
 func (a *App) AnswerHandler() http.Handler {
 	return v1.Links(a.Admin().operator, a.cfg.Limits.Payload)
 }

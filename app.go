@@ -32,29 +32,26 @@ import (
 
 // Config configures an [App]. Zero fields have the defaults that are given below.
 type Config struct {
-	// App is the name of the application, with at most 128 bytes. It is required. Components
-	// with the same name share actors and state.
+	// App is the name of the application, with at most 128 bytes. It is required. Processes with the same name share
+	// their workflows, actors and state.
 	App string
-	// Component is the name of this component, which must be unique among the running ones. The
-	// default consists of the host name, the process id and random digits.
+	// Component is this worker's name, which must be unique among the running processes. The default consists of the host name, the
+	// process id and random digits.
 	Component string
-	// Version names the build, with at most 128 bytes. pawl ps shows it, and an actor that has run
-	// on a newer version does not return to an older one while the newer one runs. The default is
-	// the environment variable PAWL_APP_VERSION, or else the revision from which Go has built the
-	// program.
+	// Version names the build, with at most 128 bytes. `pawl ps` shows it. An actor that ran on a newer version does
+	// not move back to an older one while the newer one is up. The default is the environment variable
+	// PAWL_APP_VERSION, or else the VCS revision of the build.
 	Version string
-	// Logger receives errors for which no caller waits. The default is slog.Default().
+	// Logger receives warnings, and errors that no caller waits for. The default is slog.Default().
 	Logger *slog.Logger
-	// Codec encodes arguments and results, and also state, unless its type has another codec
-	// ([WithCodec]). All components must use the same codec. The default is JSON.
+	// Codec encodes arguments and results, and also state, unless the actor type has its own codec ([WithCodec]). All
+	// processes must use the same codec. The default is JSON.
 	Codec Codec
-	// MissingTimeout is the time after which a call fails with [ErrNoHost] if no component
-	// hosts its type or has its method. It applies only to calls that have not begun. Tells,
-	// reminders, tail calls, and calls that have begun wait without a limit. The default is 2
-	// minutes.
+	// MissingTimeout is how long a call waits for a worker that hosts its type and method, before it fails with
+	// [ErrNoHost]. It applies only to calls that have not started. Tells, reminders, tail calls and started calls wait
+	// without a limit. The default is 2 minutes.
 	MissingTimeout time.Duration
-	// DrainTimeout is how long [App.Run] waits at its end for running methods. The default is
-	// 30 seconds.
+	// DrainTimeout is how long [App.Run] waits for running methods when it shuts down. The default is 30 seconds.
 	DrainTimeout time.Duration
 	// Limits bounds the sizes and numbers of requests.
 	Limits Limits
@@ -104,8 +101,8 @@ var revision = sync.OnceValue(func() (commit string) {
 	return commit
 })
 
-// App is one component of an application. It hosts actors in this process, and calls actors
-// that other components host. Its methods are safe for concurrent use, but [Register] is not.
+// App connects this process to an application. It hosts the workflows and actors that you register, and calls those of
+// other workers. Create it with [Open]. Its methods are safe for concurrent use, but [Register] is not.
 type App struct {
 	misuses sync.Map // the lines of the application whose misuse has been logged
 
@@ -135,8 +132,19 @@ type App struct {
 	}
 }
 
-// Open opens an engine by its URL and returns an App that uses it. Next, register the actor
-// types and call [App.Start] or [App.Run]. Call [App.Close] at the end.
+// Open returns an [App] that uses the engine at engineURL. The engine is the part of Pawl that stores requests and
+// state. Register your workflows and actors next, and then call [App.Start] or [App.Run]:
+//
+//	app, err := pawl.Open(ctx, "local:./data", pawl.Config{App: "shop"})
+//	if err != nil {
+//		return err
+//	}
+//	defer app.Close()
+//	pawl.Edition(app, 3)
+//	pawl.RegisterWorkflow(app, Order, order)
+//	return app.Run(ctx)
+//
+// The usual URLs are:
 //
 //	local:./data                    an embedded engine in this directory
 //	local:./data?durability=process the same, which does not flush each record
@@ -145,9 +153,8 @@ type App struct {
 //	pawl://host:7070                the engine of a pawl serve elsewhere
 //	pawl://h1:7070,h2:7070,h3:7070  the engine of pawl serve on three hosts
 //
-// Packages engine/local and engine/remote describe all parameters. If the URL names a server
-// that does not run yet, Open waits for it until ctx ends, and logs that it waits. In the tests
-// of a package with the fixture pawltest.Main, Open opens the engine of those tests instead.
+// Packages engine/local and engine/remote describe all parameters. If the server is not up yet, Open logs that and
+// waits until ctx ends. In tests that use pawltest.Main, Open opens the engine of those tests instead.
 func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("open app: %w", err)
@@ -183,9 +190,11 @@ func newApp(eng engine.Engine, cfg Config) *App {
 	return &App{cfg: cfg, codec: newCustomCodec(&cfg), eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()}}
 }
 
-// Start joins the application: pending requests for the registered types begin to run. If the
-// registered types have mistakes, Start returns all of them, each with file and line, and does
-// not join. ctx limits the time for joining, and has no effect afterwards.
+// Start connects the app to its engine and returns. From then on you can make calls, and pending work for the
+// registered workflows and actors runs in the background. Register everything before you call Start.
+//
+// If the registrations have mistakes, Start returns all of them, each with its file and line, and does not connect. ctx
+// limits only the time for connecting.
 func (a *App) Start(ctx context.Context) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -256,14 +265,16 @@ func (a *App) start(ctx context.Context) error {
 	return nil
 }
 
-// Run starts the app, unless [App.Start] was called, and waits until ctx ends, an operator
-// drains the component (pawl drain), or the component is fenced. It then waits for running
-// methods, for up to [Config.DrainTimeout] or the time that the operator has set, and closes
-// the app. Meanwhile it logs the findings of [App.Check].
+// Run is the main loop of a worker. It starts the app, unless you called [App.Start], and blocks until ctx ends or an
+// operator runs `pawl drain`. It then waits for running methods, closes the app and returns nil. To stop on a signal:
 //
-// Run returns nil after ctx has ended or an operator has drained the component, and [ErrFenced]
-// if the application has declared the component failed. It can be called once. To stop on a
-// signal, use a context of signal.NotifyContext.
+//	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+//	defer stop()
+//	err := app.Run(ctx)
+//
+// The wait lasts up to [Config.DrainTimeout], or the time that the operator set. If the engine declares this worker
+// failed, Run closes the app and returns [ErrFenced]. While it runs, it logs stored data that this build is not
+// compatible with, as [App.Check] finds it. You can call Run only once.
 func (a *App) Run(ctx context.Context) error {
 	if a.running.Swap(true) {
 		return fmt.Errorf("run app %s: it was run before", a.cfg.App)
@@ -306,7 +317,7 @@ func (a *App) drainAndClose(ctx context.Context, grace time.Duration) error {
 	return a.Close()
 }
 
-// askDrain drains the component at the request of an operator. A grace of 0 stands for
+// askDrain drains the worker at the request of an operator. A grace of 0 stands for
 // Config.DrainTimeout. If Run does not run, askDrain also closes the app.
 func (a *App) askDrain(grace time.Duration) {
 	if a.running.Load() {
@@ -326,9 +337,9 @@ func (a *App) askDrain(grace time.Duration) {
 	}()
 }
 
-// Drain prevents further methods from beginning, and waits until the running ones have ended.
-// Each actor and run moves to another component as soon as it runs no action here.
-// If ctx ends first, Drain returns the cause.
+// Drain prepares a graceful shutdown: it starts no further methods, and waits until the running ones have ended. Each
+// actor and run moves to another worker as soon as it has no action running here. If ctx ends first, Drain returns the
+// cause. [App.Run] calls Drain for you.
 func (a *App) Drain(ctx context.Context) error {
 	comp := a.comp.Load()
 	if comp == nil {
@@ -343,9 +354,9 @@ func (a *App) Drain(ctx context.Context) error {
 // closeTimeout is how long Close waits for methods that ignore the end of their context.
 const closeTimeout = 10 * time.Second
 
-// Close leaves the application and closes the engine. It cancels the contexts of running
-// methods, whose effects no longer count; they run again elsewhere or later. Further calls of
-// Close do nothing.
+// Close disconnects the app and closes the engine. It cancels the contexts of running methods and discards their
+// results; they run again on another worker or after a restart. Call [App.Drain] first to let them finish. Further
+// calls of Close do nothing.
 func (a *App) Close() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -367,15 +378,15 @@ func (a *App) Close() error {
 	return nil
 }
 
-// Ready reports whether the component has joined and takes work, for a readiness probe. It is false before
-// [App.Start], while the component joins again, and from the beginning of a drain. It does not ask the engine,
-// so an outage of the database that the component outlasts does not change the answer.
+// Ready reports whether this worker is connected and takes work. Use it for a readiness probe. It is false before
+// [App.Start], while the worker rejoins, and once a drain has started. It does not contact the engine, so it stays true
+// during a database outage that the worker survives.
 func (a *App) Ready() bool {
 	return a.joined.Load() && a.comp.Load().TakesWork()
 }
 
-// Fenced returns a channel that is closed when the component no longer counts as a member:
-// because it was declared failed, or closed. It returns nil before [App.Start].
+// Fenced returns a channel that is closed when this worker can no longer record anything, because the engine declared
+// it failed or because it was closed. It returns nil before [App.Start].
 func (a *App) Fenced() <-chan struct{} {
 	if comp := a.comp.Load(); comp != nil {
 		return comp.Fenced()

@@ -11,13 +11,13 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-// AppError is an error that a method has returned, as its callers receive it. errors.Is and
-// errors.As find registered errors in it ([RegisterError], [RegisterErrorType]), even if they
-// were wrapped or joined. Of other errors only the message is kept, unless the action of a workflow
-// has returned them ([AppError.As]).
+// AppError is the form in which a caller receives the error of a workflow, a method or an action. The error may have
+// crossed processes, so it is a copy. errors.Is and errors.As still find registered errors in it ([RegisterError],
+// [RegisterErrorType]), even if they were wrapped or joined. Other errors keep only their message, unless an action of
+// a workflow returned them ([AppError.As]).
 //
-// A method may also create and return an AppError. Its code and detail reach all callers,
-// including those of the HTTP API.
+// Your code may also create and return an AppError. Its code and detail reach all callers, including those of the HTTP
+// API.
 type AppError struct {
 	Code    string          `json:"code,omitempty"` // code of the registered error that it was or wrapped, if any
 	Message string          `json:"message"`
@@ -40,8 +40,8 @@ func (e *AppError) Unwrap() []error {
 	return append([]error{e.known}, e.causes...)
 }
 
-// PanicError is the outcome of a method that has panicked. Its writes were discarded, and the
-// instance of its actor was dropped.
+// PanicError is the error that a caller gets if the method panicked. Pawl discarded the method's writes, and dropped
+// the actor from memory.
 type PanicError struct {
 	Value string // text of the panic's value
 	Stack string // stack of the goroutine that panicked
@@ -50,13 +50,22 @@ type PanicError struct {
 // Error returns "panic: " and the value, without the stack.
 func (e *PanicError) Error() string { return "panic: " + e.Value }
 
-// RegisterError registers an error value under a code, so that errors.Is finds it in errors
-// from other processes. Choose a code that will not change, such as "shop.no_stock", and
-// register it in every program that returns or examines the error. If an action returns a registered
-// error, that is a refusal ([Act]): register only errors which say that nothing has happened.
+// RegisterError declares an error as an expected business outcome, such as "sold out":
 //
-// RegisterError panics if the code or the error is already registered, or if the error is not
-// comparable. Call it during package initialization. It is safe for concurrent use.
+//	var ErrSoldOut = errors.New("sold out")
+//
+//	func init() { pawl.RegisterError("shop.sold_out", ErrSoldOut) }
+//
+// That has three effects, also if you wrap the error:
+//
+//   - If an action returns it, Pawl does not retry the action. So register only errors which prove that the action had
+//     no effect.
+//   - If a workflow returns it, the run fails and Pawl runs its undos. An unregistered error parks the run instead.
+//   - errors.Is finds it in errors from other processes.
+//
+// The code is stored, so choose one that will not change. Register it during package initialization, in every program
+// that returns or examines the error. RegisterError panics if the code or the error is already registered, or if the
+// error is not comparable. It is safe for concurrent use.
 func RegisterError(code string, sentinel error) {
 	if sentinel == nil || !reflect.TypeOf(sentinel).Comparable() {
 		panic(fmt.Sprintf("pawl: register error %q: the sentinel is nil or cannot be compared", code))
@@ -64,12 +73,13 @@ func RegisterError(code string, sentinel error) {
 	errcodec.Register(&errcodec.Registered{Code: code, Sentinel: sentinel})
 }
 
-// RegisterErrorType registers the error type E under a code, so that errors.As finds values of
-// type E in errors from other processes. The values are encoded as JSON.
+// RegisterErrorType is [RegisterError] for an error type with fields. errors.As then finds values of type E in errors
+// from other processes. The values are encoded as JSON.
 //
-// RegisterErrorType panics if the code or the type is already registered, or if JSON would lose
-// a field of E. Tag fields that may be lost with `json:"-"`. Call it during package
-// initialization. It is safe for concurrent use.
+//	func init() { pawl.RegisterErrorType[*LimitError]("bank.limit") }
+//
+// It panics if the code or the type is already registered, or if JSON would lose a field of E. Tag the fields that may
+// be lost with `json:"-"`. Call it during package initialization. It is safe for concurrent use.
 func RegisterErrorType[E error](code string) {
 	t := reflect.TypeFor[E]()
 	if t.Kind() == reflect.Interface {

@@ -12,25 +12,25 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-// Ask opens a question to a person or a system outside, whose answer is a T. The subject says what it is about, and is shown with
-// the question. Unlike [Receive], Ask does not wait, so a [Workflow] can first send the question's id, or pass the question to [Any]:
+// Ask opens a wait for an event of type T, such as a person's approval, and returns without blocking. The subject tells
+// that person what to decide, and is shown with the wait. Use Ask instead of [Receive] if a [Workflow] must first send
+// out the wait's id, or pass the wait to [Any]:
 //
 //	approval := pawl.Ask[Decision](ctx, "approval", purchase, pawl.Within(72*time.Hour))
 //	decision, err := approval.Wait(ctx)
 //
-// An answer is refused, and the question stays open, if it does not decode into a T, has a misspelt
-// member, or has none of T's members. Fields whose members are left out stay zero. A type that decodes
-// itself is checked only while a component hosts the actor.
+// Pawl rejects an event, and keeps waiting, if the event does not decode as T, has a misspelled field, or has none of
+// T's fields. Omitted fields stay zero. A type with its own decoder is checked only while a worker hosts the actor.
 //
-// The name is as for [Act]: code that runs again finds its question, and the answer if there is one. An error of Ask is returned
-// by [Question.Wait] and [Question.Err].
+// The name follows the rules of [Act]: if your code runs again, it finds the same wait, and the event if that has
+// arrived. If Ask fails, [Question.Wait] and [Question.Err] return the error.
 //
-// A method of an actor can end with [OnAnswer] instead of waiting. Its other open questions are withdrawn when it ends.
+// A method of an actor can end with [OnAnswer] instead of blocking. Its other open waits are withdrawn when it ends.
 func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption) *Question[T] {
 	return ask[T](ctx, (*dispatch.Attempt).Ask, name, subject, opts)
 }
 
-// asker is a method of an attempt that opens a question.
+// asker is a method of an attempt that opens a wait.
 type asker func(try *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error)
 
 func ask[T any](ctx context.Context, open asker, name string, subject any, opts []AskOption) *Question[T] {
@@ -57,7 +57,7 @@ func ask[T any](ctx context.Context, open asker, name string, subject any, opts 
 	return &Question[T]{app: o.app, q: q, err: o.app.placed(err)}
 }
 
-// AskOption is an option of [Ask], and a [SendOption].
+// AskOption is the result of [Within]. It is an option of [Ask] and [Receive], and a [SendOption].
 type AskOption struct{ within time.Duration }
 
 func (o AskOption) callOption(c dispatch.Call) dispatch.Call { return o.tellOption(c) }
@@ -67,28 +67,31 @@ func (o AskOption) tellOption(c dispatch.Call) dispatch.Call {
 	return c
 }
 
-// Within lets a question end with [ErrExpired] if it has no answer after d, by the wall clock.
-// With a d of 0 or less it expires at once. Without Within, a question stays open for ever.
+// Within sets a timeout on a wait for an event. If no event arrives within d, by the wall clock, the wait returns
+// [ErrExpired]. A d of 0 or less expires at once. Without Within, the wait never expires.
 //
-// For a call or a tell it is a deadline: the invocation is cancelled ([Future.Cancel]) d after the
-// request, or after the end of its delay. That holds over tail calls and restarts.
+//	payment, err := pawl.Receive[Payment](ctx, "paid", pawl.Within(24*time.Hour))
+//
+// On a call, a tell or the start of a run, Within is a deadline: Pawl cancels the invocation ([Future.Cancel]) d after
+// the request, or d after the end of its delay. The deadline survives tail calls and restarts.
 func Within(d time.Duration) AskOption { return AskOption{max(d, 1)} }
 
-// Question is a question that a method has opened with [Ask] or [Delegate], or a workflow with [Timer]. It is valid until the method ends.
+// Question is a handle for something that your code can wait for: an event ([Ask]), a child ([Delegate]) or a [Timer].
+// Call its Wait method, or pass it to [Any] or [All]. It is valid until the method or workflow that created it ends.
 type Question[T any] struct {
 	app *App
 	q   *dispatch.Question
 	err error
 
-	decodeBatch func(*dispatch.Run, *Question[T], []byte) (T, error) // nil unless the question comes from AskBatch
+	decodeBatch func(*dispatch.Run, *Question[T], []byte) (T, error) // nil unless the wait comes from AskBatch
 }
 
-// Err returns the error with which Ask has failed, or nil.
+// Err returns the error with which [Ask], [Delegate] or [Timer] failed, or nil. It does not wait.
 func (q *Question[T]) Err() error { return q.err }
 
-// ID returns the id for [AnswerID] and [AnswerLink], or "" if Ask has failed. It cannot be guessed.
-// An action or a tell can give it away: the question is committed before either begins.
-// For a delegate it is the id of its invocation.
+// ID returns the id of this wait, for [AnswerID] and [AnswerLink], or "" if [Ask] failed. The id cannot be guessed. You
+// can safely send it out in an action or a tell, because the wait is committed before either starts. For a child, it is
+// the id of the child's invocation.
 func (q *Question[T]) ID() string {
 	if q.q == nil {
 		return ""
@@ -96,11 +99,12 @@ func (q *Question[T]) ID() string {
 	return q.q.ID().String()
 }
 
-// Wait waits for an answer that comes within seconds: the actor stays locked, and the method in
-// memory. It returns [ErrExpired], [ErrCanceled] or the cause of ctx if there is none. After a
-// [Tell], which is sent only when the method ends, it returns [ErrDeadlock].
+// Wait blocks until the event, the child's result or the timer arrives. Otherwise it returns [ErrExpired],
+// [ErrCanceled] or the cause of ctx. A [Workflow] waits on disk, for as long as it takes.
 //
-// A [Workflow] waits on disk, for any time, and also for a [Timer] or a [Delegate].
+// In a method of an actor, use Wait only for an event that arrives within seconds, because the actor stays locked and
+// the method stays in memory. For longer waits use [OnAnswer]. If the method has made a [Tell], Wait returns
+// [ErrDeadlock], because that tell is sent only when the method ends.
 func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 	if q.err != nil {
 		return answer, q.err
@@ -119,10 +123,13 @@ func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 	return resultOf[T](q.app, o)
 }
 
-// OnAnswer ends the method as [TailSelf] does, and continues with m when the question has its
-// answer or has expired. Until then the actor is free for other requests, and the invocation is
-// on disk, for seconds or months. Its callers continue waiting, and take memory: begin long flows
-// with [Tell]. The method must return the results of OnAnswer unchanged.
+// OnAnswer lets a method of an actor wait for an event without locking the actor. It ends the method as [TailSelf]
+// does, and Pawl calls m when the event arrives or the wait expires. Return its results unchanged:
+//
+//	return pawl.OnAnswer(ctx, pawl.Ask[bool](ctx, "approval", order), (*Order).Decided)
+//
+// In between, the actor serves other requests and the invocation is on disk, for seconds or months. A caller keeps
+// waiting in memory, so start long flows with [Tell].
 func OnAnswer[A, T, Out any](ctx context.Context, q *Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
 	if q.q != nil && q.q.IsDelegate() {
 		r, wait, err := prepareJoin(ctx, "OnAnswer", []*Question[T]{q}, m)
@@ -142,12 +149,13 @@ func OnAnswer[A, T, Out any](ctx context.Context, q *Question[T], m func(A, cont
 	return out, err
 }
 
-// Result is the argument of the method that [OnAnswer] or [OnAny] continues with. Err is [ErrExpired],
-// [ErrCanceled], the error of a delegate, or [ErrBadPayload] for an answer that is no T.
+// Result is the value or the error of one wait or branch. [All] returns results, and the method that follows [OnAnswer]
+// or [OnAny] takes one as its argument. Err is [ErrExpired], [ErrCanceled], the error of a child, or [ErrBadPayload]
+// for an event that does not decode as T.
 type Result[T any] struct {
 	Value T      `json:"value"`
 	Err   error  `json:"-"`
-	Name  string `json:"name,omitempty"` // of the question or delegate
+	Name  string `json:"name,omitempty"` // of the event or child
 }
 
 // Get returns Value and Err.
@@ -202,7 +210,7 @@ func expectationOf(t reflect.Type, c Codec) ([]byte, error) {
 }
 
 // knowAnswerOf notes the type of the answer if a method takes a [Result]. A new process then knows
-// it for the questions that are open.
+// it for the waits that are open.
 func knowAnswerOf(argument reflect.Type) {
 	if r, ok := reflect.TypeAssert[answered](reflect.New(argument)); ok {
 		exactjson.Schema(r.answerType())
@@ -216,26 +224,28 @@ func tryAnswer(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, e
 	return nil, exactjson.TryAnswer(body)
 }
 
-// Batch says when a batch of events is complete: as soon as one of its limits is reached. The times count from the moments at
-// which the events were sent, so events that have waited long enough come at once. Without both times, a batch has the events that
-// are there when the first one has come.
+// Batch tells [ReceiveBatch] when to return: as soon as one of the limits is reached. The times count from when the
+// events were sent, so events that have already waited long enough are returned at once. If both times are zero, a
+// batch has the events that are there when the first one arrives.
 type Batch struct {
-	Most    int           // events, from 1 to 1,000. A batch also ends with the event that reaches 1 MiB
-	Quiet   time.Duration // without a further event; 0 for no such limit
-	Longest time.Duration // after the first event; 0 for no such limit
+	Most    int           // maximum number of events, from 1 to 1,000. A batch also ends with the event that reaches 1 MiB
+	Quiet   time.Duration // return after this long without a new event; 0 for no such limit
+	Longest time.Duration // return this long after the first event; 0 for no such limit
 }
 
-// ReceiveBatch lets a workflow wait for the events with a name, and returns at least one, in their order:
+// ReceiveBatch lets a workflow collect several events with one name, for example to send one digest for many notes. It
+// returns at least one event, in the order of arrival:
 //
 //	notes, err := pawl.ReceiveBatch[Note](ctx, "note", pawl.Batch{Most: 100, Quiet: 5 * time.Minute, Longest: time.Hour})
 //
-// It is one step, whatever the number of events. Further events wait for the next batch. With [Within] the batch ends at that time at the
-// latest, and the error is [ErrExpired] if it has no event. If some events are no T, ReceiveBatch returns the others with [ErrBadPayload].
+// A batch counts as one step, however many events it has. Further events wait for the next batch. With [Within], the
+// batch ends by that time, and the error is [ErrExpired] if it has no event. If some events do not decode as T,
+// ReceiveBatch returns the others together with [ErrBadPayload].
 func ReceiveBatch[T any](ctx context.Context, name string, b Batch, opts ...AskOption) ([]T, error) {
 	return AskBatch[T](ctx, name, b, opts...).Wait(ctx)
 }
 
-// AskBatch begins a [ReceiveBatch], and does not wait. It is for [Any] and [Question.Reply].
+// AskBatch is [ReceiveBatch] without blocking. Use it to pass the wait to [Any], or to reply with [Question.Reply].
 func AskBatch[T any](ctx context.Context, name string, b Batch, opts ...AskOption) *Question[[]T] {
 	q := ask[T](ctx, func(try *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error) {
 		return try.AskBatch(ctx, name, subject, example, within, engine.Batch(b))

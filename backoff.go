@@ -7,43 +7,48 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Backoff is a policy for retries: how many, after which waits, and for which errors.
+// Backoff is a retry policy: how many attempts to make, how long each may take, and how long to wait in between.
 //
 //	var policy = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
 //
-// As an option of [Act] it applies to the tries of the action, by [Retried] to the attempts of a
-// method, and as an option of [Register] to those of all other methods of the type. The count and
-// the time of the next one are recorded, so they outlast a restart.
+// Pass it to [Act] or [ActOn] for one action, or to [DefaultPolicy] for all actions. To retry a whole method, pass it
+// to [Retried], or to [Register] for all other methods of the type. Pawl records the count and the time of the next
+// attempt, so they survive a restart.
 type Backoff struct {
 	First time.Duration // wait after the first attempt; default 100 ms
 	Max   time.Duration // maximum of the wait, which doubles with each attempt; default 1 minute, or First if that is longer
-	// Attempts is the maximum number of failures, after which the error is the outcome. 0 means
-	// no limit. For a method it does not apply to temporary errors of Pawl itself, such as
-	// [ErrUnavailable]. An error of an action that is neither a refusal nor known to be temporary
-	// parks the invocation instead, after this number of tries or else, unless Patient, after ten ([Act]).
+	// Attempts is the maximum number of failed attempts, after which your code or its caller gets the error. 0 means no
+	// limit. If the last error of an action is neither declared nor known to be temporary, Pawl parks the invocation
+	// instead (see [Act]). For a method, temporary errors of Pawl itself, such as [ErrUnavailable], do not count.
 	Attempts int
-	// Timeout ends the context of an attempt. That attempt has failed whatever its code returns,
-	// and the next one waits for that code. 0 means no limit. A method whose last attempt times
-	// out ends with [ErrExpired]. In edition 3 the late end of an action's try counts if its code has not looked at the context.
+	// Timeout limits one attempt, by ending its context. 0 means no limit. The attempt then counts as failed whatever
+	// its code returns, and the next attempt waits until that code has returned. As an exception, the late result of an
+	// action counts if its code never looked at the context. A method whose last attempt times out ends with
+	// [ErrExpired].
 	Timeout time.Duration
-	// ProgressTimeout ends a try of an action as Timeout does, if the try has not called [SaveProgress] or
-	// [CommitProgress] for so long. 0 means no limit. A method cannot have it.
+	// ProgressTimeout is a heartbeat timeout: it ends an attempt of an action that has not called [SaveProgress] or
+	// [CommitProgress] for this long. 0 means no limit. It is only for actions.
 	ProgressTimeout time.Duration
 
-	// Patient tries an action until it has a value or a refusal: any other error, and a panic, counts like an error of the network.
-	// Without Max, the longest wait grows from a minute to a tenth of the trouble's age, and at most to 15 minutes.
-	// Declare an action whose provider takes no idempotency key as [AtMostOnce]. See [DefaultPolicy].
+	// Patient makes Pawl retry an action until it returns a value or a declared error, and treat any other error or panic
+	// like a network error. In edition 3 this is always on. Without Max, the longest wait grows from a minute to a
+	// tenth of the time for which the action has been failing, up to 15 minutes. If the provider takes no idempotency
+	// key, mark the action [AtMostOnce].
 	Patient bool
-	// KeyLife is the time for which the provider remembers an idempotency key. An action in doubt whose key is older gets no
-	// further try, and parks its invocation until an operator settles it. The default is 23 hours with Patient, and else no limit.
-	// A [ReadStep], a [RepeatStep] and a transaction have no limit. Neither has an action with saved progress, unless it sets KeyLife in edition 3.
+	// KeyLife is how long the provider remembers an idempotency key. A later retry could charge twice. So if an action
+	// may have taken effect and its key is older, Pawl stops retrying, and parks the invocation until an operator
+	// settles the action (says whether it took effect).
+	//
+	// The default is 23 hours with [Backoff.Patient], as in edition 3, and otherwise no limit. A [ReadStep], a
+	// [RepeatStep] and a database transaction have no limit. Neither has an action with saved progress, unless it sets
+	// KeyLife.
 	KeyLife time.Duration
 
 	on *func(error) bool // a pointer, so that a Backoff is comparable
 }
 
-// On returns a policy that also tries again after the errors for which retry is true, unless they
-// are marked [Final]. For an action, such an error leaves it open whether the action has happened, and never parks the invocation.
+// On returns a policy that also treats the errors for which retry returns true as temporary, unless they are marked
+// [Final]. For an action, such an error means that the action may have taken effect, and it never parks the invocation.
 func (b Backoff) On(retry func(error) bool) Backoff {
 	others := b.on
 	b.on = new(func(err error) bool { return others != nil && (*others)(err) || retry(err) })
@@ -69,8 +74,8 @@ func (b Backoff) typeOption(r *registration) {
 	}
 }
 
-// Retried gives a method a policy of its own, in place of that of its type. The method runs again
-// after a [Temporary] error, after an error that [Backoff.On] selects, and after a time-out.
+// Retried is an option of [Register] that gives one method its own retry policy, in place of its type's. The method
+// runs again after a [Temporary] error, after an error that [Backoff.On] selects, and after a timeout.
 func Retried[A, In, Out any](m func(A, context.Context, In) (Out, error), b Backoff) TypeOption {
 	return typeFunc(func(r *registration) {
 		if named, ok := namedMethod(r, "Retried", m); ok {

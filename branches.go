@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Group is a set of branches of a [Workflow], each with a result of type T: see [Branches].
+// Group runs parallel branches of a [Workflow], each with a result of type T. Create it with [Branches].
 type Group[T any] struct {
 	run    *dispatch.Run
 	ctx    context.Context
@@ -26,7 +26,8 @@ type Group[T any] struct {
 	waiter  *dispatch.Handover
 }
 
-// Branches returns a group of branches that run side by side in a workflow. At most limit of them are under way at a time; 0 is no limit.
+// Branches returns a group that runs parts of a workflow in parallel. Use it instead of goroutines or an errgroup,
+// whose order would change in a replay. At most limit branches are active at a time; 0 means no limit.
 //
 //	g := pawl.Branches[Parcel](ctx, 10)
 //	for _, item := range order.Items {
@@ -34,9 +35,11 @@ type Group[T any] struct {
 //	}
 //	parcels, err := g.Wait()
 //
-// The actions, calls and waits of the branches overlap. Their other code takes turns: one branch runs until it waits for Pawl, and a
-// replay has the same turns. So branches may share variables without a mutex, and must not wait for each other with channels or
-// locks. Branches that are still under way when the workflow returns get [ErrEnded] from their waits.
+// The actions, calls and waits of the branches overlap, but their other code takes turns: one branch runs until it
+// waits for Pawl, and a replay uses the same order. So branches may share variables without a mutex. They must not wait
+// for each other with channels or locks.
+//
+// If the workflow returns while branches are still active, their waits return [ErrEnded].
 func Branches[T any](ctx context.Context, limit int) *Group[T] {
 	g := &Group[T]{run: runOf(ctx), limit: limit}
 	if g.ctx, g.cancel = context.WithCancelCause(ctx); g.run == nil {
@@ -45,7 +48,7 @@ func Branches[T any](ctx context.Context, limit int) *Group[T] {
 	return g
 }
 
-// Go adds a branch, which begins when the calling code waits. A branch may call Go too.
+// Go adds a branch. The branch starts when the calling code next waits. A branch may call Go too.
 func (g *Group[T]) Go(f func(context.Context) (T, error)) {
 	if g.err != nil {
 		return
@@ -80,13 +83,14 @@ func (g *Group[T]) end(i int) {
 	g.startNext()
 }
 
-// Wait waits for all branches, and returns their values in the order of Go. The first error cancels the context of the
-// other branches: their waits end, and they begin no further step outside of [CleanUp]. Wait returns that error when they have ended.
+// Wait waits for all branches, and returns their values in the order of the calls of Go. If a branch fails, the context
+// of the others is canceled: their waits end, and they start no further step outside of [CleanUp]. Wait returns the
+// first error once all branches have ended.
 func (g *Group[T]) Wait() ([]T, error) {
 	var first error
 	for _, err := range g.Results() {
 		if err != nil && first == nil {
-			if first = err; !errors.Is(err, ErrEnded) { // after the panic of a branch, a cancel would be recorded as the error of an open action
+			if first = err; !errors.Is(err, ErrEnded) { // after the panic of a branch, a cancellation would be recorded as the error of an open action
 				g.cancel(errBranchCanceled)
 			}
 		}
@@ -98,8 +102,9 @@ func (g *Group[T]) Wait() ([]T, error) {
 	return values, first
 }
 
-// Results yields the result of each branch as it ends. An error cancels no other branch. After a break, the branches continue, and
-// Results or Wait takes the remaining results. Only one branch at a time may wait for a group.
+// Results yields the result of each branch as it ends. Unlike with [Group.Wait], an error cancels no other branch. If
+// you break out of the loop, the branches continue, and you can get the remaining results from Results or Wait. Only
+// one branch at a time may wait for a group.
 func (g *Group[T]) Results() iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		err := g.err

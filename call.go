@@ -11,21 +11,22 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-// Call calls a method of an actor, given as a method expression, and waits for the result:
+// Call calls a method of an actor and waits for the result. Name the method by its method expression:
 //
 //	balance, err := pawl.Call(ctx, pawl.Actor[*Account]("alice"), (*Account).Deposit, Deposit{Amount: 5})
 //
-// Outside of methods, ctx comes from [App.Context]. In a method, pass the context of the
-// method. The call is then nested: while the method waits, other nested calls may come back to
-// its actor. If the method runs again, it makes the call again, after the earlier one has
-// ended. With [Once], it receives the result of the earlier call instead.
+// In a client, such as an HTTP handler, get ctx from [App.Context], and add a [Key] if you may repeat the request. In a
+// workflow, the call is a recorded step and happens once.
 //
-// The error is an [AppError] or [PanicError] of the called method, or an [Error]. If ctx ends,
-// Call returns [ErrOutcomeUnknown] with the id of the invocation, which continues; use [Attach]
-// to wait for it again.
+// In a method, pass the method's own context. The call is then nested: while the method waits, the callee may call back
+// into its actor. If the method runs again after a crash, it repeats the call, once the earlier call has ended. Add
+// [Once] to get the earlier call's result instead.
 //
-// Call is safe for concurrent use outside of methods. In a method, only one goroutine may wait
-// at a time; in a [Workflow], any number.
+// The error is an [AppError] or a [PanicError] from the called method, or an [Error] from Pawl. If ctx ends, the method
+// keeps running, and Call returns [ErrOutcomeUnknown] with the id of the invocation. Pass that id to [Attach] to wait
+// again.
+//
+// Call is safe for concurrent use in clients and workflows. In a method, only one goroutine may wait at a time.
 func Call[A, In, Out any](
 	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...CallOption,
 ) (out Out, err error) {
@@ -46,13 +47,12 @@ func Call[A, In, Out any](
 	return stepResultOf[Out](ctx, r.app, o)
 }
 
-// Go begins a call, and returns a [Future] for the result. Outside of methods it returns once
-// the engine has stored the request, or with an error in [Future.Err]. Any process can then
-// wait for the call with [Attach].
+// Go starts a [Call] and returns a [Future] for its result. In a client it returns once the engine has stored the
+// request; check [Future.Err]. Any process can then wait for the call with [Attach].
 //
-// In a method the call is nested, and the method does not end before the call has ended, even
-// if it does not wait for it. To begin a call that may outlast the method, pass the context of
-// [Detach]. Calls of read-only methods run until ctx ends, and do not delay the method.
+// In a method the call is nested, so the method does not end before the call has ended, even if you never wait for it.
+// To start a call that may outlive the method, pass the context from [Detach]. Calls of read-only methods run until ctx
+// ends, and do not delay the method.
 func Go[A, In, Out any](
 	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...CallOption,
 ) *Future[Out] {
@@ -69,20 +69,21 @@ func Go[A, In, Out any](
 	return begin[Out](ctx, &r, err)
 }
 
-// Tell sends a request without waiting for the method. If the method returns an error, the
-// error is logged and the invocation is parked, so that an operator can run it again; if it
-// has undos ([Undo]), they are sent instead. Outside
-// of methods, Tell returns once the engine has stored the request.
+// Tell sends a request to an actor without waiting for the result. In a client it returns once the engine has stored
+// the request, and in a workflow the request is sent at once.
 //
-// In a method, tells are sent together with the method's outcome: all of them, once and in
-// order, or none if the attempt fails. So a method must not wait for the effect of its own
-// tell, and calls that it makes later are sent earlier. To send a request at once, use [Go]
-// with the context of [Detach]; a retry of the method then sends it again. Tells wait for the outcome because a
-// repeated mail is easy to cause and hard to see.
+//	err := pawl.Tell(ctx, pawl.Actor[*Account]("alice"), (*Account).Deposit, Deposit{Amount: 5})
 //
-// When a caller has the method's result, the tells are in the lines of their actors, unless they
-// are delayed. So a call that it then makes to one of these actors runs after the tell. Read-only
-// calls, and nested calls that re-enter an actor, do not wait in line.
+// No caller sees an error of the method. So after an undeclared error, Pawl logs it and parks the invocation for an
+// operator to resume. If the invocation has undos ([Undo]), Pawl runs those instead.
+//
+// In a method, tells are sent only when the method succeeds: all of them, once and in order. That way a retry cannot
+// send an email twice. But a method must not wait for the effect of its own tell, and its later calls overtake its
+// tells. To send a request at once, use [Go] with the context from [Detach]; a retry of the method then sends it again.
+//
+// By the time a caller has the method's result, the method's tells are queued at their actors, unless they are delayed.
+// So a call that the caller then makes to one of those actors runs after the tell. Read-only calls and calls back into
+// a waiting actor skip the queue.
 func Tell[A, In, Out any](
 	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
 ) error {
@@ -99,8 +100,8 @@ func Tell[A, In, Out any](
 	return r.tell(ctx)
 }
 
-// CallRaw is like [Call], but takes names instead of Go types. The argument and the result are
-// encoded by the application's codec, normally as JSON; nil stands for [None].
+// CallRaw is like [Call], but takes the type, id and method as strings, for code that does not know the Go types. The
+// argument and the result are in the application's codec, normally JSON. nil stands for [None].
 func CallRaw(
 	ctx context.Context, typ, id, method string, in json.RawMessage, opts ...CallOption,
 ) (json.RawMessage, error) {
@@ -182,8 +183,9 @@ func (r *request) applyTell(opts []TellOption) error {
 	return r.checkOptions()
 }
 
-// Future is a call that was begun with [Go] or [Attach]. Outside of methods, any number of
-// goroutines may wait for it, repeatedly. In a method, only one goroutine may wait at a time.
+// Future is a handle for the result of a call or a run. [Go], [Attach], [Workflow.Start] and [Workflow.Attach] return
+// one. In a client, any number of goroutines may wait for it, repeatedly. In a method, only one goroutine may wait at a
+// time.
 type Future[Out any] struct {
 	app   *App
 	p     *dispatch.Wait
@@ -200,8 +202,9 @@ func begin[Out any](ctx context.Context, r *request, err error) *Future[Out] {
 	return f
 }
 
-// Attach returns a [Future] for an existing invocation, by its id. [Future.Wait] returns
-// [ErrNotFound] if the id is unknown or the outcome is no longer kept.
+// Attach returns a [Future] for an invocation that already exists, so that you can wait for it in any process. The id
+// comes from [Future.ID]. [Future.Wait] returns [ErrNotFound] if the id is unknown, or if Pawl no longer keeps the
+// result.
 func Attach[Out any](ctx context.Context, id string) *Future[Out] {
 	o, err := originOf(ctx)
 	if err != nil {
@@ -217,7 +220,8 @@ func Attach[Out any](ctx context.Context, id string) *Future[Out] {
 	return &Future[Out]{app: o.app, p: o.comp.Attach(parsed)}
 }
 
-// Err returns the error with which sending the request failed, or nil.
+// Err returns the error that prevented the request from being sent, or nil. It does not wait for the result. Check it
+// if you do not call [Future.Wait].
 func (f *Future[Out]) Err() error { return f.err }
 
 // ID returns the id of the invocation, for use with [Attach]. It is "" if the request was not
@@ -239,7 +243,8 @@ func (f *Future[Out]) id() engine.ID {
 	return engine.ID{}
 }
 
-// Wait waits for the result and returns it as [Call] does. If ctx ends, only the wait ends.
+// Wait waits for the result, and returns the same errors as [Call]. If ctx ends, only the wait ends: the call or run
+// continues.
 func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
 	var o *engine.Outcome
 	switch {

@@ -9,9 +9,11 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Cancel cancels the invocation that holds an actor, and those that wait there for answers, as
-// [Future.Cancel] does. It does nothing if there is none: for a run, [Workflow.Cancel] says so. Requests that are
-// queued behind the holder still run. A method cannot cancel itself or its callers in this way.
+// Cancel cancels the invocation that currently holds an actor, and those that wait there for events, as [Future.Cancel]
+// does. Requests that are still queued for the actor are not canceled.
+//
+// It returns nil if there is nothing to cancel; for a run, use [Workflow.Cancel], which tells you. A method cannot
+// cancel itself or its callers in this way.
 func Cancel[A any](ctx context.Context, of Ref[A], reason string) error {
 	o, err := originOf(ctx)
 	if err != nil {
@@ -21,8 +23,13 @@ func Cancel[A any](ctx context.Context, of Ref[A], reason string) error {
 	return err
 }
 
-// Cancel cancels the run with an id as [Future.Cancel] does, and reports whether it has found an open run, or in edition 2 offers
-// that were about to start the [NextRun]. The option is [OrWait].
+// Cancel cancels the run with the given id. The run's waits and actions end with [ErrCanceled], and if the workflow
+// returns that error, Pawl runs its undos. [Future.Cancel] has the details.
+//
+//	found, err := Order.Cancel(ctx, "17", "the customer changed their mind")
+//
+// found reports whether there was an open run, or buffered events that were about to start the [NextRun]. If the
+// cancellation may arrive before the run starts, pass [OrWait].
 func (w Workflow[In, Out]) Cancel(ctx context.Context, id, reason string, opts ...CancelOption) (found bool, err error) {
 	o, err := originOf(ctx)
 	if err != nil {
@@ -35,31 +42,32 @@ func (w Workflow[In, Out]) Cancel(ctx context.Context, id, reason string, opts .
 // CancelOption is an option of [Workflow.Cancel].
 type CancelOption struct{ waits bool }
 
-// OrWait lets a cancel that finds no open run wait for its run, as an [Offer] does. That run then ends with [ErrCanceled] before its
-// code begins. If the run has ended already, or does not start within 7 days, operators get a report with the code unused_event.
+// OrWait makes [Workflow.Cancel] buffer the cancellation if the run has not started yet. When the run starts, it ends
+// with [ErrCanceled] before its code runs. If the run has already ended, or does not start within 7 days, Pawl lists an
+// unused_event in `pawl problems`.
 func OrWait() CancelOption { return CancelOption{waits: true} }
 
-// Cancel cancels the invocation, and returns when that is committed. It does not wait for the end of
-// the invocation, and does nothing if that has ended. The reason has at most 1 KiB, and becomes the
+// Cancel cancels the run or call, and returns when the cancellation is committed. It does not wait for the invocation
+// to end, and does nothing if it has already ended or been canceled. The reason has at most 1 KiB, and becomes the
 // message of [ErrCanceled].
 //
-// A cancel ends waits and actions, and no other code. It holds for all later steps and for nested
-// calls, but not for tells, undos and deferred methods:
+// A cancellation interrupts only waits and actions, not other code. It also applies to all later steps and to nested
+// calls, but not to tells, undos and deferred methods:
 //
-//   - An invocation that has not begun ends, and so does a method that is parked or waits for a retry that it has asked for.
-//     Such a run of a [Workflow] is replayed first, so that its [CleanUp] runs.
-//   - The context of a running action ends. A value that the action still returns is recorded.
-//   - Otherwise [Act] returns ErrCanceled, unless it finds a recorded result.
-//   - [Question.Wait], or the method of [OnAnswer], gets ErrCanceled.
+//   - An invocation that has not started ends at once. So does a method that is parked, or that waits for a retry that
+//     it asked for. A [Workflow] in that state is replayed first, so that its [CleanUp] runs.
+//   - The context of a running action ends. If the action still returns a value, Pawl records it.
+//   - Otherwise [Act] returns ErrCanceled, unless the action has a recorded result.
+//   - [Question.Wait], or the method that follows [OnAnswer], gets ErrCanceled.
 //
-// A method that returns the error ends as canceled, and its undos are sent. One that catches it can
-// still write, call, tell and return a value; the undo of an action that the cancel has left in doubt
-// is then sent too. [Retry] ends a cancelled invocation.
+// If your code returns that error or [Retry], the invocation ends as canceled, and Pawl runs its undos. If your code
+// handles the error, it can still write, call, tell and return a value. Pawl then still undoes an action that the
+// cancellation left in doubt.
 //
-// In a method, a cancel is recorded with the outcome, like a tell. Only one of the method's own
-// nested calls is cancelled at once.
+// If a method calls Cancel, the cancellation is sent when the method succeeds, like a tell. Only the method's own
+// nested calls are canceled at once.
 //
-// Repeating a cancel changes nothing. Only an operator can end a loop of tail calls that has no action or wait, or an undo.
+// Only an operator can stop an undo, or a loop of tail calls that has no action or wait.
 func (f *Future[Out]) Cancel(ctx context.Context, reason string) error {
 	o, id, err := f.invocation(ctx)
 	if err != nil {
@@ -68,8 +76,8 @@ func (f *Future[Out]) Cancel(ctx context.Context, reason string) error {
 	return o.caller().Stop(ctx, []engine.ID{id}, reason)
 }
 
-// Status describes the invocation as it is now, without waiting for it. It returns [ErrNotFound] if
-// the invocation is no longer kept.
+// Status returns the current state of the run or call, without waiting for it to end. It returns [ErrNotFound] if Pawl
+// no longer keeps the invocation.
 func (f *Future[Out]) Status(ctx context.Context) (Invocation, error) {
 	o, _, err := f.invocation(ctx)
 	if err != nil {
@@ -92,19 +100,19 @@ func (f *Future[Out]) invocation(ctx context.Context) (origin, engine.ID, error)
 	return o, f.id(), err
 }
 
-// Defer has a method of the same actor run once when the invocation ends, at whichever step and
-// however it ends. Result.Err is the error of the invocation, or nil:
+// Defer makes Pawl call m on the same actor once, when the current invocation ends. That holds across tail calls, and
+// however the invocation ends, so use it to reset state such as a "busy" flag. Result.Err is the error of the
+// invocation, or nil:
 //
 //	pawl.Defer(ctx, (*Chat).Ended)
 //	c.busy.Set(ctx, true)
 //	return pawl.TailSelf(ctx, (*Chat).Think, prompt)
 //
-// It is an [Undo] without an action: it is recorded at once, and sent behind the other undos. If
-// the last step is on the same actor, m runs before the next request there. A cancel does not reach
-// m, so it can have actions. While the invocation is parked, m waits. A tell that fails is not parked
-// if it has sent m.
+// Pawl records the deferred method at once, and sends it after the undos. If the last step is on the same actor, m runs
+// before that actor's next request. A cancellation does not reach m, so m can have actions. While the invocation is
+// parked, m does not run. A tell that fails is not parked if it has a deferred method.
 //
-// Deferring a method again changes nothing. Defer panics outside of methods, in an action, and in a
+// Deferring the same method twice has no further effect. Defer panics outside of methods, in an action, and in a
 // read-only method.
 func Defer[A, Out any](ctx context.Context, m func(A, context.Context, Result[None]) (Out, error)) {
 	r, err := prepare(ctx, Ref[A](inMethod(ctx, "Defer").Self()), m)

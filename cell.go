@@ -12,25 +12,34 @@ import (
 	"github.com/pawl-go/pawl/internal/scan"
 )
 
-// Value is a durable cell of an actor: a field whose value survives failures. [Register] finds
-// the fields of this type in the actor's struct. The value is loaded when the actor is
-// activated, and stored under the name of the field, or under the name in its tag. The tag
-// `pawl:"name,was=old"` also reads values that were stored under the name old.
-// A renamed field of a struct inside T declares its former name in JSON with `pawl:",was=old"`.
-// With `pawl:"name,index"`, [Find] and [Count] can look actors up by the value.
+// Value is a durable field of an actor: its value survives crashes and restarts. Declare it in the actor's struct, and
+// use it in the actor's methods:
 //
-// A method sees the recorded value and its own changes. The changes are recorded together with
-// the outcome of the method, and discarded if it returns an error, panics or fails.
+//	type Account struct{ balance pawl.Value[int] }
 //
-// T must be encodable, by default as JSON. A value that would not come back equal is refused, as an
-// argument or a result is. The content of an interface comes back as maps, slices and scalars. If T contains slices, maps or pointers, Get returns
-// the value itself and not a copy. Change it only with Set, Update or Edit; other changes are
-// not recorded and are lost.
+//	func (a *Account) Deposit(ctx context.Context, cents int) (int, error) {
+//		return a.balance.Update(ctx, func(n int) int { return n + cents }), nil
+//	}
 //
-// Use a Value only with the context of a running method of its actor, and from one goroutine at
-// a time. Otherwise its methods panic: with [ErrNotInMethod] if the context is not that of such
-// a method or the Value was copied, and with [ErrEnded] if the attempt is over. A write in a
-// read-only method ends the method with [ErrReadOnly].
+// A method sees its own changes at once. Pawl records them when the method succeeds, and discards them if it returns an
+// error, panics or crashes. The value is loaded with the actor, so use a [Map] or a [Log] for large collections.
+//
+// Change the value only with Set, Update or Edit. If T contains slices, maps or pointers, Get does not copy them, and a
+// change that you make through them is not recorded and is lost.
+//
+// T must be encodable, by default as JSON. Pawl rejects a value that would not decode to an equal value. The content of
+// an interface decodes as maps, slices and scalars.
+//
+// The value is stored under the name of the field. A struct tag changes that:
+//
+//   - `pawl:"name"` stores it under another name.
+//   - `pawl:"name,was=old"` also reads values that were stored under the name old. Use it when you rename the field. A
+//     renamed field of a struct inside T declares its former JSON name with `pawl:",was=old"`.
+//   - `pawl:"name,index"` lets [Find] and [Count] look actors up by the value.
+//
+// Use a Value only with the context of a running method of its actor, and from one goroutine at a time. Its methods
+// panic with [ErrNotInMethod] for any other context or if the Value was copied, and with [ErrEnded] after the method
+// has ended. A write in a read-only method fails that method with [ErrReadOnly].
 type Value[T any] struct {
 	_ noCopy
 	cell
@@ -103,13 +112,13 @@ func (c *cell) change(ctx context.Context) {
 func (*Value[T]) isMap() bool              { return false }
 func (*Value[T]) contents() []reflect.Type { return []reflect.Type{reflect.TypeFor[T]()} }
 
-// Get returns the value, or the zero value if the cell has none.
+// Get returns the value, or the zero value if none was set.
 func (c *Value[T]) Get(ctx context.Context) T {
 	c.enter(ctx)
 	return c.current()
 }
 
-// Lookup returns the value. ok is false if the cell has none.
+// Lookup returns the value. ok is false if none was set.
 func (c *Value[T]) Lookup(ctx context.Context) (v T, ok bool) {
 	c.enter(ctx)
 	v = c.current()

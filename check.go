@@ -25,30 +25,32 @@ import (
 	"github.com/pawl-go/pawl/internal/scan"
 )
 
-// MisfitError is the error of an [App.Check] that has found something.
+// MisfitError is the error of [App.Check] if this build is not compatible with the stored data or the open runs.
 type MisfitError struct {
-	Misfits []string // a sentence for each type, method, cell or verdict
+	Misfits []string // one sentence for each incompatible type, method, durable field or group of runs
 }
 
-// Error returns the misfits, one on each line.
+// Error returns the findings, one on each line.
 func (e *MisfitError) Error() string {
 	return "this build is not compatible with the stored data or the open runs:\n  " + strings.Join(e.Misfits, "\n  ")
 }
 
-// Check compares the registered types with the recorded data. Call it instead of [App.Start]
-// before a deployment, while the old build runs. It hosts no actors and changes no state.
-// It logs how many runs it has replayed.
+// Check tells you whether this build can take over the stored data and the open runs. Call it instead of [App.Start]
+// before a deployment, while the old build is still running. It hosts nothing and changes nothing. It logs how many
+// runs it replayed.
 //
-// It returns a [*MisfitError] that lists:
-//   - types that have data, unless another program hosts them now;
-//   - missing methods that requests, undos, questions, reminders or subscriptions name;
-//   - cells that have values and no field;
-//   - values and arguments that do not decode, or have a JSON member that would be lost;
-//   - open runs of workflows that would not simply continue ([App.Rehearse]). The variable PAWL_CHECK_SAMPLE bounds their number.
+// If it finds problems, it returns a [*MisfitError] that lists:
 //
-// Check reads all state of the types. Of each cell and method it decodes the first 1,000
-// different values, and those of a further shape. Ignore lists the types ("Cart"), cells, methods
-// and steps ("Order.note") that were changed on purpose.
+//   - types that have data but are not registered, unless another program hosts them now;
+//   - missing methods that pending requests, undos, waits, reminders or subscriptions refer to;
+//   - stored values whose durable field is gone;
+//   - values and arguments that do not decode, or that would lose a JSON field;
+//   - open runs that would not simply continue (see [App.Rehearse]). The variable PAWL_CHECK_SAMPLE limits how many are
+//     replayed.
+//
+// Check reads all state of the types. For each durable field and method it decodes the first 1,000 different values,
+// and every value with a new shape. Pass in ignore the names that you changed on purpose: types ("Cart"), or fields,
+// methods and steps ("Order.note").
 func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	types, err := a.reg.types()
 	if err != nil {
@@ -80,7 +82,7 @@ func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	return nil
 }
 
-// readEngine calls read with the session of a component that hosts nothing.
+// readEngine calls read with the session of a worker that hosts nothing.
 func (a *App) readEngine(ctx context.Context, read func(engine.Session) error) error {
 	reader, err := dispatch.New(dispatch.Config{Name: "check-" + rand.Text(), Version: a.cfg.Version, Logger: a.cfg.Logger})
 	if err == nil {

@@ -8,19 +8,22 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// CleanUp runs f, whose actions, calls, sleeps, questions and delegates no cancel and no deadline reaches. Without it, a canceled
-// method or workflow begins no action, and neither do its callees.
+// CleanUp runs f even if the workflow or method was canceled or is past its deadline. You need it because canceled
+// code, and the code that it calls, can otherwise start no action:
 //
 //	defer pawl.CleanUp(ctx, func(ctx context.Context) error {
 //		_, err := pawl.ActOn(ctx, "delete", cloud.Delete, server)
 //		return err
 //	})
 //
-// The context of f has the values of ctx, and ends only with the attempt. Only a forced cancel ends f, so give its waits a limit.
-// CleanUp returns the error of f, and operators get a report of each step of f that fails. Prefer [Finally] for a lock or a server, since a
-// deferred function also runs after a bug and before a retry. CleanUp does not call f while a run leaves memory, which also runs deferred functions.
+// To release a lock or a server, prefer [Finally], because a deferred function also runs after a bug and before a
+// retry. Deferred functions also run when a waiting run leaves memory, but CleanUp does not call f then.
 //
-// CleanUp does not cover a question or a delegate that has begun outside of f, or the delegates of a method.
+// The actions, calls, sleeps, waits and children of f ignore cancellations and deadlines. Only a forced cancellation
+// stops f, so give its waits a timeout. The context of f has the values of ctx, and ends only with the attempt. The
+// protection does not cover a wait or a child that started outside of f, or the children of a method.
+//
+// CleanUp returns the error of f. Pawl also lists each failed step of f in `pawl problems`.
 func CleanUp(ctx context.Context, f func(context.Context) error) error {
 	o, err := stepOrigin(context.WithoutCancel(ctx), "CleanUp")
 	if err != nil {
@@ -38,10 +41,12 @@ func CleanUp(ctx context.Context, f func(context.Context) error) error {
 	return f(dispatch.Shield(inner))
 }
 
-// DropUndos declares the effects of a [Workflow] so far final: a later error or cancel does not send their undos ([Undo]). A loop
-// calls it at the end of each round, so that a cancel takes back only the present round. It covers all branches, and the undos
-// from before a tail call. It sends each [Finally] among them, and returns when those have ended. A step whose success the code has not
-// got keeps its undo.
+// DropUndos makes the steps of a [Workflow] so far permanent: a later error or cancellation does not run their undos
+// ([Undo]). For example, a monthly billing loop calls it after each month, so that a cancellation refunds only the
+// current month.
+//
+// It covers all branches, and the undos from before a tail call. It runs each [Finally] among them, and returns when
+// those have ended. A step keeps its undo if your code has not received its successful result.
 func DropUndos(ctx context.Context) error {
 	o, err := stepOrigin(ctx, "DropUndos")
 	if err != nil {

@@ -9,12 +9,12 @@ import (
 
 var errWorkflowHasNoState = errors.New("ClearState is for actors, and a workflow has no state: use Keep to limit how long an ended run stays")
 
-// ClearState removes each [Value], [Map] and [Log] of the actor whose method ctx belongs to, so that the actor's state is that
-// of a new actor. Like any write, the removal is visible at once, is recorded when the method succeeds, and panics in an
-// action or in a read-only method.
+// ClearState deletes every [Value], [Map] and [Log] of the current actor, so that its state is that of a new actor.
+// Like any write, the deletion is visible at once and is recorded when the method succeeds. It panics in an action or a
+// read-only method.
 //
-// The positions of a Log begin again at 1, and its followers get an [UpdateGap]. Plain fields, reminders, subscriptions and
-// waiting requests stay, and so do stored keys for which the struct has no field.
+// The positions of a Log start again at 1, and its followers get an [UpdateGap]. Ordinary (in-memory) fields,
+// reminders, subscriptions and queued requests stay. So do stored keys for which the struct has no field.
 func ClearState(ctx context.Context) {
 	inst := State(ctx).inst
 	if inst.t.isWorkflow() {

@@ -23,23 +23,23 @@ type consoleConfig struct {
 	identify func(*http.Request) (name, role string)
 }
 
-// WithPeople admits the people in a file to the console, from any address, and nobody else. Each
-// line has a name, a role (operator, viewer or monitor) and a token; see docs/operate/console.md. While the
-// file cannot be read, nobody is admitted, and the log says why.
+// WithPeople makes the console require a login, and admits only the people listed in a file, from any address. Each
+// line has a name, a role (operator, viewer or monitor) and a token; see docs/operate/console.md. While the file cannot
+// be read, nobody is admitted, and the log says why.
 func WithPeople(file string) ConsoleOption {
 	return func(c *consoleConfig) { c.login, c.people = true, file }
 }
 
-// WithLogin puts the console behind the login of the application. For each request, identify returns the
-// name of the user and a role: operator, viewer or monitor. With an empty role the answer is 403.
-// It is called again each second while a request is open, and another answer ends that request.
-// It takes the place of [WithPeople].
+// WithLogin puts the console behind your application's own login, in place of [WithPeople]. For each request, identify
+// returns the user's name and a role: operator, viewer or monitor. An empty role gets status 403.
+//
+// While a request stays open, Pawl calls identify again each second, and ends the request if the result changes.
 func WithLogin(identify func(*http.Request) (name, role string)) ConsoleOption {
 	return func(c *consoleConfig) { c.identify = identify }
 }
 
 // Console returns a handler that serves the web console under /ui/, with the API /v1 that it uses,
-// and /metrics. It shows the whole application, not only this component.
+// and /metrics. It shows the whole application, not only this worker.
 //
 //	mux.Handle("/pawl/", http.StripPrefix("/pawl", app.Console()))
 //

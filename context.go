@@ -29,24 +29,28 @@ func (c *appContext) Value(key any) any {
 	return c.Context.Value(key)
 }
 
-// Context returns a context for calls from outside of methods. If ctx belongs to a method of
-// the same app, calls are still nested in that method.
+// Context returns a context that carries the app. A client, such as main or an HTTP handler, needs it to start runs and
+// call actors. With a plain context those calls fail with [ErrNoApp].
+//
+//	run := Order.Start(app.Context(ctx), "17", 2500)
+//
+// If ctx belongs to a method of the same app, calls are still nested in that method.
 func (a *App) Context(ctx context.Context) context.Context {
 	return &appContext{ctx, a}
 }
 
-// Middleware returns an HTTP handler that calls h with the app in the context of each request,
-// so that h can call actors with r.Context(). When the request ends, calls stop waiting, but
-// their invocations continue. W3C trace context and baggage become labels ([WithLabel]).
+// Middleware wraps h so that r.Context() carries the app, as with [App.Context]. Your handlers can then start runs and
+// call actors with r.Context(). When the request ends, their calls stop waiting, but the work continues. W3C trace
+// context and baggage become labels ([WithLabel]).
 func (a *App) Middleware(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h.ServeHTTP(w, r.WithContext(a.Context(dispatch.WithHeader(r.Context(), r.Header))))
 	})
 }
 
-// Detach returns a context for calls that are not nested in the current method, so that the
-// method may end before they do. A method that waits for such a call is still included in the
-// detection of deadlocks. Outside of methods, Detach has no effect.
+// Detach returns a context with which a method can start a call ([Go]) that may outlive the method. Without it, the
+// method ends only after its calls have ended. If the method does wait for a detached call, Pawl still detects
+// deadlocks. Outside of methods, Detach has no effect.
 func Detach(ctx context.Context) context.Context {
 	return context.WithValue(ctx, detachedKey{}, true)
 }
@@ -59,7 +63,7 @@ type origin struct {
 	detached bool
 }
 
-// caller makes requests: a component outside of methods, an attempt in one.
+// caller makes requests: a worker outside of methods, an attempt in one.
 type caller interface {
 	Call(ctx context.Context, call dispatch.Call) (*engine.Outcome, error)
 	Go(ctx context.Context, call dispatch.Call) (*dispatch.Wait, error)

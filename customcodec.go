@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-// A replay compares inputs as JSON, and looks for the members that a type would lose. With a codec of the application, it gets that JSON
+// A replay compares inputs as JSON, and looks for the fields that a type would lose. With a codec of the application, it gets that JSON
 // by decoding a value without its type.
 
 // weakCodec begins each warning that this is impossible.

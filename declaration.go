@@ -2,22 +2,25 @@ package pawl
 
 import "github.com/pawl-go/pawl/internal/dispatch"
 
-// Declaration says what becomes of a step without an [Undo] when a [Workflow] goes back over it: in a redo ([Admin.Redo]), when a
-// parent retries its child, and when a run continues after a [CleanUp]. It is an option of actions, calls, tells, offers and delegates:
+// Declaration tells Pawl whether a step without an [Undo] may run again when a [Workflow] rewinds past it. A run
+// rewinds in a redo ([Admin.Redo]), when a parent retries its child, and when it continues after a [CleanUp]. Without a
+// declaration Pawl cannot know whether repeating the step is safe, and asks an operator.
+//
+// Pass it as an option of an action, a call, a tell, [Offer] or [Delegate]:
 //
 //	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
-//
-// Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator.
 type Declaration uint8
 
 // The declarations.
 const (
-	// ReadStep is a step without an effect, such as a query. A redo repeats it. A retry keeps its result.
+	// ReadStep marks a step without a side effect, such as a query. A redo repeats it, and a retry keeps its result.
 	ReadStep = Declaration(dispatch.ReadStep)
-	// RepeatStep is a step that is safe to repeat, such as a lock or a setting. It runs again with a new key.
-	// In edition 3 such an action leaves no report if it is interrupted, so begin its [CleanUp] before the action, or give it a Finally.
+	// RepeatStep marks a step that is safe to repeat, such as taking a lock. After a rewind it runs again with a new
+	// key. If such an action is interrupted, Pawl lists nothing in `pawl problems`. So defer its [CleanUp] before the
+	// action, or give it a [Finally].
 	RepeatStep = Declaration(dispatch.RepeatStep)
-	// KeepStep is a step that must not happen twice, such as a mail or a payout. It keeps its result.
+	// KeepStep marks a step that must not happen twice, such as an email or a payout. After a rewind it returns its
+	// recorded result.
 	KeepStep = Declaration(dispatch.KeepStep)
 )
 
@@ -30,16 +33,20 @@ func (d Declaration) tellOption(c dispatch.Call) dispatch.Call {
 	return c
 }
 
-// AtMostOnce is an option of an action whose partner takes no idempotency key, such as a mail, an SMS or a post:
+// AtMostOnce is an option for an action whose provider takes no idempotency key, such as an email or an SMS. Pawl does
+// not retry such an action if it may have taken effect, because the retry could send it twice:
 //
 //	id, err := pawl.ActOn(ctx, "post", network.Post, text, pawl.AtMostOnce)
 //	if pawl.OutcomeUnknown(err) {
 //		return "unconfirmed", nil
 //	}
 //
-// Pawl commits each try before it begins. After a crash, or any error but a refusal and [NotDone], there is no further try: the code
-// gets an error for which [OutcomeUnknown] is true. A workflow that passes that error on is parked until an operator settles the action.
-// No [Retry], resume, redo or roll-back repeats the action, unless an undo has taken it back. It implies [KeepStep], and needs edition 2.
+// Pawl commits each attempt before it starts. After a crash, or any error that is neither declared nor marked
+// [NotDone], your code gets an error for which [OutcomeUnknown] is true. If a workflow returns that error, it is parked
+// until an operator settles the action (says whether it took effect).
+//
+// No [Retry], resume, redo or rollback repeats the action, unless it was undone. AtMostOnce implies [KeepStep], and
+// needs edition 2 or later.
 const AtMostOnce = atMostOnce(true)
 
 type atMostOnce bool

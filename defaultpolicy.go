@@ -6,16 +6,18 @@ import (
 	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// DefaultPolicy gives all actions of the app a policy, also its transactions and undo functions. Call it right behind [Edition], which
-// must be 2 or later:
+// DefaultPolicy sets the retry policy for all actions of the app, including database transactions and undo functions.
+// Use it at least for a Timeout, or a hanging request blocks its run forever. Call it right after [Edition], which must
+// be 2 or later:
 //
 //	pawl.Edition(app, 3)
 //	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 //
-// The [Backoff] of an action overrides the fields that are not zero, so a long action needs a larger Timeout.
-// An action with its own ProgressTimeout does not get the default Timeout.
+// The nonzero fields of an action's own [Backoff] override the default, so give a long action a larger Timeout. An
+// action with its own ProgressTimeout does not get the default Timeout.
 //
-// In edition 3 the default policy is always Patient. A run that a panic has parked is then also tried once on each release that joins, unless it has cleaned up ([CleanUp]).
+// In edition 3, [Backoff.Patient] is always on. With it, Pawl also retries a run that a panic has parked, once on each
+// new release, unless the run has cleaned up ([CleanUp]).
 func DefaultPolicy(app *App, b Backoff) {
 	g, place := &app.reg, callerPlace()
 	switch {

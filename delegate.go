@@ -11,22 +11,22 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Delegate makes a method of an actor the child of a [Workflow], for work that may take long. It returns a question whose answer
-// is the method's result. For a child that is a workflow, use [Workflow.Delegate].
+// Delegate runs a method of an actor as a child of the current [Workflow]. Use it instead of [Call] for work that may
+// take long, because the parent waits on disk. For a child workflow, use [Workflow.Delegate].
 //
 //	total, err := pawl.Delegate(ctx, "bill", customer, (*Customer).Bill, month).Wait(ctx)
 //
-// Delegates start at the run's next wait of any kind, and each runs once. The run waits for them on disk, with [Question.Wait],
-// [All] or [Any], and must wait for each before it succeeds. An error of a delegate is its answer, and is not parked. A cancel of
-// the run reaches its delegates. A retry or a resume of the run resumes a failed delegate, which repeats only its refused and
-// undone steps.
+// The child starts when the parent next waits for anything, and runs once. The parent must wait for each child before
+// it succeeds, with [Question.Wait], [All] or [Any]. If the child fails, the wait returns its error, and the child is
+// not parked. Canceling the parent cancels its children. Retrying or resuming the parent also resumes a failed child,
+// which repeats only the steps that were undone or ended with a declared error.
 //
-// The options are [Within], [After], [At], [Undo] and a [Declaration]. A limit on m paces the delegates. The name comes back as
-// Result.Name. An error of Delegate is returned by the wait, and by [Question.Err]. It is [ErrDeadlock] for an actor that a
-// caller holds.
+// The options are [Within], [After], [At], [Undo] and a [Declaration]. To pace many children, put a [Limit] on m. The
+// name is returned as Result.Name. If Delegate itself fails, the wait and [Question.Err] return the error. That is
+// [ErrDeadlock] if a caller holds the actor.
 //
-// A method can make up to 10,000 delegates too, and must then end with [OnAll], [OnAny] or [OnAnswer] for all of them. They
-// start when the method's outcome is recorded, all or none. If the attempts of such a delegate are given up, its answer is [ErrParked].
+// A method can have up to 10,000 children too, and must then end with [OnAll], [OnAny] or [OnAnswer] for all of them.
+// They all start when the method succeeds. If Pawl stops retrying such a child, its result is [ErrParked].
 func Delegate[A, In, Out any](
 	ctx context.Context, name string, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
 ) *Question[Out] {
@@ -61,13 +61,14 @@ func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question
 	return r.try.Delegate(ctx, name, r.call)
 }
 
-// OnAll ends the method as [OnAnswer] does, and continues with m when all the questions and delegates have their
-// answers. m gets them in the given order, each with its value or its error. Until then the invocation is on disk,
-// and [Future.Status] shows how many are answered.
+// OnAll is [OnAnswer] for several waits or children: it ends the method, and Pawl calls m when all of them have a
+// result. m gets the results in the order of qs, each with its value or its error. In between, the invocation is on
+// disk, and [Future.Status] shows the progress.
 //
-// After a cancel, m runs when the delegates have ended: those that had not finished have [ErrCanceled]. The answers
-// have 4 MiB in all. Long errors are shortened to fit; a value that still has no room becomes [ErrTooLarge], for which
-// [OutcomeUnknown] is true. A step has at most 32 open questions.
+// After a cancellation, m runs once the children have ended, and those that had not finished have [ErrCanceled].
+//
+// The results may have 4 MiB in total. Long errors are shortened. A value that is still too large becomes
+// [ErrTooLarge], for which [OutcomeUnknown] is true. A method can have at most 32 open waits for events.
 func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, []Result[T]) (Out, error)) (out Out, err error) {
 	r, wait, err := prepareJoin(ctx, "OnAll", qs, m)
 	if err == nil {
@@ -76,9 +77,11 @@ func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, cont
 	return out, err
 }
 
-// OnAny ends the method as [OnAnswer] does, and continues with m at the first answer, which may be an error.
-// Result.Name says whose it is. The other questions are withdrawn, and the other delegates are cancelled; one that
-// succeeds all the same is taken back by its [Undo], or else reported to operators.
+// OnAny is [OnAnswer] for the first of several waits or children: it ends the method, and Pawl calls m with the first
+// result, which may be an error. Result.Name says which one it is.
+//
+// The other waits are withdrawn, and the other children are canceled. If such a child succeeds anyway, Pawl runs its
+// [Undo], or lists it in `pawl problems` if it has none.
 func OnAny[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
 	r, wait, err := prepareJoin(ctx, "OnAny", qs, m)
 	if err == nil {
@@ -98,7 +101,7 @@ func prepareJoin[A, T, In, Out any](
 	join := &dispatch.Join{All: what == "OnAll", Parts: make([]*dispatch.Question, len(qs))}
 	for i, q := range qs {
 		if q == nil || q.q == nil && q.err == nil {
-			return request{}, nil, misuse(ErrTailMisuse, errors.New(what+" received a Question that is nil or a zero value: pass the results of Ask or Delegate"))
+			return request{}, nil, misuse(ErrTailMisuse, errors.New(what+" received a pawl.Question that is nil or a zero value: pass the results of Ask or Delegate"))
 		}
 		if join.Parts[i] = q.q; q.err != nil {
 			return request{}, nil, q.err

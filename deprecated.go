@@ -117,11 +117,12 @@ func (q Query) withFormerNames() Query {
 	return q
 }
 
-// Checked makes a bug stop the runs of a workflow in edition 1. A run is then parked with its results
-// and undos if it panics, if a step has another input than in the record, or if a replay does not reach an effect that has
-// happened. A corrected release and a resume continue it. Without Checked a panic sends the undos, and the other two are reported.
+// Checked makes a bug park the runs of a workflow in edition 1. A run is then parked, with no undo run, if it panics,
+// if a step has a different input than in the record, or if a replay does not reach a recorded effect. Deploy a fix and
+// resume the run to continue it. Without Checked, a panic runs the undos, and the other two cases are listed in `pawl
+// problems`.
 //
-// Deprecated: Declare edition 2 ([Edition]), which has this rule for all types.
+// Deprecated: Declare edition 2 or later ([Edition]), which has this rule for all types.
 func Checked() TypeOption {
 	return typeFunc(func(r *registration) {
 		if !r.t.isWorkflow() {
@@ -131,13 +132,14 @@ func Checked() TypeOption {
 	})
 }
 
-// ParkOnPanic parks an invocation that has undos ([Undo]) if its method panics, makes a mistake such as
-// a value that cannot be encoded ([ErrBadPayload]), or returns such an error of a callee. The undos
-// are held, and the caller gets [ErrParked]. After a corrected release, an operator resumes the
-// invocation, which finds its recorded results; a skip sends the undos. By default a panic ends the
-// invocation and sends its undos. An undo that the step has dropped, after a refusal or with [DropUndos], still counts for parking.
+// ParkOnPanic parks an invocation that has undos ([Undo]) after a bug, instead of running the undos. A bug is a panic,
+// a mistake such as a value that cannot be encoded ([ErrBadPayload]), or such an error of a callee. An undo that was
+// dropped, after a declared error or by [DropUndos], still counts as an undo here.
 //
-// Deprecated: Declare edition 2 ([Edition]), which has this rule for all types.
+// The caller gets [ErrParked]. After you deploy a fix, an operator resumes the invocation, which finds its recorded
+// results. Skipping it runs the undos.
+//
+// Deprecated: Declare edition 2 or later ([Edition]), which has this rule for all types.
 func ParkOnPanic() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.ParkOnPanic = true })
 }

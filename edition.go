@@ -6,8 +6,9 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Edition declares the rules for which the program is written. Call it in the function that registers the workflows and actors, so
-// that tests, [App.Check] and production have the same rules:
+// Edition selects the rules that Pawl applies to your program, much like the go line of a module. Use edition 3 for new
+// programs. Call it in the function that registers your workflows and actors, so that tests, [App.Check] and production
+// have the same rules:
 //
 //	func register(app *pawl.App) {
 //		pawl.Edition(app, 3)
@@ -15,16 +16,17 @@ import (
 //		pawl.RegisterWorkflow(app, Order, order)
 //	}
 //
-// Use edition 3 for new programs. If Pawl cannot verify that a step is safe, it parks the invocation:
+// In edition 3, Pawl parks (pauses) an invocation whenever it cannot verify that continuing is safe:
 //
-//   - A run is parked, with its results and undos, unless its replay reaches every recorded step and every open wait before it takes
-//     a new step or ends. See [Patched]. So is any invocation that panics after a step with an undo.
-//   - The error of an action is a refusal only if it is marked [Final] or registered ([RegisterError]). After any other error the
-//     action is tried again with the same key, since the [DefaultPolicy] is patient. See [Act].
-//   - [SaveProgress] returns an error once the try is canceled or has timed out.
+//   - A run fails and runs its undos after a declared error ([RegisterError], [Final]). Any other error of your own
+//     parks the run.
+//   - A replay must reach every recorded step and every open wait before it takes a new step or ends. Otherwise the run
+//     is parked; see [Patched]. So is any invocation that panics after a step with an undo.
+//   - An action is retried with the same key until it returns a value or a declared error. See [Act].
+//   - [SaveProgress] returns an error once the attempt is canceled or has timed out.
 //
-// A program without this call has edition 1. docs/reference/editions.md describes the older editions, with the steps to move.
-// The edition holds for all types of the app, whether they are registered before or after the call. Call it as [Register].
+// Without this call a program has edition 1. docs/reference/editions.md describes the older editions, and how to move.
+// Call Edition before [App.Start]. It applies to all types of the app, whether you register them before or after.
 func Edition(app *App, number int) {
 	g, place := &app.reg, callerPlace()
 	switch {

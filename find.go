@@ -16,41 +16,45 @@ import (
 // Found is an actor that [Find] has found.
 type Found[A any] struct {
 	Ref   Ref[A]          `json:"ref"`
-	Value json.RawMessage `json:"value"` // of the cell
+	Value json.RawMessage `json:"value"` // of the indexed field
 	Next  string          `json:"next"`  // for [Page]; safe in a URL
 }
 
-// Range selects the values from From on that are below To. A bound that is nil, or a nil pointer, is open.
+// Range makes [Find] match the values v with From <= v < To. A bound that is nil, or a nil pointer, does not limit.
 type Range struct{ From, To any }
 
 // FindOption is an option of [Find].
 type FindOption struct{ cursor string }
 
-// Page continues behind an actor that was found before, by any process: next is its
-// [Found].Next. An empty next begins with the first actor.
+// Page makes [Find] continue after an actor that an earlier search returned, in any process. Pass that actor's
+// [Found].Next, or "" to start with the first actor.
 func Page(next string) FindOption { return FindOption{next} }
 
-// Find iterates over the actors of type A whose cell has a value, or a value in a [Range]. The
-// cell is a [Value] of a string, a number, a bool or a time, and its tag asks for an index:
+// Find iterates over the actors of type A whose indexed field equals value, or lies in a [Range]. The argument cell is
+// the stored name of the field. The field must be a [Value] of a string, a number, a bool or a time, with index in its
+// tag:
 //
 //	status pawl.Value[string] `pawl:"status,index"`
 //
 //	for order, err := range pawl.Find[*Order](ctx, "status", "waiting") {
 //
-// The actors come by value and then by id; one that has never set the cell is not found. They
-// are read in pages of 100. Each page shows the committed state of one moment after the call, so
-// an actor whose value changes between two pages may come twice or not at all. A method does
-// not find its own unrecorded writes.
+// The actors are sorted by value and then by id. An actor that never set the field is not found, and a method does not
+// find its own unrecorded writes. A workflow cannot call Find.
 //
-// An error ends the iteration: [ErrNotFound] if the cell has no index, and [ErrUnavailable]
-// while a new index of many actors is being built.
+// Find reads pages of 100 actors, each from a snapshot of the committed state. So an actor whose value changes between
+// two pages may appear twice or not at all.
+//
+// An error ends the iteration: [ErrNotFound] if the field has no index, or [ErrUnavailable] while a new index is still
+// being built.
 func Find[A any](ctx context.Context, cell string, value any, opts ...FindOption) iter.Seq2[Found[A], error] {
 	return Type[A](typeName(reflect.TypeFor[A]())).Find(ctx, cell, value, opts...)
 }
 
-// Count returns the number of actors of type A for each value of an indexed cell. A key is a
-// string as it is, or the JSON of another value. The cost depends on the number of different
-// values, not of actors; up to 1,000 are of one moment. The errors are those of [Find].
+// Count returns how many actors of type A have each value of an indexed field (see [Find]). A key of the map is the
+// string itself, or the JSON of any other value.
+//
+// The cost depends on the number of different values, not of actors. Up to 1,000 values come from one snapshot. The
+// errors are those of [Find].
 func Count[A any](ctx context.Context, cell string) (map[string]int, error) {
 	return Type[A](typeName(reflect.TypeFor[A]())).Count(ctx, cell)
 }

@@ -17,18 +17,19 @@ import (
 	"github.com/pawl-go/pawl/internal/scan"
 )
 
-// UpdateForm tells what a client does with an [Update].
+// UpdateForm is the kind of an [Update], and tells a client how to apply it.
 type UpdateForm string
 
 // The forms of updates.
 const (
-	// UpdateEntry: append Value. It is committed, and comes once and in order.
+	// UpdateEntry is a new entry of the log: append Value. Entries are committed, and arrive once and in order.
 	UpdateEntry UpdateForm = live.Entry
-	// UpdatePreview: append Text to the text of Action.
+	// UpdatePreview is text from [Log.Preview]: append Text to the text that you show for Action.
 	UpdatePreview UpdateForm = live.Preview
-	// UpdateReset: clear the texts of all actions. Those that still hold come again, whole.
+	// UpdateReset tells you to clear the previews of all actions. Previews that are still valid are sent again in full.
 	UpdateReset UpdateForm = live.Reset
-	// UpdateGap: entries were trimmed before the client had them, or the whole log was removed. The next one has Position.
+	// UpdateGap says that you missed entries, because they were trimmed or the log was deleted. The next entry has
+	// Position.
 	UpdateGap UpdateForm = live.Gap
 )
 
@@ -36,13 +37,13 @@ const (
 // the fields of that form in lower case.
 type Update[T any] struct {
 	Form   UpdateForm
-	Cursor string // with which [Follow] continues behind this update
+	Cursor string // pass it to [Follow] to continue after this update
 
 	Position int64
 	Value    T
 
 	Action string
-	Try    int // counts the tries of the action, from 1
+	Try    int // counts the attempts of the action, from 1
 	Text   string
 	Cut    bool // the preview has reached its limit, and further text is dropped
 
@@ -82,17 +83,20 @@ func (u Update[T]) event(v any) (live.Events, error) {
 	return live.Event(u.Cursor, data), err
 }
 
-// Follow yields the entries of a [Log], given by its state key, and then each change until ctx ends:
+// Follow streams a [Log] of an actor to a client. It yields the existing entries, and then each change until ctx ends.
+// The argument log is the stored name of the field:
 //
 //	for u, err := range pawl.Follow[Message](ctx, chat, "messages", "") { ... }
 //
-// After is the cursor of the last update that the client has, "" for all entries, or "-20" for the
-// last 20. A cursor is valid in every process and after every failure. The entries of a step come
-// before its reset, and before the previews of the next step.
+// The argument after is "" for all entries, "-20" for the last 20, or the cursor of the last update that you have. A
+// cursor is valid in every process, also after a crash. The entries of a step arrive before its reset, and before the
+// previews of the next step.
 //
-// Follow waits while the engine is away. Nothing is queued for a slow reader, so it delays nobody. An
-// error ends the iteration: the cause of ctx, [ErrBadPayload] for a malformed cursor, or [ErrOverloaded]
-// beyond 10,000 readers in an App, or while stalled readers hold 128 MiB of updates. Methods cannot follow.
+// If the engine is down, Follow waits. A slow reader delays nobody, because nothing is queued for it. Methods and
+// workflows cannot call Follow.
+//
+// An error ends the iteration: the cause of ctx, [ErrBadPayload] for a malformed cursor, or [ErrOverloaded] if the App
+// has more than 10,000 readers or stalled readers hold 128 MiB of updates.
 func Follow[T, A any](ctx context.Context, of Ref[A], log, after string) iter.Seq2[Update[T], error] {
 	return follow[T](ctx, of, log, after, false)
 }
@@ -164,14 +168,16 @@ func (a *App) codecOfLog(typ, log string) (Codec, error) {
 	return t.codec, nil
 }
 
-// Watch yields the result of a read-only method, now and whenever it differs, until ctx ends:
+// Watch keeps a client's view of an actor up to date. It yields the result of a read-only method now, and again
+// whenever the result changes, until ctx ends:
 //
 //	for view, err := range pawl.Watch(ctx, customer, (*Customer).Show, pawl.None{}) { ... }
 //
-// The method runs after committed writes to its actor, at most every 50 ms, so Watch may skip states. It does not
-// notice changes of other actors, or the time. Watches of an App with equal arguments and labels share their
-// runs, around which no hooks for calls run. An error ends the iteration, also one of the method; otherwise the
-// rules of [Follow] apply.
+// The method runs after committed writes to its actor, at most every 50 ms, so Watch may skip intermediate states. It
+// does not notice changes of other actors, or the passing of time.
+//
+// Watches of one App with equal arguments and labels share their calls of the method, and hooks for calls do not run
+// for them. Any error ends the iteration, including an error of the method. Otherwise the rules of [Follow] apply.
 func Watch[A, In, Out any](ctx context.Context, of Ref[A], m func(A, context.Context, In) (Out, error), in In) iter.Seq2[Out, error] {
 	return endingWithError(func(yield func(Out) bool) error {
 		if _, err := readerOrigin(ctx, "Watch"); err != nil {
@@ -220,23 +226,26 @@ func endingWithError[T any](produce func(yield func(T) bool) error) iter.Seq2[T,
 	}
 }
 
-// FollowSSE answers an HTTP request with the updates of a log, as [SSE] does for [Follow]:
+// FollowSSE streams a [Log] to a browser as server-sent events. It combines [Follow] and [SSE]:
 //
 //	pawl.FollowSSE[Message](w, r, chat, "messages", r.FormValue("after"))
 //
-// The header Last-Event-ID takes the place of after. The client gets a cursor at once, so one that has
-// begun with "-0" misses nothing if it connects again before its first update.
+// When the browser reconnects, its header Last-Event-ID replaces after. The browser gets a cursor at once, so even with
+// after = "-0" it misses nothing if it reconnects before the first update.
 func FollowSSE[T, A any](w http.ResponseWriter, r *http.Request, of Ref[A], log, after string) error {
 	return SSE(w, follow[T](r.Context(), of, log, cmp.Or(r.Header.Get("Last-Event-ID"), after), true))
 }
 
-// SSE answers an HTTP request with the values of [Watch] or [Follow] as server-sent events. For a whole log, use [FollowSSE].
+// SSE writes the values of [Watch] or [Follow] to an HTTP response as server-sent events. For a whole log, use
+// [FollowSSE].
 //
 //	pawl.SSE(w, pawl.Watch(r.Context(), customer, (*Customer).Show, pawl.None{}))
 //
-// Each message has the JSON of a value, and the cursor of an update as its id, so a browser's EventSource
-// continues by itself after a failure. SSE returns nil when the request is canceled. Otherwise it returns the error
-// of the sequence, whose code it sends as the event "end", or that of a client that has not read for 30 seconds.
+// Each message has the JSON of one value. An update also has its cursor as the id, so a browser's EventSource continues
+// by itself after a failure.
+//
+// SSE returns nil when the request is canceled. If the sequence fails, SSE sends the error's code as the event "end"
+// and returns the error. It also returns an error if the client has not read for 30 seconds.
 func SSE[T any](w http.ResponseWriter, values iter.Seq2[T, error]) error {
 	s := live.NewStream(w)
 	defer s.Close()

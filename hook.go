@@ -10,36 +10,35 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// WithLabel returns a context whose requests carry a label; an empty value removes it. Labels are
-// recorded with a request and inherited by all that it causes: calls, tells, tail calls, undos,
-// reminders and the step after a question, over retries and processes. They are meant for tracing;
-// data that a method works with belongs in its argument.
+// WithLabel returns a context whose requests carry a label, such as a trace id or a tenant. An empty value removes the
+// label. Pawl records labels with the request, and passes them on to everything that the request causes: calls, tells,
+// tail calls, undos, reminders and the code after a wait, across retries and processes. Put data that your code works
+// with into its argument instead.
 //
-// The HTTP headers traceparent and tracestate are labels of these names, and each member of the
-// header baggage is a label, in [App.Middleware] and in the HTTP API. A request whose labels have
-// more than 8 KiB fails with [ErrTooLarge].
+// [App.Middleware] and the HTTP API turn the headers traceparent and tracestate, and each entry of the header baggage,
+// into labels. A request with more than 8 KiB of labels fails with [ErrTooLarge].
 func WithLabel(ctx context.Context, key, value string) context.Context {
 	return dispatch.WithLabels(ctx, dispatch.LabelsOf(ctx).With(key, value))
 }
 
-// Label returns a label of ctx, or "".
+// Label returns the value of a label of ctx ([WithLabel]), or "" if it has none.
 func Label(ctx context.Context, key string) string { return dispatch.LabelsOf(ctx).Get(key) }
 
 // Labels iterates over the keys and values of the labels of ctx.
 func Labels(ctx context.Context) iter.Seq2[string, string] { return dispatch.LabelsOf(ctx).All }
 
-// Hook runs around an operation, to observe it. It must call next once, on its own goroutine, with
-// ctx or a context derived from it. next returns the error of the operation, which a hook cannot
-// change; a tail call is no error.
+// Hook is middleware that observes methods, actions and calls, for example for tracing. Add it with [App.Around]. It
+// must call next exactly once, on the same goroutine, with ctx or a context derived from it. next returns the error of
+// the operation, which the hook cannot change. A tail call does not count as an error.
 type Hook func(ctx context.Context, op Op, next func(context.Context) error)
 
-// OpForm tells the operations apart.
+// OpForm is the kind of an [Op].
 type OpForm string
 
 // The forms of operations.
 const (
 	OpMethod OpForm = "method" // an attempt of a method
-	OpAction OpForm = "action" // a try of an action; none if its result is recorded
+	OpAction OpForm = "action" // an attempt of an action; none if its result is recorded
 	OpCall   OpForm = "call"   // Call and CallRaw, until the result is there
 	OpSend   OpForm = "send"   // Tell, Go and Schedule, until the request is handed over
 )
@@ -53,12 +52,11 @@ type Op struct {
 	// The following fields are set for methods and actions.
 	Invocation string
 	Step       int
-	Attempt    int // or the try of an action; from 1
+	Attempt    int // of the method or of the action; from 1
 }
 
-// Around adds a hook around each method, action and request of this component, inside the hooks
-// that were added before. Like [Register], it must be called before [App.Start], and panics
-// otherwise.
+// Around adds a hook around each method, action and request of this worker. Hooks that were added earlier run outside
+// of it. Call it before [App.Start], or it panics.
 func (a *App) Around(h Hook) {
 	if a.reg.closed {
 		panic("pawl: Around after Start: add hooks before the app starts")

@@ -13,48 +13,47 @@ type Status = engine.Status
 
 // The values of Status.
 const (
-	StatusScheduled = engine.StatusScheduled // a delayed request whose time has not come
-	StatusQueued    = engine.StatusQueued    // its step has not begun
+	StatusScheduled = engine.StatusScheduled // a delayed request that is not due yet
+	StatusQueued    = engine.StatusQueued    // it waits for its turn
 	StatusRunning   = engine.StatusRunning   // its method runs
-	StatusWaiting   = engine.StatusWaiting   // its method waits for the outcome of a call, its next step for an answer, or its workflow on disk
+	StatusWaiting   = engine.StatusWaiting   // it waits for a call or an event, or is a workflow that waits on disk
 	StatusRetrying  = engine.StatusRetrying  // an attempt has failed; the next one is due, or runs
-	StatusParked    = engine.StatusParked    // an operator has to act: its attempts were given up, or it is a tell that ended with an error
+	StatusParked    = engine.StatusParked    // paused until a fix or an operator's command; Why has the cause
 	StatusFailed    = engine.StatusFailed    // ended with an error, which its caller has received
 	StatusDone      = engine.StatusDone      // ended with a value
-	StatusCanceled  = engine.StatusCanceled  // ended by a cancel, by an operator, or because its caller has failed
+	StatusCanceled  = engine.StatusCanceled  // canceled by code, by an operator, or because its caller failed
 )
 
-// Invocation describes an invocation and its current or last step. The HTTP API and the command
-// line show the same fields.
+// Invocation describes a run of a workflow or a request to an actor, with its current or last step. The HTTP API and
+// the command line show the same fields.
 type Invocation struct {
 	ID     string
 	Type   string // type of the actor
 	Actor  string // id of the actor
 	Method string
 	Status Status
-	// Why explains in words why the invocation has not ended, or with which error it has: "try
-	// 12 at 14:03:22: connection refused", "no component has Order.GiveUp".
+	// Why is a sentence for people. It says what the invocation is waiting for, or with which error it ended.
 	Why string
 
 	Attempts    int       // attempts of the step, including the current one
 	Lost        int       // attempts during which the process has died
 	LastError   string    // error of the last failed attempt
 	NextAttempt time.Time // time of the next attempt, after a failed one
-	// Action is the action that has failed and is tried again, and Tries the number of its failed
-	// tries. LastError and NextAttempt are then those of its tries.
+	// Action is the action that failed and is being retried, and Tries is the number of its failed attempts. LastError
+	// and NextAttempt then refer to that action.
 	Action string
 	Tries  int
 
 	Created     time.Time     // time of the request
 	Due         time.Time     // time for which a delayed request or a firing is scheduled
-	Deadline    time.Time     // time at which it is cancelled, by [Within]
+	Deadline    time.Time     // time at which it is canceled, by [Within]
 	SleepsUntil time.Time     // end of the first sleep for which the run of a workflow waits on disk
 	Began       time.Time     // beginning of the last attempt
 	Ran         time.Duration // duration of that attempt so far
 	Ended       time.Time
 
-	// HeldBy is the invocation for which this one waits, directly or through others, and which
-	// itself waits for none.
+	// HeldBy is the root cause of a wait: the invocation that blocks this one, directly or through others, and that
+	// itself waits for no other.
 	HeldBy struct {
 		ID     string
 		Type   string
@@ -66,33 +65,33 @@ type Invocation struct {
 	WaitsFor []string // ids of the invocations that hold the actor
 	Callees  []string // ids of its calls that have not ended
 	Paused   bool     // whether an operator has paused the actor
-	Missing  string   // type or method that no component has: "Order.GiveUp"
+	Missing  string   // type or method that no worker has: "Order.GiveUp"
 
-	// Progress is that of a wait for several answers or for a delegate; else Total is 0.
+	// Progress describes a wait for several events or for children. Otherwise Total is 0.
 	Progress struct {
 		All      bool // whether it waits for all answers, or for the first
 		Total    int
 		Answered int // with a value or an error
 		Failed   int // those of them with an error
-		// Open and Failures name the questions, and up to 20 delegates each. In a list of
-		// invocations, Open has no delegates.
+		// Open and Failures name the open and the failed waits, with up to 20 children each. In a list of invocations,
+		// Open has no children.
 		Open, Failures []Part
 	}
-	DelegateOf   string // id of the invocation that waits for this delegate, if it is one
+	DelegateOf   string // id of the invocation that waits for this child, if it is one
 	DelegateName string
 
 	// The next four fields belong to the run of a [Workflow].
 	Labels  map[string]string // those of [SetLabel], and those of its start ([WithLabel]) without the trace context
-	Release string            // [Config.Version] of the component that has begun it
+	Release string            // [Config.Version] of the worker that started it
 	At      []string          // names of up to 20 steps at which it works or waits; of a parked or failed run, where it has stopped
-	Steps   int               // number of the steps that it has begun, while it is open or after it has failed
+	Steps   int               // number of the steps that it has started, while it is open or after it has failed
 
 	Form      string // "call", "nested" (a call made by a method) or "tell"
 	Step      int    // number of the step, from 1; each tail call begins a new one
 	Caller    string // id of the invocation that waits for this one, if any
 	Root      string // id of the outermost caller, if any
 	Undoes    string // of an undo: its [UndoneID]
-	Component string // name of the component on which the actor is placed
+	Component string // name of the worker on which the actor is placed
 
 	OpenUndos []string // of a run that has ended: ids of its undos that have not ended; see [Workflow.WaitUndos]
 
@@ -100,7 +99,7 @@ type Invocation struct {
 	Value json.RawMessage // result, in the same form
 	Err   error           // error with which it has ended or was parked
 
-	// Deprecated: Use Type, Actor and Component.
+	// Deprecated: Use Type, Actor and [Invocation.Component].
 	Kind, ActorID, Host string
 	// Deprecated: Follow Caller.
 	Depth int
@@ -110,8 +109,8 @@ type Invocation struct {
 	Output json.RawMessage
 }
 
-// Part is a question or a delegate that a step waits for: its Name, and as Delegate the id of a
-// delegate's invocation.
+// Part is an event or a child that an invocation waits for. It has the Name, and for a child the id of its invocation
+// in the field Delegate.
 type Part = view.Part
 
 func invocationOf(info *engine.Info) Invocation {

@@ -11,12 +11,12 @@ import (
 	"github.com/pawl-go/pawl/internal/live"
 )
 
-// Log is a durable list of an actor that grows at its end, such as the messages of a conversation.
-// Appending costs the same at any length, and clients read it as it grows with [Follow]. Entries
-// have positions from 1, which never change. Only after [ClearState] or a purge do they begin again.
+// Log is a durable, append-only list in an actor, such as the messages of a conversation. Appending costs the same at
+// any length, and clients can stream the log with [Follow]. Positions start at 1 and never change, except that they
+// start again after [ClearState] or a purge.
 //
-// The rules for [Map] also apply to a Log. It has no former names: to rename its field, keep the
-// state key in the tag.
+// The rules for [Map] also apply to a Log, but a Log does not support was= in its tag. To rename the field, keep its
+// stored name in the tag.
 type Log[T any] struct {
 	_ noCopy
 	logCell
@@ -54,8 +54,8 @@ func (c *Log[T]) Append(ctx context.Context, v T) int64 {
 	return c.changedHead().Append(writes, b)
 }
 
-// Trim keeps the last n entries. It frees the space of at most 10,000 others, and each further Trim
-// that of as many more; Trim(ctx, 0) frees all.
+// Trim drops all but the last n entries. One call frees the disk space of at most 10,000 dropped entries, and later
+// calls free more. Trim(ctx, 0) frees all of it.
 func (c *Log[T]) Trim(ctx context.Context, n int) {
 	writes := c.writer(ctx)
 	c.changedHead().Trim(writes, n)
@@ -103,12 +103,12 @@ func (c *Log[T]) From(ctx context.Context, position int64) iter.Seq2[LogEntry[T]
 	}
 }
 
-// Preview shows text to those who follow the log, such as the next token of a model. Call it in an
-// action, with the context of the action; otherwise it panics with [ErrNotInMethod]. It is safe for
-// concurrent use, and neither blocks nor fails.
+// Preview streams unfinished text, such as the next token of a model, to the clients that [Follow] the log. Call it
+// inside an action, with the action's context, or it panics with [ErrNotInMethod]. It is safe for concurrent use, and
+// neither blocks nor fails.
 //
-// The text is never recorded. It is shown until the try fails or the step ends, which readers see as
-// [UpdateReset]. Beyond 1 MiB for a log, text is dropped and readers see [Update].Cut.
+// The text is never recorded. Clients show it until the attempt fails or the step ends, and then get an [UpdateReset].
+// Beyond 1 MiB for one log, further text is dropped and [Update].Cut is true.
 func (c *Log[T]) Preview(ctx context.Context, text string) {
 	if c.self != &c.mapCell {
 		panic(misuse(ErrNotInMethod, errCopied))

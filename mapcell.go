@@ -13,12 +13,16 @@ import (
 	"github.com/pawl-go/pawl/internal/scan"
 )
 
-// Map is a durable map of an actor. Each entry is read and written separately, so a map may be
-// larger than memory. Keys are sorted by their bytes and have at most 1 KiB.
+// Map is a durable map in an actor. Each entry is read and written separately, so the map may be larger than memory.
+// Keys are sorted by their bytes and have at most 1 KiB.
 //
-// The rules for [Value] also apply to a Map, with two differences. Its methods return errors if
-// reading fails: [ErrUnavailable], or [ErrBadState] for an entry that cannot be decoded. And
-// Get returns a new value each time, which the caller may change.
+//	type Cart struct{ items pawl.Map[string, int] }
+//
+//	c.items.Set(ctx, "apple", 3)
+//	n, ok, err := c.items.Get(ctx, "apple")
+//
+// The rules for [Value] also apply to a Map, with two differences. Reads can fail, with [ErrUnavailable], or with
+// [ErrBadState] for an entry that cannot be decoded. And Get returns a new copy each time, which you may change.
 type Map[K ~string, V any] struct {
 	_ noCopy
 	mapCell
@@ -108,7 +112,7 @@ func (c *Map[K, V]) Set(ctx context.Context, k K, v V) {
 	o.Set(string(k), b)
 }
 
-// withUnknownMembers returns the next value of an entry, with the members of its present one that V lacks.
+// withUnknownMembers returns the next value of an entry, with the fields of its present one that V lacks.
 func (c *Map[K, V]) withUnknownMembers(ctx context.Context, k K, next []byte) ([]byte, error) {
 	rec, ok, err := c.reader(ctx).get(ctx, string(k))
 	if err != nil || !ok {

@@ -132,14 +132,14 @@ func shortSymbol(symbol string) string {
 type callee struct {
 	app      *App
 	typ      string
-	method   *dispatch.Method // nil if this component does not host the type or lacks the method
-	members  *engine.Members  // the members that were examined, for a type hosted elsewhere
+	method   *dispatch.Method // nil if this worker does not host the type or lacks the method
+	members  *engine.Members  // the workers that were examined, for a type hosted elsewhere
 	readOnly bool
 }
 
-// callee returns how to call a method of a type. It uses the component's own types, which never
+// callee returns how to call a method of a type. It uses the worker's own types, which never
 // change, or the types of the living members. If a method becomes read-only, it runs as an
-// ordinary one until this component learns of the change. If a method is no longer read-only,
+// ordinary one until this worker learns of the change. If a method is no longer read-only,
 // request.wait calls it again.
 func (a *App) callee(ref *methodRef, typ string, comp *dispatch.Component) *callee {
 	before := ref.callee.Load()
@@ -170,7 +170,7 @@ func (a *App) findCallee(typ, method string, comp *dispatch.Component, before *c
 }
 
 // readOnlyAt reports whether a method is read-only on one of the hosts of its type. Without any
-// host it returns before, since the members return one by one after a restart of the engine's
+// host it returns before, since the workers return one by one after a restart of the engine's
 // server.
 func readOnlyAt(hosts []*engine.Type, method string, before bool) bool {
 	if len(hosts) == 0 {
@@ -181,7 +181,7 @@ func readOnlyAt(hosts []*engine.Type, method string, before bool) bool {
 	})
 }
 
-// adopt replaces the reflective thunk of a method by a typed one, if this component hosts the
+// adopt replaces the reflective thunk of a method by a typed one, if this worker hosts the
 // method with exactly these types.
 func adopt[A, In, Out any](h *callee, m typedMethod[A, In, Out]) {
 	if h.method == nil {

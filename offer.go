@@ -14,23 +14,25 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// Offer sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
+// Offer sends an event (signal) to a run or an actor. Pawl buffers the event until the code waits for it with [Receive]
+// or [Ask]. That suits a webhook, which may arrive early or twice:
 //
-//	err := pawl.Offer(ctx, invoice, "paid/"+event.Charge, event, pawl.Key(event.ID))
+//	err := pawl.Offer(ctx, Order.Ref("17"), "paid", event, pawl.Key(event.ID))
 //
-// The offers to one actor and name are used in order, each once, by the oldest question of that name that a step
-// waits for ([OnAnswer], [OnAll], [OnAny], [Question.Wait]). An offer of another shape than the question expects is
-// passed over. Put the provider's id into the name, so that a late event cannot answer the next question.
+// Pass a [Key] to drop duplicates: of the events with the same target, name and key only the first counts, whatever its
+// value, and the others return nil. The other options are [UnlessEnded], [Workflow.OrStart], [NextRun] and a
+// [Declaration].
 //
-// The options are [Key], [UnlessEnded], [Workflow.OrStart], [NextRun] and a [Declaration]. Of the offers with one actor, name and key the first counts,
-// whatever its value; the others are no error. Offers and their keys last 7 days (the engine's parameter offers). [Admin.Offers] lists the
-// unused ones.
+// Events with the same target and name are received in order, each once, by the oldest wait for that name. A wait skips
+// an event that does not have the shape that it expects. If a late event must not end a later wait, put the provider's
+// id into the name, as in "paid/"+event.Charge.
 //
-// An offer to a [Workflow] and its key last while the run is open. If the run ends without receiving the offer, or has ended, operators get a
-// report with the code unused_event, and no later run takes the offer.
+// An event for a [Workflow], and its key, are kept while the run is open. If the run ends without receiving the event,
+// or has already ended, Pawl lists an unused_event in `pawl problems`, and no later run receives it. Other events and
+// keys are kept for 7 days (the engine's parameter offers). [Admin.Offers] lists the buffered events.
 //
-// Outside of methods, Offer returns when the offer is committed, or [ErrOverloaded] while [Limits] Pending offers are
-// unused. In a method the offer is sent with the outcome, like a tell; a step has at most 100.
+// In a client, Offer returns when the event is committed, or [ErrOverloaded] if [Limits.Pending] events are already
+// buffered. In a method, the event is sent when the method succeeds, like a tell, and one step can send at most 100.
 func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts ...TellOption) error {
 	o, err := originOf(ctx)
 	if err != nil {
@@ -62,7 +64,7 @@ func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOpti
 	return offer, nil
 }
 
-// optionOfCalls names an option in c that no offer takes, or returns "".
+// optionOfCalls names an option in c that no event takes, or returns "".
 func optionOfCalls(c *dispatch.Call) string {
 	switch {
 	case c.Once != "":
@@ -88,14 +90,17 @@ type offerOption struct {
 // tellOption changes nothing: request.applyTell refuses the option.
 func (offerOption) tellOption(c dispatch.Call) dispatch.Call { return c }
 
-// UnlessEnded makes an [Offer] to an ended run of a workflow fail with [ErrNotFound], in place of a report. If the run has
-// received an offer with that name and [Key], there is no error. So a sender that repeats its offer after the run's end learns
-// whether the run has received it. The option is for clients: in a method the error is [ErrBadMethod].
+// UnlessEnded makes [Offer] return [ErrNotFound] if the run has already ended, instead of listing the event in `pawl
+// problems`. If the run did receive an event with the same name and [Key], Offer returns nil. So a sender that retries
+// after the run's end learns whether its event arrived in time.
+//
+// Only clients can use this option. In a workflow or a method, Offer returns [ErrBadMethod].
 func UnlessEnded() TellOption {
 	return offerOption{"UnlessEnded", func(o *dispatch.Offer, _ *App) error { o.UnlessEnded = true; return nil }}
 }
 
-// OrStart lets an [Offer] start its run with the argument in, unless there is a run, in the same commit:
+// OrStart makes [Offer] start the run with the input in, if no run with that id exists. The start and the event are
+// committed together (signal-with-start):
 //
 //	err := pawl.Offer(ctx, Trial.Ref("ann"), "paid", payment, pawl.Key(event.ID), Trial.OrStart("ann@example.org"))
 func (w Workflow[In, Out]) OrStart(in In) TellOption {
@@ -110,18 +115,20 @@ func (w Workflow[In, Out]) OrStart(in In) TellOption {
 	}}
 }
 
-// NextRun lets an [Offer] with [Workflow.OrStart] start the next run with this id, if the present run has ended or ends without
-// receiving the offer. The new run takes the place of the ended one, and of its result. An offer starts at most one run.
+// NextRun makes [Offer] with [Workflow.OrStart] start a new run with the same id, if the current run has ended, or ends
+// without receiving the event. Use it for work such as a digest, where each event must reach some run:
 //
 //	err := pawl.Offer(ctx, Digest.Ref("ann"), "note", note, Digest.OrStart("ann"), pawl.NextRun())
 //
-// The next run starts when the undos of the ended run have ended. If that run has failed, operators get a report with the code
-// replaced_run. In edition 2 an offer from before a cancel starts no run, and is reported.
+// The new run starts after the undos of the old run, and replaces that run and its result. If the old run failed, Pawl
+// lists a replaced_run in `pawl problems`. One event starts at most one run. An event that was sent before a
+// cancellation starts no run, and is listed in `pawl problems`.
 func NextRun() TellOption {
 	return offerOption{"NextRun", func(o *dispatch.Offer, _ *App) error { o.StartsNext = true; return nil }}
 }
 
-// UnusedOffer describes an offer that no question has taken yet. The HTTP API and the command line show the same fields.
+// UnusedOffer describes a buffered event that no wait has received yet. The HTTP API and the command line show the same
+// fields.
 type UnusedOffer struct {
 	Type    string // type of the actor
 	Actor   string // id of the actor
@@ -132,7 +139,8 @@ type UnusedOffer struct {
 	Expires time.Time
 }
 
-// Offers iterates over the selected unused offers, by actor and name, and then in their order. An error ends the iteration.
+// Offers iterates over the buffered events that match q, sorted by actor, name and arrival. An error ends the
+// iteration.
 func (a *Admin) Offers(ctx context.Context, q QuestionQuery) iter.Seq2[UnusedOffer, error] {
 	return func(yield func(UnusedOffer, error) bool) {
 		op, err := a.operator()

@@ -11,7 +11,8 @@ type CallOption interface {
 	callOption(dispatch.Call) dispatch.Call
 }
 
-// TellOption is an option of [Tell] and [Publish].
+// TellOption is an option of [Tell], [Publish], [Offer], [Delegate] and [Workflow.Start]. Each of them says which
+// options it takes.
 type TellOption interface {
 	tellOption(dispatch.Call) dispatch.Call
 }
@@ -37,23 +38,29 @@ type tailFunc func(dispatch.Tail) dispatch.Tail
 
 func (f tailFunc) tailOption(t dispatch.Tail) dispatch.Tail { return f(t) }
 
-// Key gives the request an idempotency key of at most 1 KiB. A key names one request to one
-// actor: for the retention time of the engine, all requests to that actor with the same key lead
-// to one invocation and receive its result. If method or argument differ from those of the first
-// request, the error is [ErrKeyReused]. An empty key has no effect.
+// Key gives a request an idempotency key of at most 1 KiB, so that you can safely repeat it after a timeout. Requests
+// to one actor with the same key run once, and all get the same result, for as long as the engine retains the key:
 //
-// The same key for another actor is another request. If the request creates an actor, derive
-// the actor's id from the key instead of drawing a new id for each try.
+//	balance, err := pawl.Call(ctx, account, (*Account).Deposit, 500, pawl.Key(paymentID))
+//
+// If the method or the argument differs from the first request, the error is [ErrKeyReused]. An empty key has no
+// effect.
+//
+// Keys are per actor. So if the request creates an actor, derive the actor's id from the key, and do not pick a new id
+// for each attempt.
 func Key(k string) SendOption {
 	return callFunc(func(c dispatch.Call) dispatch.Call { c.Key = k; return c })
 }
 
-// Once makes a nested call only once for each step of the calling method. If the method runs
-// again, it receives the result of the earlier call with the same name. A call that has failed
-// is made again if the method returns [Retry], or if an operator resumes it.
+// Once names a call that a method makes, so that a retry of the method does not repeat the call. The retry gets the
+// result of the earlier call with the same name. Use it for every call that changes another actor:
 //
-// The name has at most 1 KiB, and must differ between the calls of a step. Outside of methods
-// the error is [ErrNotInMethod]; use [Key] there.
+//	left, err := pawl.Call(ctx, stock, (*Stock).Reserve, item, pawl.Once("reserve"))
+//
+// A call that failed is made again if the method returns [Retry], or if an operator resumes it.
+//
+// The name has at most 1 KiB, and must be unique within the method's step. Workflows do not need Once. In a client the
+// error is [ErrNotInMethod]; use [Key] there.
 func Once(name string) SendOption {
 	return callFunc(func(c dispatch.Call) dispatch.Call { c.Once = name; return c })
 }
@@ -64,8 +71,8 @@ func ReleaseLock() TailOption {
 	return tailFunc(func(t dispatch.Tail) dispatch.Tail { t.Release = true; return t })
 }
 
-// Delay is a time at which a request begins or a reminder fires. Use it as an option of calls
-// and tells, or as the schedule of [Schedule]. Nested calls cannot be delayed.
+// Delay is the time at which a request starts or a reminder fires. Create it with [After] or [At], and pass it as an
+// option of a call or a tell, or to [Schedule] or [Timer]. A call that a method waits for cannot be delayed.
 type Delay struct {
 	after time.Duration
 	at    time.Time // used if it is not zero

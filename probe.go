@@ -82,7 +82,7 @@ func (i *instance) observe(try *dispatch.Attempt) (ended func()) {
 	}
 }
 
-// probed reports to the probe that a try begins, and returns the code of the try.
+// probed reports to the probe that an attempt begins, and returns the code of the attempt.
 func (a *action) probed(code func(context.Context) (any, error)) func(context.Context) (any, error) {
 	a.app.probe.Acts(a.try, a.Name())
 	losing, ok := a.app.probe.(probe.Losing)

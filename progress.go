@@ -13,8 +13,8 @@ import (
 	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// SaveProgress records how far a long action has come. The next try of the action has the same key, and gets that
-// value from [SavedProgress]:
+// SaveProgress records a checkpoint of a long action. If the action is retried, [SavedProgress] returns the last
+// checkpoint, so that the retry need not start over:
 //
 //	next, err := pawl.SavedProgress[int](ctx)
 //	for ; err == nil && next < pages; next++ {
@@ -23,23 +23,26 @@ import (
 //		}
 //	}
 //
-// Call it in an action, with the context of the action. It does not wait for a commit, so a crash can lose the newest values:
-// see [CommitProgress]. Each call is a record, of at most 64 KiB. The timeline of a run shows the newest value.
+// Call it inside the action, with the action's context. It does not wait for a commit, so a crash can lose the newest
+// values; [CommitProgress] does wait. Each call writes one record of at most 64 KiB. The timeline of a run shows the
+// newest value.
 //
-// An action that has saved progress has had an effect. So a refusal leaves it in doubt, with its undo, its key and its progress.
+// An action that has saved progress has had an effect. So even a declared error leaves it in doubt, and it keeps its
+// undo, its key and its progress.
 //
-// After a cancel or a time-out of the try, SaveProgress records the value and returns an error, so that the loop around it ends.
+// If the attempt was canceled or has timed out, SaveProgress records the value and returns an error, so that your loop
+// ends.
 func SaveProgress(ctx context.Context, progress any) error {
 	return saveProgress(ctx, "SaveProgress", progress, false)
 }
 
-// CommitProgress is like [SaveProgress], but returns when no crash can lose the value.
+// CommitProgress is like [SaveProgress], but waits until the value is committed, so that no crash can lose it.
 func CommitProgress(ctx context.Context, progress any) error {
 	return saveProgress(ctx, "CommitProgress", progress, true)
 }
 
-// SavedProgress returns the value that the action has saved last with [SaveProgress], or else the zero value. If the
-// value does not fit T, or would lose a member, the invocation is parked.
+// SavedProgress returns the last value that an earlier attempt of this action saved with [SaveProgress], or the zero
+// value. If the value does not decode as T, or would lose a field, Pawl parks the invocation.
 func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 	a, err := runningAction(ctx, "SavedProgress")
 	if err != nil {
@@ -48,11 +51,11 @@ func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 	return decodeProgress[T](a, "its saved progress", a.Saved())
 }
 
-// UndoneProgress returns, in an undo, the value that the undone action has saved last with [SaveProgress], such as the id of a job
-// to stop. It returns the zero value if that action has saved nothing, or has returned a value.
+// UndoneProgress lets an undo read the last value that the undone action saved with [SaveProgress], such as the id of a
+// job to stop. It returns the zero value if that action saved nothing, or returned a result.
 //
-// Call it in an undo function, or in an action of another [Undo]. [SavedProgress] there returns the undo's own progress. If the
-// value does not fit T, or in edition 2 would lose a member, the undo is parked.
+// Call it in an undo function, or in an action of the method that an [Undo] names. [SavedProgress] there returns the
+// undo's own progress. If the value does not decode as T, or would lose a field, Pawl parks the undo.
 func UndoneProgress[T any](ctx context.Context) (progress T, _ error) {
 	a, err := runningAction(ctx, "UndoneProgress")
 	if err != nil || a.try.Request().Undo == nil {

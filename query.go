@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// Query selects invocations. A zero field selects all. A query with ID, Since or Until also
+// Query filters a list of invocations or runs. An empty field matches everything. A query with ID, Since or Until also
 // searches the history, which keeps ended invocations for 7 days by default.
 type Query struct {
 	Type, ID, Method string // type and id of the actor, and its method
@@ -17,7 +17,7 @@ type Query struct {
 	Key              string    // idempotency key
 	Since            time.Time // created, ended or parked at this time or later
 	Until            time.Time // created before this time
-	By               TimeOf    // lets Since and Until bound only this time, so that adjacent ranges have no invocation in common
+	By               TimeOf    // the one time that Since and Until compare, so that adjacent ranges do not overlap
 	Limit            int       // maximum number of results; 0 for no limit, or for 100 in a page
 	Cursor           string    // [RunPage.Next] of the page before
 	Values           bool      // lets [Workflow.Page] read inputs, results and errors

@@ -9,44 +9,49 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Limit bounds how many methods or actions run at once, or begin in a time, over all processes
-// of the application. It is an option of [Act], and of methods by [Limited]:
+// Limit is a concurrency limit or a rate limit that holds across all processes of the application. Pass it to [Act] or
+// [ActOn] for an action, to [Limited] for a method, or to [LimitRuns] for whole runs. This one allows 10 at once, 100 a
+// second, and 3 at once for each tenant:
 //
 //	var bank = pawl.Limit{Name: "bank", AtOnce: 10, Rate: 100, Share: "tenant", Each: 3}
 //
-// The others wait in order. Those with the label priority=high ([WithLabel]) go first, and those
-// with priority=low last; every tenth permit is granted by age, so that none starves. A zero field
-// does not limit. [Admin.SetLimit] changes a limit while the application runs.
+// A zero field does not limit. [Admin.SetLimit] changes a limit while the application runs.
 //
-// An action with several limits takes their permits together, and holds none while it waits.
+// Work beyond the limit waits in order. Work with the label priority=high ([WithLabel]) goes first, and priority=low
+// last. Every tenth slot goes to the oldest waiter, so that nothing starves. An action with several limits takes all
+// its slots together, and holds none while it waits.
 //
-// The permits of a process are free when it is declared failed. If it is only cut off, the code
-// that it has begun may overlap with that of the next holders.
+// The slots of a process are freed when it is declared failed. If that process is only disconnected, its running code
+// may overlap with that of the next holders.
 type Limit struct {
 	Name   string        // at most 128 bytes; all uses of a name share one limit
-	AtOnce int           // so many run at once
-	Rate   int           // so many begin in any period of Per, evenly spaced; each retry counts
+	AtOnce int           // maximum running at once
+	Rate   int           // maximum starts in any period of Per, evenly spaced; each retry counts
 	Per    time.Duration // the default is a second
-	Share  string        // the key of a label; its values take turns
-	Each   int           // so many run at once for each value of Share
-	// RateEach is the number that begin in any period of Per for each value of Share.
+	Share  string        // the key of a label, such as "tenant"; its values take turns
+	Each   int           // maximum running at once for each value of Share
+	// RateEach is the maximum number of starts in any period of Per for each value of Share.
 	RateEach int
 }
 
 func (l Limit) actOption(a *action) { l.Cost(1).actOption(a) }
 
-// Cost returns the limit as an option of [Act] whose tries each count n times for Rate and RateEach,
-// such as the tokens of a request to a model. A try begins when its turn comes, and delays the next
-// one by n intervals. So one period may exceed the rate by one cost. A cost of 0 counts as 1.
+// Cost returns the limit as an option of [Act] in which each attempt counts n times against Rate and RateEach. Use it,
+// for example, for the tokens of a request to a model. A cost of 0 counts as 1.
+//
+// An attempt starts when its turn comes, and then delays the next one by n intervals. So one period may exceed the rate
+// by the cost of one attempt.
 func (l Limit) Cost(n int) ActOption { return limitUse{Limit: engine.Limit(l), Cost: n} }
 
 type limitUse dispatch.Use
 
 func (u limitUse) actOption(a *action) { a.limits = append(a.limits, dispatch.Use(u)) }
 
-// Limited puts a method under a limit. A request that waits for the limit keeps its place on its
-// actor. The method gives its permit up while it waits for a call, an answer, the next try of an
-// action, or an action that has a limit. It then continues ahead of those that have not begun.
+// Limited is an option of [Register] that puts a method under a [Limit]. A request that waits for the limit keeps its
+// position in the actor's queue.
+//
+// The method frees its slot while it waits for a call, an event, the retry of an action, or an action that has a limit.
+// Afterwards it continues ahead of requests that have not started.
 func Limited[A, In, Out any](m func(A, context.Context, In) (Out, error), l Limit) TypeOption {
 	return typeFunc(func(r *registration) {
 		named, ok := namedMethod(r, "Limited", m)
@@ -59,14 +64,17 @@ func Limited[A, In, Out any](m func(A, context.Context, In) (Out, error), l Limi
 	})
 }
 
-// LimitRuns bounds the open runs of a workflow: in all by AtOnce, and for each value of the label Share by Each. The limit has no rate.
+// LimitRuns limits how many runs of a workflow are open at once: AtOnce in total, and Each for each value of the label
+// Share. The limit cannot have a rate.
 //
 //	pawl.RegisterWorkflow(app, Refund, refund, pawl.LimitRuns(pawl.Limit{Name: "refunds", Share: "tenant", Each: 3}))
 //
-// A run has its place until the run and its undos have ended, also while it sleeps or is parked. Further runs wait on disk, where they
-// take events and cancels. Workflows whose limits have the same name share the places. A run lends its place to one descendant at a time.
-// Before edition 3, a child that would wait for the place of its ancestor fails with [ErrDeadlock].
-// A run that is an undo, or a child of a clean-up, takes no place. With shards, each shard has that many places.
+// A run holds its concurrency slot until it and its undos have ended, even while it sleeps or is parked. Further runs
+// wait on disk, where they still accept events and cancellations. Workflows whose limits have the same name share the
+// slots. With shards, each shard has that many slots.
+//
+// A run lends its slot to one descendant at a time. Before edition 3, a child that would wait for its ancestor's slot
+// fails with [ErrDeadlock]. A run that is an undo, or a child of a [CleanUp], needs no slot.
 func LimitRuns(l Limit) TypeOption {
 	return typeFunc(func(r *registration) {
 		if err := r.t.rt.LimitRuns(engine.Limit(l)); err != nil {
@@ -75,8 +83,8 @@ func LimitRuns(l Limit) TypeOption {
 	})
 }
 
-// Override is an operator's change of a [Limit]. Its fields that are not zero replace those of the
-// code; Rate and Per do so together.
+// Override changes a [Limit] at run time, through [Admin.SetLimit]. Its nonzero fields replace those in the code. Rate
+// and Per are replaced together.
 type Override struct {
 	AtOnce int
 	Rate   int
@@ -85,14 +93,14 @@ type Override struct {
 	Paused bool // nothing begins
 }
 
-// LimitUse is a limit as it is in force, with its use.
+// LimitUse describes a limit: its effective values, and how much work is running and waiting.
 type LimitUse struct {
 	Limit
 	Override         Override
 	Running, Waiting int
-	Longest          time.Duration  // of the present waits
-	By               map[string]int // the waiting, for the 100 values of Share that have most
-	OpenRuns         bool           // the limit is that of [LimitRuns], and Running counts the places that are taken
+	Longest          time.Duration  // the longest current wait
+	By               map[string]int // the number waiting, for the 100 busiest values of Share
+	OpenRuns         bool           // the limit is that of [LimitRuns], and Running counts the slots that are taken
 }
 
 // Limits returns the limits that an operator has changed, or that were used since the engine was
@@ -113,8 +121,9 @@ func (a *Admin) Limits(ctx context.Context) (list []LimitUse, err error) {
 	return list, err
 }
 
-// SetLimit replaces the override of a limit, which outlasts restarts and deployments. The zero
-// Override puts the limit of the code in force again. Code that runs continues.
+// SetLimit overrides a limit without a deployment, for example to slow down during a provider's outage. The override
+// replaces any earlier one, and survives restarts and deployments. A zero Override restores the limit in the code.
+// Running code is not interrupted.
 func (a *Admin) SetLimit(ctx context.Context, name string, o Override) error {
 	op, err := a.operator()
 	if err != nil {

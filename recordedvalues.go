@@ -15,10 +15,10 @@ import (
 	"github.com/pawl-go/pawl/internal/scan"
 )
 
-// A release may change a type whose values are on record. If a recorded value then lost a member, the code would continue with a zero in
+// A release may change a type whose values are on record. If a recorded value then lost a field, the code would continue with a zero in
 // its place. This file stops the invocation instead: for inputs, events, results, saved progress and the values of undos.
 
-// losesMember returns an error if a type lacks a member of a recorded value that is not empty.
+// losesMember returns an error if a type lacks a field of a recorded value that is not empty.
 func losesMember(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
 	if member := exactjson.LostMember(app.membersFor(value, t), t, app.mayRemoveFields(try.Edition())); member != "" {
 		return fmt.Errorf("the recorded value has the field %q, which %v lacks", member, t)
@@ -26,7 +26,7 @@ func losesMember(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) 
 	return nil
 }
 
-// membersFor returns a recorded value as JSON, or nil if it has no members to compare with the fields of a type.
+// membersFor returns a recorded value as JSON, or nil if it has no fields to compare with the fields of a type.
 func (a *App) membersFor(value []byte, t reflect.Type) []byte {
 	switch {
 	case !hasMembers(t):
@@ -44,8 +44,8 @@ func (a *App) mayRemoveFields(e engine.Edition) bool {
 	return a.codec != nil && !e.Has(edition.WholeInAnyCodec)
 }
 
-// noteDecoded tells a run which members of some values their type T lacks. The values are the answers to a question, or the run's input if
-// q is nil. If the replay differs, noteDecoded does not return.
+// noteDecoded tells a run which fields of some values their type T lacks. The values are the answers to a wait, or the run's input if
+// q is nil. If the replay is nondeterministic, noteDecoded does not return.
 func noteDecoded[T any](run *dispatch.Run, app *App, q *dispatch.Question, values ...[]byte) {
 	t := reflect.TypeFor[T]()
 	if !hasMembers(t) || app.codec != nil && app.codec.decoder() == nil {
@@ -59,7 +59,7 @@ func noteDecoded[T any](run *dispatch.Run, app *App, q *dispatch.Question, value
 	run.LeaveIfResting()
 }
 
-// checkUndoValue returns ErrBadState if the code of an undo would lose a member of its input or of its step's result.
+// checkUndoValue returns ErrBadState if the code of an undo would lose a field of its input or of its step's result.
 // Edition 1 looks only at the undos that a newer release has recorded.
 func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
 	if r := try.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || try.Run() != nil || !try.FromNewer() && !try.Edition().Has(edition.WholeValues) {
@@ -71,7 +71,7 @@ func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Typ
 	return nil
 }
 
-// parkIfInputLossy parks a run that a newer release has started, if In would lose a member of its input.
+// parkIfInputLossy parks a run that a newer release has started, if In would lose a field of its input.
 func parkIfInputLossy[In any](try *dispatch.Attempt, app *App) {
 	run, t := try.Run(), reflect.TypeFor[In]()
 	if !run.FromNewer() {
@@ -84,7 +84,7 @@ func parkIfInputLossy[In any](try *dispatch.Attempt, app *App) {
 	}
 }
 
-// parkIfLossy parks a run, which may be nil, if T would lose a member of a recorded value. With onlyRenamed it accepts
+// parkIfLossy parks a run, which may be nil, if T would lose a field of a recorded value. With onlyRenamed it accepts
 // that a release has removed a field, since the compiler has found all uses of that field.
 func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, onlyRenamed bool) error {
 	t := reflect.TypeFor[T]()
@@ -103,7 +103,7 @@ func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, on
 	return misuse(ErrBadState, err)
 }
 
-// stepResultOf is resultOf for a call or a delegate. Its type may be narrower than that of the callee, so only a
+// stepResultOf is resultOf for a call or a child. Its type may be narrower than that of the callee, so only a
 // checked run looks for a renamed field.
 func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out T, err error) {
 	if out, is := placeholderFor[T](ctx, runOf(ctx), o); is {

@@ -9,16 +9,18 @@ import (
 // RedoPlan says what [Admin.Redo] will do with each step of a run, and with its children.
 type RedoPlan = engine.RedoPlan
 
-// RedoChoices decide on the steps of a redo that have no [Declaration]: see [Admin.PlanRedoWith].
+// RedoChoices says, for steps without an undo or a [Declaration], whether a redo keeps or repeats them. See
+// [Admin.PlanRedoWith].
 type RedoChoices = engine.RedoChoices
 
-// PlanRedoWith is [Admin.PlanRedo] with the names of steps that keep their results, and of steps that run again.
+// PlanRedoWith is [Admin.PlanRedo] with your choice of the steps that keep their results, and of those that run again.
 // Pass the plan to [Admin.Redo].
 func (a *Admin) PlanRedoWith(ctx context.Context, id, from string, choices RedoChoices) (*RedoPlan, error) {
 	return a.PlanRedo(engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: choices}), id, from)
 }
 
-// PlanRedo returns what [Admin.Redo] would do, or the reason for which it would refuse. It changes nothing.
+// PlanRedo is a dry run of [Admin.Redo]. It returns what Redo would do with each step, or why Redo would fail. It
+// changes nothing.
 func (a *Admin) PlanRedo(ctx context.Context, id, from string) (plan *RedoPlan, err error) {
 	err = a.on(id, "redo", func(op engine.Operator, id engine.ID) error {
 		plan, err = op.PlanRedo(ctx, id, from)
@@ -27,13 +29,16 @@ func (a *Admin) PlanRedo(ctx context.Context, id, from string) (plan *RedoPlan, 
 	return plan, err
 }
 
-// Redo lets the run of a workflow repeat its steps from the step with a name on. The run may wait, be parked or have ended,
-// unless it was canceled. Earlier results stay, but if the end of the run has undone an earlier step, the redo begins there. The effects of
-// the later steps are first undone. Those without an undo follow their [Declaration]. If a step has neither, Redo needs your choice
-// for it, in a plan from [Admin.PlanRedoWith]. An action that may have happened keeps its key.
+// Redo rewinds a run to the step named from, and runs it again from there, for example after a bad release. The run may
+// be waiting, parked or ended, but not canceled.
 //
-// If from is empty, the run is replayed on the present code, and continues where it is. With a plan from [Admin.PlanRedo], Redo
-// returns an error unless it would do just that. The plan may be nil.
+// Steps before from keep their results. If the end of the run has undone one of them, the redo starts at that step
+// instead. Pawl first runs the undos of the later steps. A step without an undo follows its [Declaration]. If it has
+// neither, you must choose for it, in a plan from [Admin.PlanRedoWith]. An action that may have taken effect keeps its
+// idempotency key.
+//
+// If from is empty, Pawl replays the run on the current code, and it continues where it is. The plan may be nil. With a
+// plan from [Admin.PlanRedo], Redo returns an error unless it would still do exactly that.
 func (a *Admin) Redo(ctx context.Context, id, from string, plan *RedoPlan) error {
 	digest := ""
 	if plan != nil {

@@ -8,24 +8,28 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Ref refers to an actor by its type and id. It is a plain value that can be compared, stored
-// and sent. A is the Go type whose methods can be called: the actor's own type, such as
-// *Account, or an interface with some of its methods ([Type]). The type name has at most 128
-// bytes and the id at most 1 KiB; both may contain any bytes.
+// Ref is the address of an actor or a run: its type and id. Get one from [Actor] or [Workflow.Ref]. It is a plain value
+// that you can compare, store and send.
+//
+// A is the Go type whose methods you can call: the actor's own type, such as *Account, or an interface with some of its
+// methods ([Type]). The type name has at most 128 bytes and the id at most 1 KiB. Both may contain any bytes.
 type Ref[A any] struct {
 	Type string `json:"type"`
 	ID   string `json:"id"`
 }
 
-// Actor returns a [Ref] to the actor of type A with the given id. The name of the type is the
-// result of its method ActorType() string, or else its name in Go.
+// Actor returns the address of the actor of type A with the given id, for [Call] and [Tell]. You never create an actor:
+// it exists as soon as you call it.
+//
+//	alice := pawl.Actor[*Account]("alice")
+//
+// The name of the type is the result of its method ActorType() string, or else its name in Go.
 func Actor[A any](id string) Ref[A] {
 	return Ref[A]{Type: typeName(reflect.TypeFor[A]()), ID: id}
 }
 
-// Self returns a [Ref] to the actor whose method ctx belongs to. The second argument is the
-// receiver of the method, which determines the type of the reference. Self panics with
-// [ErrNotInMethod] outside of methods.
+// Self returns the address of the current actor, as in pawl.Self(ctx, a). Pass the method's receiver, which only
+// determines the type of the [Ref]. Self panics with [ErrNotInMethod] outside of methods.
 func Self[A any](ctx context.Context, _ A) Ref[A] {
 	self := inMethod(ctx, "Self").Self()
 	return Ref[A]{Type: self.Type, ID: self.ID}

@@ -17,7 +17,7 @@ type refusedValue struct{ error }
 
 func (e refusedValue) Unwrap() error { return e.error }
 
-// quotedValue matches quoted texts, and the numbers in the errors of encoding/json. Its first form is the name of a member.
+// quotedValue matches quoted texts, and the numbers in the errors of encoding/json. Its first form is the name of a field.
 var quotedValue = regexp.MustCompile(`unknown field "[^"]*"|"(\\.|[^"\\])*"|\bnumber -?\d\S*`)
 
 // withoutValues returns the text of a decoder's error without the values that it quotes.

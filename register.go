@@ -20,29 +20,30 @@ type typeFunc func(*registration)
 
 func (f typeFunc) typeOption(r *registration) { f(r) }
 
-// Register makes the app host actors of type T, which are created as zero values. Call it
-// between [Open] and [App.Start]:
+// Register makes this app host the actors of type T. Call it between [Open] and [App.Start]:
 //
 //	pawl.Register[Account](app)
 //
-// All methods of *T with this form can be called; [None] stands for a missing argument or
+// Callers can then call every exported method of *T that has this form. Use [None] if a method needs no argument or no
 // result:
 //
 //	func (a *T) M(ctx context.Context, in In) (Out, error)
 //
-// Fields of type [Value], [Map] and [Log], also in nested structs, are the durable state. Other fields
-// are kept in memory only, and are lost with the instance: after a crash, when the writes of a
-// method are discarded, and when the actor is idle. Three methods are optional:
+// An actor starts as the zero value of T. Its fields of type [Value], [Map] and [Log] are durable, also in nested
+// structs. Other fields live only in memory. They are lost after a crash, when the writes of a method are discarded,
+// and when the actor is idle.
 //
-//   - Activate(context.Context) error runs when an instance was created and its state loaded,
-//     as part of the first invocation. If that fails, the writes of Activate are discarded
-//     with the instance. See docs/guides/failing-methods.md.
-//   - Deactivate() or Deactivate(context.Context) runs when an instance is dropped. The
-//     actor's next Activate in this process waits for it, for up to 5 seconds.
-//   - ActorType() string returns the name of the type. It must not depend on the receiver.
+// The type may have three optional methods:
 //
-// [App.Start] returns all mistakes in registered types. Register is not safe for concurrent
-// use, and panics after Start.
+//   - Activate(context.Context) error runs after the actor is loaded into memory, as part of the first invocation. If
+//     that invocation fails, the writes of Activate are discarded with the instance. See
+//     docs/guides/failing-methods.md.
+//   - Deactivate() or Deactivate(context.Context) runs when the actor leaves memory. The actor's next Activate in this
+//     process waits for it, for up to 5 seconds.
+//   - ActorType() string returns the stored name of the type. It must not depend on the receiver.
+//
+// Register returns no error: [App.Start] returns all mistakes in the registered types. Register is not safe for
+// concurrent use, and panics after Start.
 func Register[T any, P interface{ *T }](app *App, opts ...TypeOption) {
 	app.reg.add(app, reflect.TypeFor[P](), func(string) any { return P(new(T)) }, opts)
 }
@@ -75,9 +76,9 @@ func MaxLive(n int) TypeOption {
 	})
 }
 
-// MaxAttempts parks an invocation after n attempts during which the process has died, with no progress in between. The
-// default is 16. From half of that on, such invocations run one at a time in a component, so that one
-// which kills the process does not take others with it.
+// MaxAttempts protects you from a request that crashes its process every time: Pawl parks an invocation after n such
+// crashes with no progress in between. The default is 16. After n/2 crashes, a worker runs such invocations one at a
+// time, so that the guilty one does not get others parked. To limit retries after errors, use [Backoff] instead.
 func MaxAttempts(n int) TypeOption {
 	return typeFunc(func(r *registration) {
 		if n <= 0 {
@@ -87,9 +88,9 @@ func MaxAttempts(n int) TypeOption {
 	})
 }
 
-// RetryErrors runs a method again after any error, with the waits and limits of b. Exceptions
-// are errors marked [Final] and errors of type [Error] that a retry cannot change. By default,
-// a method runs again only after a [Temporary] error.
+// RetryErrors makes Pawl retry the methods of the type after any error, with the waits and limits of b. By default a
+// method is retried only after a [Temporary] error. Errors marked [Final], and an [Error] that a retry cannot change,
+// are still not retried.
 func RetryErrors(b Backoff) TypeOption {
 	return typeFunc(func(r *registration) {
 		b.typeOption(r)
@@ -97,20 +98,20 @@ func RetryErrors(b Backoff) TypeOption {
 	})
 }
 
-// PassWhileRetrying lets other requests of an actor run while an invocation waits for its next
-// attempt. The invocation moves to the end of the flow, except for a step that was begun by a
-// tail call to the same actor. By default the invocation keeps the actor's lock.
+// PassWhileRetrying lets an actor serve other requests while a failed invocation waits for its retry. By default the
+// invocation keeps the actor locked. With this option it moves to the end of the queue, unless its step was started by
+// a tail call to the same actor.
 func PassWhileRetrying() TypeOption {
 	return typeFunc(func(r *registration) { r.t.rt.PassWhileRetrying = true })
 }
 
-// ActionsOnly declares that the methods of the type, and its Activate, touch the outside world only
-// in actions ([Act]). They may compute, change cells, call, tell and ask. A call then needs one commit
-// instead of two, since the method begins before its request is committed.
+// ActionsOnly makes calls faster, if you promise that the type's methods and its Activate have side effects only inside
+// actions ([Act]). They may still compute, change durable fields, call, tell and wait for events. A method can then
+// start before its request is committed, so a call needs one commit instead of two. That saving applies only in the
+// process that has the engine open.
 //
-// A crash may so lose a request whose method has run, as it may lose one that has not. Its caller
-// has received no answer, and no action has begun. Methods of other types that it calls wait for the
-// commit. A commit is saved only in the process that has the engine open.
+// A crash may therefore lose a request whose method has already run. That is harmless, because its caller has received
+// no result and no action has started. Methods of other types that it calls wait for the commit.
 //
 // In any process, such a method may leave memory while it waits in [Act], and run again afterwards.
 func ActionsOnly() TypeOption {
@@ -129,8 +130,8 @@ func WithCodec(c Codec) TypeOption {
 	})
 }
 
-// Formerly also runs method m for requests that use its old name: those recorded before the
-// method was renamed, and those of callers that have not been upgraded.
+// Formerly declares that the method m used to be named old. Use it when you rename a method, so that stored requests,
+// and callers that have not been upgraded, still reach m.
 func Formerly[A, In, Out any](old string, m func(A, context.Context, In) (Out, error)) TypeOption {
 	return typeFunc(func(r *registration) {
 		named, ok := namedMethod(r, "Formerly", m)
@@ -146,10 +147,10 @@ func Formerly[A, In, Out any](old string, m func(A, context.Context, In) (Out, e
 	})
 }
 
-// FormerType declares the former Go type of an actor type that was renamed or moved to another
-// package, such as "github.com/acme/shop.Order". Components with the old and the new Go type
-// can then run side by side; otherwise the second one cannot join. Keep the option in later
-// releases. If the name of the type has changed, ActorType() must return the old one.
+// FormerType declares the former Go type of an actor type that you renamed or moved to another package, such as
+// "github.com/acme/shop.Order". Without it, a worker with the new type cannot join while workers with the old type are
+// running. Keep the option in later releases. If the name of the type has changed, ActorType() must return the old
+// name.
 func FormerType(was string) TypeOption {
 	return typeFunc(func(r *registration) {
 		if !strings.Contains(was, ".") {
@@ -159,10 +160,13 @@ func FormerType(was string) TypeOption {
 	})
 }
 
-// ReadOnly declares that a method does not write or send. Such a method runs at once on a copy
-// of the recorded state, even while another method holds the actor. It may run any number of
-// times, and can be called only with [Call] and [Go]. If it tries to write or send, it fails
-// with [ErrReadOnly]. Activate does not run for it.
+// ReadOnly declares that a method only reads. Such a method skips the actor's queue: it runs at once on a copy of the
+// recorded state, even while another method holds the actor.
+//
+//	pawl.Register[Account](app, pawl.ReadOnly((*Account).Balance))
+//
+// If the method tries to write or send, it fails with [ErrReadOnly]. It may run any number of times, and you can call
+// it only with [Call] and [Go]. Activate does not run for it.
 func ReadOnly[A, In, Out any](m func(A, context.Context, In) (Out, error)) TypeOption {
 	return typeFunc(func(r *registration) {
 		if named, ok := namedMethod(r, "ReadOnly", m); ok {

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/fit"
 )
 
-// Rehearsal says what the runs of workflows would do on the code of this build.
+// Rehearsal is the result of [App.Rehearse]: it says what the open runs would do if you deployed this build.
 type Rehearsal struct {
 	// Summary has a line for each workflow with runs: `order: 9,950 continue; 12 would park at "charge": the input differs`.
 	Summary string
@@ -23,13 +23,13 @@ type Rehearsal struct {
 	Omitted int
 }
 
-// Verdict counts the runs of a workflow that would do the same.
+// Verdict describes a group of runs of one workflow that would all behave the same on this build.
 type Verdict struct {
 	Workflow string
 	// Forecast is "goes_on", "new_step", "differs", "parks", "fails", "stalls" or "unknown".
 	Forecast string
 	Parked   bool     // the runs are parked, and would do this after a resume
-	Added    []string // the new steps that they would run late, at places that they have passed
+	Added    []string // the new steps that they would run late, at points in the code that they have passed
 	Step     string   // the step that differs, or else the last step before an error; empty if the runs continue
 	Reason   string
 	Count    int
@@ -49,8 +49,9 @@ type RehearseOptions struct {
 	Ignore []string
 }
 
-// Rehearse replays runs on the registered workflows, each as far as it has advanced, as [App.Check] does, and returns the verdicts. The
-// functions and their hooks run, and get the recorded results. No action begins, nothing is sent, and no run changes.
+// Rehearse tells you what the open runs would do if you deployed this build. It replays each run on the registered
+// workflows, as far as the run has advanced, as [App.Check] does. Your workflow functions and their hooks run and get
+// the recorded results, but no action starts, nothing is sent, and no run changes.
 func (a *App) Rehearse(ctx context.Context, o RehearseOptions) (*Rehearsal, error) {
 	found, err := a.rehearse(ctx, o)
 	if err != nil {

@@ -20,9 +20,9 @@ func runOf(ctx context.Context) *dispatch.Run {
 	return nil
 }
 
-// Now returns the time for the code of a [Workflow], which is the same in each replay: the time at which the run was started, or at
-// which its last action, call or wait has ended. It has whole milliseconds, and is in UTC. In an action and outside of workflows
-// it is the present time.
+// Now replaces time.Now in a [Workflow], because it returns the same time in each replay. That is the time at which the
+// run started, or at which its last action, call or wait ended. It is in UTC, with whole milliseconds. In an action and
+// outside of workflows, Now returns the current time.
 func Now(ctx context.Context) time.Time {
 	now := time.Now()
 	if run := runOf(ctx); run != nil {
@@ -31,14 +31,15 @@ func Now(ctx context.Context) time.Time {
 	return now.UTC()
 }
 
-// Random returns a number in [0, 1) that is the same in each replay of a [Workflow]. Each call returns another number. The
-// name says what the number is for, so that a release can add a use without changing the others. Make secrets in an action instead.
+// Random replaces math/rand in a [Workflow]: it returns a number in [0, 1) that is the same in each replay. Each call
+// returns a new number. The name says what the number is for, so that a release can add another use without changing
+// these numbers. Do not use it for secrets; make those in an action.
 func Random(ctx context.Context, name string) float64 {
 	b := draw(ctx, name)
 	return float64(binary.BigEndian.Uint64(b[:])>>11) / (1 << 53)
 }
 
-// UUID is [Random] for a UUID of version 4.
+// UUID returns a version 4 UUID that is the same in each replay of a [Workflow]. The name is as for [Random].
 func UUID(ctx context.Context, name string) string {
 	b := draw(ctx, name)
 	b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80
@@ -53,17 +54,19 @@ func draw(ctx context.Context, name string) (b [32]byte) {
 	return b
 }
 
-// Patched lets a release change a [Workflow] only for the future of its open runs. It is false where the run has already
-// passed without the change, and true from the run's present place on. Each replay gets the same answers.
+// Patched lets you change a [Workflow] while it has open runs. It returns false if the run already passed this point
+// with the old code, and true otherwise. Each replay gets the same answer.
 //
 //	if pawl.Patched(ctx, "audit") {
 //		_, err = pawl.ActOn(ctx, "audit", audit, invoice)
 //	}
 //
-// Each added or removed step has to be under Patched, also a sleep or a question. Otherwise the runs that have passed its place are parked.
+// Put every added or removed step under Patched, including sleeps and waits for events. Otherwise Pawl parks the runs
+// that are already past that point, because the code does not match their recorded steps.
 //
-// If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it. A
-// place is a call stack. So a patch can move a step across a wait, and a loop changes at its next round. Outside of workflows it is true.
+// If you use one name at several points in the code, only the point that asks first can change the answer, and the
+// others repeat it. Points are told apart by their call stacks. So a patch can move a step across a wait, and a loop
+// switches to the new code at its next iteration. Outside of workflows, Patched returns true.
 func Patched(ctx context.Context, name string) bool {
 	run := runOf(ctx)
 	return run == nil || run.Patched(name, callStack())
@@ -79,9 +82,13 @@ func callStack() string {
 	return string(text)
 }
 
-// FormerStep declares that a step of a workflow had another name. A run that has recorded the step under the old name keeps that name, and
-// its result. It is for actions, sleeps, delegates and calls with [Once]; a renamed method has [Formerly]. If the names of steps have ids,
-// end both names with *, as in FormerStep("charge/*", "collect/*").
+// FormerStep declares that you renamed a step of a workflow. Without it, Pawl parks the open runs that recorded the
+// step under its old name. With it, those runs keep the old name and the recorded result.
+//
+//	pawl.RegisterWorkflow(app, Order, order, pawl.FormerStep("charge", "collect"))
+//
+// It covers actions, sleeps, children and calls with [Once]. For a renamed method use [Formerly]. If the names contain
+// ids, end both with *, as in FormerStep("charge/*", "collect/*").
 func FormerStep(old, present string) TypeOption {
 	return typeFunc(func(r *registration) {
 		if !r.t.isWorkflow() || old == "" || present == "" {
@@ -94,8 +101,8 @@ func FormerStep(old, present string) TypeOption {
 	})
 }
 
-// Replaying reports whether an earlier attempt of a [Workflow]'s run has already run this code. It is for logs and metrics,
-// and must not decide on a step.
+// Replaying reports whether the [Workflow] is replaying code that it has run before. Use it to avoid duplicate logs and
+// metrics. Never use it to decide whether to take a step, because that makes the workflow nondeterministic.
 func Replaying(ctx context.Context) (replaying bool) {
 	if run := runOf(ctx); run != nil {
 		_, replaying = run.Now()
@@ -103,8 +110,8 @@ func Replaying(ctx context.Context) (replaying bool) {
 	return replaying
 }
 
-// SilentInReplay returns a handler that drops a record if [Replaying] is true for its context. Log with the methods that take
-// a context, such as [slog.Logger.InfoContext].
+// SilentInReplay wraps a log handler so that a workflow does not log the same lines again in each replay. It works only
+// with the log methods that take a context, such as [slog.Logger.InfoContext].
 func SilentInReplay(h slog.Handler) slog.Handler { return silentInReplay{h} }
 
 type silentInReplay struct{ slog.Handler }

@@ -10,28 +10,34 @@ import (
 	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
-// Request makes an [Offer] to the run of a workflow, and waits for the run's [Question.Reply]:
+// Request sends an event to a run, as [Offer] does, and waits for the run's reply ([Question.Reply]). Other systems
+// call this an update.
 //
 //	verdict, err := pawl.Request[Verdict](ctx, Checkout.Ref("c7"), "coupon", code, pawl.Key(clickID))
 //
-// The options are [Key], [Workflow.OrStart] and [NextRun]. A request with a known key gets the first reply to that key, while the run
-// is open and for at least 7 days. That also holds if the first sender has made an Offer, in a method or through the outbox. The errors are:
+// The options are [Key], [Workflow.OrStart] and [NextRun]. A repeated request with the same key gets the first reply,
+// while the run is open and for at least 7 days. That also holds if the event was first sent with [Offer], in a method
+// or through the outbox. The errors are:
 //
-//   - [ErrNotFound]: the run has ended without receiving the request, or refuses its name ([RefuseRequests]). Operators get no report.
-//   - [ErrBadPayload]: the value does not fit the run's question, or the input of OrStart does not fit the workflow.
-//   - [ErrNoReply]: the run has received the request, and has ended or made a tail call without a reply.
-//   - [ErrParked]: the run waits for an operator. The request stays open.
-//   - [ErrOutcomeUnknown]: ctx has ended. The request stays open, also if its run has not started yet.
+//   - [ErrNotFound]: the run ended without receiving the request, or rejects its name ([RefuseRequests]). Pawl lists
+//     nothing in `pawl problems`.
+//   - [ErrBadPayload]: the value does not decode as the type that the run waits for, or the input of OrStart as the
+//     workflow's input.
+//   - [ErrNoReply]: the run received the request, but ended or made a tail call without replying.
+//   - [ErrParked]: the run waits for a fix or an operator. The request stays open.
+//   - [ErrOutcomeUnknown]: ctx ended. The request stays open, even if the run has not started yet.
 //
-// In a [Workflow] a request is a step, which happens once and takes no key. It takes [Undo], [Within] and a [Declaration]:
+// In a [Workflow], a request is a recorded step, so it happens once and takes no key. It takes [Undo], [Within] and a
+// [Declaration]:
 //
 //	hold, err := pawl.Request[Hold](ctx, Stock.Ref(sku), "reserve", item, Release.Undo())
 //
-// The run waits on disk, also while the other run is parked. A cancel, the end of ctx and Within withdraw the request, which then
-// returns [ErrCanceled] or [ErrExpired]. If the other run has received the request, the wait continues, so that no undo overtakes its effect.
-// After ErrNoReply the step is in doubt.
+// The sending run waits on disk, even while the other run is parked. A cancellation, the end of ctx or Within withdraws
+// the request, which then returns [ErrCanceled] or [ErrExpired]. But if the other run has already received the request,
+// the wait continues, so that an undo cannot overtake its effect. After ErrNoReply, the step may or may not have taken
+// effect.
 //
-// A method makes a request inside an action ([Act]), with the action's key.
+// In a method, call Request inside an action ([Act]), with the action's key.
 func Request[Reply, In, Out any](ctx context.Context, to Ref[Workflow[In, Out]], name string, value any, opts ...TellOption) (reply Reply, err error) {
 	if o, err := originOf(ctx); actionOf(ctx) == nil && o.run() != nil {
 		if err != nil {
@@ -100,12 +106,13 @@ func requestAsStep[Reply any](ctx context.Context, o origin, to engine.Actor, na
 	return stepResultOf[Reply](ctx, o.app, outcome)
 }
 
-// RefuseRequests lets a workflow refuse the requests with a name, which would otherwise wait for as long as the run is open:
+// RefuseRequests makes a workflow reject each [Request] with this name. Call it once you no longer wait for that name,
+// because such requests would otherwise block for as long as the run is open:
 //
 //	err = pawl.RefuseRequests(ctx, "signature")
 //
-// The requests that wait, and all later ones, get [ErrNotFound]. That holds over tail calls, until the run asks for the name again.
-// A repetition of an earlier request still gets its reply, and a plain [Offer] still waits.
+// Waiting and later requests get [ErrNotFound]. That holds across tail calls, until the run waits for the name again. A
+// repeat of an earlier request still gets its reply, and an event from [Offer] is still buffered.
 func RefuseRequests(ctx context.Context, name string) error {
 	o, err := stepOrigin(ctx, "RefuseRequests")
 	if err != nil {
@@ -116,15 +123,16 @@ func RefuseRequests(ctx context.Context, name string) error {
 	return o.app.placed(err)
 }
 
-// Reply replies to the event that a workflow has received from the question, or to each event of its batch:
+// Reply sends a reply to the [Request] that this wait received, or to each request of its batch:
 //
 //	coupon := pawl.Ask[string](ctx, "coupon", nil)
 //	code, err := coupon.Wait(ctx)
 //	...
 //	err = coupon.Reply(ctx, Verdict{Accepted: true})
 //
-// The reply is a step, and is sent once. The sender of a [Request] gets it when all earlier steps are committed. Reply does nothing
-// for an event without a key, and returns [ErrBadMethod] if the question has no event or has a reply already.
+// The reply is a recorded step, and is sent once. The sender gets it when all earlier steps are committed. Reply does
+// nothing for an event without a key. It returns [ErrBadMethod] if the wait has received no event, or if you have
+// already replied.
 func (q *Question[T]) Reply(ctx context.Context, value any) error {
 	o, err := stepOrigin(ctx, "Reply")
 	asked, unasked := q.question()

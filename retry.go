@@ -27,12 +27,18 @@ type finalError struct {
 func (e *finalError) Error() string { return e.err.Error() }
 func (e *finalError) Unwrap() error { return e.err }
 
-// Retry marks an error so that the method that returns it runs again. The writes and tells of
-// the current attempt are discarded, and the actor stays locked. By default the wait between
-// attempts grows from 10 ms to 10 s, without a limit on their number; a [Backoff] changes that.
-// The actions that were refused and the calls with [Once] that have failed since the last effect or wait are made anew; the other
-// steps keep their results. A workflow retries in the same way, and an action that returns the error gets another try,
-// by default without end, whereas a plain error parks its invocation after ten tries, unless its policy is patient. Retry(nil) returns nil.
+// Retry marks an error so that Pawl runs the method, workflow or action that returns it again. Retry(nil) returns nil.
+//
+//	return 0, pawl.Retry(err)
+//
+// For a method, the writes and tells of the failed attempt are discarded, and the actor stays locked. By default the
+// wait between attempts grows from 10 ms to 10 s, and their number has no limit. A [Backoff] changes that.
+//
+// The next attempt of a method or workflow repeats only the failures since its last successful effect or wait: actions
+// that ended with a declared error, and failed calls with [Once]. All other steps keep their recorded results.
+//
+// An action that returns the error is retried with the same key, and counts as one that may have taken effect. If you
+// know that it had none, use [NotDone].
 func Retry(err error) error { return retryIn(err, -1) }
 
 // RetryAfter is like [Retry], but waits for d before the next attempt. A negative d means no
@@ -46,15 +52,19 @@ func retryIn(err error, d time.Duration) error {
 	return &retryError{err: err, after: d}
 }
 
-// NotDone marks the error of an action's try that has certainly had no effect, and asks for another try:
+// NotDone marks an error of an action as "this attempt certainly had no effect, so retry it". Use it, for example, for
+// a rate limit:
 //
 //	if resp.StatusCode == http.StatusTooManyRequests {
 //		return "", pawl.NotDone(errors.New(resp.Status))
 //	}
 //
-// Unlike [Retry], it does not put the action in doubt: a later refusal reaches the code, the key does not age ([Backoff.KeyLife]), and an
-// [AtMostOnce] action is tried again. It speaks for the whole try, and not for earlier tries. To pass on the wait that a server has named,
-// wrap a [RetryAfter]: that wait then only lengthens the wait of the policy. Outside of an action, NotDone is Retry. NotDone(nil) returns nil.
+// Unlike [Retry], it does not leave the action in doubt. So a later declared error reaches your code, the key does not
+// age ([Backoff.KeyLife]), and even an [AtMostOnce] action is retried. It must be true of the whole attempt, and says
+// nothing about earlier attempts.
+//
+// To honor a Retry-After header, wrap a [RetryAfter]; that can only lengthen the policy's wait. Outside of an action,
+// NotDone is the same as Retry. NotDone(nil) returns nil.
 func NotDone(err error) error {
 	if err == nil {
 		return nil
@@ -75,9 +85,13 @@ func isNotDone(err error) bool {
 	return len(below) > 0 && !slices.ContainsFunc(below, func(e error) bool { return e == nil || !isNotDone(e) })
 }
 
-// Final marks an error as the outcome of the method that returns it, even if the error is
-// [Temporary] or the type has [RetryErrors]. In an action it marks a refusal, which says that the try has had
-// no effect ([Act]). Code that has to recognize the refusal needs [RegisterError] instead. Final(nil) returns nil.
+// Final declares an error without registering it, so that Pawl neither retries nor parks. Final(nil) returns nil.
+//
+//   - From an action, it says that the attempt had no effect. Pawl records the error, and [Act] returns it.
+//   - From a workflow, it fails the run, and Pawl runs the undos.
+//   - From a method, it is the result, even if the error is [Temporary] or the type has [RetryErrors].
+//
+// If callers must recognize the error with errors.Is, use [RegisterError] instead.
 func Final(err error) error {
 	if err == nil {
 		return nil
@@ -85,12 +99,17 @@ func Final(err error) error {
 	return &finalError{err: err}
 }
 
-// HoldsForKey marks the refusal of an action as the provider's answer for the idempotency key, as Stripe's status 402 is:
+// HoldsForKey marks an error of an action as the provider's stored response for the idempotency key, such as Stripe's
+// status 402:
 //
 //	return "", pawl.HoldsForKey(ErrDeclined)
 //
-// In edition 2 such a refusal reaches the code also after a crash or a lost answer, where any other becomes an error in doubt ([Act]).
-// Use it only if the provider would have repeated an earlier success under that key. HoldsForKey(nil) returns nil.
+// Normally Pawl does not trust a declared error that follows a crash or a lost response, because the earlier attempt
+// may have succeeded (see [Act]). With HoldsForKey, your code gets the error even then.
+//
+// Use it only if the provider returns the same response whenever it sees the same key. Otherwise your workflow may
+// believe "declined" after a successful charge, and charge another card. It needs edition 2 or later. HoldsForKey(nil)
+// returns nil.
 func HoldsForKey(err error) error {
 	if err == nil {
 		return nil
@@ -98,18 +117,19 @@ func HoldsForKey(err error) error {
 	return &finalError{err: err, forKey: true}
 }
 
-// Temporary reports whether a method that returns err runs again. This is the case if err is or
-// wraps an error marked with [Retry] or [RetryAfter], or one of the codes [ErrNoHost],
-// [ErrOverloaded], [ErrUnavailable] and [ErrOutcomeUnknown], and is not marked [Final]. An
-// [AppError], which is the outcome of another invocation, is never temporary.
+// Temporary reports whether Pawl would retry a method that returns err. That is so if err is or wraps an error marked
+// with [Retry] or [RetryAfter], or one of [ErrNoHost], [ErrOverloaded], [ErrUnavailable] and [ErrOutcomeUnknown], and
+// is not marked [Final]. An [AppError] is never temporary, because it is the final result of another invocation.
 func Temporary(err error) bool {
 	v, _ := judge(err, errcodec.MaxCauses)
 	return v == again || v == asked
 }
 
-// OutcomeUnknown reports whether a request or an action ([Act]) that failed with err may still have
-// had effects. For the error of an invocation it is true exactly if an action of that invocation, or of a callee or
-// delegate, may have happened without an answer, however the invocation has ended.
+// OutcomeUnknown reports whether the action or request that failed with err may still have taken effect. Check it
+// before you try an alternative, such as a second card, or the customer may pay twice.
+//
+// For the error of a whole invocation, it is true exactly if an action of that invocation, or of a callee or child, is
+// in doubt, however the invocation ended.
 func OutcomeUnknown(err error) bool {
 	return errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, ErrFenced)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// RunPage is a part of a list of runs, as [Workflow.Page] returns it.
+// RunPage is one page of a list of runs, as [Workflow.Page] returns it.
 type RunPage[In, Out any] struct {
 	Runs []ListedRun[In, Out]
 	Next string // [Query.Cursor] for the next page; empty if no run follows. It needs no escapes in a URL
@@ -33,15 +33,18 @@ type ListedRun[In, Out any] struct {
 	Input  In    // of the start, or of the last tail call
 	Result Out   // of a run that is done
 	Err    error // with which the run has ended or was parked
-	// Unreadable says why Input or Result is zero: the value does not fit its type, or the history has dropped the input of an ended run.
+	// Unreadable says why Input or Result is zero: the value does not decode as its type, or the history has dropped the input of an ended run.
 	Unreadable string
 }
 
-// Page returns one page of [Workflow.Runs]. It has up to [Query.Limit] runs, which is 100 by default and at most 10,000, and it ends early
-// after 4 MiB. A run that changes between two pages moves to the first page, so docs/guides/runs.md has a recipe that gets every run.
-// Page returns [ErrBadPayload] for a malformed cursor.
+// Page returns one page of the runs that match q, for example for a list on a web page. To get the next page, pass
+// [RunPage.Next] as the cursor:
 //
 //	page, err := Order.Page(ctx, pawl.Query{Label: "customer=ann", Limit: 20, Cursor: r.FormValue("cursor")})
+//
+// A page has up to [Query.Limit] runs, which is 100 by default and at most 10,000, and ends early after 4 MiB. A run
+// that changes between two pages moves to the first page, so you may miss it; docs/guides/runs.md shows how to get
+// every run. Page returns [ErrBadPayload] for a malformed cursor.
 func (w Workflow[In, Out]) Page(ctx context.Context, q Query) (RunPage[In, Out], error) {
 	o, err := originOfView(ctx)
 	if err != nil {

@@ -12,11 +12,14 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// SetLabel sets a label of the present run of a [Workflow], by which lists find the run for as long as it keeps its id. An empty
-// value removes the label. A label is no step, so a release may add it for open runs. Unlike [WithLabel] it is not passed on.
+// SetLabel sets a searchable label on the current run of a [Workflow], such as customer=ann. [Workflow.Runs] can then
+// find the run for as long as Pawl keeps it ([Keep]). An empty value removes the label.
 //
-// A run may use 32 keys, and a key or a value has at most 256 bytes; beyond that SetLabel returns [ErrTooLarge]. In an action
-// and outside of workflows it returns [ErrBadMethod].
+// SetLabel is not a step, so you can add it to a workflow with open runs. Unlike [WithLabel], the label is not passed
+// on to calls.
+//
+// A run may use 32 keys, and a key or a value has at most 256 bytes; beyond that the error is [ErrTooLarge]. In an
+// action and outside of workflows the error is [ErrBadMethod].
 func SetLabel(ctx context.Context, key, value string) error {
 	run := runOf(ctx)
 	if run == nil {
@@ -26,12 +29,13 @@ func SetLabel(ctx context.Context, key, value string) error {
 	return run.SetLabel(key, value)
 }
 
-// Runs iterates over the runs of the workflow that a query selects, the last changed first. It sets the query's Type and Method.
-// An error ends the iteration. The result is not recorded, so a workflow calls Runs in an action. A query with an ID reads only
-// the run with that id, so a status page can get the status and the labels of that run at any number of runs.
-// For a list on a web page, use [Workflow.Page].
+// Runs iterates over the runs of this workflow that match q, most recently changed first. It ignores q.Type and
+// q.Method. An error ends the iteration. For a list on a web page, use [Workflow.Page].
 //
 //	for run, err := range Order.Runs(ctx, pawl.Query{Label: "customer=ann", At: "ship"}) {
+//
+// A query with an ID reads only that run, so it is cheap enough for a status page. Inside a workflow, call Runs in an
+// action, because its result is not recorded.
 func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
 	o, err := originOfView(ctx)
 	if err != nil {
@@ -49,30 +53,33 @@ func (w Workflow[In, Out]) narrow(q Query) Query {
 // Step is a step of a workflow's run, as [Workflow.Steps] returns it.
 type Step struct {
 	Name   string // "remind", and "remind#2" when the name comes again
-	Form   string // action, call, tell, offer, schedule, cancel, delegate, sleep or question
+	Form   string // "action", "call", "tell", "offer", "schedule", "cancel", "delegate", "sleep" or "question"
 	Status Status // queued, running, waiting, retrying, parked, done, failed or canceled
-	ID     string // idempotency key of an action, or id of the invocation of a call, a tell or a delegate
+	ID     string // idempotency key of an action, or id of the invocation of a call, a tell or a child
 
 	Input   json.RawMessage // an input of up to 120 bytes
 	Excerpt string          // the beginning of a longer input
 	Value   json.RawMessage // a result of up to 4 KiB
 	Size    int             // the bytes of a longer result
-	Error   string          // of the step, or of its last try while it is retrying
+	Error   string          // of the step, or of its last attempt while it is retrying
 	Doubt   bool            // the action has no result, and may have happened
 	Tries   int             // of an action
 	// Progress is what an action without a value has saved last with [SaveProgress], as JSON of up to 4 KiB.
 	Progress json.RawMessage
-	// Settled says which operator has settled the action last, and how, or with which two inputs an accepted difference has sent its key.
+	// Settled says which operator last settled the action, and how. If an operator accepted a changed input, it names
+	// the two inputs that were sent with the action's key.
 	Settled string
 
 	Began time.Time
 	Ended time.Time
-	Until time.Time // end of an open sleep, expiry of an open question, or next try of an action
+	Until time.Time // end of a sleep, expiry of a wait for an event, or next attempt of an action
 }
 
-// Steps returns the steps of the run with an id, in the order of their beginnings, since its start or its last tail call. A run
-// that has ended has them for as long as it keeps its id ([Keep]). Steps returns [ErrNotFound] if there is no such run. The result is
-// not recorded, so a workflow calls Steps in an action.
+// Steps returns the timeline of the run with the given id: its steps since its start or its last tail call, in the
+// order in which they started. That also works after the run has ended, for as long as Pawl keeps it ([Keep]). It
+// returns [ErrNotFound] if there is no such run.
+//
+// Inside a workflow, call Steps in an action, because its result is not recorded.
 func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error) {
 	o, err := originOfView(ctx)
 	if err != nil {

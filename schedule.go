@@ -28,7 +28,8 @@ const (
 	FireNone                // skip missed firings
 )
 
-// Overlap selects what happens to a firing while the run of an earlier firing, or an undo of that run, is open.
+// Overlap selects what a schedule does if a firing is due while the run of an earlier firing, or an undo of that run,
+// is still open.
 type Overlap int
 
 // The values of Overlap. A skipped firing is a run that ends as canceled, before its code begins.
@@ -89,8 +90,9 @@ func (p Periodic) Misfire(m Misfire) Periodic { p.misfire = m; return p }
 // Overlap sets what happens to a firing of a workflow while an earlier run of the schedule is open. The default is [OverlapAllow].
 func (p Periodic) Overlap(o Overlap) Periodic { p.overlap = o; return p }
 
-// Within gives each firing a deadline, at which it is cancelled as with [Within]. The time counts from the moment at which the firing is
-// made, however late that is, and includes the wait for an earlier run or for a limit. The default is 0, for no deadline.
+// Within gives each firing a deadline, at which Pawl cancels it as with [Within]. The time counts from when the firing
+// is actually made, however late that is, and includes any wait for an earlier run or a limit. The default is 0, for no
+// deadline.
 func (p Periodic) Within(d time.Duration) Periodic { p.within = d; return p }
 
 func (p Periodic) schedule(r *engine.Reminder) (err error) {
@@ -129,24 +131,32 @@ func reminderOf(r *engine.Reminder) Reminder {
 	return Reminder{r.Actor.Type, r.Actor.ID, r.Name, r.Method, r.Next(), r.Last, r.Every, r.Cron, r.Zone, r.Paused, r.Edited, Overlap(r.Overlap), r.Within}
 }
 
-// Schedule sets a reminder of an actor, which sends a tell to method m at the times given by w.
-// It replaces an earlier reminder with the same name, of at most 128 bytes. If a method of that actor
-// does so, a firing that has not begun is removed: the method can put off a time-out that has just
-// come due. If both reminders repeat, or the change comes from elsewhere, due firings are still sent.
-// A new schedule does not fire again for times that the old one has covered.
+// Schedule sets a reminder: a durable timer that calls m on an actor, or starts a run of a workflow, once or
+// periodically. Reminders survive every failure, never fire early, and each firing runs once.
 //
-// Reminders survive every failure. They are never early, and each firing runs once. Except with
-// [FireAll], a firing that is due while the last one has not begun is one with it.
+//	err := pawl.Schedule(ctx, Report.Ref("sales"), "nightly", Report.Run, "EUR", pawl.Cron("@daily", ""))
 //
-// To set a repeating reminder again with the same method, input and times only adds or changes the labels of ctx ([WithLabel]): its
-// next firing stays, and so does an operator's change. So a program can do that at each start. The
-// reminder has a digest of its declaration for that. A reminder that fires once has none, so setting it again puts it off.
+// In a client, Schedule returns once the reminder is committed. In a method, the reminder is recorded when the method
+// succeeds. If a firing is due while the last one has not started, the two are merged, except with [FireAll].
 //
-// If a newer release has replaced that declaration before this process started, Schedule takes effect only when no such release is up.
-// A reminder that the process sets in its first ten seconds comes back when a release that has declared it otherwise is rolled back.
+// # Setting a reminder again
 //
-// In a method the reminder is recorded together with the method's outcome.
-// Outside of methods, Schedule returns once the reminder is committed.
+// The name has at most 128 bytes. A new reminder replaces the actor's earlier reminder with that name, and does not
+// fire again for times that the old one covered.
+//
+// You can safely call Schedule at each start of your program. If a repeating reminder has the same method, input and
+// times as before, its next firing and any change by an operator stay, and only the labels of ctx ([WithLabel]) are
+// updated. Setting a one-time reminder again postpones it.
+//
+// If a method of the same actor replaces the reminder, a due firing that has not started is removed. So the method can
+// postpone a timeout that has just come due. If both reminders repeat, or if the change comes from elsewhere, due
+// firings are still sent.
+//
+// # During deployments
+//
+// If a newer release changed the reminder before this process started, Schedule takes effect only once no such release
+// is up. If you roll back a release that changed a reminder, Pawl restores the version that this process set in its
+// first ten seconds.
 func Schedule[A, In, Out any](
 	ctx context.Context, to Ref[A], name string, m func(A, context.Context, In) (Out, error), in In, w When,
 ) error {
@@ -189,8 +199,8 @@ func changeReminder(ctx context.Context, o origin, ch engine.ReminderChange) err
 	return o.caller().Remind(ctx, ch)
 }
 
-// Schedules returns the reminders of an actor, sorted by name. In a method, they include the
-// method's own changes. A workflow reads them in an action.
+// Schedules returns the reminders of an actor, sorted by name. In a method, they include the method's own changes.
+// Inside a workflow, call Schedules in an action.
 func Schedules[A any](ctx context.Context, of Ref[A]) ([]Reminder, error) {
 	o, err := originOfSchedules(ctx)
 	if err != nil {

@@ -50,8 +50,8 @@ func (a *Admin) AllSchedules(ctx context.Context, typ string) iter.Seq2[Reminder
 	}
 }
 
-// PauseSchedule stops the firings of a reminder until [Admin.UnpauseSchedule], also if it is set
-// again meanwhile. A workflow calls the methods of Admin for schedules in an action.
+// PauseSchedule stops a reminder from firing until you call [Admin.UnpauseSchedule], even if the reminder is set again
+// in between. Inside a workflow, call this and the other methods for schedules in an action.
 func (a *Admin) PauseSchedule(ctx context.Context, typ, id, name string) error {
 	if err := refuseSchedulesInRun(ctx); err != nil {
 		return err
@@ -67,9 +67,11 @@ func (a *Admin) UnpauseSchedule(ctx context.Context, typ, id, name string) error
 	return a.onActor(typ, id, "unpause a reminder of", func(op engine.Operator, a engine.Actor) error { return op.PauseReminder(ctx, a, name, false) })
 }
 
-// TriggerSchedule fires a reminder now, besides its times and also during a pause. The firing obeys [Overlap] and limits. For a
-// workflow, TriggerSchedule returns the id of the run. Triggers with the same key fire once, for as long as that run keeps its id.
-// With the key "", each call fires, so pass a key in code that can run again, such as [StepID] in an action.
+// TriggerSchedule fires a reminder now, in addition to its regular times, even if it is paused. The firing obeys
+// [Overlap] and limits. For a workflow, it returns the id of the run.
+//
+// Calls with the same key fire only once, for as long as Pawl keeps that run. With the key "", every call fires. So
+// pass a key in code that can be retried, such as [StepID] in an action.
 func (a *Admin) TriggerSchedule(ctx context.Context, typ, id, name, key string) (run string, _ error) {
 	comp, err := a.componentForSchedules(ctx)
 	if err != nil {
@@ -79,13 +81,16 @@ func (a *Admin) TriggerSchedule(ctx context.Context, typ, id, name, key string) 
 	return fired.Run, err
 }
 
-// BackfillSchedule starts a run for each time of a workflow's schedule from one time up to, but not including, another. It returns the ids
-// of the runs that it has started, and of those that it has found. After an error, repeat the call to start the rest.
+// BackfillSchedule starts the runs that a workflow's schedule would have started at times t with from <= t < until. It
+// returns the ids of the runs that it started, and of those that already existed. After an error, repeat the call to
+// start the rest.
 //
-// A firing that was skipped for overlap, or canceled before its code began, gets a new run. So does a firing whose run has lost its id
-// after [Keep], with a warning in the log; `pawl schedules backfill --dry-run` names those beforehand. Unless the schedule
-// has [OverlapAllow], the runs take turns in the order of their times. The error is [ErrBadPayload] for a range with a firing in the future
-// or with over 1,000 firings, and for a reminder that fires once or tells an actor.
+// A firing gets a new run if it was skipped for overlap, or canceled before its code started. It also gets one, with a
+// warning in the log, if Pawl no longer keeps its old run ([Keep]); `pawl schedules backfill --dry-run` names those
+// beforehand. Unless the schedule has [OverlapAllow], the runs execute one at a time, oldest first.
+//
+// The error is [ErrBadPayload] if the range has a firing in the future or over 1,000 firings, or if the reminder fires
+// only once or calls an actor.
 func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from, until time.Time) (started, found []string, _ error) {
 	comp, err := a.componentForSchedules(ctx)
 	if err != nil {
@@ -95,7 +100,7 @@ func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from
 	return done.Started, done.Found, err
 }
 
-// componentForSchedules is component for a call that the code of a workflow must not make in any edition.
+// componentForSchedules is Admin.component for a call that the code of a workflow must not make in any edition.
 func (a *Admin) componentForSchedules(ctx context.Context) (*dispatch.Component, error) {
 	if runOf(ctx) != nil {
 		return nil, misuse(ErrBadMethod, dispatch.ErrScheduleInWorkflow)

@@ -8,30 +8,34 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// NewRun lets [Workflow.Start] begin a new run if the last run with its id has ended. An open run stays, and the start finds that run.
+// NewRun lets [Workflow.Start] reuse an id whose last run has ended, for example when a former customer subscribes
+// again. If a run with the id is still open, nothing starts, and you get that run.
 //
 //	began, err := Subscription.Start(ctx, "ann", "pro", pawl.NewRun(checkout.ID)).Began()
 //
-// The key names the start, and must not be empty. A repetition with that key begins no further run, and gets the first answer; in edition 3 it gets
-// [ErrKeyReused] if it has another input. Pawl knows the key
-// for 7 days (the engine's parameter offers), and for as long as the run of that start has the id.
+// The key is the idempotency key of this start, and must not be empty. Repeating the start with that key starts no
+// further run and returns the first answer, or [ErrKeyReused] if the input is different. Pawl remembers the key for 7
+// days (the engine's parameter offers), and for as long as the new run has the id.
 //
-// The new run begins when a canceled run has ended, and when the undos of the last run have ended. Outside of methods Start waits for that. If ctx
-// ends first, the error is [ErrOutcomeUnknown], and a recorded start continues waiting. A later cancel withdraws the start, with [ErrCanceled].
-// The new run takes the place of the last run's result. If that run has failed, operators get a report with the code replaced_run.
+// The new run replaces the last run and its result. If that run failed, Pawl lists a replaced_run in `pawl problems`.
 //
-// In a method or a workflow Start does not wait, and [Future.Wait] returns [ErrBadMethod].
+// The new run starts only after a canceled run has ended, and after the last run's undos have ended. In a client, Start
+// waits for that. If ctx ends first, the error is [ErrOutcomeUnknown], and a recorded start stays pending. A later
+// cancellation withdraws the start, with [ErrCanceled]. In a method or a workflow, Start does not wait, and
+// [Future.Wait] returns [ErrBadMethod].
 func NewRun(key string) TellOption {
 	return callFunc(func(c dispatch.Call) dispatch.Call { c.NewRun, c.Key = true, key; return c })
 }
 
-// Began reports whether [Workflow.Start] has begun a run. It returns false if the start has found the run of another start, and so has dropped
-// its argument. Starts with the same [Key] or [NewRun] count as one start. A run that waits for its turn has begun.
+// Began reports whether your call of [Workflow.Start] created the run. It returns false if a run with that id already
+// existed, in which case your input was ignored. Starts with the same [Key] or [NewRun] count as one start. A run that
+// waits for its turn counts as created.
 //
-// In a workflow of edition 3, Began is a step. If such a workflow does not ask, and its start finds an ended run or a run with another input,
-// operators get a report with the code dropped_start. So they do for a method, which cannot ask.
+// In a workflow, Began is a recorded step. If a workflow does not call it, and its start finds an ended run or a run
+// with a different input, Pawl lists a dropped_start in `pawl problems`, because that is often a mistake. The same
+// holds for a method, which cannot call Began.
 //
-// The error is that of [Future.Err]. It is [ErrBadMethod] if there is no answer: in a method, in a workflow of an older edition, for a future
+// The error is that of [Future.Err]. It is [ErrBadMethod] in a method, in a workflow before edition 3, for a future
 // that does not come from Start, and with a server of Pawl 0.7 or older.
 func (f *Future[Out]) Began() (bool, error) {
 	switch {
@@ -61,13 +65,14 @@ func askWhetherBegan(ctx context.Context, app *App, start *dispatch.Start) (bool
 	return string(o.Value) == "true", nil // the app may have another codec than JSON
 }
 
-// UniqueID returns an id that no other run of the calling workflow has, not even an earlier or a later run with the same id. Use it for the runs and
-// children that a run starts:
+// UniqueID returns an id that is unique to the current run, even among earlier and later runs with the same run id. Use
+// it to name the runs and children that this run starts, so that they do not collide with those of an earlier run:
 //
 //	err := Delivery.Start(ctx, pawl.UniqueID(ctx), address).Err()
 //
-// It is the id of the run, such as "o-17", and has a number behind it if that id may have had a run before: "o-17@2". It stays the same
-// in a redo and after a tail call, so in a loop add the round to it. UniqueID panics outside of workflows.
+// It is the id of the run, such as "o-17", followed by a number if that id may have been used before: "o-17@2". It
+// stays the same in a redo and after a tail call, so in a loop add the iteration to it. UniqueID panics outside of
+// workflows.
 func UniqueID(ctx context.Context) string {
 	try := inMethod(ctx, "UniqueID")
 	if try.Run() == nil {

@@ -12,18 +12,20 @@ import (
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
-// TailCall ends the method and calls the next one, in a single step. The writes and tells of
-// the method are recorded with the call, which keeps the id of the invocation. The caller of
-// the method receives the result of the last method in the chain. The method must return the
-// results of TailCall unchanged:
+// TailCall ends the current method and calls m next, atomically: after a crash either the current method runs again or
+// m does, and Pawl never returns from m to the current method. Use it to split work into steps that are saved one by
+// one. Return its results unchanged:
 //
 //	return pawl.TailCall(ctx, to, (*Account).Deposit, Deposit{Amount: n})
 //
-// If a method ignores, wraps or joins the error of TailCall, or makes two tail calls, its
-// invocation ends with [ErrTailMisuse], and nothing is recorded.
+// The writes and tells of the current method are recorded together with the call. The invocation keeps its id, and the
+// original caller gets the result of the last method in the chain.
 //
-// A tail call to the same actor keeps the actor's lock, unless [ReleaseLock] is set. TailCall
-// returns [ErrNotInMethod] outside of methods and [ErrReadOnly] in a read-only method.
+// If you ignore, wrap or join the error of TailCall, or make two tail calls, the invocation fails with [ErrTailMisuse],
+// and nothing is recorded.
+//
+// A tail call to the same actor keeps the actor locked, unless you pass [ReleaseLock]. TailCall returns
+// [ErrNotInMethod] in a client, and [ErrReadOnly] in a read-only method.
 func TailCall[A, In, Out any](
 	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TailOption,
 ) (out Out, err error) {
@@ -34,7 +36,10 @@ func TailCall[A, In, Out any](
 	return out, err
 }
 
-// TailSelf is [TailCall] to the method's own actor.
+// TailSelf is [TailCall] to the current actor. In a [Workflow], it restarts the function with a new input and an empty
+// list of steps (continue-as-new), which an endless loop needs:
+//
+//	return pawl.TailSelf(ctx, Trial.Run, next)
 func TailSelf[A, In, Out any](
 	ctx context.Context, m func(A, context.Context, In) (Out, error), in In, opts ...TailOption,
 ) (out Out, err error) {

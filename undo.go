@@ -9,7 +9,8 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// UndoOption is the result of [Undo], [Finally] and the methods of an [UndoFunc]: an [ActOption], a [CallOption], and an option of [Delegate].
+// UndoOption attaches an undo to an action, a call or a child. [Undo], [Finally] and the methods of an [UndoFunc]
+// return one.
 type UndoOption struct {
 	to      engine.Actor
 	method  *methodRef // nil for an undo function
@@ -19,30 +20,40 @@ type UndoOption struct {
 	input, result reflect.Type
 }
 
-// Undo says how an action, a call with [Once] or a [Delegate] is taken back: by a tell to the method m. It is
-// recorded before the action or call begins, and stays with the invocation over tail calls,
-// questions and restarts. If the invocation ends with an error, each of its undos is sent once,
-// the last one first. That includes an operator's cancel or skip. A panic parks the invocation
-// and sends nothing. An undo is dropped if the invocation ends with a value, if its own call ends with an
-// error, or if its own action is refused and no earlier try may have happened.
+// Undo attaches an undo (compensation) to an action, a call or a child: if the invocation later fails, Pawl sends a
+// tell to the method m. In a method, the call must have [Once]. To use a plain function instead of an actor, see
+// [UndoFunc].
 //
-// An undo is also sent, at once, if the invocation continues without the effect: for a delegate that succeeds after [OnAny]
-// has had its answer, and for a second card once a [Retry] has let the first card pay.
+//	seat, err := pawl.Call(ctx, flight, (*Flight).Book, name, pawl.Undo(flight, (*Flight).Release, name))
 //
-// The undos of a workflow run one after the other, and those of a method for different actors side by
-// side. The caller does not wait for them: see [Workflow.WaitUndos]. Those for the actor on which a method
-// has failed run before the next request there. An undo that returns an error is parked. An [UndoFunc] needs no actor.
+// Pawl records the undo before the step starts, and keeps it across tail calls, waits and restarts. So the undo of an
+// action may find that the action has not happened, or not yet. It should cancel the action's idempotency key,
+// [UndoneID], and not assume a result.
 //
-// The undo of an action may find that the action has not happened, or not yet. So it should
-// cancel the action's key, [UndoneID], rather than assume a result.
+// # When undos run
+//
+// If the invocation fails, or is canceled or skipped, each undo runs once, the last one first. A panic parks the
+// invocation and runs no undo. So does an undeclared error of a workflow (see [RegisterError]).
+//
+// An undo is dropped if the invocation succeeds, if its own call fails, or if its own action ends with a declared error
+// and no earlier attempt may have taken effect.
+//
+// An undo also runs at once if the invocation continues without the step's effect. Examples are a child that succeeds
+// after it has lost [OnAny], and a second card after a [Retry] has let the first card pay.
+//
+// The undos of a workflow run one after the other. Those of a method run in parallel for different actors, and those
+// for the actor on which the method failed run before its next request. The caller does not wait for undos; see
+// [Workflow.WaitUndos]. An undo that returns an error is parked.
 func Undo[A, In, Out any](to Ref[A], m func(A, context.Context, In) (Out, error), in In) *UndoOption {
 	return &UndoOption{to: to.actor(), method: methodOf(m), in: in}
 }
 
-// Finally is an [Undo] that is also sent if the invocation succeeds, such as the release of a lock. Unlike a deferred [CleanUp], it is
-// not sent while a run is parked or waits for a retry, and it needs no replay.
+// Finally is an [Undo] that also runs if the invocation succeeds. Use it to release a lock or delete a temporary
+// server. Unlike a deferred [CleanUp], it does not run while the run is parked or waits for a retry, and it needs no
+// replay.
 //
-// In a [Workflow], [DropUndos] and a tail call send it too, and the run continues when it has ended. In a method it stays over tail calls.
+// In a [Workflow], [DropUndos] and a tail call also run it, and the run continues when it has ended. In a method it
+// stays pending across tail calls.
 func Finally[A, In, Out any](to Ref[A], m func(A, context.Context, In) (Out, error), in In) *UndoOption {
 	u := Undo(to, m, in)
 	u.finally = true
@@ -76,8 +87,8 @@ func (u *UndoOption) call(ctx context.Context) (*dispatch.Call, error) {
 	return &r.call, cmp.Or(r.inFlow(), r.encode(u.in))
 }
 
-// UndoneID returns, in an invocation that [Undo] has sent, the [StepID] that the action had, or the
-// [InvocationID] of the call or delegate. Elsewhere it returns "".
+// UndoneID tells an undo which step it is undoing. It returns the [StepID] (idempotency key) of the undone action, or
+// the [InvocationID] of the undone call or child. Outside of undos it returns "".
 func UndoneID(ctx context.Context) string {
 	if try := dispatch.From(ctx); try != nil && try.Request().Undo != nil && try.Request().Undo.When != engine.UndoDeferred {
 		return try.Request().Undo.Of.String()

@@ -9,7 +9,8 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// UndoFunc is the name of a plain function that takes back steps with the input In and the result Out.
+// UndoFunc names a function that undoes (compensates) a step, such as a refund for a charge. In and Out are the input
+// and the result of that step. Register the function, and attach it to the step. If the run later fails, Pawl calls it:
 //
 //	const Refund pawl.UndoFunc[int, string] = "refund"
 //
@@ -18,27 +19,32 @@ import (
 //	})
 //	receipt, err := pawl.ActOn(ctx, "charge", charge, cents, Refund.Undo())
 //
-// A function that does not need the input or the result declares [None] for it. The name is recorded, so later releases must keep it.
+// Use [None] for In or Out if the function does not need that value. Pawl stores the name, so later releases must keep
+// it. [Undo] says when undos run.
 type UndoFunc[In, Out any] string
 
-// Undo returns the option that makes the function the [Undo] of a step.
+// Undo returns the option that attaches this function to a step. Pawl calls the function if the invocation later fails;
+// see [Undo].
 func (f UndoFunc[In, Out]) Undo() *UndoOption {
 	return &UndoOption{to: engine.Actor{Type: string(f)}, input: reflect.TypeFor[In](), result: reflect.TypeFor[Out]()}
 }
 
-// Finally returns the option that makes the function the [Finally] of a step.
+// Finally returns the option that attaches this function to a step. Pawl calls the function when the invocation ends,
+// even if it succeeds; see [Finally].
 func (f UndoFunc[In, Out]) Finally() *UndoOption {
 	u := f.Undo()
 	u.finally = true
 	return u
 }
 
-// RegisterUndo makes the app host an undo function. Call it as [Register].
+// RegisterUndo registers the code of an [UndoFunc]. Call it between [Open] and [App.Start].
 //
-// The code gets the input of the step, its idempotency key ([UndoneID]), and its result. The result is nil if the step is in doubt, so
-// cancel the key where the provider allows that. The code runs as an action ([Act]) with the options of an action, such as a [Backoff]: it
-// is tried again after an error, has a [StepID] of its own, and cannot call actors. After a refusal, or its last try, the undo is parked.
-// If its input or its result would lose a member, the undo goes to another release, or is parked until one joins.
+// The code gets the input of the undone step, its idempotency key, and its result. The result is nil if the step may or
+// may not have taken effect, so cancel by the key if your provider allows that.
+//
+// The code runs as an action ([Act]), and takes the same options, such as a [Backoff]. So it is retried after an error,
+// has its own [StepID], and cannot call actors. After a declared error or its last attempt, the undo is parked. If In
+// or Out lacks a field of the recorded value, the undo moves to another release, or is parked until one joins.
 func RegisterUndo[In, Out any](app *App, name UndoFunc[In, Out], code func(ctx context.Context, in In, key string, result *Out) error, opts ...ActOption) {
 	var run typedMethod[any, In, None] = func(_ any, ctx context.Context, in In) (None, error) {
 		result, err := undoneResult[Out](ctx, app)
@@ -78,7 +84,7 @@ type undoneStep[In, Out any] struct {
 	Result *Out
 }
 
-// undoneResult decodes the result of the step that the running undo function takes back. It returns nil for a step in doubt.
+// undoneResult decodes the result of the step that the running undo function undoes. It returns nil for a step in doubt.
 func undoneResult[Out any](ctx context.Context, app *App) (*Out, error) {
 	r := dispatch.From(ctx).Request()
 	if r.Undo == nil {
@@ -124,8 +130,9 @@ func undoFits[In, Out any](opts []CallOption) error {
 	return nil
 }
 
-// WaitUndos returns when the run with an id has ended, and so have its undos and those of its children. It returns [ErrParked] if the run
-// or one of the undos waits for an operator, and [ErrNotFound] if there is no such run.
+// WaitUndos waits until the run with the given id has ended, along with its undos and those of its children. Use it if
+// you must know that a refund is done, because [Future.Wait] returns before the undos have run. It returns [ErrParked]
+// if the run or an undo is parked, and [ErrNotFound] if there is no such run.
 func (w Workflow[In, Out]) WaitUndos(ctx context.Context, id string) error {
 	o, err := originOfUnrecorded(ctx, "the wait for the undos of a run is not recorded: call WaitUndos outside of workflows")
 	if err != nil {

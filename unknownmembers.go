@@ -31,8 +31,8 @@ func presentNames(c Codec, rec []byte, t reflect.Type) []byte {
 	return exactjson.WithPresentNames(rec, t)
 }
 
-// noteUnknownMembers notes and logs, once for each cell, that v lacks a member of the recorded value
-// from which it was decoded. It reports a member that may be that of a renamed field.
+// noteUnknownMembers notes and logs, once for each cell, that v lacks a field of the recorded value
+// from which it was decoded. It reports a field that may be that of a renamed field.
 func noteUnknownMembers[T any](i *instance, s *scan.Cell, rec []byte, v *T) {
 	if !s.Members || len(rec) == 0 {
 		return
@@ -80,7 +80,7 @@ func (i *instance) reportUnknown(s *scan.Cell, found exactjson.Unknown) {
 	}
 }
 
-// withUnknownMembers returns next, the encoding of a T that replaces rec, with the members of rec that
+// withUnknownMembers returns next, the encoding of a T that replaces rec, with the fields of rec that
 // T lacks. It returns ErrBadState, which parks the invocation, if their place is unknown.
 func withUnknownMembers[T any](i *instance, s *scan.Cell, rec, next []byte) ([]byte, error) {
 	t := i.t
@@ -93,7 +93,7 @@ func withUnknownMembers[T any](i *instance, s *scan.Cell, rec, next []byte) ([]b
 		return nil, &Error{Code: ErrBadState, Err: fmt.Errorf("%v has a recorded field that its type lacks, and %w: "+
 			"restore the field, or set PAWL_CHECK_IGNORE=%s.%s to drop it", s, err, t.rt.Name, s.Name)}
 	}
-	if !bytes.Equal(recoded[T](t.codec, withPresentNames[T](s, kept)), recoded[T](t.codec, next)) { // the type's own decoder, or a former name, reads such a member
+	if !bytes.Equal(recoded[T](t.codec, withPresentNames[T](s, kept)), recoded[T](t.codec, next)) { // the type's own decoder, or a former name, reads such a field
 		return next, nil
 	}
 	if t.wantsReport(s) {

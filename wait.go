@@ -11,8 +11,14 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Sleep lets a workflow wait for d, counted from the first time that the run came here. The name says why it sleeps, and
-// operators see it. Sleep returns [ErrCanceled] after a cancel, and [ErrBadMethod] in a method of an actor.
+// Sleep pauses a workflow for d, which may be months. Unlike time.Sleep it survives restarts: the time counts from when
+// the run first reached this call. The name says why the run sleeps, and operators see it.
+//
+//	if err := pawl.Sleep(ctx, "trial", 14*24*time.Hour); err != nil {
+//		return "", err
+//	}
+//
+// Sleep returns [ErrCanceled] if the run is canceled, and [ErrBadMethod] in a method of an actor.
 func Sleep(ctx context.Context, name string, d time.Duration) error {
 	_, err := Timer(ctx, name, After(d)).Wait(ctx)
 	return err
@@ -24,7 +30,8 @@ func SleepUntil(ctx context.Context, name string, t time.Time) error {
 	return err
 }
 
-// Timer begins a [Sleep], and does not wait. Pass it to [Any] or [All], or call its Wait.
+// Timer starts a [Sleep] without blocking. Pass the result to [Any] to race it against an event, or to [All], or call
+// its Wait.
 func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 	o, err := stepOrigin(ctx, "Sleep")
 	if err != nil {
@@ -39,12 +46,14 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 	return &Question[None]{app: o.app, q: q, err: o.app.placed(err)}
 }
 
-// Receive asks a question without a subject ([Ask]), and waits for its answer, such as an [Offer] with this name:
+// Receive waits for an event (signal) with the given name, and returns its value. Send the event with [Offer]; an event
+// that arrived earlier is returned at once.
 //
 //	payment, err := pawl.Receive[Payment](ctx, "paid", pawl.Within(7*24*time.Hour))
 //	if errors.Is(err, pawl.ErrExpired) { ... }
 //
-// A workflow waits on disk, for any time. In a method of an actor, see [Question.Wait].
+// A workflow waits on disk, for as long as it takes. For a timeout use [Within], not a context deadline. To wait for
+// one of several things, use [Ask] with [Any]. In a method of an actor, see [Question.Wait].
 func Receive[T any](ctx context.Context, name string, opts ...AskOption) (T, error) {
 	return ask[T](ctx, (*dispatch.Attempt).AskForWait, name, nil, opts).Wait(ctx)
 }
@@ -56,14 +65,16 @@ type Awaitable interface {
 
 func (q *Question[T]) question() (*dispatch.Question, error) {
 	if q == nil || q.q == nil && q.err == nil {
-		return nil, misuse(ErrBadMethod, errors.New("this Question is nil or a zero value: use the result of Ask, Timer or Delegate"))
+		return nil, misuse(ErrBadMethod, errors.New("this pawl.Question is nil or a zero value: use the result of Ask, Timer or Delegate"))
 	}
 	return q.q, q.err
 }
 
-// All lets a workflow wait until all the questions, timers or delegates have their answers, and returns them in that
-// order, each with its value or its error. The limits of [OnAll] hold for the delegates. After a cancel,
-// All returns [ErrCanceled] when the delegates have ended.
+// All makes a workflow wait until all the given events, timers or children have a result. It returns the results in the
+// order of qs, each with its own value or error, so check each one.
+//
+// The size limits of [OnAll] apply to the children. After a cancellation, All returns [ErrCanceled] once the children
+// have ended.
 func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 	parts := make([]Awaitable, len(qs))
 	for i, q := range qs {
@@ -90,8 +101,8 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 	return results, nil
 }
 
-// Any lets a workflow wait for the first answer, which may be an error, and returns the question that has it. Its Wait
-// then returns at once:
+// Any makes a workflow wait for the first of several events, timers or children, and returns the winner. Use it instead
+// of select, because Pawl records the winner for replays. The winner's Wait then returns its value or error at once:
 //
 //	paid, late := pawl.Ask[Payment](ctx, "paid", nil), pawl.Timer(ctx, "grace", pawl.After(time.Hour))
 //	switch first, err := pawl.Any(ctx, paid, late); first {
@@ -102,11 +113,12 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 //		return err
 //	}
 //
-// Which one was first is recorded, unlike the choice of a select. The other delegates are canceled as by [OnAny]. In edition 3, Any returns
-// when they have ended, with their own delegates and their Finallys. The
-// other timers and questions stay open, and the next Ask with the name of such a question continues it, with the earlier of
-// their two expiries. Its answer also outlasts a tail call. A Timer with the name of an open timer begins anew, so keep a fixed
-// deadline in a variable. See [Question.Close] for a question that is no longer needed.
+// Children that lose are canceled, as with [OnAny]. Any returns once they have ended, along with their own children and
+// each [Finally].
+//
+// Timers and waits for events that lose stay open. The next [Ask] with the same name continues such a wait, with the
+// earlier of the two timeouts, and its event also survives a tail call. Call [Question.Close] if you no longer need the
+// wait. A [Timer] with the name of an open timer starts over, so keep a fixed deadline in a variable.
 func Any(ctx context.Context, qs ...Awaitable) (Awaitable, error) {
 	_, first, err := await(ctx, "Any", qs)
 	if err != nil {
@@ -115,9 +127,12 @@ func Any(ctx context.Context, qs ...Awaitable) (Awaitable, error) {
 	return qs[first], nil
 }
 
-// Close ends a question of a workflow that has lost an [Any]. Later answers get [ErrNotFound], Wait returns [ErrExpired], and the question
-// no longer counts among the 256 open ones. An answer that has come already waits, as an [Offer], for the next question with the name.
-// Close does nothing for a timer, and for a question whose answer the code has received. For a delegate it returns [ErrBadMethod].
+// Close ends a workflow's wait for an event that you no longer need, for example after it lost an [Any]. The wait then
+// no longer counts against the limit of 256 open waits. A later [Answer] gets [ErrNotFound], and Wait returns
+// [ErrExpired]. An event that has already arrived is buffered for the next wait with that name.
+//
+// Close does nothing for a timer, or if your code has already received the event. For a child it returns
+// [ErrBadMethod].
 func (q *Question[T]) Close(ctx context.Context) error {
 	o, err := stepOrigin(ctx, "Close")
 	asked, unasked := q.question()

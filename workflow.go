@@ -12,7 +12,8 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Workflow is the name of a workflow: a function that may wait for months, with the argument In and the result Out.
+// Workflow names a durable function with the input In and the result Out. The function survives crashes and
+// deployments, and may wait for months. Declare the name, register the function, and start a run:
 //
 //	const Trial pawl.Workflow[string, string] = "trial"
 //
@@ -24,25 +25,37 @@ import (
 //	})
 //	plan, err := Trial.Start(ctx, "ann", "ann@example.org").Wait(ctx)
 //
-// Each run has an id, which is its idempotency key: while the run is open, and for 7 days after its end ([Keep]), a start
-// with that id finds the run, whatever its argument. With [NewRun] an ended run gives way.
+// The id of a run is its idempotency key. While the run is open, and for 7 days after it ends ([Keep]), starting the
+// same id again returns the existing run, whatever the input. To reuse the id of an ended run, pass [NewRun].
 //
-// A run goes to disk for a wait of more than two minutes (the variable PAWL_SUSPEND_AFTER): its function ends in the wait, and
-// runs its deferred functions. When the wait is over, the function runs again from its top, and gets the recorded results in
-// the recorded order. So it must touch the outside only in actions ([ActOn]), use [Now], [Random] and [UUID], start goroutines
-// with [Branches], and keep no state but its local variables. A replay repeats no call, not even a read-only one, and no tell.
-// A tell is sent immediately. A name may come again, so loops and branches need no names of their own.
+// # The function must be deterministic
 //
-// A wait for a sleep or a question refuses a context with a deadline: use [Within]. A workflow cannot [Call] another workflow:
-// use [Workflow.Delegate].
+// After a crash or a long wait, Pawl replays the function: it runs again from the top, and each finished step returns
+// its recorded result. No finished action, call or tell is repeated. So:
 //
-// A run has at most 10,000 actions, calls, tells and waits. An endless loop continues with
-// TailSelf(ctx, Trial.Run, in).
+//   - put all side effects and outside reads into actions ([ActOn]);
+//   - use [Now], [Random] and [UUID] instead of the clock and random numbers;
+//   - use [Branches] instead of goroutines;
+//   - use [Within] instead of a context deadline, which a sleep or a wait for an event rejects;
+//   - keep state only in local variables.
+//
+// For a wait of more than two minutes (the variable PAWL_SUSPEND_AFTER), the run leaves memory. Its function then exits
+// inside the wait, and its deferred functions run.
+//
+// # Other rules
+//
+// A tell is sent immediately. Steps may repeat a name, so loops and branches need no unique names. A workflow cannot
+// [Call] another workflow; use [Workflow.Delegate].
+//
+// A run can have at most 10,000 actions, calls, tells and waits. For an endless loop, continue with TailSelf(ctx,
+// Trial.Run, in).
 type Workflow[In, Out any] string
 
-// Ref returns the actor of the run with an id, for [Offer], [Answer] and [Cancel]. With [Workflow.Run] it is the target of
-// [Call], [Tell], [Delegate], [Schedule] and [Undo]. Each firing of a repeating schedule starts a run whose id is this id, the
-// name of the schedule and the due time: "ann@monthly@2026-05-01T09:00:00Z".
+// Ref returns the address of the run with the given id, for [Offer], [Answer] and [Cancel]. Together with
+// [Workflow.Run], it is also a target for [Call], [Tell], [Delegate], [Schedule] and [Undo].
+//
+// Each firing of a repeating schedule starts its own run, whose id joins this id, the name of the schedule and the due
+// time: "ann@monthly@2026-05-01T09:00:00Z".
 func (w Workflow[In, Out]) Ref(id string) Ref[Workflow[In, Out]] {
 	return Ref[Workflow[In, Out]]{Type: string(w), ID: id}
 }
@@ -59,14 +72,24 @@ func (Workflow[In, Out]) isWorkflow() {}
 
 var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
 
-// Start starts the run with an id, unless there is one. Outside of methods it returns when that is committed, or with an
-// error in [Future.Err]. In a method the start is a tell, which is sent with the method's outcome, or else when the method waits
-// for the result. That method holds its actor meanwhile, so the run must not call the actor. The options are
-// [NewRun], [Within], [After] and [At]. [Future.Began] says whether the start has begun a run. A client's future belongs to the run
-// that the start has begun or found, and gives [ErrNotFound] once a later run has the id.
+// Start starts a run with the given id and input, and returns without waiting for it to finish. If a run with that id
+// exists, nothing starts and you get that run, so it is safe to repeat Start. [Future.Began] tells you which happened.
 //
-// If the function returns an error, Pawl sends the run's undos, and the run has failed. Register each error with which you end a run on
-// purpose ([RegisterError]): after any other error a run that has no undos is parked, so that an operator sees the error.
+//	run := Order.Start(app.Context(ctx), "17", 2500)
+//	if err := run.Err(); err != nil { ... } // the start may not be stored
+//	parcel, err := run.Wait(ctx)            // optional
+//
+// The options are [NewRun], [Within], [After] and [At].
+//
+// If the workflow returns a declared error ([RegisterError], [Final]), the run fails and Pawl runs its undos. If it
+// returns any other error of its own, or panics, Pawl parks the run and undoes nothing. Deploy a fix, and the run
+// continues.
+//
+// In a client, Start returns when the start is committed. The future belongs to that one run, and returns [ErrNotFound]
+// once a later run has taken the id.
+//
+// In a method, the start is sent when the method succeeds, like a tell, or earlier if the method waits for the result.
+// A waiting method keeps its actor locked, so the run must not call that actor.
 func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...TellOption) *Future[Out] {
 	r, err := prepare(ctx, w.Ref(id), w.Run)
 	if r.call.Tracked = true; err == nil {
@@ -90,17 +113,19 @@ func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...
 	return f
 }
 
-// Delegate starts the run with an id as a child of the calling workflow, and returns a question whose answer is the child's result:
+// Delegate starts a child workflow with the given id. Wait for its result with [Question.Wait], [All] or [Any]:
 //
 //	visa, err := Visa.Delegate(ctx, id, city).Wait(ctx)
 //
-// The step has the name of the child's workflow. The answer is [ErrKeyReused] if the id has a run already. The function [Delegate]
-// has the rules and the options, and takes another name for the step.
+// The wait returns [ErrKeyReused] if a run with that id already exists; see [UniqueID]. The step is named after the
+// child's workflow. The function [Delegate] describes the rules and options, and lets you choose another name for the
+// step.
 func (w Workflow[In, Out]) Delegate(ctx context.Context, id string, in In, opts ...TellOption) *Question[Out] {
 	return Delegate(ctx, string(w), w.Ref(id), w.Run, in, opts...)
 }
 
-// Attach returns the run with an id, and does not start one. [Future.Wait] returns [ErrNotFound] if there is none.
+// Attach returns a [Future] for the existing run with the given id, so that any process can wait for its result. It
+// does not start a run: [Future.Wait] returns [ErrNotFound] if there is none.
 func (w Workflow[In, Out]) Attach(ctx context.Context, id string) *Future[Out] {
 	o, err := originOf(ctx)
 	if err != nil {
@@ -142,8 +167,13 @@ func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 	return step.Await(func(ctx context.Context) (*engine.Outcome, error) { return a.run().OutcomeOf(ctx, a.id, a.start) }).Outcome(ctx)
 }
 
-// RegisterWorkflow makes the app host a workflow, whose code is f. Call it as [Register]. Besides [Keep], it takes the
-// options of a type, such as a [Backoff], [RetryErrors], and [Limited] for [Workflow.Run].
+// RegisterWorkflow makes this app host the workflow w, with f as its code. Call it between [Open] and [App.Start],
+// which returns any mistakes:
+//
+//	pawl.RegisterWorkflow(app, Order, order)
+//
+// f must be deterministic; see [Workflow]. The options include [Keep], [FormerStep], [LimitRuns], a [Backoff],
+// [RetryErrors], and [Limited] for [Workflow.Run].
 func RegisterWorkflow[In, Out any](app *App, w Workflow[In, Out], f func(context.Context, In) (Out, error), opts ...TypeOption) {
 	code := typedMethod[any, In, Out](func(_ any, ctx context.Context, in In) (Out, error) { return runApart(ctx, app, f, in) }).thunk()
 	host := &method{name: engine.WorkflowMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[Out]()}
@@ -152,7 +182,8 @@ func RegisterWorkflow[In, Out any](app *App, w Workflow[In, Out], f func(context
 	app.reg.addWorkflow(app, string(w), reflect.TypeOf(w), host, f == nil, opts)
 }
 
-// Keep sets the time for which an ended run of a workflow keeps its id and its result. The default is 7 days.
+// Keep sets how long Pawl keeps an ended run. During that time you can read its result, and starting its id again
+// starts nothing. The default is 7 days.
 func Keep(d time.Duration) TypeOption {
 	return typeFunc(func(r *registration) {
 		if d <= 0 || !r.t.isWorkflow() {

@@ -1,4 +1,6 @@
-// Package database runs a transaction in your own PostgreSQL as an action that happens exactly once:
+// Package database runs a transaction in your own PostgreSQL database exactly once, as an action of a workflow or a
+// method. A plain action could commit, crash before Pawl records that, and insert the row again in its retry. This
+// package prevents that:
 //
 //	db := database.New(pool) // a *sql.DB; NewPgx takes a pool of pgx
 //
@@ -7,36 +9,41 @@
 //		return id, err
 //	}, item)
 //
-// The package links no driver. docs/guides/database.md is its guide.
+// Create the package's table first, with [Schema] and [Owners]. The package links no driver. The guide is
+// docs/guides/database.md.
 //
 // # How it works
 //
-// Each transaction first inserts the action's idempotency key into the table of [Schema], and stores its result in that
-// row before it commits. A later try finds the row, and returns the result without running the statements. While an
-// earlier try is still open, PostgreSQL makes the later one wait for it, since both insert the same primary key.
+// Each transaction first inserts the action's idempotency key into that table, and stores its result in the same row
+// before it commits. A retry finds the row, and returns the result without running your statements. If the earlier
+// attempt is still open, PostgreSQL makes the retry wait for it, because both insert the same primary key.
 //
-// A try finds a row in one of four states. The column result tells them apart, so that all releases can share a table:
+// An attempt finds the row in one of four states. The column result tells them apart, so that all releases can share a
+// table:
 //
-//	new        'open', inserted by this transaction   the code runs
-//	committed  JSON                                   the try returns that result
-//	closed     NULL                                   an undo or a refusal has closed it, and no try can commit under the key
-//	open       'open', inserted by another one        the code has committed by itself: the invocation is parked
+//	new        'open', inserted by this transaction   your code runs
+//	committed  JSON                                   the attempt returns that result
+//	closed     NULL                                   after an undo or a declared error; nothing can commit under the key
+//	open       'open', inserted by another one        your code called Commit itself: the invocation is parked
 //
-// An undo may arrive although the transaction has not committed, or not yet. [Revert] therefore takes the same row, and
-// closes it. First it takes a row of its own, the receipt, whose key is the id of the undo. The result of the receipt is
-// the key of the action that has taken the transaction back, which tells a repeated try from a second Revert.
+// An undo may run although the transaction has not committed, or not yet. [Revert] therefore locks the same row, and
+// closes it. Before that it locks a row of its own, the receipt, whose key is the id of the undo. The receipt stores
+// the key of the action that undid the transaction, which tells a retry from a second Revert.
 //
-// A try that has had no answer may still be on its way. So a later try that is refused closes the row too, and only then reports the
-// refusal. If that report is lost, the next try finds the row closed, and the action continues under a new key.
+// An attempt whose response was lost may still be running. So if a retry ends with a declared error, it closes the row
+// before it reports the error. If that report is lost too, the next attempt finds the row closed, and the action
+// continues under a new key.
 //
-// A missing row means that the transaction has not committed, unless the row was deleted too early. So Revert parks its undo if Pawl has
-// recorded the success of the transaction, or if the trigger of [Owners] has noted a deletion that may have reached the row.
+// A missing row means that the transaction did not commit, unless someone deleted the row too early. So Revert parks
+// its undo if Pawl has recorded that the transaction succeeded, or if the trigger of [Owners] has noted a deletion that
+// may have included the row.
 //
-// The packages for TypeScript, Python and Java use the same table and statements. Package spec/transaction is the model.
+// The packages for TypeScript, Python and Java use the same table and statements. Package spec/transaction is the
+// model.
 package database
 
-// Schema creates the table of keys, unless it exists. Run it with your migrations. The command pawl database prune
-// deletes the rows that are no longer needed.
+// Schema is the SQL that creates the table of idempotency keys, unless it exists. Run it with your migrations. The
+// command `pawl database prune` deletes the rows that are no longer needed.
 const Schema = `CREATE TABLE IF NOT EXISTS pawl_transactions (
 	key        text PRIMARY KEY, -- the idempotency key of the action
 	result     text,             -- JSON, or open until the code has returned, or NULL if an undo has closed the key
@@ -45,8 +52,10 @@ const Schema = `CREATE TABLE IF NOT EXISTS pawl_transactions (
 	created    timestamptz NOT NULL DEFAULT now()
 )`
 
-// Owners gives each new row an owner, which is the application that has written it. The command pawl database prune deletes
-// only the rows of its own application, so several can share the table. A trigger notes all other deletions, for [Revert].
-// Run these statements after [Schema]. They may run again, and beside the transactions of any release.
+// Owners is the SQL that lets several applications share the table. It marks each new row with the application that
+// wrote it, so that `pawl database prune` deletes only that application's rows. It also adds a trigger that notes all
+// other deletions, for [Revert].
+//
+// Run it after [Schema]. It is safe to run again, and while any release is running transactions.
 const Owners = `ALTER TABLE pawl_transactions ADD COLUMN IF NOT EXISTS owner text NOT NULL DEFAULT COALESCE(current_setting('pawl.owner', true), '');
 ` + notePruned

@@ -7,7 +7,8 @@ import (
 	"errors"
 )
 
-// DB is a pool of connections whose transactions have the type Tx. It is safe for concurrent use.
+// DB wraps your connection pool for [Transact], [TransactOn] and [Revert]. Tx is the driver's transaction type. Create
+// it with [New] or [NewPgx]. It is safe for concurrent use.
 type DB[Tx any] struct {
 	begin     func(context.Context) (Tx, *control, error)
 	isolation sql.IsolationLevel
@@ -42,7 +43,7 @@ func New(pool *sql.DB) *DB[*sql.Tx] {
 	}}
 }
 
-// beginOnConn is pool.BeginTx, and also returns the connection. Like that function it passes over idle connections that have died.
+// beginOnConn is pool.BeginTx, and also returns the connection. Like that function it skips idle connections that have died.
 func beginOnConn(ctx context.Context, pool *sql.DB) (*sql.Conn, *sql.Tx, error) {
 	for idle := pool.Stats().Idle; ; idle-- {
 		conn, err := pool.Conn(ctx)

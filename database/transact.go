@@ -13,25 +13,30 @@ import (
 
 var errClosed = pawl.Final(errors.New("the key of the transaction is closed: its undo has run"))
 
-// Transact runs f in a transaction, as the action with this name ([pawl.Act]). The statements of f commit once, together
-// with its result, however often the action is tried. If they have committed before, Transact returns the stored result
-// and does not run f. The result is stored as JSON, whatever the codec of the application is.
+// Transact runs f in a database transaction, as an action with the given name ([pawl.Act]). The statements of f commit
+// exactly once, however often the action is retried. If they have already committed, Transact returns the stored result
+// and does not run f. The result is stored as JSON, whatever codec the application uses.
 //
-// If f commits, or rolls back and returns no error, the invocation is parked.
-// f may run several times, so it should have no effect outside of tx. It runs
-// again after a serialization failure, a deadlock, a time-out and a lost connection. Each error rolls the
-// transaction back. Bad data, a violated constraint and a trigger's exception are refusals, and so is an
-// error that is registered or marked [pawl.Final]. The error of a wrong statement, such as for a missing table, is returned too, but
-// passing it on counts as a panic. Any other error is tried again as in Act. In edition 2 a refusal reaches
-// the caller also after a try without an answer, since Pawl first makes sure that the earlier try can no longer commit.
+// Do not call Commit or Rollback in f: if f commits, or rolls back and returns no error, Pawl parks the invocation. f
+// may run several times, so it should have no side effect outside of tx.
 //
-// The options are those of Act. The method that a [pawl.Undo] names should call [Revert].
+// Any error rolls the transaction back. The next step depends on the error:
+//
+//   - After a serialization failure, a deadlock, a timeout or a lost connection, f runs again.
+//   - Bad data, a violated constraint, a trigger's exception, and an error that is registered or marked [pawl.Final]
+//     are not retried, and Transact returns them. That holds even after a lost response, because Pawl first makes sure
+//     that the earlier attempt can no longer commit.
+//   - The error of a wrong statement, such as a missing table, is returned too. If your code returns it, Pawl treats
+//     that like a panic.
+//   - Any other error is retried as in [pawl.Act].
+//
+// The options are those of [pawl.Act]. To undo the transaction, pass a [pawl.Undo] whose method calls [Revert].
 func Transact[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error), opts ...pawl.ActOption) (T, error) {
 	return pawl.Act(dispatch.AsTransaction(ctx), name, func(ctx context.Context) (T, error) { return commitOnce(ctx, db, name, f) }, opts...)
 }
 
-// TransactOn is [Transact] for a function that takes an input, as [pawl.ActOn] is for Act. Prefer it in a workflow, whose
-// replay then finds the transaction by its name and its input.
+// TransactOn is [Transact] for a function that takes an input. Prefer it in a workflow, because Pawl then detects a
+// replay that reaches the transaction with a different input, as with [pawl.ActOn].
 func TransactOn[Tx, In, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx, In) (T, error), in In, opts ...pawl.ActOption) (T, error) {
 	return pawl.ActOn(dispatch.AsTransaction(ctx), name, func(ctx context.Context, in In) (T, error) {
 		return commitOnce(ctx, db, name, func(ctx context.Context, tx Tx) (T, error) { return f(ctx, tx, in) })
@@ -57,12 +62,15 @@ func commitOnce[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(
 	return out, err
 }
 
-// Revert takes back a transaction, in the method that the [pawl.Undo] of its [Transact] names. If that transaction has
-// committed, f gets its result, and the statements of f commit once. Otherwise f does not run, and the transaction can
-// no longer commit. A second Revert of a committed transaction parks the undo, and so does a key whose row may have been
+// Revert undoes a transaction. Call it in the method that you passed to [Transact] with [pawl.Undo]. If the transaction
+// committed, f gets its result, and the statements of f commit exactly once. Otherwise f does not run, and the
+// transaction can no longer commit.
+//
+// Pawl parks the undo if you call Revert twice for one committed transaction, or if the row of its key may have been
 // pruned. In all other respects Revert is like Transact.
 //
-// In the undo of anything else, such as a call or a plain action, Revert finds no transaction and never runs f.
+// Revert works only for transactions. In the undo of a call or a plain action, it finds no transaction and never runs
+// f.
 func Revert[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx, T) error, opts ...pawl.ActOption) error {
 	undone := pawl.UndoneID(ctx)
 	if undone == "" {
@@ -105,7 +113,7 @@ func revertOnce[T any](ctx context.Context, receipt *keyRow, undone string, f fu
 	return row.store(ctx, "")
 }
 
-// resultOf returns the result that an earlier try has committed.
+// resultOf returns the result that an earlier attempt has committed.
 func resultOf[T any](key *keyRow) (out T, _ error) {
 	if key.state == stateClosed {
 		return out, errClosed

@@ -19,7 +19,7 @@ const conflictRuns = 10
 
 // try makes one try of an action: it runs work in a transaction that holds the row of a key. An error counts only when a
 // second transaction has found no row, since the code may have committed before it failed.
-// After a refusal, that transaction closes the key if isDeclared is not nil (dispatch.ClosingOf).
+// After a declared error, that transaction closes the key if isDeclared is not nil (dispatch.ClosingOf).
 func (db *DB[Tx]) try(ctx context.Context, key string, isDeclared func(error) bool, work func(Tx, *keyRow) error) error {
 	var worked, rolledBack, closes bool
 	err := db.runPastConflicts(ctx, key, func(tx Tx, row *keyRow) error {

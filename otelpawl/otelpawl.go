@@ -1,12 +1,13 @@
-// Package otelpawl makes OpenTelemetry spans of the methods, actions and calls of an app:
+// Package otelpawl creates OpenTelemetry spans for the workflows, methods, actions and calls of an app. Add its hook
+// before you start the app:
 //
 //	app.Around(otelpawl.Hook(otel.GetTracerProvider()))
 //
-// Trace context and baggage are recorded with each request, as labels. So a retry in another
-// process, a reminder, an undo, and the step after a question belong to the trace that has caused
-// them. The context of a method has the span and the baggage, for other instrumented libraries.
+// Pawl records the trace context and the baggage with each request, as labels. So a retry in another process, a
+// reminder, an undo and the code after a long wait all belong to the trace that caused them. The context of your code
+// carries the span and the baggage, for other instrumented libraries.
 //
-// It is a module of its own, so that Pawl does not depend on OpenTelemetry.
+// The package is a separate module, so that Pawl does not depend on OpenTelemetry.
 package otelpawl
 
 import (
@@ -79,8 +80,8 @@ func attributes(op *pawl.Op) []attribute.KeyValue {
 // those were set later, and take precedence over the span and the baggage of the context.
 type injectedKey struct{}
 
-// Inject returns a context whose labels contain the span and the baggage of ctx. The hook does
-// that for all requests; call it for outbox.Tell, which has no hooks.
+// Inject returns a context whose labels contain the span and the baggage of ctx. You need it only for the functions of
+// package outbox, which run no hooks. For all other requests, [Hook] does this for you.
 func Inject(ctx context.Context) context.Context {
 	labels := propagation.MapCarrier{}
 	for _, m := range baggage.FromContext(ctx).Members() {

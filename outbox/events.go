@@ -14,16 +14,19 @@ import (
 
 // The methods of the rows that are no tells.
 const (
-	// offerMethod is that of an offer. The input is its value, and the labels are "name" and perhaps "key".
+	// offerMethod is that of an event. The input is its value, and the labels are "name" and perhaps "key".
 	offerMethod = "@offer"
-	// nextRunMethod is that of an offer with pawl.NextRun. It has one more label, "input", with the JSON of the start.
+	// nextRunMethod is that of an event with pawl.NextRun. It has one more label, "input", with the JSON of the start.
 	nextRunMethod = "@offer_next_run"
-	// cancelMethod is that of a cancel that waits for its run. The input is its reason, as a JSON string.
+	// cancelMethod is that of a cancellation that waits for its run. The input is its reason, as a JSON string.
 	cancelMethod = "@cancel"
 )
 
-// Offer is pawl.Offer as a part of the transaction tx. The key is that of pawl.Key, and may be empty. To start a
-// workflow with the offer, [Tell] its Run in the same transaction. After the commit, pawl.Request with the same key gets the run's reply.
+// Offer is pawl.Offer as part of your transaction tx: the event is sent if and only if tx commits. The key drops
+// duplicates as pawl.Key does, and may be empty.
+//
+// To start the run together with the event, [Tell] the workflow's Run in the same transaction. To get the run's reply,
+// call pawl.Request with the same key after the commit.
 func Offer[A any](ctx context.Context, tx Tx, to pawl.Ref[A], name string, value any, key string) error {
 	return offer(ctx, tx.ExecContext, to, offerMethod, value, map[string]string{"name": name, "key": key})
 }
@@ -41,7 +44,8 @@ func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, .
 	return add(ctx, exec, to, method, encoded, labels)
 }
 
-// OfferOrStartNext is [Offer] with the options OrStart(in) and pawl.NextRun: it starts a run unless an open run receives the offer.
+// OfferOrStartNext is like [Offer], but starts a new run with the input in unless an open run receives the event. It
+// corresponds to the options OrStart(in) and pawl.NextRun.
 func OfferOrStartNext[In, Out any](ctx context.Context, tx Tx, to pawl.Ref[pawl.Workflow[In, Out]], name string, value any, key string, in In) error {
 	return offerOrStartNext(ctx, tx.ExecContext, to, name, value, key, in)
 }
@@ -61,7 +65,8 @@ func offerOrStartNext[In, Out, Tag any](
 	return offer(ctx, exec, to, nextRunMethod, value, map[string]string{"name": name, "key": key, "input": string(input)})
 }
 
-// Cancel cancels the run of a workflow if tx commits. If the run has not started by then, the cancel waits for it: see pawl.OrWait.
+// Cancel cancels a run if and only if tx commits. If the run has not started by then, the cancellation is buffered
+// until it does, as with pawl.OrWait.
 func Cancel[In, Out any](ctx context.Context, tx Tx, run pawl.Ref[pawl.Workflow[In, Out]], reason string) error {
 	return cancel(ctx, tx.ExecContext, run, reason)
 }
@@ -79,7 +84,7 @@ func cancel[A, Tag any](ctx context.Context, exec func(context.Context, string, 
 	return add(ctx, exec, run, cancelMethod, encoded, map[string]string{})
 }
 
-// offer returns the offer of a row with one of these methods. pawl.Offer would encode the value anew, and drop the marks of the other SDKs.
+// offer returns the event of a row with one of these methods. pawl.Offer would encode the value anew, and drop the marks of the other SDKs.
 func (x *row) offer(labels map[string]string) (dispatch.Offer, error) {
 	to := engine.Actor{Type: x.typ, ID: x.id}
 	if x.method == cancelMethod {

@@ -1,18 +1,19 @@
-// Package outbox begins work in Pawl if, and only if, a transaction of your own in PostgreSQL
-// commits. [Tell] inserts a row into the table of [Schema], and a [Relay] turns rows into tells:
+// Package outbox starts work in Pawl if, and only if, your own PostgreSQL transaction commits. Without it, a crash
+// between your commit and your call to Pawl would leave an order that nothing processes.
+//
+// [Tell] inserts a row into the table of [Schema] as part of your transaction, and a [Relay] sends the committed rows
+// to Pawl:
 //
 //	relay := outbox.Register(app, db) // before app.Start
 //	go relay.Run(ctx)                 // after it
 //
 //	err := outbox.Tell(ctx, tx, order, (*Order).Place, purchase)
 //
-// Each row is told exactly once, on any engine. Rows are told in order if one transaction has
-// inserted them, or if the first was committed before the second was inserted. The application
-// must use the default codec.
+// Each row is sent exactly once, on any engine. Two rows are sent in order if one transaction inserted both, or if the
+// first was committed before the second was inserted. The application must use the default codec.
 //
-// The relay is an actor. It notes the keys of the rows that it tells in its state, in one record
-// with the tells, and deletes these rows in its next run. Each tell also has an idempotency key,
-// for the case that a fail-over brings deleted rows back.
+// The relay is an actor. It stores the keys of the rows that it sends atomically with the tells, and deletes those rows
+// in its next round. Each tell also has an idempotency key, in case a database failover brings deleted rows back.
 package outbox
 
 import (
@@ -28,8 +29,8 @@ import (
 	"github.com/pawl-go/pawl/internal/probe"
 )
 
-// Schema creates the table, unless it exists. Run it and [Owners] with your migrations. Other programs and
-// triggers insert type, id, method and input, and perhaps labels.
+// Schema is the SQL that creates the outbox table, unless it exists. Run it and [Owners] with your migrations. Other
+// programs and triggers can insert rows too: they set type, id, method and input, and optionally labels.
 const Schema = `CREATE TABLE IF NOT EXISTS pawl_outbox (
 	n      bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	key    uuid NOT NULL UNIQUE DEFAULT gen_random_uuid(), -- n may be given out again after a fail-over
@@ -50,9 +51,9 @@ type Tx interface {
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 }
 
-// Tell is pawl.Tell as a part of the transaction tx: the request is sent if tx commits, with the
-// labels of ctx. It needs no running app. The row belongs to the app of ctx, or else to that
-// which PAWL_APP names.
+// Tell is pawl.Tell as part of your transaction tx: the request is sent if and only if tx commits. It carries the
+// labels of ctx. Tell needs no running app. The row belongs to the app of ctx, or else to the application that PAWL_APP
+// names.
 func Tell[A, In, Out any](ctx context.Context, tx Tx, to pawl.Ref[A], m func(A, context.Context, In) (Out, error), in In) error {
 	return tell(ctx, tx.ExecContext, to, m, in)
 }

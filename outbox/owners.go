@@ -8,11 +8,12 @@ import (
 	"github.com/pawl-go/pawl/internal/probe"
 )
 
-// Owners are the statements that give each row an owner, so that several applications can share the table. Run them after
-// [Schema]. They may run again, and beside the senders and relays of any release.
+// Owners is the SQL that lets several applications share the outbox table, by giving each row an owner. Run it after
+// [Schema]. It is safe to run again, and while any release is sending or relaying.
 //
 // The owner is the setting pawl.app of the sender's connection, or else the application that [Tell] knows. Each relay
-// enters its application into pawl_outbox_relays, and sends rows without an owner only if no other application is there.
+// registers its application in pawl_outbox_relays. It sends rows without an owner only if no other application is
+// registered there.
 const Owners = `ALTER TABLE pawl_outbox ADD COLUMN IF NOT EXISTS app text NOT NULL
 	DEFAULT COALESCE(NULLIF(current_setting('pawl.app', true), ''), current_setting('pawl.sender', true), '');
 CREATE INDEX IF NOT EXISTS pawl_outbox_app ON pawl_outbox (app, n);

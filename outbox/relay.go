@@ -26,9 +26,10 @@ const (
 	patience   = 30 * time.Second // with the database
 )
 
-// Relay sends the rows of the outbox. Its fields may be set before Run.
+// Relay sends the committed rows of the outbox to Pawl. Get it from [Register], and set its fields before you call
+// [Relay.Run].
 type Relay struct {
-	Every  time.Duration // between two looks at an empty table; default 100 ms
+	Every  time.Duration // how often to poll an empty table; default 100 ms
 	Logger *slog.Logger  // default slog.Default()
 
 	app *pawl.App
@@ -37,17 +38,18 @@ type Relay struct {
 	failing atomic.Bool // the last look of Run has failed
 }
 
-// Register makes the app a host of the actor type "PawlOutbox", before the app starts. An
-// application has one outbox: all its components must name the same table, on the primary server.
-// For a pool of pgx, db is stdlib.OpenDBFromPool(pool).
+// Register prepares the app to relay the outbox in db, by registering the actor type "PawlOutbox". Call it before
+// app.Start, and [Relay.Run] afterwards. For a pool of pgx, pass stdlib.OpenDBFromPool(pool).
+//
+// An application has one outbox, so all its workers must use the same table, on the primary server.
 func Register(app *pawl.App, db *sql.DB) *Relay {
 	r := &Relay{Every: 100 * time.Millisecond, Logger: slog.Default(), app: app, db: db}
 	pawl.RegisterFunc(app, func(string) *mover { return &mover{relay: r} })
 	return r
 }
 
-// Run sends rows until ctx ends. It logs errors, shows them in pawl problems, and tries again.
-// Any number of processes may run it. An empty table causes no record in the engine.
+// Run sends rows until ctx ends. After an error it logs the error, lists it in `pawl problems`, and retries. Any number
+// of processes may call Run. Polling an empty table writes nothing to the engine.
 func (r *Relay) Run(ctx context.Context) {
 	ctx = r.app.Context(ctx)
 	var watching sync.WaitGroup

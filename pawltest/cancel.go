@@ -2,13 +2,14 @@ package pawltest
 
 import "github.com/pawl-go/pawl/engine"
 
-// Cancels sets the maximum number of cancels in a schedule of [Explore]. Default 0. They are for
-// the invocations that the scenario begins with pawl.Go or Workflow.Start: each is canceled at every step at which
-// it, or one of its callees or delegates, can fail. So prepare and check with pawl.Call, and accept both a
-// result and pawl.ErrCanceled from the future.
+// Cancels makes [Explore] also test cancellations, with up to n in one run. The default is 0. Each invocation that the
+// scenario starts with pawl.Go or Workflow.Start is canceled at every step at which it, a callee or a child can fail.
+//
+// So your checks must accept both a result and pawl.ErrCanceled from the future. Use pawl.Call for setup and checks,
+// because such calls are not canceled.
 func Cancels(n int) Option { return optionFunc(func(c *config) { c.cancels = n }) }
 
-// cancellable returns the invocation that a cancel at a place is for, or nil. w.mu is held.
+// cancellable returns the invocation that a cancellation at a place is for, or nil. w.mu is held.
 func (w *World) cancellable(p *place) *engine.Frame {
 	if root := p.owner(); w.mu.futures[root.ID] {
 		return root

@@ -123,8 +123,8 @@ func (o output) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// Context returns the context with which the scenario calls actors, as a client
-// outside. It ends with the run.
+// Context returns the context with which your scenario starts runs and calls actors. Its calls survive crashes, like
+// those of a client in another process. It ends with the scenario.
 func (w *World) Context() context.Context { return w.client.context() }
 
 // say adds a line to the output of the run, with its position in the test.

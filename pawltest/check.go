@@ -7,8 +7,8 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Check returns the result of [pawl.App.Check] for the types that register registers: whether a
-// next release would understand the data of this world.
+// Check tests whether a next release is compatible with the data in this world. It calls register on a new app, and
+// returns the result of [pawl.App.Check].
 func (w *World) Check(register func(app *pawl.App), ignore ...string) error {
 	app, err := pawl.Open(background, "pawltest:"+w.id+"/check", w.cfg.app)
 	if err != nil {
@@ -18,8 +18,8 @@ func (w *World) Check(register func(app *pawl.App), ignore ...string) error {
 	return errors.Join(app.Check(background, ignore...), app.Close())
 }
 
-// Rehearse returns the result of [pawl.App.Rehearse] for the workflows that register registers. It replays the runs of this
-// world, or the run in a file. An error ends the test.
+// Rehearse tests what the open runs of this world, or the run in a file, would do on a next release. It calls register
+// on a new app, and returns the result of [pawl.App.Rehearse]. An error fails the test.
 func (w *World) Rehearse(register func(app *pawl.App), o pawl.RehearseOptions) *pawl.Rehearsal {
 	w.Helper()
 	app, err := pawl.Open(background, "pawltest:"+w.id+"/check", w.cfg.app)

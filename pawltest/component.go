@@ -12,9 +12,8 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
-// Component is one component of the world's application. All of them are in one
-// process, which dies and starts again as a whole in [World.Crash]; each can die
-// alone.
+// Component is one worker of the application under test. [World.Host] returns one. You can kill, pause, drain and
+// restart each worker alone. [World.Crash] kills and restarts all of them together with the engine.
 type Component struct {
 	w     *World
 	name  string
@@ -28,7 +27,7 @@ type Component struct {
 	restarts int // the calls of Restart
 }
 
-// life is one start of a component, to its death.
+// life is one start of a worker, to its death.
 type life struct {
 	app    *pawl.App // nil until it has started
 	on     *session
@@ -43,20 +42,21 @@ func (l *life) close() {
 	}
 }
 
-// Component starts a component. It calls open, which must open an app on the engine
-// with the given URL, start it, and return it; open is called again whenever the
-// component starts again. Its context ends with the component, for goroutines that
-// belong to it. It must not wait for actors, nor share memory between its calls.
-// MissingTimeout and the limits of waiting requests belong to the engine: set them
-// with the option [Config].
+// Component starts a worker with your program's own startup function. If you only need to register types, use
+// [World.Host].
 //
 //	w.Component(bank.Open)
+//
+// open must open an app on the given engine URL, start it, and return it. It is called again at each restart, so it
+// must not share memory between its calls, and it must not wait for actors. Its context ends when the worker dies; use
+// it for the worker's goroutines. Set MissingTimeout and the limits on queued requests with the option [Config],
+// because they belong to the engine.
 func (w *World) Component(open func(ctx context.Context, engine string) (*pawl.App, error)) *Component {
 	w.Helper()
 	c := &Component{w: w, start: open}
 	w.mu.Lock()
 	c.rank = len(w.mu.components)
-	c.name = "component " + strconv.Itoa(c.rank+1)
+	c.name = "worker " + strconv.Itoa(c.rank+1)
 	w.mu.components = append(w.mu.components, c)
 	w.mu.Unlock()
 	if err := c.launch(); err != nil {
@@ -65,7 +65,8 @@ func (w *World) Component(open func(ctx context.Context, engine string) (*pawl.A
 	return c
 }
 
-// Host starts a component that hosts the types registered by register:
+// Host starts a worker with the workflows and actors that register registers. Pass the same function that production
+// uses. It is called again after each crash.
 //
 //	w.Host(func(app *pawl.App) { pawl.Register[Account](app) })
 func (w *World) Host(register func(app *pawl.App)) *Component {
@@ -83,7 +84,7 @@ func (w *World) Host(register func(app *pawl.App)) *Component {
 	})
 }
 
-// launch begins a life of the component.
+// launch begins a life of the worker.
 func (c *Component) launch() error {
 	ctx, cancel := context.WithCancel(background)
 	l := &life{cancel: cancel}
@@ -113,11 +114,10 @@ func (c *Component) begins(s *session) {
 	c.lives[len(c.lives)-1].on = s
 }
 
-// alive reports whether the component runs. w.mu is held.
+// alive reports whether the worker runs. w.mu is held.
 func (c *Component) alive() bool { return c.on != nil && c.on.alive() }
 
-// Kill kills the component: its running methods are lost. It stays dead until
-// Restart.
+// Kill crashes the worker, so its running methods are lost. It stays down until [Component.Restart].
 func (c *Component) Kill() {
 	c.w.ask(false, func() {
 		c.w.killComponent(c, nil)
@@ -125,7 +125,7 @@ func (c *Component) Kill() {
 	})
 }
 
-// Restart starts the component again. If it is running, it is killed first.
+// Restart starts the worker again. If the worker is running, it is killed first.
 func (c *Component) Restart() {
 	c.w.Helper()
 	c.w.ask(false, func() {
@@ -138,15 +138,15 @@ func (c *Component) Restart() {
 	c.w.note(event{kind: started, text: c.title() + " starts again"})
 }
 
-// Pause suspends the component until Unpause, like a long garbage collection or a
-// lost connection. The engine does not take it for dead.
+// Pause freezes the worker until [Component.Unpause], like a long garbage collection or a lost connection. The engine
+// does not declare it dead.
 func (c *Component) Pause() { c.w.ask(false, func() { c.paused = true }) }
 
-// Unpause resumes the component.
+// Unpause lets a paused worker continue.
 func (c *Component) Unpause() { c.w.ask(false, func() { c.paused = false }) }
 
-// Drain waits for the running methods, begins no others, and ends the component,
-// like a deployment. It stays down until Restart.
+// Drain shuts the worker down gracefully, as a deployment does: it starts no new methods, and waits for the running
+// ones. It stays down until [Component.Restart].
 func (c *Component) Drain() {
 	c.w.Helper()
 	app := c.App()
@@ -168,9 +168,8 @@ func (c *Component) Drain() {
 	c.w.note(event{kind: started, text: c.title() + " was drained"})
 }
 
-// App returns the component's app in its current life, or nil if it is dead. Calls
-// made with it outside of methods die with it; use [World.Context] for calls that
-// must survive.
+// App returns the worker's current app, or nil while the worker is down. Calls that you make through this app die with
+// the worker. Use [World.Context] for calls that must survive.
 func (c *Component) App() *pawl.App {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
@@ -180,7 +179,7 @@ func (c *Component) App() *pawl.App {
 	return c.lives[len(c.lives)-1].app
 }
 
-// title returns the component's name in a timeline.
+// title returns the worker's name in a timeline.
 func (c *Component) title() string {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
@@ -190,8 +189,8 @@ func (c *Component) title() string {
 	return c.name
 }
 
-// Crash kills the process with all its components, and starts it again at once.
-// Calls of the scenario that were waiting get their answers from the new process.
+// Crash kills the process with the engine and all workers, and starts it again at once. Waiting calls of the scenario
+// get their results from the new process.
 func (w *World) Crash() {
 	w.ask(false, func() { w.crash(nil) })
 	<-w.up
@@ -225,7 +224,7 @@ func (w *World) crash(at *place) {
 	w.restart(again...)
 }
 
-// killComponent kills one component alone, while nothing runs.
+// killComponent kills one worker alone, while nothing runs.
 func (w *World) killComponent(c *Component, at *place) {
 	on := c.on
 	if !c.alive() {
@@ -238,7 +237,7 @@ func (w *World) killComponent(c *Component, at *place) {
 	}
 }
 
-// bereave ends a component's session as the death of its process does: its
+// bereave ends a worker's session as the death of its process does: its
 // goroutines never continue, and only the contexts of its actions end.
 func (w *World) bereave(c *Component) {
 	w.mu.Lock()
@@ -272,7 +271,7 @@ func without[E any](list []E, gone func(E) bool) []E {
 	return rest
 }
 
-// restart starts components again, on a goroutine of its own.
+// restart starts workers again, on a goroutine of its own.
 func (w *World) restart(cs ...*Component) {
 	up := make(chan struct{})
 	w.up = up
@@ -291,7 +290,7 @@ func (w *World) restart(cs ...*Component) {
 	}()
 }
 
-// door is the engine.Engine of a component. It joins the world's engine.
+// door is the engine.Engine of a worker. It joins the world's engine.
 type door struct{ c *Component }
 
 var _ probe.Source = (*door)(nil)
@@ -312,7 +311,7 @@ func (d *door) Join(ctx context.Context, c engine.Component, h engine.Handler) (
 // Close implements engine.Engine. It does nothing: the engine belongs to the world.
 func (d *door) Close() error { return nil }
 
-// Trace implements trace.Source: the component's dispatcher records into the world's trace.
+// Trace implements trace.Source: the worker's dispatcher records into the world's trace.
 func (d *door) Trace() trace.Recorder { return trace.Of(d.c.w.eng) }
 
 // Probe implements probe.Source.

@@ -17,19 +17,18 @@ import (
 	"github.com/pawl-go/pawl/internal/probe"
 )
 
-// Context prepares an actor with empty cells, and returns the context of a method
-// that runs on it, so that a test can call its methods as plain Go functions,
-// without an engine:
+// Context lets you unit-test the methods of an actor as plain Go functions, without an engine. It gives the actor empty
+// durable fields, and returns the context to pass to its methods:
 //
 //	alice := new(Account)
 //	ctx := pawltest.Context(t, "alice", alice)
 //	balance, err := alice.Deposit(ctx, Deposit{Amount: 5})
 //
-// [Stub] answers nested calls, [Told] returns the tells, and [Tailed] checks a tail
-// call. For Pawl, all calls with one context belong to one method: they see the
-// writes of earlier ones, and share the names of actions, which run at once. [Undone] and
-// [Asked] return the undos and questions. The actor must be new, and of a type that can be
-// registered; ctx ends with the test.
+// Use [Stub] to answer the method's calls to other actors. [Told], [Tailed], [Undone] and [Asked] return its tells,
+// tail calls, undos and waits for events. Actions run at once.
+//
+// Pawl treats all calls with one context as a single method. So they see each other's writes, and their actions need
+// different names. The actor must be new, and of a type that can be registered. The context ends with the test.
 func Context[A any](t testing.TB, id string, actor A) context.Context {
 	t.Helper()
 	r := &rig{keyPrefix: dispatch.NewKeyPrefix(), t: t, over: make(chan struct{}), begun: make(chan *dispatch.Attempt, 1)}
@@ -111,8 +110,8 @@ func Told[A, In, Out any](ctx context.Context, m func(A, context.Context, In) (O
 	return inputs[In](r, m, dispatch.From(ctx).Held())
 }
 
-// Undone returns the inputs of the undos to a method that an error would send now, with a
-// context of [Context], in the order in which they were given.
+// Undone returns the inputs of the undos to method m that would run if the method under test failed now, in the order
+// in which they were added. ctx must come from [Context].
 func Undone[A, In, Out any](ctx context.Context, m func(A, context.Context, In) (Out, error)) []In {
 	r := rigOf(ctx)
 	r.t.Helper()
@@ -121,9 +120,10 @@ func Undone[A, In, Out any](ctx context.Context, m func(A, context.Context, In) 
 	return inputs[In](r, m, r.undos)
 }
 
-// Asked returns the subject of the question with a name that was asked with a context of
-// [Context]. It fails the test if there is none. To answer it, call the next method with a
-// pawl.Result; a method that waits for its answer needs a [World].
+// Asked returns the subject that the method under test passed to pawl.Ask with this name, and fails the test if there
+// is none. ctx must come from [Context].
+//
+// To simulate the event, call the next method with a pawl.Result. A method that blocks for the event needs a [World].
 func Asked[Subject any](ctx context.Context, name string) (subject Subject) {
 	r := rigOf(ctx)
 	r.t.Helper()

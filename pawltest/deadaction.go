@@ -27,7 +27,7 @@ func (observer) UntilDeath(ctx context.Context, try *dispatch.Attempt) (context.
 	return ctx, func() { stop(); end() }
 }
 
-// mortal wraps the code of a try so that it does not return after the death of its component.
+// mortal wraps the code of an attempt so that it does not return after the death of its worker.
 func (s *session) mortal(try *dispatch.Attempt, code func() (any, error)) func() (any, error) {
 	return func() (any, error) {
 		v, err := code()

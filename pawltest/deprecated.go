@@ -17,7 +17,7 @@ const (
 	AfterSync Step = "synced"
 )
 
-// Start starts a component.
+// Start starts a worker.
 //
 // Deprecated: Use [World.Component].
 func (w *World) Start(open func(ctx context.Context, engine string) (*pawl.App, error)) *Component {

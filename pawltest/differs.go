@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// build stands for one code. A scenario can bring other code with another component, or with Component.Restart.
+// build stands for one code. A scenario can bring other code with another worker, or with Component.Restart.
 type build struct {
 	component *Component
 	restarts  int
@@ -24,7 +24,7 @@ func (w *World) noteBuild(try *dispatch.Attempt, c *Component) {
 	w.mu.onlyBuild[id], w.mu.exact = present, w.mu.exact || exact
 }
 
-// failIfNotDeterministic fails an exploration if an exact run is parked because its replay differs on the code that has written its
+// failIfNotDeterministic fails an exploration if an exact run is parked because its replay is nondeterministic on the code that has written its
 // record. The checks of the scenario might not notice the parked run.
 func (w *World) failIfNotDeterministic(run *attempt, why *engine.Failure) {
 	w.mu.Lock()

@@ -1,5 +1,6 @@
-// Package pawltest tests actors: single methods without an engine, whole
-// applications on virtual time, and their behaviour after a failure at each step.
+// Package pawltest tests workflows and actors, including what they do after a crash. It needs no server, and its clock
+// is virtual, so a sleep of a month takes no time. This test crashes the process at every step, and checks the result
+// each time:
 //
 //	func TestTransfer(t *testing.T) {
 //		pawltest.Explore(t, func(w *pawltest.World) {
@@ -11,52 +12,48 @@
 //		})
 //	}
 //
-// # Three ways
+// # Three ways to test
 //
-//   - [Context] lets a test call a method as plain Go on a new actor. [Stub]
-//     answers its nested calls, [Told] and [Tailed] return its tells and tail
-//     calls.
-//   - [Run] runs a scenario once, in a [World]: Pawl's own code with a disk in
-//     memory and virtual time, which passes only when all goroutines wait. Its
-//     components can be killed, paused, drained and restarted.
-//   - [Explore] runs a scenario repeatedly and kills the process at each step that
-//     can fail ([Step]), first once per run and then twice. It reports the first
-//     run that fails a check as a timeline, with the command that repeats it and a
-//     hint.
+//   - [Context] lets you call one method as plain Go on a new actor. [Stub] answers its calls to other actors, and
+//     [Told] and [Tailed] return its tells and tail calls.
+//   - [Run] runs a scenario once in a [World]: the real engine with an in-memory disk, and a clock that advances only
+//     when all goroutines wait. You can kill, pause, drain and restart its workers.
+//   - [Explore] runs a scenario many times, and kills the process at each step that can fail ([Step]), first once per
+//     run and then twice. It prints the first run that fails your checks as a timeline, with a hint and the command
+//     that repeats it.
 //
-// [Main] belongs into the TestMain of each package whose tests may reach pawl.Open. It keeps
-// them away from the engine of a real deployment.
+// If the tests of a package may reach pawl.Open, call [Main] in its TestMain. That keeps them away from the engine of a
+// real deployment.
 //
 // The guide is docs/guides/testing.md.
 //
 // # How it works
 //
-// A run is a bubble of testing/synctest. The world holds every goroutine of a
-// component at each step: before its method begins, after it has sent, around its
-// outcome and its Sync. When nothing runs any more, it resumes one of them, or
-// delivers one answer, selected by the seed. So all events have one order, and a
-// schedule (the seed, and the steps that fail) is the same run each time.
-// Goroutines that a method starts itself are not ordered.
+// Each run is a bubble of testing/synctest. The world blocks every goroutine of a worker at each step: before its
+// method starts, after it sends, and before and after its result is recorded. When all are blocked, the seed selects
+// one to resume, or one response to deliver. So a schedule, which is a seed and a list of failures, always gives the
+// same run. Goroutines that a method starts itself are not ordered.
 //
-// A process that dies leaves only its disk: its goroutines never continue. The next
-// life opens an engine on that disk and starts the components again. The scenario
-// is a client outside and survives: it attaches to its pending calls by their ids.
-// Go cannot stop the code of an action that is waiting at that moment. In edition 3
-// its context ends, and nothing follows its return; earlier editions leave the context
-// alive. A fake that ignores the context plays a request that lands after the death.
+// When the process dies, only its disk survives, and its goroutines never continue. The world then opens an engine on
+// that disk and starts the workers again. Your scenario is a client outside of the process, so it survives, and its
+// pending calls reconnect.
+//
+// Go cannot stop an action that is blocked at the moment of the crash. In edition 3 its context ends, and nothing runs
+// after it returns; earlier editions leave the context alive. A fake service that ignores the context thus simulates a
+// request that lands after the crash.
 //
 // # Defaults that find mistakes
 //
-// An actor is dropped from memory after each outcome ([KeepInstances] turns that
-// off), so that state in a plain field is lost and the test notices. [Explore] also
-// keeps actors in memory, so that a plain field outlasts a failed method. Changing the
-// value of a cell in place fails the run. Every argument is encoded and decoded,
-// also within a process. Goroutines that are ready continue in an order selected by
-// the seed.
+//   - Each actor is dropped from memory after each method, so the test notices state in an ordinary (in-memory) field.
+//     [KeepInstances] turns that off.
+//   - [Explore] also has runs that keep actors in memory, so it notices an ordinary field that keeps the change of a
+//     failed method.
+//   - Changing the value of a durable field in place fails the test.
+//   - Every argument is encoded and decoded, even within a process.
+//   - Goroutines that are ready continue in an order that the seed selects.
 //
-// # What it does not find
+// # Limits
 //
-// Failures between two external actions of one method: add a step with [MayFail] in
-// the fake of the external service. Faults of real networks and disks, and power
-// cuts, are covered by Pawl's own tests.
+// Explore does not crash between two side effects inside one method or action, unless your fake service calls [MayFail]
+// between them. Faults of real networks and disks, and power cuts, are covered by Pawl's own tests.
 package pawltest

@@ -12,7 +12,7 @@ import (
 )
 
 // The engines of tests have URLs with a scheme of their own: "pawltest:7/0" is the
-// engine of world 7 for component 0. So a test can use the program's own function
+// engine of world 7 for worker 0. So a test can use the program's own function
 // that opens its app.
 
 func init() { engine.Register("pawltest", openDoor) }
@@ -55,7 +55,7 @@ func openDoor(_ context.Context, u *url.URL, _ engine.Options) (engine.Engine, e
 	return open(part)
 }
 
-// door returns the engine for the client or a component of the world.
+// door returns the engine for the client or a worker of the world.
 func (w *World) door(part string) (engine.Engine, error) {
 	switch part {
 	case "client":

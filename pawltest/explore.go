@@ -16,9 +16,17 @@ import (
 var replayFlag = flag.String("pawltest.schedule", "",
 	"run only this schedule in pawltest.Explore, in the form that it prints")
 
-// Run runs a scenario once, in a world without failures except those that the
-// scenario causes: with the methods of [Component], [World.Crash] and
-// [World.FailNext]. Time is virtual and begins at midnight of January 1, 2000.
+// Run runs a scenario once, on a real engine with an in-memory disk and a virtual clock. Use it to test your logic,
+// including long sleeps, and use [Explore] to test crashes.
+//
+//	pawltest.Run(t, func(w *pawltest.World) {
+//		w.Host(register)
+//		parcel, err := Order.Start(w.Context(), "17", 2500).Wait(w.Context())
+//		...
+//	})
+//
+// Nothing fails unless the scenario causes it, with [World.Crash], [World.FailNext] or the methods of [Component]. The
+// clock starts at midnight on January 1, 2000.
 func Run(t *testing.T, scenario func(w *World), opts ...Option) {
 	t.Helper()
 	cfg, err := newConfig(opts, testing.Short())
@@ -38,26 +46,21 @@ func Run(t *testing.T, scenario func(w *World), opts ...Option) {
 	}
 }
 
-// Explore runs a scenario repeatedly: first without a failure, then with a failure
-// of the process at each step that can fail, first one per run and then two. If the
-// scenario has several components, each also fails alone. The checks of the
-// scenario must pass in every run. The first schedule for which they do not fails
-// the test, with a timeline, the command that repeats it, and a hint.
+// Explore tests that your code survives a crash at any step. It runs the scenario first without a failure, then with
+// one crash at each step that can fail, and then with two. With several workers, each also crashes alone. Your checks
+// must pass every time. Otherwise the test fails with a timeline, a hint, and the command that repeats that run.
 //
-// These runs drop each actor from memory after each outcome, so that state in a plain
-// field is lost. If an actor gets several requests, further runs keep it in memory, as
-// production does: without a failure, and with one at each step.
+// Write the scenario as plain sequential code: start workers with [World.Host], make calls with [World.Context], and
+// check the results. The scenario is a client outside of the crashing process, so its calls still return, and a crash
+// does not reset its variables. Create all fakes and other objects inside the scenario, because it runs many times.
 //
-// In edition 3, one further run replays each workflow after each of its steps, also
-// after the last one. The clock does not move for that; the command pawlvet finds
-// the workflows that read it. A run that is parked because its replay differs fails
-// the test, unless the run has moved to another component or met [Component.Restart].
+// Explore drops each actor from memory after each method, so that state in an ordinary (in-memory) field is lost. If an
+// actor gets several requests, further runs keep it in memory as production does, without a crash and with one at each
+// step.
 //
-// The scenario is plain sequential code that starts components, calls actors with
-// [World.Context], and checks the results. It is a client outside of the process
-// that dies: its calls return, with the answer of the first life that has one. It
-// must create all objects that it uses in each run. Its variables are outside the
-// process: a failure does not reset them.
+// In edition 3, one more run replays each workflow after each of its steps. A nondeterministic replay fails the test,
+// unless the run has moved to another worker or met [Component.Restart], which may bring other code. The clock does not
+// move for these replays, so use the command pawlvet to find workflows that read it.
 func Explore(t *testing.T, scenario func(w *World), opts ...Option) {
 	t.Helper()
 	cfg, err := newConfig(opts, testing.Short())

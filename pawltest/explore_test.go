@@ -151,7 +151,7 @@ func TestMistakesAreFound(t *testing.T) {
 		}},
 		"plain fields taken for state": {plainField, []string{
 			"the total is 5, <nil>; want 10",
-			"Cart.total is a plain field: what Cart.Add wrote into it is gone",
+			"Cart.total is an ordinary (in-memory) field: what Cart.Add wrote into it is gone",
 			"pawl.Value",
 		}},
 		"a slice changed in place": {sliceInPlace, []string{

@@ -22,8 +22,8 @@ func (w *World) keepsInstances() bool { return w.cfg.keep || w.plan.keeps }
 type memory struct {
 	uses    []*use // in the order of their beginnings
 	running map[*dispatch.Attempt]*use
-	served  map[string]bool        // the actors on which a method has begun
-	reuses  bool                   // a further method has begun on one of them
+	served  map[string]bool        // the actors on which a method has started
+	reuses  bool                   // a further method has started on one of them
 	maps    map[unsafe.Pointer]any // actor that had the map when a method began
 	lent    map[string]bool        // fields whose map is shared by several actors
 }
@@ -102,7 +102,7 @@ func (w *World) outlastingFields(events []event) (hints []string) {
 		case u.isCallBack && changes != "":
 			hint = fmt.Sprintf("the call back %s failed, but the waiting method still sees its change of %s.", nameOf(u.by.Request), changes)
 		case stays && (changes != "" || w.plan.keeps):
-			hint = fmt.Sprintf("%s has failed without a write, so its actor stays in memory, with its change of %s.", nameOf(u.by.Request), cmp.Or(changes, "any plain field"))
+			hint = fmt.Sprintf("%s has failed without a write, so its actor stays in memory, with its change of %s.", nameOf(u.by.Request), cmp.Or(changes, "any ordinary field"))
 		default:
 			continue
 		}
@@ -129,7 +129,7 @@ func (w *World) lostFields() (hints []string) {
 	}
 	for _, u := range w.mu.memory.uses {
 		for _, field := range w.mu.memory.ownChanges(u) {
-			hints = append(hints, fmt.Sprintf("%s is a plain field: what %s.%s wrote into it is gone when the actor leaves memory, "+
+			hints = append(hints, fmt.Sprintf("%s is an ordinary (in-memory) field: what %s.%s wrote into it is gone when the actor leaves memory, "+
 				"which in this test happens %s. To keep the value, make the field a pawl.Value.", field, u.by.Actor.Type, u.by.Method, when))
 		}
 	}

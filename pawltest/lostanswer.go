@@ -8,11 +8,13 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// LostAnswers sets the maximum number of lost answers in a schedule of [Explore]. Default 0. The code of
-// an action has returned a value, and its try ends as by a time-out. Each lost answer is explored twice:
-// the next try runs, or it is refused with the code "explore.refused" and does not run. So accept both a
-// result and an error for which pawl.OutcomeUnknown is true. The actions of undos and deferred methods are not refused,
-// and an action with pawl.AtMostOnce has no next try.
+// LostAnswers makes [Explore] also test lost responses, with up to n in one run. The default is 0. The action runs and
+// takes effect, but Pawl sees a timeout instead of its result.
+//
+// Each lost response is tested twice: the retry either runs normally, or fails with the declared error
+// "explore.refused" without running. So your checks must accept both a result and an error for which
+// pawl.OutcomeUnknown is true. The retries of undos and deferred methods never fail in this way, and an action with
+// pawl.AtMostOnce has no retry.
 func LostAnswers(n int) Option { return optionFunc(func(c *config) { c.lostAnswers = n }) }
 
 // beforeAnswer is the step at which an answer can be lost. Nothing else fails there, since BeforeResult follows.
@@ -46,7 +48,7 @@ func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (
 	return nil, errLost
 }
 
-// lostAnswers returns a hint for each lost answer that another try follows.
+// lostAnswers returns a hint for each lost answer that another attempt follows.
 func lostAnswers(events []event) (hints []string) {
 	for _, e := range events {
 		if e.kind == answerLost && !e.atMostOnce {

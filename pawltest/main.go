@@ -13,14 +13,17 @@ import (
 // productionVariables lead to the systems of a real deployment, or only fit its engine.
 var productionVariables = []string{"PAWL_OUTBOX", "PAWL_TOKEN", webhook.Variable, encryption.Variable}
 
-// Main runs the tests of a package with an engine of their own, so that no test takes real work, and no real process takes the work of a test:
+// Main gives the tests of a package their own engine. Without it, a test that reaches pawl.Open with your production
+// URL could take real work and run it against its mocks.
 //
 //	func TestMain(m *testing.M) { pawltest.Main(m) }
 //
-// pawl.Open then opens an engine in a temporary directory, whatever its URL names. All tests of the package share that engine, on real time.
-// Only the engines of [Run] and [Explore], and those in a directory that a test has made with TempDir, are opened as named.
-// For child processes, Main sets PAWL_ENGINE to its engine, and removes PAWL_OUTBOX, PAWL_TOKEN, PAWL_WEBHOOK and PAWL_ENCRYPTION_KEY.
-// It does not replace the application's own database.
+// pawl.Open then ignores its URL and opens an engine in a temporary directory. All tests of the package share that
+// engine, on real time. The exceptions are the engines of [Run] and [Explore], and those in a directory that a test
+// made with TempDir.
+//
+// For child processes, Main sets PAWL_ENGINE to its engine, and removes PAWL_OUTBOX, PAWL_TOKEN, PAWL_WEBHOOK and
+// PAWL_ENCRYPTION_KEY. It does not replace your application's own database.
 //
 // Main removes the directory at the end, and returns the result of m.Run.
 func Main(m *testing.M) int {

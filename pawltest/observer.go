@@ -62,10 +62,9 @@ func runOf(try *dispatch.Attempt) (*attempt, *session) {
 	return &attempt{try.Request(), try.Recorded().N}, s
 }
 
-// MayFail marks a step at which [Explore] tries a failure. It is for the fakes of a
-// test: a fake of an external service that does two things calls MayFail between
-// them. ctx must be that of a method; with any other, and outside of worlds, it
-// does nothing.
+// MayFail marks an extra point at which [Explore] crashes the process. Call it in a fake service between two side
+// effects, to test a crash between them. It does nothing unless ctx belongs to a workflow, a method or an action in a
+// [World].
 func MayFail(ctx context.Context, what string) {
 	try := dispatch.From(ctx)
 	if try == nil || try.ReadOnly() {

@@ -66,31 +66,27 @@ func newConfig(opts []Option, short bool) (config, error) {
 	return c, nil
 }
 
-// Failures sets the maximum number of failures in a schedule of [Explore]. Default
-// 2; 1 with go test -short.
+// Failures sets the maximum number of crashes in one run of [Explore]. The default is 2, or 1 with go test -short.
 func Failures(n int) Option { return optionFunc(func(c *config) { c.failures = n }) }
 
-// Schedules limits the number of schedules that [Explore] runs. Default 2,000.
+// Schedules limits how many times [Explore] runs the scenario. The default is 2,000.
 func Schedules(n int) Option { return optionFunc(func(c *config) { c.schedules = n }) }
 
-// Within limits the real time in which [Explore] begins schedules. Default one
-// minute.
+// Within limits the real time that [Explore] takes: after d it starts no further run. The default is one minute.
 func Within(d time.Duration) Option { return optionFunc(func(c *config) { c.within = d }) }
 
 // Seed selects the order in which ready goroutines continue. Default 1. A run with
 // the same seed and the same failures is the same run.
 func Seed(n uint64) Option { return optionFunc(func(c *config) { c.seed = n }) }
 
-// Config sets the configuration of the world's own apps, those of [World.Host] and
-// [World.Context], for example a codec or limits. The world sets the name of the
-// component; without a Logger, warnings are shown if the run fails.
+// Config sets the pawl.Config of the apps behind [World.Host] and [World.Context], for example a codec or limits. The
+// world sets the worker's name. Without a Logger, warnings are shown only if the test fails.
 func Config(cfg pawl.Config) Option { return optionFunc(func(c *config) { c.app = cfg }) }
 
-// KeepInstances keeps actors in memory after an outcome, as in production. By
-// default [Run] drops them each time, so that a test notices state in a plain
-// field, and [Explore] tries both.
+// KeepInstances keeps actors in memory between methods, as production does. By default [Run] drops them after each
+// method, so that a test notices state in an ordinary (in-memory) field, and [Explore] tests both ways.
 func KeepInstances() Option { return optionFunc(func(c *config) { c.keep = true }) }
 
-// Rests lets a method leave memory whenever its action waits for a try or a limit, as it does in
-// production while more than 1,000 actions wait. The method then runs again: see [pawl.Act].
+// Rests makes a method leave memory whenever its action waits for a retry or a limit, and run again afterwards.
+// Production does that only while more than 1,000 actions wait (see [pawl.Act]), so use Rests to test that case.
 func Rests() Option { return optionFunc(func(c *config) { c.rests = true }) }

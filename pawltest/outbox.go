@@ -10,11 +10,12 @@ import (
 	"github.com/pawl-go/pawl/internal/probe"
 )
 
-// Outbox makes the world the relay of the table pawl_outbox, in place of outbox.Register. Whenever all goroutines wait, it sends and
-// deletes the rows that were committed since this call. So call [World.Settle] before you look at their effects.
+// Outbox makes the world relay the table pawl_outbox, in place of outbox.Register. Whenever all goroutines wait, the
+// world sends and deletes the rows that were committed since this call. So call [World.Settle] before you check their
+// effects.
 //
-// Open db in the scenario, and close it with [World.Cleanup]: a connection belongs to the virtual time of the run that has made it.
-// For a pool of pgx, db is stdlib.OpenDBFromPool(pool).
+// Open db inside the scenario, and close it with [World.Cleanup], because a connection belongs to the virtual clock of
+// the run that opened it. For a pool of pgx, pass stdlib.OpenDBFromPool(pool).
 func (w *World) Outbox(db *sql.DB) {
 	w.Helper()
 	feed, err := outboxfeed.Open(background, db)

@@ -138,7 +138,7 @@ func (r *rig) Last() engine.Position { return 0 }
 // Preview implements engine.Session. It drops the text, since the rig has no readers.
 func (r *rig) Preview(*engine.Preview) {}
 
-// Ask implements engine.Session: there are no components.
+// Ask implements engine.Session: there are no workers.
 func (r *rig) Ask(context.Context, *engine.Question) ([]byte, error) { return nil, engine.ErrNotFound }
 
 // Members implements engine.Session.
@@ -159,7 +159,7 @@ func (r *rig) Leave(context.Context) error {
 	return nil
 }
 
-// note keeps the undo or the question of a record.
+// note keeps the undo or the wait of a record.
 func (r *rig) note(g *engine.Progress) error {
 	for _, res := range g.Results {
 		if res.Next.IsZero() {

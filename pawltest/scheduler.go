@@ -13,10 +13,10 @@ import (
 // visit is a place of a run at which a failure can be tried.
 type visit struct {
 	at          string
-	alone       bool // the component could have failed alone
+	alone       bool // the worker could have failed alone
 	cancellable bool
 	answer      bool // the place is at beforeAnswer
-	refusable   bool // a try can follow, outside of the undos and deferred methods, which a refusal parks whatever their code does
+	refusable   bool // an attempt can follow, outside of the undos and deferred methods, which a declared error parks whatever their code does
 }
 
 // ready is a goroutine that waits at a place until the scheduler selects it.
@@ -46,7 +46,7 @@ type ask struct {
 const (
 	maxMoves = 50_000         // steps of all actors together, while the scenario waits
 	maxIdle  = 24 * time.Hour // of virtual time without an event, while the client waits for an answer
-	maxDays  = 400            // times maxIdle, while it does not, or a question is open
+	maxDays  = 400            // times maxIdle, while it does not, or a wait is open
 )
 
 // schedule makes one move at a time until the scenario has ended. It makes a move
@@ -89,7 +89,7 @@ func (w *World) rest() bool {
 	}
 }
 
-// questioned reports whether a question is open, which may expire or be answered much later.
+// questioned reports whether a wait is open, which may expire or be answered much later.
 func (w *World) questioned() bool {
 	stats, err := w.client.operator().Stats(background)
 	return err == nil && stats.Questions > 0
@@ -288,7 +288,7 @@ func (w *World) failsAt(p *place, name string) (f failure, fails bool) {
 }
 
 // hold blocks the calling goroutine at a place until the scheduler selects it. If
-// its component dies meanwhile, it never returns: the goroutine ends at the end of
+// its worker dies meanwhile, it never returns: the goroutine ends at the end of
 // the world.
 func (w *World) hold(on *session, p place) {
 	if !w.held(on, p) {
@@ -296,7 +296,7 @@ func (w *World) hold(on *session, p place) {
 	}
 }
 
-// held is like hold, but returns false if the component has died, so that the
+// held is like hold, but returns false if the worker has died, so that the
 // goroutine can end itself.
 func (w *World) held(on *session, p place) bool {
 	if on.isDrained() {
@@ -319,7 +319,7 @@ func (w *World) held(on *session, p place) bool {
 	}
 }
 
-// bury blocks the calling goroutine, which belongs to a dead component, until the end of
+// bury blocks the calling goroutine, which belongs to a dead worker, until the end of
 // the world, and ends it.
 func (w *World) bury() {
 	<-w.over

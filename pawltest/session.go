@@ -11,27 +11,27 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
-// session is a component's session: a simulated one, with places to fail before
+// session is a worker's session: a simulated one, with places to fail before
 // and after each record. A dead session records nothing, and blocks the goroutines
 // that use it.
 type session struct {
 	*sim.Session
 	c       *Component
 	handler engine.Handler
-	life    context.Context // ends when the component dies
+	life    context.Context // ends when the worker dies
 	die     context.CancelFunc
-	killed  atomic.Bool // the component has died
+	killed  atomic.Bool // the worker has died
 	left    atomic.Bool // it has left, or tried to
-	polled  sync.Map    // the questions whose answers must not be overtaken by that of their engine.Progress.Poll
+	polled  sync.Map    // the waits whose answers must not be overtaken by that of their engine.Progress.Poll
 	asking  sync.Map    // the permits that the engine has not been asked for yet
 }
 
 func (s *session) alive() bool { return !s.killed.Load() && !s.left.Load() }
 
-// isDrained reports whether the component has left alive. Its Close waits for the branches that are still running.
+// isDrained reports whether the worker has left alive. Its Close waits for the branches that are still running.
 func (s *session) isDrained() bool { return s.left.Load() && !s.killed.Load() }
 
-// at is called before each step of the component; see sim.Watch.
+// at is called before each step of the worker; see sim.Watch.
 func (s *session) at(p sim.Point) error {
 	switch p.Kind {
 	case sim.Start:
@@ -45,13 +45,13 @@ func (s *session) at(p sim.Point) error {
 		s.c.w.bury()
 	case sim.Fenced:
 		if !s.left.Load() {
-			<-s.c.w.over // a dead component is told nothing
+			<-s.c.w.over // a dead worker is told nothing
 		}
 	}
 	return nil
 }
 
-// run returns an attempt that runs on the component, or nil.
+// run returns an attempt that runs on the worker, or nil.
 func (s *session) run(by engine.Attempt) *attempt {
 	if r := s.Request(by); r != nil {
 		return &attempt{r, by.N}
@@ -98,7 +98,7 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 	return at, nil
 }
 
-// answers reports whether r is the end of a try, and not only says that it begins.
+// answers reports whether r is the end of an attempt, and not only says that it begins.
 func answers(r engine.Result) bool {
 	return !r.Withdrawn && (!r.Doubt || r.Outcome.Failure != nil) && !replay.IsPage(r.ID)
 }
@@ -173,7 +173,7 @@ func (s *session) Leave(ctx context.Context) error {
 	return s.Session.Leave(ctx)
 }
 
-// hearer is the handler of a component as the engine sees it. Answers reach the component
+// hearer is the handler of a worker as the engine sees it. Answers reach the worker
 // one by one, in the order that the scheduler selects.
 type hearer struct {
 	engine.Handler

@@ -11,14 +11,14 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Step is a kind of place in a run at which a failure is tried.
+// Step is a kind of point at which [Explore] or [World.FailNext] can crash the process.
 type Step string
 
 // The steps of a run that can fail. The exact moment of a failure between two of
 // them makes no difference to Pawl's state; for external services use [MayFail].
 const (
 	BeforeBegin   Step = "begin"    // a method is about to begin
-	AfterSend     Step = "sent"     // a method has sent a call or a question
+	AfterSend     Step = "sent"     // a method has sent a call, or opened a wait for an event
 	BeforeAction  Step = "action"   // the code of an action is about to run
 	BeforeResult  Step = "acted"    // it has run, and its result is not recorded
 	AfterResult   Step = "result"   // its result is recorded
@@ -50,7 +50,7 @@ type place struct {
 	ordinal int    // among the places with one name, from 1
 	fault   *fault // at beforeAnswer: the scheduler stores the planned fault here
 
-	atMostOnce bool // at beforeAnswer: the action has no next try
+	atMostOnce bool // at beforeAnswer: the action has no next attempt
 }
 
 // attempt is one attempt of one step of an invocation.
@@ -114,10 +114,10 @@ type fault string
 
 const (
 	death      fault = ""  // of the process
-	deathAlone fault = "~" // of one component
+	deathAlone fault = "~" // of one worker
 	cancel     fault = "!"
-	loss       fault = "?" // of the answer to a try of an action
-	refusal    fault = "^" // a loss, after which the next try is refused
+	loss       fault = "?" // of the answer to an attempt of an action
+	refusal    fault = "^" // a loss, after which the next attempt is refused
 )
 
 func (f fault) loses() bool { return f == loss || f == refusal }

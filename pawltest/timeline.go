@@ -22,7 +22,7 @@ const (
 	marked                 // by has passed MayFail
 	acted                  // the code of an action of by has run
 	answerLost             // and its answer is lost
-	died                   // a component, or the process, has died
+	died                   // a worker, or the process, has died
 	started                // and has started again
 )
 
@@ -38,7 +38,7 @@ type event struct {
 	text       string
 	atMostOnce bool // of the action whose answer is lost
 	replayed   bool // the attempt is a replay after a step
-	again      bool // an earlier attempt had begun; set for the timeline
+	again      bool // an earlier attempt had started; set for the timeline
 	wakes      bool // that attempt was suspended; set for the timeline
 }
 
@@ -154,7 +154,7 @@ func (e *event) lines() []line {
 }
 
 // beginning returns the text for the beginning of an attempt. It mentions the
-// number of the attempt only if an earlier one had begun.
+// number of the attempt only if an earlier one had started.
 func (e *event) beginning() string {
 	if e.replayed {
 		return "is replayed from its top"

@@ -27,12 +27,12 @@ import (
 	"github.com/pawl-go/pawl/spec/check"
 )
 
-// World is one run of a scenario: Pawl's own code with virtual time and a disk in
-// memory. Its components can fail; the client, which is the scenario, does not.
+// World is the simulated environment that [Run] and [Explore] pass to your scenario: the real engine, with a virtual
+// clock and an in-memory disk. Its workers can crash, but your scenario is a client and survives.
 //
-// It implements testing.TB: log lines and failures belong to the run. Its methods
-// may be called on the scenario's goroutine, and on goroutines that it starts and
-// waits for, but not in methods of actors.
+// World implements testing.TB. Use w.Errorf and w.Fatal instead of those of t, so that a failure is shown with the
+// timeline of its run. Call its methods on the scenario's goroutine, or on goroutines that the scenario waits for, but
+// not inside workflows or actors.
 type World struct {
 	testing.TB
 	said capture
@@ -51,14 +51,14 @@ type World struct {
 	// disk and eng belong to the current life. They change only while nothing runs.
 	disk *memdisk.Disk
 	eng  engine.Engine
-	up   chan struct{} // closed when every component of this life has started
+	up   chan struct{} // closed when every worker of this life has started
 	days int           // times maxIdle in a row
 
 	outbox    atomic.Pointer[outboxfeed.Feed]
 	keyPrefix string
 	reports   []string // see noteReports
 
-	doomed         sync.Map               // the keys of the actions whose next try is refused
+	doomed         sync.Map               // the keys of the actions whose next attempt is refused
 	dueReplays     sync.Map               // the ids of the runs whose next attempt is a replay after a step
 	skippedHandler atomic.Pointer[string] // the first entry of dispatch.LogSkippedHandler
 
@@ -77,7 +77,7 @@ type World struct {
 		next       int     // index in plan.failures of the next one
 		once       []nextFailure
 		choice     bool // there were several possible moves at some time
-		exact      bool // a run with exact replays has begun
+		exact      bool // a run with exact replays has started
 		moves      int  // number of moves since the scenario last continued
 		components []*Component
 		events     []event
@@ -170,7 +170,7 @@ func (w *World) logger() *slog.Logger {
 				w.skippedHandler.CompareAndSwap(nil, new(a.Value.String()))
 			case dispatch.LogParkingError:
 				if w.cfg.explores { // Run lets a scenario repair such an invocation
-					w.giveUp("%s", a.Value) // the scenario would wait for a patient action for ever
+					w.giveUp("%s", a.Value) // the scenario would wait for an endlessly retried action for ever
 				}
 			}
 			return a
@@ -200,7 +200,7 @@ func (w *World) run(scenario func(*World)) {
 	w.missed()
 }
 
-// close ends all lives. It releases waiting goroutines only after all components
+// close ends all lives. It releases waiting goroutines only after all workers
 // have ended, so that none of them continues.
 func (w *World) close() {
 	w.mu.Lock()
@@ -225,8 +225,8 @@ func (w *World) close() {
 // now returns the virtual time since the beginning of the run.
 func (w *World) now() time.Duration { return time.Since(w.start) }
 
-// Advance lets virtual time pass, and waits until all that is due by then has run
-// as far as it can. Time also passes by itself whenever all goroutines wait.
+// Advance moves the virtual clock forward by d, and waits until all work that is due by then has run as far as it can.
+// The clock also advances by itself whenever all goroutines wait.
 func (w *World) Advance(d time.Duration) {
 	time.Sleep(d)
 	w.ask(true, func() {})
@@ -235,10 +235,9 @@ func (w *World) Advance(d time.Duration) {
 // settleLimit is the virtual time after which Settle fails.
 const settleLimit = time.Hour
 
-// Settle waits until no invocation is pending, so that all tells have been handled.
-// Invocations that are parked, delayed or wait for an answer by pawl.OnAnswer do not count.
-// It fails the scenario after
-// an hour of virtual time.
+// Settle waits until all pending work, such as tells, has been handled. Call it before you check the effects of that
+// work. It does not wait for invocations that are parked, delayed, or waiting in pawl.OnAnswer. If work is still
+// pending after an hour of virtual time, the test fails.
 func (w *World) Settle() {
 	w.Helper()
 	begun, wait := w.now(), time.Millisecond
@@ -256,7 +255,8 @@ func (w *World) Settle() {
 	}
 }
 
-// Admin returns an operator of the world, which survives all failures.
+// Admin returns a pawl.Admin with which the scenario can list, resume and cancel work, as an operator does. It survives
+// all crashes.
 func (w *World) Admin() *pawl.Admin { return w.client.app.Admin() }
 
 // Pending lists the invocations that have not ended, newest first: parked and
@@ -284,8 +284,8 @@ func (w *World) pendingNames() string {
 	return strings.Join(names, ", ")
 }
 
-// State returns the recorded values of an actor's cells, encoded, by cell. It does
-// not contain the entries of maps.
+// State returns the stored, encoded values of an actor's durable fields, by name. It does not include the entries of
+// maps.
 func State[A any](w *World, of pawl.Ref[A]) map[string]json.RawMessage {
 	w.Helper()
 	cells, err := w.client.now().Load(w.client.ctx, engine.Actor{Type: of.Type, ID: of.ID})

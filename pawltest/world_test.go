@@ -307,7 +307,7 @@ func TestMistakesOfTheScenario(t *testing.T) {
 			c.Pause()
 			c.Drain()
 			_, _ = sleep.Wait(w.Context())
-		}, "drain component 1: methods are still running after 1h0m0s of virtual time"},
+		}, "drain worker 1: methods are still running after 1h0m0s of virtual time"},
 		"not a step": {func(w *pawltest.World) { w.FailNext("lunch", nil) }, `"lunch" is not a step`},
 		"not the same each time": {func() func(*pawltest.World) {
 			runs := 0

@@ -9,7 +9,7 @@
 //	go vet -vettool="$(go tool -n pawlvet)" ./...
 //
 // It checks the functions that reach pawl.RegisterWorkflow, and the functions that these call, so include the package that registers.
-// Actions, undos, transactions and the methods of actors are free. A comment with a reason, on the line or on the line above, silences
+// Actions, undos, transactions and the methods of actors may do all of these things, and are not checked. A comment with a reason, on the line or on the line above, silences
 // a finding. At a call, it silences all findings of that call:
 //
 //	began := time.Now() //pawl:ignore only for the log

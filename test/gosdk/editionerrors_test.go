@@ -285,7 +285,7 @@ func TestUndosGoToCodeThatFits(t *testing.T) {
 		v2.Drain()
 		wantNoError(w, w.Admin().Cancel(w.Context(), runs[0].ID(), "no"))
 		w.Advance(time.Hour)
-		if parked := parkedNow(w); len(parked) != 1 || !strings.Contains(parked[0].Why, `the member "Fee"`) {
+		if parked := parkedNow(w); len(parked) != 1 || !strings.Contains(parked[0].Why, `the field "Fee"`) {
 			w.Errorf("these are parked: %v", parked)
 		}
 		deploy(w, "v2", refunds(edition, o, widerPayout{100, 5}, true))

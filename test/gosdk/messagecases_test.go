@@ -71,9 +71,6 @@ var mistakesOfClients = map[string]func(context.Context, *pawl.App) error{
 	"an event has a delay": func(ctx context.Context, _ *pawl.App) error {
 		return pawl.Offer(ctx, mistakenOrder.Ref("1"), "paid", 1, pawl.After(time.Hour))
 	},
-	"an event has OrStart of another workflow": func(ctx context.Context, _ *pawl.App) error {
-		return pawl.Offer(ctx, mistakenOrder.Ref("1"), "paid", 1, pawl.Workflow[int, int]("trial").OrStart(1))
-	},
 	"a workflow is registered after Start": func(_ context.Context, app *pawl.App) error {
 		pawl.RegisterWorkflow(app, "trial", shipOrder)
 		return nil

@@ -49,7 +49,8 @@ func errorOrPanic(f func() error) (err error) {
 	return f()
 }
 
-var invocationIDs = regexp.MustCompile(`\b[0-9A-Za-z]{26}\b`)
+// generatedNames has the ids of invocations, and the numbers that the compiler gives to closures.
+var generatedNames = regexp.MustCompile(`(invocation )\w+-\d+|(\.func)[\d.]+`)
 
 // TestMessages makes the usual mistakes with the API, and compares their errors with test/messages/go.txt.
 func TestMessages(t *testing.T) {
@@ -59,7 +60,7 @@ func TestMessages(t *testing.T) {
 		if err == nil {
 			t.Fatalf("%s: no error", situation)
 		}
-		golden.Message(situation, invocationIDs.ReplaceAllString(err.Error(), "ID"))
+		golden.Message(situation, generatedNames.ReplaceAllString(err.Error(), "${1}${2}1"))
 	}
 	for situation, register := range mistakesOfRegistration {
 		app, err := pawl.Open(t.Context(), engineURL(t.TempDir()), pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})

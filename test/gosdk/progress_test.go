@@ -125,7 +125,7 @@ func TestProgressOfAnotherTypeParksTheRun(t *testing.T) {
 		importFlow.Start(w.Context(), "a", 4)
 		w.Advance(time.Minute)
 		pending := w.Pending()
-		if len(pending) != 1 || !strings.Contains(pending[0].Why, "saved progress does not fit") {
+		if len(pending) != 1 || !strings.Contains(pending[0].Why, "saved progress does not decode as the type") {
 			w.Fatalf("pending: %v", pending)
 		}
 		_ = w.Admin().Skip(w.Context(), pending[0].ID)

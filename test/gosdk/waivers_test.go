@@ -52,7 +52,7 @@ func TestAnOperatorAcceptsALostMemberForGood(t *testing.T) {
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		code = quoting(plainQuote{})
-		wantParked(w, run, `the member "Tax"`)
+		wantParked(w, run, `the field "Tax"`)
 		resumeRun(w, run)
 		wantParked(w, run, "--accept recorded")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))

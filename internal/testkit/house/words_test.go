@@ -86,7 +86,7 @@ func TestCodesAreExplained(t *testing.T) {
 		t.Fatalf("found %d codes in engine/errors.go: has its form changed?", len(codes))
 	}
 	for _, m := range codes {
-		if want := "// " + m[1] + " (" + m[2] + ") is chosen when "; !strings.Contains(read(t, "errors.go"), want) {
+		if want := "// " + m[1] + " (" + m[2] + ") means that "; !strings.Contains(read(t, "errors.go"), want) {
 			t.Errorf("errors.go lacks %q", want)
 		}
 	}
