@@ -14,7 +14,7 @@
 //
 // # Three ways to test
 //
-//   - [Context] lets you call one method as plain Go on a new actor. [Stub] answers its calls to other actors, and
+//   - [Context] lets you call a method of a new actor as a plain function. [Stub] answers its calls to other actors, and
 //     [Told] and [Tailed] return its tells and tail calls.
 //   - [Run] runs a scenario once in a [World]: the real engine with an in-memory disk, and a clock that advances only
 //     when all goroutines wait. You can kill, pause, drain and restart its workers.
