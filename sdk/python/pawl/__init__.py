@@ -1,4 +1,11 @@
-"""Objects that survive crashes: durable actors with plain fields, typed calls and no server to set up."""
+"""Pawl: workflows and actors that survive crashes, with no server to set up.
+
+A workflow (`@workflow`) is a function that continues where it was after a crash, and can wait for months. It calls the
+outside world in actions (`act_on`), whose results Pawl records. An actor (`Actor`) is an object whose annotated fields
+are stored on disk.
+
+Call `edition(3, backoff(timeout="10s"))` first. Then host your code with `serve`, and start a run with `start`.
+"""
 
 from ._app.app import close, connect, ready, serve, wait
 from ._app.check import check

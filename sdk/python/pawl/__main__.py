@@ -1,4 +1,4 @@
-"""The command pawl: runs the program that the wheel carries."""
+"""The `pawl` command. It runs the engine's program, which is bundled in the wheel."""
 
 import os
 import signal

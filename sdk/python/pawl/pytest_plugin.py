@@ -1,6 +1,7 @@
-"""The plugin for pytest: add `-p pawl.pytest_plugin` to `addopts`.
+"""The pytest plugin. To use it, add `-p pawl.pytest_plugin` to `addopts` in your pytest configuration.
 
-Each test then has an empty engine of its own, whatever PAWL_ENGINE and `connect` say, and so do its child processes.
+Each test then gets its own empty engine, so that tests never touch real data or real work. The plugin overrides
+PAWL_ENGINE and `connect`, also in a test's child processes.
 """
 
 from collections.abc import Generator
@@ -28,9 +29,15 @@ def _pawl_engine(request: pytest.FixtureRequest) -> Generator[None, None, None]:
 
 @pytest.fixture
 def virtual_time() -> None:
-    """Runs a test on virtual time, which `pawl.testing.advance` moves: `def test_expiry(virtual_time): ...`."""
+    """Runs a test on a virtual clock, which you move with `pawl.testing.advance`.
+
+    Write `def test_expiry(virtual_time): ...`.
+    """
     if not Process.virtual:
-        pytest.fail("virtual_time comes too late: make it a parameter of the test or of a fixture")
+        pytest.fail(
+            "virtual_time was requested after the test's engine was chosen: make it a parameter of the test or of a "
+            "fixture"
+        )
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -1,4 +1,8 @@
-"""Tests on the real engine, in memory and on virtual time. They work with every test runner."""
+"""Test helpers that work with every test runner.
+
+`isolate` gives each test its own empty engine. `virtual_time` and `advance` let days pass at once. `explore` reruns a
+test with a simulated crash at every point.
+"""
 
 import asyncio
 import contextlib
@@ -43,33 +47,40 @@ _TURNS = 16  # of the event loop, after which the tasks of a gather have all sen
 
 
 class Report(NamedTuple):
+    """The result of an `explore` in which every run passed. `runs` says how often the scenario ran."""
+
     runs: int
     complete: bool
-    """False if the option `runs` has left schedules out."""
+    """False if `explore` reached its limit `runs` before it had tried every combination of crashes."""
 
 
 def explore(
     classes: Sequence[type[Actor] | Workflow[..., Any] | UndoFunction], scenario: Callable[[], object], *, failures: int = 2, cancels: int = 0, rests: bool = False,
     lost_answers: int = 0, runs: int = 2000, schedule: Sequence[int] | None = None, outbox: object = None,
 ) -> Report:
-    """Runs a scenario once, then with the death of the process at each point, then with each pair of deaths.
+    """Runs a test scenario many times, and simulates a crash of the process at a different point each time.
 
-    The scenario is a plain or an async function, and each run begins with empty data. The first run that fails
-    raises an AssertionError with its timeline.
+    Use it to find bugs that only a crash reveals, such as a double charge. The scenario is a plain or an async function
+    that uses Pawl and makes assertions. It runs once without a crash, then with a crash at each point, then with each
+    pair of crashes. Each run starts with empty data. The first run that fails raises an AssertionError with its
+    timeline.
 
-    So does a workflow that uses the clock, a random value, a timer, a thread, the network, a database or the order of a
-    set outside of an action. The error names each line. A comment `# pawl:ignore` with a reason, on that line or above it,
-    silences a finding. In edition 2 a finding is a warning.
+    `explore` also raises an AssertionError if a workflow is not deterministic: outside of an action, it uses the clock,
+    a random value, a timer, a thread, the network, a database or the order of a set. The error names each line. If a
+    line is harmless, put `# pawl:ignore` and a reason on it or above it. In edition 2 these findings are only warnings.
 
-    failures: deaths in one run, at most. With 0 the scenario runs once.
-    cancels: cancels in one run, at most. They are for the invocations that the scenario begins with `start`.
-    lost_answers: lost answers in one run, at most: an action has happened, and its try ends as by a time-out. Each is
-        also explored with a refusal of the next try, so accept an error for which `outcome_unknown` is true.
-    rests: a method leaves memory whenever its action waits, as one of a class with `actions_only` may. A workflow always does.
-    runs: runs, at most. Those with fewer deaths come first.
-    schedule: repeats the one run that a report names.
-    outbox: the URL of a PostgreSQL for tests, or a connection of Django. The rows that a run commits to its outbox are
-        sent whenever all code waits, so call `advance()` before you look at their effects.
+    - classes: the workflows, actor classes and undo functions to host, as for `serve`.
+    - failures: the most crashes in one run. With 0 the scenario runs once.
+    - cancels: the most cancellations to inject in one run, into invocations that the scenario starts with `start`.
+    - lost_answers: the most lost responses in one run: an action takes effect, but its attempt ends as if it had timed
+      out. Pawl also explores a declared error in the attempt after that, so your scenario must accept an error for
+      which `outcome_unknown` is true.
+    - rests: if true, a method is unloaded from memory whenever its action waits, as can happen in a class with
+      `actions_only`. Workflows are always explored that way.
+    - runs: the most runs of the scenario. Runs with fewer crashes come first.
+    - schedule: repeats one failing run. Copy the value from the error.
+    - outbox: the URL of a PostgreSQL database for tests, or a Django connection. Pawl delivers the rows that a run
+      commits to the outbox whenever all code is waiting, so call `advance()` before you check their effects.
     """
     flags = ["--explore", f"--failures={failures if schedule is None else 0}", f"--runs={runs}", *(f"--schedule={p}" for p in schedule or ())]
     flags += ["--rests"] if rests else []
@@ -107,16 +118,23 @@ def _outbox_url(outbox: object) -> str:
 
 
 def advance(by: Duration = 0) -> Done:
-    """Lets virtual time pass, and waits for all tells and timers until then."""
+    """Moves virtual time forward, and waits until all work that is due by then has run: `advance("3d")`.
+
+    Without an argument it only waits for the work that is due already, such as tells. It works in a scenario of
+    `explore`, and in a test with `virtual_time`. In async code, await it.
+    """
     if not (Process.exploration or Process.virtual):
-        raise RuntimeError("advance works only in the scenario of explore, and in a test with virtual_time")
+        raise RuntimeError(
+            "advance needs virtual time, so it works only in the scenario of explore, and in a test with virtual_time"
+        )
     return Done("advance", own_link().request({"op": "advance", "within": seconds(by)}))
 
 
 def isolate() -> None:
-    """Gives each test of unittest an empty engine of its own, whatever PAWL_ENGINE and `connect` say. Its child processes share it.
+    """Gives each unittest test its own empty engine, so that tests never touch real data or real work.
 
-    Call it before the tests import the application. pytest has `-p pawl.pytest_plugin` instead, and Django
+    Call it before the tests import your application. It overrides PAWL_ENGINE and `connect`, and a test's child
+    processes share the test's engine. With pytest, use `-p pawl.pytest_plugin` instead. With Django, use
     `pawl.django.testing.Runner`.
     """
     isolate_test_cases()
@@ -124,9 +142,13 @@ def isolate() -> None:
 
 @contextlib.contextmanager
 def virtual_time() -> Generator[None, None, None]:
-    """Gives a block or a plain test an empty engine in memory, whose time `advance` moves. pytest has the fixture of this name.
+    """Runs a `with` block or a plain test on an empty in-memory engine, whose clock you move with `advance`.
 
-    Runs go on only while the test waits for Pawl, and child processes do not share this engine.
+    Use it to test long sleeps and timeouts without waiting. Call `isolate` first. With pytest, use the fixture
+    `virtual_time` instead.
+
+    Runs make progress only while the test waits for Pawl, so call `advance()` instead of polling. Child processes do
+    not share this engine.
     """
     if not Process.test_engine:
         raise RuntimeError("virtual_time needs isolated tests: call pawl.testing.isolate() first")
@@ -146,7 +168,7 @@ class _Exploration(Link):
         self._cues: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
         self._interrupt: Callable[[], object] | None = None  # ends the scenario, while it runs
         self._stuck = False
-        self._unexpected: Exception | None = None  # of the last try in this run that has had one
+        self._unexpected: Exception | None = None  # of the last attempt in this run that has had one
         self.on_dismissal = lambda: self._cues.put(None)
 
     def play(self, scenario: Callable[[], object]) -> Report:
@@ -164,7 +186,7 @@ class _Exploration(Link):
                 raised = None if e is self.failure else e
                 self.send({"op": "verdict", "error": {"message": f"{type(e).__name__}: {e}"}, **self.where(e)})
         if cue is None:
-            raise PawlError("unavailable", f"the engine of the exploration has failed: {self.failure}")
+            raise PawlError("unavailable", f"the engine of the exploration failed: {self.failure}")
         if "error" in cue:
             report = cue["error"]["message"]
             is_parked = self._unexpected is not None and type(self._unexpected).__name__ in report.partition("\n")[0]
@@ -266,7 +288,7 @@ class _VirtualTime(_Exploration):
         if m["op"] == "report" and "error" in m and not self.leaving.is_set():
             log.error("the engine of the test has ended: %s", m["error"]["message"])
             raise PawlError("bad_method", m["error"]["message"])
-        if m["op"] == "scenario":  # the test has begun already, so its requests stay
+        if m["op"] == "scenario":  # the test is already running, so its requests stay
             Clock.virtual = codec(datetime).decode(m["at"])
             Link._opened(self)
         else:

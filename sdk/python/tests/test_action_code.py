@@ -76,7 +76,7 @@ class SpentAttempts(Program):
         self.assertEqual(self.settled(workflow).status, "failed")
         workflow.wait_undos("1")
         self.assertEqual(self.effects[2:], ["refund"])
-        self.assertEqual([line for line in self.lines() if "has raised" in line], [])
+        self.assertEqual([line for line in self.lines() if "raised an exception" in line], [])
 
 
 class TypesForTheChecker(Program):

@@ -63,7 +63,7 @@ class Errors(Program):
         run = self.settled(self.pay(*[KeyError("cents")] * 10))
         self.assertEqual((run.status, self.effects), ("parked", self.effects[:1] * 10))
         self.assertIn("KeyError: 'cents'", run.why)
-        self.assertEqual(sum("has raised" in line for line in self.lines()), 1)
+        self.assertEqual(sum("raised an exception" in line for line in self.lines()), 1)
 
     def test_a_policy_bounds_those_tries(self):
         run = self.settled(self.pay(*[KeyError("cents")] * 3, policy=pawl.backoff(attempts=2, first="1ms")))

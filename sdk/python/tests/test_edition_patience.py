@@ -36,4 +36,4 @@ class Patience(Program):
         self.assertEqual(self.tries(None, pawl.backoff(attempts=11), None), 11)
 
     def test_an_impatient_default_policy_is_refused(self) -> None:
-        self.assertRaisesRegex(ValueError, "edition 3 is patient", self.tries, pawl.backoff(patient=False))
+        self.assertRaisesRegex(ValueError, "edition 3 always retries", self.tries, pawl.backoff(patient=False))

@@ -65,7 +65,7 @@ class Progress(Program):
         run = pawl.start(order.ref("1"))
         self.eventually(lambda: self.effects)
         run.cancel()
-        self.logged('"late copy" of the workflow order saves progress after the end of its try')
+        self.logged('"late copy" of the workflow order saves progress after the end of its attempt')
         chunks = len(self.effects)
         self.eventually(lambda: len(self.effects) > chunks + 1)
 
@@ -151,7 +151,7 @@ class Mistakes(Program):
 
     def test_a_question_as_a_condition(self):
         self.refuses(
-            lambda till: pawl.ask("ok", bool) and act(till, "pay", lambda key: self.do(1, key)), "tests a question"
+            lambda till: pawl.ask("ok", bool) and act(till, "pay", lambda key: self.do(1, key)), "as a condition"
         )
 
     def test_a_call_on_a_thread_that_each_replay_would_repeat(self):

@@ -99,7 +99,7 @@ class Waivers(Replayed):
 
     def test_an_operator_accepts_a_result_of_another_type(self) -> None:
         run = self.rolled_back("500", int)
-        with self.assertRaisesRegex(pawl.PawlError, "correct the type"):
+        with self.assertRaisesRegex(pawl.PawlError, "fix the type"):
             run.result()
         self.accept(run)
         self.assertEqual(run.result(), "'500'")

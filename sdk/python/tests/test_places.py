@@ -44,7 +44,7 @@ class Places(Program):
         self.assertEqual([effect.split()[0] for effect in self.effects], ["open", "close", "open"])
 
     def test_mistakes(self) -> None:
-        self.assertRaisesRegex(TypeError, "is no limit", pawl.workflow, limit_runs=3)
+        self.assertRaisesRegex(TypeError, "is not a Limit", pawl.workflow, limit_runs=3)
         run = self.case().ref("s")
         self.assertRaisesRegex(pawl.PawlError, "allow, skip, wait", pawl.schedule, "often", "1h", run, overlap="no")
         self.assertRaisesRegex(pawl.PawlError, "cannot have a rate", self.case, pawl.Limit("cases", rate=1))

@@ -161,7 +161,7 @@ class PlainHelpers(Program):
 
     def test_an_error_that_nobody_awaits_is_logged(self) -> None:
         self.under_handler(lambda: pawl.pause_schedule("missing", self.tally))
-        self.assertRegex(self.logged("pause_schedule has failed").getMessage(), r"test_plain_helpers.py:\d+")
+        self.assertRegex(self.logged("pause_schedule failed").getMessage(), r"test_plain_helpers.py:\d+")
 
     def test_a_start_outlasts_its_script(self) -> None:
         for helper in "discards", "returns":

@@ -237,7 +237,7 @@ class Mistakes(Explored):
             act_on("charge", lambda n, key: None, next(attempts))
             sleep("later", "1d")
 
-        texts = {unanswered: "tests a question", pooled: "copy_context", unawaited: "if await", unsteady: '"charge"'}
+        texts = {unanswered: "as a condition", pooled: "copy_context", unawaited: "if await", unsteady: '"charge"'}
         for (function, text), checked in itertools.product(texts.items(), (False, True)):
             with self.subTest(function.__name__, checked=checked):
                 with self.assertRaisesRegex(AssertionError, text):

@@ -46,7 +46,7 @@ class Inputs(WithPartner):
     def test_edition_2_warns_once(self) -> None:
         self.begin(self.paying(), edition=2).result()
         self.assertEqual(self.partner.arrived, ["970", "940", "910"])
-        self.assertEqual(sum("has changed" in line for line in self.lines()), 1)
+        self.assertEqual(sum("changed the input" in line for line in self.lines()), 1)
 
     def test_a_later_change_by_the_workflow_reaches_no_try(self) -> None:
         async def order() -> None:

@@ -361,7 +361,7 @@ class Workflows(unittest.TestCase):
             child.ref("a")(1)
 
         texts = {
-            inside: "move it behind the action",
+            inside: "move it after the action",
             forgotten: 'the workflow forgotten does not await the sleep "nap": add await',
             no_timer: "timer and attach must be awaited",
             no_id: r"write child\.ref\(id\)",
@@ -393,5 +393,5 @@ class Workflows(unittest.TestCase):
                 workflow(wrong)
         with self.assertRaisesRegex(pawl.PawlError, r"start\(child.ref\(id\), input\)"):
             child(1)
-        with self.assertRaisesRegex(TypeError, "is its key"):
+        with self.assertRaisesRegex(TypeError, "is its idempotency key"):
             start(child.ref("a"), 1, key="k")

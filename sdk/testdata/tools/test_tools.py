@@ -51,7 +51,7 @@ class Tools(unittest.TestCase):
         for edition in "12":
             raised, parked = self.result(self.start("sentry", edition))
             self.assertEqual(raised["line"], 'return document["title"]')
-            self.assertRegex(raised["message"], '^the action "parse" of ingest/doc-17 has raised')
+            self.assertRegex(raised["message"], '^the action "parse" of ingest/doc-17 raised an exception')
             self.assertEqual((raised["pawl"]["actor"], raised["pawl"]["action"]), ("ingest/doc-17", "parse"))
             self.assertRegex(parked["message"], "parked.* actor=ingest/doc-17 .*KeyError")
 

@@ -30,27 +30,37 @@ _GRACE = 10  # seconds
 def connect(
     engine: str | None = None, *, token: str | None = None, runs: int | None = None, version: str | None = None, outbox: str | None = None
 ) -> None:
-    """Says where the engine is. Call it before any other use of Pawl.
+    """Tells Pawl where the engine is, which stores your runs and actors. Without this call, data is stored in ./data.
 
-    engine: a data directory, `unix:PATH` or `http(s)://HOST:PORT` of a `pawl serve`, or the URL of an engine
-        such as `postgres://...`. Default: PAWL_ENGINE, or else ./data.
-    token: that of the server. Default: PAWL_TOKEN.
-    runs: how many methods run at once, without read-only ones and those that wait for Pawl. Default: 64; 1,000 if all are async.
-    version: the name of this build, for `pawl ps` and for upgrades. Default: PAWL_APP_VERSION.
-    outbox: the URL of your PostgreSQL, whose table pawl_outbox the engine relays. Default: PAWL_OUTBOX. A `pawl serve`
-        takes it as --outbox instead.
+    Call it before `serve` and before any other use of the engine. Otherwise it raises a RuntimeError.
+
+    - engine: a data directory; the address of a `pawl serve`, as `unix:PATH` or `http(s)://HOST:PORT`; or the URL of an
+      engine, such as `postgres://...`. Default: PAWL_ENGINE, or else ./data.
+    - token: the server's access token. Default: PAWL_TOKEN.
+    - runs: how many methods this process runs at once. Read-only methods, and methods that are waiting for Pawl, do not
+      count. Default: 64, or 1,000 if all methods are async.
+    - version: the name of this release of your code. `pawl ps` shows it, and upgrades use it to tell releases apart.
+      Default: PAWL_APP_VERSION.
+    - outbox: the URL of your PostgreSQL database. The engine then delivers the rows that `outbox` inserts into the
+      table pawl_outbox. Default: PAWL_OUTBOX. If you use `pawl serve`, give it `--outbox` instead.
     """
     if Process.link and not Process.link.failure:
-        raise RuntimeError("connect comes too late: call it before serve and before the first call")
+        raise RuntimeError(
+            "connect was called after this process had already connected to the engine: call it before serve and "
+            "before the first call"
+        )
     Process.engine, Process.token, Process.runs, Process.version = engine, token, runs, version
     Process.outbox = outbox
 
 
 def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
-    """Hosts these workflows, and actors of these classes, in the background, until `close` or the end of the program.
+    """Makes this process a worker for these workflows, actor classes and undo functions: `serve(order, refund, Cart)`.
 
-    If it is called on an event loop, async methods run on that loop. It logs the recorded data that the classes
-    do not understand, as `check` finds them.
+    It returns once the worker has joined, and the code then runs in the background until `close` or the end of the
+    program. In a program that does nothing else, call `wait` next. Work for code that no process serves stays queued.
+
+    If you call it on an event loop, async methods and workflows run on that loop. It logs a warning if stored data is
+    not compatible with the classes; `check` finds the same problems before you deploy.
     """
     warn_of_shared_engine()
     watch_sessions()
@@ -59,7 +69,10 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
         own.greeted()
 
     def terminate() -> None:  # a process that has stopped hosting must not look healthy
-        log.warning("this process hosts no actors any more, and ends: %s", "it was drained" if own.leaving.is_set() else own.failure)
+        log.warning(
+            "this process is shutting down, because it no longer hosts any actors or workflows: %s",
+            "it was drained" if own.leaving.is_set() else own.failure,
+        )
         if sys.platform == "win32":  # there os.kill runs no handler
             signal.raise_signal(signal.SIGTERM)
         else:
@@ -72,9 +85,10 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
 
 
 def ready() -> bool:
-    """Reports whether this process takes work, for a readiness probe. It does not ask the database.
+    """Returns whether this worker is accepting work. Use it for a readiness probe; it does not query the database.
 
-    It is false before `serve` has joined, while the connection to the engine is lost, and from the beginning of `close` or of a drain.
+    It is false until `serve` has joined, while the connection to the engine is lost, and as soon as `close` or a drain
+    (an orderly shutdown) starts.
     """
     if Process.test_engine and not Process.exploration:  # the engine of a test starts at its first use
         if Process.virtual or not Process.served:
@@ -84,9 +98,12 @@ def ready() -> bool:
 
 
 def wait() -> Done:
-    """Hosts until SIGTERM, Ctrl-C or `pawl drain`, and then closes. Call it in the main thread."""
+    """Keeps a worker running until SIGTERM, Ctrl-C or `pawl drain`, and then shuts it down as `close` does.
+
+    Call it in the main thread, after `serve`. In async code, await it.
+    """
     if (own := Process.link) is None:
-        raise RuntimeError("there is nothing to wait for: call serve first")
+        raise RuntimeError("there is nothing to wait for, because this process hosts no code: call serve first")
     own.on_dismissal = None
 
     def leave(number: int, _: object) -> None:
@@ -107,7 +124,11 @@ def wait() -> Done:
 
 
 def close(within: Duration = _GRACE) -> Done:
-    """Lets running methods end, and disconnects. Methods that take longer run again, later or elsewhere."""
+    """Stops taking work, gives running methods the time `within` to finish, and disconnects from the engine.
+
+    A method that takes longer is not lost: it runs again, after a restart or on another worker. Pawl also calls `close`
+    when the program exits. In async code, await it.
+    """
     Process.served, Process.served_on = {}, None
     if (own := Process.link) is None:
         return Done()

@@ -27,12 +27,15 @@ _PATIENCE = 1  # the seconds that serve waits for its check, which then continue
 
 
 def check(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction", ignore: Sequence[str] = ()) -> list[str]:
-    """Returns a sentence for everything recorded that these classes would not understand, without hosting them.
+    """Checks, before you deploy, that this code is compatible with the stored data and the open runs.
 
-    It also replays the open runs of workflows as `rehearse` does, at most PAWL_CHECK_SAMPLE of each, and prints their summary.
-    Like `explore`, it names the code of a workflow that is not deterministic.
+    It returns one sentence for each problem, such as a removed method with queued calls, or a renamed step. An empty
+    list means that it found none. It hosts nothing and changes nothing.
 
-    ignore: types ("Cart"), fields, methods and steps ("Order.note") that were changed on purpose.
+    It replays open runs as `rehearse` does, at most PAWL_CHECK_SAMPLE for each workflow, and prints a summary. Like
+    `explore`, it also names the lines of a workflow that are not deterministic.
+
+    - ignore: the types ("Cart"), fields, methods and steps ("Order.note") that you changed on purpose.
     """
     types = [Type(cls) for cls in classes]
     with reading_link() as own:
@@ -43,7 +46,7 @@ def check(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction", ignore: S
 
 
 def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
-    """Logs the misfits of types that a link has begun to host."""
+    """Logs a warning for the stored data that is not compatible with the newly hosted types."""
     ignore = changed_on_purpose()
 
     def warn() -> None:
@@ -78,7 +81,7 @@ def _decode_strictly(of: Type, sample: Message) -> None:
         method = of.methods[sample["method"]]
         kept = method.input(method.arguments({"input": value}), {}).get("input")
     elif sample.get("map", False) != (name in of.maps or name in of.logs):
-        raise Mismatch("only one of them is a map or a log")
+        raise Mismatch("one release declares it as a Map or a Log, and the other does not")
     else:
         codec = of.maps[name][1] if name in of.maps else of.logs.get(name) or of.fields[name]
         kept = uncompared(name, codec.whole or codec, at(name, codec.decode, value))

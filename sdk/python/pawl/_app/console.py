@@ -19,9 +19,10 @@ _OWN_HEADERS = (b"cookie", b"authorization")  # of the application's login
 
 @dataclass(frozen=True)
 class ConsoleUser:
-    """A user of the console. The journal records the name with each of their acts.
+    """A logged-in user of the web console. The audit trail records `name` with each command that the user gives.
 
-    An operator may do everything, a viewer may read, and a monitor may read all but inputs, results and state.
+    The role "operator" may do everything, and "viewer" may only read. "monitor" may read everything except inputs,
+    results and state.
     """
 
     name: str
@@ -31,10 +32,12 @@ class ConsoleUser:
 def web_console(
     identify: Callable[[_Fields], ConsoleUser | Awaitable[ConsoleUser | None] | None],
 ) -> Callable[[_Fields, _Receive, _Send], Awaitable[None]]:
-    """Returns the web console as an ASGI application: `app.mount("/pawl", web_console(identify))`.
+    """Returns Pawl's web console as an ASGI application, behind your own login.
 
-    `identify` gets the scope of each request, and returns the user that the application has logged in. It may be
-    async. Without a user the answer is 403.
+    Mount it with `app.mount("/pawl", web_console(identify))`.
+
+    `identify` is your function, plain or async. It receives the ASGI scope of each request, and returns a
+    `ConsoleUser`. If it returns None, the response is 403.
     """
 
     async def application(scope: _Fields, receive: _Receive, send: _Send) -> None:

@@ -37,7 +37,7 @@ def _unblock() -> None:
 
 
 def _restore_handlers() -> None:
-    """A pool ends its children by SIGTERM, and waits for them for ever if they ignore that signal."""
+    """A pool ends its children by SIGTERM, and waits for them forever if they ignore that signal."""
     Handlers.restore()
     package = str(getattr(signal.getsignal(signal.SIGTERM), "__module__", "")).partition(".")[0]
     if context.get().run and package in _SERVERS:

@@ -23,19 +23,23 @@ from .._wire.messages import Message
 from .._wire.transport import child
 from .slips.search import Search
 
-_OBSERVED_REPLAYS = 100  # of each workflow: the search for slips makes a replay several times slower
+_OBSERVED_REPLAYS = 100  # of each workflow: the search for mistakes makes a replay several times slower
 _numbers = itertools.count(1)
 
 
 @dataclass(frozen=True)
 class Verdict:
-    """Counts the runs of a workflow that would do the same."""
+    """One group of runs in a `Rehearsal`: the `count` runs of a workflow that would behave alike on the new code.
+
+    `forecast` says what they would do. For example, "goes_on" means that they continue, and "differs" that the code
+    does not match their recorded steps. `example` is the id of one of them.
+    """
 
     workflow: str
     forecast: Literal["goes_on", "new_step", "differs", "parks", "fails", "stalls", "unknown"]
     parked: bool  # the runs are parked, and would do this after a resume
-    added: list[str]  # the new steps that they would run late, at places that they have passed
-    step: str  # the step that differs, or else the last step before an error
+    added: list[str]  # the new steps that they would run late, at points that they have already passed
+    step: str  # the step that does not match, or else the last step before an error
     reason: str
     count: int
     example: str  # the id of one of the runs
@@ -44,7 +48,7 @@ class Verdict:
 
 @dataclass(frozen=True)
 class Rehearsal:
-    """Says what the runs of workflows would do on this code."""
+    """The result of `rehearse`: what the existing runs would do if you deployed this code."""
 
     summary: str  # a line for each workflow with runs
     misfits: list[str]  # the sentences that `check` would return
@@ -58,11 +62,14 @@ def rehearse(
     file: "str | os.PathLike[str] | None" = None,
     ignore: Sequence[str] = (),
 ) -> Rehearsal:
-    """Replays the open and parked runs of these workflows as far as they have got. No action begins, and no run changes.
+    """Shows what your open and parked runs would do on this code, before you deploy it.
 
-    sample: at most so many open runs of each workflow, and as many parked ones. Default: all.
-    file: one from `pawl invocations save`. Only its run is replayed, and the application's engine is not used.
-    ignore: workflows ("order") and steps ("order.audit") that were changed on purpose.
+    It replays each run up to its current step. No action is executed, and no run changes.
+
+    - sample: replays at most this many open runs of each workflow, and as many parked ones. Default: all.
+    - file: a file that `pawl invocations save` wrote. Only the run in that file is replayed, and your engine is not
+      used.
+    - ignore: the workflows ("order") and steps ("order.audit") that you changed on purpose.
     """
     request: Message = {"op": "rehearse", "sample": str(sample), "ignore": list(ignore)}
     if file is not None:
@@ -77,7 +84,7 @@ def rehearse(
 def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
     """Returns the answer to a request that describes types. The engine may run their workflows meanwhile.
 
-    The misfits of the answer begin with the slips of those workflows.
+    The misfits of the answer begin with the mistakes of those workflows.
     """
     if any(WORKFLOW in t.methods for t in types):
         watch_pools()

@@ -18,18 +18,33 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 class Actor:
-    """The base of actors. Annotated fields are durable state, and `_private` ones are memory.
+    """The base class of actors: objects that have an id, and whose fields survive crashes.
 
-    Methods run one at a time: plain ones in a thread, async ones on an event loop. The optional
-    methods `activate` and `deactivate` run when the actor enters and leaves memory.
+        class Counter(Actor):
+            count: int = 0
 
-    The class statement may have the keywords `type`, the name of the type; `was`, the former names
-    of fields and methods by their present ones, also inside a value, as in `{"account.amount": "cents"}`;
-    `idle`, the time in memory without use; and `indexes`, the fields by whose values `find` and `count` look actors up.
-    `actions_only` declares that the methods touch the outside world only in actions; a call then
-    needs one commit instead of two.
+            def add(self, n: int) -> int:
+                self.count += n
+                return self.count
 
-    `park_on_panic` is deprecated, since `edition(3)` always parks an invocation that has undos after an unexpected exception.
+        Counter.ref("visits").add(1)
+
+    Annotated fields are durable: Pawl saves their changes when a method succeeds, and discards the changes if it
+    raises. Fields named `_like_this` live only in memory. A public method takes at most one parameter.
+
+    The methods of one actor run one at a time: plain methods in a thread, async methods on an event loop. If you define
+    `activate` and `deactivate`, Pawl calls them when it loads and unloads the actor.
+
+    The class statement takes options, as in `class Cart(Actor, idle="5m")`:
+
+    - type: the name under which the actors are stored. Default: the name of the class. Set it if you rename the class.
+    - was: maps the current names of fields and methods to their former names, so that stored data is still found. It
+      also works inside a value: `{"account.amount": "cents"}`.
+    - idle: how long an unused actor stays in memory.
+    - indexes: the fields by which `find` and `count` can look up actors.
+    - actions_only: your promise that the methods touch the outside world only in actions. A call then needs one commit
+      instead of two.
+    - park_on_panic: deprecated. With `edition(3)`, an unexpected exception always parks an invocation that has undos.
     """
 
     id: str
@@ -68,7 +83,11 @@ class Actor:
 
     @classmethod
     def ref(cls: type[A], id: str) -> A:
-        """Refers to the actor with this id, wherever it runs. It needs no creation, and has only methods, and logs for `follow`."""
+        """Returns a reference through which you call the actor with this id, in whichever process it runs.
+
+        You never create an actor: the first call finds it with the default values of its fields. A reference has the
+        actor's methods, and its logs for `follow`. To read any other field, add a method that returns it.
+        """
         reference: A = cls.__pawl_reference__(text("the id of an actor", id))
         return reference
 
@@ -113,6 +132,10 @@ def _reference_class(cls: type[Actor]) -> type:
 
 
 def read_only(method: F) -> F:
-    """Marks a method that only reads. It runs at once on recorded state, beside the other methods."""
+    """Marks a method that only reads, so that it does not queue behind the actor's other methods.
+
+    The method runs at once, and sees the last recorded state. If it changes a field or sends a tell, it fails with the
+    error `read_only`.
+    """
     setattr(method, "__pawl_read_only__", True)
     return method

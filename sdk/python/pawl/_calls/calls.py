@@ -23,7 +23,7 @@ P = ParamSpec("P")
 
 
 async def request(m: Message, result: Codec | None = None, answer: Message | None = None) -> Any:
-    """Makes a request, from a method or from outside, and returns its value. `answer` gets all members of the answer."""
+    """Makes a request, from a method or from outside, and returns its value. `answer` gets all fields of the answer."""
     run = maybe_running(m["op"])
     reply = await (run.link if run else link()).request(m, run)
     if answer is not None:
@@ -59,10 +59,11 @@ class Remote(Target):
 
 
 class WorkflowRef(Remote, Generic[P, R]):
-    """The run of a workflow with one id.
+    """A reference to the run of a workflow with a given id, as `order.ref("17")` returns it.
 
-    It stands for a method in `start`, `tell`, `delegate`, `schedule`, `undo` and `outbox`, and for an actor in `offer`,
-    `answer` and `cancel`. Calling it starts the run, unless there is one, and waits for the result.
+    Call it to start the run, unless it exists, and to wait for its result. You can also pass it to `start`, `tell`,
+    `delegate`, `schedule`, `undo` and `outbox` in place of a method, and to `offer`, `answer` and `cancel` in place of
+    an actor.
     """
 
     __slots__ = ()
@@ -111,7 +112,16 @@ def call(method: Callable[[I], Work[R]], input: I, /, *, once: str | None = None
 @overload
 def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Work[R]: ...
 def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Any:
-    """Calls any method from an event loop, also a plain one: `await call(stock.reserve, 2)`."""
+    """Calls a method or a workflow from async code, and returns its result: `await call(stock.reserve, 2)`.
+
+    You need it for a plain method, because `stock.reserve(2)` would block the event loop. It also takes options:
+
+    - once: names the call, so that a retry of the calling method reuses the result instead of calling again. See
+      `once`.
+    - undo: the compensation to run if the calling invocation later fails. See `undo`.
+    - within: a deadline, after which Pawl cancels the call.
+    - declared: says whether the call may be repeated when a run is rewound. See `Declaration`.
+    """
     target = target_of(method)
     m = target.members(input)
     options = _once(once, target, m, undo, declared) if once is not None or undo or declared else {}
@@ -123,7 +133,11 @@ def once(name: str, method: Callable[[], R], /, *, undo: Undo | None = None, dec
 @overload
 def once(name: str, method: Callable[[I], R], input: I, /, undo: Undo | None = None, *, declared: Declaration | None = None) -> R: ...
 def once(name: str, method: Any, input: Any = ..., /, undo: Undo | None = None, *, declared: Declaration | None = None) -> Any:
-    """Makes a call once over all attempts of this method. A later attempt finds it by its name."""
+    """Calls a method only once, even if the calling method is retried: `once("reserve", stock.reserve, 2)`.
+
+    After a crash, a method runs again from its top and repeats its ordinary calls. With `once`, the new attempt finds
+    the earlier call by `name`, and gets its result. A workflow records every call anyway.
+    """
     target = target_of(method)
     m = target.members(() if input is ... else (input,))
     return _as_declared(target, m | _once(name, target, m, undo, declared), f", once={name!r}")
@@ -134,9 +148,13 @@ def tail(method: Callable[P, Work[R]], /, *args: P.args, **kwargs: P.kwargs) -> 
 @overload
 def tail(method: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R: ...
 def tail(method: Any, /, *args: Any, **kwargs: Any) -> Any:
-    """Ends this method and begins another, in one step that no failure can split: `return tail(to.deposit, 5)`.
+    """Ends this method and continues with another one, atomically (a tail call): `return tail(to.deposit, 5)`.
 
-    A workflow continues as a new run with the same id: `return tail(billing, next_month)`.
+    No crash can separate the end of this method from the start of the next. You must return the value of `tail`;
+    otherwise the method fails with the error `tail_misuse`.
+
+    In a workflow, `return tail(billing, next_month)` continues as a new run with the same id. Use that in a long loop,
+    to keep replays short.
     """
     run = running("tail")
     if getattr(method, "__pawl_class__", None) is type(run.actor):
@@ -149,9 +167,13 @@ def tell(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> N
 @overload
 def tell(declared: Declaration, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None: ...
 def tell(method: Any, /, *args: Any, **kwargs: Any) -> None:
-    """Runs a method exactly once if this one succeeds, without waiting for it.
+    """Asks for a method to run, without waiting for it: `tell(mailer.send, text)`.
 
-    A workflow puts a declaration first: `tell(KEEP_STEP, mailer.send, text)`.
+    Pawl records the tell together with the success of the calling method, and then runs it exactly once. If the calling
+    method fails, nothing is sent. In a workflow, the tell is a step and is sent at once. Outside of methods and
+    workflows, use `start`.
+
+    A workflow can put a `Declaration` first: `tell(KEEP_STEP, mailer.send, text)`.
     """
     run = running("tell", ": elsewhere use start(method, input)")
     options: Message = {}
@@ -161,20 +183,24 @@ def tell(method: Any, /, *args: Any, **kwargs: Any) -> None:
 
 
 def later(when: Duration | datetime, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:
-    """A tell after a delay, or at a time. It survives every restart: `later(timedelta(minutes=15), self.expire)`."""
+    """Like `tell`, but runs the method after a delay or at a given time: `later("15m", self.expire)`.
+
+    The timer is stored on disk, so it survives every restart. Outside of methods and workflows, use `start` with
+    `after`.
+    """
     if when is None:  # pyright: ignore[reportUnnecessaryComparison]
-        raise TypeError("later needs a delay or a datetime, and has None")
+        raise TypeError("later needs a delay or a datetime, but received None")
     run = running("later", ": elsewhere use start(method, input, after=...)")
     run.effect({"op": "tell", **target_of(method).members(args, kwargs), **moment(when)})
 
 
 class Status(NamedTuple):
-    """An invocation as it is now."""
+    """The current status of an invocation, as `Invocation.status` returns it."""
 
     status: str
     """One of scheduled, queued, running, waiting, retrying, parked, failed, done and canceled."""
     why: str
-    """Explains why it has not ended, or with which error it has."""
+    """Says what the invocation is waiting for, or with which error it ended."""
     actor: str
     """The actor of its current or last step, as `Type/id`."""
     method: str
@@ -182,7 +208,7 @@ class Status(NamedTuple):
     attempts: int
     deadline: datetime | None
     answered: int = 0
-    """While it waits for many: how many of the total have their answer."""
+    """While it waits for several events or children: how many of the `total` are complete."""
     total: int = 0
 
 
@@ -194,10 +220,13 @@ async def _status(id: str, **members: str) -> Status:
 
 
 class Invocation(Done, Generic[R]):
-    """An invocation that is recorded. Any process can wait for it by its id.
+    """A handle for work that Pawl has recorded, as `start` and `attach` return it.
 
-    The result of a client's `start` belongs to the run that the start has begun or found, and raises the error `not_found` once
-    a later run has the id.
+    Use it to wait for the result, to read the status, or to cancel the work. Any process can get a handle by passing
+    `id` to `attach`.
+
+    The handle from a client's `start` is bound to the run that this start created or found. If a later run reuses the
+    workflow id, the handle raises the error `not_found`.
     """
 
     def __init__(self, id: Work[str] | Pending | str, result: Codec, what: str = "start") -> None:
@@ -209,22 +238,24 @@ class Invocation(Done, Generic[R]):
 
     @property
     def id(self) -> str:
+        """The id of the invocation. Pass it to `attach` to get a handle in another process."""
         return self._id()
 
     @property
     def began(self) -> bool:
-        """Whether the start of a workflow has begun a run. If not, it has found the run of another start, and has dropped its input.
+        """True if your `start` created the run. False if a run with this id existed, so that your input was ignored.
 
-        In a workflow of edition 3 each reading is a step, and async code awaits `has_begun()` instead. If such a workflow does not
-        ask, and its start finds an ended run or a run with another input, operators get a report with the code `dropped_start`.
+        In a workflow of edition 3, each read of `began` is a recorded step, and async code must use
+        `await has_begun()`. Suppose a workflow's start finds a run that has ended or has a different input. That is
+        often a mistake, so unless the workflow reads `began`, Pawl lists a `dropped_start` in `pawl problems`.
 
-        It raises the error `bad_method` if the answer is unknown, as in a method.
+        It raises the error `bad_method` where the answer is not available, such as in a method of an actor.
         """
         self._require_answer()
         return bool(self._answer["began"]) if "began" in self._answer else block(self._began(), "await invocation.has_begun()")
 
     def has_begun(self) -> Work[bool]:
-        """Is `began` for async code."""
+        """The async form of `began`: whether your `start` created the run."""
         self._require_answer()
         return tracked("has_begun", self._began())
 
@@ -235,7 +266,11 @@ class Invocation(Done, Generic[R]):
             return
         run = maybe_running("began") if self._start else None
         if not run or not Rules.START_REPLIES.holds(run.message.get("edition")):
-            raise PawlError("bad_method", "it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3")
+            raise PawlError(
+                "bad_method",
+                "it is unknown whether this start created a run: began works only after the start of a workflow, in "
+                "a client with an engine newer than 0.7, or in a workflow of edition 3",
+            )
         run.link.need("own_runs")
 
     async def _began(self) -> bool:
@@ -244,33 +279,41 @@ class Invocation(Done, Generic[R]):
         return bool(self._answer["began"])
 
     def _own_run(self) -> dict[str, str]:
-        """Returns the members that keep a request away from later runs with the same id."""
+        """Returns the fields that keep a request away from later runs with the same id."""
         return {"run_token": self._answer["run_token"]} if "run_token" in self._answer else {}
 
     def result(self) -> R:
-        """Waits for the outcome."""
+        """Waits until the invocation ends, and returns its result or raises its error. In async code, use `aresult`."""
         return block(self.aresult(), "await invocation.aresult()")
 
     def aresult(self) -> Work[R]:
+        """The async form of `result`: waits for the invocation's result."""
         if self._undecided:
-            raise PawlError("bad_method", "a method or a workflow cannot wait for a start with new_run: delegate to a run with an id of its own")
+            raise PawlError(
+                "bad_method",
+                "a method or a workflow cannot wait for a start with new_run, because the id may still belong to "
+                "the previous run: delegate to a run with an id of its own, such as unique_id()",
+            )
         m: Message = {"op": "attach", "inv": self.id, **self._own_run()}
         if self._start:
             m["start"] = self._start["n"]
         return tracked("aresult", request(m, self._result))
 
     def status(self) -> Status:
-        """Describes the invocation, without waiting for its end."""
+        """Returns the current status, without waiting for the invocation to end. In async code, use `astatus`."""
         return block(self.astatus(), "await invocation.astatus()")
 
     def astatus(self) -> Work[Status]:
+        """The async form of `status`: returns the current status."""
         link().need("cancel")
         return tracked("astatus", _status(self.id, **self._own_run()))
 
     def cancel(self, reason: str = "") -> Done:
-        """Ends the waits and actions of the invocation and of its callees, with the error `canceled`, which they may catch.
+        """Asks the invocation to stop, together with the methods and workflows that it is calling.
 
-        It does not wait for the end, and does nothing after it. In a method it is recorded with the outcome.
+        Their waits and actions raise the error `canceled`, which the code may catch. `cancel` does not wait for the
+        invocation to end, and does nothing if it has already ended. Inside a method, the cancellation is recorded with
+        the method's outcome. In async code, await it.
         """
         link().need("cancel")
         return Done("cancel", sending("cancel", stop([self.id], reason, **self._own_run())))
@@ -288,24 +331,34 @@ def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None
 @overload
 def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
 def start(method: Any, /, *input: Any, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[Any]:
-    """Starts an invocation of its own, and returns when no failure can lose it.
+    """Starts a workflow or a method in the background: `run = start(order.ref("17"), purchase)`.
 
-    Starts with the same key, for the same actor, are one invocation. After is a delay or a time. Within is a
-    deadline, counted from the end of that delay, at which the invocation is cancelled. The key of a workflow's run is
-    its id: `start(trial.ref("ann"), email)`.
+    It returns an `Invocation` as soon as the request is recorded, so that no crash can lose it. In async code, await
+    it. The id of a run is its idempotency key: if a run with that id exists, you get that run, and your input is
+    ignored. `began` tells you which happened.
 
-    `new_run` begins a new run if the last run with this id has ended. Its value is a key that names the start, so that a
-    repetition begins no further run. Outside of methods the start waits for a canceled run, and for the last run's undos.
+    - key: an idempotency key, for methods only. Starts with the same key on the same actor are one invocation.
+    - after: a delay or a time before which the invocation does not run.
+    - within: a deadline, counted from the end of that delay. When it passes, Pawl cancels the invocation.
+    - new_run: starts another run with the same id if the previous run has ended. Its value is an idempotency key for
+      this start, so that repeating the start creates no further run. Outside of methods, the start first waits for a
+      canceled run to end, and for the previous run's undos.
     """
     target = target_of(method)
     if key is not None and target.method.is_workflow:
-        raise TypeError(f"the id of a workflow's run is its key: write start({target.to[0]}.ref(key), input)")
+        raise TypeError(
+            "start takes no key for a workflow, because the id of the run is its idempotency key: write "
+            f"start({target.to[0]}.ref(key), input)"
+        )
     m = {"op": "start", **target.members(input), **moment(after), **deadline_members(within)}
     if key is not None:
         m["key"] = text("a key", key)
     if new_run is not None:
         if not target.method.is_workflow:
-            raise TypeError("only the start of a workflow can have new_run")
+            raise TypeError(
+                "only the start of a workflow can have new_run: remove the option. To deduplicate the starts of a "
+                "method, pass key="
+            )
         link().need("new_run")
         m |= {"key": text("the key in new_run", new_run), "new_run": True}
     answer: Message = {}
@@ -323,10 +376,13 @@ def attach(id: WorkflowRef[..., Work[R]]) -> Invocation[R]: ...
 @overload
 def attach(id: WorkflowRef[..., R]) -> Invocation[R]: ...
 def attach(id: str | WorkflowRef[..., Any], returns: Any = ...) -> Invocation[Any]:
-    """Refers to an invocation by its id. With `object` as the type, the result is plain JSON.
+    """Returns a handle for an existing run or invocation, without starting anything.
 
-    `attach(trial.ref("ann"))` refers to the run of a workflow without starting it, and is awaited on an event loop. If
-    there is no such run, its result and its status raise the error `not_found`.
+    For a workflow, write `attach(order.ref("17"))`, and await it in async code. If there is no such run, `result` and
+    `status` raise the error `not_found`.
+
+    For an invocation id, also pass the type of the result: `attach(id, str)`. With the type `object`, the result is
+    plain JSON.
     """
     if isinstance(id, WorkflowRef):
         return Invocation(request({"op": "find", **id.named()}), id.method.result, "attach")

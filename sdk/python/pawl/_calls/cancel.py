@@ -1,4 +1,4 @@
-"""Cancels, and methods that run at every end of an invocation."""
+"""Cancellations, and methods that run at every end of an invocation."""
 
 from collections.abc import Callable
 from typing import Any
@@ -15,25 +15,28 @@ from .target import target_of
 
 
 def cancel(actor: Actor | WorkflowRef[..., Any], reason: str = "") -> Done:
-    """Cancels the invocation that holds an actor, and those that wait there for answers. See `Invocation.cancel`.
+    """Cancels the run of a workflow, or the invocations that are running or waiting for an answer on an actor.
 
-    It does nothing if there is none: for a run, `cancel_run` says so. Requests that are queued behind the holder still run.
+    Their waits and actions raise the error `canceled`: see `Invocation.cancel`. Requests that are still queued for the
+    actor are not canceled. If there is nothing to cancel, `cancel` does nothing; use `cancel_run` to learn whether a
+    run was found. In async code, await it.
     """
     return Done("cancel", sending("cancel", _cancel_holders(actor, reason, waits=False)))
 
 
 class Canceled(Done):
-    """The result of `cancel_run`, which is true if the cancel has found an open run."""
+    """The result of `cancel_run`. It is true if an open run was found and canceled."""
 
     def __bool__(self) -> bool:
         return bool(self._awaited("cancel_run"))
 
 
 def cancel_run(run: WorkflowRef[..., Any], reason: str = "", *, or_wait: bool = False) -> Canceled:
-    """Cancels the run of a workflow as `cancel` does. The result is true if it has found an open run. On an event loop, await it.
+    """Cancels the run of a workflow, as `cancel` does. The result is true if an open run was found.
 
-    With `or_wait`, a cancel that finds none waits for its run, as an offer does. That run then ends as canceled before its code
-    begins. If the run has ended already, or does not start within 7 days, operators get a report.
+    A cancellation may arrive before its run starts. With `or_wait=True`, Pawl then stores it, and the run ends as
+    canceled before its code executes. If the run has already ended, or does not start within 7 days, Pawl lists the
+    stored cancellation in `pawl problems`. In async code, await it.
     """
     if or_wait:
         link().need("replies")
@@ -63,10 +66,11 @@ def _cancel_holders(actor: Actor | WorkflowRef[..., Any], reason: str, *, waits:
 
 
 def defer(method: Callable[[Answer[None]], object] | Callable[[], object]) -> None:
-    """Runs a method of this actor once when the invocation ends, at whichever step and however it ends.
+    """Arranges for a method of this actor to run once when the current invocation ends, like a `finally` block.
 
-    Its parameter, if it has one, is an `Answer[None]`, whose `error` is that of the invocation, or None. If the last
-    step is on this actor, it runs before the next request here. A cancel does not reach it.
+    The method runs however the invocation ends, also after tail calls and after a cancellation. It may take one
+    parameter, an `Answer[None]`, whose `error` is the invocation's error or None. If the invocation's last step is on
+    this actor, the method runs before the actor's next request.
     """
     run = running("defer")
     run.link.need("cancel")

@@ -1,4 +1,4 @@
-"""What a cancel leaves alone: the steps that clean up, and the effects that are final."""
+"""Steps that a cancellation leaves alone: cleanup steps, and effects that are final."""
 
 from contextlib import AbstractContextManager
 
@@ -8,20 +8,24 @@ from .calls import request
 
 
 def clean_up() -> AbstractContextManager[None]:
-    """Marks code whose actions, calls, sleeps, questions and delegates no cancel and no deadline reaches.
+    """Protects a block from cancellations and deadlines, so that it can clean up: `with clean_up(): ...`.
 
-    Write `with clean_up():` in a `finally`. Without it, a canceled method or workflow begins no action, and neither do its
-    callees. Only a forced cancel ends the code, so give its waits a limit.
+    Once a workflow or a method is canceled, it can start no more actions, and neither can the code that it calls. So
+    put `with clean_up():` around the steps in a `finally` block. Actions, calls, sleeps, waits for events and child
+    workflows then work as usual. Only a forced cancellation stops the block, so give its waits a time limit.
     """
     running("clean_up").link.need("replay")
     return within(context.get()._replace(cleans_up=True))
 
 
 def drop_undos() -> Done:
-    """Declares the effects of a workflow so far final: a later error or cancel does not send their undos.
+    """Makes the steps of a workflow so far final: if the run later fails or is canceled, their undos do not run.
 
-    A loop calls it at the end of each round, with await on an event loop. It covers all branches, and the undos from before
-    a tail call. It sends each `finally_` among them, and waits for those. A step that has not returned its result keeps its undo.
+    Call it at the end of each round of a loop. For example, a failed payment in March should not refund January and
+    February. In async code, await it.
+
+    It covers all parallel branches, and the undos from before a tail call. A step that has not returned yet keeps its
+    undo. Each `finally_` among the dropped undos runs now, and `drop_undos` waits for it.
     """
     running("drop_undos").link.need("replay")
     return Done("drop_undos", request({"op": "drop_undos"}))

@@ -8,12 +8,13 @@ from .._running.misuse import misuse
 
 
 def clear_state() -> None:
-    """In a method: removes the actor's fields, maps and logs, so that its state is that of a new actor.
+    """Deletes the durable fields, maps and logs of the current actor, so that it is like a new actor.
 
-    The fields get their first values at once. Like any write, the removal is recorded when the method succeeds.
+    Call it in a method.
 
-    The positions of a log begin again at 1, and its followers get a `gap`. Private fields, schedules, subscriptions and
-    waiting requests stay.
+    The fields return to their defaults at once. Like any write, the deletion is recorded when the method succeeds. The
+    positions of a log start again at 1, and clients that follow the log get a `gap`. Private fields, schedules,
+    subscriptions and queued requests stay.
     """
     run = cast(Execution, running("clear_state"))
     if run.is_workflow:

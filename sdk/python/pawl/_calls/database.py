@@ -56,14 +56,17 @@ class _DjangoConnection(Protocol):
 
 
 class Database(Generic[Tx]):
-    """Makes transactions usable as actions: `db = Database(pool)`.
+    """Runs transactions on your PostgreSQL database as actions, so that each commits once: `db = Database(pool)`.
 
-    The source is a pool of psycopg_pool, whose connections the code gets, or a sessionmaker of SQLAlchemy 2, whose
-    sessions it gets. With a plain source the code is plain too, and for an async method it runs in a thread. An async
-    source needs an async method. The database needs the table that `pawl database schema` prints.
-    Without an isolation level, transactions have that of the connection.
+    The database needs the tables that `pawl database schema` prints. `source` decides what your code receives as `tx`:
 
-    With `django.db.connection` as the source, the code runs inside `atomic()`, so the ORM joins the transaction.
+    - A pool of psycopg_pool gives it a connection.
+    - A sessionmaker of SQLAlchemy 2 gives it a session.
+    - With `django.db.connection`, your code runs inside `atomic()`, so the ORM joins the transaction.
+
+    With a synchronous source, write plain functions; Pawl runs them in a thread if the calling method is async. An
+    async source needs an async method or workflow. Without `isolation`, transactions use the connection's isolation
+    level.
     """
 
     def __init__(
@@ -83,15 +86,15 @@ class Database(Generic[Tx]):
     @overload
     def transact(self, name: str, code: Callable[[Tx], R], /, *options: Option, returns: object = None) -> R: ...
     def transact(self, *args: Any, returns: object = None) -> Any:
-        """Runs code in a transaction, as the action with this name.
+        """Runs `code(tx)` in a transaction that commits once, even across crashes: `db.transact(self, name, code)`.
 
-        The statements of the code commit once, together with its result, however often the action is tried. If they
-        have committed before, the stored result is returned instead. A result that is not plain JSON needs a type: the
-        annotation of the code, or `returns`.
+        The transaction is an action with this name. Pawl stores the result in the same commit, so a retry returns the
+        stored result instead of running the statements again. In a workflow, leave out `self`, and prefer
+        `transact_on`. If the result is not plain JSON, annotate the function's return type or pass `returns`.
 
-        The code runs again after a serialization failure, a deadlock, a time-out and a lost connection, so it should
-        have no effect outside of the transaction. Any other exception rolls the transaction back, and means the same
-        as in `act`. The options are those of `act`; the method that an undo names should call `revert`.
+        The code runs again after a serialization failure, a deadlock, a timeout or a lost connection, so it should have
+        no effect outside of the transaction. Any other exception rolls the transaction back, and is treated as in
+        `act`. The options are those of `act`. If you pass an undo, the undo's method should call `revert`.
         """
         actor, name, code, options = _parts(args)
         returns = _hint(code, "return") if returns is None else returns
@@ -111,9 +114,10 @@ class Database(Generic[Tx]):
         self, name: str, code: Callable[[Tx, T], R], input: T, /, *options: Option, returns: object = None
     ) -> R: ...
     def transact_on(self, *args: Any, returns: object = None) -> Any:
-        """Is `transact` with an input, which must be data: `transact_on("status", mark, "paid")` runs `mark(tx, "paid")`.
+        """Like `transact`, but passes an input: `db.transact_on("status", mark, "paid")` runs `mark(tx, "paid")`.
 
-        Prefer it in a workflow, whose replay then finds the transaction by its name and its input, as with `act_on`.
+        Prefer it in a workflow, because a replay then matches the transaction by both its name and its input, as with
+        `act_on`. The input must be serializable.
         """
         actor, name, code, rest = _parts(args)
         if not rest:
@@ -133,21 +137,24 @@ class Database(Generic[Tx]):
     @overload
     def revert(self, name: str, code: Callable[[Tx, Any], object], /, *options: Option) -> Any: ...
     def revert(self, *args: Any) -> Any:
-        """Takes back a transaction, in the method that the undo of its `transact` names. An async method awaits it.
+        """Compensates for a transaction. Call it in the method that you passed as the undo of that `transact`.
 
-        If that transaction has committed, the code gets its result, as the type of the code's second parameter, and
-        the statements of the code commit once. Otherwise the code does not run, and the transaction can no longer
-        commit. In the undo of a call or of a plain action, the code never runs. A second revert of a committed
-        transaction parks the undo, and so does a key whose row may have been pruned.
+        If the original transaction committed, Pawl runs `code(tx, result)`, and its statements commit once. `result` is
+        the original result, decoded as the type of that parameter. If the original did not commit, `code` does not run,
+        and Pawl makes sure that the original can never commit. In the undo of a call or of an ordinary action, `code`
+        never runs. In async code, await it.
+
+        Pawl parks the undo if you revert a committed transaction a second time, or if the transaction's row may have
+        been pruned from pawl_transactions.
         """
         actor, name, code, options = _parts(args)
-        what = f'the result that "{name}" takes back'
+        what = f'the result that "{name}" undoes'
         kind: Codec = at(what, codec, _hint(code, _second_parameter(code)))
 
         async def work(receipt: Transaction, action: str, undo: Message) -> None:
             if receipt.state == "committed" and receipt.result != action:
                 advice = "move the statements into that revert, or use transact for them"
-                raise ActionFault(f"another revert has taken this transaction back: {advice}")
+                raise ActionFault(f"another revert already undid this transaction: {advice}")
             if receipt.state == "new":
                 undone = await receipt.claim(undone_id())
                 if undone.state == "new":
@@ -240,11 +247,14 @@ def _result_of(tx: Transaction) -> Any:
 
 
 def outbox(tx: object, method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Done:
-    """Tells a method if, and only if, an open transaction commits: `outbox(tx, Order.ref(id).place, purchase)`.
+    """Starts a workflow or a method if, and only if, your open database transaction commits.
 
-    The first argument is a connection or a cursor of psycopg or Django, or a session or a connection of
-    SQLAlchemy. With an async one, await the result. The function inserts a row into `pawl_outbox`, and needs no engine.
-    The engine relays the rows if it has the option `outbox`.
+    Use `outbox(tx, order.ref(id), purchase)` instead of `start` when a request also writes to your database. With
+    `start`, a crash or a rollback could leave you with the row but no run, or with the run but no row.
+
+    `tx` is a connection or a cursor of psycopg or Django, or a session or a connection of SQLAlchemy. If it is async,
+    await the result. The function only inserts a row into `pawl_outbox`, so it needs no engine. The engine delivers the
+    rows if you set its option `outbox`: see `connect`.
     """
     tell = target_of(method).members(args, kwargs)
     row = {"type": tell["to"][0], "id": tell["to"][1], "method": tell["method"]}
@@ -262,27 +272,34 @@ def outbox_offer(
     key: str | None = None,
     or_start_next: tuple[object, ...] | None = None,
 ) -> Done:
-    """Is `offer` as a part of an open transaction. To start a workflow with the offer, also pass its run to `outbox`.
+    """Sends an event to a run or an actor if, and only if, your open database transaction commits.
 
-    `or_start_next=(input,)` stands for `or_start=(input,), next_run=True`. After the commit, `request` with the same key gets
-    the run's reply.
+    It combines `offer` and `outbox`. To start the run as well, also call `outbox` for it. `or_start_next=(input,)`
+    works like `or_start=(input,), next_run=True` in `offer`. To get the run's reply, call `request` with the same key
+    after the commit.
     """
-    labels = {"name": text("the name of an offer", name), "key": "" if key is None else text("a key", key)}
+    labels = {"name": text("the name of an event", name), "key": "" if key is None else text("a key", key)}
     if or_start_next is not None and "input" in (start := start_members(actor, or_start_next)):
         labels["input"] = recorded(start["input"])
     method = "@offer" if or_start_next is None else "@offer_next_run"
     row = {"type": actor.__pawl_type__, "id": actor.id, "method": method, "labels": dumps(labels)}
-    return _insert("outbox_offer", tx, row | {"input": recorded(loose("the offer", value))})
+    return _insert("outbox_offer", tx, row | {"input": recorded(loose("the event", value))})
 
 
 def outbox_cancel(tx: object, run: WorkflowRef[..., Any], reason: str = "") -> Done:
-    """Is `cancel_run` with `or_wait` as a part of an open transaction."""
+    """Cancels a run if, and only if, your open database transaction commits.
+
+    It works like `cancel_run` with `or_wait`.
+    """
     row = {"type": run.__pawl_type__, "id": run.id, "method": "@cancel", "labels": "{}"}
     return _insert("outbox_cancel", tx, row | {"input": dumps(reason and text("a reason", reason))})
 
 
 def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
-    """Only a statement shows for every driver whether a transaction is open. A refusal must come before the insert."""
+    """Only a statement shows for every driver whether a transaction is open.
+
+    A rejection must come before the insert.
+    """
     insert = functools.partial(execute, tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
     probes = Rules.MISUSE_IS_ERROR.holds()
     first = execute(tx, "SELECT 1", {}) if probes else insert()
@@ -290,7 +307,7 @@ def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
     def check(result: object) -> None:
         if has_autocommitted(tx, result):
             advice = "call it inside connection.transaction() or Django's atomic(), or switch autocommit off"
-            problem = f"{what} is used outside of a transaction, so no rollback takes its row back"
+            problem = f"{what} is used outside of a transaction, so a rollback would not remove its row"
             suspect(f"{problem}: {advice}", explores=Process.exploration is not None)
 
     async def finish() -> None:

@@ -1,4 +1,4 @@
-"""What becomes of a step when a workflow goes back over it."""
+"""Declarations: what happens to a step when a run is rewound to a point before it."""
 
 import enum
 from collections.abc import Sequence
@@ -10,24 +10,29 @@ from .._wire.messages import Message
 
 
 class Declaration(enum.Enum):
-    """An option of `act`, `act_on`, `once`, `call`, `tell`, `offer` and `delegate` for a step without an undo.
+    """Tells Pawl whether a step without an undo may run again: `act_on("lock", take, door, REPEAT_STEP)`.
 
-    Write `act_on("lock", take, door, REPEAT_STEP)`.
-    It counts in a redo, when a parent retries its child, and when a run goes on after a `clean_up`. Without a declaration
-    Pawl cannot know whether the step has to happen again, and asks an operator.
+    Pawl sometimes rewinds a run: an operator redoes it from an earlier step, a parent retries its child, or the run
+    continues after a `clean_up`. Pawl cannot know whether a step without an undo should then happen again. So unless
+    you declare it, Pawl asks an operator.
+
+    Pass a declaration to `act`, `act_on`, `once`, `call`, `tell`, `offer` or `delegate`.
     """
 
     READ_STEP = "read"
-    """The step has no effect, like a query. A redo repeats it. A retry keeps its result."""
+    """The step has no effect, like a query. An operator's redo runs it again; a retry keeps its result."""
     REPEAT_STEP = "repeat"
-    """The step is safe to repeat, like a lock or a setting. It runs again with a new key."""
+    """The step is safe to repeat, like taking a lock. If the run is rewound, it runs again with a new key."""
     KEEP_STEP = "keep"
-    """The step must not happen twice, like a mail or a payout. It keeps its result."""
+    """The step must not happen twice, like an email or a payout. If the run is rewound, it keeps its result."""
     AT_MOST_ONCE = "at_most_once"
-    """The partner of this action takes no idempotency key, so only `NotDone` or an operator leads to a second try.
+    """For an action whose provider takes no idempotency key, so that a retry could repeat the effect.
 
-    After a crash or a try without an answer, the code gets an error for which `outcome_unknown` is true. If that error
-    escapes, the invocation is parked until an operator settles the action. It implies KEEP_STEP, and needs edition 2 or later.
+    Pawl makes a second attempt only if you raise `NotDone`, or if an operator asks for one. After a crash or a lost
+    response, your code gets an error for which `outcome_unknown` is true. If you do not catch that error, the
+    invocation is parked until an operator settles the action, that is, records whether it took effect.
+
+    It implies KEEP_STEP, and needs edition 2 or later.
     """
 
 
@@ -39,7 +44,7 @@ class Hint(enum.Enum):
     """A declaration of an agent's adapter, which an older engine may ignore."""
 
     READ = "read"
-    CALLBACK = "callback"  # no cancel reaches the step, although it is no clean-up
+    CALLBACK = "callback"  # no cancellation reaches the step, although it is no clean-up
     TOOL = "tool"
 
 
@@ -57,7 +62,9 @@ def declared_members_of_action(run: Run, what: str, given: Sequence[Declaration 
     members: Message = {"tool": True} if Hint.TOOL in given else {}
     declared = [d for d in given if d is not Hint.TOOL and not (d is KEEP_STEP and AT_MOST_ONCE in given)]
     if len(declared) > 1:
-        raise TypeError(f"{what} can have one of READ_STEP, REPEAT_STEP and KEEP_STEP, which AT_MOST_ONCE implies")
+        raise TypeError(
+            f"{what} can have only one of READ_STEP, REPEAT_STEP and KEEP_STEP, and AT_MOST_ONCE counts as KEEP_STEP"
+        )
     if AT_MOST_ONCE not in declared:
         return members | declared_members(run, next(iter(declared), None))
     if not Rules.AT_MOST_ONCE.holds():

@@ -1,4 +1,4 @@
-"""Offers that get a reply, and batches of events."""
+"""Events that get a reply, and batches of events."""
 
 from typing import Any, TypeVar, cast
 
@@ -35,9 +35,13 @@ def _request(
         return send(m | {"op": "request"}, kind)
     if code.run and not code.action:
         advice = "make it inside act, or in a workflow"
-        raise misuse("bad_method", f"a request counts at once, whatever becomes of the method: {advice}")
+        raise misuse(
+            "bad_method",
+            "request cannot be used directly in a method, because it takes effect at once, even if the method then "
+            f"fails or is retried: {advice}",
+        )
     if undo or declared:
-        raise misuse("bad_method", "only the request of a workflow takes an undo or a declaration")
+        raise misuse("bad_method", "request takes undo= and declared= only inside a workflow: remove the option")
     if code.run and code.own:
         m |= {"of": code.run.message["run"], "action": code.own.key}
     link().need("replies")
@@ -70,15 +74,25 @@ def request(
     undo: Undo | None = None,
     declared: Declaration | None = None,
 ) -> T:
-    """Makes an `offer` to the run of a workflow, and returns the run's reply: `request(checkout.ref(id), "coupon", code, str)`.
+    """Sends an event to a run, and waits for the run's reply: `request(checkout.ref(id), "coupon", code, str)`.
 
-    A request with a known key gets the first reply to that key. The error is `not_found` if the run has ended without receiving
-    the request, `bad_payload` if the value does not fit, `no_reply` if the run has received it and ended or made a tail call,
-    and `parked` while the run waits for an operator. After the timeout it is `outcome_unknown`, and the request stays open.
+    The workflow receives the event with `ask`, and replies with `Question.reply`. `reply` is the type of the reply;
+    `key`, `or_start` and `next_run` are as in `offer`. If you repeat a request with the same key, you get the first
+    reply again. In async code, use `arequest`.
 
-    In a workflow a request is a step, which takes no key, and may have an undo and a declaration. The run waits on disk, also
-    while the other run is parked. A cancel withdraws the request, and so does the timeout, which raises Expired. If the other
-    run has received the request, the wait goes on. A method makes a request inside `act`, with the key of the action.
+    It raises a PawlError with one of these codes:
+
+    - `not_found`: the run ended without receiving the request.
+    - `bad_payload`: the value does not decode as the type that the workflow expects.
+    - `no_reply`: the run received the request, but ended or made a tail call without replying.
+    - `parked`: the run is paused until a fix or an operator's command.
+    - `outcome_unknown`: `timeout` passed. The request stays open, so the run may still receive it.
+
+    Inside a workflow, a request is a step. It takes no key, and may have an undo and a declaration. Your run waits on
+    disk, even while the other run is parked. A cancellation withdraws the request, and so does `timeout`, which raises
+    Expired. But once the other run has received the request, the wait continues.
+
+    In a method of an actor, make the request inside `act`, and pass the action's key.
     """
     m = offer_members(run, name, value, key, or_start, next_run)
     warn_in_transaction("request")
@@ -98,17 +112,18 @@ def arequest(
     undo: Undo | None = None,
     declared: Declaration | None = None,
 ) -> Work[T]:
-    """Is `request` for async code."""
+    """The async form of `request`: sends an event to a run, and returns the run's reply."""
     m = offer_members(run, name, value, key, or_start, next_run)
     warn_in_transaction("request")
     return tracked("arequest", _request(m, reply, timeout, undo, declared))
 
 
 def refuse_requests(name: str) -> Done:
-    """Lets a workflow refuse the requests with a name, which would otherwise wait for as long as the run is open.
+    """In a workflow: rejects all requests with this name, so that their senders stop waiting.
 
-    The requests that wait, and all later ones, get `not_found`. That holds over tail calls, until the run asks for the name
-    again. A plain `offer` still waits. On an event loop, await it.
+    Use it once the run will no longer handle them, such as coupons after payment. Otherwise a `request` waits for as
+    long as the run is open. Both waiting and later requests get the error `not_found`. That lasts across tail calls,
+    until the run waits for this name again. Events from `offer` are still buffered. In async code, await it.
     """
     running("refuse_requests").link.need("requests")
     return Done("refuse_requests", send({"op": "refuse", "name": text("the name of a request", name)}))
@@ -123,9 +138,14 @@ def ask_batch(
     longest: Duration | None = None,
     within: Duration | None = None,
 ) -> Question[list[T]]:
-    """Begins a `receive_batch`, and returns it for `any_of` or `reply` without waiting. On an event loop, await it as `ask`."""
+    """Starts waiting for a batch of events, and returns a `Question` without blocking.
+
+    The options are as in `receive_batch`.
+
+    Use it to pass the wait to `any_of`, or to `reply` to the events. In async code, await it.
+    """
     if type(most) is not int:
-        raise TypeError(f"most is the number of events of a full batch, and not {most!r}")
+        raise TypeError(f"most must be an int, the number of events in a full batch; it is {most!r}")
     running("ask_batch").link.need("replies")
     m, kind = ask_members(name, event, None, within, None)
     times: Message = {
@@ -143,14 +163,18 @@ def receive_batch(
     longest: Duration | None = None,
     within: Duration | None = None,
 ) -> Work[list[T]]:
-    """Lets a workflow wait for the events with a name, and returns at least one, in their order. It is one step.
+    """In a workflow: waits for several events with this name, and returns them in order, as one step.
 
-    The batch is complete with `most` events (up to 1,000, or 1 MiB), when no event has come for `quiet`, or `longest` after its
-    first event. These times count from the moments at which the events were sent. Further events wait for the next batch.
-    The batch ends after `within` at the latest, and raises Expired if it has no event. If the type rejects some events, it raises
-    RejectedEvents, which has the others.
+    The batch has at least one event. Events that come after it is complete wait for the next batch.
 
-    In plain code it blocks, as `receive` does. There a type checker needs the long form, `ask_batch(...).wait()`.
+    - most: the batch is complete with this many events. The limit is 1,000 events, or 1 MiB.
+    - quiet: the batch is complete when no event was sent for this long.
+    - longest: the batch is complete this long after its first event was sent.
+    - within: the wait ends after this long at the latest. If no event came, it raises Expired.
+
+    If some events do not decode as the type `event`, it raises RejectedEvents, which holds the valid ones too.
+
+    In a plain workflow it blocks. A type checker cannot see that, so write `ask_batch(...).wait()` there.
     """
     running("receive_batch")
 

@@ -14,7 +14,7 @@ from .calls import request
 
 @dataclass(frozen=True)
 class Range:
-    """The values from start on that are below stop. None is an open bound."""
+    """A range of values for `find`, from `start` up to but not including `stop`. None leaves that side open."""
 
     start: object = None
     stop: object = None
@@ -22,7 +22,10 @@ class Range:
 
 @dataclass(frozen=True)
 class Found(Generic[A]):
-    """An actor that `find` has found. Its cursor is for the argument `after`, in any process."""
+    """One actor that `find` returned, with the `value` of its indexed field.
+
+    To continue the search behind this actor, in any process, pass `cursor` to `find` as `after`.
+    """
 
     id: str
     ref: A
@@ -45,7 +48,7 @@ class _Pages:
 
 
 class Search(Generic[A]):
-    """The result of `find`, for `for` and `async for`."""
+    """The result of `find`. Iterate over it with `for` or `async for`."""
 
     def __init__(self, cls: type[A], field: str, m: Message) -> None:
         self._cls, self._field, self._m = cls, field, m
@@ -66,9 +69,10 @@ class Search(Generic[A]):
 
 
 def find(cls: type[A], field: str, value: object, *, after: str | None = None) -> Search[A]:
-    """Finds the actors whose field has a value, or one in a Range, by value and then by id.
+    """Finds the actors whose field has this value, or a value in a `Range`: `find(Order, "status", "open")`.
 
-    Each page of 100 shows the recorded state of one moment.
+    The class must list the field in its option `indexes`. The results are sorted by value, and then by id. Pawl reads
+    them in pages of 100, and each page shows the recorded state at one moment.
     """
     m: Message = {"op": "select"}
     if isinstance(value, Range):
@@ -89,10 +93,13 @@ async def _count(cls: type[Actor], field: str) -> dict[Any, int]:
 
 
 def count(cls: type[Actor], field: str) -> dict[Any, int]:
-    """Returns the number of actors for each value of a field."""
+    """Returns how many actors have each value of an indexed field: `count(Order, "status")`.
+
+    In async code, use `acount`.
+    """
     return block(_count(cls, field), "await acount(...)")
 
 
 def acount(cls: type[Actor], field: str) -> Work[dict[Any, int]]:
-    """Is `count` for an event loop."""
+    """The async form of `count`: returns how many actors have each value of an indexed field."""
     return tracked("acount", _count(cls, field))

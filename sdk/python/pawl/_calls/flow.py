@@ -1,4 +1,4 @@
-"""Flows from top to bottom: actions and questions."""
+"""Actions, and waits for events."""
 
 import functools
 from collections.abc import Callable, Iterable
@@ -41,16 +41,26 @@ R = TypeVar("R")
 
 
 def undone_id() -> str:
-    """In a method that runs as an undo: returns the key of the action that it takes back. Otherwise ""."""
+    """In a method that runs as an undo: returns the idempotency key of the action being undone.
+
+    Elsewhere it returns "".
+    """
     run = context.get().run
     return str(run.message.get("key", "")) if run else ""
 
 
 def action_key() -> str:
-    """Returns the idempotency key of the running action. In an undo function it is the undo's own key, which a refund needs."""
+    """Returns the idempotency key of the running action, which is the same in every attempt of that action.
+
+    An undo function needs it for its own request, such as a refund, because its parameter `key` is the key of the
+    original step.
+    """
     own = context.get().own
     if not own or own.facts.get("place") == "agent":
-        raise misuse("not_in_method", "action_key works only in an action or an undo function. A tool has tool_key")
+        raise misuse(
+            "not_in_method",
+            "action_key works only in an action or an undo function. In an agent's tool, use pawl.agents.tool_key",
+        )
     return own.key
 
 
@@ -67,29 +77,41 @@ def act(
 @overload
 def act(name: str, code: Callable[[str], R], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
 def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
-    """Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead.
+    """Runs `code(key)` as an action: a call to the outside world whose result Pawl records.
 
-    If the process dies in between, the code runs again with the same key. In an async method act is awaited, and a plain
-    function runs in a thread. A result that is not plain JSON needs a type: the annotation of the code, or `returns`.
+    In a method, write `act(self, "charge", lambda key: bank.charge(cents, key))`. `self` ties the action to the actor's
+    running method, even from another thread or a shared queue. In a workflow, leave out `self`, and prefer `act_on`. In
+    async code, await it; a plain function then runs in a thread.
 
-    A Failure is a refusal: it says that nothing has happened, and is recorded and raised. After an error of the network
-    or Retry, the code runs again. It also does after any other exception. Without a patient policy, the tenth of those parks the invocation.
-    The options are an undo, a `backoff`, a `Declaration`, and up to four limits, for which each try waits.
+    If the method or workflow runs again after a crash, it gets the recorded result. But if the process dies before the
+    result is recorded, `code` runs again with the same `key`. So pass `key` to your provider as the idempotency key.
 
-    After a try that may have happened, a Failure keeps the undo and the key, and act raises an error of
-    another class: see `outcome_unknown`, and `holds_for_key` of Failure. A result that does not fit its type parks the invocation.
+    What happens next depends on how `code` ends:
 
-    A cancel raises CancelledError in async code; plain code asks `cancelled()`. A value that the code still returns
-    is recorded. Otherwise act raises a PawlError with the code `canceled`, as all later actions do.
+    - It returns: Pawl records the value. If the value is not plain JSON, annotate the function's return type or pass
+      `returns`. A value that does not match its type parks the invocation.
+    - It raises a `Failure` (a declared error), which says that nothing happened: Pawl records the error, and `act`
+      raises it.
+    - It raises anything else: Pawl retries with the same key. Before edition 3, the tenth unexpected exception parks
+      the invocation, unless the policy has `patient=True`. A network error and `Retry` are not unexpected.
 
-    A step ends after its open actions. Once the method has returned or failed, no further try begins. After a failure,
-    or if the task that awaits act is cancelled, the running try is stopped in the same way, and records no value.
+    Pawl does not trust a Failure that follows a lost response, because the earlier attempt may have taken effect. It
+    keeps the undo and the key, and `act` raises an error that is not a Failure. See `outcome_unknown`, and
+    `holds_for_key` in `Failure`.
 
-    In edition 3 a try with an undo and a `timeout`, and without a `progress_timeout`, runs to its answer instead, so that
-    the undo cannot overtake it. So does such a try that is `AT_MOST_ONCE`. Its value is recorded for the undo.
+    The options are an `undo`, a `backoff`, a `Declaration`, and up to four `Limit`s. Each attempt waits for the limits.
 
-    The first argument, `self`, ties the action to the method that holds this actor, also on another thread or behind a
-    shared queue. A workflow has none.
+    If the invocation is canceled, async code gets a CancelledError, and plain code should poll `cancelled()`. A value
+    that the code still returns is recorded. Otherwise `act` raises a PawlError with the code `canceled`, as do all
+    later actions.
+
+    A method's outcome is recorded only after its open actions end, and no further attempt starts once it has returned
+    or failed. If the method fails, or you cancel the task that awaits `act`, Pawl stops the running attempt and records
+    no value.
+
+    In edition 3, one kind of attempt is never stopped early: it has a `timeout`, no `progress_timeout`, and an undo or
+    `AT_MOST_ONCE`. It runs until it ends or times out, so that the undo cannot overtake it, and its value is recorded
+    for the undo.
     """
     if not isinstance(name, Actor):
         _check_needs_no_actor()
@@ -109,10 +131,17 @@ def act_on(
     name: str, code: Callable[[T, str], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
 ) -> R: ...
 def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
-    """Is `act` with an input, which must be data: `act_on("charge", charge, order)` runs `charge(order, key)`.
+    """Runs `code(input, key)` as an action: a call to the outside world whose result Pawl records.
 
-    A workflow finds the record of the action by its name and its input, so a replay never gets the result for another
-    input. If the input differs from the recorded one, the run is parked. In edition 3 each try gets its own copy of the input.
+        receipt = await act_on("charge", charge, order, undo(refund))
+
+    A replay of the workflow gets the recorded result, and does not charge again. After a crash or an error, Pawl
+    retries `code` with the same `key`, so pass `key` to your provider as the idempotency key. To stop the retries,
+    raise a `Failure`. In a method of an actor, pass `self` first. `act` describes the options, errors and cancellation.
+
+    The input must be serializable. A workflow matches the recorded action by its name and its input. If a replay passes
+    a different input, Pawl parks the run instead of returning the wrong result. In edition 3, each attempt of the
+    action gets its own copy of the input.
     """
     if args and isinstance(args[0], Actor):
         with within(context_of(args[0], "act_on", context.get())):
@@ -126,7 +155,10 @@ def _check_needs_no_actor() -> None:
     run = context.get().run
     if Rules.MISUSE_IS_ERROR.holds() and run and not run.is_workflow and run.message["method"] != UNDO:
         advice = "write act(self, name, ...), and likewise for act_on and the methods of a Database"
-        raise misuse("bad_method", f"an action of {run.name} must name its actor: {advice}")
+        raise misuse(
+            "bad_method",
+            f"an action of {run.name} must name its actor, so that Pawl records it for the right method: {advice}",
+        )
 
 
 def _act_on(args: tuple[Any, ...], undo: Undo | None, limit: Limit | None, returns: object) -> Any:
@@ -162,7 +194,7 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
 
 
 def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None, returns: object) -> Backoff | None:
-    """Adds the members for the options of an action to its message, and returns its policy."""
+    """Adds the fields for the options of an action to its message, and returns its policy."""
     if any(o is TRANSACTION for o in options):
         begin["transaction"], options = True, tuple(o for o in options if o is not TRANSACTION)
     policies = [o for o in options if isinstance(o, Backoff)]
@@ -170,7 +202,7 @@ def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...
     undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit, Declaration, Hint))]
     begin |= declared_members_of_action(run, what, [o for o in options if isinstance(o, (Declaration, Hint))])
     if len(policies) > 1 or len(undos) > 1:
-        raise TypeError(f"{what} can have one undo(...) and one backoff(...)")
+        raise TypeError(f"{what} can have one undo(...) and one backoff(...) at most: remove the second")
     begin |= undo_members(run, next(iter(undos), None), begin, returns)
     policy = merged(policies[0], Edition.policy) if policies else Edition.policy
     members: Message = {"under": limits and limits[0], "also": limits[1:]}
@@ -181,7 +213,11 @@ def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...
 
 
 class Question(Done, Generic[T]):
-    """An open question, whose answer is a T."""
+    """An open wait for an event, a timer or a child workflow, as `ask`, `timer` and `delegate` return it.
+
+    Get its value with `wait()`, or with `await aresult()` in async code. To wait for several at once, pass them to
+    `any_of` or `all_of`. The object is not the value, so do not test it with `if`.
+    """
 
     def __init__(self, id: Work[str] | None, answer: Codec, what: str = "ask") -> None:
         super().__init__(what, id)
@@ -189,39 +225,46 @@ class Question(Done, Generic[T]):
 
     @property
     def id(self) -> str:
-        """Identifies the question for `answer`, in a link or for a webhook."""
+        """The id to pass to `answer`. For example, put it into an approval link, or give it to a webhook."""
         return self._id()
 
     def __bool__(self) -> bool:
         if run := context.get().run:
             advice = "test its answer, from receive, wait or aresult, or write `is not None`"
-            run.complain("bad_method", f"{run.name} tests a question, which is true whatever its answer: {advice}")
+            # stored text: the record of a run has it once an operator accepted this mistake
+            cause = f"{run.name} tests a question, which is true whatever its answer: {advice}"
+            text = f"{run.name} uses a `Question` as a condition, but that object is always true: {advice}"
+            run.complain("bad_method", text, cause=cause)
         return True
 
     def wait(self) -> T:
-        """Waits for the answer. A workflow waits on disk. A method holds its actor, so beyond seconds use `on_answer`."""
+        """Waits for the value and returns it, or raises the error, such as Expired. In async code, use `aresult`.
+
+        A workflow waits on disk. A method blocks its actor meanwhile, so use `on_answer` for more than a few seconds.
+        """
         return block(self.aresult(), "await question.aresult()")
 
     def aresult(self) -> Work[T]:
-        """Is `wait` for async code."""
+        """The async form of `wait`: waits for the value and returns it."""
         run = running("wait")
         if run.is_workflow:
             return tracked("aresult", self._wait_in(run, parts_of("wait", run, [self])))
         return tracked("aresult", request({"op": "await", "inv": self.id}, self._answer))
 
     def close(self) -> Done:
-        """In a workflow: ends a question that has lost an `any_of`. On an event loop, await it.
+        """In a workflow: stops waiting for this event, typically after another wait won an `any_of`.
 
-        The question takes no more answers, and a wait for it raises Expired. An answer that has come already waits for the
-        next question with the name. It does nothing for a timer, or once the code has received the answer.
+        It then accepts no more events, and waiting for it raises Expired. An event that has already arrived is kept for
+        the next wait with the same name. `close` does nothing for a timer, or if your code has already received the
+        event. In async code, await it.
         """
         running("close").link.need("events")
         return Done("close", request({"op": "close", "inv": self.id}))
 
     def reply(self, value: object) -> Done:
-        """In a workflow: replies, once, to the event that the code has received, or to each event of its batch.
+        """In a workflow: sends `value` to the caller of `request` whose event this wait received.
 
-        The sender of a `request` gets the value. On an event loop, await it.
+        You can reply once. For a batch, every event gets the same reply. In async code, await it.
         """
         running("reply").link.need("replies")
         return Done("reply", request({"op": "reply", "inv": self.id, "value": loose("the reply", value)}))
@@ -257,7 +300,7 @@ def _batch_of(events: list[Message], answers: list[Answer[Any]], name: str) -> A
 
 
 class Delegated(Question[T]):
-    """The question that a delegate answers. The end of its run names it by its number."""
+    """The wait for a child. The end of its parent's run names it by its number."""
 
     def __init__(self, run: Run, number: int, answer: Codec) -> None:
         super().__init__(None, answer)
@@ -266,8 +309,14 @@ class Delegated(Question[T]):
     @property
     def id(self) -> str:
         if self.run.is_workflow:
-            raise PawlError("bad_method", "a delegate has no id: wait for it with its wait or aresult, all_of or any_of")
-        raise PawlError("bad_method", "a delegate starts when the method ends: wait for it with on_all, on_any or on_answer")
+            raise PawlError(
+                "bad_method", "the result of delegate has no id: wait for it with its wait or aresult, all_of or any_of"
+            )
+        raise PawlError(
+            "bad_method",
+            "the result of delegate has no id, because the child starts only when the method ends: wait for it with "
+            "on_all, on_any or on_answer",
+        )
 
 
 def parts_of(what: str, run: Run, questions: Iterable[object]) -> list[int | str]:
@@ -276,9 +325,13 @@ def parts_of(what: str, run: Run, questions: Iterable[object]) -> list[int | str
     for q in questions:
         if not isinstance(q, Question):
             makers = "ask, timer and delegate" if run.is_workflow else "ask and delegate"
-            raise TypeError(f"{what} needs the results of {makers}, and has a {type(q).__name__}")
+            raise TypeError(f"{what} needs the results of {makers}, but received a {type(q).__name__}")
         if isinstance(q, Delegated) and q.run is not run:
-            raise PawlError("tail_misuse", f"{what} has a delegate of another attempt")
+            raise PawlError(
+                "tail_misuse",
+                f"{what} received a child that another attempt of the method or workflow created: call delegate "
+                "again, and do not keep its result between attempts",
+            )
         parts.append(q.number if isinstance(q, Delegated) else q.id)
     return parts
 
@@ -292,9 +345,15 @@ def wait_for(what: str, member: str, questions: Iterable[object], method: object
 
 
 def ask(name: str, answer: type[T] | Adapter[T], subject: object = None, *, within: Duration | None = None, example: T | None = None) -> Question[T]:
-    """Asks a person or another system for an answer of a type. The subject is shown with the question.
+    """Starts waiting for an event (signal) with this name and type, and returns a `Question` without blocking.
 
-    An answer that does not fit the type, or that a validator of it rejects, is refused. The console offers the example as an answer.
+    Use it instead of `receive` if you need the id, for example for an approval link, or want to pass the wait to
+    `any_of`. A person or another system then sends the event with `answer` or `offer`. In async code, await it.
+
+    - answer: the type of the event. `answer` rejects a value that does not decode as this type or fails its validators.
+    - subject: data that operators see with the wait, such as the order to approve.
+    - within: after this long, waiting raises Expired.
+    - example: a sample value, which the web console suggests.
     """
     running("ask")
     m, kind = ask_members(name, answer, subject, within, example)
@@ -302,9 +361,9 @@ def ask(name: str, answer: type[T] | Adapter[T], subject: object = None, *, with
 
 
 def ask_members(name: str, answer: Any, subject: object, within: Duration | None, example: object) -> tuple[Message, Codec]:
-    """Returns the request that asks a question, and the codec of its answer."""
+    """Returns the request that starts a wait for an event, and the codec of that event."""
     kind: Codec = at("the answer", codec, answer)
-    m: Message = {"op": "ask", "name": text("the name of a question", name)}
+    m: Message = {"op": "ask", "name": text("the name of an event", name)}
     if shape := shape_of(answer):
         m["shape"] = shape | {"decoder": decoder_of(answer)} if "$defs" in shape else shape  # a class may validate
     if subject is not None:
@@ -326,10 +385,10 @@ def on_answer(question: Question[T], method: Callable[[T], Work[R]]) -> R: ...
 @overload
 def on_answer(question: Question[T], method: Callable[[T], R]) -> R: ...
 def on_answer(question: Question[T], method: object) -> Any:
-    """Ends this method, and begins another with the answer. The actor is free meanwhile: `return on_answer(q, self.decided)`.
+    """Ends this method, and continues in another when the event arrives: `return on_answer(question, self.decided)`.
 
-    A parameter of the type `Answer[T]` also gets the error, such as an expiry. One of the type T gets the value, and
-    an error fails the step.
+    Unlike `question.wait()`, it leaves the actor free for other calls meanwhile. If the next method takes an
+    `Answer[T]`, it also receives errors, such as Expired. If it takes a plain T, an error fails that step.
     """
     if isinstance(question, Delegated):
         return wait_for("on_answer", "any", [question], method)
@@ -341,16 +400,26 @@ def answer(id: str, value: object, /) -> Done: ...
 @overload
 def answer(actor: Actor | WorkflowRef[..., Any], name: str, value: object, /) -> Done: ...
 def answer(of: str | Actor | WorkflowRef[..., Any], /, *rest: object) -> Done:
-    """Answers a question: by its id, or by its actor and name. The first answer counts."""
+    """Sends an event to a run or an actor that is already waiting for it.
+
+    Write `answer(order.ref(id), "approved", True)`, or `answer(question_id, True)`. Only the first answer counts. If
+    nothing is waiting yet, it raises an error; to have Pawl buffer an early event, use `offer`.
+
+    In a method or a workflow, call it inside an action. In async code, await it.
+    """
     run, _, action, *_ = context.get()
     if run and not action:
-        raise misuse("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act")
+        raise misuse(
+            "bad_method",
+            "answer cannot be used directly in a method or a workflow, because it takes effect at once, even if "
+            "that code then fails or is retried: call it inside act",
+        )
     value = loose("the answer", rest[0 if isinstance(of, str) else 1])
 
     async def work() -> None:
         id = of
         if not isinstance(of, str):
-            find = {"op": "find", "to": [of.__pawl_type__, of.id], "name": text("the name of a question", rest[0])}
+            find = {"op": "find", "to": [of.__pawl_type__, of.id], "name": text("the name of an event", rest[0])}
             id = (await link().request(find, run))["value"]
         await link().request({"op": "answer", "inv": text("an id", id), "value": value}, run)
 

@@ -29,12 +29,14 @@ _readers = itertools.count(1)
 
 @dataclass(frozen=True)
 class Update(Generic[T]):
-    """A change of a log or of its preview. The kind says what a client does with it.
+    """One change of a log, as `follow` yields it. `kind` tells your client what to do:
 
-    entry: append `value`. It is committed, and comes once and in order.
-    preview: append `text` to the text of `action`. With `cut`, further text is dropped.
-    reset: clear the texts of all actions. Those that still hold come again, whole.
-    gap: entries were trimmed before the client had them, or the log was removed. The next one has `position`.
+    - "entry": append `value`. The entry is committed, and arrives once and in order.
+    - "preview": append `text` to the provisional text of `action`. If `cut` is true, further text was dropped.
+    - "reset": clear the provisional texts of all actions. The texts that are still valid arrive again in full.
+    - "gap": you missed entries, because they were trimmed or the log was deleted. The next entry has `position`.
+
+    To resume after this update, pass `cursor` to `follow`.
     """
 
     kind: Literal["entry", "preview", "reset", "gap"]
@@ -49,7 +51,10 @@ class Update(Generic[T]):
 
 
 class Stream(Generic[T]):
-    """Values without end, for `for` and for `async for`. Nothing is queued for a slow reader."""
+    """An endless stream from `follow` or `watch`. Iterate over it with `for` or `async for`.
+
+    Pawl fetches values as you read, so nothing piles up for a slow reader.
+    """
 
     def __init__(self, request: Message, values: Callable[[list[Message]], list[T]]) -> None:
         self.request, self._values = request, values
@@ -83,7 +88,11 @@ class Stream(Generic[T]):
 
 def _outside(what: str) -> None:
     if maybe_running(what):
-        raise PawlError("bad_method", f"{what} is for clients, and would hold the actor: subscribe to a Topic instead")
+        raise PawlError(
+            "bad_method",
+            f"{what} is for clients. In a method or a workflow it would block the actor forever: subscribe to a "
+            "Topic instead",
+        )
 
 
 def _value(update: Message) -> Any:
@@ -91,10 +100,11 @@ def _value(update: Message) -> Any:
 
 
 def follow(log: Log[T], after: str | None = None) -> Stream[Update[T]]:
-    """Yields the entries of a log, and then each change: `for update in follow(Chat.ref(id).messages)`.
+    """Streams the entries of an actor's `Log`, and then each new change: `for update in follow(Chat.ref(id).messages)`.
 
-    After is the cursor of the last update that the client has, or "-20" for the last 20 entries. A cursor is valid in
-    every process and after every failure. The stream waits while the engine is away.
+    To resume, pass the `cursor` of the last update that you have as `after`. A cursor is valid in every process and
+    after any crash. `after="-20"` starts with the last 20 entries. While the engine is unreachable, the stream waits.
+    Use it in clients, not in methods or workflows.
     """
     _outside("follow")
     remote: object = log
@@ -115,10 +125,11 @@ def watch(method: Callable[P, Work[T]], /, *args: P.args, **kwargs: P.kwargs) ->
 @overload
 def watch(method: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]: ...
 def watch(method: Any, /, *args: Any, **kwargs: Any) -> Stream[Any]:
-    """Yields the result of a read-only method, now and whenever it differs: `watch(Customer.ref(id).show)`.
+    """Streams the result of a `@read_only` method, now and whenever it changes: `watch(Customer.ref(id).show)`.
 
-    The method runs after committed writes to its actor, at most every 50 ms, so states may be skipped. An error of
-    the method is raised, and ends the stream.
+    Pawl runs the method again after committed writes to its actor, at most every 50 ms, so you may not see every
+    intermediate state. If the method raises an error, the stream raises it and ends. Use it in clients, not in methods
+    or workflows.
     """
     _outside("watch")
     target = target_of(method)
@@ -156,12 +167,12 @@ async def _merged(streams: list[Stream[str]]) -> AsyncGenerator[str, None]:
 
 
 class Events:
-    """The texts of server-sent events, for `for` and for `async for`."""
+    """The body of a server-sent events response, as `sse` returns it. Iterate over it with `for` or `async for`."""
 
     HEADERS: ClassVar[Mapping[str, str]] = MappingProxyType(
         {"Content-Type": "text/event-stream", "Cache-Control": "no-store, no-transform", "X-Accel-Buffering": "no"}
     )
-    """The headers of the response. They keep proxies and middleware from holding events back."""
+    """Send these headers with the response. They stop proxies and middleware from buffering the events."""
 
     _BEGIN = "retry: 1000\n\n"
 
@@ -190,16 +201,20 @@ class Events:
 
 
 def sse(stream: Stream[Any], **watches: Stream[Any]) -> Events:
-    """Returns a stream of `follow` or `watch` as the body of a response with the headers `Events.HEADERS`.
+    """Turns a `follow` or `watch` stream into server-sent events for a browser.
 
-    Each message has the JSON of an update or a result. Its id is the cursor, which a browser's EventSource sends
-    as Last-Event-ID when it comes back. An error is logged, and its code sent as the event `end`.
+    Return the result as the body of a streaming response, with the headers `Events.HEADERS`. Each message holds one
+    update or result as JSON. The id of an update is its cursor, which the browser's EventSource sends as Last-Event-ID
+    when it reconnects. If the stream fails, Pawl logs the error, and sends its code in an event named `end`.
 
-    The results of further watches join the stream as events with the names of their keywords, so that a page
-    needs one connection.
+    To serve a whole page over one connection, pass further `watch` streams as keywords. Their results arrive as events
+    with the names of those keywords.
     """
     if any(other.request["op"] != "watch" for other in watches.values()):
-        raise TypeError("only watches can join a stream of events, since it has one cursor")
+        raise TypeError(
+            "the keyword arguments of sse must be results of watch, because a stream of events has only one cursor: "
+            "pass follow as the first argument"
+        )
 
     def named(name: str, other: Stream[Any]) -> Stream[str]:
         return Stream(other.request, lambda results: [f"event: {name}\n{_event(r)}" for r in results])

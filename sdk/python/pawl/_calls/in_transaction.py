@@ -1,4 +1,4 @@
-"""Warns of a client's request inside a transaction of the application, whose rollback would not take the request back."""
+"""Warns of a client's request inside a transaction of the application, whose rollback would not undo the request."""
 
 import logging
 
@@ -21,7 +21,7 @@ def warn_in_transaction(what: str) -> None:
     else:
         return
     text = (
-        f"{place_of(caller())}: {what} is sent inside an open transaction, and a rollback will not take it back. "
+        f"{place_of(caller())}: {what} is sent inside an open transaction, and a rollback will not undo it. "
         f"Send it {after_commit}, or with the commit through pawl.{_OUTBOX.get(what, 'outbox')}({handle}, ...)"
     )
     log_once(logging.WARNING, text)

@@ -80,7 +80,10 @@ class Link:
             for t in types:
                 if self.types.setdefault(t.name, t).cls is not t.cls:
                     if WORKFLOW in t.methods:
-                        raise TypeError(f'the name {t.name} is taken: declare the workflow with @workflow(name="...")')
+                        raise TypeError(
+                            f"the name {t.name} is taken by another workflow or actor class: declare the workflow "
+                            'with @workflow(name="...")'
+                        )
                     raise TypeError(f'two classes have the name {t.name}: declare one as class {t.name}(Actor, type="...")')
             self._serves = True
             self._hello()
@@ -129,10 +132,17 @@ class Link:
         return ability in (self._abilities or ())
 
     def need(self, ability: str) -> None:
-        """Raises if the engine lacks an ability. Call it before sending an op or a member that older engines do not know."""
+        """Raises if the engine lacks an ability.
+
+        Call it before sending an op or a field that older engines do not know.
+        """
         with self._lock:
             if self._abilities is not None and ability not in self._abilities:
-                raise PawlError("bad_method", f"the engine lacks the ability {ability}: use an engine that is as new as the SDK")
+                raise PawlError(
+                    "bad_method",
+                    f"the engine lacks the ability {ability}, because it is older than this package: use an engine "
+                    "that is as new as the SDK",
+                )
             if self._abilities is None and ability not in self._needed:
                 self._needed.append(ability)
                 self.send({"op": "need", "name": ability})
@@ -153,7 +163,7 @@ class Link:
         run.writer.flush_soon(alone=len(self.runs) == 1)
 
     def note_unexpected(self, error: Exception) -> None:
-        """In an exploration: keeps the exception of a try, for the report if its invocation is parked."""
+        """In an exploration: keeps the exception of an attempt, for the report if its invocation is parked."""
 
     def where(self, error: BaseException | None = None) -> Message:
         """In an exploration: returns the application's file and line, of an error or of the caller."""
@@ -414,7 +424,7 @@ class Link:
                 run.owes_idle = not self._say_idle(run)
 
     def _say_idle(self, run: Run) -> bool:
-        """Answers `idle`. Returns False if the code has got an answer that was sent ahead instead."""
+        """Answers `idle`. Returns False if the code received an answer that was sent ahead instead."""
         with self._lock:
             if replay := run.replay:
                 request = replay.ahead.next_request() if replay.may_take() and not run.over else None

@@ -32,16 +32,22 @@ def offer(
     next_run: bool = False,
     declared: Declaration | None = None,
 ) -> Done:
-    """Sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
+    """Sends an event (signal) to a run or an actor: `offer(order.ref(id), "paid", payment, key=event_id)`.
 
-    The offers to one actor and name are used in order, each once, by the oldest question that a step waits for. Of
-    those with one key the first counts. Offers and keys last 7 days, or while their run is open. In a method, an offer
-    is sent with the outcome.
+    Pawl buffers the event until the code waits for this name with `receive` or `ask`. That suits a webhook, which may
+    come early or twice. Events with one name are delivered in order, each once, to the oldest wait that a step is
+    waiting on. In async code, await it. Inside a method, the event is sent together with the method's outcome.
 
-    An offer to a workflow lasts while the run is open. If the run ends without receiving it, operators get a report.
-    `or_start=(email,)` starts the run with these arguments in the same commit, unless there is a run. With `unless_ended`,
-    a client gets the error `not_found` if the run has ended, unless it has received an offer with this name and key.
-    With `or_start` and `next_run`, the offer starts the next run if the present run has ended, or ends without receiving it.
+    Pawl keeps events and their keys for 7 days, or for as long as their run is open. If a run ends without receiving an
+    event, Pawl lists the event in `pawl problems`.
+
+    - key: an idempotency key. Of several events with the same key, only the first counts.
+    - or_start: the workflow's arguments, such as `(email,)`. If the run does not exist, Pawl starts it in the same
+      commit.
+    - unless_ended: for clients only. If the run has ended, raises the error `not_found`, unless the run already
+      received an event with this name and key.
+    - next_run: with `or_start`, starts a new run with the same id if the current run has ended, or ends without
+      receiving the event.
     """
     m = offer_members(actor, name, value, key, or_start, next_run)
     if unless_ended:
@@ -57,7 +63,7 @@ def offer(
 
 
 def start_members(run: object, arguments: object) -> Message:
-    """Returns the members of the start that an offer makes."""
+    """Returns the fields of the start that `or_start` makes."""
     if not isinstance(run, WorkflowRef) or not isinstance(arguments, tuple):
         raise TypeError(
             "or_start takes the arguments of a workflow: write offer(trial.ref(id), name, value, or_start=(input,))"
@@ -73,8 +79,8 @@ def offer_members(
     or_start: tuple[object, ...] | None,
     next_run: bool,
 ) -> Message:
-    m: Message = {"op": "offer", "to": [actor.__pawl_type__, actor.id], "name": text("the name of an offer", name)}
-    m["value"] = loose("the offer", value)
+    m: Message = {"op": "offer", "to": [actor.__pawl_type__, actor.id], "name": text("the name of an event", name)}
+    m["value"] = loose("the event", value)
     if key is not None:
         m["key"] = text("a key", key)
     if or_start is not None:
@@ -140,21 +146,26 @@ def delegate(
     undo: Undo | None = None,
     declared: Declaration | None = None,
 ) -> Question[Any]:
-    """Makes a tell whose outcome answers the question that it returns. It needs no await.
+    """Starts a child workflow or method, and returns a `Question` for its result. Do not await `delegate` itself.
 
-    It starts after the success of this method, which must end with `on_all`, `on_any` or `on_answer` for all its
-    delegates. An error of a delegate is its answer. Within is its deadline. A step has at most 10,000 delegates.
+        parts = [delegate(f"ship {id}", shipment.ref(id), address) for id in ids]
+        results = await all_of(parts)
 
-    The undo takes back a success for which the step no longer waits, as after `on_any`, or when the invocation ends
-    with an error.
+    In a workflow, the child starts at the parent's next wait of any kind. In a method, the child starts when the method
+    succeeds, and the method must end with `on_all`, `on_any` or `on_answer` for all of its children. One step can have
+    up to 10,000 children. If a child fails, its error is its answer.
 
-    In a workflow it starts at the next wait of any kind.
+    - after: a delay or a time before which the child does not run.
+    - within: a deadline, after which Pawl cancels the child.
+    - undo: compensates for a child that succeeded, if the parent no longer waits for it (as after `on_any`), or if the
+      parent fails.
+    - declared: says whether the child may be repeated when the parent is rewound. See `Declaration`.
     """
     run, target = running("delegate"), target_of(method)
     run.link.need("offers")
     if undo is not None:
         run.link.need("delegate_undo")
-    m = {"op": "delegate", "name": text("the name of a delegate", name), **target.members(input)}
+    m = {"op": "delegate", "name": text("the name of a child", name), **target.members(input)}
     m |= moment(after) | deadline_members(within) | undo_members(run, undo, m, target.method.result_type)
     run.effect(m | declared_members(run, declared))
     run.delegates += 1
@@ -170,10 +181,11 @@ def on_all(questions: Iterable[Question[T]], method: Callable[[list[T]], Work[R]
 @overload
 def on_all(questions: Iterable[Question[T]], method: Callable[[list[T]], R]) -> R: ...
 def on_all(questions: Iterable[Question[T]], method: object) -> Any:
-    """Ends this method, and begins another with all answers, in the given order: `return on_all(bills, self.billed)`.
+    """Ends this method, and continues in another when all answers have arrived: `return on_all(bills, self.billed)`.
 
-    Meanwhile the actor is free, and the invocation is on disk. After a cancel, the method runs when the delegates
-    have ended; those that had not finished have the error `canceled`.
+    The next method receives the answers as a list, in the order of `questions`. Meanwhile the actor is free for other
+    calls, and the invocation waits on disk. After a cancellation, the next method runs once the children have ended;
+    unfinished children have the error `canceled`. In a workflow, use `all_of`.
     """
     return wait_for("on_all", "all", questions, method)
 
@@ -187,9 +199,10 @@ def on_any(questions: Iterable[Question[T]], method: Callable[[T], Work[R]]) -> 
 @overload
 def on_any(questions: Iterable[Question[T]], method: Callable[[T], R]) -> R: ...
 def on_any(questions: Iterable[Question[T]], method: object) -> Any:
-    """Ends this method, and begins another with the first answer, which may be an error. Its name says whose it is.
+    """Ends this method, and continues in another with the first answer: `return on_any(quotes, self.chosen)`.
 
-    The other questions are withdrawn, and the other delegates are cancelled. A delegate that succeeds all the same is
-    taken back by its undo, or else reported to operators.
+    The first answer may be an error, and its `name` says which wait it belongs to. Pawl closes the other waits, and
+    cancels the other children. If such a child succeeds anyway, Pawl runs its undo, or lists it in `pawl problems` if
+    it has none. In a workflow, use `any_of`.
     """
     return wait_for("on_any", "any", questions, method)

@@ -15,7 +15,7 @@ TEST_ENGINE = "PAWL_TEST_ENGINE"  # the variable by which the child processes of
 
 
 class LinkMaker(Protocol):
-    """A type checker would take a `Callable` that is a member of a class for a method."""
+    """A type checker would take a `Callable` that is a field of a class for a method."""
 
     def __call__(self) -> Link: ...
 

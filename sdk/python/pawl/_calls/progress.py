@@ -1,4 +1,4 @@
-"""The progress of a long action, with which its next try begins."""
+"""The progress of a long action, with which its next attempt begins."""
 
 import asyncio
 import logging
@@ -26,7 +26,7 @@ def running_try(what: str) -> tuple[Run, str, Try]:
 
 
 def _saving(what: str, progress: object) -> tuple[Run, Message]:
-    """Returns the message that saves a value, and restarts the progress_timeout of the try."""
+    """Returns the message that saves a value, and restarts the progress_timeout of the attempt."""
     run, action, own = running_try(what)
     run.link.need("progress")
     value = loose("the progress", progress)
@@ -36,7 +36,10 @@ def _saving(what: str, progress: object) -> tuple[Run, Message]:
 
 
 def _stop_if_over() -> None:
-    """Ends the loop of a try that is over. CancelledError passes the `except Exception` that such a loop may have."""
+    """Ends the loop of an attempt that is over.
+
+    CancelledError passes the `except Exception` that such a loop may have.
+    """
     c = acting_context()
     assert c.run and c.own
     is_over = c.own.ended or c.run.is_over_for(c.own.key)
@@ -47,21 +50,22 @@ def _stop_if_over() -> None:
         raise asyncio.CancelledError
     advice = "ask cancelled() in its loop, or declare pawl.edition(3), in which the save raises"
     log_once(
-        logging.WARNING, f'the action "{c.action}" of {c.run.name} saves progress after the end of its try: {advice}'
+        logging.WARNING,
+        f'the action "{c.action}" of {c.run.name} saves progress after the end of its attempt: {advice}',
     )
 
 
 def save_progress(progress: object) -> None:
-    """In an action: records how far it has come, as data of at most 64 KiB.
+    """In a long action: saves a checkpoint (heartbeat) of up to 64 KiB, so that a retry need not start over.
 
-    Its next try has the same key, and gets the value from `saved_progress`. It waits for nothing, so a crash can lose
-    the newest values: see `commit_progress`.
+    The next attempt of the action has the same key, and reads the value with `saved_progress`. `save_progress` does not
+    wait for the disk, so a crash can lose the latest values. If that matters, use `commit_progress`.
 
-    An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and
-    its progress.
+    Saved progress tells Pawl that the action has had an effect. So if the action then raises a Failure, it is in doubt
+    (it may or may not have taken effect), and keeps its undo, its key and its progress.
 
-    It raises CancelledError after a cancel, a time-out of the try or a lost connection. It sends the value
-    first, since that may be the id of a paid job.
+    It raises CancelledError if the invocation was canceled, the attempt timed out, or the connection was lost. It sends
+    the value first, because that may be the id of a job that you have paid for.
     """
     run, message = _saving("save_progress", progress)
     run.link.notify(run, message)
@@ -69,7 +73,7 @@ def save_progress(progress: object) -> None:
 
 
 def commit_progress(progress: object) -> Done:
-    """Is `save_progress`, but returns when no crash can lose the value. In async code, await it."""
+    """Like `save_progress`, but returns only when no crash can lose the value. In async code, await it."""
     run, message = _saving("commit_progress", progress)
 
     async def work() -> None:
@@ -82,19 +86,22 @@ def commit_progress(progress: object) -> Done:
 
 
 def saved_progress(of: type[T]) -> T | None:
-    """In an action: returns the progress that its earlier tries have saved last, or None.
+    """In an action: returns the last value that an earlier attempt passed to `save_progress`, or None.
 
-    If the value does not fit the type, or would lose a member, the invocation is parked.
+    `of` is the type of the value. If the saved value does not decode as that type, or the type lacks one of its fields,
+    Pawl parks the invocation.
     """
     return _decoded("its saved progress", running_try("saved_progress")[2].saved, of)
 
 
 def undone_progress(of: type[T]) -> T | None:
-    """In an undo function, or in an action of another undo: returns the progress that the undone action has saved last.
+    """In an undo: returns the last progress that the action being undone saved, such as the id of a job to stop.
 
-    That may be the id of a job to stop. It is None if that action has saved nothing, or has returned a value.
-    `saved_progress` has the undo's own progress. If the value does not fit the type, or since edition 2 would lose a
-    member, the undo is parked.
+    Call it in an undo function, or inside an action of a method that runs as an undo. It returns None if the original
+    action saved nothing, or returned a value. For the undo's own progress, use `saved_progress`.
+
+    Pawl parks the undo if the value does not decode as the type `of`, or, from edition 2, if the type lacks one of its
+    fields.
     """
     run = running_try("undone_progress")[0]
     run.link.need("undone_progress")
@@ -108,5 +115,5 @@ def _decoded(what: str, saved: object, of: type[T]) -> T | None:
     except Exception as e:
         raise ActionFault(str(e)) from e
     for lost in lost_by("progress", decoder, saved, progress) if Rules.WHOLE_READINGS.holds() else ():
-        raise ActionFault(f"{lost.path} is saved, but its type lacks that member: restore the field")
+        raise ActionFault(f"{lost.path} is saved, but its type lacks that field: restore the field")
     return progress

@@ -10,30 +10,33 @@ from .runs import operate
 
 @dataclass(frozen=True)
 class RedoStep:
-    """A step that a redo changes."""
+    """One step in a `RedoPlan`. `fate` says what the redo does with it."""
 
     name: str
     kind: str
     fate: str
     """One of again, was_undone, undo, report, repeat, keeps_result, same_key, keeps_answer and goes_on."""
     below: tuple["RedoStep", ...] = ()
-    """What happens again within a call or a delegate."""
+    """The steps that happen again inside this call or child."""
 
 
 @dataclass(frozen=True)
 class RedoPlan:
-    """What `Workflow.redo` does with a run and its children."""
+    """What a redo does with a run and its children, step by step.
+
+    `Workflow.plan_redo` and `Workflow.redo` return it.
+    """
 
     run: str
     from_step: str
-    """The step at which the redo begins; empty if the run goes on where it is."""
+    """The step from which the run is repeated. It is empty if the run continues where it is."""
     why: str
-    """The reason if that is not the step that was named."""
+    """If `from_step` is not the step that you named, this says why."""
     steps: list[RedoStep]
     children: list["RedoPlan"]
     digest: str
     keep: tuple[str, ...] = ()
-    """The choices of `Workflow.plan_redo`, as is repeat."""
+    """The steps that you passed to `Workflow.plan_redo` as `keep`. Likewise for `repeat`."""
     repeat: tuple[str, ...] = ()
 
 

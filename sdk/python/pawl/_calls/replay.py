@@ -32,27 +32,35 @@ def _draw(name: str) -> bytes:
 
 
 def random(name: str = "") -> float:
-    """Returns a number in [0, 1) that is the same in each replay of a workflow. Each call returns another number.
+    """Returns a random number in [0, 1) that is the same in each replay of a workflow.
 
-    The name says what the number is for, so that a release can add a use without changing the others. In an action
-    and outside of workflows the number comes from the system. Make secrets in an action.
+    Use it in a workflow instead of Python's `random`, which would make the replay nondeterministic. Each call returns a
+    new number. Each `name` has its own sequence, so a later release can add a use without changing the other numbers.
+
+    In an action and outside of workflows, the number comes from the operating system. Generate secrets in an action.
     """
     return (int.from_bytes(_draw(name)[:8], "big") >> 11) / (1 << 53)
 
 
 def uuid(name: str = "") -> str:
-    """Is `random` for a UUID of version 4."""
+    """Returns a version 4 UUID that is the same in each replay of a workflow. Use it there instead of `uuid.uuid4()`.
+
+    `name` works as in `random`.
+    """
     return str(UUID(bytes=_draw(name)[:16], version=4))
 
 
 def replaying() -> bool:
-    """Reports whether an earlier attempt of a workflow has run this code. It is for logs, and must not decide on a step."""
+    """Returns whether the workflow is replaying code that it already ran. Use it to avoid duplicate log lines.
+
+    Never let it decide whether a step runs, because the replay would then not match the recorded steps.
+    """
     replay = replay_here()
     return replay is not None and replay.replays
 
 
 def silent_in_replay(record: logging.LogRecord) -> bool:
-    """A filter that drops the application's records while `replaying` is true: `handler.addFilter(silent_in_replay)`."""
+    """A logging filter that drops your log records while a workflow replays: `handler.addFilter(silent_in_replay)`."""
     return record.name == "pawl" or not replaying()
 
 
@@ -80,13 +88,15 @@ def _stack(frame: FrameType | None) -> str:
 
 
 def patched(name: str) -> Any:
-    """Lets a release change a workflow only for the future of its open runs: `if await patched("audit")`.
+    """Lets you add or remove a step while runs of the workflow are open: `if await patched("audit"): ...`.
 
-    It is false where the run has already passed without the change, and true from the run's present place on. Each
-    replay gets the same answers. Plain code needs no await. Outside of workflows it is true.
+    Without it, a run that has already passed that point would not match its recorded steps, and would be parked.
+    `patched` is false where a run has already passed without the change, and true from the run's current point on. Each
+    replay gets the same answers. A plain workflow needs no await. Outside of workflows it is true.
 
-    If the code asks for one name at several places, only the place that asks first can change the answer, and the others
-    repeat it. A place is a call stack. So a patch can move a step across a wait, and a loop changes at its next round.
+    You can use one name at several points in the code; a point is identified by its call stack. Only the point that
+    asks first can change the answer, and the others repeat it. So a patch can move a step across a wait, and a loop
+    switches at its next round.
     """
     m = {"op": "patched", "name": text("the name of a patch", name), "stack": _stack(sys._getframe(1))}  # pyright: ignore[reportPrivateUsage]
 

@@ -14,24 +14,24 @@ from .runs import RunInfo, info_of, read
 
 @dataclass(frozen=True)
 class ListedRun(RunInfo):
-    """A run on a page. These fields are set only with `values=True`."""
+    """A run in a `RunPage`. `input`, `result` and `error` are set only if you passed `values=True`."""
 
     input: Any = None
-    """That of the start, or of the last tail call. An ended run has it until the history drops that run."""
+    """The input of the start, or of the last tail call. An ended run has it until the run leaves the history."""
     result: Any = None
     error: Exception | None = None
-    """With which it has ended or was parked."""
+    """The error with which the run ended or was parked."""
     unreadable: str = ""
     """Says why the input or the result cannot be decoded, and is therefore None."""
 
 
 @dataclass(frozen=True)
 class RunPage:
-    """A part of a list of runs, as `Workflow.page` returns it."""
+    """One page of runs, as `Workflow.page` returns it."""
 
     runs: list[ListedRun]
     next: str | None
-    """The cursor of the next page, if a run follows. It needs no escapes in a URL."""
+    """Pass it as `cursor` to get the next page. It is None on the last page, and is safe in a URL."""
 
 
 def _values(item: Message, method: Method) -> Message:

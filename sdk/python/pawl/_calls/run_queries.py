@@ -28,11 +28,21 @@ class RunQueries:
         by: Literal["created", "ended"] | None = None,
         limit: int = 100,
     ) -> list[RunInfo]:
-        """Lists up to 10,000 runs, the last changed first: `order.runs(labels={"customer": "ann"}, at="ship")`.
+        """Lists runs of this workflow, most recently changed first.
 
-        Status may have several words with commas between them. With an id, only that run is read. `since` selects the
-        runs that were created, ended or parked then or later, and `until` those created before then. With `by` both
-        bound only that time, so that adjacent ranges have no run in common.
+        For example: `order.runs(labels={"customer": "ann"}, at="ship")`.
+
+        In async code, use `aruns`. For paging, or for inputs and results, use `page`.
+
+        - id: reads only this run.
+        - status: one status, or several with commas between them, such as "parked,failed".
+        - labels: selects the runs that have these labels. See `set_label`.
+        - at: selects the runs that are at the step with this name.
+        - release: selects the runs that this version of your application started, or continued with a tail call.
+        - since: selects the runs that were created, ended or parked at this time or later.
+        - until: selects the runs that were created before this time.
+        - by: makes both `since` and `until` refer only to this time, so that adjacent ranges have no run in common.
+        - limit: the most runs to return, up to 10,000.
         """
         selected = filter_of(
             self.name, labels, limit, id=id, status=status, at=at, release=release, since=since, until=until, by=by
@@ -52,7 +62,7 @@ class RunQueries:
         by: Literal["created", "ended"] | None = None,
         limit: int = 100,
     ) -> Work[list[RunInfo]]:
-        """Is `runs` for an event loop."""
+        """The async form of `runs`: lists runs of this workflow."""
         selected = filter_of(
             self.name, labels, limit, id=id, status=status, at=at, release=release, since=since, until=until, by=by
         )
@@ -73,10 +83,10 @@ class RunQueries:
         cursor: str | None = None,
         values: bool = False,
     ) -> RunPage:
-        """Returns one page of `runs`: `order.page(labels={"customer": "ann"}, limit=20, cursor=last_page.next)`.
+        """Returns one page of runs, with the filters of `runs`: `order.page(limit=20, cursor=last_page.next)`.
 
-        With `values` it has the inputs, results and errors too. A page ends early after 4 MiB. A run that changes
-        between two pages moves to the first page. A malformed cursor raises `bad_payload`.
+        With `values=True`, each run also has its input, result and error. A page ends early after 4 MiB. A run that
+        changes while you are paging moves to the first page. A malformed cursor raises the error `bad_payload`.
         """
         selected = filter_of(
             self.name, labels, limit, id=id, status=status, at=at, release=release, since=since, until=until, by=by
@@ -98,16 +108,19 @@ class RunQueries:
         cursor: str | None = None,
         values: bool = False,
     ) -> Work[RunPage]:
-        """Is `page` for an event loop."""
+        """The async form of `page`: returns one page of runs."""
         selected = filter_of(
             self.name, labels, limit, id=id, status=status, at=at, release=release, since=since, until=until, by=by
         )
         return tracked("apage", page_of(self._function, selected, cursor, values))
 
     def steps(self, id: str) -> list[StepInfo]:
-        """Returns the steps of a run in the order of their beginnings. Raises `not_found` if there is no such run."""
+        """Returns the steps of a run, in the order in which they started.
+
+        Raises `not_found` if there is no such run.
+        """
         return block(self.asteps(id), f"await {self.name}.asteps(id)")
 
     def asteps(self, id: str) -> Work[list[StepInfo]]:
-        """Is `steps` for an event loop."""
+        """The async form of `steps`: returns the steps of a run."""
         return steps_of(self.name, id)

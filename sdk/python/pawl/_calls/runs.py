@@ -17,17 +17,17 @@ from .process import link
 
 @dataclass(frozen=True)
 class RunInfo:
-    """A run that `Workflow.runs` has found. Status and why are those of a `Status`."""
+    """A summary of one run, as `Workflow.runs` returns it. `status` and `why` are as in `Status`."""
 
     id: str
     status: str
     why: str
     labels: dict[str, str]
-    """Those of `set_label`, and those of its start (`with_label`) without the trace context."""
+    """The labels from `set_label`, and those that `with_label` gave its start, except the trace context."""
     at: list[str]
-    """The steps at which it works or waits. Of a parked or failed run: where it has stopped."""
+    """The steps that the run is executing or waiting at. For a parked or failed run: where it stopped."""
     release: str
-    """The version of the application that has begun it."""
+    """The version of your application that started the run."""
     created: datetime
     ended: datetime | None = None
 
@@ -37,7 +37,7 @@ class StepInfo:
     """A step of a run, as `Workflow.steps` returns it."""
 
     name: str
-    """Such as "remind", and "remind#2" when the name comes again."""
+    """The step's name, such as "remind". The second step with that name is "remind#2"."""
     kind: str
     """One of action, call, tell, offer, schedule, cancel, delegate, sleep and question."""
     status: str
@@ -45,21 +45,21 @@ class StepInfo:
     began: datetime
     ended: datetime | None = None
     until: datetime | None = None
-    """The end of an open sleep, the expiry of an open question, or the next try of an action."""
+    """When an open sleep ends, when an open wait for an event expires, or when an action is next retried."""
     id: str = ""
-    """The idempotency key of an action, or the invocation of a call, a tell or a delegate."""
+    """The idempotency key of an action, or the invocation id of a call, a tell or a child."""
     input: Any = None
-    """Plain JSON of up to 120 bytes. Excerpt has the beginning of a longer input."""
+    """The input as plain JSON, if it has at most 120 bytes. Otherwise `excerpt` has its beginning."""
     excerpt: str = ""
     value: Any = None
-    """Plain JSON of up to 4 KiB. Size has the bytes of a longer result."""
+    """The result as plain JSON, if it has at most 4 KiB. Otherwise `size` has its length in bytes."""
     size: int = 0
     error: str = ""
     doubt: bool = False
-    """The action has no result, and may have happened."""
+    """True if the action has no result, and may or may not have taken effect."""
     tries: int = 0
     progress: Any = None
-    """What an action without a value has saved last with `save_progress`, as plain JSON of up to 4 KiB."""
+    """For an action without a result: its last `save_progress` value, as plain JSON of up to 4 KiB."""
 
 
 T = TypeVar("T", bound=RunInfo | StepInfo)
@@ -97,7 +97,7 @@ def _condition(name: str, value: object) -> str:
 
 
 def filter_of(workflow: str, labels: Mapping[str, str] | None, limit: int, **conditions: object) -> Message:
-    """Returns the input of a list. A workflow records its text, so the order of the members must stay."""
+    """Returns the input of a list. A workflow records its text, so the order of the fields must stay."""
     given = {name: _condition(name, value) for name, value in conditions.items() if value is not None}
     wanted = {key: text(f"the label {key}", value) for key, value in (labels or {}).items()}
     return {"workflow": workflow, "labels": wanted, "limit": limit, **given}
@@ -112,14 +112,19 @@ def steps_of(workflow: str, id: str) -> Work[list[StepInfo]]:
 
 
 def set_label(key: str, value: str | None) -> None:
-    """Sets a label of the present run of a workflow, by which lists find the run. None or "" removes the label.
+    """In a workflow: sets a label by which you can find this run, as in `order.runs(labels={"customer": "ann"})`.
 
-    A label is no step, so a release may add it for open runs. Unlike `with_label` it is not passed on. A run may use
-    32 keys, and a key or a value has at most 256 bytes.
+    None or "" removes the label. Setting a label is not a step, so you can add the call while runs are open. Unlike
+    `with_label`, the label is not passed on to the code that the run calls. A run may use 32 keys, and a key or a value
+    may have 256 bytes.
     """
     run = maybe_running("set_label")
     if run is None or not run.is_workflow:
-        raise misuse("bad_method", "set_label works only in a workflow: an actor is found by an index")
+        raise misuse(
+            "bad_method",
+            "set_label works only in a workflow. To find actors, list a field in the class's option indexes, and "
+            "use pawl.find",
+        )
     run.link.need("operate")
     given = "" if value is None or value == "" else text(f"the label {key}", value)
     run.effect({"op": "label", "name": text("the key of a label", key), "text": given})

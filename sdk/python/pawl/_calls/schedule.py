@@ -41,8 +41,9 @@ def _actor_or_self(what: str, actor: Actor | WorkflowRef[..., Any] | None) -> li
 class Months:
     """A period of calendar months, for `schedule`: `months(1, start=signed_up)`.
 
-    The first firing is at `start`, or else after one period. All are on the day and at the time of day of that
-    beginning in the schedule's zone, or on the last day of a shorter month.
+    The schedule first fires at `start`, or after one period if you give none. It then always fires on the same day of
+    the month and at the same time of day, in the schedule's time zone. If a month is too short, it fires on the last
+    day.
     """
 
     n: int
@@ -74,16 +75,20 @@ def schedule(
     name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow",
     within: Duration | None = None,
 ) -> Done:
-    """Runs a method at set times. It replaces the actor's schedule with the same name; to set a repeating one again changes nothing.
+    """Runs a workflow or a method at set times: `schedule("nightly", "0 3 * * *", report.ref("sales"))`.
 
-    When is a cron expression, in UTC unless a zone is named; a period, also of `months`; or one time. Misfire says how many of the
-    firings run that were due while the engine was down.
+    The schedule is stored, so it survives restarts. It replaces any schedule with the same name on the same actor or
+    workflow id. Setting the same repeating schedule again changes nothing, so you can call this at every startup. In
+    async code outside of methods, await it.
 
-    Overlap says what a firing of a workflow does while an earlier run of the schedule, or its undo, is open. A skipped firing is a run
-    that ends as canceled. While one firing waits, further firings are skipped, except with misfire="all".
-
-    Within is a deadline for each firing. It counts from the moment at which the firing is made, and includes the wait
-    for an earlier run or a limit.
+    - when: a cron expression, a period (a duration or `months`), or a single datetime.
+    - zone: the time zone of a cron expression or of `months`. Default: UTC.
+    - misfire: how many of the firings run that were missed while the engine was down: "once", "all" or "none".
+    - overlap: what a workflow's firing does while an earlier run of the schedule, or its undo, is still open: "allow",
+      "skip" or "wait". A skipped firing appears as a canceled run. While one firing waits, further firings are skipped,
+      unless `misfire` is "all".
+    - within: a deadline for each firing. It counts from the moment of the firing, so it includes any wait for an
+      earlier run or a limit.
     """
     m = {"op": "schedule", "name": text("the name of a schedule", name), **target_of(method).members(input)}
     if zone:
@@ -105,25 +110,32 @@ def schedule(
 
 
 def unschedule(name: str, actor: Actor | WorkflowRef[..., Any] | None = None) -> Done:
-    """Removes a schedule of an actor, by default of the running one."""
+    """Removes the schedule with this name from an actor or a workflow id.
+
+    In a method, the default is the current actor.
+    """
     return _change({"op": "unschedule", "name": text("the name of a schedule", name), "to": _actor_or_self("unschedule", actor)})
 
 
 class Topic(Generic[E]):
-    """Names a topic, which needs no creation: `orders = Topic[Order]("orders")`.
+    """A publish/subscribe channel for actors: `orders = Topic[Order]("orders")`. You do not have to create it.
 
-    Each subscribed actor receives every event exactly once, and all of them in the same order.
+    Each subscribed actor receives every event exactly once, and all subscribers see the same order. Inside a method,
+    publishing and subscribing are recorded with the method's outcome, and need no await. In other async code, await
+    them.
     """
 
     def __init__(self, name: str) -> None:
         self.name = text("the name of a topic", name)
 
     def publish(self, event: E) -> Done:
+        """Sends an event to every actor that is subscribed to the topic."""
         return _change({"op": "publish", "topic": self.name, "input": loose("the event", event)})
 
     def subscribe(self, method: Callable[[E], object]) -> Done:
+        """Subscribes an actor: Pawl calls this method, such as `self.on_order`, with each event."""
         return _change({"op": "subscribe", "topic": self.name, **target_of(method).named()})
 
     def unsubscribe(self, actor: Actor | None = None) -> Done:
-        """Ends the subscription of an actor, by default of the running one."""
+        """Ends an actor's subscription. In a method, the default is the current actor."""
         return _change({"op": "unsubscribe", "topic": self.name, "to": _actor_or_self("unsubscribe", actor)})

@@ -19,10 +19,10 @@ from .workflow import Workflow
 
 @dataclass(frozen=True)
 class ScheduleInfo:
-    """A schedule that `schedules` has found."""
+    """One schedule, as `schedules` returns it."""
 
     id: str
-    """The id in the reference for which it was set."""
+    """The id of the actor or the workflow reference on which the schedule was set."""
     name: str
     paused: bool
     overlap: Overlap
@@ -38,7 +38,10 @@ class ScheduleInfo:
 
 @dataclass(frozen=True)
 class Backfilled:
-    """The ids of the runs that a backfill has started, and of those that it has found, the earliest first."""
+    """The result of `backfill_schedule`: the ids of the runs that it `started`, and of those that it `found` existing.
+
+    Both lists have the earliest firing first.
+    """
 
     started: list[str]
     found: list[str]
@@ -77,12 +80,12 @@ async def _list(selection: Message) -> list[ScheduleInfo]:
 
 
 def schedules(of: Actor | WorkflowRef[..., Any] | Workflow[..., Any]) -> list[ScheduleInfo]:
-    """Lists the schedules of a reference, or all those of a workflow, by id and name."""
+    """Lists the schedules of one actor or workflow id, or all schedules of a workflow, sorted by id and name."""
     return block(aschedules(of), "await pawl.aschedules(...)")
 
 
 def aschedules(of: Actor | WorkflowRef[..., Any] | Workflow[..., Any]) -> Work[list[ScheduleInfo]]:
-    """Is `schedules` for an event loop."""
+    """The async form of `schedules`: lists the schedules of a reference or of a workflow."""
     if isinstance(of, Workflow):
         return tracked("aschedules", _list({"type": of.name}))
     type_name, id = _address(of)
@@ -90,46 +93,49 @@ def aschedules(of: Actor | WorkflowRef[..., Any] | Workflow[..., Any]) -> Work[l
 
 
 def pause_schedule(name: str, actor: Actor | WorkflowRef[..., Any]) -> Done:
-    """Stops the firings of a schedule until `unpause_schedule`, also if it is set again meanwhile.
+    """Stops a schedule from firing until `unpause_schedule`. Calling `schedule` again does not end the pause.
 
-    It raises `not_found` if there is no such schedule. On an event loop, await it.
+    It raises the error `not_found` if there is no such schedule. In async code, await it.
     """
     work = _operate("pause_schedule", _named(name, actor) | {"paused": True})
     return Done("pause_schedule", sending("pause_schedule", work))
 
 
 def unpause_schedule(name: str, actor: Actor | WorkflowRef[..., Any]) -> Done:
-    """Lets a paused schedule go on with its next time. On an event loop, await it."""
+    """Resumes a paused schedule from its next due time. In async code, await it."""
     work = _operate("pause_schedule", _named(name, actor) | {"paused": False})
     return Done("unpause_schedule", sending("unpause_schedule", work))
 
 
 def trigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: str | None = None) -> str:
-    """Fires a schedule now, also during a pause, and returns the id of the run, or "" for an actor's method.
+    """Fires a schedule now, even if it is paused.
 
-    The firing obeys overlap and limits. Triggers with the same key fire once, so pass a key in code that can run
-    again, such as an action.
+    Returns the id of the run, or "" if the schedule calls an actor's method.
+
+    The schedule's `overlap` and limits still apply. Triggers with the same `key` fire only once, so pass a key from
+    code that may be retried, such as an action.
     """
     return block(atrigger_schedule(name, actor, key=key), "await pawl.atrigger_schedule(...)")
 
 
 def atrigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: str | None = None) -> Work[str]:
-    """Is `trigger_schedule` for an event loop."""
+    """The async form of `trigger_schedule`: fires a schedule now."""
     key = os.urandom(16).hex() if key is None else text("the key of a trigger", key)
     return tracked("atrigger_schedule", _operate("trigger_schedule", _named(name, actor) | {"key": key}))
 
 
 def backfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime) -> Backfilled:
-    """Starts a run for each time of a workflow's schedule from `start` up to, but not including, `until`.
+    """Starts the runs that a workflow's schedule would have fired from `start` up to, but not including, `until`.
 
-    A firing that has a run is left out, unless it was skipped, was canceled before it began, or its `keep` is over.
-    It raises `bad_payload` for a range with a firing in the future, or with over 1,000 firings.
+    Use it to catch up after a pause. A firing that already has a run is left out, unless that run was skipped, was
+    canceled before it started, or is older than the workflow's `keep`. It raises the error `bad_payload` if the range
+    has a firing in the future, or more than 1,000 firings.
     """
     return block(abackfill_schedule(name, actor, start, until), "await pawl.abackfill_schedule(...)")
 
 
 def abackfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime) -> Work[Backfilled]:
-    """Is `backfill_schedule` for an event loop."""
+    """The async form of `backfill_schedule`: starts the runs for a past range of a schedule."""
     times = {"from": _end_of_range(start), "until": _end_of_range(until)}
     return tracked("abackfill_schedule", _backfill(_named(name, actor) | times | {"key": os.urandom(16).hex()}))
 

@@ -102,7 +102,7 @@ class _Sent(Pending):
         self._taken = False
         sender.unanswered.add(self._future)
         self._future.add_done_callback(sender.unanswered.discard)
-        queued.wait()  # so that no later request of the caller overtakes a start or an offer
+        queued.wait()  # so that no later request of the caller overtakes a start or an event
 
     def __await__(self) -> Generator[Any, None, Any]:
         self._taken = True
@@ -117,7 +117,7 @@ class _Sent(Pending):
 
         def log_error(future: "concurrent.futures.Future[Any]") -> None:
             if not future.cancelled() and (error := future.exception()):
-                log.error("%s: %s has failed, and nothing awaits its result: %s", place, what, error)
+                log.error("%s: %s failed, and nothing awaits its result: %s", place, what, error)
 
         if not self._taken:
             self._future.add_done_callback(log_error)

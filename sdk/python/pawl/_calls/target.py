@@ -51,14 +51,15 @@ def target_of(method: object) -> Target:
         return Target(run.message["to"], own, run.methods[own])
     raise misuse(
         "bad_method",
-        "a method of an actor is needed here, and then its input: write (Type.ref(id).method, input) or (self.method, input), "
-        "without calling it. For any other function there is act",
+        "this call needs a workflow's run or a method of an actor, followed by its input: write "
+        "(order.ref(id), input), (Type.ref(id).method, input) or (self.method, input), without calling the method. "
+        "To run any other function, use act",
     )
 
 
 @dataclass(frozen=True)
 class Undo:
-    """The result of `undo`."""
+    """An option that gives a step its undo (compensation). Create it with `undo` or `finally_`."""
 
     members: Message
     actor: object = None  # if it was given as self.method
@@ -81,17 +82,20 @@ def undo_of_method(method: object, args: tuple[Any, ...], kwargs: dict[str, Any]
     if inspect.isfunction(method) and "." not in method.__qualname__.rpartition("<locals>.")[2]:
         raise misuse(
             "bad_method",
-            f"an undo is a method of an actor, or a declared function: write @undo_function above {name}, and pass it to serve",
+            f"{name} is not declared as an undo: write @undo_function above {name}, and pass it to serve",
         )
     return Undo(target_of(method).members(args, kwargs))
 
 
 def undo_members(run: Run, option: object, step: Message, result_type: object) -> Message:
-    """Returns the members for the undo of a step, whose message has its input."""
+    """Returns the fields for the undo of a step, whose message has its input."""
     if option is None:
         return {}
     if not isinstance(option, Undo):
-        raise Mismatch("an undo is a method of an actor: write undo(self.refund, input)")
+        raise Mismatch(
+            "an undo must be created with pawl.undo: write undo(refund) for an @undo_function, or undo(self.refund, "
+            "input) for a method"
+        )
     if option.actor is not None and option.actor is not run.actor:
         text = f"an undo of another actor is used in the context of {run.name}, as happens behind a shared queue"
         raise misuse("bad_method", f"{text}: write act(self, name, ...)")

@@ -4,11 +4,11 @@ from .progress import running_try
 
 
 def try_token() -> str:
-    """In an action: returns the fencing token of the present try.
+    """In an action: returns a fencing token, with which your store can reject a write that arrives late.
 
-    It is greater than the token of each try that began earlier on the same actor or run, whatever the action, method
-    or process. A store that rejects a write whose token is less than that of its last write is therefore safe from a
-    write that lands after its timeout.
+    Suppose an attempt times out, but its write still lands after the retry's write. To prevent that, store the token
+    with each write, and reject any write with a smaller token. Each token is greater than that of every attempt that
+    started earlier on the same actor or run, in any action, method or process.
 
     A token has 36 characters. Store and compare it as a string.
     """

@@ -24,7 +24,10 @@ P = ParamSpec("P")
 
 
 class UndoFunction:
-    """A function that `@undo_function` has declared. Pass it to `serve`, and name it in `undo` or `finally_`."""
+    """A function decorated with `@undo_function`.
+
+    Pass it to `serve`, and attach it to a step with `undo` or `finally_`.
+    """
 
     def __init__(self, function: Callable[..., object], name: str | None, options: tuple[Backoff | Limit, ...]) -> None:
         self._parameters = _parameters_of(function)
@@ -44,16 +47,24 @@ class UndoFunction:
         return classes_with_fields(self._types[0]), classes_with_fields(self._types[1])
 
     def _check_step(self, input: Any, result_type: object) -> None:
-        """Refuses a step of which the function would read only a part. So a member that it loses later is due to a release."""
+        """Refuses a step of which the function would read only a part.
+
+        So a field that it loses later is due to a release.
+        """
         of_input, of_result = self._classes
         if of_result and not of_result <= classes_with_fields(result_type):
-            text = f"the undo function {self.name} takes the result {self._types[1]}, and its step has {result_type}"
+            text = (
+                f"the undo function {self.name} takes the result {self._types[1]}, but its step returns {result_type}"
+            )
             raise misuse("bad_method", f"{text}: declare the same type for both")
         if of_input:
             kind = codec(self._types[0])
             with contextlib.suppress(Mismatch):  # a validator may accept the input when the undo runs
                 for lost in lost_by("input", kind, input, at("input", kind.decode, input)):
-                    text = f"the undo function {self.name} would lose {lost.path} of its step"
+                    text = (
+                        f"the undo function {self.name} would lose {lost.path} of its step, because the type of its "
+                        "first parameter lacks that field"
+                    )
                     raise misuse("bad_method", f"{text}: declare the type of the step's input")
 
     @functools.cached_property
@@ -101,12 +112,14 @@ class UndoFunction:
 def _parameters_of(function: object) -> list[str]:
     if not inspect.isfunction(function):
         raise TypeError(
-            f'@undo_function needs a function, and has {function!r}: for a name write @undo_function(name="...")'
+            f"@undo_function needs a function, but received {function!r}: to set a name, write "
+            '@undo_function(name="...")'
         )
     parameters = list(inspect.signature(function).parameters.values())
     if len(parameters) > 3 or any(p.kind > p.POSITIONAL_OR_KEYWORD or p.name in ("self", "cls") for p in parameters):
         raise TypeError(
-            f"the undo function {function.__name__} may have three positional parameters: the input of the step, its key and its result"
+            f"the undo function {function.__name__} may have at most three positional parameters: the input of "
+            "the step, its key and its result"
         )
     return [p.name for p in parameters]
 
@@ -118,14 +131,23 @@ def undo_function(
     *options: Backoff | Limit, name: str | None = None
 ) -> Callable[[Callable[..., object]], UndoFunction]: ...
 def undo_function(*options: Any, name: str | None = None) -> Any:
-    """Declares a plain or an async function that takes steps back: `def refund(cents: int, key: str, receipt: str | None)`.
+    """Declares a plain or an async function as an undo (compensation), such as the refund of a charge.
 
-    It gets the input of the step, its idempotency key and its result, and may leave out the last parameters. The result is None
-    if the step is in doubt, so cancel the key where the provider allows that. The function runs as an action with the options
-    here, a `backoff` and limits: it is tried again as any action is, and after a Failure the undo is parked.
-    `action_key()` is the idempotency key for the function's own request. A dataclass or a model among its types must be that of the step.
+        @undo_function
+        def refund(cents: int, key: str, receipt: str | None) -> None: ...
 
-    name: that of the function in the engine, which later releases must keep. Default: that of the function.
+    Pass the function to `serve`, and attach it to a step with `undo(refund)`. It receives the step's input, idempotency
+    key and result; you may leave out trailing parameters. If a parameter is a dataclass or a model, use the same class
+    as the step does.
+
+    The result is None if the step is in doubt (it may or may not have taken effect). So cancel by the key if your
+    provider allows that. For the idempotency key of the undo's own request, call `action_key()`.
+
+    The function runs as an action, and is retried like any action. If it raises a Failure, Pawl parks the undo.
+
+    - options: a `backoff` and `Limit`s for that action.
+    - name: the name under which Pawl stores pending undos, so later releases must keep it. Default: the function's
+      name.
     """
     if len(options) == 1 and not isinstance(options[0], (Backoff, Limit)):
         return UndoFunction(options[0], name, ())
@@ -141,15 +163,21 @@ def undo(method: UndoFunction, /) -> Undo: ...
 @overload
 def undo(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo: ...
 def undo(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
-    """An option of `act`, `once` and `delegate`: what takes the step back if the invocation ends with an error.
+    """Attaches an undo (compensation) to a step: `act_on("charge", charge, cents, undo(refund))`.
 
-    That is a function with `@undo_function`, or a method of an actor with its input.
+    Pawl runs the undo if the run later fails with a `Failure` or is canceled. An unexpected exception does not run it:
+    in edition 3, Pawl parks the run with nothing undone, so that you can deploy a fix.
+
+    Pass a function decorated with `@undo_function`, or a method of an actor and its input: `undo(stock.release, 2)`.
+    The result is an option for `act`, `act_on`, `once`, `call` and `delegate`.
     """
     if not isinstance(method, UndoFunction):
         return undo_of_method(method, args, kwargs)
     if args or kwargs:
         raise misuse(
-            "bad_method", f"the undo function {method.name} gets the input of its step: write undo({method.name})"
+            "bad_method",
+            f"undo takes no input for {method.name}, because an undo function gets the input of its step: "
+            f"write undo({method.name})",
         )
     return Undo({"to": [method.name, ""], "method": UNDO}, check_step=method._check_step)  # pyright: ignore[reportPrivateUsage]
 
@@ -159,10 +187,10 @@ def finally_(method: UndoFunction, /) -> Undo: ...
 @overload
 def finally_(method: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> Undo: ...
 def finally_(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
-    """Is an `undo` that is also sent if the invocation succeeds, such as the release of a lock.
+    """Like `undo`, but also runs if the invocation succeeds. Use it to release a lock, for example.
 
-    Unlike a `finally` block, it is not sent while a run is parked or waits for a retry, and it needs no replay. In a workflow,
-    `drop_undos` and a tail call send it too, and the run goes on when it has ended.
+    Unlike a `finally` block, it does not run while a run is parked or waiting for a retry, and it needs no replay. In a
+    workflow, `drop_undos` and a tail call also run it, and the run continues after it has ended.
     """
     option = undo(method, *args, **kwargs)
     return Undo(option.members | {"finally": True}, option.actor, option.check_step)

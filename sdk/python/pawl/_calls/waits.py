@@ -22,7 +22,7 @@ T = TypeVar("T")
 def _in_workflow(what: str, instead: str) -> Run:
     run = maybe_running(what)
     if run is None or not run.is_workflow:
-        advice = f", since {run.name} would hold its actor meanwhile: use {instead}, or" if run else ":"
+        advice = f", because {run.name} would block its actor meanwhile: use {instead}, or" if run else ":"
         text = f"{what} works only in a workflow{advice} declare a function with @pawl.workflow"
         raise misuse("bad_method" if run else "not_in_method", text)
     return run
@@ -34,10 +34,11 @@ def _sleep_request(what: str, name: str, when: Duration | datetime) -> Message:
 
 
 def sleep(name: str, when: Duration | datetime) -> Any:
-    """Lets a workflow wait for a duration, or until a time: `await sleep("trial", "3d")`. A plain workflow needs no await.
+    """In a workflow: waits for a duration or until a time, and survives restarts: `await sleep("trial", "3d")`.
 
-    The duration counts from the first time that the run came here. Operators see the name. After a cancel, sleep raises
-    a PawlError with the code `canceled`.
+    Use it instead of `time.sleep` and `asyncio.sleep`, which start over in each replay. The duration counts from the
+    first time that the run reached this line. `name` identifies the step, and operators see it. A plain workflow needs
+    no await. If the run is canceled, `sleep` raises a PawlError with the code `canceled`.
     """
     begin = _sleep_request("sleep", name, when)
 
@@ -49,14 +50,20 @@ def sleep(name: str, when: Duration | datetime) -> Any:
 
 
 def timer(name: str, when: Duration | datetime) -> Question[None]:
-    """Begins a `sleep`, and returns it for `any_of` or `all_of` without waiting. On an event loop, await it as `ask`."""
+    """In a workflow: starts a durable timer without waiting for it, so that you can pass it to `any_of` or `all_of`.
+
+    In async code, await `timer` to get the `Question`. To simply wait, use `sleep`.
+    """
     return Question(request(_sleep_request("timer", name, when)), codec(type(None)), "timer")
 
 
 def receive(name: str, answer: type[T] | Adapter[T], *, within: Duration | None = None) -> Work[T]:
-    """Asks a question and waits for its answer, such as an `offer` with this name. After `within` it raises Expired.
+    """Waits for the event (signal) with this name, and returns its value: `await receive("paid", bool, within="3d")`.
 
-    In plain code it blocks, and returns the answer. There a type checker needs the long form, `ask(name, T).wait()`.
+    `answer` is the type of the event. Clients send the event with `offer`, even before the run reaches this line. If no
+    event comes `within` the given time, it raises Expired.
+
+    In a plain workflow it blocks. A type checker cannot see that, so write `ask(name, T).wait()` there.
     """
     running("receive")
 
@@ -69,7 +76,7 @@ def receive(name: str, answer: type[T] | Adapter[T], *, within: Duration | None 
 
 
 class Answers(Done, Sequence[Answer[T]]):
-    """The result of `all_of`: an Answer for each question, in their order."""
+    """The result of `all_of`: a sequence with one `Answer` for each wait, in the order in which you passed them."""
 
     def __init__(self, work: Work[list[Answer[T]]]) -> None:
         super().__init__("all_of", work)
@@ -93,29 +100,33 @@ class Answers(Done, Sequence[Answer[T]]):
 
 
 class First(Done, Generic[T]):
-    """The result of `any_of`: the answer that came first, with its question."""
+    """The result of `any_of`: which wait finished first, and its value or error."""
 
     def __init__(self, work: Work[tuple[Question[T], Answer[T]]]) -> None:
         super().__init__("any_of", work)
 
     @property
     def question(self) -> Question[T]:
-        """The question, timer or delegate that was first: `if first.question is paid`."""
+        """The wait for an event, the timer or the child that finished first: `if first.question is paid`."""
         question: Question[T] = self._awaited("any_of")[0]
         return question
 
     @property
     def name(self) -> str:
-        """The name of that question."""
+        """The name of the wait that finished first."""
         return self._answer().name
 
     @property
     def value(self) -> T:
-        """Returns the answer, or raises the error."""
+        """The value of the wait that finished first.
+
+        If that wait ended with an error, reading `value` raises the error.
+        """
         return self._answer().value
 
     @property
     def error(self) -> Failure | None:
+        """The error of the wait that finished first, or None."""
         return self._answer().error
 
     def _answer(self) -> Answer[T]:
@@ -128,9 +139,10 @@ def all_of(questions: Iterable[Question[T]]) -> Answers[T]: ...
 @overload
 def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]: ...
 def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]:
-    """Lets a workflow wait until all the questions, timers and delegates have their answers, each a value or an error.
+    """In a workflow: waits until all these events, timers and children are done, and returns an `Answer` for each.
 
-    After a cancel it raises the error `canceled`, when the delegates have ended.
+    Pass results of `ask`, `timer` and `delegate`. A failed child does not raise here: its `Answer` holds the error. If
+    the run is canceled, `all_of` raises the error `canceled` once the children have ended. In async code, await it.
     """
     run, listed = _in_workflow("all_of", "on_all"), list(questions)
     m = {"op": "wait", "all": parts_of("all_of", run, listed)}
@@ -147,14 +159,21 @@ def any_of(questions: Iterable[Question[T]]) -> First[T]: ...
 @overload
 def any_of(questions: Iterable[Question[Any]]) -> First[Any]: ...
 def any_of(questions: Iterable[Question[Any]]) -> First[Any]:
-    """Lets a workflow wait for the first answer, which may be an error. Which one was first is recorded.
+    """In a workflow: waits for the first of these events, timers and children, and returns it as a `First`.
 
-    The other delegates are cancelled, and in edition 3 the wait lasts until they have ended.
-    The other questions and timers stay open, and can be waited for again.
+    Pass results of `ask`, `timer` and `delegate`. The first outcome may be an error. Pawl records which one won, so
+    every replay agrees. In async code, await it.
+
+    Pawl cancels the other children, and in edition 3 waits until they have ended. The other waits for events and the
+    other timers stay open, so you can wait for them again, or `close` them.
     """
     run, listed = _in_workflow("any_of", "on_any"), list(questions)
     if not listed:
-        raise misuse("bad_method", "any_of has no question, so its wait would never end")
+        raise misuse(
+            "bad_method",
+            "any_of received an empty list, so its wait would never end: pass at least one result of ask, timer or "
+            "delegate",
+        )
     m = {"op": "wait", "any": parts_of("any_of", run, listed)}
 
     async def work() -> tuple[Question[Any], Answer[Any]]:

@@ -23,7 +23,7 @@ R = TypeVar("R")
 
 
 class Workflow(RunQueries, Generic[P, R]):
-    """A function that `@workflow` has declared. Pass it to `serve`, and use `ref` to name a run."""
+    """A function decorated with `@workflow`. Pass it to `serve` to host it, and use `ref(id)` to refer to one run."""
 
     def __init__(self, function: Callable[P, R], name: str | None, options: Message) -> None:
         _check_function(function)
@@ -43,27 +43,32 @@ class Workflow(RunQueries, Generic[P, R]):
         return self._class
 
     def ref(self, id: str) -> WorkflowRef[P, R]:
-        """Refers to the run with this id, which need not have started. The id is the run's idempotency key."""
+        """Returns a reference to the run with this id, which need not exist yet: `start(order.ref("17"), purchase)`.
+
+        The id is the run's idempotency key, so two starts with the same id create one run.
+        """
         return WorkflowRef([self.name, text("the id of a run", id)], WORKFLOW, method_of(self._function, True))
 
     def wait_undos(self, id: str) -> None:
-        """Returns when a run has ended, and so have its undos and those of its children.
+        """Waits until the run has ended, and its undos and those of its children have finished.
 
-        It raises `parked` if the run or one of the undos waits for an operator.
+        A caller gets a run's error before the undos are done, so use this if you need to know that a refund went
+        through. It raises the error `parked` if the run or an undo is waiting for an operator. In async code, use
+        `await_undos`.
         """
         return block(self.await_undos(id), f"await {self.name}.await_undos(id)")
 
     def await_undos(self, id: str) -> Work[None]:
-        """Is `wait_undos` for an event loop."""
+        """The async form of `wait_undos`: waits until a run and its undos have finished."""
         return tracked("await_undos", operate("undos", {"workflow": self.name, "id": text("the id of a run", id)}))
 
     def plan_redo(
         self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()
     ) -> RedoPlan:
-        """Returns what `redo` would do, and changes nothing.
+        """Returns what `redo` would do with each step, without changing anything.
 
-        `keep` names undeclared steps that keep their results, and `repeat` those that run again. Pass
-        the plan to `redo` for these choices to count.
+        For steps that have neither an undo nor a `Declaration`, you choose: the steps in `keep` keep their results, and
+        those in `repeat` run again. Pass the plan to `redo` to apply these choices.
         """
         return block(
             self.aplan_redo(id, from_step, keep=keep, repeat=repeat), f"await {self.name}.aplan_redo(id, step)"
@@ -72,23 +77,28 @@ class Workflow(RunQueries, Generic[P, R]):
     def aplan_redo(
         self, id: str, from_step: str = "", *, keep: Sequence[str] = (), repeat: Sequence[str] = ()
     ) -> Work[RedoPlan]:
-        """Is `plan_redo` for an event loop."""
+        """The async form of `plan_redo`: returns what a redo would do."""
         return redo_run(self.name, id, from_step, keep, repeat, dry_run=True)
 
     def redo(self, id: str, from_step: str = "", plan: RedoPlan | None = None) -> RedoPlan:
-        """Lets a waiting, parked or failed run repeat its steps from one on, and returns what it has done.
+        """Rewinds a waiting, parked or failed run to `from_step`, so that it repeats its steps from there.
 
-        Without a step the run is replayed, and goes on where it is. With a plan, any other redo is refused.
+        Use it after you fix a bug that gave a step a wrong result. It returns the plan that it carried out. Without
+        `from_step`, the run is replayed, and continues where it is. If you pass a `plan` from `plan_redo`, Pawl rejects
+        the redo unless it would do exactly that.
         """
         return block(self.aredo(id, from_step, plan), f"await {self.name}.aredo(id, step)")
 
     def aredo(self, id: str, from_step: str = "", plan: RedoPlan | None = None) -> Work[RedoPlan]:
-        """Is `redo` for an event loop."""
+        """The async form of `redo`: rewinds a run to a step."""
         keep, repeat, digest = (plan.keep, plan.repeat, plan.digest) if plan else ((), (), "")
         return redo_run(self.name, id, from_step, keep, repeat, digest=digest)
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Raises an error. It only lets a type checker follow `tail(billing, input)`."""
+        """Raises an error, because a run needs an id: write `start(order.ref(id), input)` or `order.ref(id)(input)`.
+
+        This method exists only so that a type checker can follow `tail(billing, input)`.
+        """
         raise misuse("bad_method", f"a run of a workflow needs an id: write start({self.name}.ref(id), input)")
 
     def __repr__(self) -> str:
@@ -100,14 +110,18 @@ def _check_function(function: object) -> None:
     if inspect.isclass(function):
         raise TypeError(f"a workflow is one function without fields, and {function.__name__} is a class: {stateless}")
     if not inspect.isfunction(function):
-        raise TypeError(f'@workflow needs a function, and has {function!r}: for a name write @workflow(name="...")')
+        raise TypeError(
+            f'@workflow needs a function, but received {function!r}: to set a name, write @workflow(name="...")'
+        )
     name, parameters = function.__name__, list(inspect.signature(function).parameters.values())
     if parameters and parameters[0].name in ("self", "cls"):
         raise TypeError(
             f"the workflow {name} cannot have {parameters[0].name}: move it out of its class, and {stateless}"
         )
     if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
-        raise TypeError(f"the workflow {name} may have one positional parameter: take a dataclass")
+        raise TypeError(
+            f"the workflow {name} may have one positional parameter at most: to pass several values, take a dataclass"
+        )
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f"the workflow {name} cannot yield: return its result, and wait with sleep or receive")
 
@@ -143,25 +157,32 @@ def workflow(
     park_on_panic: bool = False,
     was: dict[str, str] | None = None,
 ) -> Any:
-    """Declares a plain or an async function as a workflow, which may wait for months.
+    """Declares a plain or an async function as a workflow: it survives crashes, and can wait for months.
 
-    A run goes to disk for a wait of over two minutes, or PAWL_SUSPEND_AFTER: its waits raise CancelledError, and so does
-    each use of Pawl in a `finally`. Later the function runs again from its top, and gets the results of its steps in
-    their recorded order. So it must use the network only in actions, take times and random values from `now`, `random`
-    and `uuid`, and keep its state in local variables.
+    Pawl records the result of each step, such as an action or a sleep. After a crash or a long wait, the function runs
+    again from its top, and the recorded steps return their results in the recorded order (a replay). So the function
+    must be deterministic: use the network only in actions, take times and random values from `now`, `random` and
+    `uuid`, and keep state in local variables.
 
-    A run is parked, with nothing undone, at an unexpected exception and if a replay differs from the record.
-    `@retried` and `@limited` work as on a method.
+    If the function raises a `Failure`, the run fails, and Pawl runs its undos (compensations). Any other exception
+    counts as a bug: Pawl parks the run (pauses it until a fix or an operator's command), and undoes nothing. The same
+    happens if the code does not match the run's recorded steps.
 
-    name: that of the workflow in the engine. Default: that of the function.
-    keep: the time for which an ended run keeps its id and its result. Default: 7 days.
-    limit_runs: bounds the open runs, by `at_once` and `each`: `Limit("refunds", share="tenant", each=3)`. A run has its
-        place until the run and its undos have ended, also while it sleeps or is parked. Further runs wait on disk.
-    was: the former names of actions, sleeps, delegates and named calls, by their present ones. A run keeps the name and
-        the result that it has recorded. If the names have ids, end both with *: `{"collect/*": "charge/*"}`.
-    checked, park_on_panic: deprecated, since `edition(3)` includes both.
+    During a wait of more than two minutes, or PAWL_SUSPEND_AFTER, Pawl unloads the run by raising CancelledError from
+    the wait, and from each use of Pawl in a `finally` block. Do not swallow that exception.
 
-    A process that only starts the workflow declares it with the body `...`, and does not serve it.
+    - name: the name under which runs are stored. Default: the function's name.
+    - keep: how long an ended run keeps its id and its result. Default: 7 days.
+    - limit_runs: limits the open runs with `at_once` and `each`: `Limit("refunds", share="tenant", each=3)`. A run
+      holds its concurrency slot until it and its undos have ended, even while it sleeps or is parked. Further runs wait
+      on disk.
+    - was: maps the current names of renamed actions, sleeps, children and named calls to their former names:
+      `{"collect": "charge"}`. An open run keeps the name and the result that it recorded. If the names contain ids, end
+      both with *: `{"collect/*": "charge/*"}`.
+    - checked, park_on_panic: deprecated, because `edition(3)` includes both.
+
+    `@retried` and `@limited` work as on a method. A process that only starts the workflow can declare it with the body
+    `...`, and must not serve it.
     """
     options: Message = {"park_on_panic": True} if park_on_panic else {}
     if checked:
@@ -181,19 +202,19 @@ def workflow(
 
 
 def workflow_id() -> str:
-    """Returns the id of the run, in a workflow and in its actions."""
+    """Returns the id of the current run, as it was passed to `ref`. It works in a workflow and in its actions."""
     run = context.get().run
     if run is None or not run.is_workflow:
-        raise misuse("not_in_method", "workflow_id works only in a workflow: a method of an actor has self.id")
+        raise misuse("not_in_method", "workflow_id works only in a workflow: in a method of an actor, use self.id")
     return str(run.message["to"][1])
 
 
 def unique_id() -> str:
-    """Returns an id that no other run of the calling workflow has, not even an earlier or a later run with the same id.
+    """In a workflow: returns an id that is unique to this run, even if another run has the same `workflow_id`.
 
-    Use it for the runs and children that a run starts: `start(delivery.ref(unique_id()), address)`. It is the id of the run,
-    such as "o-17", and has a number behind it if that id may have had a run before: "o-17@2". It stays the same in a redo and
-    after a tail call, so in a loop add the round to it.
+    Use it to name the runs and children that this run starts: `start(delivery.ref(unique_id()), address)`. It is the
+    run's id, such as "o-17", with a number added if that id may have been used before: "o-17@2". It stays the same in a
+    redo and after a tail call, so in a loop, append the number of the round.
     """
     run = context.get().run
     if run is None or not run.is_workflow:

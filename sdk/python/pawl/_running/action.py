@@ -1,4 +1,4 @@
-"""Performs an action: asks the engine for each try, runs the code, and reports its end."""
+"""Performs an action: asks the engine for each attempt, runs the code, and reports its end."""
 
 import asyncio
 import contextlib
@@ -54,10 +54,10 @@ class Action:
         self._context = context.get()
         self._loop: asyncio.AbstractEventLoop | None = None
         self._task: asyncio.Task[None] | None = None
-        self._outcome: asyncio.Future[Any] | None = None  # on a loop; it is cancelled with the task that awaits it
+        self._outcome: asyncio.Future[Any] | None = None  # on a loop; it is canceled with the task that awaits it
         self._try: Try | None = None  # while the code runs
-        self._watch: Watch | None = None  # of the newest try
-        self._waiting = False  # for the engine to allow a try
+        self._watch: Watch | None = None  # of the newest attempt
+        self._waiting = False  # for the engine to allow an attempt
         self._tried = False
         self._thread: asyncio.Future[Outcome] | None = None  # of a plain function, on a loop
         self._awaited_by_method = False  # and not by one of its tasks
@@ -125,7 +125,7 @@ class Action:
             self._loop.call_soon_threadsafe(self._react)
 
     def _unwanted(self) -> bool:
-        """Reports whether the method has failed, or has cancelled its wait for the action."""
+        """Reports whether the method has failed, or has canceled its wait for the action."""
         return self._run.failed or self._run.over or self._abandoned()
 
     def _abandoned(self) -> bool:
@@ -135,7 +135,7 @@ class Action:
         return self._run.is_over_for(own.key) if own.finishes else self._unwanted() or self._context.interrupted
 
     def _may_try(self) -> bool:
-        """After the return of the method, only a first try that waits for no limit and no time still begins."""
+        """After the return of the method, only a first attempt that waits for no limit and no time still begins."""
         prompt = not self._tried and "under" not in self._begin and "retrying" not in self._run.message
         return not self._unwanted() and (prompt or self._run.work.stage == "running")
 
@@ -143,13 +143,13 @@ class Action:
         if self._unwanted():
             error = PawlError("ended", f'the action "{self._name}" is stopped: {self._run.name} waits for it no more')
         else:
-            text = f'{self._run.name} has returned before a try of the action "{self._name}"'
+            text = f'{self._run.name} returned before an attempt of the action "{self._name}" could start'
             error = PawlError("bad_method", f"{text}: await all of its tasks and threads, as with asyncio.gather")
         set_doubt(error, self._tried)
         return error
 
     def _react(self) -> None:
-        """Gives up a wait for a try that must not begin, or tells the code of a try to stop."""
+        """Gives up a wait for an attempt that must not begin, or tells the code of an attempt to stop."""
         if self._waiting and not self._may_try():
             if self._outcome and (self._run.rests or (self._run.is_workflow and self._run.over)):
                 self._outcome.cancel()
@@ -159,19 +159,25 @@ class Action:
         elif (own := self._try) and not own.stop and self._must_stop(own):
             own.stop = True
             if not self._context.interrupted and self._watch and (thread := self._watch.awaited_thread()):
-                thread.add_done_callback(lambda _: self._cancel(own))  # the thread would outlive its try
+                thread.add_done_callback(lambda _: self._cancel(own))  # the thread would outlive its attempt
             else:
                 self._cancel(own)
 
     def _cancel(self, own: Try) -> None:
-        """Raises CancelledError in the async code of a try. A plain function asks `cancelled()`, and the try waits for it."""
+        """Raises CancelledError in the async code of an attempt.
+
+        A plain function asks `cancelled()`, and the attempt waits for it.
+        """
         if self._thread:
             self._thread.add_done_callback(lambda _: self._cancel(own))  # it may return something to await
         elif self._task and self._try is own:
             own.stopped = self._task.cancel()
 
     def _time_out(self, own: Try) -> None:
-        """Nothing stops a thread, so the try waits for its result. A transaction need not, since its key bars a second commit."""
+        """Nothing stops a thread, so the attempt waits for its result.
+
+        A transaction need not, since its key bars a second commit.
+        """
         assert self._task and self._watch
         task, blocking_call = own.apart or (self._task, self._watch.blocking_call)
 
@@ -221,7 +227,7 @@ class Action:
         )
 
     def _unused(self) -> Message:
-        """Returns the member of an `acted` which says why the code will not get the value."""
+        """Returns the field of an `acted` which says why the code will not get the value."""
         if self._run.over:  # a replay gets it
             return {}
         if self._abandoned():
@@ -229,15 +235,20 @@ class Action:
         return {"unused": "unawaited"} if self._run.is_workflow and self._run.work.stage == "returned" else {}
 
     def _decode_unless_renamed(self, recorded: Any) -> Any:
-        """No operator can accept a difference for a method, so its result may lose a member, but not get a default in its place."""
+        """No operator can accept a difference for a method, so its result may lose a field, but not get a default in
+        its place.
+        """
         value = self._result.decode(recorded)
         for lost in lost_by("", self._result, recorded, value):
             if lost.is_renamed:
-                raise Mismatch(f"{lost.path} is recorded, but its type lacks that member: restore the field")
+                raise Mismatch(f"{lost.path} is recorded, but its type lacks that field: restore the field")
         return value
 
     async def _failed(self, own: Try, e: Exception) -> Message:
-        """Reports the exception of a try. Returns the answer that allows the next try, or raises the error for the code."""
+        """Reports the exception of an attempt.
+
+        Returns the answer that allows the next attempt, or raises the error for the code.
+        """
         self._run.on_again[own.key] = self._waits_again
         try:
             reply = await self._next_try({"op": "acted"} | self._about | self._report_of(own, e))
@@ -253,7 +264,10 @@ class Action:
         raise e
 
     def _report_of(self, own: Try, e: Exception) -> Message:
-        """Returns the members of an `acted`. A workflow records each exception of an action, and a method only a Failure."""
+        """Returns the body of an `acted`.
+
+        A workflow records each exception of an action, and a method only a Failure.
+        """
         run, (cause, described) = self._run, vars(e).pop(STANDS_FOR, None) or (e, describe(e, self._policy))
         described |= own.facts
         if described.get("place") == "model" and Rules.SERVERS_ONLY_LENGTHEN.holds():
@@ -274,7 +288,7 @@ class Action:
         if is_recorded and "pawl" not in problem and not isinstance(e, Retry):
             problem |= thrown_of(e)
         if self._policy and "attempts" in self._policy.members and not isinstance(e, (Failure, Retry)):
-            # This try may be the last.
+            # This attempt may be the last.
             described |= {"thrown": problem["thrown"]} if "thrown" in problem else thrown_of(e)
         return {"error": problem, "ending": described} | older
 
@@ -292,7 +306,10 @@ class Action:
         return await self._run.request({"op": "acted"} | self._about | members)
 
     async def _next_try(self, m: Message) -> Message:
-        """Sends a request whose answer may allow a try. The step does not wait for it unless that try may begin."""
+        """Sends a request whose answer may allow an attempt.
+
+        The step does not wait for it unless that attempt may begin.
+        """
         self._waiting = not self._tried or "retry" in m  # else the engine says so, by `again`
         if self._tried:
             self._react()
@@ -314,7 +331,7 @@ class Action:
         self._notice()
 
     async def _one_try(self, own: Try) -> Any:
-        """Runs the code once. Only after a cancel of the invocation does the result of stopped code count."""
+        """Runs the code once. The result of stopped code counts only after a cancellation of the invocation."""
         run, limit = self._run, self._policy and TimeLimit.of(self._policy, own)
         self._try, value, error = own, None, None
         if self._must_stop(own):

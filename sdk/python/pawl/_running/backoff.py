@@ -15,20 +15,26 @@ Selection = type[Exception] | tuple[type[Exception], ...] | Callable[[Exception]
 
 
 class Backoff:
-    """A policy for retries: `policy = Backoff(attempts=8, first="1s", timeout="10s", on=Busy)`.
+    """A retry policy: `backoff(attempts=8, first="1s", timeout="10s")`. `backoff` is another name for this class.
 
-    The wait doubles from `first` to `max`, by default from 100 ms to a minute. After `attempts` the error stays. `on`
-    names further exceptions to try again, by their classes or by a function. A try that exceeds `timeout` is told to
-    stop: async code is cancelled, and plain code asks `cancelled()`. It has then failed whatever it returns, but in edition 3
-    the result of an action counts if its code has learnt of neither. `progress_timeout` ends a try of an
-    action in the same way, if the try has not called `save_progress` or `commit_progress` for so long.
+    Pass it to `act` or `act_on` for one action, to `edition` as the default for all actions, or to `@retried` for a
+    method.
 
-    A `patient` action is tried until it has a value or a Failure: any other exception counts like an error of the network.
-    Without `max`, its longest wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give `AT_MOST_ONCE` to an
-    action whose provider takes no idempotency key.
-
-    `key_life` is the time for which the provider remembers such a key: 23 hours if the policy is patient, and else unlimited.
-    An action in doubt whose key is older parks its invocation until an operator settles it.
+    - attempts: the most attempts. If an action's last attempt ends with a network error, a timeout, a `Retry` or an
+      error that `on` selects, your code gets the error. After any other exception, edition 3 parks the run.
+    - first, max: the wait between attempts doubles from `first` to `max`, by default from 100 ms to a minute.
+    - timeout: the time limit for one attempt. When it passes, Pawl cancels async code; plain code should poll
+      `cancelled()`. The attempt has then failed, whatever it returns. In edition 3, though, an action's late result
+      counts if its code never noticed the timeout.
+    - progress_timeout: ends an attempt of an action in the same way, if the attempt has not called `save_progress` or
+      `commit_progress` for this long.
+    - on: further exceptions to retry, as a class, a tuple of classes, or a function that tests the exception.
+    - `patient`: retries an action after any exception, until it returns a value or raises a Failure. Edition 3 always
+      does that. Without `max`, the longest wait then grows to a tenth of the time since the trouble started, up to 15
+      minutes. If the provider takes no idempotency key, give the action `AT_MOST_ONCE`.
+    - key_life: how long the provider remembers an idempotency key. Default: 23 hours in edition 3 or with `patient`,
+      and otherwise unlimited. After that a retry could repeat the effect. So if the action may have taken effect, Pawl
+      parks the invocation until an operator records what happened.
     """
 
     def __init__(
@@ -43,7 +49,7 @@ class Backoff:
             self.members["attempts"] = attempts
         if patient is not None:
             if type(patient) is not bool:
-                raise TypeError(f"patient of a backoff must be True or False; it is {patient!r}")
+                raise TypeError(f"a backoff takes patient=True or patient=False, not {patient!r}")
             self.members["patient"] = patient
         limits = {"timeout": timeout, "progress_timeout": progress_timeout, "key_life": key_life}
         for member, d in ({"first": first, "max": max} | limits).items():
@@ -59,7 +65,7 @@ class Backoff:
         self._on: Any = on
 
     def selects(self, e: Exception) -> bool:
-        """Reports whether `on` names an exception, or all members of a group."""
+        """Returns whether `on` matches this exception, or every exception in an exception group."""
         if self._on is None:
             return False
         members = members_of(e)
@@ -80,7 +86,10 @@ class _Complete(Backoff):
 
 
 def merged(own: Backoff, default: Backoff | None, inherits_time_limits: bool = True) -> Backoff:
-    """Returns a policy with the members that it leaves to a default. A default wait yields to a contradicting own wait."""
+    """Returns a policy with the fields that it leaves to a default.
+
+    A default wait yields to a contradicting own wait.
+    """
     if not default or type(own) is _Complete:
         return own
     mine, theirs = own.members, default.members
@@ -97,9 +106,12 @@ def merged(own: Backoff, default: Backoff | None, inherits_time_limits: bool = T
 
 
 def retried(policy: Backoff) -> Callable[[F], F]:
-    """Gives a method a policy for its attempts: `@retried(policy)`."""
+    """Gives a method or a workflow a retry policy: `@retried(backoff(attempts=5, on=Busy))`.
+
+    The policy governs attempts of the whole function. The actions inside it have their own policies.
+    """
     if type(policy) is not Backoff:
-        raise TypeError(f"{policy!r} is no policy: write @retried(backoff(attempts=5))")
+        raise TypeError(f"{policy!r} is not a retry policy: write @retried(backoff(attempts=5))")
     if policy.progress_timeout:
         raise TypeError("only an action saves progress, so the policy of a method cannot have a progress_timeout")
 

@@ -27,7 +27,7 @@ def route_to_transaction(session: Any) -> None:
         if not getattr(kwargs.get("clause"), "is_select", False):
             text = (
                 f"the session of transact writes through a second engine, {bind.engine.url!r}. That write commits by "
-                "itself, and a later try repeats it: use a Database and a transact for each engine"
+                "itself, and a retry would repeat it: use a Database and a transact for each engine"
             )
             suspect(text, explores=bool(run and run.link.explores))
         return bind

@@ -23,18 +23,18 @@ _EPOCH = datetime.fromtimestamp(0, timezone.utc)
 
 @dataclass
 class Try:
-    """One try of an action."""
+    """One attempt of an action."""
 
-    turn: int  # tells the tries of an action apart
+    turn: int  # tells the attempts of an action apart
     key: str = ""
     saved: Any = None  # the progress with which it begins, as it is recorded
     token: str = ""  # see try_token
-    closes_unless: str = ""  # if a refusal closes the key of its transaction: the classes of SQLSTATE that are no refusals
+    closes_unless: str = ""  # the classes of SQLSTATE that are not declared errors, if a declared error closes the key
     deadline: float = math.inf  # by time.monotonic
     progressed: Callable[[], None] | None = None  # restarts its progress_timeout
-    finishes: bool = False  # only its time-out and the end of the attempt stop it
+    finishes: bool = False  # only its timeout, or the end of its method's attempt, stops it
     stop: bool = False  # its code is told to stop
-    stopped: bool = False  # its code has learnt of that, or of the deadline
+    stopped: bool = False  # its code has learned of that, or of the deadline
     ended: bool = False  # a thread of its code may continue
     halves: dict[str, str] = field(default_factory=dict[str, str])  # by log: the surrogate with which its preview ends
     facts: dict[str, Any] = field(default_factory=dict[str, Any])  # that a transaction or an agent adds to its ending
@@ -45,7 +45,7 @@ class Try:
     job_has_begun: Callable[[], bool] | None = None  # see unfinished._spare
 
     def is_spared(self) -> bool:
-        """Reports whether the try has come to wait for a job that its time-out must not repeat."""
+        """Reports whether the attempt is waiting for a job that its timeout must not repeat."""
         return bool(self.job_has_begun and self.job_has_begun())
 
     def is_late(self) -> bool:
@@ -56,14 +56,14 @@ class Context(NamedTuple):
     run: "Run | None" = None
     labels: dict[str, str] | None = None
     action: str = ""
-    origin: "Run | None" = None  # the method that has begun this code with outside
+    origin: "Run | None" = None  # the method that started this code with outside
     own: Try | None = None  # of the action
     submitter: "Run | None" = None  # the workflow that has given this code to another thread
     cleans_up: bool = False  # the code runs in clean_up
 
     @property
     def interrupted(self) -> bool:
-        """Reports whether a cancel has reached the actions of this code."""
+        """Reports whether a cancellation has reached the actions of this code."""
         return bool(self.run and self.run.interrupted and not self.cleans_up and not (self.own and self.own.finishes))
 
 
@@ -92,7 +92,7 @@ def leave_action() -> bool:
 
 
 def acting_context() -> Context:
-    """Returns the context with the try that runs the calling code now."""
+    """Returns the context with the attempt that runs the calling code now."""
     c = context.get()
     return (c.own and c.own.continued) or c
 
@@ -103,6 +103,7 @@ def maybe_running(what: str) -> "Run | None":
     if submitter and not run:
         advice = "write pool.submit(contextvars.copy_context().run, job), or put the job's code in `with outside()`"
         thread = "a thread without its context" if Rules.WATCHED_BRANCHES.holds() else "a pool's thread"
+        # stored text: the record of a run has it once an operator accepted this mistake
         submitter.complain("bad_method", f"{submitter.name} uses {what} in {thread}, where each replay repeats it: {advice}")
     if run and run.is_workflow and (run.over or run.failed):
         run.refusals.count()
@@ -114,7 +115,11 @@ def maybe_running(what: str) -> "Run | None":
         raise misuse("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
     if action and not leave_action():
         advice = ", or write outbox(connection, method, input) in its transaction" if what in ("start", "tell") else ""
-        raise misuse("read_only", f'{what} is used inside the action "{action}", which a later attempt may skip: move it behind the action{advice}')
+        raise misuse(
+            "read_only",
+            f'{what} is used inside the action "{action}", whose code is skipped once its result is recorded: move '
+            f"it after the action{advice}",
+        )
     return run
 
 
@@ -134,14 +139,17 @@ class _Current(NamedTuple):
 
 
 class Current(_Current):
-    """The method that is running."""
+    """Describes the running method or workflow, as `current` returns it: its actor, invocation id, step and attempt."""
 
     due: datetime | None = None
-    """The time for which a firing or a delayed request was scheduled, however late it runs. A tail call keeps it."""
+    """The time for which a schedule or a delay planned this invocation, however late it runs. A tail call keeps it."""
 
 
 def current() -> Current | None:
-    """Describes the method that is running; None outside of methods."""
+    """Returns the actor, invocation id and attempt of the running method or workflow, for logs.
+
+    Elsewhere it returns None.
+    """
     run = context.get().run
     if run is None:
         return None
@@ -153,10 +161,14 @@ def current() -> Current | None:
 
 
 def cancelled() -> bool:
-    """Reports whether the running method no longer counts, or the action that asks is told to stop.
+    """Returns whether the calling action or method should stop.
 
-    A cancel, a time-out and a failure of the method stop an action. Async code also gets a CancelledError.
-    Only the time-out stops a try that runs to its answer: see `act`.
+    Poll it in a long plain function, which Pawl cannot interrupt.
+
+    In an action, it becomes true after a cancellation, after a timeout, and when the surrounding method fails. Async
+    code also gets a CancelledError. An attempt that Pawl never stops early (see `act`) is stopped only by its timeout.
+
+    In a method, it becomes true when Pawl has abandoned this attempt of the method, and will ignore its result.
     """
     run = context.get().run or running("cancelled")
     if (own := acting_context().own) and (own.stop or context.get().interrupted or own.is_late()):
@@ -166,18 +178,25 @@ def cancelled() -> bool:
 
 
 def outside() -> AbstractContextManager[None]:
-    """Marks code that belongs to no method, such as a task that a method starts and leaves running."""
+    """Detaches a block from the running method, so that its code uses Pawl as a client does: `with outside(): ...`.
+
+    Use it to start a background task that outlives the method. Otherwise the task gets an error if it uses Pawl after
+    the method has ended.
+    """
     c = context.get()
     return within(Context(origin=c.run or c.origin))
 
 
 def label(name: str) -> str | None:
-    """Returns a label of the request, such as `traceparent` or a tenant."""
+    """Returns a label that the caller attached with `with_label`, such as a tenant or `traceparent`, or None."""
     return (context.get().labels or {}).get(name)
 
 
 def with_label(name: str, value: str) -> AbstractContextManager[None]:
-    """Marks code whose requests, and all that they cause, carry a label."""
+    """Attaches a label to all requests made in a block: `with with_label("tenant", "acme"): ...`.
+
+    The label is passed on to everything that those requests cause. Read it with `label`, or share a `Limit` by it.
+    """
     c = context.get()
     return within(c._replace(labels={**(c.labels or {}), text("the name of a label", name): str(value)}))
 
@@ -192,10 +211,10 @@ class Clock:
 
 
 def now() -> datetime:
-    """Returns the time in UTC: that of the machine, and in `explore` the virtual one.
+    """Returns the current time in UTC. Use it in a workflow instead of `datetime.now()`, which changes in each replay.
 
-    The code of a workflow gets the same time in each replay: that at which the run was started, or at which its last
-    action, call or wait has ended. It has whole milliseconds.
+    In a workflow, it is the time at which the run started, or at which its last action, call or wait ended, in whole
+    milliseconds. Every replay gets the same time. Elsewhere it is the machine's time, or the virtual time in `explore`.
     """
     if replay := replay_here():
         return _EPOCH + timedelta(milliseconds=replay.now)
@@ -203,7 +222,7 @@ def now() -> datetime:
 
 
 class Operation(NamedTuple):
-    """The subject of a hook. The name is that of the method or the action."""
+    """What an `around` hook is wrapping: its kind, the actor as `Type/id`, and the name of the method or the action."""
 
     kind: Literal["method", "action", "call"]
     actor: str
@@ -215,7 +234,10 @@ _no_hook = contextlib.nullcontext()
 
 
 def around(hook: Callable[[Operation], AbstractContextManager[object]]) -> None:
-    """Adds a context manager around every method, action and call of this process. The first one is the outermost."""
+    """Wraps every method, action and call of this process in a context manager, for example for tracing.
+
+    `hook` receives an `Operation`, and returns the context manager. The hook that you add first is the outermost.
+    """
     _hooks.append(hook)
 
 

@@ -9,7 +9,7 @@ from .._wire.transport import running_loop
 from .offloop import start_in_thread
 from .workers import Workers
 
-_LONGEST_WAIT = 5  # seconds of an activation, so that a hook that hangs does not block its actor for ever
+_LONGEST_WAIT = 5  # seconds of an activation, so that a hook that hangs does not block its actor forever
 
 log = logging.getLogger("pawl")
 
@@ -29,7 +29,7 @@ class Deactivations:
             try:
                 hook()
             except Exception:
-                log.exception("deactivate has raised")
+                log.exception("deactivate raised an exception")
             finally:
                 self._end(actor)
 

@@ -169,7 +169,7 @@ def driver_of(source: object) -> Driver:
 
 
 def is_disconnect(e: BaseException) -> bool:
-    """Reports whether a driver has lost its connection, or has got none."""
+    """Reports whether a driver has lost its connection, or could not open one."""
     for cause in causes(e):
         of_driver = any(_is_of(cause, package) for package in ("psycopg", "psycopg2", "sqlalchemy"))
         named = any(c.__name__ in ("OperationalError", "TimeoutError") for c in type(cause).__mro__)

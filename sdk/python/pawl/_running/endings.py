@@ -1,4 +1,4 @@
-"""Describes how a try of an action has ended. The engine decides what follows."""
+"""Describes how an attempt of an action has ended. The engine decides what follows."""
 
 from .._values.network import of_network, retry_after, status_of
 from .._values.sqlstate import class_of, state_of
@@ -10,7 +10,7 @@ from .edition import Edition, Rules
 STANDS_FOR = "_pawl_stands_for"
 """The attribute of a Failure that records the exception of an agent's step. It has that exception and its description."""
 
-# The codes of dispatch.mistakes. No further try mends one.
+# The codes of dispatch.mistakes. No further attempt mends one.
 _MISUSES = (
     *("bad_payload", "too_large", "bad_method", "no_method", "read_only"),
     *("tail_misuse", "not_in_method", "key_reused", "other_group"),
@@ -31,7 +31,7 @@ def kind_of(e: BaseException) -> str:
 
 
 def describe(e: Exception, policy: Backoff | None) -> Message:
-    """Returns the member `ending` of an `acted`."""
+    """Returns the field `ending` of an `acted`."""
     answer = e.args[0] if isinstance(e, NotDone) and isinstance(e.args[0], Exception) else e
     facts = {
         "kind": kind_of(e),
@@ -64,7 +64,7 @@ def is_unexplained(ending: Message, e: Exception) -> bool:
 
 
 def for_older_engine(ending: Message, e: Exception) -> Message:
-    """Returns the members of an `acted` for an engine up to 0.7, which leaves the decision to the SDK."""
+    """Returns the fields of an `acted` for an engine up to 0.7, which leaves the decision to the SDK."""
     if is_unexplained(ending, e):
         return {"retry": True, "unexpected": True}
     place, wait = ending.get("place"), ending.get("after", ending.get("retry_after") or None)

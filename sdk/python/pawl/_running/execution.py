@@ -36,7 +36,7 @@ class Instance:
     """An actor in memory."""
 
     actor: str  # its type and id
-    recorded: Message  # the state for another try, if activate has failed
+    recorded: Message  # the state for another attempt, if activate failed
     state: State | None = None  # None until it has been activated
     guard: Guard | None = None  # of the state
 
@@ -47,7 +47,7 @@ class Execution(Run):
         self.type, self.instance = of, instance
         self.guard: Guard | None = None
         self._begun = False
-        self._left: Message = {}  # the members of a failed end that say what the failure leaves behind
+        self._left: Message = {}  # the fields of a failed end that say what the failure leaves behind
         if "seed" in message:
             edition = max(of.description.get("edition", 1), message.get("edition", 1))  # a run keeps its edition
             self.replay = Replay(message, "checked" in of.description or Rules.CHECKED_REPLAYS.holds(edition))
@@ -223,7 +223,7 @@ class Execution(Run):
         return line_of({"op": "end", "run": self.message["run"], **end, **where, **self._left})
 
     def _selects(self, e: BaseException) -> bool:
-        """Reports whether the method's policy tries an exception again. An action in doubt has had its own tries."""
+        """Reports whether the method's policy tries an exception again. An action in doubt has had its own attempts."""
         method = self.type.methods.get(self.message["method"])
         policy = policy_of(method and method.function)
         return bool(policy and isinstance(e, Exception) and not outcome_unknown(e) and policy.selects(e))
@@ -240,5 +240,5 @@ class Execution(Run):
         self.writer.flush()
 
     def cancel_task(self) -> None:
-        if self.task and self._begun:  # a task that is cancelled earlier would send no end
+        if self.task and self._begun:  # a task that is canceled earlier would send no end
             self.task.cancel()

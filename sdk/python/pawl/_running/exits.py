@@ -9,11 +9,14 @@ from .edition import Rules
 
 
 def as_failed_try(e: BaseException) -> BaseException:
-    """Returns the exception of a failed try for the SystemExit of an action's code. Any other exception stays as it is."""
+    """Returns the exception of a failed attempt for the SystemExit of an action's code.
+
+    Any other exception stays as it is.
+    """
     if not isinstance(e, SystemExit) or _is_of_signal_handler(e):
         return e
-    kind = RuntimeError if Rules.DECLARED_REFUSALS.holds() else Retry  # edition 1 takes a RuntimeError for a refusal
-    error = kind(f"the code of the action has raised SystemExit({e.code!r}): return or raise instead of sys.exit")
+    kind = RuntimeError if Rules.DECLARED_REFUSALS.holds() else Retry  # in edition 1 a RuntimeError is final
+    error = kind(f"the code of the action raised SystemExit({e.code!r}): return or raise instead of sys.exit")
     error.__cause__ = e
     return error
 

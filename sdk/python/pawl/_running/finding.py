@@ -7,7 +7,7 @@ from .readings import lost_by
 
 
 def verdict_on(finding: Message, result: Codec, checked: bool) -> Message:
-    """Returns the members of the `acted`."""
+    """Returns the fields of the `acted`."""
     reason = _unknown_class(finding["refusal"]) if "refusal" in finding else _unfit_value(finding, result, checked)
     return {"finding": True, "text": reason} if reason else {"finding": True}
 
@@ -15,7 +15,7 @@ def verdict_on(finding: Message, result: Codec, checked: bool) -> Message:
 def _unknown_class(code: str) -> str:
     if code in failure_codes():
         return ""
-    choices = ", ".join([*failure_codes(), "Failure for a refusal without a class"])
+    choices = ", ".join([*failure_codes(), "Failure for a declared error without a class"])
     return f"no Failure has the code {code}: use {choices}"
 
 
@@ -27,5 +27,5 @@ def _unfit_value(finding: Message, result: Codec, checked: bool) -> str:
         return str(e) or repr(e)
     for lost in lost_by("the result", result, plain, value):
         if lost.is_renamed or checked or "strict" in finding:
-            return f"{lost.path} is no member of its type"
+            return f"{lost.path} is no field of its type"
     return ""

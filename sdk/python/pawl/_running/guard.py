@@ -18,7 +18,7 @@ from .misuse import misuse
 from .run import Run
 from .state import State
 
-_BUDGET = 0.02  # seconds for the comparisons of one try, which may take thousands of steps
+_BUDGET = 0.02  # seconds for the comparisons of one attempt, which may take thousands of steps
 _SCALARS = {int, float, str, bool, type(None)}  # they change only by an assignment, and need no comparison
 
 _guards: "weakref.WeakValueDictionary[int, Guard]" = weakref.WeakValueDictionary()  # by the id of the object
@@ -61,12 +61,15 @@ class Guard:
             raise self._refusal(name, "by a thread or task that belongs to no method")
 
     def _refusal(self, name: str, when: str) -> PawlError:
-        advice = "Such changes are dropped: change it in a method, and use later for a timer"
+        advice = "Such changes are dropped: change it in a method. For a timer, use pawl.later"
         return misuse("not_in_method", f"{self._type}.{name} is changed {when}. {advice}")
 
     def in_action(self, run: "Run", action: str, name: str) -> None:
-        advice = "return the value, and assign it behind act"
-        change = f"changes {self._type}.{name}, and a later attempt may skip it: {advice}"
+        advice = "return the value from the action, and assign it after act returns"
+        change = (
+            f"changes {self._type}.{name}, but an action is skipped once its result is recorded, so a retry of the "
+            f"method would lose the change: {advice}"
+        )
         run.complain("read_only", f'the action "{action}" {change}', f"an action of {run.name} {change}")
 
     def texts(self) -> dict[str, str] | None:
@@ -101,7 +104,7 @@ def context_of(actor: object, what: str, here: Context) -> Context:
 
 
 class Watch:
-    """Finds the changes of one try of an action. Other tasks of the method may change fields between its steps.
+    """Finds the changes of one attempt of an action. Other tasks of the method may change fields between its steps.
 
     Each step of the code runs in a `with` of the watch.
     """

@@ -29,7 +29,8 @@ def queued_runs(loop: asyncio.AbstractEventLoop, with_actions: bool = False) -> 
 def answers_itself(run: Run, request: Message) -> bool:
     """Reports whether a new request would leave the run idle, and has the next of the answers that were sent ahead.
 
-    The function of the workflow then takes that answer without waiting. Another task may be eager, so that its creator goes on.
+    The function of the workflow then takes that answer without waiting. Another task may be eager, so that its creator
+    continues.
     """
     replay = run.replay
     if not replay or not replay.may_take() or not run.is_own_thread() or context.get().action:
@@ -47,18 +48,21 @@ def answers_itself(run: Run, request: Message) -> bool:
 class IdleRuns:
     """The runs on one event loop that owe the engine an `idle`. Use it only on that loop.
 
-    One pass over the loop's queue serves all runs, since thousands may be asked at once.
+    One scan of the loop's queue serves all runs, since thousands may be asked at once.
     """
 
     def __init__(self, loop: asyncio.AbstractEventLoop, answer: Callable[[Run], bool]) -> None:
-        """Answer returns False if it has let the code go on instead."""
+        """Answer returns False if it has let the code continue instead."""
         self._loop, self._answer = loop, answer
         self._asked: dict[Run, tuple[int, int]] = {}  # the number of its requests, and the turns since that has changed
         self._queued: set[Run] | None = None  # holds until the callbacks that were then in the queue have run
         watch_timers(loop)
 
     def allow_try(self, allowed: tuple[Reply, Message]) -> None:
-        """Passes on the answer that allows a quiet try. The try stays quiet only if no other code of its run can go on."""
+        """Passes on the answer that allows a quiet attempt.
+
+        The attempt stays quiet only if no other code of its run can continue.
+        """
         reply, done = allowed
         if self._queued is None and (queued := queued_runs(self._loop)) is not None:
             self._queued = queued

@@ -26,7 +26,8 @@ def check_key_parameter(run: Run, what: str, code: Callable[..., Any], inputs: i
         return
     text = (
         f"{function.__code__.co_filename}:{function.__code__.co_firstlineno}: {what} gets its idempotency key as {name}, "
-        f"in place of the default: put a parameter key before {name}, or name that parameter key"
+        "in place of the default, because Pawl passes the key by position: "
+        f"put a parameter key before {name}, or name that parameter key"
     )
     may_be_optional_key = default is None or (isinstance(default, str) and not default)
     if run.link.is_of_test and not may_be_optional_key:

@@ -10,10 +10,17 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 class Limit:
-    """Bounds methods and actions over all processes: `bank = Limit("bank", at_once=10)`.
+    """A concurrency limit or a rate limit that holds across all workers: `bank = Limit("bank", at_once=10)`.
 
-    At most `at_once` run at once, and `rate` begin in any period of `per`, by default a second. The values of the
-    label `share` take turns, at most `each` run for one of them, and `rate_each` begin for one in any such period.
+    Pass it to `act` or `act_on` for an action, to `@limited` for a method, or to `@workflow(limit_runs=...)` for open
+    runs. Work over the limit waits; it does not fail.
+
+    - at_once: the most that run at the same time.
+    - rate, per: at most `rate` start in any period of length `per`, by default a second.
+    - share: the name of a label, such as "tenant" (see `with_label`). The values of that label take turns, so that one
+      tenant cannot starve the others.
+    - each: the most that run at the same time for one value of that label.
+    - rate_each: the most that start in any period for one value of that label.
     """
 
     def __init__(
@@ -32,7 +39,10 @@ class Limit:
             self.members["share"] = text("a share", share)
 
     def cost(self, n: int) -> "Limit":
-        """Returns the limit for an action whose tries each count n times for the rates, such as its tokens."""
+        """Returns this limit with a weight, so that each attempt of an action counts n times against the rates.
+
+        For example, pass `llm.cost(tokens)` to an action to limit tokens per minute instead of requests.
+        """
         if type(n) is not int or not 0 <= n < 2**53:
             raise TypeError(f'the cost under the limit "{self.members["name"]}" must be an int that is not negative; it is {n!r}')
         costly = copy.copy(self)
@@ -42,15 +52,17 @@ class Limit:
 
 def limit_members(limit: object) -> Message:
     if not isinstance(limit, Limit):
-        raise TypeError(f"{limit!r} is no limit: write Limit(name, at_once=10)")
+        raise TypeError(f"{limit!r} is not a Limit: write Limit(name, at_once=10)")
     return limit.members
 
 
 def limited(limit: Limit) -> Callable[[F], F]:
-    """Puts a method under a limit: `@limited(bank)`."""
+    """Applies a `Limit` to a method or a workflow: `@limited(bank)`. Calls over the limit wait for their turn."""
     members = limit_members(limit)
     if "cost" in members:
-        raise TypeError("only an action can have a cost: give it to act")
+        raise TypeError(
+            "only an action can have a cost: pass limit.cost(n) to act or act_on, and the plain limit to @limited"
+        )
 
     def mark(method: F) -> F:
         if hasattr(method, "__pawl_limit__"):

@@ -26,7 +26,7 @@ class Loan:
             self.handle.__dict__, self.handle.pawl_loan = handle.__dict__, self
 
     async def drain(self) -> None:
-        """Waits for the statements that the code has begun and not awaited."""
+        """Waits for the statements that the code started and did not await."""
         if isinstance(self._lock, asyncio.Lock):
             await asyncio.sleep(0)
             while self._lock.locked():

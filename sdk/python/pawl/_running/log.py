@@ -19,10 +19,11 @@ _PREVIEW_LIMIT = 1 << 20  # the engine cuts a longer text
 
 
 class Log(Generic[T]):
-    """A field to which entries are appended, at the same cost at any length: `messages: Log[Message]`.
+    """An append-only list as a durable field of an actor: `messages: Log[Message]`.
 
-    Clients read it as it grows, with `follow`. Entries have positions from 1, and never change. Async methods read
-    with `alast`, `aitems` and `alen`.
+    Use it instead of a `list` that keeps growing, because appending costs the same at any length. Clients can stream
+    the entries with `follow`. Entries have positions from 1, and never change. Async methods read with `alast`,
+    `aitems` and `alen`. You cannot assign to the field; use `clear` to empty it.
     """
 
     def __init__(self, owner: object, name: str, entry: Codec) -> None:
@@ -36,21 +37,26 @@ class Log(Generic[T]):
         return run
 
     def append(self, value: T) -> None:
+        """Adds an entry at the end. Like any write, it is recorded when the method succeeds."""
         plain = to_record(f"{self._name}[...]", self._entry, value)
         self._run().effect({"op": "append", "map": self._name, "value": plain})
 
     def trim(self, n: int) -> None:
-        """Keeps the last n entries. Each call frees the space of at most 10,000 others; `trim(0)` frees all."""
+        """Deletes all but the last n entries.
+
+        One call frees the space of at most 10,000 entries; `trim(0)` frees all.
+        """
         self._run().effect({"op": "trim", "map": self._name, "limit": _count("trim", n)})
 
     def clear(self) -> None:
-        """Removes all entries, as `trim(0)` does. Later entries continue the positions."""
+        """Deletes all entries, as `trim(0)` does. The positions of later entries do not start again at 1."""
         self.trim(0)
 
     def preview(self, text: str) -> None:
-        """In an action: shows text to those who follow the log, until the try fails or the step ends.
+        """In an action: streams provisional text, such as a model's tokens, to the clients that `follow` this log.
 
-        The text is never recorded. Beyond 1 MiB it is dropped, and readers see `cut`.
+        The text is never recorded, and disappears when the attempt fails or the step ends. Text beyond 1 MiB is
+        dropped, and readers see `cut`.
         """
         c = acting_context()
         if not c.run or not c.own or c.run.actor is not self._owner:
@@ -99,14 +105,18 @@ class Log(Generic[T]):
         return values
 
     def last(self, n: int) -> list[T]:
-        """Returns the last n entries, the oldest first."""
+        """Returns the last n entries, oldest first. In async code, use `alast`."""
         return block(self._last(n), f"await self.{self._name}.alast(n)")
 
     def alast(self, n: int) -> Work[list[T]]:
+        """The async form of `last`: returns the last n entries, oldest first."""
         return tracked(f"{self._name}.alast", self._last(n))
 
     def items(self, first: int = 1) -> Iterator[tuple[int, T]]:
-        """Iterates over positions and entries, from first to the one that is the last when it begins."""
+        """Yields (position, entry) pairs from position `first` on.
+
+        It ends with the entry that was last when the iteration started.
+        """
         following: int | None = _count("items", first)
         end: int | None = None
         while following is not None:
@@ -115,6 +125,7 @@ class Log(Generic[T]):
             yield from page
 
     async def aitems(self, first: int = 1) -> AsyncIterator[tuple[int, T]]:
+        """The async form of `items`: yields (position, entry) pairs for `async for`."""
         following: int | None = _count("aitems", first)
         end: int | None = None
         while following is not None:
@@ -133,6 +144,7 @@ class Log(Generic[T]):
         return block(self._len(), f"await self.{self._name}.alen()")
 
     def alen(self) -> Work[int]:
+        """The async form of `len(log)`: returns the number of entries."""
         return tracked(f"{self._name}.alen", self._len())
 
 

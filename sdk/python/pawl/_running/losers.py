@@ -7,7 +7,9 @@ from typing import Any
 from .context import replay_here
 from .run import Run
 
-_UNREAD = "a task that had lost an asyncio.wait has taken it, and nothing waited for that task: cancel the losers"
+_UNREAD = (
+    "a task that had lost an asyncio.wait received the event, and nothing read that task's result: cancel the losers"
+)
 
 
 @functools.cache

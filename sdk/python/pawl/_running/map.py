@@ -21,9 +21,11 @@ _ABSENT = object()
 
 
 class Map(Generic[K, V]):
-    """A field whose entries are read and written one by one, so it can be larger than memory: `seats: Map[str, Seat]`.
+    """A dictionary as a durable field of an actor, which can be larger than memory: `seats: Map[str, Seat]`.
 
-    A read returns a copy: after changing it, assign it again. Async methods read with `aget` and `aitems`.
+    Unlike a `dict` field, Pawl reads and writes its entries one at a time. A read returns a copy, so after you change a
+    value, assign it again: `self.seats[id] = seat`. Async methods read with `aget` and `aitems`. You cannot assign to
+    the field itself; use `clear` to empty it.
     """
 
     def __init__(self, owner: object, name: str, key: Codec, value: Codec, numbers: bool) -> None:
@@ -51,6 +53,7 @@ class Map(Generic[K, V]):
         self._write(m).unknown.pop((self._name, m["key"]), None)
 
     def clear(self) -> None:
+        """Deletes all entries. Like any write, it is recorded when the method succeeds."""
         self._write({"op": "clear", "map": self._name})
 
     def _copies(self) -> Copies:
@@ -83,9 +86,11 @@ class Map(Generic[K, V]):
     @overload
     def get(self, key: K, default: D) -> V | D: ...
     def get(self, key: K, default: Any = None) -> Any:
+        """Returns a copy of the value for this key, or `default`. In async code, use `aget`."""
         return block(self._get(key, default), f"await self.{self._name}.aget(key)")
 
     def aget(self, key: K) -> Work[V | None]:
+        """The async form of `get`: returns a copy of the value for this key, or None."""
         return tracked(f"{self._name}.aget", self._get(key, None))
 
     def __contains__(self, key: K) -> bool:
@@ -106,13 +111,17 @@ class Map(Generic[K, V]):
         return page, found[-1][0] + "\0" if len(found) == _PAGE else None
 
     def items(self, first: str | int = "") -> Iterator[tuple[K, V]]:
-        """Iterates in the order of the keys, beginning at first: integers by their values, others by their bytes."""
+        """Yields (key, value) pairs in key order, from `first` on.
+
+        Integer keys sort by value, and others by their bytes.
+        """
         following: str | None = str(first)
         while following is not None:
             page, following = block(self._page(following), f"async for key, value in self.{self._name}.aitems()")
             yield from page
 
     async def aitems(self, first: str | int = "") -> AsyncIterator[tuple[K, V]]:
+        """The async form of `items`: yields (key, value) pairs for `async for`."""
         following: str | None = str(first)
         while following is not None:
             page, following = await self._page(following)

@@ -25,24 +25,28 @@ UNDO = "@undo"  # that of an undo function's
 
 
 class Answer(Generic[T]):
-    """The input of the method that `on_answer` or `on_any` names. That of `on_all` takes a list of them."""
+    """The outcome of one wait for an event, a timer or a child: either a `value` or an `error`.
+
+    `all_of` returns a sequence of them. The method that `on_answer` or `on_any` continues with can take one, and the
+    method of `on_all` a list.
+    """
 
     def __init__(self, value: T | None = None, error: Failure | None = None, name: str = "") -> None:
         self._value = value
         self.name = name
-        """After `on_all` and `on_any`, the name of the question or delegate."""
+        """After `on_all` and `on_any`: the name of the wait or the child that this answer belongs to."""
         self.error = error
-        """Without an answer in time, a PawlError with the code `expired`."""
+        """The error, or None. If the wait timed out, it is a PawlError with the code `expired`."""
 
     @property
     def value(self) -> T:
-        """Returns the answer, or raises the error."""
+        """The value. If the wait ended with an error, reading `value` raises that error."""
         if self.error:
             raise self.error
         return cast(T, self._value)
 
     def __bool__(self) -> NoReturn:
-        raise TypeError("an Answer has no truth value: test its value, which raises the error if there is one")
+        raise TypeError("an Answer has no truth value: test answer.value, which raises the error if there is one")
 
 
 def _error_of(problem: Message) -> Failure:
@@ -63,7 +67,10 @@ class Method:
         self.is_workflow = is_workflow  # its function has no self
         parameters = list(inspect.signature(function).parameters.values())[0 if is_workflow else 1 :]
         if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
-            raise TypeError(f"{self.name} may have one positional parameter: take a dataclass, or name a helper _{function.__name__}")
+            raise TypeError(
+                f"{self.name} may have one positional parameter at most: take a dataclass. If it is only a helper, "
+                f"name it _{function.__name__}"
+            )
         self._parameter = parameters[0] if parameters else None
         hints = hints_of(function)
         hint = hints.get(parameters[0].name, Any) if parameters else Any
@@ -96,7 +103,7 @@ class Method:
         return shape
 
     def input(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Message:
-        """Returns the members of a message for the arguments of a call."""
+        """Returns the fields of a message for the arguments of a call."""
         p, given = self._parameter, (*args, *kwargs.values())
         if p and len(given) == 1 and (args or p.name in kwargs):
             return {"input": at("input", self.parameter_codec.encode, given[0])}

@@ -1,4 +1,4 @@
-"""The results of new steps in a dry pass, in which the engine finds out without effects whether the code fits a run."""
+"""The results of new steps in a dry pass: a replay without effects, which checks the code against a run's record."""
 
 import asyncio
 import enum
@@ -10,7 +10,7 @@ from .run import Run
 
 
 def needs_result(run: Run) -> NoReturn:
-    """Ends a dry pass whose code cannot go on without the real result of a new step."""
+    """Ends a dry pass whose code cannot continue without the real result of a new step."""
     if run.link.can("dry_pass") and not run.over:
         run.link.notify(run, {"op": "needs_result"})
         run.rests = run.over = True

@@ -14,7 +14,10 @@ def note_origin(error: BaseException, action: str, live: BaseException) -> None:
 
 
 def is_news(key: str, error: BaseException) -> bool:
-    """Reports whether an action has not had an error of this class before, in this process. Its ten tries are one problem."""
+    """Reports whether an action has not had an error of this class before, in this process.
+
+    Its ten attempts are one problem.
+    """
     known = _classes_of(key)
     is_new = type(error) not in known
     known.add(type(error))
@@ -27,16 +30,16 @@ def _classes_of(key: str) -> set[type]:
 
 
 def log_exception(run: Run, error: BaseException, action: str = "") -> None:
-    """Logs the exception that has ended a try of an action, or else a method or a workflow."""
+    """Logs the exception that has ended an attempt of an action, or else a method or a workflow."""
     if not action:
         action, live = vars(error).get(_ORIGIN, ("", None))
         error = live or error
     actor, invocation = "/".join(run.message["to"]), run.message["inv"]
     about = {"actor": actor, "method": run.message["method"], "invocation": invocation}
     if action:
-        text = 'the action "%s" of %s has raised, in invocation %s'
+        text = 'the action "%s" of %s raised an exception, in invocation %s'
         log.error(text, action, actor, invocation, exc_info=error, extra={"pawl": about | {"action": action}})
     else:
         method = f"{actor}.{run.message['method']}".removesuffix(f".{UNDO}")
         name = f"the workflow {actor}" if run.is_workflow else method
-        log.error("%s has raised, in invocation %s", name, invocation, exc_info=error, extra={"pawl": about})
+        log.error("%s raised an exception, in invocation %s", name, invocation, exc_info=error, extra={"pawl": about})

@@ -46,7 +46,7 @@ def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exce
 
 
 def _without_doubtful_failure(e: Exception, problem: Message) -> Exception:
-    """Since edition 2, replaces the Failure for an error whose action may have happened, so that no handler of a refusal gets it."""
+    """Since edition 2, hides a Failure whose action may have happened from `except Failure`."""
     is_refusal = isinstance(e, Failure) and not isinstance(e, PawlError)
     if not (Rules.DECLARED_REFUSALS.holds() and problem.get("unknown") and is_refusal):
         return e

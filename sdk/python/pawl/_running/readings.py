@@ -1,4 +1,4 @@
-"""Finds the members that decoding drops from the input and the events of a run, and from the arguments of an undo."""
+"""Finds the fields that decoding drops from the input and the events of a run, and from the arguments of an undo."""
 
 import contextlib
 import re
@@ -15,7 +15,7 @@ from .edition import Rules
 from .run import Run
 
 REJECTED: Any = object()
-"""Stands for the decoded value if the type has rejected the recorded one. That loses all members."""
+"""Stands for the decoded value if the type has rejected the recorded one. That loses all fields."""
 
 _INDEX = re.compile(r"\[\d+\]")
 
@@ -29,14 +29,15 @@ def _kept(kind: Codec, recorded: Any, value: Any) -> Any:
 
 
 def lost_by(what: str, kind: Codec, recorded: Any, value: Any) -> list[LostMember]:
-    """Returns the members of a recorded value that are not empty, and that its decoded value lacks."""
+    """Returns the fields of a recorded value that are not empty, and that its decoded value lacks."""
     return list(lost_members(what, recorded, _kept(kind, recorded, value)))
 
 
 def report_reading(run: Run, question: str, kind: Codec, readings: Sequence[tuple[Any, Any]]) -> None:
-    """Tells the engine what the code cannot see of the events of a question, or without one of the run's input.
+    """Tells the engine which recorded fields the code cannot see, in the events of a wait or else in the run's input.
 
-    Each reading is a recorded value with its decoded value. The engine parks the run if an earlier attempt has seen more.
+    Each reading is a recorded value with its decoded value. The engine parks the run if an earlier attempt has seen
+    more.
     """
     if not run.replay or "edition" not in run.message:  # a run may come before the engine has listed its abilities
         return
@@ -56,11 +57,11 @@ def check_undo_argument(run: Run, what: str, kind: Codec, recorded: Any) -> None
     """Ends an undo before any effect if its type cannot read all of a recorded argument. The engine then tries other releases."""
     if recorded is None or not ("from_newer" in run.message or Rules.WHOLE_READINGS.holds()):
         return
-    advice = "deploy a release whose type fits"
+    advice = "deploy a release whose type can read the recorded value"
     try:
         value = at(what, kind.decode, recorded)
     except Mismatch as e:
         raise PawlError("bad_state", f"the undo {run.type_name} cannot read {without_values(e)}: {advice}") from None
     for member in lost_by(what, kind, recorded, value):
-        text = f"{member.path} is recorded for the undo {run.type_name}, but its type lacks that member"
+        text = f"{member.path} is recorded for the undo {run.type_name}, but its type lacks that field"
         raise PawlError("bad_state", f"{text}: {advice}")

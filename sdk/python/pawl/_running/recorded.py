@@ -15,21 +15,21 @@ from .run import Run, line_of
 
 
 def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: bool) -> Any:
-    """Parks the run if a recorded value does not fit its type, or would lose a member.
+    """Parks the run if a recorded value does not fit its type, or would lose a field.
 
     Once an operator has accepted a value that does not fit, the result is the recorded JSON.
     """
     try:
         value = at(what, kind.decode, plain)
     except Mismatch as e:
-        run.park_unless_waived(what, f"{without_values(e)}: correct the type and resume the run")
+        run.park_unless_waived(what, f"{without_values(e)}: fix the type and resume the run")
         return plain
     if kind is not ANY and plain.__class__ in (dict, list):
         with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
             for lost in lost_members(what, plain, uncompared(what, kind, value)):
                 if lost.is_renamed or not (only_renamed or run.waivers.has(default_cause(lost.name, lost.value))):
                     why = (
-                        f"{lost.path} is recorded, but its type lacks that member: restore the field and resume the run"
+                        f"{lost.path} is recorded, but its type lacks that field: restore the field and resume the run"
                     )
                     run.park_unless_waived(f"member {lost.name}", why)
     return value
@@ -50,11 +50,11 @@ def decode_result(run: Run | None, kind: Codec, plain: Any) -> Any:
 
 
 def park_if_input_is_lossy(run: Run, method: Method, arguments: tuple[Any, ...]) -> None:
-    """Parks a run that a newer release has started, if the type of its input lacks a member."""
+    """Parks a run that a newer release has started, if the type of its input lacks a field."""
     with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
         for lost in lost_members("input", run.message.get("input"), method.input(arguments, {}).get("input")):
-            remedy = "deploy that release, or resume the run with --accept recorded to go on without the member"
-            run.park(f"a newer release has started the run with {lost.path}, which its type lacks: {remedy}")
+            remedy = "deploy that release, or resume the run with --accept recorded to continue without the field"
+            run.park(f"a newer release started the run with {lost.path}, which this release's type lacks: {remedy}")
 
 
 async def parsed_arguments(run: Run, method: Method) -> tuple[Any, ...]:

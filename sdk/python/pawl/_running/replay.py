@@ -21,7 +21,7 @@ class Replay:
         self.stays = False  # the last answer to `idle` had `stay`
         # The timers and pool jobs of the code, each with a function that reports whether it is over.
         self.wakers: dict[object, Callable[[], bool]] = {}
-        self.losers: dict[Any, list[str]] = {}  # the tasks of losers.py, with the questions whose answers they have received
+        self.losers: dict[Any, list[str]] = {}  # by task of losers.py: the waits whose events it received
         self.timers = Timers()
         self._seed: str = run["seed"]
         self._draws: dict[str, int] = {}
@@ -36,7 +36,7 @@ class Replay:
         return hashlib.sha256(f"{self._seed}\n{name}\n{n}".encode()).digest()
 
     def idleness(self) -> Message:
-        """Returns the members of the answer to `idle`. Code without an open step waits for something of its own."""
+        """Returns the fields of the answer to `idle`. Code without an open step waits for something of its own."""
         if self.threads:
             return {"threads": True}
         self.stays = self._has_waker() or not self.waits

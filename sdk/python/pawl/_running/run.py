@@ -29,10 +29,12 @@ _LINE_LIMIT = 30 << 20
 
 
 def line_of(m: Message, members: str = "") -> bytes:
-    """Encodes a message, with further members that are encoded already."""
+    """Encodes a message, with further fields that are encoded already."""
     line = f"{dumps(with_marks(m))[:-1]}{members}}}\n".encode(errors="backslashreplace")
     if len(line) > _LINE_LIMIT:
-        raise PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name")
+        raise PawlError(
+            "too_large", "a value may have 4 MiB at most: keep the data in a store, such as S3, and pass its name"
+        )
     return line
 
 
@@ -75,10 +77,12 @@ class Run:
         self.ended = False
         self.is_workflow: bool = message["method"] == WORKFLOW
         self.rests = False  # it is over since its workflow goes to disk
-        self.interrupted = False  # a cancel has reached its actions
-        self.finishing: set[str] = set()  # the keys of the actions whose tries run to their answers
+        self.interrupted = False  # a cancellation has reached its actions
+        self.finishing: set[str] = set()  # the keys of the actions whose attempts run to their answers
         self.work = OpenWork()
-        self.on_again: dict[str, Callable[[], None]] = {}  # by the keys of the actions that have reported a failed try
+        self.on_again: dict[
+            str, Callable[[], None]
+        ] = {}  # by the keys of the actions that have reported a failed attempt
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None
         self.copies: Copies | None = None  # once the method uses a map
@@ -106,7 +110,10 @@ class Run:
         return self.work.stage == "failed"
 
     def is_over_for(self, key: str) -> bool:
-        """Reports whether a try no longer counts. One that runs to its answer still counts while its run is being parked."""
+        """Reports whether an attempt no longer counts.
+
+        One that runs to its answer still counts while its run is being parked.
+        """
         return self.over and not (self.rests and key in self.finishing and not self.ended)
 
     @property
@@ -141,18 +148,22 @@ class Run:
         return Waivers(self.message, functools.partial(self.link.notify, self) if self.link.can("waivers") else None)
 
     def park_unless_waived(self, cause: str, why: str) -> None:
-        """Is `park` for a difference with which the code can go on, once an operator has accepted it."""
+        """Is `park` for a difference with which the code can continue, once an operator has accepted it."""
         if not self.waivers.passes(cause):
-            self.park(f"{why}, or resume it with --accept recorded to go on as the code is")
+            self.park(f"{why}, or resume it with --accept recorded to continue with the code as it is")
 
-    def complain(self, code: str, text: str, warning: str = "") -> None:
+    def complain(self, code: str, text: str, warning: str = "", cause: str = "") -> None:
         """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning.
 
         A checked workflow is parked. Since edition 2 a method gets an error at once, and fails even if it catches that.
+
+        If an operator accepts the mistake, the run's record stores `cause`, or else `text`. That string must never
+        change.
         """
+        cause = cause or text
         if self.checked and not self.over:
-            self.park_unless_waived(text, f"{text}. Then resume the run")
-        elif Rules.MISUSE_IS_ERROR.holds() and not (self.checked and self.waivers.has(text)):
+            self.park_unless_waived(cause, f"{text}. Then resume the run")
+        elif Rules.MISUSE_IS_ERROR.holds() and not (self.checked and self.waivers.has(cause)):
             self.mistake = self.mistake or PawlError(code, text)
             raise misuse(code, text)
         if self.link.explores:
@@ -174,11 +185,14 @@ class Run:
         if self.is_workflow and self.refusals.ignored:
             return
         self.writer.add(line_of(self.link.addressed(m, self)))
-        if self.is_workflow and m["op"] != "delegate":  # a delegate leaves with the next wait
+        if self.is_workflow and m["op"] != "delegate":  # a child leaves with the next wait
             self.writer.flush()
 
     def report_unknown(self, field: str, finding: Message | None) -> None:
-        """Tells the engine of a recorded member that the type of a field lacks. The engine reports that to operators."""
+        """Tells the engine that a stored value has a field that its type lacks.
+
+        The engine reports that to operators.
+        """
         if finding and field not in self._unknown_fields and self.link.can("unknown_fields"):
             self._unknown_fields.add(field)
             self.writer.add(line_of({"op": "unknown_field", "run": self.message["run"], "name": field, **finding}))

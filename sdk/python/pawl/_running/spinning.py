@@ -24,7 +24,11 @@ class Refusals:
         if self._counts[caller] > _MOST_REFUSALS:
             self.ignored = True
             advice = "catch Exception instead of BaseException, and raise CancelledError again"
-            log_once(logging.ERROR, f"{self._workflow} goes on after the end of its attempt, and is halted: {advice}")
+            log_once(
+                logging.ERROR,
+                f"{self._workflow} keeps catching the CancelledError with which Pawl unloads it, and is halted: "
+                f"{advice}",
+            )
 
 
 async def wait_for_ever() -> None:

@@ -54,7 +54,7 @@ def _renaming(inner: Codec, cls: Any, field: str, hint: Any) -> Codec:
 
 def _warn_of_path(cls: Any, path: str, reason: str) -> None:
     """A path that cannot work is no error, since a released program may have one."""
-    log_once(logging.WARNING, f"was of {cls.__pawl_type__} ignores {path}: {reason}")
+    log_once(logging.WARNING, f"the option was of {cls.__pawl_type__} ignores {path}: {reason}")
 
 
 class Type:
@@ -63,7 +63,10 @@ class Type:
     def __init__(self, declared: object) -> None:
         cls: Any = getattr(declared, "__pawl_class__", declared)  # of a workflow
         if not hasattr(cls, "__pawl_options__"):
-            raise TypeError(f"{cls!r} is not a subclass of Actor, and not a function with @workflow")
+            raise TypeError(
+                f"{cls!r} is not a subclass of Actor, and not a function with @workflow or @undo_function: add the "
+                "base class or the decorator"
+            )
         self.cls, self.name = cls, cls.__pawl_type__
         public = {name: inspect.getattr_static(cls, name) for name in dir(cls) if name[0] != "_" and name not in ("activate", "deactivate")}
         self.methods = {name: method_of(f, name == WORKFLOW) for name, f in public.items() if inspect.isfunction(f)}
@@ -139,9 +142,9 @@ class State:
                 self._values[name] = copy.deepcopy(default)
         of.cls.__init__(self.actor)
         self._inexact: set[str] = set()  # fields whose recorded values would be refused; they pass while unchanged
-        self._unknown: dict[str, Unknown] = {}  # the fields with recorded members that their types lack
+        self._unknown: dict[str, Unknown] = {}  # by field of the actor: stored values with parts that their types lack
         self._decoded: dict[str, Any] = {}  # the objects of those fields, to notice one that an equal object replaces
-        self.findings: dict[str, Message] = {}  # of unknown members, by field, until a run has sent them
+        self.findings: dict[str, Message] = {}  # by the actor's field, until a run has sent them
         self.first = self._texts = self._encode_all()
         self._unrecorded = set(of.fields)
         self._cleared = False  # by the present method, which must not record the new first values unless it changes a field
@@ -160,7 +163,8 @@ class State:
 
     def _encode_all(self) -> dict[str, str]:
         for name in self._strays():
-            raise Mismatch(f"{self._type.name}.{name} would be lost: to make it state, annotate it in the class; otherwise name it _{name}")
+            advice = f"To make it durable, annotate it in the class; to keep it only in memory, name it _{name}"
+            raise Mismatch(f"{self._type.name}.{name} would be lost: the class does not declare it. {advice}")
         return {name: self._encode(name) for name in self._type.fields}
 
     def load(self, state: Message) -> None:

@@ -1,4 +1,4 @@
-"""Enforces the `timeout` and the `progress_timeout` of a policy on one try of an action."""
+"""Enforces the `timeout` and the `progress_timeout` of a policy on one attempt of an action."""
 
 import asyncio
 import math
@@ -50,5 +50,5 @@ class TimeLimit:
 
     def error(self) -> Retry:
         if self._own.deadline < self._latest:
-            return Retry(f"the try has saved no progress for {self._progress_timeout:g}s")
-        return Retry(f"the try has timed out after {self._timeout:g}s")
+            return Retry(f"the attempt saved no progress for {self._progress_timeout:g}s")
+        return Retry(f"the attempt timed out after {self._timeout:g}s")

@@ -1,4 +1,4 @@
-"""One try of a transaction that is an action. The Go package database explains the protocol."""
+"""One attempt of a transaction that is an action. The Go package database explains the protocol."""
 
 import inspect
 from collections.abc import Awaitable, Callable
@@ -28,8 +28,8 @@ _SWAP_SETTINGS = f"""SELECT current_setting('role'), current_setting('search_pat
 WHERE CAST(pg_current_xact_id() AS text) = :xid"""
 _STORE_RESULT = f"UPDATE pawl_transactions SET result = :result WHERE key = :key RETURNING {_SET_SETTINGS}"
 
-# How often one try runs a transaction that conflicts with others. It has certainly not committed, whereas a failed
-# try is in doubt.
+# How often one attempt runs a transaction that conflicts with others. It has certainly not committed, whereas a failed
+# attempt is in doubt.
 _CONFLICT_RUNS = 10
 
 _ENDED_BY_CODE = "the code of the transaction has committed or rolled back: leave that to Pawl"
@@ -87,7 +87,7 @@ class Transaction:
 
 
 def _ended_by_code(key: str) -> ActionFault:
-    advice = f"Then take back its statements, delete the key {key} from pawl_transactions, and resume the invocation"
+    advice = f"Then undo its statements, delete the key {key} from pawl_transactions, and resume the invocation"
     return ActionFault(f"{_ENDED_BY_CODE}. {advice}")
 
 
@@ -98,7 +98,7 @@ async def try_transaction(driver: Driver, isolation: str | None, key: str, work:
     """Runs work in a transaction that holds the row of a key.
 
     An error counts only when a second transaction has found no row, since the code may have committed before it failed.
-    After a refusal that transaction closes the action's key, if an earlier try may still commit.
+    After a declared error that transaction closes the action's key, if an earlier attempt may still commit.
     """
     own, worked, closes = context.get().own, False, False
     assert own
@@ -178,7 +178,10 @@ async def _claim(driver: Driver, connection: Any, key: str) -> Transaction:
         tx = Transaction(driver, connection, key, *await driver.first_row(connection, _CLAIM_KEY, parameters))
     except Exception as e:
         if state_of(e) == UNDEFINED_TABLE:
-            raise PawlError("bad_method", "create the table pawl_transactions, with pawl database create") from e
+            raise PawlError(
+                "bad_method",
+                "the database has no table pawl_transactions: create it with the command pawl database create",
+            ) from e
         raise
     if tx.state == "open":
         raise _ended_by_code(key)

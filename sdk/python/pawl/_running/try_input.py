@@ -1,4 +1,4 @@
-"""Keeps the changes that a try makes to its input from the next try."""
+"""Keeps the changes that an attempt makes to its input from the next attempt."""
 
 import contextlib
 import logging
@@ -22,11 +22,11 @@ class TryInput(Generic[T]):
         self._taken = False
 
     def take(self) -> T:
-        """Returns the input of the next try."""
+        """Returns the input of the next attempt."""
         if self._copies:
             return copy_of(self._value)
         if Rules.CHANGED_INPUTS_ARE_NAMED.holds():
-            with contextlib.suppress(Exception):  # a warning must not fail the try
+            with contextlib.suppress(Exception):  # a warning must not fail the attempt
                 self._warn_of_change()
         self._taken = True
         return self._value
@@ -35,5 +35,7 @@ class TryInput(Generic[T]):
         if self._encoded is None:
             self._encoded = self._encode(self._value)
         elif self._taken and self._encode(self._value) != self._encoded:
-            advice = "change a copy, or declare pawl.edition(3), in which each try gets one"
-            log_once(logging.WARNING, f"a try of {self._what} has changed the input that the next try gets: {advice}")
+            advice = "change a copy, or declare pawl.edition(3), in which each attempt gets its own copy"
+            log_once(
+                logging.WARNING, f"an attempt of {self._what} changed the input that the next attempt gets: {advice}"
+            )

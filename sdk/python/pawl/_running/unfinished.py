@@ -12,7 +12,7 @@ from typing import Any
 from .context import cancelled, context
 from .edition import Rules
 
-_POLL = 0.05  # seconds; plain code learns of a cancel or a time-out only by asking
+_POLL = 0.05  # seconds; plain code learns of a cancellation or a timeout only by asking
 
 
 def finish(result: Any) -> None:
@@ -54,9 +54,9 @@ def _wait_for(future: "futures.Future[Any]") -> Any:
 
 
 def _spare(result: Any) -> None:
-    """Ends the time-outs of the try once the first job in its result has begun, before edition 3.
+    """Ends the timeouts of the attempt once the first job in its result is running, before edition 3.
 
-    Release 0.8 left such a job running. So the time-outs of those programs only allow for its start, and would repeat a
+    Release 0.8 left such a job running. So the timeouts of those programs only allow for its start, and would repeat a
     longer job without end. A job that still waits for its pool is canceled, which repeats nothing.
     """
     own = context.get().own

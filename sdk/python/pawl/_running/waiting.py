@@ -33,7 +33,7 @@ class Reply:
     def __init__(self, line: bytes, run: Run | None) -> None:
         self.run = run
         self.line = None if run else line  # the request, if it is to be repeated on a new connection
-        self.background = context.get().origin is not None  # a method has begun its code with outside
+        self.background = context.get().origin is not None  # a method started its code with outside
         self.loop = running_loop()
         if self.loop:
             self._future: asyncio.Future[None] = self.loop.create_future()
@@ -99,7 +99,10 @@ class Pending:
 
 
 class Done:
-    """Work that is complete when the function returns. In an `async def`, await it instead."""
+    """The result of a function that works in both plain and async code, such as `offer` or `close`.
+
+    In plain code, the work is complete when the function returns. In an `async def`, you must await the result.
+    """
 
     def __init__(self, what: str = "", work: Work[Any] | Pending | None = None) -> None:
         self._work: Work[Any] | Pending | None = None

@@ -21,13 +21,13 @@ class Waivers:
         return cause[:_LONGEST_CAUSE] in self._causes
 
     def passes(self, cause: str) -> bool:
-        """Reports whether the run goes on, and waives a cause that an operator has just accepted."""
+        """Reports whether the run continues, and waives a cause that an operator has just accepted."""
         if self._accepts:
             self._waive(cause)
         return self.has(cause)
 
     def note_default(self, cause: str) -> None:
-        """Tells a release that lacks a member that the member has had its default."""
+        """Records that a field had its default value, for a later release that lacks the field."""
         if len(self._causes) < _ROOM_FOR_DEFAULTS and len(cause) < _LONGEST_CAUSE:
             self._waive(cause)
 

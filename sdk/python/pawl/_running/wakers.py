@@ -1,7 +1,7 @@
 """Notices the timers and pool jobs that the code of a workflow starts.
 
-The run may go on by itself while one is pending, and must stay in memory. Python has no hook for either, so this module
-wraps the methods that start them. The wrappers pass on all calls from other code unchanged.
+The run may continue by itself while one is pending, and must stay in memory. Python has no hook for either, so this
+module wraps the methods that start them. The wrappers pass on all calls from other code unchanged.
 """
 
 import asyncio
@@ -26,7 +26,7 @@ def _withdraw_stay(run: Run | None) -> None:
 
 
 def skip_to_timer(run: Run) -> None:
-    """Handles the op skip on the loop of a run. The code may have gone on since its answer to `idle`."""
+    """Handles the op skip on the loop of a run. The code may have continued since its answer to `idle`."""
     if run.loop and run.replay and run.replay.stays and not run.over:
         run.replay.timers.skip(run.loop, run.replay.wakers)
 

@@ -88,7 +88,9 @@ def _run_loop(loop: asyncio.AbstractEventLoop) -> None:
             try:
                 return loop.run_forever()
             except (SystemExit, KeyboardInterrupt) as e:
-                logging.getLogger("pawl").exception("a task on Pawl's event loop has raised %r; the other tasks go on", e)
+                logging.getLogger("pawl").exception(
+                    "a task on Pawl's event loop raised %r; the other tasks continue", e
+                )
 
 
 def _run_batch(batch: list[Job]) -> None:

@@ -66,7 +66,7 @@ def _same_generic(a: Any, b: Any) -> bool:
 
 
 def lost(path: str, recorded: Any, kept: Any) -> Iterator[str]:
-    """Yields the members of a recorded value that are missing after it was decoded and encoded."""
+    """Yields the fields of a recorded value that are missing after it was decoded and encoded."""
     if recorded.__class__ is kept.__class__ is dict:
         for name, member in recorded.items():
             yield from lost(f"{path}.{name}", member, kept[name]) if name in kept else [f"{path}.{name}"]
@@ -79,9 +79,12 @@ _warned: set[tuple[str, str]] = set()
 
 
 def warn_of_lost(field: str, id: str, recorded: Any, kept: Any) -> None:
-    """Logs the members of a field's recorded value that its type lacks, once for each name."""
+    """Logs each field of a stored value that its type lacks, once for each name."""
     for path in lost(field, recorded, kept) if recorded != kept else ():
         if (key := (field, path.rpartition(".")[2])) not in _warned and len(_warned) < 1000:
             _warned.add(key)
-            text = "%s is recorded for the actor %r, but its type lacks that member. Writes keep it, unless PAWL_CHECK_IGNORE names %s"
+            text = (
+                "%s is recorded for the actor %r, but its type lacks that field. Pawl keeps the value when it saves "
+                "the actor. To drop it, add %s to PAWL_CHECK_IGNORE"
+            )
             logging.getLogger("pawl").warning(text, path, id, field)

@@ -23,7 +23,7 @@ class Copies:
     """The values of maps that one run holds."""
 
     def __init__(self) -> None:
-        self.unknown: dict[tuple[str, str], Unknown] = {}  # the entries read with members that their type lacks
+        self.unknown: dict[tuple[str, str], Unknown] = {}  # the entries read with fields that their type lacks
         self._all: dict[int, _Copy] = {}
         self._written: dict[tuple[str, str | None], int] = {}  # when an entry was written, or its map cleared
         self._clock = itertools.count(1)
@@ -56,5 +56,8 @@ class Copies:
     def check(self, complain: Callable[[str, str, str], None]) -> None:
         """Complains of each copy that has changed after the last write of its entry."""
         for copy in filter(self._lost, list(self._all.values())):
-            text = "is a copy, and its change is not recorded: assign it again, or change a deepcopy"
+            text = (
+                "is a copy, because a Map returns copies, so your change to it is not recorded: "
+                "assign it to the Map again. For a temporary change, use a deepcopy"
+            )
             complain("bad_payload", f"{copy.map}[{copy.key!r}] {text}", f"{copy.map}[...] {text}")

@@ -78,7 +78,7 @@ def _refuse(value: object) -> None:
         advice = "return its result()"
     elif isinstance(value, (abc.Generator, abc.AsyncGenerator)):
         advice = "return a list of its items"
-    raise Mismatch(f" is a {kind}, which would not come back as one: {advice}")
+    raise Mismatch(f" is a {kind}, which Pawl cannot restore from JSON: {advice}")
 
 
 def _unmarked(value: object) -> str:

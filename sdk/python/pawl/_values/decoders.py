@@ -17,7 +17,7 @@ def decoder_of(hint: Any) -> str:
 
 
 def verdict(name: str, answer: Any) -> Message:
-    """Returns the members of a `decoded`."""
+    """Returns the fields of a `decoded`."""
     if name not in _types:
         return {"unknown": True}
     try:

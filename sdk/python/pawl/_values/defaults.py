@@ -1,4 +1,6 @@
-"""Describes which members of a step's input have their defaults, so that a new field with a default makes no difference in a replay."""
+"""Describes which fields of a step's input have their defaults, so that a new field with a default makes no difference
+in a replay.
+"""
 
 import contextlib
 import dataclasses
@@ -9,7 +11,7 @@ from typing import Any
 from .codec import FAULTS
 from .compare import is_dict, is_sequence
 
-_TYPED = ""  # the member that marks an object whose class says which fields there are
+_TYPED = ""  # the field that marks an object whose class says which fields there are
 
 
 def defaults_of(value: Any, plain: Any) -> Any:
@@ -27,7 +29,7 @@ def defaults_of(value: Any, plain: Any) -> Any:
 
 
 def _fields(value: Any, plain: dict[str, Any]) -> Iterator[tuple[str, str, bool]]:
-    """Yields each field of a dataclass or a pydantic model with the name of its member, and whether it has its default."""
+    """Yields each field of a dataclass or a pydantic model with its name in JSON, and whether it has its default."""
     declared = getattr(value.__class__, "model_fields", None)
     if declared is None:
         declared = {f.name: f for f in dataclasses.fields(value)} if dataclasses.is_dataclass(value) else {}

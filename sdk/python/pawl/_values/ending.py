@@ -1,4 +1,4 @@
-"""Exceptions as members of messages."""
+"""Exceptions as fields of messages."""
 
 import contextlib
 import traceback
@@ -11,7 +11,7 @@ _TEXT_LIMIT = 1 << 19  # beyond it the texts of an error are cut, and its attrib
 
 
 def ending(e: BaseException) -> Message:
-    """Returns the members of a message for an exception of a method or an action."""
+    """Returns the fields of a message for an exception of a method or an action."""
     m = _describe(e)
     problem = m["error"]
     problem["message"] = problem["message"][:_TEXT_LIMIT]

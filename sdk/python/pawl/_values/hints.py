@@ -64,7 +64,7 @@ def has_set(hint: Any) -> bool:
 
 
 def classes_with_fields(hint: Any) -> set[Any]:
-    """Returns the dataclasses and models in a type. They drop the members that they do not know."""
+    """Returns the dataclasses and models in a type. They drop the fields that they do not know."""
     return {kind for kind in _kinds(hint) if hasattr(kind, "model_fields") or hasattr(kind, "__dataclass_fields__")}
 
 

@@ -1,4 +1,4 @@
-"""The members of a recorded result that a later type lacks, and those that have had their defaults."""
+"""The fields of a recorded result that a later type lacks, and those that have had their defaults."""
 
 import dataclasses
 import functools
@@ -14,7 +14,7 @@ class LostMember(NamedTuple):
     path: str
     name: str
     value: Any  # as it is recorded
-    is_renamed: bool  # its object has gained another member
+    is_renamed: bool  # its object has gained another field
 
 
 def is_empty(plain: Any) -> bool:
@@ -22,7 +22,7 @@ def is_empty(plain: Any) -> bool:
 
 
 def lost_members(path: str, recorded: Any, kept: Any) -> Iterator[LostMember]:
-    """Yields the members that are not empty, and are missing after a recorded value was decoded and encoded."""
+    """Yields the fields that are not empty, and are missing after a recorded value was decoded and encoded."""
     if recorded.__class__ is kept.__class__ is dict:
         for name, member in recorded.items():
             if name in kept:
@@ -35,7 +35,7 @@ def lost_members(path: str, recorded: Any, kept: Any) -> Iterator[LostMember]:
 
 
 def default_cause(name: str, plain: Any) -> str:
-    """Returns the cause of the waiver which says that a member has had its default."""
+    """Returns the cause of the waiver which says that a field has had its default."""
     return f"default {name} {json.dumps(plain, sort_keys=True, default=str)}"
 
 

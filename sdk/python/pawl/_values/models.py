@@ -87,7 +87,7 @@ def _codec(hint: Any, dump: Any, validate: Any, validate_json: Any) -> Codec:
             if comparing.get() and not difference(value, decode(plain, False)):
                 return plain
         except ValueError:
-            pass  # the second way keeps the value, or names the member
+            pass  # the second way keeps the value, or names the field
         plain = _marked(dump(value, **options), plain)
         if comparing.get() and (found := difference(value, at(" would not come back", decode, plain))):
             raise Mismatch(found)
@@ -177,7 +177,7 @@ def _has_one_way_alias(model: Any) -> bool:
 
 
 def _for_input(hint: Any, plain: Any) -> Any:
-    """Gives the members of JSON the names that their models read."""
+    """Gives the fields of JSON the names that their models read."""
     origin, arguments = typing.get_origin(hint), typing.get_args(hint)
     if hasattr(hint, "model_fields") and origin is None and plain.__class__ is dict:
         plain, moved = dict(plain), dict[str, Any]()

@@ -1,4 +1,4 @@
-"""The JSON Schema of a declared type, by which the engine checks the answers to a question."""
+"""The JSON Schema of a declared type, by which the engine checks the events for a wait."""
 
 import dataclasses
 import enum

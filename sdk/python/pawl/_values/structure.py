@@ -1,4 +1,7 @@
-"""Copies the structure of a value. `copy.deepcopy` would also copy the members that are not encoded, such as a client."""
+"""Copies the structure of a value.
+
+`copy.deepcopy` would also copy the fields that are not encoded, such as a client.
+"""
 
 import collections
 import copy

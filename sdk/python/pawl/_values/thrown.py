@@ -68,7 +68,7 @@ def _attributes(e: Exception) -> Message:
 
 
 def thrown_of(e: Exception) -> Message:
-    """Returns the member `thrown` of an error, unless the other members have all of the exception."""
+    """Returns the field `thrown` of an error, unless the other fields have all of the exception."""
     if isinstance(e, Failure) and not e.__cause__ and e.args in ((), (str(e),)):
         scalars = (str, int, bool, types.NoneType)
         if all(value.__class__ in scalars for value in _attributes(e).values()):
@@ -101,10 +101,12 @@ def raised_by(problem: Message, exact: bool) -> Exception:
 
 
 def with_last_try(given_up: Exception, thrown: Message) -> Exception:
-    """Returns the error of an action whose attempts are spent, also as an instance of the last try's exception, which is its cause."""
-    with contextlib.suppress(Exception):  # another language has recorded the try, or the two classes do not combine
+    """Returns the error of an action whose attempts are spent, also as an instance of the last attempt's exception,
+    which is its cause.
+    """
+    with contextlib.suppress(Exception):  # another language has recorded the attempt, or the two classes do not combine
         last = _exception(thrown["python"], None)
-        if isinstance(last, Failure):  # its class is gone, and no handler of a refusal may get the error
+        if isinstance(last, Failure):  # its class is gone, and `except Failure` must not catch the error
             return given_up
         classes: tuple[Any, Any] = type(last), type(given_up)
         both = _also(*classes)

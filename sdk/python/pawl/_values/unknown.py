@@ -1,4 +1,4 @@
-"""Keeps the members of a recorded value that its type lacks, as after a rollback or a rename by mistake."""
+"""Keeps the fields of a recorded value that its type lacks, as after a rollback or a rename by mistake."""
 
 import os
 from collections import defaultdict, deque
@@ -18,7 +18,7 @@ class _Ambiguous(Exception):
 
 
 class Unknown(NamedTuple):
-    """A recorded value with such members."""
+    """A recorded value with such fields."""
 
     name: str  # Type.field
     codec: Codec
@@ -26,20 +26,20 @@ class Unknown(NamedTuple):
     known: Any  # recorded, after it was decoded and encoded
 
     def kept_in(self, plain: Any) -> Any:
-        """Returns a later value with the unknown members. A member stays with its object, and goes with that."""
+        """Returns a later value with the unknown fields. A field stays with its object, and goes with that."""
         try:
             kept = _keep(self.recorded, self.known, plain)
         except _Ambiguous:
-            text = f"an item of a list in {self.name} has a recorded member that its type lacks"
-            advice = f"restore the member, or set PAWL_CHECK_IGNORE={self.name} to drop it"
+            text = f"an item of a list in {self.name} has a recorded field that its type lacks"
+            advice = f"restore the field, or set PAWL_CHECK_IGNORE={self.name} to drop it"
             raise PawlError("bad_state", f"{text}, and cannot be found among the changed items: {advice}") from None
-        try:  # a validator may read such a member, to migrate it
+        try:  # a validator may read such a field, to migrate it
             return kept if self._recoded(kept) == self._recoded(plain) else plain
         except Mismatch:
             return plain
 
     def finding_of_read(self, value: Any) -> Message | None:
-        """Returns the members of the op unknown_field, if a member may be that of a renamed field. Value is the decoded one."""
+        """Returns the body of the op unknown_field, if an unknown field may have been renamed. `value` is decoded."""
         formers = former_names_of(self.codec)
         for path, name, recorded, known in _unknown_members("", value, self.recorded, self.known):
             if formers.get(name) in known:
@@ -49,11 +49,11 @@ class Unknown(NamedTuple):
         return None
 
     def finding_of_write(self, kept: Any, plain: Any) -> Message | None:
-        """Returns the members of that op, if kept_in has added a member to a later value."""
+        """Returns the body of that op, if kept_in added an unknown field to a later value."""
         return next(({"stored": name} for _, name, _, _ in _unknown_members("", None, kept, plain)), None)
 
     def _reads_unknown(self) -> bool:
-        """Reports whether an alias or a validator reads such a member. A default that differs each time says nothing."""
+        """Reports whether an alias or a validator reads such a field. A default that differs each time says nothing."""
         try:
             is_stable = self._recoded(self.recorded) == self.known
             return bool(is_stable and self._recoded(_without_unknown(self.recorded, self.known)) != self.known)
@@ -69,7 +69,7 @@ def changed_on_purpose() -> list[str]:
 
 
 def unknown_of(name: str, id: str, codec: Codec, value: Any, recorded: Any, known: Any) -> Unknown | None:
-    """Looks for unknown members in a value that has just been decoded, and logs them."""
+    """Looks for unknown fields in a value that has just been decoded, and logs them."""
     if recorded == known:
         return None
     recorded = as_declared(codec, recorded)
@@ -81,7 +81,7 @@ def unknown_of(name: str, id: str, codec: Codec, value: Any, recorded: Any, know
 
 
 def _unknown_members(path: str, value: Any, recorded: Any, known: Any) -> Iterator[tuple[str, str, Any, Any]]:
-    """Yields the path, the name and both forms of the object of each unknown member that is not empty.
+    """Yields the path, the name and both forms of the object of each unknown field that is not empty.
 
     The decoded value, which may be None, tells the keys of a dict from fields: the path has `*` for them.
     """

@@ -14,15 +14,20 @@ KEY_IN_DOUBT = "_pawl_key"  # the attribute with the key of an agent's step that
 
 
 class Failure(Exception):
-    """An error that callers expect: `class SoldOut(Failure)`.
+    """The base class of declared (non-retryable) errors, which are business outcomes: `class SoldOut(Failure): ...`.
 
-    Callers in any language catch it by its class, and its attributes travel with it as JSON. The
-    code is the name of the class, unless the class sets `code`. Any other exception reaches the
-    caller as a Failure with an empty code.
+    Raise one in an action to say that the action had no effect; Pawl does not retry it. If a Failure leaves a workflow,
+    the run fails, Pawl runs its undos, and the caller gets the error. Pawl treats other exceptions as bugs: it retries
+    an action, and parks a run. If a method of an actor raises another exception and is not parked for it, the caller
+    gets a Failure with an empty `code`.
 
-    `holds_for_key = True` marks the class as a provider's answer for an idempotency key, as Stripe's status 402 is. Since
-    edition 2 such a refusal reaches its handler also after a crash or a lost answer, where any other becomes an error in
-    doubt. Use it only if the provider would have repeated an earlier success under that key.
+    Callers in any language can catch the error by its class, and its attributes travel with it as JSON. `code` is the
+    name of the class, unless the class sets it.
+
+    Set `holds_for_key = True` in the class only if your provider returns the same response whenever it sees the same
+    idempotency key, as Stripe does with status 402. Without it, Pawl does not trust a Failure that follows a crash or a
+    lost response, because the earlier attempt may have succeeded. Your code then gets an error for which
+    `outcome_unknown` is true. This applies from edition 2.
     """
 
     code: str = "Failure"
@@ -34,7 +39,11 @@ class Failure(Exception):
 
 
 class PawlError(Failure):
-    """An error of Pawl itself, with a code such as `no_method`, `deadlock` or `expired`."""
+    """An error from Pawl itself. `code` says which, such as `canceled`, `expired`, `no_method` or `deadlock`.
+
+    It is a subclass of Failure, so `except Failure` also catches it. To handle only business outcomes, catch your own
+    classes, or test `is_refusal(e)`.
+    """
 
     def __init__(self, code: str, message: str) -> None:
         super().__init__(message)
@@ -42,16 +51,20 @@ class PawlError(Failure):
 
 
 class Expired(PawlError):
-    """The PawlError with the code `expired`: a time-out, as of a question without an answer. A cancel is not one."""
+    """Raised when a wait times out, as when no event reaches `receive(..., within="3d")`. Its code is `expired`.
+
+    A cancellation does not raise it.
+    """
 
     def __init__(self, message: str = "no answer came in time") -> None:
         super().__init__("expired", message)
 
 
 class RejectedEvents(PawlError):
-    """The PawlError `bad_payload` of a batch in which the type has rejected some events. The run has received all events of the batch.
+    """Raised by `receive_batch` if some events do not decode as the expected type. Its code is `bad_payload`.
 
-    `accepted` has the other events in their order, and `rejected` the rejected ones as plain JSON.
+    The run has consumed the whole batch, so handle the events here: `accepted` has the valid events in order, and
+    `rejected` has the others as plain JSON.
     """
 
     def __init__(self, message: str, accepted: list[Any], rejected: list[Any]) -> None:
@@ -73,7 +86,10 @@ class ActionFault(Exception):
 
 
 class Retry(Exception):
-    """`raise Retry(cause, after=5)` runs the method or action again. Without a time, the waits grow."""
+    """Raise `Retry(cause)` to make Pawl run the current action or method again later.
+
+    `after` sets the delay, as in `Retry("busy", after="5s")`. Without it, the delays grow as the retry policy says.
+    """
 
     def __init__(self, cause: object, after: Duration | None = None) -> None:
         super().__init__(cause)
@@ -81,11 +97,14 @@ class Retry(Exception):
 
 
 class NotDone(Retry):
-    """`raise NotDone(cause)` in an action says that this whole try has had no effect, as after status 429 or 401.
+    """Raise `NotDone(cause)` in an action if this whole attempt surely had no effect, as after status 429 or 401.
 
-    The action runs again, also if it is `AT_MOST_ONCE`. The try adds no doubt, so a later Failure reaches its handler, and
-    it does not start the `key_life`. The doubt of an earlier try stays. `after`, or else the Retry-After of the cause, only
-    lengthens the wait of the policy. Outside of an action it is a Retry.
+    Pawl retries the action, even if it is `AT_MOST_ONCE`. Unlike `Retry`, it does not leave the action in doubt. So a
+    Failure in a later attempt still reaches your handler, and the clock of `key_life` does not start. If an earlier
+    attempt may have taken effect, that doubt remains.
+
+    `after`, or else the Retry-After header of the cause, can only lengthen the policy's delay. Outside of an action,
+    NotDone works like Retry.
     """
 
 
@@ -100,17 +119,20 @@ class Mismatch(TypeError):
 
 
 def outcome_unknown(e: BaseException) -> bool:
-    """Tells whether the action or request that has failed with this exception may still have happened.
+    """Returns whether the action or request that raised this exception may still have taken effect.
 
-    Such an error of an action is no Failure, unless it is a PawlError: catch Exception, and then ask.
+    For example, a charge timed out, and its attempts are used up. Do not fall back to another card then, because the
+    customer could pay twice. Such an error of an action is not a Failure, unless it is a PawlError. So catch Exception,
+    and then call this function.
     """
     return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
 
 
 def is_refusal(e: BaseException) -> bool:
-    """Tells whether an action, a call or a run has refused with a Failure, so that the code may try something else.
+    """Returns whether an action, a call or a run ended with a declared error, so that a fallback is safe.
 
-    It is false for a bug, for an error of Pawl such as a cancel, and if the outcome is unknown. `except Failure` may catch those.
+    It is true for your own Failures, such as a declined card. It is false for a bug, for an error from Pawl such as a
+    cancellation, and if the outcome is unknown. `except Failure` alone may catch those too.
     """
     is_expected = isinstance(e, Failure) and not isinstance(e, PawlError) and PROBLEM not in vars(e) and bool(e.code)
     return is_expected and not outcome_unknown(e)
@@ -128,9 +150,11 @@ def members_of(e: BaseException) -> list[BaseException]:
 
 
 def meaning_of(e: BaseException) -> BaseException:
-    """Returns the exception that a group stands for: a cancel in it, or else a Retry, or else a Failure if it has nothing else.
+    """Returns the exception that a group stands for: a cancellation in it, or else a Retry, or else a Failure if it has
+    nothing else.
 
-    Of several Failures, those of Pawl and those in doubt come first. A NotDone beside another exception is only a Retry.
+    Of several Failures, those of Pawl and those in doubt come first. A NotDone beside another exception is only a
+    Retry.
     """
     members = members_of(e)
     ranked = [m for m in members if _has_code(m, "canceled")]

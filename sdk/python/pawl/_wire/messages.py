@@ -19,7 +19,7 @@ def stamp(t: datetime) -> str:
 
 
 def moment(when: Duration | datetime | None) -> Message:
-    """Returns the members of a message for a delay or a time."""
+    """Returns the fields of a message for a delay or a time."""
     if when is None:
         return {}
     return {"at": stamp(when)} if isinstance(when, datetime) else {"after": seconds(when)}

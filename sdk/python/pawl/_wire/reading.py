@@ -56,7 +56,7 @@ def _parse(text: str, name: str) -> Any:
 
 
 def _members(text: str) -> Iterator[tuple[str, str]]:
-    """Yields the names and the texts of an object's members."""
+    """Yields the names and the texts of an object's fields."""
     depth, name, start = 0, "", 0
     for token in _TOKEN.finditer(text):
         if depth == 1 and token[0] == ":":

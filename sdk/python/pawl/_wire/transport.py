@@ -66,7 +66,7 @@ class Connection:
             stream.close()
 
     def close(self) -> None:
-        """Also waits until a child has released its directory, or goes on for other processes."""
+        """Also waits until a child has released its directory, or continues for other processes."""
         with contextlib.suppress(OSError, ValueError):
             if self._process:
                 self._sock.shutdown(socket.SHUT_WR) if self._sock else self._streams[0].close()
@@ -137,14 +137,18 @@ def directory_of(engine: str | None) -> str | None:
 
 
 def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Connection:
-    """Connects once. After a PawlError, another try is useless."""
+    """Connects once. After a PawlError, another attempt is useless."""
     engine = or_default(engine)
     token = (token or os.environ.get("PAWL_TOKEN", "")).strip()
     if not engine.startswith(("unix:", "http:", "https:")):
         outbox = outbox or os.environ.get("PAWL_OUTBOX", "")
         return child([], PAWL_ENGINE=engine, PAWL_TOKEN=token, PAWL_OUTBOX=outbox, PAWL_EMBED_STAYS="1")  # arguments would show a password to all users
     if outbox:
-        raise PawlError("bad_method", "the option outbox is for an engine that this process starts: give --outbox to pawl serve")
+        raise PawlError(
+            "bad_method",
+            "the option outbox is for an engine that this process starts, but this process connects to a server: "
+            "give --outbox to pawl serve",
+        )
     with contextlib.ExitStack() as on_error:
         if engine.startswith("unix:"):
             sock = on_error.enter_context(socket.socket(socket.AF_UNIX))

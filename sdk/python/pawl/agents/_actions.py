@@ -56,7 +56,9 @@ def digest_of(prompt: str) -> int:
 
 
 def _policy_of_step(policy: Backoff, is_model: bool) -> Backoff:
-    """A model may think for minutes, so it does not get the time-out that is meant for the application's other partners."""
+    """A model may think for minutes, so it does not get the timeout that is meant for the application's
+    other partners.
+    """
     if policy is DEFAULT_POLICY and Edition.is_patient():
         policy = Backoff(first="500ms")
     return merged(policy, Edition.policy, inherits_time_limits=not is_model)
@@ -96,11 +98,11 @@ class AgentActions:
         self._finding_lane = asyncio.Lock()
         self._in_doubt: list[_CallInDoubt] = []
         self._around = running_step()
-        self._inherits = False  # the release a6e1fcd9 has recorded the last answer, and may have begun its tools
+        self._inherits = False  # the release a6e1fcd9 has recorded the last answer, and may have started its tools
         self.parent = scope if isinstance(scope, Step) else None
         self.plain_tools = () if self.parent else adapter.plain_tools
         self.streams = adapter.preview is not None and not self.parent
-        self.stop: Stopped | None = None  # once a cancel has reached an action
+        self.stop: Stopped | None = None  # once a cancellation has reached an action
         self.fault: PawlError | None = None  # any other error of Pawl, which a framework may have shown to the model
 
     @classmethod
@@ -128,8 +130,11 @@ class AgentActions:
                 self.lane = Lane(self.adapter.name, found["lane"])
                 self.lane.is_free = False
             elif not self._scope.unlisted.assign(found.get("prompts", {})):
-                text = f'one of the runs of agents with the name "{self.adapter.name}" has got the answers of another'
-                self.run.complain("bad_method", f"{text}: put the added run under patched")
+                subject = f'one of the runs of agents with the name "{self.adapter.name}"'
+                advice = "put the added run under patched"
+                # stored text: the record of a run has it once an operator accepted this mistake
+                cause = f"{subject} has got the answers of another: {advice}"
+                self.run.complain("bad_method", f"{subject} received the answers of another: {advice}", cause=cause)
 
     async def call_model(self, request: Callable[[Show], Awaitable[Any]]) -> Any:
         """Returns the model's answer as JSON, or raises Stopped. The request passes streamed text to its argument."""
@@ -147,7 +152,7 @@ class AgentActions:
             except asyncio.CancelledError:
                 if self.parent or not cancelled():
                     raise
-                return {"stopped": "".join(pieces)}  # it is recorded after a cancel, and dropped after a time-out
+                return {"stopped": "".join(pieces)}  # it is recorded after a cancellation, and dropped after a timeout
 
         if (inner := running_step()) and inner is not self._around and context.get().action:
             return await self.inside(self.adapter, inner, "").call_model(request)  # a tool uses the model of its run
@@ -173,7 +178,7 @@ class AgentActions:
         return result["answer"]
 
     async def _with_class(self, name: str, given_up: Exception, last: Exception | None) -> Exception:
-        """Returns an error with the class of the last try's, which edition 1 also makes a Failure.
+        """Returns an error with the class of the last attempt's, which edition 1 also makes a Failure.
 
         The engine keeps only the text, so a step has the rest.
         """
@@ -217,7 +222,7 @@ class AgentActions:
         return tool in self.adapter.at_most_once or bool(self.parent and self.parent.owner._is_at_most_once(tool))
 
     async def call_store(self, name: str, code: Work) -> Any:
-        """Reads or writes the history, also after a cancel. The result is JSON."""
+        """Reads or writes the history, also after a cancellation. The result is JSON."""
         self.run.link.need("replay")
         await self._find_lane()
         return await self._perform(self.lane.counted(name), Step(code, Shared()), DEFAULT_POLICY, hint=Hint.CALLBACK)
@@ -225,7 +230,7 @@ class AgentActions:
     async def call_back(
         self, name: str, call_id: str | None, function: object, code: Work, shared: Shared, arguments: Sequence[Any]
     ) -> Any:
-        """Returns the result of a callback, which `code` calls. A cancel does not stop a callback."""
+        """Returns the result of a callback, which `code` calls. A cancellation does not stop a callback."""
         if name in self.plain_tools or running_step() is not self._around or not self.run.link.can("replay"):
             return await code()
         own = getattr(function, "__self__", None), getattr(function, "__func__", function)
@@ -284,7 +289,7 @@ class AgentActions:
 
     def _describe(self, e: Exception, step: Step, policy: Backoff) -> Message:
         kind = "signal" if isinstance(e, self.adapter.signals) else kind_of(meaning_of(e))
-        if step.at_most_once and of_network(e):  # Pydantic AI turns the time-out of a tool into a signal
+        if step.at_most_once and of_network(e):  # Pydantic AI turns the timeout of a tool into a signal
             kind = "network"
         key_unread = not (step.journal.key_was_read or step.at_most_once)
         facts = {"key_unread": key_unread, "framework": isinstance(e, self.adapter.own_errors)}

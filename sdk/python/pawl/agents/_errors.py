@@ -16,10 +16,11 @@ from .._wire.marks import from_text, text_of
 
 
 class Stopped(PawlError):
-    """A cancel has stopped the agent. The code is `canceled`.
+    """Raised by a durable agent when its run or method is canceled. Its code is `canceled`.
 
-    `messages` is the history so far in the framework's format: the prompt, a result for every tool call, and the text
-    that the model had streamed. A later run can continue from it. `text` is that streamed text alone.
+    `messages` is the history so far, in the framework's format: the prompt, a result for every tool call, and the text
+    that the model had streamed. Save it if a later run should continue the conversation. `text` is the streamed text
+    alone.
     """
 
     code = "canceled"

@@ -21,7 +21,7 @@ _END = "pawl end"  # the release a6e1fcd9 has recorded bare values, and an opera
 
 
 class Journal:
-    """With `may_leave`, code that uses Pawl or changes a field leaves its action, and goes on as code of the method.
+    """With `may_leave`, code that uses Pawl or changes a field leaves its action, and continues as code of the method.
 
     Code that is `at_most_once` has only one part, since a crash between two parts would start it again.
     """
@@ -69,7 +69,7 @@ class Journal:
 
     async def _save(self, path: str) -> None:
         while self.records and path in self._unsaved:
-            if not self._running:  # the try is being stopped
+            if not self._running:  # the attempt is being stopped
                 raise asyncio.CancelledError
             self._news.set()
             await self._saved.wait()
@@ -154,7 +154,7 @@ class Journal:
                 await self._news.wait()
         except asyncio.CancelledError:
             if c.own and c.own.stop and not c.interrupted and (thread := watch.awaited_thread()):
-                thread.add_done_callback(lambda _: task.cancel())  # the thread would outlive its try
+                thread.add_done_callback(lambda _: task.cancel())  # the thread would outlive its attempt
             else:
                 task.cancel()
             self._running = None

@@ -28,7 +28,7 @@ _MACHINERY = {
     "pydantic_ai": {"AbstractAgent", "AbstractToolset", "Model", "RunContext"},
 }
 
-Change = list[Any]  # the path, the digest of the old value, and the new value unless the member was removed
+Change = list[Any]  # the path, the digest of the old value, and the new value unless the field was removed
 
 
 @functools.lru_cache(1024)
@@ -67,7 +67,7 @@ def _members(value: Any, is_root: bool) -> dict[Any, Any] | None:
 
 
 class View(NamedTuple):
-    """A value, and its members at one moment."""
+    """A value, and its fields at one moment."""
 
     value: Any
     members: "dict[Any, View] | None" = None
@@ -105,7 +105,7 @@ def view_of(root: object, depth: int = 0) -> View:
 
 
 def differences(old: View, new: View, path: tuple[Any, ...] = ()) -> Iterator[tuple[tuple[Any, ...], View, Any]]:
-    """Yields the path, the old view and the new value of each member that was assigned, added or removed."""
+    """Yields the path, the old view and the new value of each field that was assigned, added or removed."""
     if old.value is not new.value:
         yield path, old, new.value
     elif old.members is not None and new.members is not None:
@@ -125,7 +125,7 @@ def _member(owner: Any, key: Any) -> Any:
 
 
 def _applied(root: object, change: Change) -> bool:
-    """Makes a change if the member has its old value."""
+    """Makes a change if the field has its old value."""
     *path, key = rebuilt(change[0])
     owner: Any = functools.reduce(_member, path, root)
     if owner is _ABSENT or owner is None or view_of(_member(owner, key), 1).digest() != change[1]:

@@ -109,7 +109,7 @@ def session(original: Any, actions: AgentActions) -> Any:
 
     @functools.wraps(original.add_items)
     async def add_items(items: list[Any], **options: Any) -> None:
-        """A session takes no key, so a second try recognizes the first by the items at the end."""
+        """A session takes no key, so a second attempt recognizes the first by the items at the end."""
 
         async def ends_with_items() -> bool:
             return bool(await called(original.get_items, len(items), **options) == items)

@@ -31,7 +31,7 @@ def _equal_to_original(cls: Any) -> Any:
 @functools.cache
 def _with_original_agent(cls: Any) -> Any:
     def to_state(result: Any) -> Any:
-        """The state needs the copies, by which the run goes on."""
+        """The state needs the copies, by which the run continues."""
         own, result.__class__ = result.__class__, cls
         try:
             return result.to_state()

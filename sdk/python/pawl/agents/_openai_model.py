@@ -24,7 +24,7 @@ from ._openai_records import (
     restored_event,
 )
 
-# The codes and types of errors that another try cannot help, although they come with status 429 or inside a stream.
+# The codes and types of errors that another attempt cannot help, although they come with status 429 or inside a stream.
 _LASTING = {"insufficient_quota", "context_length_exceeded", "invalid_prompt", "invalid_request_error"}
 
 
@@ -71,7 +71,9 @@ class DurableModel(Model):
     async def stream_response(
         self, system_instructions: str | None, input: str | list[TResponseInputItem], *args: Any, **options: Any
     ) -> AsyncIterator[TResponseStreamEvent]:
-        """Gives the framework the events only once they are recorded, since a stream cannot take back a failed try."""
+        """Gives the framework the events only once they are recorded, since a stream cannot retract a
+        failed attempt.
+        """
 
         async def request(show: Show) -> Any:
             kept: list[dict[str, Any]] = []

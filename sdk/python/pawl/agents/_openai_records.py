@@ -55,7 +55,7 @@ def recorded_stream(end: Any, items: Sequence[object]) -> Record:
 
 
 def restored_answer(record: Record) -> ModelResponse:
-    """Builds the items as the client does, without validation: servers send members and values that it does not know."""
+    """Builds the items as the client does, without validation: servers send fields and values that it does not know."""
     output = Response.model_construct(output=record["output"]).output
     if hasattr(ModelResponse, "_from_provider_output"):
         response = ModelResponse._from_provider_output(

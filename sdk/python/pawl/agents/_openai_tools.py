@@ -52,7 +52,7 @@ class _ShownList(_Shown, list[Any]):
 class _ShownDict(_Shown, dict[str, Any]):
     def __getattr__(self, name: str) -> Any:
         if name not in self:
-            raise AttributeError(f"the recorded result of the tool has no member {name}")
+            raise AttributeError(f"the recorded result of the tool has no field {name}")
         return self[name]
 
 

@@ -51,7 +51,7 @@ class DurableModel(WrapperModel):
         settings = model_settings or ModelSettings()
         parent = self._actions.parent  # a nested run keeps the retries of its client
         if not parent and "max_retries" not in self.wrapped.unsupported_settings:
-            settings = settings | ModelSettings(max_retries=0)  # Pawl retries, and counts the tries over restarts
+            settings = settings | ModelSettings(max_retries=0)  # Pawl retries, and counts the attempts over restarts
 
         async def one_try(show: Show) -> Any:
             try:
@@ -80,7 +80,7 @@ class DurableModel(WrapperModel):
         model_request_parameters: ModelRequestParameters,
         run_context: RunContext[Any] | None = None,
     ) -> AsyncGenerator[StreamedResponse, None]:
-        """Gives the framework an answer only once it is recorded, since a stream cannot take back a failed try."""
+        """Gives the framework an answer only once it is recorded, since a stream cannot retract a failed attempt."""
         response = await self.request(messages, model_settings, model_request_parameters, streams=True)
         yield CompletedStreamedResponse(response, model_request_parameters=model_request_parameters, replay_events=True)
 

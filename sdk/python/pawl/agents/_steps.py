@@ -179,7 +179,11 @@ def running_step() -> Step | None:
 
 
 def tool_key() -> str:
-    """Returns the idempotency key of the running tool or callback. The key is the same in every try, also after a crash."""
+    """Returns the idempotency key of the running tool or callback of a durable agent.
+
+    Pawl may run a tool again after an error or a crash, and the key is the same in every attempt. So pass it to any
+    provider that the tool calls, to prevent a duplicate effect.
+    """
     if step := _running.get():
         step.took_key = step.journal.key_was_read = True
         return step.key

@@ -41,18 +41,20 @@ _Input = str | list[TResponseInputItem] | RunState[Any]
 
 
 class DurableRunner:
-    """Stands in for `Runner`, and runs each model call, tool and callback as an action of the actor's running method.
+    """Replaces `Runner`, so that an agent continues after a crash without repeating finished model calls and tools.
 
-    Make it in the method. In a workflow, leave out the actor.
+    Each model call, tool and callback becomes an action, whose result Pawl records. Create the runner inside the
+    method, as `DurableRunner(self)`, or inside the workflow, as `DurableRunner()`. Your agents are not modified: the
+    run uses copies that compare equal to them.
 
-    The model's text is streamed to the previews of the log `preview`. The tools and callbacks named in `plain_tools`
-    run as code of the method instead, so they can call actors and make their own actions. Each try of a model call waits
-    for `limits`.
-
-    The tools named in `at_most_once` are `AT_MOST_ONCE`. After a crash or a try without an answer, such a tool parks the run
-    until an operator settles it.
-
-    The application's agents are not changed: the run uses copies, each of which is equal to its original.
+    - name: the prefix of the names of the agent's steps.
+    - preview: a `Log`. Clients that follow it see the model's text as it streams.
+    - plain_tools: the names of tools and callbacks that run as ordinary code of the method or workflow, and not as
+      actions. They can call actors and make their own actions, but run again in each replay.
+    - at_most_once: the names of tools that must not be retried (see `AT_MOST_ONCE`). After a crash or a lost response,
+      such a tool parks the run until an operator records whether it took effect.
+    - model_policy, tool_policy: the retry policies of model calls and of tools.
+    - limits: the `Limit`s that each attempt of a model call waits for.
     """
 
     def __init__(
@@ -75,15 +77,18 @@ class DurableRunner:
     async def run(
         self, agent: Agent[Any], input: _Input, *, run_config: RunConfig | dict[str, Any] | None = None, **options: Any
     ) -> RunResult:
-        """Is `Runner.run`, with the same options. After a cancel it raises `Stopped`."""
+        """Runs the agent durably, with the options of `Runner.run`. After a cancellation it raises `Stopped`."""
         return await _Run(self, None, agent, input, run_config=run_config, **options).result()
 
     def run_streamed(self, agent: Agent[Any], input: _Input, **options: Any) -> RunResultStreaming:
-        """Is `Runner.run_streamed`. The events of an answer come once the answer is recorded. Read them to the end."""
+        """The durable form of `Runner.run_streamed`. Read its events to the end.
+
+        The events of each model response arrive only once that response is recorded. For live text, use `preview`.
+        """
         return _Run(self, None, agent, input, **options).streamed()
 
     async def load_state(self, agent: Agent[Any], state: str, **options: Any) -> RunState[Any]:
-        """Is `RunState.from_string`, for a run that this runner continues after an approval."""
+        """Replaces `RunState.from_string`: loads a run to continue after an approval, with durable tools."""
         return await RunState.from_string(self._copies.agent(agent), state, **options)
 
 
@@ -133,7 +138,7 @@ class _Run:
             await self._end()
         if actions.fault:
             raise actions.fault
-        if (stop := actions.stop) and not result.interruptions:  # else the question reports the cancel
+        if (stop := actions.stop) and not result.interruptions:  # else the wait for the approval reports it
             stop.messages = result.to_input_list()
             raise stop
         return with_original_agent(result)

@@ -50,16 +50,20 @@ _TOOL_RETURN: TypeAdapter[ToolReturn[Any]] = TypeAdapter(ToolReturn)
 
 
 class Durable(Recording):
-    """A capability that runs each model call, tool and callback as an action of the actor's running method.
+    """A capability with which an agent continues after a crash without repeating finished model calls and tools.
 
-    Make it in the method. In a workflow, leave out the actor.
+    Each model call, tool and callback becomes an action, whose result Pawl records. Create the capability inside the
+    method, as `Durable(self)`, or inside the workflow, as `Durable()`. After a cancellation, the agent's run raises
+    `Stopped`.
 
-    The model's text is streamed to the previews of the log `preview`. The tools and callbacks named in `plain_tools`
-    run as code of the method instead, so they can call actors and make their own actions. Each try of a model call waits
-    for `limits`. After a cancel the run raises `Stopped`.
-
-    The tools named in `at_most_once` are `AT_MOST_ONCE`. After a crash or a try without an answer, such a tool parks the run
-    until an operator settles it.
+    - name: the prefix of the names of the agent's steps.
+    - preview: a `Log`. Clients that follow it see the model's text as it streams.
+    - plain_tools: the names of tools and callbacks that run as ordinary code of the method or workflow, and not as
+      actions. They can call actors and make their own actions, but run again in each replay.
+    - at_most_once: the names of tools that must not be retried (see `AT_MOST_ONCE`). After a crash or a lost response,
+      such a tool parks the run until an operator records whether it took effect.
+    - model_policy, tool_policy: the retry policies of model calls and of tools.
+    - limits: the `Limit`s that each attempt of a model call waits for.
     """
 
     def __init__(
@@ -124,7 +128,7 @@ class Durable(Recording):
         return request_context
 
     async def after_run(self, ctx: RunContext[Any], *, result: AgentRunResult[Any]) -> AgentRunResult[Any]:
-        """Reports a stop of the last tools. A run that waits for an approval learns of the stop from its question."""
+        """Reports a stop of the last tools. A run that waits for an approval learns of the stop from that wait."""
         if self._actions and (stop := self._actions.stop) and not isinstance(result.output, DeferredToolRequests):
             stop.messages = result.all_messages()
             raise stop

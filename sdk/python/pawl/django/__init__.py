@@ -1,7 +1,7 @@
-"""The application for Django: add "pawl.django" to INSTALLED_APPS.
+"""Pawl's Django app. To use it, add "pawl.django" to INSTALLED_APPS.
 
-It reads the setting PAWL, creates Pawl's tables in `migrate`, closes the connections of methods and workflows, and
-has the commands `pawl_worker` and `pawl_check`.
+The app reads the setting PAWL, creates Pawl's tables during `migrate`, and closes the database connections that methods
+and workflows open. It adds the management commands `pawl_worker` and `pawl_check`.
 """
 
 from .._app import app as _app
@@ -11,5 +11,8 @@ __all__ = ["serve"]
 
 
 def serve() -> None:
-    """Hosts the actors and workflows of PAWL["SERVE"] in the background. A web server calls it at the end of wsgi.py."""
+    """Hosts the actors and workflows of PAWL["SERVE"] in the background of this process.
+
+    Call it at the end of wsgi.py if your web server should also be a worker. Otherwise run `manage.py pawl_worker`.
+    """
     _app.serve(*_served())

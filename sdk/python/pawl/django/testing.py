@@ -19,7 +19,10 @@ class _ParallelSuite(ParallelTestSuite):  # type: ignore[misc]
 
 
 class Runner(DiscoverRunner):  # type: ignore[misc]
-    """Gives each test an empty engine of its own, whatever PAWL_ENGINE and the setting PAWL say, also with --parallel."""
+    """A Django test runner that gives each test its own empty engine, so that tests never touch real data or real work.
+
+    It overrides PAWL_ENGINE and the setting PAWL, and also works with --parallel.
+    """
 
     parallel_test_suite = _ParallelSuite
 

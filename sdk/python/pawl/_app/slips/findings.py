@@ -1,4 +1,4 @@
-"""Collects the slips that no comment silences."""
+"""Collects the mistakes that no comment silences."""
 
 import linecache
 import logging

@@ -1,4 +1,4 @@
-"""The kinds of slips, and the functions that make them."""
+"""The kinds of mistakes, and the functions that make them."""
 
 import enum
 import functools
@@ -14,14 +14,14 @@ class Kind(enum.Enum):
     RANDOM = "takes a random value from {}: write pawl.random(), or make the value in an action"
     UUID = "makes an id with {}: write pawl.uuid()"
     ORDER = "depends on the order of the set {0}, which differs between processes: write sorted({0})"
-    TIMER = "waits with {}, which begins again in each replay: write pawl.sleep(name, duration)"
+    TIMER = "waits with {}, which starts again in each replay: write pawl.sleep(name, duration)"
     THREAD = "uses a thread with {}: move the work into actions, which asyncio.gather runs side by side"
     NETWORK = "uses the network with {}: move the call into an action, as in pawl.act_on(name, function, input)"
     DATABASE = "uses a database with {}: move the query into an action, or into transact_on of a pawl.Database"
 
     @property
     def leaves_process(self) -> bool:
-        """Reports whether the slip also counts deep in a library. A clock or an id there is the library's own."""
+        """Reports whether the mistake also counts deep in a library. A clock or an id there is the library's own."""
         return self in (Kind.NETWORK, Kind.DATABASE)
 
 
@@ -61,7 +61,7 @@ _FUNCTIONS = {
     ),
 }
 
-# These are slips only without an argument, which would be a time or a seed.
+# These are mistakes only without an argument, which would be a time or a seed.
 WITHOUT_ARGUMENTS = {
     **dict.fromkeys(("time.gmtime", "time.localtime", "time.ctime", "time.asctime"), Kind.CLOCK),
     **dict.fromkeys(("django.utils.timezone.localtime", "django.utils.timezone.localdate"), Kind.CLOCK),

@@ -19,7 +19,7 @@ class Scan:
         self._takes_steps: dict[FunctionType, bool] = {}
 
     def visit(self, function: Any) -> bool:
-        """Adds the slips of a function, if it is the application's. Reports whether the function uses Pawl."""
+        """Adds the mistakes of a function, if it is the application's. Reports whether the function uses Pawl."""
         if type(function) is not FunctionType:
             return False
         if function not in self._takes_steps:

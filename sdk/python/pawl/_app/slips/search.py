@@ -1,4 +1,4 @@
-"""The search for slips in one exploration or check."""
+"""The search for mistakes in one exploration or check."""
 
 import contextlib
 import inspect

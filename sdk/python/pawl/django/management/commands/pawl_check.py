@@ -10,11 +10,15 @@ from ..._settings import served
 
 
 class Command(BaseCommand):  # type: ignore[misc]
-    help = 'Checks that the actors and workflows of PAWL["SERVE"] understand the recorded data, and hosts nothing.'
+    help = (
+        'Checks that the code in PAWL["SERVE"] is compatible with the stored data and the open runs. It hosts nothing.'
+    )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("--ignore", action="append", default=[], help="an intended change, such as Order.note")
 
     def handle(self, *args: object, **options: Any) -> None:
         if findings := check(*served(), ignore=options["ignore"]):
-            raise CommandError("\n  ".join(["this build does not fit the recorded data or the open runs:", *findings]))
+            raise CommandError(
+                "\n  ".join(["this build is not compatible with the recorded data or the open runs:", *findings])
+            )
