@@ -59,7 +59,7 @@ class ActionHabitsTest {
     code = key -> new SynchronousQueue<String>().take();
     Exploration.of(Quote.class).failures(0).explore(() -> {
       String seen = ref(Quote.class, "a").call(Quote::run);
-      assertTrue(seen.startsWith("true java.util.concurrent.TimeoutException: the try has timed out"), seen);
+      assertTrue(seen.startsWith("true java.util.concurrent.TimeoutException: the attempt timed out"), seen);
     });
   }
 

@@ -190,7 +190,7 @@ class EngineTest {
         "is overloaded", () -> serve(Twice.class),
         "static if it is nested", () -> serve(Inner.class),
         ".start(key)", () -> box("a").tell(Box::refuse),
-        "goes on after its tail call", inside("a", box -> box("b").tail(Box::push, 1) + box("b").call(Box::push, 1))::call,
+        "continues after its tail call", inside("a", box -> box("b").tail(Box::push, 1) + box("b").call(Box::push, 1))::call,
         "declare its type instead of Object", inside("a", box -> box.token)::call
     ).forEach((says, code) -> {
       String message = assertThrows(PawlError.class, code, says).getMessage();

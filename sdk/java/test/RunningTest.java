@@ -101,7 +101,7 @@ class RunningTest {
   @Test
   void aSwallowedMisuseIsLoggedAndFailsAnExploration() throws Exception {
     String said = logged(() -> of("handing").call(Case::handOff));
-    assertTrue(said.matches("act works only in a method of an actor, on its thread: .* inside one action \\(RunningTest.java:\\d+\\)"), said);
+    assertTrue(said.matches("act works only in a workflow or a method of an actor, on the thread .* inside one action \\(RunningTest.java:\\d+\\)"), said);
     assertEquals(List.of(1), of("handing").call(Case::peek));
     failsAnExploration("on its thread", () -> of("handing").call(Case::handOff));
     said = logged(inside("nesting", self -> act("model", String.class, key -> assertThrows(PawlError.class, () -> act("tool", k -> {})).code()))::call);

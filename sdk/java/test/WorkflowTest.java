@@ -268,7 +268,7 @@ class WorkflowTest {
   @Test
   void mistakesInTheFunctionSayWhatToWrite() {
     Map<String, Block<?>> mistakes = Map.of(
-        "move it behind the action", () -> act("slow", key -> sleep("nap", ofDays(1))),
+        "move the call out, after the action returns", () -> act("slow", key -> sleep("nap", ofDays(1))),
         "delegate to it", () -> ref(Child.class, "c").call(Child::run, 1),
         "first of no answers", () -> any(List.<Question<?>>of()),
         "write a class that extends Workflow", () -> TALLY.call(Tally::nap));

@@ -34,7 +34,7 @@ final class ActionTry {
 
   static Context running(String use) {
     var c = Context.get();
-    if (c.own() == null) throw new PawlError("not_in_method", use + " works only in an action, on its thread: call it inside act");
+    if (c.own() == null) throw new PawlError("not_in_method", use + " works only in an action, on its thread: call it inside the code that you pass to act or actOn");
     return c;
   }
 
@@ -61,8 +61,8 @@ final class ActionTry {
       if (commits && run.over) throw run.cancellation(); // no answer confirms the commit
     }
     if (!Pawl.cancelled()) return;
-    if (stops) throw run.over ? run.cancellation() : new CancellationException("the try of the action \"" + c.action() + "\" is canceled or has timed out");
-    Misuse.logOnce("progress " + run, "an action of " + run + " saves progress after its try was told to stop: end its loop when cancelled() is true, "
+    if (stops) throw run.over ? run.cancellation() : new CancellationException("the attempt of the action \"" + c.action() + "\" is canceled or has timed out");
+    Misuse.logOnce("progress " + run, "an action of " + run + " saves progress after its attempt was told to stop: end its loop when cancelled() is true, "
         + "or declare @Edition(3), in which " + use + " throws");
   }
 

@@ -52,7 +52,7 @@ final class Actions {
     if (transaction) begin.with("transaction", true);
     List<ActOption> options = Stream.concat(Stream.ofNullable(option), Stream.of(more)).toList();
     List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
-    if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Backoff");
+    if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" has several Backoff options, and can have only one: chain the settings on one Backoff");
     Backoff policy = policies.isEmpty() ? run.type().defaultPolicy : policies.get(0).under(run.type().defaultPolicy);
     if (policy.members.has("patient") || policy.members.has("key_life")) Context.need("patience");
     List<Limit> limits = options.stream().filter(Limit.class::isInstance).map(Limit.class::cast).toList();
@@ -95,7 +95,7 @@ final class Actions {
 
   /** Logs an exception with its own stack, which error trackers need. */
   private void log(Throwable e) {
-    Log.error("the action \"" + name + "\" of " + run.actor() + " has thrown, in invocation " + run.message.text("inv"), e);
+    Log.error("the action \"" + name + "\" of " + run.actor() + " threw an exception, in invocation " + run.message.text("inv"), e);
   }
 
   /** Clears and reports an interrupt that is not Pawl's. Those of a cancel and a time-out end with the code of the action. */
@@ -161,7 +161,7 @@ final class Actions {
     if (run.replay == null || input == null && !run.type().isChecked) return restored == null ? plain : new Failure(problem, restored);
     if (restored != null && !problem.has("stack") && run.type().has(Rule.DECLARED_REFUSALS)) Errors.REJECTIONS.add(restored);
     if (restored != null) return declarable(restored);
-    String why = "the action \"" + name + "\" has thrown a " + thrown.javaClass() + ", which this release lacks: restore that class and resume the run";
+    String why = "the action \"" + name + "\" threw a " + thrown.javaClass() + ", and this release does not have that class: restore the class and resume the run";
     Waivers.parkUnlessWaived(run, "class " + thrown.javaClass(), why);
     return plain;
   }
@@ -190,7 +190,7 @@ final class Actions {
       T value = result.read(resultPath(), json);
       if (replayed) {
         for (String member : Readings.lost(json, result, value, run.isChecked())) {
-          Waivers.parkUnlessWaived(run, "member " + member, resultPath() + member + " is recorded, and its type lacks that field: restore the type and resume the run");
+          Waivers.parkUnlessWaived(run, "member " + member, resultPath() + member + " is recorded, but its type lacks that field: restore the type and resume the run");
         }
       }
       return value;
@@ -213,7 +213,7 @@ final class Actions {
       logged = e.getClass();
     }
     if (e instanceof Failure f && !ending.selected() && !run.type().finds(f) && !run.link.can("replay")) {
-      e = new PawlError("bad_method", "a later attempt would not find the class of the refusal " + f + ": add it to the throws of " + run);
+      e = new PawlError("bad_method", "a later attempt would not find the class of the declared error " + f + ": add it to the throws of " + run);
     }
     try {
       Message answer = request(acted(ending, e, policy));
@@ -229,7 +229,8 @@ final class Actions {
   /** Sends a request about an answer, which a method may make only inside an action. */
   static Reply requestAboutAnswer(Message m) {
     var c = Context.get();
-    if (c.run() != null && c.action() == null) throw new PawlError("bad_method", "an answer counts at once, whatever becomes of the method: give it inside act");
+    if (c.run() != null && c.action() == null) throw new PawlError("bad_method", "answer cannot be called directly in a method or a workflow, "
+        + "because it takes effect at once, even if your code then fails: call it inside act, or use offer");
     return Context.request(m, c.run());
   }
 }

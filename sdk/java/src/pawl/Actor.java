@@ -19,7 +19,8 @@ public abstract class Actor {
       for (var constructor : type.getDeclaredConstructors()) {
         if (constructor.getParameterCount() == 0 && constructor.trySetAccessible()) return (Actor) constructor.newInstance();
       }
-      throw new PawlError("bad_method", type.getName() + " needs a constructor without parameters, and to be static if it is nested; or pass a factory");
+      throw new PawlError("bad_method", type.getName() + " cannot be created: give it a constructor without parameters, and make it static if it is nested. "
+          + "If its constructor needs services, pass a factory to serve");
     };
   }
 

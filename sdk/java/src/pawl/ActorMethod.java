@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrapper, Codec result, Map<String, Class<?>> errors) {
   static ActorMethod of(ActorType owner, Method m) {
     String name = owner.name + "." + m.getName();
-    if (m.getParameterCount() > 1 && !owner.isUndoFunction) throw new PawlError("bad_method", name + " has several parameters: take a record, or remove public from a helper");
+    if (m.getParameterCount() > 1 && !owner.isUndoFunction) throw new PawlError("bad_method", name + " has several parameters, but a public method of an actor or a workflow can have only one: "
+        + "take a record with all the values. If the method is only a helper, remove public");
     m.setAccessible(true);
     Shape shape = Shape.of(owner.of), parameter = m.getParameterCount() == 0 ? null : shape.resolve(m.getGenericParameterTypes()[0]);
     Class<?> raw = parameter == null ? null : parameter.raw();
@@ -27,7 +28,8 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
         .flatMap(Structs::family).forEach(c -> errors.put(Shape.nameOf(c), c));
     for (var c : errors.values()) {
       if (Modifier.isAbstract(c.getModifiers()) && !c.isSealed()) {
-        throw new PawlError("bad_method", name + " throws the abstract " + c.getName() + ", whose subclasses a caller cannot find: make it sealed");
+        throw new PawlError("bad_method", name + " throws the abstract " + c.getName() + ", and a caller cannot find the subclasses of that class: "
+            + "make the class sealed");
       }
     }
     Codec input = parameter == null ? null : Codec.of(parameter, "the input of " + name);
@@ -70,8 +72,8 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
     Json known = input.writeUncompared("input", value);
     List<String> lost = first.has("from_newer") ? LostMembers.find(recorded, known, true) : List.of();
     if (!lost.isEmpty()) {
-      throw run.park("a newer release has started the run with input" + lost.get(0) + ", which its type lacks: "
-          + "deploy that release, or resume the run with --accept recorded to go on without the member");
+      throw run.park("a newer release started the run with input" + lost.get(0) + ", and this release's input type lacks that field: "
+          + "deploy that release, or resume the run with --accept recorded to continue without the field");
     }
     Readings.report(run, null, recorded, known);
   }

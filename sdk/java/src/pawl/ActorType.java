@@ -59,8 +59,8 @@ final class ActorType {
       }
     }
     if (isWorkflow && methods.size() != 1) {
-      throw new PawlError("bad_method", "the workflow " + name + " must have one public method, which is its function, and it has " + methods.keySet()
-          + ": remove public from helpers, and keep what others read in an actor");
+      throw new PawlError("bad_method", "the workflow " + name + " must have exactly one public method, but it has " + methods.keySet()
+          + ": remove public from helpers. If other code needs to read the workflow's data, keep that data in an actor");
     }
   }
 
@@ -91,7 +91,8 @@ final class ActorType {
     } catch (ReflectiveOperationException e) {
       // It is an object of an ordinary class.
     }
-    throw new PawlError("bad_method", "a method of the actor is needed here: write " + of.getSimpleName() + "::method, not a lambda. For other code there is act");
+    throw new PawlError("bad_method", "Pawl needs a method reference here: write " + of.getSimpleName() + "::method, not a lambda. "
+        + "To run other code as a step, use act");
   }
 
   /** Returns the subclass of Failure with a code, or null. It is in a throws, in the same top-level class, or in the same package. */

@@ -61,7 +61,8 @@ final class App {
   }
 
   static synchronized void connect(Options o) {
-    if (own != null && own.failure == null) throw new IllegalStateException("connect comes too late: call it before serve and before the first call");
+    if (own != null && own.failure == null) throw new IllegalStateException("connect comes too late, because Pawl is already connected: "
+        + "call connect before serve and before any other use of Pawl");
     if (own != null) own.closed.join();
     options = o;
   }
@@ -76,7 +77,7 @@ final class App {
     }
     link.closed.thenRun(() -> { // a process that has stopped hosting must not look healthy
       if (link.watched || exiting) return;
-      Log.warn("this process hosts no actors any more, and ends: " + (link.leaving ? "it was drained" : link.failure.getMessage()));
+      Log.warn("this process exits, because it stopped hosting workflows and actors: " + (link.leaving ? "it was drained" : link.failure.getMessage()));
       System.exit(link.leaving ? 0 : 1);
     });
     Check.warn(link, types);
@@ -84,7 +85,7 @@ final class App {
 
   static void await() {
     Link link = own;
-    if (link == null) throw new IllegalStateException("there is nothing to wait for: call serve first");
+    if (link == null) throw new IllegalStateException("await has nothing to wait for, because this process hosts nothing: call serve first");
     link.watched = true;
     link.closed.join();
     if (!link.leaving) throw link.failure;

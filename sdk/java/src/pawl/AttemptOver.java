@@ -12,7 +12,7 @@ final class AttemptOver extends Error {
   private static final int ENDLESS = 50_000; // five for each step that a run can have
 
   AttemptOver(String workflow) {
-    super("the run of " + workflow + " leaves memory, and goes on later. This is no failure: catch Exception, not Throwable", null, false, false);
+    super("the run of " + workflow + " leaves memory, and continues later. This is not a failure: catch Exception, not Throwable", null, false, false);
   }
 
   /** Reports a loop that has caught this error so often that it will never end, and limits it to one round a second. */

@@ -101,6 +101,6 @@ final class Check {
     for (var cell : layout.cells) if (!sample.map && cell.name().equals(sample.field)) return cell.codec();
     for (var map : layout.maps) if (sample.map && map.field().getName().equals(sample.field)) return map.value();
     for (var log : layout.logs) if (sample.map && log.field().getName().equals(sample.field)) return log.entry();
-    throw new PawlError("bad_state", "only one of them is a map or a log");
+    throw new PawlError("bad_state", "the field changed to or from a PawlMap or a PawlLog");
   }
 }

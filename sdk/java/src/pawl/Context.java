@@ -40,7 +40,8 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
   static Run maybeRunning(String use) {
     var c = get();
     if (c.action != null) {
-      throw Misuse.refused(new PawlError("read_only", use + " is used inside the action \"" + c.action + "\", which a later attempt may skip: move it behind the action"));
+      throw Misuse.refused(new PawlError("read_only", use + " is used inside the action \"" + c.action + "\". "
+          + "An action cannot take steps, because a replay skips its code: move the call out, after the action returns"));
     }
     if (c.run != null) c.run.check();
     return c.run;
@@ -50,23 +51,24 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
     Run run = maybeRunning(use);
     if (run != null) return run;
     String advice = switch (use) {
-      case "tell", "once" -> ": elsewhere use target(method, input).start(key)";
-      case "act" -> ": for work side by side, use parallel in a workflow, or start and join the futures inside one action";
-      case "ask", "await" -> ": for the branches of a workflow use parallel";
+      case "tell", "once" -> ". From other code, use target(method, input).start(key)";
+      case "act" -> ". To run actions concurrently, use parallel in a workflow, or start and join the futures inside one action";
+      case "ask", "await" -> ". To wait concurrently in a workflow, use parallel";
       default -> "";
     };
-    throw stray(use + " works only in a method of an actor, on its thread" + advice);
+    throw stray(use + " works only in a workflow or a method of an actor, on the thread that Pawl runs it on" + advice);
   }
 
   /** Returns the run of the calling code, which must be that of a workflow. */
   static Run inWorkflow(String use) {
     Run run = maybeRunning(use);
-    if (run == null) throw stray(use + " works only in a workflow, on its thread: for branches side by side use parallel");
+    if (run == null) throw stray(use + " works only in a workflow, on its thread. Start the workflow with ref(...).start, and do not call its method directly. "
+        + "For concurrent work in a workflow, use parallel instead of your own threads");
     if (run.isWorkflow()) return run;
     String instead = switch (use) {
       case "sleep" -> "continue in another method with later";
       case "all", "any" -> "continue in another method with onAll or onAny";
-      case "parallel" -> "begin several calls with go";
+      case "parallel" -> "start several calls with go";
       default -> "name the call with once";
     };
     throw Misuse.refused(new PawlError("bad_method", use + " works only in a workflow, and " + run + " is a method of an actor: write a class that extends Workflow, or " + instead));

@@ -50,7 +50,8 @@ final class Copies {
     for (var copy : all.values()) {
       if (!lost(copy)) continue;
       Misuse.suspected(run, run + copy.map, new PawlError("bad_payload",
-          copy.map + "[" + copy.key + "] is a copy, and its change is not recorded: put it again, or change a copy of your own"));
+          copy.map + "[" + copy.key + "] is a copy, and its change is not recorded: call put with the changed value. "
+              + "If you do not want to store the change, change a copy of your own"));
     }
   }
 }

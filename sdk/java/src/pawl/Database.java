@@ -202,14 +202,15 @@ public final class Database {
 
   private <T> void revert(String name, Codec result, Reversal<T> code, ActOption[] options) {
     revertRow(name, (tx, row) -> {
-      T undone = result.read("the result that \"" + name + "\" takes back", row.found());
+      T undone = result.read("the result that \"" + name + "\" undoes", row.found());
       if (!DroppedWork.runAndAwait(code, tx, undone)) code.run(tx, undone);
     }, options);
   }
 
   private void revertRow(String name, Reversal<KeyRow> code, ActOption[] options) {
     String undone = Pawl.undoneId();
-    if (undone.isEmpty()) throw Misuse.refused(new PawlError("bad_method", "revert works only in the method that the undo of a transaction names"));
+    if (undone.isEmpty()) throw Misuse.refused(new PawlError("bad_method", "revert works only in the undo of a transaction: "
+        + "call it in the method that you pass to transact as the undo"));
     String undo = Context.get().run().message.text("inv");
     Actions.named(name, Codec.of(Void.class)).performTransaction(key -> new Transaction(source, isolation, undo).attempt(receipt -> {
       revertOnce(receipt, '"' + key + '"', undone, code);
@@ -220,7 +221,7 @@ public final class Database {
   /** Closes the key of a transaction. If that has committed, it runs the code, and names the action in the undo's receipt. */
   private static void revertOnce(KeyRow receipt, String action, String undone, Reversal<KeyRow> code) throws Exception {
     if (receipt.state() == KeyRow.State.COMMITTED && !receipt.result().equals(action)) {
-      throw new ActionFault("another revert has taken this transaction back: move the statements into that revert, or use transact for them");
+      throw new ActionFault("another revert already undid this transaction: move the statements into that revert, or use transact for them");
     }
     if (receipt.state() != KeyRow.State.NEW) return;
     KeyRow row = receipt.claim(undone);

@@ -39,7 +39,7 @@ public enum Declaration implements ActOption {
   static Message ofAction(Run run, String name, List<ActOption> options) {
     boolean once = options.contains(AT_MOST_ONCE);
     List<Declaration> given = options.stream().filter(o -> o instanceof Declaration && !(once && o == KEEP_STEP)).map(Declaration.class::cast).toList();
-    if (given.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" can have one Declaration");
+    if (given.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" has several Declaration options, and can have only one: remove the others");
     if (!once) return new Message().with("declared", given.isEmpty() ? null : given.get(0).member());
     if (!run.type().has(Rule.AT_MOST_ONCE)) {
       throw new PawlError("bad_method", "the action \"" + name + "\" is AT_MOST_ONCE, which needs edition 2 or later: declare @Edition(3)");

@@ -20,7 +20,8 @@ final class Dialer {
 
   static Connection dial(String engine, String token, String outbox) throws IOException {
     if (outbox != null && engine.matches("(unix|https?):.*")) {
-      throw new PawlError("bad_method", "the option outbox is for an engine that this process starts: give --outbox to pawl serve");
+      throw new PawlError("bad_method", "the option outbox works only if this process starts the engine, but it connects to a server: "
+          + "remove the option, and pass --outbox to pawl serve");
     }
     if (engine.startsWith("unix:")) {
       return upgrade(new Connection(SocketChannel.open(UnixDomainSocketAddress.of(engine.substring("unix:".length())))), "localhost", token);

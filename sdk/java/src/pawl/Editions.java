@@ -31,7 +31,8 @@ final class Editions {
   static int of(Class<?> type) {
     int edition = nearest(type, Edition.class).map(Edition::value).orElse(1);
     if (edition >= 1 && edition <= NEWEST) return edition;
-    throw new PawlError("bad_method", type.getName() + " has the edition " + edition + ", and this release of Pawl has the editions 1 to " + NEWEST);
+    throw new PawlError("bad_method", type.getName() + " declares edition " + edition + ", but this release of Pawl has only the editions 1 to " + NEWEST
+        + ": declare one of those, or update the dependency pawl");
   }
 
   /** A package without loaded classes has no Package yet. */

@@ -34,7 +34,8 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
 
   Feed(Message request, Function<Message, T> convert) {
     if (Context.maybeRunning(request.text("op")) != null) {
-      throw new PawlError("bad_method", request.text("op") + " is for clients, and would hold the actor: subscribe to a Topic instead");
+      throw new PawlError("bad_method", request.text("op") + " cannot be used in a method or a workflow, because it would block the actor: "
+          + "subscribe to a Topic instead");
     }
     link.need("live");
     this.request = request.with("reader", READERS.incrementAndGet());

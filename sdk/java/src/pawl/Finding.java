@@ -23,7 +23,7 @@ final class Finding {
 
   private static String unknownClass(Run run, String code) {
     if (run.type().failure(code) != null) return null;
-    return "no Failure with the code " + code + " is in the throws or the package of " + run.type().of.getSimpleName() + ": use such a class, or Failure for a refusal without a class";
+    return "no Failure with the code " + code + " is in the throws or the package of " + run.type().of.getSimpleName() + ": use such a class, or Failure for a declared error without a class";
   }
 
   private static String unfitValue(Run run, Message finding, Codec result) {
@@ -34,8 +34,8 @@ final class Finding {
       return strict && !NULLABLE.contains(result.type) ? RESULT + " is null, and the code needs a " + result.type.getSimpleName() : null;
     }
     List<String> gaps = LostMembers.gaps(given, result.writeUncompared(RESULT, value), strict);
-    if (!gaps.isEmpty()) return RESULT + " lacks members of " + result.type.getSimpleName() + ": " + String.join(", ", gaps);
+    if (!gaps.isEmpty()) return RESULT + " lacks fields of " + result.type.getSimpleName() + ": " + String.join(", ", gaps);
     List<String> lost = Readings.lost(given, result, value, strict || run.isChecked());
-    return lost.isEmpty() ? null : RESULT + lost.get(0) + " is no member of its type";
+    return lost.isEmpty() ? null : RESULT + lost.get(0) + " is not a field of its type";
   }
 }

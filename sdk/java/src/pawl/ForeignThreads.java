@@ -26,7 +26,7 @@ final class ForeignThreads {
     Run run = CREATOR.get() == null ? null : CREATOR.get().get();
     if (!isBusy(run) && exploring != null) run = exploring.runs().stream().filter(r -> isBusy(r) && isOnStack(r.type().of)).findAny().orElse(null);
     if (!isBusy(run) || exploring != null && exploring.isScenario()) return;
-    var error = Context.stray("the workflow " + run + " uses " + request.text("op") + " on a thread that Pawl has not started, so each replay repeats it: use parallel or parallelMap");
+    var error = Context.stray("the workflow " + run + " uses " + request.text("op") + " on a thread that Pawl did not start, so each replay repeats it: use parallel or parallelMap");
     if (run.type().has(Rule.MISUSE_IS_ERROR)) throw run.mistake = error;
   }
 

@@ -51,7 +51,7 @@ final class FormerNames {
     String former = formerOf(field);
     boolean isTag = former.equals(Structs.TAG) && Structs.isTagged(type);
     if (!isTag && all.stream().noneMatch(f -> f.getName().equals(former) || !f.equals(field) && former.equals(formerOf(f)))) return false;
-    String reason = isTag ? "that member holds the name of the class: remove @Was" : "a field of that class has or has had that name too: remove @Was, or rename the other field";
+    String reason = isTag ? "that JSON field holds the name of the class: remove @Was" : "a field of that class has or has had that name too: remove @Was, or rename the other field";
     String text = "@Was(\"" + former + "\") on " + type.getName() + "." + field.getName() + " is ignored, since " + reason;
     Misuse.logOnce(text, text);
     return true;

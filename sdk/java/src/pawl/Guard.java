@@ -48,7 +48,8 @@ final class Guard {
       if (i >= 0) {
         String field = instance.hosted.cells.get(i).path();
         Misuse.suspected(run, field, new PawlError("read_only", "the action \"" + action + "\" changes " + field
-            + ", and a later attempt may skip it: return the value, and assign it behind the action"));
+            + ". That change would be lost if the method runs again and skips the action: "
+            + "return the value from the action, and assign it afterwards"));
       }
     }
   }

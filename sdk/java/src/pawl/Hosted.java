@@ -11,7 +11,7 @@ final class Hosted extends Layout {
   private final Actor.Factory factory;
 
   static Hosted of(Class<? extends Actor> of, Actor.Factory factory) {
-    if (Modifier.isAbstract(of.getModifiers())) throw new PawlError("bad_method", of.getName() + " is abstract, so it can be called but not hosted");
+    if (Modifier.isAbstract(of.getModifiers())) throw new PawlError("bad_method", of.getName() + " is abstract, so it can be called but not hosted: pass only concrete classes to serve");
     return new Hosted(of, factory, create(of, factory, "blank"));
   }
 

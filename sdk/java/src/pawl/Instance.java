@@ -201,7 +201,7 @@ final class Instance {
     try {
       if (active) actor.deactivate();
     } catch (Exception e) {
-      Log.error("deactivate of " + hosted.type.name + "/" + id + " has thrown", e);
+      Log.error("deactivate of " + hosted.type.name + "/" + id + " threw an exception", e);
     } finally {
       turn.unlock();
     }

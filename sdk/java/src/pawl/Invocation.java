@@ -57,7 +57,8 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
     if (began != null) return began;
     Run run = start == null ? null : Context.maybeRunning("began");
     if (run == null || !run.has(Rule.START_REPLIES)) {
-      throw new PawlError("bad_method", "it is unknown whether a run has begun: a client learns that about its start of a workflow from an engine newer than 0.7, and so does a workflow of edition 3");
+      throw new PawlError("bad_method", "began cannot tell whether this start created a run. "
+          + "Call it only on the result of starting a workflow, from a client or from a workflow of edition 3. It needs an engine newer than 0.7");
     }
     run.link.need("own_runs");
     return Context.request(Message.of("began").with("start", start), run).<Boolean>value(Codec.of(boolean.class), null);
@@ -65,7 +66,8 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
 
   @Override
   public O result() throws X {
-    if (undecided) throw new PawlError("bad_method", "a method or a workflow cannot wait for startNewRun: delegate to a run with an id of its own");
+    if (undecided) throw new PawlError("bad_method", "a method or a workflow cannot wait for the result of startNewRun: "
+        + "use delegate to start a child workflow with an id of its own");
     return Context.request(Message.of("attach").with("inv", id).with("start", start).with("run_token", runToken)).value(result, method);
   }
 

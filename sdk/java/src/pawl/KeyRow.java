@@ -76,7 +76,7 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
 
   private ActionFault endedByCode() {
     return new ActionFault("the code of the transaction has committed or rolled back: leave that to Pawl. "
-        + "Then take back its statements, delete the key " + key + " from pawl_transactions, and resume the invocation");
+        + "Then undo its statements, delete the key " + key + " from pawl_transactions, and resume the invocation");
   }
 
   /** Returns null if there is no row. */

@@ -53,7 +53,8 @@ class Layout {
     fields.removeAll(services);
     if (type.isWorkflow) checkWorkflow(fields);
     if (type.isUndoFunction && !fields.isEmpty()) {
-      throw new PawlError("bad_method", "the undo function " + type.name + " has the field " + fields.get(0).getName() + ", but it has no state: make a constant static, and a service transient");
+      throw new PawlError("bad_method", "the undo function " + type.name + " has the field " + fields.get(0).getName() + ", but an undo function has no state. "
+          + "If the field is a constant, make it static. If it is a service, make it transient");
     }
     fields.forEach(this::add);
     description = describe(fields);
@@ -61,8 +62,9 @@ class Layout {
 
   private void checkWorkflow(List<Field> state) {
     if (!state.isEmpty()) {
-      throw new PawlError("bad_method", "the workflow " + type.name + " has the field " + state.get(0).getName() + ", but a workflow has no state, since it runs again "
-          + "from its top after each long wait: use a local variable, or an actor that it calls. Make a constant static, and a service transient");
+      throw new PawlError("bad_method", "the workflow " + type.name + " has the field " + state.get(0).getName() + ", but a workflow has no state, because it runs again "
+          + "from the start after each long wait: use a local variable, or keep the data in an actor. "
+          + "If the field is a constant, make it static. If it is a service, make it transient");
     }
     Method function = type.named(Workflow.METHOD).reflected();
     if (function.isAnnotationPresent(ReadOnly.class) || function.isAnnotationPresent(Was.class)) {

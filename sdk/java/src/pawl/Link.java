@@ -68,7 +68,7 @@ class Link {
     needLimitsOnRuns(more.stream());
     for (var hosted : more) {
       if (types.computeIfAbsent(hosted.type.name, name -> hosted).type != hosted.type) {
-        throw new PawlError("bad_method", "two classes have the name " + hosted.type.name + ": give one a @Name");
+        throw new PawlError("bad_method", "two classes have the name " + hosted.type.name + ", and Pawl identifies a class by its simple name: give one of them a different name with @Name");
       }
     }
     if (more.stream().anyMatch(hosted -> hosted.type.has(Rule.ENGINE_KNOWS_EDITION))) need("edition");
@@ -205,7 +205,7 @@ class Link {
         }
       }
     } catch (Throwable e) {
-      why = e instanceof PawlError known ? known : new PawlError("unavailable", "the connection to the engine has failed: " + e);
+      why = e instanceof PawlError known ? known : new PawlError("unavailable", "the connection to the engine failed: " + e);
     }
     fail(why);
     deactivations.awaitAll(App.GRACE);

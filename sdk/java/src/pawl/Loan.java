@@ -47,7 +47,8 @@ final class Loan {
       boolean harmless = method.getDeclaringClass() == Object.class || target instanceof Statement && method.getName().equals("close");
       if (ended && !harmless) {
         throw refusal = Misuse.refused(new PawlError("bad_method",
-            "a statement comes after the end of its transaction's code, and does not run: wait for all threads in that code"));
+            "a statement comes after the end of its transaction's code, and does not run: "
+                + "make that code wait for all threads that use the connection"));
       }
       Object value = method.invoke(target, args);
       return Statement.class.isAssignableFrom(method.getReturnType()) ? guarded(value, method.getReturnType()) : value;

@@ -19,7 +19,7 @@ final class Log {
     try {
       LOGGER.log(level, message, cause);
     } catch (RuntimeException | LinkageError ofHandler) {
-      System.err.println("pawl: " + message + " (the logger has thrown " + ofHandler + ")");
+      System.err.println("pawl: " + message + " (the logger threw " + ofHandler + ")");
     }
   }
 }

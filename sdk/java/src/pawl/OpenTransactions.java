@@ -51,7 +51,7 @@ final class OpenTransactions {
     if (Context.get().run() != null || current() == null) return;
     var caller = Place.frameIn(new Throwable().getStackTrace());
     Misuse.logOnce("in a transaction " + caller, caller.map(frame -> Place.of(frame) + ": ").orElse("") + "the " + work + " is sent inside a transaction of the database, "
-        + "and a rollback does not take it back. Send it after the commit, from a @TransactionalEventListener or an afterCommit, "
+        + "and a rollback does not undo it. Send it after the commit, from a @TransactionalEventListener or an afterCommit, "
         + "or make it a part of the transaction with Outbox.tell, Outbox.offer or Outbox.cancel");
   }
 

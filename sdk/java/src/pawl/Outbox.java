@@ -39,7 +39,7 @@ public final class Outbox {
 
   private static void add(Connection tx, Row row) throws SQLException {
     if (tx.getAutoCommit()) {
-      var error = Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so no rollback takes the tell back: "
+      var error = Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so a rollback would not undo the tell: "
           + "pass the connection of your transaction, after setAutoCommit(false), or in Spring pass the Database"));
       if (row.type.has(Rule.MISUSE_IS_ERROR) || App.exploring != null) throw error;
     }
@@ -89,14 +89,14 @@ public final class Outbox {
     }
 
     static Row ofOffer(Ref<?> actor, String name, Object value, String key) {
-      return new Row(actor.actorType(), actor.to(), "@offer", Codec.loose("the offer", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
+      return new Row(actor.actorType(), actor.to(), "@offer", Codec.loose("the event", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
     }
 
     static Row ofNextRun(Target<?, ?> run, String name, Object value, String key) {
       Message start = run.startOfOffer("offerOrStartNext");
       String input = start.has("input") ? Recorded.text(start.get("input")) : "";
       var labels = Map.of("name", name, "key", Objects.requireNonNullElse(key, ""), "input", input);
-      return new Row(run.method.owner(), start.get("to"), "@offer_next_run", Codec.loose("the offer", value), labels);
+      return new Row(run.method.owner(), start.get("to"), "@offer_next_run", Codec.loose("the event", value), labels);
     }
 
     static Row ofCancel(Ref<?> run, String reason) {

@@ -432,7 +432,7 @@ public final class Pawl {
    */
   public static String uniqueId() {
     Run run = Context.get().run();
-    if (run == null || !run.isWorkflow()) throw Context.stray("uniqueId works only in a workflow: in a method, count the starts in the actor's state");
+    if (run == null || !run.isWorkflow()) throw Context.stray("uniqueId works only in a workflow. In a method of an actor, build the id from a counter in one of the actor's fields");
     if (!run.message.has("unique_id")) throw new PawlError("bad_method", "the engine has no unique ids: use an engine that is as new as the SDK");
     return run.message.text("unique_id");
   }

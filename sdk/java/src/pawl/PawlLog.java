@@ -135,7 +135,7 @@ public final class PawlLog<V> implements Iterable<V> {
 
   private Run run() {
     Run run = Context.running("a log");
-    if (run.instance.actor != owner) throw new PawlError("not_in_method", "a log can be used only by the methods of its actor");
+    if (run.instance.actor != owner) throw new PawlError("not_in_method", "a PawlLog can be used only by the methods of its own actor: call one of those methods");
     run.link.need("live");
     return run;
   }

@@ -135,7 +135,7 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
 
   private Run run() {
     Run run = Context.running("a map");
-    if (run.instance.actor != owner) throw new PawlError("not_in_method", "a map can be used only by the methods of its actor");
+    if (run.instance.actor != owner) throw new PawlError("not_in_method", "a PawlMap can be used only by the methods of its own actor: call one of those methods");
     return run;
   }
 }

@@ -62,8 +62,8 @@ public final class Question<T> {
   /** Identifies the question for {@link Pawl#answer}, in a link or for a webhook. A delegate has no id. */
   public String id() {
     if (id != null) return id;
-    throw new PawlError("bad_method", run.isWorkflow() ? "a delegate has no id: wait for it with await, all or any"
-        : "a delegate starts when the method ends: wait for it with onAll, onAny or onAnswer");
+    throw new PawlError("bad_method", run.isWorkflow() ? "the Question that delegate returns has no id: wait for the child with await, all or any"
+        : "a child starts only when the method ends: wait for it with onAll, onAny or onAnswer");
   }
 
   /**
@@ -177,7 +177,7 @@ public final class Question<T> {
   /** Returns its name in a wait, or in the end of a run. */
   Object part(Run of) {
     if (!isDelegate()) return id;
-    if (of != run) throw new PawlError("tail_misuse", "the next step cannot wait for a delegate of another attempt");
+    if (of != run) throw new PawlError("tail_misuse", "the next step cannot wait for a child that another attempt of the method started");
     return (long) number;
   }
 }

@@ -35,6 +35,6 @@ final class Readings {
   /** Throws the error that leaves an undo to another release, if its input or its step's result has lost a member. */
   static void requireWhole(String undo, String what, List<String> lost) {
     if (lost.isEmpty()) return;
-    throw new PawlError("bad_state", "the undo " + undo + " does not fit its step, since its type lacks " + what + lost.get(0) + ": deploy the release that has made the step");
+    throw new PawlError("bad_state", "the undo " + undo + " does not fit its step, since its type lacks " + what + lost.get(0) + ": deploy the release that recorded the step");
   }
 }

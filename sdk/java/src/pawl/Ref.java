@@ -190,7 +190,8 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
 
   private static <R> R replyToStep(Message offer, Class<R> reply) {
     if (!Context.get().run().isWorkflow()) {
-      throw Misuse.refused(new PawlError("bad_method", "a request counts at once, whatever becomes of the method: make it inside act, or in a workflow"));
+      throw Misuse.refused(new PawlError("bad_method", "request cannot be called directly in a method of an actor, "
+          + "because it takes effect at once, even if the method then fails: call it inside act, or in a workflow"));
     }
     Run run = Context.inWorkflow("request");
     run.link.need("requests");
@@ -199,7 +200,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   static Message offerOf(String name, Object value, String key) {
-    return Message.of("offer").with("name", name).with("value", Codec.loose("the offer", value)).with("key", key);
+    return Message.of("offer").with("name", name).with("value", Codec.loose("the event", value)).with("key", key);
   }
 
   /** Answers the open question of this actor that has a name. See {@link Pawl#answer}. */
@@ -307,7 +308,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
 
   private <O, X extends Exception> Invocation<O, X> findRun(Serializable function) {
     ActorMethod method = ActorType.of(type).referred(function);
-    if (!method.owner().isWorkflow) throw new PawlError("bad_method", method.owner().name + " is no workflow: attach to its invocation by the id that start has returned");
+    if (!method.owner().isWorkflow) throw new PawlError("bad_method", method.owner().name + " is not a workflow: call Pawl.attach with the id of the Invocation that start returned");
     Context.need("workflows");
     return new Invocation<>(Context.request(Message.of("find").with("to", to()).with("method", method.name())).id(), method.result(), method);
   }

@@ -266,7 +266,7 @@ final class Run implements Runnable {
   private void logBug(Throwable e) {
     Runnable ofAction = actionExceptions.get(e);
     if (ofAction != null) ofAction.run();
-    else if (!(e instanceof Failure)) Log.error(this + " has thrown, in invocation " + message.text("inv") + " of " + actor(), e);
+    else if (!(e instanceof Failure)) Log.error(this + " threw an exception, in invocation " + message.text("inv") + " of " + actor(), e);
   }
 
   /** Sends the changes so far, as soon as the method waits: a call is about to come back to the actor. */
@@ -330,7 +330,7 @@ final class Run implements Runnable {
   }
 
   private PawlError tailMisuse() {
-    return new PawlError("tail_misuse", this + " goes on after its tail call: write return ref.tail(...)");
+    return new PawlError("tail_misuse", this + " continues after its tail call. A tail call must be the last thing that a method does: write return ref.tail(...)");
   }
 
   private PawlError readOnly(String deed) {

@@ -219,7 +219,7 @@ public final class Runs {
 
   static void setLabel(String key, String value) {
     Run run = Context.maybeRunning("setLabel");
-    if (run == null || !run.isWorkflow()) throw Misuse.refused(new PawlError("bad_method", "setLabel works only in a workflow: an actor is found by an index"));
+    if (run == null || !run.isWorkflow()) throw Misuse.refused(new PawlError("bad_method", "setLabel works only in a workflow. To find actors, mark a field with @Indexed"));
     Context.need("operate");
     run.effect(Message.of("label").with("name", Objects.requireNonNull(key, "the key of a label")).with("text", value));
   }

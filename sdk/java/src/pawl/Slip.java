@@ -15,7 +15,7 @@ enum Slip {
       "kotlin/random/Random\\$Default\\."),
   UUID("makes an id with %s: write Pawl.uuid()", "java/util/UUID\\.randomUUID"),
   ORDER("depends on the order of a %s, which differs between processes: use a List, a TreeSet or a TreeMap"),
-  TIMER("waits with %s, which begins again in each replay: write Workflow.sleep(name, duration)",
+  TIMER("waits with %s, which would wait again in each replay: write Workflow.sleep(name, duration)",
       "java/(lang/Thread|util/concurrent/TimeUnit)\\.sleep", "java/util/concurrent/locks/LockSupport\\.park(Nanos|Until)",
       "java/util/(Timer|concurrent/Scheduled\\w+)\\.schedule", "java/util/concurrent/CompletableFuture\\.(delayedExecutor|orTimeout|completeOnTimeout)"),
   THREAD("uses a thread with %s: write parallel or parallelMap",

@@ -56,7 +56,7 @@ public final class TestScope implements AutoCloseable {
   static Link newLink(Options options) {
     synchronized (OPEN) {
       if (OPEN.stream().anyMatch(scope -> scope.overlapped)) {
-        throw new PawlError("bad_method", "a JVM has one engine at a time, and other tests run beside this one: "
+        throw new PawlError("bad_method", "other tests run in parallel with this one, but a JVM has one engine at a time: "
             + "mark the classes of tests that use Pawl with @Isolated, or run tests in parallel in several JVMs, as with Surefire's forkCount");
       }
       var link = new TestLink(options, OPEN.isEmpty() ? null : OPEN.get(OPEN.size() - 1).thread);

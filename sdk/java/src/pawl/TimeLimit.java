@@ -54,7 +54,7 @@ final class TimeLimit {
       close();
     }
     own.timedOut = run.link.can("tries");
-    throw new Retry("the try has " + late.join() + "s");
+    throw new Retry("the attempt " + late.join() + "s");
   }
 
   /** Ends both time-outs for the rest of the try, unless one has passed. */

@@ -40,8 +40,8 @@ final class TryInput<I> {
   I take() {
     if (run.type().has(Rule.OWN_INPUTS)) return Structure.copyOf(value);
     if (taken && run.type().has(Rule.CHANGED_INPUTS_ARE_NAMED) && hasChanged()) {
-      Misuse.logOnce("input " + run + what, "in " + run + ", a try has changed " + what + ", which the next try gets: change a copy, "
-          + "or declare @Edition(3), in which each try gets one");
+      Misuse.logOnce("input " + run + what, "in " + run + ", an attempt changed " + what + ", and the next attempt gets the changed value: change a copy, "
+          + "or declare @Edition(3), in which each attempt gets its own copy");
     }
     taken = true;
     return value;

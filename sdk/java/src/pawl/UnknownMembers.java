@@ -37,7 +37,7 @@ final class UnknownMembers {
     if (paths.isEmpty() || Check.changedOnPurpose().contains(field)) return false;
     for (String path : paths) {
       Misuse.logOnce(field + path.substring(path.lastIndexOf('.')),
-          path + " is recorded for the actor \"" + id + "\", but its type lacks that member. Writes keep it, unless PAWL_CHECK_IGNORE names " + field);
+          path + " is recorded for the actor \"" + id + "\", but its type lacks that field. Writes keep it, unless PAWL_CHECK_IGNORE names " + field);
     }
     return true;
   }
@@ -89,8 +89,8 @@ final class UnknownMembers {
         return;
       }
       find("", recorded.subList(from, to), known.subList(from, to), member -> {
-        throw new PawlError("bad_state", field + " has the recorded member " + member.substring(member.lastIndexOf('.') + 1) + ", which its type lacks, and several "
-            + "neighbouring elements of a list have changed: restore the field, or set PAWL_CHECK_IGNORE=" + field + " to drop the member");
+        throw new PawlError("bad_state", field + " has the recorded field " + member.substring(member.lastIndexOf('.') + 1) + ", which its type lacks, and several "
+            + "neighboring elements of a list have changed: restore the field, or set PAWL_CHECK_IGNORE=" + field + " to drop the field");
       });
     });
     return merged;

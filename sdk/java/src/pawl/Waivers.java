@@ -20,7 +20,7 @@ final class Waivers {
   static void parkUnlessWaived(Run run, String cause, String why) {
     Waivers waivers = run.replay == null ? null : run.replay.waivers;
     if (waivers != null && waivers.accepts) waive(run, cause);
-    if (waivers == null || !waivers.causes.contains(shortened(cause))) throw run.park(why + ", or resume it with --accept recorded to go on as the code is");
+    if (waivers == null || !waivers.causes.contains(shortened(cause))) throw run.park(why + ", or resume it with --accept recorded to continue with the code as it is");
   }
 
   static void waive(Run run, String cause) {
