@@ -103,7 +103,7 @@ class RunningTest {
     String said = logged(() -> of("handing").call(Case::handOff));
     assertTrue(said.matches("act works only in a workflow or a method of an actor, on the thread .* inside one action \\(RunningTest.java:\\d+\\)"), said);
     assertEquals(List.of(1), of("handing").call(Case::peek));
-    failsAnExploration("on its thread", () -> of("handing").call(Case::handOff));
+    failsAnExploration("on the thread that Pawl runs it on", () -> of("handing").call(Case::handOff));
     said = logged(inside("nesting", self -> act("model", String.class, key -> assertThrows(PawlError.class, () -> act("tool", k -> {})).code()))::call);
     assertTrue(said.contains("act is used inside the action \"model\""), said);
   }

@@ -1,4 +1,7 @@
 package pawl;
 
-/** An option of {@link Pawl#act}: one {@link Backoff}, one {@link Declaration}, and up to four of {@link Limit}. */
+/**
+ * An option of an action. {@link Pawl#act} and {@link Pawl#actOn} take one {@link Backoff}, one {@link Declaration}, and up to four
+ * {@link Limit}s.
+ */
 public sealed interface ActOption permits Backoff, Declaration, Limit {}

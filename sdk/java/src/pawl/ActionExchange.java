@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 final class ActionExchange implements AutoCloseable {
   private final Run run;
   private final Turns turns; // null in a method
-  private String key; // of the try that runs without the turn, or null
+  private String key; // of the attempt that runs without the turn, or null
   private boolean finishes; // that try runs to its answer
 
   ActionExchange(Run run) {
@@ -14,7 +14,7 @@ final class ActionExchange implements AutoCloseable {
     turns = run.turns;
   }
 
-  /** Sends act or acted, and returns the answer: the key of the next try, or the action's end. */
+  /** Sends act or acted, and returns the answer: the key of the next attempt, or the action's end. */
   Message request(Message m) {
     if (turns == null) return Context.request(m).answer();
     var done = new CompletableFuture<Message>();
@@ -55,7 +55,7 @@ final class ActionExchange implements AutoCloseable {
     if (run.replay != null) keyed(acted).with("now", run.replay.advance());
     key = null;
     Message end = run.report(acted);
-    end.members().remove("key"); // in an answer it would permit another try
+    end.members().remove("key"); // in an answer it would permit another attempt
     return end;
   }
 
@@ -63,7 +63,7 @@ final class ActionExchange implements AutoCloseable {
     return run.replay == null ? m : m.with("key", key);
   }
 
-  /** Takes the turn back after a try whose end could not be sent. */
+  /** Regains the turn after an attempt whose end could not be sent. */
   @Override
   public void close() {
     if (key == null) return;

@@ -4,25 +4,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 
-/** One try of an action, and its progress. */
+/** One attempt of an action, and its progress. */
 final class ActionTry {
-  final long turn; // tells the tries of an action apart
+  final long turn; // tells the attempts of an action apart
   final String key;
   private final String token; // null with an engine that has no tokens
-  private final Json saved; // null unless an earlier try has saved progress
+  private final Json saved; // null unless an earlier attempt has saved progress
   volatile long progressedAt = System.nanoTime();
-  final boolean finishes; // only its time-out and the end of the attempt interrupt it
-  volatile boolean late; // its time-out has passed
-  volatile boolean knowsOfStop; // its code has learnt of that, or of a cancel
-  TimeLimit limit; // null without a time-out
-  boolean timedOut; // the engine is told that the time-out has ended it
+  final boolean finishes; // only its timeout and the end of the attempt interrupt it
+  volatile boolean late; // its timeout has passed
+  volatile boolean knowsOfStop; // its code has learned of that, or of a cancellation
+  TimeLimit limit; // null without a timeout
+  boolean timedOut; // the engine is told that the timeout has ended it
   boolean inTransaction;
   boolean rolledBack; // the database has rejected the work of that transaction, which has certainly not committed
   boolean foundKeyClosed;
   boolean hasClosedKey;
-  final String closesUnless; // if a refusal closes the key of that transaction: the classes of SQLSTATE that are no refusals
+  final String closesUnless; // if a declared error closes the key of that transaction: the classes of SQLSTATE that are no declared errors
 
-  /** The permit is the answer that allows the try. */
+  /** The permit is the answer that allows the attempt. */
   ActionTry(Message permit) {
     turn = permit.number("turn");
     key = permit.text("key");

@@ -72,7 +72,7 @@ final class Actions {
     }
   }
 
-  /** Runs the try that the engine has permitted, and returns the answer to its end. */
+  /** Runs the attempt that the engine has permitted, and returns the answer to its end. */
   private Message tryOnce(Message permit, Pawl.Action<?> code, Backoff policy) {
     var own = new ActionTry(permit);
     var inside = new Context(run, Context.get().labels(), name, own, Context.get().cleansUp());
@@ -85,7 +85,7 @@ final class Actions {
       if (strayInterrupt()) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
     } catch (Throwable thrown) {
       Throwable e = Errors.unwrapped(thrown, null);
-      if (e instanceof AttemptOver) run.check(); // it is no ending of the try
+      if (e instanceof AttemptOver) run.check(); // it is no ending of the attempt
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
       return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && (own.finishes || !run.interrupted)), policy);
     }
@@ -95,10 +95,10 @@ final class Actions {
 
   /** Logs an exception with its own stack, which error trackers need. */
   private void log(Throwable e) {
-    Log.error("the action \"" + name + "\" of " + run.actor() + " threw an exception, in invocation " + run.message.text("inv"), e);
+    Log.error("the action \"" + name + "\" of " + run.actor() + " has thrown, in invocation " + run.message.text("inv"), e);
   }
 
-  /** Clears and reports an interrupt that is not Pawl's. Those of a cancel and a time-out end with the code of the action. */
+  /** Clears and reports an interrupt that is not Pawl's. Those of a cancellation and a timeout end with the code of the action. */
   private boolean strayInterrupt() {
     return !run.over && Thread.interrupted();
   }
@@ -116,7 +116,7 @@ final class Actions {
     return Message.of("acted").with("name", name);
   }
 
-  /** Returns the report of a failed try. The code and the detail of a refusal describe all but its cause. */
+  /** Returns the report of a failed attempt. The code and the detail of a declared error describe all but its cause. */
   private Message acted(Ending ending, Throwable e, Backoff policy) {
     var error = new Message().with(Errors.ending(Errors.inDoubt(e, false), null).<Message>get("error"));
     boolean needed = e instanceof Failure f ? f.problem == null && f.getCause() != null : run.isWorkflow() && !(e instanceof Retry);
@@ -125,7 +125,7 @@ final class Actions {
     return run.link.can("endings") ? acted : acted.with(ending.forOlderEngine(run.type().has(Rule.DECLARED_REFUSALS)));
   }
 
-  /** Returns the cause that the code gets if this try spends the attempts, or null. A Failure is none, since it would pass for a refusal. */
+  /** Returns the cause that the code gets if this attempt spends the attempts, or null. A Failure is none, since it would pass for a declared error. */
   private Json lastThrown(Ending ending, Backoff policy) {
     if (!policy.members.has("attempts") || ending.error() instanceof Failure) return null;
     return Thrown.encode(ending.own().timedOut ? new TimeoutException(ending.error().getMessage()) : ending.error(), run.type().of.getClassLoader());
@@ -205,7 +205,7 @@ final class Actions {
     return e;
   }
 
-  /** Reports the exception of a try. Returns the answer that permits the next try, or throws the error that the method gets. */
+  /** Reports the exception of an attempt. Returns the answer that permits the next attempt, or throws the error that the method gets. */
   private Message failed(Ending ending, Backoff policy) {
     Throwable e = ending.error();
     if (run.type().has(Rule.DECLARED_REFUSALS) && ending.isUnexplained()) {

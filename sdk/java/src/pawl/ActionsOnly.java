@@ -4,7 +4,10 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
-/** Declares that the methods touch the outside world only in actions. A call then needs one commit instead of two. */
+/**
+ * Promises that this actor's methods touch other systems only inside actions. Pawl can then run each call with one commit instead of two,
+ * which makes calls faster.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @java.lang.annotation.Target(ElementType.TYPE)
 public @interface ActionsOnly {}

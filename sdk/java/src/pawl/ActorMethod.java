@@ -33,7 +33,7 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
       }
     }
     Codec input = parameter == null ? null : Codec.of(parameter, "the input of " + name);
-    if (wrapper != null) AnswerDecoders.register(parameter); // for the questions that an earlier process has asked
+    if (wrapper != null) AnswerDecoders.register(parameter); // for the waits that an earlier process opened
     return new ActorMethod(owner, m, input, wrapper, Codec.of(shape.resolve(m.getGenericReturnType()), "the result of " + name), errors);
   }
 

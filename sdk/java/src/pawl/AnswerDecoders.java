@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The types of answers that this process knows. A constructor may refuse a value that fits its schema, so the engine lets a
- * host decode an answer before that counts. A refused answer then leaves the question open.
+ * host decode an answer before that counts. A rejected event then leaves the wait open.
  */
 final class AnswerDecoders {
   private static final Map<String, Codec> BY_NAME = new ConcurrentHashMap<>();

@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The JSON Schema of a type that has a codec, by which the engine checks the answers to a question. */
+/** The JSON Schema of a type that has a codec, by which the engine checks the events for a wait. */
 final class AnswerSchema {
   private static final Message TIME = typed("string").with("format", "date-time");
   private static final Map<Class<?>, Message> SCALARS = Map.ofEntries(
@@ -59,7 +59,7 @@ final class AnswerSchema {
     return BY_CLASS.get(type);
   }
 
-  /** An answer may leave members out. That of a record with a primitive component needs at least one, or it would be a "no". */
+  /** An event may leave fields out. An event for a record with a primitive field needs at least one, or it would be a "no". */
   static Json ofAnswer(Shape shape) {
     boolean needsMember = shape.raw().isRecord() && !Jackson.converts(shape.raw()) && shape.fields().stream().anyMatch(f -> f.getType().isPrimitive());
     var schema = new AnswerSchema();

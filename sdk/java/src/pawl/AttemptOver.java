@@ -20,7 +20,7 @@ final class AttemptOver extends Error {
     if (caught < ENDLESS) return;
     if (caught == ENDLESS) {
       Context.stray("the workflow " + run + " cannot leave memory, since a loop catches the Error that ends its waits: catch Exception, not Throwable");
-      if (run.link instanceof ExploringLink) run.postpone("its code does not end"); // so that the scenario comes to its verdict
+      if (run.link instanceof ExploringLink) run.postpone("its code does not end"); // so that the scenario reaches its verdict
     }
     new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS).join(); // an interrupt would end a sleep
   }

@@ -2,5 +2,10 @@ package pawl;
 
 import java.util.List;
 
-/** The ids of the runs that {@link Ref#backfillSchedule} has started, and of those that it has found, the earliest first. */
+/**
+ * The result of {@link Ref#backfillSchedule}. Both lists have the earliest firing first.
+ *
+ * @param started the ids of the runs that the backfill started
+ * @param found the ids of the runs that already existed
+ */
 public record Backfilled(List<String> started, List<String> found) {}

@@ -8,8 +8,15 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * A policy for retries: {@code new Backoff().attempts(8).timeout(ofSeconds(10)).on(Busy.class)}. It is immutable. See
- * {@link Retried}, and the last parameters of {@link Pawl#act}.
+ * A retry policy: how often Pawl retries, how long it waits in between, and how long one attempt may take. It is immutable, so each method
+ * returns a changed copy.
+ *
+ * <pre>{@code
+ * new Backoff().attempts(8).timeout(Duration.ofSeconds(10))
+ * }</pre>
+ *
+ * <p>Pass it to {@link Pawl#actOn} as an option, or attach it to a method with {@link Retried}. For the policy of all actions, see
+ * {@link DefaultPolicy}.
  */
 public final class Backoff implements ActOption {
   static final Backoff NONE = new Backoff();
@@ -19,7 +26,7 @@ public final class Backoff implements ActOption {
   final Duration progressTimeout;
   private final Predicate<Throwable> on;
 
-  /** Tries without end, after waits that double from 100 ms to a minute. */
+  /** Creates a policy with no limit on the attempts. The waits between attempts double from 100 ms to one minute. */
   public Backoff() {
     this(new Message(), null, null, e -> false);
   }
@@ -31,57 +38,74 @@ public final class Backoff implements ActOption {
     this.on = on;
   }
 
-  /** After so many attempts the error stays. */
+  /**
+   * Limits the number of attempts, including the first. When they are used up, Pawl stops retrying. In edition 3, an action whose last attempt
+   * threw an undeclared exception then parks the invocation.
+   */
   public Backoff attempts(int most) {
     if (most <= 0) throw new IllegalArgumentException("attempts of a backoff must be positive; it is " + most);
     return new Backoff(new Message().with(members).with("attempts", most), timeout, progressTimeout, on);
   }
 
-  /** Sets the first wait. */
+  /** Sets the wait before the first retry. Each further wait doubles, up to {@link #max}. The default is 100 ms. */
   public Backoff first(Duration wait) {
     return new Backoff(with("first", wait), timeout, progressTimeout, on);
   }
 
-  /** Sets the longest wait. */
+  /** Sets the longest wait between two attempts. */
   public Backoff max(Duration wait) {
     return new Backoff(with("max", wait), timeout, progressTimeout, on);
   }
 
   /**
-   * Interrupts the thread of a try. That has then failed whatever it returns, and the next one waits for its code. In edition 3 the result of an
-   * action still counts if its code has not learnt of the time-out. There, no cancel interrupts a try that has this time-out, no
-   * {@link #progressTimeout}, and an undo or {@link Declaration#AT_MOST_ONCE}.
+   * Limits how long one attempt may take. When the time is up, Pawl interrupts the thread. The next attempt starts only after the interrupted
+   * code has returned.
+   *
+   * <p>An attempt that timed out counts as failed, whatever it returns. There is one exception in edition 3: the late result of an action
+   * counts if its code never noticed the timeout.
+   *
+   * <p>In edition 3, a cancellation does not interrupt an action that has this timeout, no {@link #progressTimeout}, and either an undo or
+   * {@link Declaration#AT_MOST_ONCE}. Pawl lets that attempt finish, to learn whether it took effect.
    */
   public Backoff timeout(Duration limit) {
     return new Backoff(with("timeout", limit), limit, progressTimeout, on);
   }
 
-  /** Ends a try of an action as {@link #timeout} does, if the try has not called {@link Pawl#saveProgress} or {@link Pawl#commitProgress} for so long. */
+  /**
+   * Ends an attempt of an action, as {@link #timeout} does, if it has not called {@link Pawl#saveProgress} or {@link Pawl#commitProgress} for
+   * this long. Use it to detect that a long action hangs.
+   */
   public Backoff progressTimeout(Duration limit) {
     return new Backoff(with("progress_timeout", positive("progressTimeout", limit)), timeout, limit, on);
   }
 
   /**
-   * Tries an action until it has a value or a {@link Failure}: any other exception counts like an error of the network. Without {@link #max}, the longest
-   * wait grows to a tenth of the trouble's age, and at most to 15 minutes. Give {@link Declaration#AT_MOST_ONCE} to an action whose provider takes no idempotency key.
+   * Retries an action until it returns a value or throws a {@link Failure}, by treating every other exception like a network error. Edition 3
+   * does that for all actions, so you need this method only in older editions.
+   *
+   * <p>Unless you set {@link #max}, the longest wait grows to a tenth of the time for which the action has been failing, up to 15 minutes. If
+   * your provider takes no idempotency key, a retry could repeat the effect: give that action {@link Declaration#AT_MOST_ONCE}.
    */
   public Backoff patient() {
     return new Backoff(new Message().with(members).with("patient", true), timeout, progressTimeout, on);
   }
 
   /**
-   * Sets the time for which the provider remembers an idempotency key: by default 23 hours if the policy is patient, and else unlimited. An action in
-   * doubt whose key is older parks its invocation until an operator settles it.
+   * Sets how long your provider remembers an idempotency key. After that time, a retry could repeat the effect. So if the action is still in
+   * doubt (it may or may not have taken effect), Pawl parks the invocation until an operator settles the action by stating what happened.
+   *
+   * <p>The default is 23 hours in edition 3 and with {@link #patient}. Otherwise there is no limit.
    */
   public Backoff keyLife(Duration life) {
     return new Backoff(with("key_life", positive("keyLife", life)), timeout, progressTimeout, on);
   }
 
-  /** Adds exceptions to those that are tried again. */
+  /** Also retries the exceptions that match a predicate, such as a {@link Failure} that would otherwise be final. */
   public Backoff on(Predicate<Throwable> selection) {
     return new Backoff(members, timeout, progressTimeout, on.or(selection));
   }
 
+  /** Also retries the exceptions of this class and its subclasses, such as a {@link Failure} that would otherwise be final. */
   public Backoff on(Class<? extends Throwable> type) {
     return on(type::isInstance);
   }
@@ -97,7 +121,7 @@ public final class Backoff implements ActOption {
     return text.isEmpty() ? this : setter.apply(this, Durations.parse("a duration in @DefaultPolicy", text));
   }
 
-  /** Returns this policy with the members that it leaves to a default policy. A default wait yields to a contradicting own wait. */
+  /** Returns this policy with the settings that it leaves to a default policy. A default wait yields to a contradicting own wait. */
   Backoff under(Backoff defaults) {
     if (defaults == NONE) return this;
     Message theirs = defaults.members;

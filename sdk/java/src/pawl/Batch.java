@@ -3,12 +3,12 @@ package pawl;
 import java.time.Duration;
 
 /**
- * Says when a batch of events is complete: as soon as one of its limits is reached. The times count from the moments at which the
- * events were sent. Without both times, a batch has the events that are there. See {@link Workflow#receiveBatch}.
+ * Says when {@link Workflow#receiveBatch} stops collecting events: as soon as one of these limits is reached. The times count from when the
+ * events were sent. If both times are null, the batch has the events that have already arrived.
  *
- * @param most the events of a full batch, from 1 to 1,000. A batch is also full with the event that reaches 1 MiB
- * @param quiet the time without a further event, or null for no such limit
- * @param longest the time after the first event, or null for no such limit
+ * @param most the most events in a batch, from 1 to 1,000. A batch also ends with the event that brings its size to 1 MiB
+ * @param quiet ends the batch when no further event arrives for this long; null for no such limit
+ * @param longest ends the batch this long after its first event; null for no such limit
  */
 public record Batch(int most, Duration quiet, Duration longest) {
   Message members() {

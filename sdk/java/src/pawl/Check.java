@@ -48,7 +48,7 @@ final class Check {
     return Stream.of(System.getenv().getOrDefault("PAWL_CHECK_IGNORE", "").split("[\\s,]+")).filter(name -> !name.isEmpty()).toList();
   }
 
-  /** Logs the misfits of types that a link has begun to host. After a second it continues in the background. */
+  /** Logs the misfits of types that a link started to host. After a second it continues in the background. */
   static void warn(Link link, List<? extends Layout> hosted) {
     var ignore = changedOnPurpose();
     if (hosted.isEmpty() || ignore.contains("*")) return;

@@ -6,9 +6,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Parks the run of a {@link Workflow} after an unexpected exception, and when a replay differs from the record: a step has another
- * input, or a recorded effect is not reached. Nothing is undone, so a corrected release can resume the run. The exception of an
- * action arrives with its own class.
+ * Makes Pawl park the run of a {@link Workflow} after an unexpected exception or a nondeterministic replay, in which a step has a different
+ * input or the code does not reach a recorded effect. No undo runs, so the run can continue on a fixed release. Also, the exception of an
+ * action reaches the workflow with its own class.
  *
  * <p>Deprecated: declare {@link Edition} 3, in which every workflow is checked.
  */

@@ -80,7 +80,7 @@ final class ClassBytes {
     bytes.position(bytes.position() + count);
   }
 
-  /** Returns the member that the instruction at an offset names. */
+  /** Returns the field or method that the instruction at an offset names. */
   Member memberAt(int instruction) {
     return member(bytes.getChar(instruction + 1));
   }

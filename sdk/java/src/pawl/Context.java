@@ -3,7 +3,7 @@ package pawl;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** The run, labels and action of the code on a thread. Each may be null. The try is null outside of actions. */
+/** The run, labels and action of the code on a thread. Each may be null. The ActionTry is null outside of actions. */
 record Context(Run run, Map<String, String> labels, String action, ActionTry own, boolean cleansUp) {
   private static final Context OUTSIDE = new Context(null, null, null);
   private static final ThreadLocal<Context> CURRENT = ThreadLocal.withInitial(() -> OUTSIDE);
@@ -17,7 +17,7 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
     return run != null && run.isWorkflow() && action == null ? run : null;
   }
 
-  /** Reports whether a cancel interrupts this code. */
+  /** Reports whether a cancellation interrupts this code. */
   boolean takesCancels() {
     return action != null && !cleansUp && (own == null || !own.finishes);
   }

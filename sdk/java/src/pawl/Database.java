@@ -8,57 +8,75 @@ import java.util.concurrent.CompletionException;
 import javax.sql.DataSource;
 
 /**
- * Makes the transactions of your own PostgreSQL usable as actions: {@code new Database(dataSource)}. The database needs the
- * table that {@code pawl database schema} prints. It is immutable, and safe for concurrent use.
+ * Runs a transaction in your own PostgreSQL as an action that commits exactly once, even if Pawl retries it:
+ * {@code new Database(dataSource).transact(...)}. In a plain action, a crash just after the commit would run the statements again.
+ *
+ * <p>The database needs the table {@code pawl_transactions}, whose definition {@code pawl database schema} prints. A Database is immutable,
+ * and safe for concurrent use.
  */
 public final class Database {
-  /** The code of a transaction. It must not commit, roll back or close the connection, which dies with the code. */
+  /**
+   * The code of a transaction. Do not commit, roll back or close the connection: Pawl does that. The connection stops working when this code
+   * returns.
+   */
   public interface Statements<T> {
     T run(Connection tx) throws Exception;
   }
 
-  /** The code of a transaction without a result. */
+  /** The code of a transaction that has no result. The rules of {@link Statements} apply. */
   public interface VoidStatements extends Serializable {
     void run(Connection tx) throws Exception;
   }
 
-  /** The code of a transaction with an input. */
+  /** The code of a transaction that takes an input. The rules of {@link Statements} apply. */
   public interface StatementsOn<I, T> {
     T run(Connection tx, I input) throws Exception;
   }
 
-  /** The code of a transaction with an input, and without a result. */
+  /** The code of a transaction that takes an input and has no result. The rules of {@link Statements} apply. */
   public interface VoidStatementsOn<I> extends Serializable {
     void run(Connection tx, I input) throws Exception;
   }
 
-  /** The code that takes back a transaction, whose result it gets. */
+  /** The code that undoes a committed transaction, for {@link #revert}. It gets the result of that transaction. */
   public interface Reversal<T> extends Serializable {
     void run(Connection tx, T result) throws Exception;
   }
 
-  /** The transactions of a framework, which belong to threads. The starter for Spring Boot has an implementation. */
+  /**
+   * Connects Pawl to a framework that binds transactions to threads. The Spring Boot starter has an implementation, so you need this interface
+   * only for another framework. Install it with {@link #use}.
+   */
   public interface Framework {
     /**
-     * Runs code in a new transaction, which the framework's own statements on this thread join. It returns only after the commit,
-     * and rolls back after any exception. It throws a {@link Retry} if the connection has failed, or if an exception follows the commit.
+     * Runs code in a new transaction, which the framework's own statements on this thread must join. It must return only after the commit, and
+     * roll back after any exception. It must throw a {@link Retry} if the connection failed, or if an exception occurs after the commit.
      */
     <T> T inNewTransaction(DataSource source, Statements<T> code) throws Exception;
 
-    /** Returns the connection of this thread's open transaction on a source. The caller does not close it. */
+    /** Returns the connection of this thread's open transaction on a data source, or empty if there is none. Pawl does not close it. */
     Optional<Connection> connection(DataSource source);
 
-    /** Returns an object that stands for this thread's open transaction, or null if there is none that can write and can still be rolled back. */
+    /**
+     * Returns an object that identifies this thread's open transaction. It returns null unless there is a transaction that can write and can
+     * still be rolled back.
+     */
     Object current();
 
-    /** Call it right after the commit. It throws a {@link Retry} if PostgreSQL has warned that no synchronous replica has the commit. */
+    /**
+     * Throws a {@link Retry} if PostgreSQL warned that no synchronous replica confirmed the commit. Your implementation must call it right
+     * after each commit.
+     */
     static void checkCommit(Connection committed) {
       if (!Transaction.isUnconfirmed(Unchecked.call(() -> committed.isClosed() ? null : committed.getWarnings()))) return;
       throw new Retry("no synchronous replica has confirmed the commit: start the replica, or clear synchronous_standby_names");
     }
   }
 
-  /** Lets a framework begin and end the transactions of each Database in this process. With null, Pawl does that with JDBC. */
+  /**
+   * Makes a framework begin and end the transactions of every Database in this process. With null, which is the default, Pawl uses plain JDBC.
+   * The Spring Boot starter calls this for you.
+   */
   public static void use(Framework framework) {
     OpenTransactions.framework = framework;
   }
@@ -66,7 +84,7 @@ public final class Database {
   final DataSource source;
   private final String isolation; // or null
 
-  /** Its transactions have the isolation level of the connection. */
+  /** Creates a Database whose transactions use the default isolation level of the data source's connections. */
   public Database(DataSource source) {
     this(Objects.requireNonNull(source), null);
   }
@@ -76,7 +94,7 @@ public final class Database {
     this.isolation = isolation;
   }
 
-  /** Returns a Database whose transactions have a level such as {@link Connection#TRANSACTION_SERIALIZABLE}. */
+  /** Returns a copy whose transactions use this isolation level, such as {@link Connection#TRANSACTION_SERIALIZABLE}. */
   public Database isolation(int level) {
     return new Database(source, switch (level) {
       case Connection.TRANSACTION_READ_COMMITTED -> "READ COMMITTED";
@@ -87,30 +105,37 @@ public final class Database {
   }
 
   /**
-   * Runs code in a transaction, as the action with this name. Its statements commit once, together with its result, however
-   * often the action is tried. If they have committed before, the stored result is returned instead.
+   * Runs code in a transaction that commits exactly once, as an action with this name. Pawl stores the result in the same transaction. If an
+   * earlier attempt already committed, you get that stored result and the code is skipped.
    *
-   * <p>The code runs again after a serialization failure, a deadlock, a time-out and a lost connection, so it should have no
-   * effect outside of the transaction. Any other exception rolls the transaction back, and means the same as in {@link
-   * Pawl#act}. The undo may be null; the method that it names should call {@link #revert}.
+   * <p>Pawl runs the code again after a serialization failure, a deadlock, a timeout or a lost connection, so the code should have no effect
+   * outside of the transaction. Any other exception rolls the transaction back, and is handled as in {@link Pawl#act}.
+   *
+   * @param undo a method that calls {@link #revert}, or null
    */
   public <T> T transact(String name, Class<T> result, Statements<T> code, Target<?, ?> undo, ActOption... options) {
     return transact(name, Codec.of(result), code, undo, options);
   }
 
+  /** Runs code in a transaction that commits exactly once. See {@link #transact(String, Class, Statements, Target, ActOption...)}. */
   public <T> T transact(String name, Class<T> result, Statements<T> code) {
     return transact(name, result, code, null);
   }
 
-  /** The result has a generic type: {@code new TypeOf<List<Long>>() {}}. */
+  /**
+   * Runs a transaction whose result has a generic type, such as {@code new TypeOf<List<Long>>() {}}. See
+   * {@link #transact(String, Class, Statements, Target, ActOption...)}.
+   */
   public <T> T transact(String name, TypeOf<T> result, Statements<T> code, Target<?, ?> undo, ActOption... options) {
     return transact(name, result.codec(), code, undo, options);
   }
 
+  /** Runs code in a transaction that commits exactly once. See {@link #transact(String, Class, Statements, Target, ActOption...)}. */
   public <T> T transact(String name, TypeOf<T> result, Statements<T> code) {
     return transact(name, result, code, null);
   }
 
+  /** Runs code in a transaction that commits exactly once. See {@link #transact(String, Class, Statements, Target, ActOption...)}. */
   public void transact(String name, VoidStatements code, Target<?, ?> undo, ActOption... options) {
     transact(name, Void.class, tx -> {
       if (!DroppedWork.runAndAwait(code, tx)) code.run(tx);
@@ -118,30 +143,50 @@ public final class Database {
     }, undo, options);
   }
 
+  /** Runs code in a transaction that commits exactly once. See {@link #transact(String, Class, Statements, Target, ActOption...)}. */
   public void transact(String name, VoidStatements code) {
     transact(name, code, null);
   }
 
   /**
-   * Is {@link #transact} with an input, which must be data: {@code transactOn("status", this::mark, "paid")}. Prefer it in a {@link
-   * Workflow}, whose replay then finds the transaction by its name and its input, as with {@link Pawl#actOn}. The undo may be null.
+   * Runs code with an input in a transaction that commits exactly once. Example: {@code transactOn("status", this::mark, "paid")}. It works
+   * like {@link #transact}, and also records the input, which must be a value that Pawl can store as JSON.
+   *
+   * <p>Prefer it in a {@link Workflow}, because a replay then identifies the transaction by its name and its input, as with
+   * {@link Pawl#actOn}. The undo may be null.
    */
   public <I, T> T transactOn(String name, Class<T> result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption... options) {
     return transactOn(name, Codec.of(result), code, input, undo, options);
   }
 
+  /**
+   * Runs code with an input in a transaction that commits exactly once. See
+   * {@link #transactOn(String, Class, StatementsOn, Object, Target, ActOption...)}.
+   */
   public <I, T> T transactOn(String name, Class<T> result, StatementsOn<I, T> code, I input) {
     return transactOn(name, result, code, input, null);
   }
 
+  /**
+   * Runs code with an input in a transaction that commits exactly once. See
+   * {@link #transactOn(String, Class, StatementsOn, Object, Target, ActOption...)}.
+   */
   public <I, T> T transactOn(String name, TypeOf<T> result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption... options) {
     return transactOn(name, result.codec(), code, input, undo, options);
   }
 
+  /**
+   * Runs code with an input in a transaction that commits exactly once. See
+   * {@link #transactOn(String, Class, StatementsOn, Object, Target, ActOption...)}.
+   */
   public <I, T> T transactOn(String name, TypeOf<T> result, StatementsOn<I, T> code, I input) {
     return transactOn(name, result, code, input, null);
   }
 
+  /**
+   * Runs code with an input in a transaction that commits exactly once. See
+   * {@link #transactOn(String, Class, StatementsOn, Object, Target, ActOption...)}.
+   */
   public <I> void transactOn(String name, VoidStatementsOn<I> code, I input, Target<?, ?> undo, ActOption... options) {
     this.<I, Void>transactOn(name, Void.class, (tx, given) -> {
       if (!DroppedWork.runAndAwait(code, tx, given)) code.run(tx, given);
@@ -149,25 +194,33 @@ public final class Database {
     }, input, undo, options);
   }
 
+  /**
+   * Runs code with an input in a transaction that commits exactly once. See
+   * {@link #transactOn(String, Class, StatementsOn, Object, Target, ActOption...)}.
+   */
   public <I> void transactOn(String name, VoidStatementsOn<I> code, I input) {
     transactOn(name, code, input, null);
   }
 
   /**
-   * Takes back a transaction, in the method that the undo of its {@link #transact} names. If that transaction has committed,
-   * the code gets its result, and the statements of the code commit once. Otherwise the code does not run, and the
-   * transaction can no longer commit. In the undo of a call or of a plain action, the code never runs. A second revert of a
-   * committed transaction parks the undo, and so does a key whose row may have been pruned.
+   * Undoes a transaction exactly once. Call it in the method that you passed to {@link #transact} as the undo.
+   *
+   * <p>If the transaction committed, the code gets its result, and the code's statements commit once. If it did not commit, the code is
+   * skipped, and the transaction can never commit later. In the undo of a call or of a plain action, the code never runs.
+   *
+   * <p>Pawl parks the undo if you revert a committed transaction a second time, or if the transaction's row may have been pruned from
+   * {@code pawl_transactions}.
    */
   public <T> void revert(String name, Class<T> result, Reversal<T> code, ActOption... options) {
     revert(name, Codec.of(result), code, options);
   }
 
+  /** Undoes a transaction whose result has a generic type. See {@link #revert(String, Class, Reversal, ActOption...)}. */
   public <T> void revert(String name, TypeOf<T> result, Reversal<T> code, ActOption... options) {
     revert(name, result.codec(), code, options);
   }
 
-  /** Takes back a transaction whose result the code does not need. */
+  /** Undoes a transaction exactly once, with code that does not need its result. See {@link #revert(String, Class, Reversal, ActOption...)}. */
   public void revert(String name, VoidStatements code, ActOption... options) {
     revertRow(name, (tx, row) -> {
       if (!DroppedWork.runAndAwait(code, tx)) code.run(tx);

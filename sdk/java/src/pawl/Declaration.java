@@ -3,22 +3,30 @@ package pawl;
 import java.util.List;
 
 /**
- * Says what becomes of a step without an undo when a {@link Workflow} goes back over it: in a redo, when a parent retries its child,
- * and when a run continues after a {@link Pawl#cleanUp}. It is an option of actions, and of {@link Target#declared}.
+ * Tells Pawl whether a step is safe to repeat. Pass it to an action as an option, or to {@link Target#declared}.
  *
- * <p>Without a declaration Pawl cannot know whether the step has to happen again, and asks an operator.
+ * <p>It matters when a {@link Workflow} rewinds past a step that has no undo. That happens in a redo (an operator repeats a run from a chosen
+ * step), when a parent retries its child, and when a run continues after a {@link Pawl#cleanUp}. Without a declaration, Pawl cannot know
+ * whether the step must happen again, so an operator has to decide.
  */
 public enum Declaration implements ActOption {
-  /** The step has no effect, like a query. A redo repeats it. A retry keeps its result. */
+  /** The step has no effect, like a query. A redo runs it again, and a retry keeps its recorded result. */
   READ_STEP("read"),
-  /** The step is safe to repeat, like a lock or a setting. It runs again with a new key. */
+
+  /** The step is safe to repeat, like taking a lock or writing a setting. After a rewind, it runs again with a new idempotency key. */
   REPEAT_STEP("repeat"),
-  /** The step must not happen twice, like a mail or a payout. It keeps its result. */
+
+  /** The step must not happen twice, like an email or a payout. After a rewind, it keeps its recorded result and does not run again. */
   KEEP_STEP("keep"),
+
   /**
-   * The partner of this action takes no idempotency key, so only {@link NotDone} or an operator leads to a second try. After a crash or a try
-   * without an answer, the code gets a RuntimeException for which {@link Pawl#outcomeUnknown} is true. If that escapes, the invocation is parked
-   * until an operator settles the action. It implies KEEP_STEP, and needs edition 2 or later.
+   * Use it for an action whose provider takes no idempotency key, so that a retry could repeat the effect. Pawl then makes a second attempt
+   * only if the action throws {@link NotDone}, or on an operator's command.
+   *
+   * <p>After a crash or an attempt without a response, your code gets a RuntimeException for which {@link Pawl#outcomeUnknown} is true. If you
+   * do not catch it, Pawl parks the invocation until an operator settles the action by stating what happened.
+   *
+   * <p>It implies {@link #KEEP_STEP}, and needs edition 2 or later.
    */
   AT_MOST_ONCE("at_most_once");
 
@@ -28,14 +36,14 @@ public enum Declaration implements ActOption {
     this.word = word;
   }
 
-  /** Returns the member {@code declared} of a step. */
+  /** Returns the field {@code declared} of a step. */
   String member() {
     if (this == AT_MOST_ONCE) throw new PawlError("bad_method", "only an action can be AT_MOST_ONCE: declare this step with KEEP_STEP");
     Context.need("declare");
     return word;
   }
 
-  /** Returns the members of an act for the declarations among its options. */
+  /** Returns the fields of the message "act" for the declarations among its options. */
   static Message ofAction(Run run, String name, List<ActOption> options) {
     boolean once = options.contains(AT_MOST_ONCE);
     List<Declaration> given = options.stream().filter(o -> o instanceof Declaration && !(once && o == KEEP_STEP)).map(Declaration.class::cast).toList();

@@ -6,26 +6,37 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Gives all actions a {@link Backoff}, also transactions and undo functions. Put it beside {@code @Edition(3)}, whose reach it has:
- * {@code @DefaultPolicy(timeout = "10s")}. Durations are written like 500ms, 10s and 1h30m.
+ * Sets the retry policy of all actions, including transactions and undo functions. Use it above all to give them a timeout, because an attempt
+ * otherwise has none: {@code @DefaultPolicy(timeout = "10s")}.
  *
- * <p>The Backoff of an action overrides the members that it sets. An action with its own progressTimeout does not get the default timeout.
+ * <p>Put it next to {@code @Edition(3)}. It covers the same classes as that annotation. Write durations like {@code 500ms}, {@code 10s} or
+ * {@code 1h30m}.
+ *
+ * <p>An action's own {@link Backoff} overrides only the settings that it has. An action with its own {@link Backoff#progressTimeout} does not
+ * get the default timeout.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @java.lang.annotation.Target({ElementType.PACKAGE, ElementType.TYPE})
 public @interface DefaultPolicy {
-  /** Gives edition 2 the patience of edition 3, which is patient whatever this says. See {@link Backoff#patient}. */
+  /**
+   * In edition 2, retries every exception other than a Failure: see {@link Backoff#patient}. Edition 3 always does that, and ignores this
+   * setting.
+   */
   boolean patient() default false;
 
-  /** 0 for no limit. */
+  /** The most attempts of an action, or 0 for no limit. See {@link Backoff#attempts}. */
   int attempts() default 0;
 
+  /** The wait before the first retry. See {@link Backoff#first}. */
   String first() default "";
 
+  /** The longest wait between two attempts. See {@link Backoff#max}. */
   String max() default "";
 
+  /** How long one attempt may take. By default there is no limit. See {@link Backoff#timeout}. */
   String timeout() default "";
 
+  /** How long your providers remember an idempotency key. See {@link Backoff#keyLife}. */
   String keyLife() default "";
 }

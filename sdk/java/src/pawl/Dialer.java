@@ -12,7 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Map;
 
-/** Connects to an engine. After a PawlError, another try is useless. */
+/** Connects to an engine. After a PawlError, another attempt is useless. */
 final class Dialer {
   private static final int SILENCE = 10_000; // milliseconds; over TCP the server sends a ping every 2 seconds
 

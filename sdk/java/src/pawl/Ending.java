@@ -3,7 +3,7 @@ package pawl;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Describes how a try of an action has ended. The engine decides what follows. */
+/** Describes how an attempt of an action has ended. The engine decides what follows. */
 record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter, ActionTry own) {
   enum Kind { REFUSAL, NETWORK, RETRY, NOT_DONE, MISUSE, UNKNOWN }
 
@@ -22,7 +22,7 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
     return Errors.isMistake(e) ? Kind.MISUSE : Kind.UNKNOWN;
   }
 
-  /** Returns the member ending of an acted. */
+  /** Returns the field ending of an acted. */
   Message members() {
     String state = SqlState.of(error);
     return new Message().with("kind", kind.name().toLowerCase(Locale.ROOT)).with("place", own.inTransaction ? "transaction" : null)
@@ -36,7 +36,7 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
     return kind == Kind.UNKNOWN && !selected && retryAfter == null && !own.rolledBack && !isOverload();
   }
 
-  /** Returns the members of an acted for an engine up to 0.7, which leaves the decision to the SDK. */
+  /** Returns the fields of an acted for an engine up to 0.7, which leaves the decision to the SDK. */
   Message forOlderEngine(boolean declaresRefusals) {
     if (declaresRefusals && isUnexplained()) return new Message().with("retry", true).with("unexpected", true);
     if (kind == Kind.RETRY || kind == Kind.NETWORK || selected || isOverload() || declaresRefusals && retryAfter != null) {

@@ -72,7 +72,7 @@ final class Errors {
     return known ? cause : e;
   }
 
-  /** Returns the members of an end for an exception. The method may be null. */
+  /** Returns the fields of an end for an exception. The method may be null. */
   static Message ending(Throwable e, ActorMethod method) {
     if (e instanceof Retry retry) return again(e).with("after", retry.after != null ? retry.after : HttpAnswer.retryAfter(e));
     if (e instanceof InDoubt doubt) { // with a stack it would be a panic

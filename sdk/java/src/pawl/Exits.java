@@ -2,7 +2,7 @@ package pawl;
 
 import java.util.stream.Stream;
 
-/** Names a System.exit in hosted code, as a library for command lines may make. The JVM offers no way to turn it into a failed try. */
+/** Names a System.exit in hosted code, as a library for command lines may make. The JVM offers no way to turn it into a failed attempt. */
 final class Exits {
   private Exits() {}
 

@@ -1,6 +1,9 @@
 package pawl;
 
-/** The error {@code expired}: a question has had no answer within its time limit. A cancel is never of this class. */
+/**
+ * Thrown by a wait, such as {@link Workflow#receive}, if no event arrives within its time limit. Its code is {@code expired}. A cancellation
+ * never has this class, so catching it does not swallow one.
+ */
 @SuppressWarnings("serial")
 public final class Expired extends PawlError {
   static final String CODE = "expired";

@@ -14,11 +14,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * The values of {@link Ref#follow} or {@link Target#watch}. One thread iterates over them, and waits for each; any
- * thread may close the feed, which ends the iteration. Nothing is queued for a slow reader.
+ * A live stream of values from {@link Ref#follow} or {@link Target#watch}. Iterate over it on one thread, which blocks until each value
+ * arrives, or send it to a browser with {@link #sse}. Pawl queues nothing for a slow reader.
+ *
+ * <p>Close the feed when you are done. Any thread may close it, and that ends the iteration.
  */
 public final class Feed<T> implements Iterable<T>, AutoCloseable {
-  /** The headers of a response for {@link #sse}. They keep proxies and filters from holding events back. */
+  /** The HTTP headers to set on a response before you call {@link #sse}. They stop proxies and filters from buffering the events. */
   public static final Map<String, String> HEADERS =
       Map.of("Content-Type", "text/event-stream", "Cache-Control", "no-store, no-transform", "X-Accel-Buffering", "no");
 
@@ -84,10 +86,11 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
   }
 
   /**
-   * Writes the values as server-sent events, to the body of a response with the {@link #HEADERS}, and closes the
-   * feed when the client has gone. Each message has the JSON of an update or a result. Its id is the cursor, which a
-   * browser's EventSource sends as Last-Event-ID when it comes back. An error is logged, and its code sent as the
-   * event "end".
+   * Writes the feed to the body of an HTTP response as server-sent events. Set the {@link #HEADERS} first. It blocks until the client
+   * disconnects or the feed ends, and the feed is then closed.
+   *
+   * <p>Each event has the JSON of an update or a result. The id of an update is its cursor, which a browser's EventSource sends as
+   * {@code Last-Event-ID} when it reconnects. If the feed fails, Pawl logs the error and sends its code in an event named {@code end}.
    */
   public void sse(OutputStream body) {
     request.with("within", HEARTBEAT);
@@ -137,6 +140,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
     }
   }
 
+  /** Stops the feed, and ends an iteration that is waiting on another thread. */
   @Override
   public synchronized void close() {
     if (closed) return;

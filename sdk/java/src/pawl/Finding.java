@@ -10,7 +10,7 @@ final class Finding {
 
   private Finding() {}
 
-  /** Returns the members of the acted. */
+  /** Returns the fields of the acted. */
   static Message verdictOn(Run run, Message finding, Codec result) {
     String reason;
     try {

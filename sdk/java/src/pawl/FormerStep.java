@@ -6,20 +6,23 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Declares that an action, a sleep, a delegate or a named call of a {@link Workflow} had another name. A run that has recorded the step
- * under the former name keeps that name, and its result. If the names of steps have ids, end both names with *.
+ * Declares that you renamed a step of a {@link Workflow}: {@code @FormerStep(was = "charge", is = "pay")}. Without it, the code would not
+ * match the recorded steps of open runs, and Pawl would park them. With it, a run that recorded the former name keeps that name and its
+ * result.
+ *
+ * <p>It works for an action, a sleep, a child and a named call. If your step names end with an id, end both names with {@code *}.
  */
 @Repeatable(FormerStep.All.class)
 @Retention(RetentionPolicy.RUNTIME)
 @java.lang.annotation.Target(ElementType.TYPE)
 public @interface FormerStep {
-  /** The former name. */
+  /** The former name of the step. */
   String was();
 
-  /** The present name. */
+  /** The name that the step has in this code. */
   String is();
 
-  /** Holds several of them. */
+  /** Lets the compiler store several {@link FormerStep} annotations on one class. You do not write it yourself. */
   @Retention(RetentionPolicy.RUNTIME)
   @java.lang.annotation.Target(ElementType.TYPE)
   @interface All {

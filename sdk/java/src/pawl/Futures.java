@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.ScheduledFuture;
 
-/** Awaits the values that stand for unfinished work: futures, whose work has begun, and {@link Publishers}, whose work has not. */
+/** Awaits the values that stand for unfinished work: futures, which are already running, and {@link Publishers}, which are not. */
 final class Futures {
   private static final String DEFERRED = "kotlinx.coroutines.Deferred";
 

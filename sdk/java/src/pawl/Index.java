@@ -7,9 +7,12 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds and counts actors by the recorded value of an {@link Indexed} field. Streams read page by page. It is immutable. */
+/**
+ * Finds and counts actors by the stored value of a field. Mark the field with {@link Indexed}, and get the index from {@link Pawl#index}. The
+ * streams load their results page by page. An Index is immutable.
+ */
 public final class Index<A extends Actor, V> {
-  /** An actor with its value. A later search can continue {@link #after} its cursor. */
+  /** One actor that a search found, with the value of its field. To continue the search later, pass the cursor to {@link #after}. */
   public record Found<A extends Actor, V>(Ref<A> ref, V value, String cursor) {}
 
   private record Item(String id, Json value, String cursor, long count) {}
@@ -27,22 +30,22 @@ public final class Index<A extends Actor, V> {
     this.cursor = cursor;
   }
 
-  /** Returns the actors with a value, which may be null. */
+  /** Returns the actors whose field has this value, which may be null. */
   public Stream<Found<A, V>> find(V value) {
     return select(message("select").with("value", codec.write(field, value)));
   }
 
-  /** Returns the actors from one value on and below another, in the order of the values. A bound of null is open. */
+  /** Returns the actors whose field is at least {@code from} and less than {@code below}, ordered by that value. Pass null for no bound. */
   public Stream<Found<A, V>> find(V from, V below) {
     return select(message("select").with("from", codec.write(field, from).orAbsent()).with("below", codec.write(field, below).orAbsent()));
   }
 
-  /** Returns an index whose searches begin behind a cursor, or for null at the beginning. */
+  /** Returns a copy whose searches continue after a {@link Found#cursor}, for paging. With null, they start at the beginning. */
   public Index<A, V> after(String cursor) {
     return new Index<>(type, field, codec, cursor);
   }
 
-  /** Returns the number of actors for each value. */
+  /** Returns how many actors have each value of the field. */
   public Map<V, Long> count() {
     var counts = new LinkedHashMap<V, Long>();
     items(message("count")).forEach(item -> counts.merge(codec.read(field, item.value), item.count, Long::sum));

@@ -31,7 +31,7 @@ final class Injection {
     return Stream.of(field.getDeclaringClass().getDeclaredConstructors()).flatMap(c -> Stream.of(c.getParameters()));
   }
 
-  /** An annotation also counts on another annotation, as Component does on Service. */
+  /** An annotation also counts on another annotation, as {@code @Component} does on {@code @Service}. */
   private static boolean has(AnnotatedElement element, Set<String> names) {
     return Stream.of(element.getAnnotations()).flatMap(a -> Stream.concat(Stream.of(a), Stream.of(a.annotationType().getAnnotations())))
         .anyMatch(a -> names.contains(a.annotationType().getName()));

@@ -28,9 +28,9 @@ final class Instance {
   private Json[] first, texts;
   private final Set<String> unrecorded = new HashSet<>();
   private final BitSet inexact = new BitSet(0); // the fields whose recorded values would be refused; they pass while unchanged
-  private final Map<Integer, Json> fuller = new HashMap<>(0); // the recorded values that have members which their types lack, by field
+  private final Map<Integer, Json> fuller = new HashMap<>(0); // the recorded values that have fields which their types lack, by field
   private final Map<Integer, Object> decoded = new HashMap<>(0); // the objects of those fields, to notice one that an equal object replaces
-  private final Map<String, Message> findings = new HashMap<>(0); // of unknown members, by field, until a run takes them
+  private final Map<String, Message> findings = new HashMap<>(0); // of unknown fields, by field, until a run takes them
   private boolean cleared; // by the present method, which must not record the new first values unless it changes a field
   private List<Object> services; // as the factory has injected them
 
@@ -103,7 +103,7 @@ final class Instance {
     findings.clear();
   }
 
-  /** Returns the value that a write of a field records. It has the members that the type lacks. */
+  /** Returns the value that a write of a field records. It has the fields that the type lacks. */
   private Json withUnknown(int i, Json next) {
     if (!fuller.containsKey(i)) return next;
     var cell = hosted.cells.get(i);

@@ -31,7 +31,7 @@ record Json(String text, String marks) {
     return text.startsWith("{") || text.startsWith("[");
   }
 
-  /** Returns null for JSON's null, so that a message leaves the member out. */
+  /** Returns null for JSON's null, so that a message leaves the field out. */
   Json orAbsent() {
     return equals(NULL) ? null : this;
   }

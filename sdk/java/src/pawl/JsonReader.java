@@ -30,7 +30,7 @@ final class JsonReader {
     };
   }
 
-  /** Reads an object. The function gets the name of each member, and reads its value. */
+  /** Reads an object. The function gets the name of each field, and reads its value. */
   <T> Map<String, T> object(Function<String, T> member) {
     var members = new LinkedHashMap<String, T>();
     expect('{');

@@ -62,7 +62,7 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
     return loan.run(connection, code);
   }
 
-  /** Returns the result that an earlier try has committed. */
+  /** Returns the result that an earlier attempt has committed. */
   Json found() {
     if (state == State.CLOSED) throw new PawlError("bad_method", "the key of the transaction is closed: its undo has run");
     return Recorded.parse(result);

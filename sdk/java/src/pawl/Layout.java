@@ -137,7 +137,7 @@ class Layout {
     throw new PawlError("bad_method", "@Keep of " + type.name + " is for a workflow, and needs a positive time, such as @Keep(days = 30)");
   }
 
-  /** Returns the members of the limit that the class's LimitRuns names, or null. */
+  /** Returns the fields of the limit that the class's LimitRuns names, or null. */
   private Message limitOnRuns() {
     var named = type.of.getAnnotation(LimitRuns.class);
     return named == null ? null : constant(type.of, "@LimitRuns of " + type.name, named.value(), Limit.class).members;

@@ -3,8 +3,11 @@ package pawl;
 import java.time.Duration;
 
 /**
- * Bounds the methods and actions that use a resource, over all processes: {@code Limit.named("bank").atOnce(10)}. It is
- * immutable. See {@link Limited}, {@link LimitRuns}, and the last parameters of {@link Pawl#act}.
+ * A concurrency limit or rate limit that holds across all processes: {@code Limit.named("bank").atOnce(10)}. Work that exceeds the limit
+ * waits. It is immutable, so each method returns a changed copy.
+ *
+ * <p>Pass it to {@link Pawl#actOn} as an option, put a method under it with {@link Limited}, or limit a workflow's open runs with
+ * {@link LimitRuns}.
  */
 public final class Limit implements ActOption {
   final Message members;
@@ -13,36 +16,46 @@ public final class Limit implements ActOption {
     this.members = members;
   }
 
+  /** Creates a limit. All work that uses the same name counts against the same limit. */
   public static Limit named(String name) {
     return new Limit(new Message().with("name", name));
   }
 
-  /** At most so many run at once. */
+  /** Lets at most this many methods, actions or runs execute at the same time. */
   public Limit atOnce(int most) {
     return new Limit(copy().with("at_once", most));
   }
 
-  /** At most so many begin in a period. */
+  /** Lets at most this many methods or attempts of actions start in each period. */
   public Limit rate(int most, Duration per) {
     return new Limit(copy().with("rate", most).with("per", per));
   }
 
-  /** The values of a label, such as tenants, take turns. */
+  /**
+   * Shares the limit fairly among the values of a label, such as a tenant: their waiting work takes turns. Set the label with
+   * {@link Pawl#withLabel}.
+   */
   public Limit share(String label) {
     return new Limit(copy().with("share", label));
   }
 
-  /** At most so many run at once for one value of that label. */
+  /** Lets at most this many execute at the same time for each value of the label that {@link #share} names, for example for each tenant. */
   public Limit each(int most) {
     return new Limit(copy().with("each", most));
   }
 
-  /** At most so many begin in a period for one value of that label. A limit has one period for both of its rates. */
+  /**
+   * Lets at most this many start in each period for each value of the label that {@link #share} names. A limit has only one period, so use the
+   * same one as in {@link #rate}.
+   */
   public Limit rateEach(int most, Duration per) {
     return new Limit(copy().with("rate_each", most).with("per", per));
   }
 
-  /** Returns the limit for an action whose tries each count n times for the rates, such as its tokens. */
+  /**
+   * Makes each attempt of an action count {@code n} times against the rates, for example once for each token of a model request. Only an
+   * action can have a cost.
+   */
   public Limit cost(int n) {
     return new Limit(copy().with("cost", n));
   }

@@ -97,7 +97,7 @@ class Link {
     send(Message.of("hello").with("v", 1).with("sdk", "java").with("can", ABILITIES).with("version", options.version).with("runs", options.runs).with("types", descriptions));
   }
 
-  /** Throws if the engine lacks an ability. Call it before sending an op or a member that older engines do not know. */
+  /** Throws if the engine lacks an ability. Call it before sending an op or a field that older engines do not know. */
   synchronized void need(String ability) {
     if (abilities == null) {
       needed.add(ability);
@@ -174,7 +174,7 @@ class Link {
     return reply;
   }
 
-  /** Sends the end of a try for which the engine waits before it parks the run. No code is left to get the answer. */
+  /** Sends the end of an attempt for which the engine waits before it parks the run. No code is left to get the answer. */
   synchronized void reportWhileParking(Message acted, Run run) {
     if (run.rests && runs.get(run.number) == run) send(addressed(acted.with("n", numbers.incrementAndGet()), run));
   }

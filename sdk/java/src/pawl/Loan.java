@@ -22,7 +22,7 @@ final class Loan {
   /** The error of a call that has come after the end of the code, or null. */
   volatile PawlError refusal;
 
-  /** Runs the code, and then waits for the calls that other threads have begun. */
+  /** Runs the code, and then waits for the calls that other threads started. */
   <T> T run(Connection connection, Database.Statements<T> code) throws Exception {
     try {
       return code.run((Connection) guarded(connection, Connection.class));

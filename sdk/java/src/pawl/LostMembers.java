@@ -12,8 +12,8 @@ final class LostMembers {
   private LostMembers() {}
 
   /**
-   * Returns the paths of the recorded members that are not empty, and that the known form lacks. The known form is the recorded one,
-   * decoded and encoded. Unless strict, a loss counts only beside a new member, as after a rename.
+   * Returns the paths of the recorded fields that are not empty, and that the known form lacks. The known form is the recorded one,
+   * decoded and encoded. Unless strict, a loss counts only beside a new field, as after a rename.
    */
   static List<String> find(Json recorded, Json known, boolean strict) {
     return recorded.equals(known) ? List.of() : find(Stream.ofNullable(recorded.tree()).toList(), Stream.ofNullable(known.tree()).toList(), strict);
@@ -35,7 +35,7 @@ final class LostMembers {
     return lost;
   }
 
-  /** Reports whether the known form has a member that the recorded one lacks. */
+  /** Reports whether the known form has a field that the recorded one lacks. */
   static boolean lacksMember(Json recorded, Json known) {
     return !recorded.equals(known) && lacksMember(Stream.ofNullable(recorded.tree()).toList(), Stream.ofNullable(known.tree()).toList());
   }
@@ -45,7 +45,7 @@ final class LostMembers {
     return members(known).entrySet().stream().anyMatch(member -> !before.containsKey(member.getKey()) || lacksMember(before.get(member.getKey()), member.getValue()));
   }
 
-  /** Returns the paths at which decoding has made up a 0 or a false. If strict, each absent member counts. */
+  /** Returns the paths at which decoding has made up a 0 or a false. If strict, each absent field counts. */
   static List<String> gaps(Json given, Json known, boolean strict) {
     return gaps(Stream.ofNullable(given.tree()).toList(), Stream.ofNullable(known.tree()).toList(), strict);
   }
@@ -70,7 +70,7 @@ final class LostMembers {
     return (tree instanceof Number || tree instanceof Boolean) && isEmpty(tree);
   }
 
-  /** Returns the values of each member of some objects. The elements of a list are taken together, since a set may change their order. */
+  /** Returns the values of each field of some objects. The elements of a list are taken together, since a set may change their order. */
   private static Map<Object, List<Object>> members(List<?> trees) {
     var all = new LinkedHashMap<Object, List<Object>>();
     collect(trees, all);

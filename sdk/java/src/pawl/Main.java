@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The command pawl, from the jar of the engine: {@code java -cp 'lib/*' pawl.Main dev -- COMMAND}. */
+/**
+ * Runs the {@code pawl} command from the engine's jar, so that you do not have to install it:
+ * {@code java -cp 'lib/*' pawl.Main dev -- COMMAND}.
+ */
 public final class Main {
   private static final String SYSTEM = system();
   private static final String FILE = SYSTEM.startsWith("windows") ? "pawl.exe" : "pawl";
@@ -23,6 +26,7 @@ public final class Main {
 
   private Main() {}
 
+  /** Runs the {@code pawl} command with these arguments, and exits with its status. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     var builder = new ProcessBuilder(program().orElseThrow(() -> new PawlError("no_app", NO_PROGRAM))).inheritIO();
     builder.command().addAll(List.of(arguments));

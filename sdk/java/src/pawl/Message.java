@@ -34,7 +34,7 @@ record Message(Map<String, Object> members) {
     }));
   }
 
-  /** Adds a member, unless the value is null. */
+  /** Adds a field, unless the value is null. */
   Message with(String name, Object value) {
     if (value instanceof Duration d) value = Scalars.seconds(d);
     else if (value instanceof Instant t) value = moment(t);

@@ -3,20 +3,26 @@ package pawl;
 import java.time.Duration;
 
 /**
- * Throw it in an action to say that this whole try has had no effect, as after status 429 or 401. The action runs again, also if it is
- * {@link Declaration#AT_MOST_ONCE}.
+ * Throw it in an action when you know that this attempt had no effect at all, as after HTTP status 429 or 401. Pawl runs the action again,
+ * even if it is {@link Declaration#AT_MOST_ONCE}.
  *
- * <p>The try adds no doubt, so a later {@link Failure} reaches its handler, and it does not start the {@link Backoff#keyLife}. The doubt of an
- * earlier try stays. Outside of an action it is a {@link Retry}.
+ * <p>After other exceptions, Pawl must assume that the attempt may have taken effect. After this one it does not, so a {@link Failure} of a
+ * later attempt still reaches your {@code catch}, and the {@link Backoff#keyLife} does not start. If an earlier attempt may have taken effect,
+ * the action stays in doubt.
+ *
+ * <p>Outside of an action, it works like {@link Retry}.
  */
 @SuppressWarnings("serial")
 public final class NotDone extends Retry {
-  /** The reason is an exception or a text. The Retry-After of an exception lengthens the wait of the policy. */
+  /**
+   * Asks for a retry after the wait of the action's policy. The reason is an exception or a text. If the exception has a longer
+   * {@code Retry-After} header, Pawl waits that long.
+   */
   public NotDone(Object reason) {
     super(reason);
   }
 
-  /** The next try waits at least so long. The time may be null. */
+  /** Asks for a retry after at least the given wait, which may be null. The reason is an exception or a text. */
   public NotDone(Object reason, Duration after) {
     super(reason, after);
   }

@@ -9,7 +9,7 @@ import java.util.WeakHashMap;
 /**
  * Reports actions and waits inside a transaction of the application's framework. A suspension or a crash rolls that transaction
  * back, while the actions stay recorded, so the next attempt skips their statements. It also reports the work that a client sends
- * inside such a transaction, since a rollback does not take that work back.
+ * inside such a transaction, since a rollback does not undo that work.
  */
 final class OpenTransactions {
   private static final String ADVICE = "remove @Transactional from the code around it, and put the statements into Database.transact";

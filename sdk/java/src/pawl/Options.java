@@ -2,7 +2,7 @@ package pawl;
 
 import java.util.Objects;
 
-/** The settings for {@link Pawl#connect}. */
+/** The settings for {@link Pawl#connect}, such as {@code new Options().engine("./data")}. Most of them default to an environment variable. */
 public final class Options {
   String engine = variable("PAWL_ENGINE", "./data");
   String token = variable("PAWL_TOKEN", "");
@@ -11,45 +11,57 @@ public final class Options {
   Integer runs;
   boolean closeAtExit = true;
 
+  /** Creates options with the defaults. */
   public Options() {}
 
   /**
-   * A data directory; {@code unix:PATH} or {@code http(s)://HOST:PORT} of a pawl serve; or the URL of an engine, such as
-   * {@code postgres://...}. Default: PAWL_ENGINE, or else ./data.
+   * Sets where Pawl stores its data. The default is {@code PAWL_ENGINE}, or {@code ./data} if that variable is not set. Pass one of these:
+   *
+   * <ul>
+   *   <li>a data directory;
+   *   <li>the address of a running {@code pawl serve}, as {@code unix:PATH} or {@code http(s)://HOST:PORT};
+   *   <li>the URL of an engine, such as {@code postgres://...}.
+   * </ul>
    */
   public Options engine(String engine) {
     this.engine = Objects.requireNonNull(engine);
     return this;
   }
 
-  /** The token of the server. Default: PAWL_TOKEN. */
+  /** Sets the access token for the {@code pawl serve} to which this process connects. The default is {@code PAWL_TOKEN}. */
   public Options token(String token) {
     this.token = Objects.requireNonNull(token);
     return this;
   }
 
   /**
-   * The URL of your PostgreSQL, as {@code postgres://USER:PASSWORD@HOST/NAME}, whose table pawl_outbox the engine relays.
-   * Default: PAWL_OUTBOX. A pawl serve takes it as --outbox instead.
+   * Sets the PostgreSQL database from which the engine delivers the rows of {@link Outbox}, as {@code postgres://USER:PASSWORD@HOST/NAME}. The
+   * default is {@code PAWL_OUTBOX}. If this process connects to a {@code pawl serve}, pass {@code --outbox} to that server instead.
    */
   public Options outbox(String url) {
     outbox = Objects.requireNonNull(url);
     return this;
   }
 
-  /** The name of this build, which operators see. Default: PAWL_APP_VERSION. */
+  /** Sets the version of your application, which operators see as the name of this release. The default is {@code PAWL_APP_VERSION}. */
   public Options version(String version) {
     this.version = version;
     return this;
   }
 
-  /** How many methods run at once, without read-only ones and those that wait for Pawl. Default: 1,000. */
+  /**
+   * Sets how many methods this process runs at the same time. Read-only methods, and methods that are waiting for Pawl, do not count. The
+   * default is 1,000.
+   */
   public Options runs(int runs) {
     this.runs = runs;
     return this;
   }
 
-  /** Whether a shutdown hook calls {@link Pawl#close}, as it does by default. Turn it off if a web server must stop first. */
+  /**
+   * Sets whether a shutdown hook calls {@link Pawl#close}, as it does by default. Turn it off if your web server must stop first, and then
+   * call {@code close} yourself.
+   */
   public Options closeAtExit(boolean on) {
     closeAtExit = on;
     return this;

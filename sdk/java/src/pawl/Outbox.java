@@ -7,7 +7,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Makes a tell a part of a transaction in your own PostgreSQL. The engine relays the rows if it has {@link Options#outbox}. */
+/**
+ * Sends work to Pawl as part of a transaction in your own PostgreSQL (the transactional outbox pattern). The work is sent if, and only if,
+ * your transaction commits. A direct start would be sent even if you then rolled back.
+ *
+ * <p>Each method inserts a row into the table {@code pawl_outbox}. The engine delivers the rows if you set {@link Options#outbox}.
+ */
 public final class Outbox {
   private static final String INSERT =
       "INSERT INTO pawl_outbox (type, id, method, input, labels) SELECT ?, ?, ?, ?::json, ?::json FROM set_config('pawl.sender', ?, true)";
@@ -15,24 +20,30 @@ public final class Outbox {
   private Outbox() {}
 
   /**
-   * Tells a method if, and only if, the open transaction of this connection commits. It inserts a row, and needs no engine. A
-   * connection in auto-commit mode is refused.
+   * Sends a one-way request, or starts a workflow, if and only if this connection's open transaction commits. It only inserts a row, so it
+   * works while the engine is down. It rejects a connection in auto-commit mode.
    */
   public static void tell(Connection tx, Target<?, ?> target) throws SQLException {
     add(tx, Row.of(target));
   }
 
-  /** Is {@link Ref#offer} as a part of the open transaction. To start a workflow with the offer, also tell its run. */
+  /**
+   * Sends an event, like {@link Ref#offer}, if and only if this connection's open transaction commits. To start the workflow together with the
+   * event, also call {@link #tell(Connection, Target)}.
+   */
   public static void offer(Connection tx, Ref<?> actor, String name, Object value, String key) throws SQLException {
     add(tx, Row.ofOffer(actor, name, value, key));
   }
 
-  /** Is {@link Target#offerOrStartNext} as a part of the open transaction. */
+  /**
+   * Sends an event and starts a run if needed, like {@link Target#offerOrStartNext}, if and only if this connection's open transaction
+   * commits.
+   */
   public static void offerOrStartNext(Connection tx, Target<?, ?> run, String name, Object value, String key) throws SQLException {
     add(tx, Row.ofNextRun(run, name, value, key));
   }
 
-  /** Is {@link Ref#cancelRunOrWait} as a part of the open transaction. */
+  /** Cancels a run, like {@link Ref#cancelRunOrWait}, if and only if this connection's open transaction commits. */
   public static void cancel(Connection tx, Ref<? extends Workflow> run, String reason) throws SQLException {
     add(tx, Row.ofCancel(run, reason));
   }
@@ -47,24 +58,33 @@ public final class Outbox {
   }
 
   /**
-   * Is a tell in the transaction that Spring has open on this thread, as in a {@code @Transactional} method. It throws a PawlError
-   * without such a transaction. An SQLException comes in an IllegalStateException, for which Spring rolls back.
+   * Sends a one-way request, or starts a workflow, if and only if the current Spring transaction commits. Call it in a {@code @Transactional}
+   * method.
+   *
+   * @throws PawlError if this thread has no open transaction on the database
+   * @throws IllegalStateException if the insert fails. It wraps the SQLException, so that Spring rolls back
    */
   public static void tell(Database database, Target<?, ?> target) {
     add(database, Row.of(target));
   }
 
-  /** Is an offer in the transaction that Spring has open on this thread. */
+  /** Sends an event, like {@link Ref#offer}, if and only if the current Spring transaction commits. See {@link #tell(Database, Target)}. */
   public static void offer(Database database, Ref<?> actor, String name, Object value, String key) {
     add(database, Row.ofOffer(actor, name, value, key));
   }
 
-  /** Is {@link Target#offerOrStartNext} in the transaction that Spring has open on this thread. */
+  /**
+   * Sends an event and starts a run if needed, like {@link Target#offerOrStartNext}, if and only if the current Spring transaction commits.
+   * See {@link #tell(Database, Target)}.
+   */
   public static void offerOrStartNext(Database database, Target<?, ?> run, String name, Object value, String key) {
     add(database, Row.ofNextRun(run, name, value, key));
   }
 
-  /** Is {@link Ref#cancelRunOrWait} in the transaction that Spring has open on this thread. */
+  /**
+   * Cancels a run, like {@link Ref#cancelRunOrWait}, if and only if the current Spring transaction commits. See
+   * {@link #tell(Database, Target)}.
+   */
   public static void cancel(Database database, Ref<? extends Workflow> run, String reason) {
     add(database, Row.ofCancel(run, reason));
   }

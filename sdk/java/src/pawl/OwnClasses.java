@@ -18,7 +18,7 @@ final class OwnClasses {
     this.workflow = workflow;
   }
 
-  /** Returns the class in which an instruction looks for a member, or Object if that class is missing. It is not initialized. */
+  /** Returns the class in which an instruction looks for a field or method, or Object if that class is missing. It is not initialized. */
   Class<?> ownerOf(Member member) {
     try {
       return Class.forName(member.owner().replace('/', '.'), false, workflow.getClassLoader());
@@ -59,7 +59,7 @@ final class OwnClasses {
         .filter(body -> body.name().equals(called.name()) && body.descriptor().equals(called.descriptor())).findFirst();
   }
 
-  /** Returns a method as a member of its owner and of each type above that, such as the Repository of Spring. */
+  /** Returns a method as declared by its owner and by each type above that, such as the Repository of Spring. */
   Stream<Member> withSupertypes(Member called) {
     return Stream.concat(Stream.of(called), supertypes(ownerOf(called)).map(c -> new Member(c.getName().replace('.', '/'), called.name(), called.descriptor())));
   }

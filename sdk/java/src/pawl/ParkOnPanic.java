@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Parks an invocation that has undos after an unexpected exception, and holds them.
+ * Makes Pawl park an invocation that has undos after an unexpected exception, instead of running the undos.
  *
  * <p>Deprecated: declare {@link Edition} 3, which does that for every class.
  */

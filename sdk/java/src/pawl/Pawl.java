@@ -12,60 +12,105 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The entry points, for {@code import static pawl.Pawl.*}. All are safe for concurrent use. */
+/**
+ * The static functions of Pawl. Use them with {@code import static pawl.Pawl.*}. All are safe for concurrent use.
+ *
+ * <ul>
+ *   <li>To run your code, pass your {@link Workflow} and {@link Actor} classes to {@link #serve}.
+ *   <li>To start a workflow or call an actor, get a {@link Ref} from {@link #ref}.
+ *   <li>To call another system from a workflow or an actor, wrap the call in an action: {@link #actOn}.
+ * </ul>
+ */
 public final class Pawl {
-  /** The code of an action. The key is the same in all tries: pass it to the service as its idempotency key. */
+  /**
+   * The code of an action, for {@link #act}. Pawl may run it several times, and passes the same key in every attempt. Send that key to the
+   * other service as the idempotency key, so that a retry does not repeat the effect.
+   */
   public interface Action<T> {
     T run(String key) throws Exception;
   }
 
-  /** The code of an action without a result. If its last call returns a publisher such as a Mono, or since edition 2 a future, Pawl awaits that. */
+  /**
+   * The code of an action that has no result, for {@link #act}. If its last call returns a publisher such as a {@code Mono}, Pawl subscribes
+   * and waits for the end. From edition 2 on, Pawl also waits for a future.
+   */
   public interface VoidAction extends Serializable {
     void run(String key) throws Exception;
   }
 
-  /** The code of an action with an input: see {@link #actOn}. */
+  /**
+   * The code of an action that takes an input, for {@link #actOn}. The key is the same in every attempt: send it to the other service as the
+   * idempotency key.
+   */
   public interface ActionOn<I, T, X extends Exception> {
     T run(I input, String key) throws X;
   }
 
-  /** The code of an action with an input and without a result. */
+  /** The code of an action that takes an input and has no result, for {@link #actOn}. See {@link VoidAction} for code that ends with a future. */
   public interface VoidActionOn<I, X extends Exception> extends Serializable {
     void run(I input, String key) throws X;
   }
 
-  /** Code with a result. */
+  /** A lambda that returns a value and may throw a checked exception, for {@link #withLabel}. */
   public interface Code<T, X extends Exception> {
     T run() throws X;
   }
 
-  /** Code without a result. */
+  /** A lambda that returns nothing and may throw a checked exception, for example for {@link #cleanUp} or {@link Workflow#parallel}. */
   public interface Block<X extends Exception> {
     void run() throws X;
   }
 
-  /** Closing it removes a hook. */
+  /** A hook that was added with {@link #around}. Close the registration to remove the hook. */
   public interface Registration extends AutoCloseable {
     @Override
     void close();
   }
 
-  /** The running method, for logs. The actor has the form Type/id. */
+  /**
+   * Identifies the running method or workflow, for your log lines. Get it from {@link #current}.
+   *
+   * @param actor the type and the id, such as {@code Account/ann}
+   * @param method the name of the method
+   * @param invocation the id of the invocation, which the {@code pawl} command accepts
+   * @param step the number of the step within the invocation
+   * @param attempt the number of the attempt of this step
+   */
   public record Current(String actor, String method, String invocation, long step, long attempt) {}
 
-  /** The connection, and the numbers of actors in memory, running methods and unanswered requests. */
+  /**
+   * The state of this process, for health checks and metrics. Get it from {@link #status}.
+   *
+   * @param connected whether the process is connected to the engine, and is not shutting down
+   * @param actors the number of actors in memory
+   * @param runs the number of methods and workflows that are executing in this process
+   * @param requests the number of requests that are waiting for the engine's response
+   */
   public record Status(boolean connected, int actors, int runs, int requests) {}
 
   private Pawl() {}
 
-  /** Says where the engine is, if PAWL_ENGINE does not. Call it before any other use of Pawl, or after close. */
+  /**
+   * Sets the engine that this process uses, and other options. You need it only if the environment variable {@code PAWL_ENGINE} does not name
+   * the engine. With neither, Pawl stores its data in {@code ./data}.
+   *
+   * <p>Call it before any other use of Pawl, or after {@link #close}.
+   *
+   * @throws IllegalStateException if Pawl is already connected
+   */
   public static void connect(Options options) {
     App.connect(options);
   }
 
   /**
-   * Hosts the actors and workflows of these classes in the background, until close or the end of the program. If an operator drains the
-   * process, or the engine is lost for good, the JVM exits, unless a thread is in {@link #await}.
+   * Makes this process a worker for these workflows, actors and undo functions. It returns as soon as the engine knows the classes, and then
+   * runs their work in the background until you call {@link #close} or the program ends. If your {@code main} has nothing else to do, call
+   * {@link #await} next.
+   *
+   * <p>The JVM exits if an operator drains the process ({@code pawl drain}) or the engine is lost for good, unless a thread is waiting in
+   * {@link #await}.
+   *
+   * <p>Each class needs a constructor without parameters. To inject services, use {@link #serve(Actor.Factory, Collection)}.
    */
   @SafeVarargs
   @SuppressWarnings("varargs")
@@ -73,177 +118,264 @@ public final class Pawl {
     serve(Actor.Factory.PLAIN, List.of(classes));
   }
 
-  /** Hosts actors whose objects a factory makes. It makes one of each class at once, to check its fields. */
+  /**
+   * Makes this process a worker, like {@link #serve(Class...)}, for classes whose objects your factory creates. Use it to pass services to
+   * constructors. Pawl immediately creates one object of each class, to check its fields.
+   */
   public static void serve(Actor.Factory factory, Collection<Class<? extends Actor>> classes) {
     App.serve(classes.stream().map(c -> Hosted.of(c, factory)).toList());
   }
 
-  /** Waits for SIGTERM, Ctrl-C, close or pawl drain. It throws a PawlError if the engine is lost for good. */
+  /**
+   * Blocks until this worker stops: on SIGTERM, Ctrl-C, {@link #close} or {@code pawl drain}. Call it after {@link #serve} to keep the JVM
+   * alive.
+   *
+   * @throws PawlError if the engine is lost for good
+   */
   public static void await() {
     App.await();
   }
 
-  /** Gives running methods 10 seconds, and disconnects. */
+  /**
+   * Disconnects from the engine, after giving running methods up to 10 seconds to finish. By default a shutdown hook calls it for you. See
+   * {@link #close(Duration)}.
+   */
   public static void close() {
     close(App.GRACE);
   }
 
-  /** Lets running methods end, and disconnects. Methods that take longer run again, later or elsewhere. */
+  /**
+   * Disconnects from the engine, after giving running methods up to this much time to finish. A method that takes longer is not lost: it runs
+   * again, in another worker or after the restart.
+   */
   public static void close(Duration within) {
     App.close(within);
   }
 
   /**
-   * Returns a sentence for everything recorded that these classes would not understand, without hosting them. Ignore
-   * has the types ("Cart"), fields, methods and steps ("Order.note") that were changed on purpose. It also replays the open
-   * runs of workflows as rehearse does, at most PAWL_CHECK_SAMPLE of each, and prints their summary. A workflow with open runs
-   * that needs a factory is a finding.
+   * Checks, before you deploy, whether these classes are compatible with the stored data and the open runs. It returns one sentence for each
+   * problem, such as a stored field that a class no longer has. An empty list means that it found none. It does not host the classes.
+   *
+   * <p>It also replays the open runs of the workflows as {@link #rehearse} does, and prints a summary. The environment variable
+   * {@code PAWL_CHECK_SAMPLE} limits the runs per workflow. If a workflow with open runs needs a factory, this method cannot replay them and
+   * returns that as a problem: use {@link #check(Actor.Factory, Collection, String...)}.
+   *
+   * @param ignore the types ({@code "Cart"}), and the fields, methods and steps ({@code "Order.note"}), that you changed on purpose
    */
   public static List<String> check(Collection<Class<? extends Actor>> classes, String... ignore) {
     return Check.of(classes, List.of(ignore));
   }
 
-  /** Checks classes whose objects a factory makes. */
+  /** Checks a release before you deploy it, like {@link #check(Collection, String...)}, for classes whose objects your factory creates. */
   public static List<String> check(Actor.Factory factory, Collection<Class<? extends Actor>> classes, String... ignore) {
     return Check.ofLayouts(Rehearser.code(factory, classes), List.of(ignore));
   }
 
   /**
-   * Replays the open and parked runs of these workflows as far as they have received. No action begins, and no run changes. Sample bounds
-   * the open runs of each workflow, and likewise the parked ones; 0 is for all. Ignore is as for check.
+   * Predicts what the open and parked runs of these workflows would do if you deployed this code. It replays the recorded steps of each run.
+   * No action is executed, and no run changes.
+   *
+   * @param sample the most open runs to replay per workflow, and likewise the most parked runs; 0 replays all
+   * @param ignore the names that you changed on purpose, as for {@link #check}
    */
   public static Rehearsal rehearse(Actor.Factory factory, Collection<Class<? extends Actor>> classes, int sample, String... ignore) {
     return Rehearser.ofEngine(Rehearser.code(factory, classes), sample, List.of(ignore));
   }
 
-  /** Replays the run in a file from pawl invocations save. The application's engine is not used. */
+  /**
+   * Predicts what one saved run would do on this code. Write the file with {@code pawl invocations save}. The application's engine is not
+   * used, so you can keep the file as a regression test.
+   */
   public static Rehearsal rehearse(Actor.Factory factory, Collection<Class<? extends Actor>> classes, Path file, String... ignore) {
     return Unchecked.call(() -> Rehearser.ofFile(Rehearser.code(factory, classes), file, List.of(ignore)));
   }
 
-  /** Describes this process, for health checks and metrics. */
+  /** Returns whether this process is connected and how busy it is, for health checks and metrics. */
   public static Status status() {
     return App.status();
   }
 
-  /** Refers to the actor with an id. It needs no creation. */
+  /**
+   * Returns a reference to the actor or the workflow run with this id. It sends nothing. You never create an actor: it exists as soon as you
+   * call it.
+   *
+   * <pre>{@code
+   * int balance = ref(Account.class, "ann").call(Account::deposit, 500);
+   * ref(Order.class, "17").start(Order::place, 2500);
+   * }</pre>
+   */
   public static <A extends Actor> Ref<A> ref(Class<A> type, String id) {
     return new Ref<>(type, id);
   }
 
-  /** Refers to an actor itself: {@code ref(this)}. */
+  /**
+   * Returns a reference to the running actor or workflow itself. Write {@code ref(this)}, for example to schedule one of the actor's own
+   * methods.
+   */
   @SuppressWarnings("unchecked")
   public static <A extends Actor> Ref<A> ref(A actor) {
     return ref((Class<A>) actor.getClass(), actor.id());
   }
 
-  /** Refers to the runs of a workflow, to list them and to read their steps. */
+  /** Returns a query for the runs of a workflow. Use it to list runs, read their steps, wait for their undos, or redo a run. */
   public static Runs runs(Class<? extends Workflow> workflow) {
     return new Runs(workflow);
   }
 
-  /** Lists all schedules of a workflow, by id and name. See also {@link Ref#schedules}. */
+  /** Lists all schedules of a workflow, ordered by id and name. For those of one id, use {@link Ref#schedules}. */
   public static List<ScheduleInfo> schedules(Class<? extends Workflow> workflow) {
     return Schedules.list(Shape.nameOf(workflow), null);
   }
 
   /**
-   * Sets a label of the present run of a {@link Workflow}, by which lists find the run. Null or "" removes the label. A label is no step, so a
-   * release may add it for open runs. It is not passed on. A run may use 32 keys, and a key or a value has at most 256 bytes.
+   * Sets a label on the current run of a {@link Workflow}, so that you can find the run with {@link Runs#label}. A value of null or "" removes
+   * the label.
+   *
+   * <p>Setting a label is not a step, so you can add this call while runs are open. The label is not passed on to calls or children: for that,
+   * use {@link #withLabel}. A run may use 32 keys, and each key or value may have 256 bytes.
    */
   public static void setLabel(String key, String value) {
     Runs.setLabel(key, value);
   }
 
-  /** Refers to the index of a field, to find and count actors. */
+  /**
+   * Returns the index of an actor's field, with which you can find and count actors by that field's value. Mark the field with
+   * {@link Indexed}.
+   */
   public static <A extends Actor, V> Index<A, V> index(Class<A> type, String field, Class<V> values) {
     return new Index<>(type, field, Codec.of(values), null);
   }
 
-  /** Refers to an invocation by its id. Its error arrives as a Failure with its code. */
+  /**
+   * Returns a handle for the invocation with this id, so that any process can wait for its result or cancel it. The id comes from
+   * {@link Invocation#id}. If the invocation fails, {@code result()} throws a {@link Failure} with the error's code.
+   */
   public static <O> Invocation<O, RuntimeException> attach(String id, Class<O> result) {
     return new Invocation<>(id, Codec.of(result), null);
   }
 
+  /** Returns a handle for the invocation with this id, whose result has a generic type. See {@link #attach(String, Class)}. */
   public static <O> Invocation<O, RuntimeException> attach(String id, TypeOf<O> result) {
     return new Invocation<>(id, result.codec(), null);
   }
 
   /**
-   * Does something outside of Pawl, and records the result: a later attempt of the method gets that result instead. If
-   * the process dies in between, the code runs again with the same key. The undo is sent if the invocation ends with an
-   * error. Each try waits for the limit. Both may be null.
+   * Runs an action: code that touches another system, and whose result Pawl records. When the method or workflow runs again, for example after
+   * a crash, it gets the recorded result and the code is skipped. In a {@link Workflow}, prefer {@link #actOn}, which also records the input.
    *
-   * <p>A {@link Failure} is a refusal: it is recorded and thrown, and drops the undo. After an error of the network or a {@link Retry}, the code
-   * runs again. So it does after any other exception, and without a patient policy the tenth parks the invocation. A Failure or a Retry means the same as the
-   * cause of a future's exception. A try whose thread is interrupted, other than by a cancel, has failed whatever it returns, and runs again.
+   * <p>If the process dies before the result is recorded, the code runs again with the same key. So send that key to the other service as the
+   * idempotency key.
    *
-   * <p>A Failure after a try that may have happened keeps the undo and the key, and arrives as a RuntimeException that is no Failure: see
-   * {@link #outcomeUnknown}. A result that does not fit its type parks the invocation.
+   * <p>What happens after an exception depends on its class, also when it is the cause of a future's exception:
+   *
+   * <ul>
+   *   <li>A {@link Failure} is a declared (non-retryable) error, such as a declined card. It says that the action had no effect. Pawl records
+   *       it, drops the action's undo, and throws it to your code.
+   *   <li>After a network error or a {@link Retry}, Pawl runs the code again.
+   *   <li>After any other exception, edition 3 also runs the code again, and your code does not see the exception. In edition 2 without
+   *       {@link Backoff#patient}, the tenth such exception parks the invocation (pauses it until a fix or an operator's command).
+   * </ul>
+   *
+   * <p>Suppose one attempt times out, and the next one throws a Failure. The first attempt may have taken effect, so Pawl keeps the undo and
+   * the key. Your code then gets a RuntimeException that is not a Failure: see {@link #outcomeUnknown}.
+   *
+   * <p>If anything other than a cancellation interrupts the thread, the attempt counts as failed whatever it returns, and the code runs again.
+   * A result that Pawl cannot encode as the given type parks the invocation.
+   *
+   * @param name the name of the step. In a method of an actor, each action needs its own name
+   * @param undo the compensation, which Pawl runs if the invocation later fails with a declared error or is canceled; or null. See
+   *     {@link #undo}
+   * @param limit a limit for which each attempt waits, or null
    */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, Limit limit) {
     return Actions.perform(name, Codec.of(result), code, undo, limit);
   }
 
-  /** The undo may be null. The options are a {@link Backoff}, and up to four limits, for which each try waits. */
+  /**
+   * Runs an action with options: one {@link Backoff}, one {@link Declaration}, and up to four {@link Limit}s, for which each attempt waits.
+   * The undo may be null. See {@link #act(String, Class, Action, Target, Limit)} for retries and errors.
+   */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo, ActOption option, ActOption... more) {
     return Actions.perform(name, Codec.of(result), code, undo, option, more);
   }
 
+  /**
+   * Runs an action, whose result Pawl records so that a replay skips the code. See {@link #act(String, Class, Action, Target, Limit)} for
+   * keys, retries and errors.
+   */
   public static <T> T act(String name, Class<T> result, Action<T> code, Target<?, ?> undo) {
     return act(name, result, code, undo, null);
   }
 
+  /**
+   * Runs an action, whose result Pawl records so that a replay skips the code. See {@link #act(String, Class, Action, Target, Limit)} for
+   * keys, retries and errors.
+   */
   public static <T> T act(String name, Class<T> result, Action<T> code) {
     return act(name, result, code, null);
   }
 
   /**
-   * In an action: records how far it has come, as data of at most 64 KiB. Its next try has the same key, and gets the value from
-   * {@link #savedProgress}. It waits for nothing, so a crash can lose the newest values: see {@link #commitProgress}.
+   * Saves how far a long action is, so that a retry does not start over. Call it inside the action, with data of at most 64 KiB. The next
+   * attempt of the action has the same key, and reads the value with {@link #savedProgress}.
    *
-   * <p>After a cancel, a time-out of the try or a lost connection it sends the value, and then throws, so that the loop around it ends.
+   * <p>It does not wait for the write, so a crash can lose the newest values. If that matters, use {@link #commitProgress}.
    *
-   * <p>An action that has saved progress has had an effect. So a Failure leaves it in doubt, with its undo, its key and its progress.
+   * <p>After a cancellation, a timeout of the attempt or a lost connection, it sends the value and then throws, so that your loop ends.
+   *
+   * <p>Pawl assumes that an action which saved progress had an effect. So if the action later throws a {@link Failure}, it is in doubt (it may
+   * or may not have taken effect), and keeps its undo, its key and its progress.
    */
   public static void saveProgress(Object progress) {
     ActionTry.save("saveProgress", progress, false);
   }
 
-  /** Is {@link #saveProgress}, but returns when no crash can lose the value. */
+  /**
+   * Saves progress like {@link #saveProgress}, but returns only when no crash can lose the value. Use it for a value that you must not lose,
+   * such as the id of a job that you started.
+   */
   public static void commitProgress(Object progress) {
     ActionTry.save("commitProgress", progress, true);
   }
 
-  /** In an action: returns the progress that its earlier tries have saved last. If the value does not fit the type or would lose a member, the invocation is parked. */
+  /**
+   * Returns the value that earlier attempts of the running action last passed to {@link #saveProgress}, or empty if they saved nothing. If the
+   * value does not decode as the type, or the type lacks one of its fields, Pawl parks the invocation.
+   */
   public static <T> Optional<T> savedProgress(Class<T> type) {
     return ActionTry.saved(Codec.of(type));
   }
 
   /**
-   * In an undo function, or in an action of another undo: returns the progress that the undone action has saved last, such as the id of a
-   * job to stop. It is empty if that action has saved nothing, or has returned a value. {@link #savedProgress} has the undo's own progress.
-   * If the value does not fit the type, the undo is parked.
+   * Returns the progress that the action being undone saved last, such as the id of a job that the undo must stop. Call it in an
+   * {@link UndoFunction}, or inside an action of a method that runs as an undo.
+   *
+   * <p>It is empty if that action saved nothing, or returned a result. For the undo's own progress, use {@link #savedProgress}. If the value
+   * does not decode as the type, Pawl parks the undo.
    */
   public static <T> Optional<T> undoneProgress(Class<T> type) {
     return ActionTry.undone(Codec.of(type));
   }
 
   /**
-   * In an action, on its thread: returns the fencing token of the present try. It is greater than the token of each try that began earlier on
-   * the same actor or run, whatever the action, method or process. A store that rejects a write whose token is less than that of its last
-   * write is therefore safe from a write that lands after its timeout. A token has 36 characters. Store and compare it as a string.
+   * Returns a fencing token for the current attempt of the action. Call it inside the action, on its thread.
+   *
+   * <p>Suppose an attempt times out, and its write reaches your store after the write of the retry. To be safe from that, send the token with
+   * each write, and let the store reject a token that is less than that of its last write. A token is greater than the token of every attempt
+   * that started earlier on the same actor or run, in any action, method or process.
+   *
+   * <p>A token has 36 characters. Store and compare it as a string.
    */
   public static String tryToken() {
     return ActionTry.token();
   }
 
   /**
-   * In a method: removes the actor's fields, maps and logs, so that its state is that of a new actor. The fields get their first values at
-   * once. Like any write, the removal is recorded when the method succeeds.
+   * Deletes the running actor's stored fields, maps and logs, so that it has the state of a new actor. The fields get their initial values
+   * immediately. Like any write, the deletion is recorded only if the method succeeds. A workflow cannot call it.
    *
-   * <p>The positions of a log begin again at 1, and its followers get an {@link Update.Gap}. Transient fields, schedules, subscriptions and
-   * waiting requests stay.
+   * <p>The positions of a log start again at 1, and clients that follow the log get an {@link Update.Gap}. Transient fields, schedules,
+   * subscriptions and queued requests stay.
    */
   public static void clearState() {
     Run run = Context.running("clearState");
@@ -254,19 +386,34 @@ public final class Pawl {
     run.instance.clear(run);
   }
 
-  /** The result has a generic type: {@code new TypeOf<List<Receipt>>() {}}. The undo may be null. */
+  /**
+   * Runs an action whose result has a generic type, such as {@code new TypeOf<List<Receipt>>() {}}. The undo may be null. See
+   * {@link #act(String, Class, Action, Target, Limit)} for retries and errors.
+   */
   public static <T> T act(String name, TypeOf<T> result, Action<T> code, Target<?, ?> undo, ActOption... options) {
     return Actions.perform(name, result.codec(), code, undo, null, options);
   }
 
+  /**
+   * Runs an action, whose result Pawl records so that a replay skips the code. See {@link #act(String, Class, Action, Target, Limit)} for
+   * keys, retries and errors.
+   */
   public static <T> T act(String name, TypeOf<T> result, Action<T> code) {
     return act(name, result, code, null);
   }
 
+  /**
+   * Runs an action, whose result Pawl records so that a replay skips the code. See {@link #act(String, Class, Action, Target, Limit)} for
+   * keys, retries and errors.
+   */
   public static void act(String name, VoidAction code, Target<?, ?> undo, Limit limit) {
     act(name, code, undo, limit, new ActOption[0]);
   }
 
+  /**
+   * Runs an action, whose result Pawl records so that a replay skips the code. See {@link #act(String, Class, Action, Target, Limit)} for
+   * keys, retries and errors.
+   */
   public static void act(String name, VoidAction code, Target<?, ?> undo, ActOption option, ActOption... more) {
     act(name, Void.class, key -> {
       if (!DroppedWork.runAndAwait(code, key)) code.run(key);
@@ -274,35 +421,74 @@ public final class Pawl {
     }, undo, option, more);
   }
 
+  /**
+   * Runs an action, whose result Pawl records so that a replay skips the code. See {@link #act(String, Class, Action, Target, Limit)} for
+   * keys, retries and errors.
+   */
   public static void act(String name, VoidAction code, Target<?, ?> undo) {
     act(name, code, undo, null);
   }
 
+  /**
+   * Runs an action, whose result Pawl records so that a replay skips the code. See {@link #act(String, Class, Action, Target, Limit)} for
+   * keys, retries and errors.
+   */
   public static void act(String name, VoidAction code) {
     act(name, code, null);
   }
 
   /**
-   * Is {@link #act} with an input, which must be data: {@code actOn("charge", Receipt.class, bank::charge, order)}. A {@link
-   * Workflow} finds the recorded result by name and input, so it never takes the result for another order. Operators see the input.
-   * In edition 3 each try gets its own copy of the input. The undo may be null.
+   * Runs an action: code that touches another system, and whose input and result Pawl records. When the workflow or method runs again, for
+   * example after a crash, it gets the recorded result and the code is skipped.
+   *
+   * <pre>{@code
+   * Receipt receipt = actOn("charge", Receipt.class, bank::charge, order, undo(Refund.class));
+   * }</pre>
+   *
+   * <p>The code gets the input and an idempotency key. Send the key to the other service, because Pawl retries the code with the same key
+   * after a crash or an exception. To stop the retries, throw a {@link Failure}, which says that the action had no effect.
+   * {@link #act(String, Class, Action, Target, Limit)} has the full rules.
+   *
+   * <p>A {@link Workflow} looks up the recorded result by name and input, so it never gets the result that belongs to a different order.
+   *
+   * @param name the name of the step. In a method of an actor, each action needs its own name
+   * @param input a value that Pawl can store as JSON. Operators can see it. In edition 3, each attempt gets its own copy
+   * @param undo the compensation, which Pawl runs if the invocation later fails with a declared error or is canceled; or null. See
+   *     {@link #undo}
+   * @param options one {@link Backoff}, one {@link Declaration}, and up to four {@link Limit}s
    */
   public static <I, T, X extends Exception> T actOn(String name, Class<T> result, ActionOn<I, T, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     return Actions.performOn(name, Codec.of(result), code, input, undo, options);
   }
 
+  /**
+   * Runs an action, whose input and result Pawl records so that a replay skips the code. The code gets the input and an idempotency key. Pawl
+   * retries it after any exception except a {@link Failure}. See {@link #actOn(String, Class, ActionOn, Object, Target, ActOption...)}.
+   */
   public static <I, T, X extends Exception> T actOn(String name, Class<T> result, ActionOn<I, T, X> code, I input) throws X {
     return actOn(name, result, code, input, null);
   }
 
+  /**
+   * Runs an action, whose input and result Pawl records so that a replay skips the code. The code gets the input and an idempotency key. Pawl
+   * retries it after any exception except a {@link Failure}. See {@link #actOn(String, Class, ActionOn, Object, Target, ActOption...)}.
+   */
   public static <I, T, X extends Exception> T actOn(String name, TypeOf<T> result, ActionOn<I, T, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     return Actions.performOn(name, result.codec(), code, input, undo, options);
   }
 
+  /**
+   * Runs an action, whose input and result Pawl records so that a replay skips the code. The code gets the input and an idempotency key. Pawl
+   * retries it after any exception except a {@link Failure}. See {@link #actOn(String, Class, ActionOn, Object, Target, ActOption...)}.
+   */
   public static <I, T, X extends Exception> T actOn(String name, TypeOf<T> result, ActionOn<I, T, X> code, I input) throws X {
     return actOn(name, result, code, input, null);
   }
 
+  /**
+   * Runs an action, whose input and result Pawl records so that a replay skips the code. The code gets the input and an idempotency key. Pawl
+   * retries it after any exception except a {@link Failure}. See {@link #actOn(String, Class, ActionOn, Object, Target, ActOption...)}.
+   */
   public static <I, X extends Exception> void actOn(String name, VoidActionOn<I, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
     Pawl.<I, Void, X>actOn(name, Void.class, (given, key) -> {
       if (!DroppedWork.runAndAwait(code, given, key)) code.run(given, key);
@@ -310,85 +496,129 @@ public final class Pawl {
     }, input, undo, options);
   }
 
+  /**
+   * Runs an action, whose input and result Pawl records so that a replay skips the code. The code gets the input and an idempotency key. Pawl
+   * retries it after any exception except a {@link Failure}. See {@link #actOn(String, Class, ActionOn, Object, Target, ActOption...)}.
+   */
   public static <I, X extends Exception> void actOn(String name, VoidActionOn<I, X> code, I input) throws X {
     actOn(name, code, input, null);
   }
 
-  /** Tells whether the action or request that has failed with this exception may still have happened. */
+  /**
+   * Returns true if the action or request that threw this exception may still have taken effect, as after a timeout. In that case do not fall
+   * back to an alternative, such as a second card, because the customer could pay twice.
+   */
   public static boolean outcomeUnknown(Throwable thrown) {
     Throwable e = Errors.unwrapped(thrown, null);
     return Errors.doubted(thrown) || Errors.doubted(e) || e instanceof PawlError error && (error.code().equals("outcome_unknown") || error.code().equals("fenced"));
   }
 
-  /** Returns the undo that runs a function, which gets the input, the key and the result of its step. */
+  /**
+   * Returns an undo (compensation) to pass to a step such as {@link #actOn}. If the run later fails with a declared error or is canceled, Pawl
+   * runs the function with the step's input, key and result. Pass the function's class to {@link #serve} too.
+   *
+   * <p>An unexpected exception, such as a NullPointerException, does not run the undos in edition 3. Pawl parks the run instead, so that you
+   * can deploy a fix.
+   */
   public static Target<?, ?> undo(Class<? extends UndoFunction<?, ?>> function) {
     var type = ActorType.of(function);
     return new Target<>(List.of(type.name, ""), type.named(UndoFunction.METHOD), null);
   }
 
   /**
-   * Is an {@link #undo} that is also sent if the invocation succeeds, such as the release of a lock. Unlike a finally block, it is not sent
-   * while a run is parked or waits for a retry, and it needs no replay. In a workflow, {@link #dropUndos} and a tail call send it too, and
-   * the run continues when it has ended. For a method of an actor there is {@link Target#asFinally}.
+   * Returns an {@link #undo} that also runs if the invocation succeeds. Use it to release something that a step acquired, such as a lock.
+   *
+   * <p>Unlike a {@code finally} block, it does not run while the run is parked or waits for a retry, and it needs no replay. In a workflow,
+   * {@link #dropUndos} and a tail call run it too, and wait for it. To use a method of an actor in this way, see {@link Target#asFinally}.
    */
   public static Target<?, ?> undoFinally(Class<? extends UndoFunction<?, ?>> function) {
     return undo(function).asFinally();
   }
 
   /**
-   * Tells whether an action, a call or a run has refused with a {@link Failure}, so that the code may try something else. It is false
-   * for a bug, for an error of Pawl such as a cancel, and if the outcome is unknown. {@code catch (Failure e)} may catch those.
+   * Returns true if an action, a call or a run ended with a declared error (a {@link Failure}), so that your code can safely try an
+   * alternative.
+   *
+   * <p>It returns false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Check it inside
+   * {@code catch (Failure e)}, because that clause can catch those cases too.
    */
   public static boolean isRefusal(Throwable thrown) {
     return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof PawlError) && !f.code().isEmpty() && !outcomeUnknown(thrown);
   }
 
-  /** Returns the idempotency key of the running action. In an {@link UndoFunction} it is the undo's own key, which a refund needs. */
+  /**
+   * Returns the idempotency key of the running action. In an {@link UndoFunction} it returns the undo's own key: send that key with a refund,
+   * since the parameter {@code key} belongs to the original charge.
+   */
   public static String actionKey() {
     return ActionTry.running("actionKey").own().key;
   }
 
-  /** In a method that runs as an undo, it returns the key of the action that is taken back. Otherwise it returns "". */
+  /** In a method that runs as an undo, returns the idempotency key of the action that is being undone. Elsewhere it returns "". */
   public static String undoneId() {
     Run run = Context.get().run();
     return run == null ? "" : run.message.text("key");
   }
 
   /**
-   * Asks a person or another system. The engine refuses answers that do not fit the type. The subject is shown with the
-   * question. Subject and time limit may be null. With a time limit of zero or less, the question expires at once.
+   * Opens a wait for an event (signal) from a person or another system, and returns without blocking. Pass {@link Question#id} to the sender
+   * if needed, and then call {@link Question#await}. If you only want to wait, {@link Workflow#receive} is shorter.
+   *
+   * @param answer the type of the event. The engine rejects a value that does not match it
+   * @param subject data that is shown with the wait, such as the order to approve; or null
+   * @param within the time limit, or null for none. With zero or less, the wait expires immediately
    */
   public static <T> Question<T> ask(String name, Class<T> answer, Object subject, Duration within) {
     return ask(name, answer, subject, within, null);
   }
 
-  /** The console offers the example as an answer. For a class that Jackson reads, answers must have its shape. */
+  /**
+   * Opens a wait like {@link #ask(String, Class, Object, Duration)}, with an example that the web console suggests as the event. If Jackson
+   * reads the class, events must have the same shape as the example.
+   */
   public static <T> Question<T> ask(String name, Class<T> answer, Object subject, Duration within, T example) {
     return Question.ask(name, Codec.of(answer), AnswerSchema.of(answer), subject, within, example);
   }
 
-  /** The answer has a generic type: {@code new TypeOf<List<Seat>>() {}}. */
+  /**
+   * Opens a wait like {@link #ask(String, Class, Object, Duration)}, for an event of a generic type such as
+   * {@code new TypeOf<List<Seat>>() {}}.
+   */
   public static <T> Question<T> ask(String name, TypeOf<T> answer, Object subject, Duration within) {
     return Question.ask(name, answer.codec(), AnswerSchema.ofAnswer(answer.shape()), subject, within, null);
   }
 
-  /** Answers a question by its id. The first answer counts. A method gives it inside an action. */
+  /**
+   * Sends an event to the open wait with this {@link Question#id}. Only the first event counts. If the event may arrive before the run waits,
+   * use {@link Ref#offer} instead, which buffers it.
+   *
+   * <p>The event takes effect immediately, so a method or a workflow must call this inside an action.
+   */
   public static void answer(String id, Object value) {
     Actions.requestAboutAnswer(Message.of("answer").with("inv", id).with("value", Codec.loose("the answer", value))).await();
   }
 
-  /** Describes the running method. It is empty outside of methods, and on threads that a method has started. */
+  /**
+   * Returns the actor, method and invocation that this thread is running, for log lines. It is empty outside of methods and workflows, and on
+   * threads that your code started.
+   */
   public static Optional<Current> current() {
     return Optional.ofNullable(Context.get().run()).map(run -> run.message)
         .map(m -> new Current(String.join("/", m.<List<String>>get("to")), m.text("method"), m.text("inv"), m.number("step"), m.number("try")));
   }
 
-  /** Returns the time for which the running firing or delayed request was scheduled, however late it runs. A tail call keeps it. */
+  /**
+   * Returns the time for which the running schedule firing or delayed request was due, however late it actually runs. Use it, for example, to
+   * choose the day of a daily report. It keeps its value after a tail call, and is empty for other requests.
+   */
   public static Optional<Instant> due() {
     return Optional.ofNullable(Context.get().run()).map(run -> run.message.<String>get("due")).map(Instant::parse);
   }
 
-  /** Reports whether the running method no longer counts, or a cancel or a time-out has reached the action that asks. Its thread is then interrupted, too. */
+  /**
+   * Returns true if the calling code should stop: its action was canceled or timed out, or Pawl abandoned this attempt of the method. Pawl
+   * also interrupts the thread in those cases, so you need this check only in a long loop that never blocks.
+   */
   public static boolean cancelled() {
     var c = Context.get();
     boolean stops = c.run() != null && (c.run().isOverFor(c.own()) || c.run().interrupted && c.takesCancels() || c.own() != null && c.own().late);
@@ -397,38 +627,50 @@ public final class Pawl {
   }
 
   /**
-   * Returns the time of the machine, and in an exploration the virtual one. The code of a {@link Workflow}, outside of its actions,
-   * gets the same time in each replay: that of the run's start, or of the end of its last action, call or wait, in whole milliseconds.
+   * Returns the current time in a way that is safe in a {@link Workflow}. Use it there instead of {@code Instant.now()}, which would differ in
+   * each replay.
+   *
+   * <p>In a workflow, outside of its actions, it returns the time at which the run started or its last action, call or wait ended, in whole
+   * milliseconds. Elsewhere it returns the machine's time, or the virtual time in an {@link Exploration}.
    */
   public static Instant now() {
     return Replay.now();
   }
 
   /**
-   * Returns a number in [0, 1) that is the same in each replay of a {@link Workflow}. Each call returns another number. The name
-   * says what the number is for, so that a release can add a use without changing the others. Make secrets in an action instead.
+   * Returns a random number in [0, 1) that is the same in each replay of a {@link Workflow}. Use it there instead of {@code Math.random()}.
+   * Each call returns a new number. Do not use it for secrets: create those in an action.
+   *
+   * @param name what the number is for. Each name has its own sequence, so a release can add a use without changing the other numbers
    */
   public static double random(String name) {
     return Replay.random(name);
   }
 
+  /** Returns a random number in [0, 1) that is the same in each replay of a workflow. See {@link #random(String)}. */
   public static double random() {
     return random("");
   }
 
-  /** Is {@link #random(String)} for a UUID of version 4. */
+  /**
+   * Returns a random (version 4) UUID that is the same in each replay of a {@link Workflow}. Use it there instead of
+   * {@code UUID.randomUUID()}. The name works as in {@link #random(String)}.
+   */
   public static UUID uuid(String name) {
     return Replay.uuid(name);
   }
 
+  /** Returns a random UUID that is the same in each replay of a workflow. See {@link #uuid(String)}. */
   public static UUID uuid() {
     return uuid("");
   }
 
   /**
-   * Returns an id that no other run of the calling {@link Workflow} has, not even an earlier or a later run with the same id. Use it for the
-   * runs and children that a run starts. It is the id of the run, such as {@code o-17}, and has a number behind it if that id may have had
-   * a run before: {@code o-17@2}. It stays the same in a redo and after a tail call, so in a loop add the round to it.
+   * Returns an id that belongs only to the current run of the calling {@link Workflow}, even if an earlier or a later run has the same run id.
+   * Use it to build the ids of the runs and children that this run starts.
+   *
+   * <p>It is the id of the run, such as {@code o-17}, followed by a number if that id may have had a run before: {@code o-17@2}. It stays the
+   * same in a redo and after a tail call, so in a loop add the number of the round.
    */
   public static String uniqueId() {
     Run run = Context.get().run();
@@ -438,24 +680,36 @@ public final class Pawl {
   }
 
   /**
-   * Lets a release change a {@link Workflow} only for the future of its open runs. It is false where the run has already passed
-   * without the change, and true from the run's present place on. Each replay gets the same answers. Outside of workflows it is true.
-   * If the code asks for one name at several places, only the place that asks first can change the answer, and the others repeat it.
+   * Lets you add or remove steps of a {@link Workflow} while runs are open. It returns false for a run that already passed this point in the
+   * old code, and true for all others. Without it, the changed code would not match the recorded steps of the older runs, and Pawl would park
+   * them.
+   *
+   * <pre>{@code
+   * if (patched("fraud-check")) actOn("screen", fraud::screen, order);
+   * }</pre>
+   *
+   * <p>Each replay gets the same results. In a loop, the result changes to true when the run reaches new work. If the code uses one name at
+   * several points, only the point that is reached first can change the result, and the others repeat it. Outside of workflows it returns
+   * true.
    */
   public static boolean patched(String name) {
     return Replay.patched(name);
   }
 
-  /** Reports whether an earlier attempt of a workflow's run has already run this code. It is for logs and metrics, and must not decide on a step. */
+  /**
+   * Returns true while a workflow replays code that an earlier attempt of the run already executed. Use it to avoid duplicate log lines and
+   * metrics. Never let it decide whether to take a step, because the replay would then not match the recorded steps.
+   */
   public static boolean replaying() {
     Replay replay = Replay.current();
     return replay != null && replay.replays;
   }
 
   /**
-   * Runs code whose actions, calls, sleeps, questions and delegates no cancel and no deadline reaches, mostly in a {@code finally}.
-   * Without it, a canceled method or workflow begins no action, and neither do its callees. Only a forced cancel ends the code, so
-   * give its waits a limit.
+   * Runs code that must work even after a cancellation or a missed deadline, usually in a {@code finally} block. You need it because a
+   * canceled method or workflow otherwise cannot start any action, and neither can the methods that it calls.
+   *
+   * <p>Only a forced cancellation stops the actions, calls, waits and children inside this code, so give its waits a time limit.
    */
   public static <X extends Exception> void cleanUp(Block<X> code) throws X {
     Run run = Context.running("cleanUp");
@@ -467,9 +721,11 @@ public final class Pawl {
   }
 
   /**
-   * Declares the effects of a {@link Workflow} so far final: a later error or cancel does not send their undos. A loop calls it at the
-   * end of each round. It covers all branches, and the undos from before a tail call. It sends each {@link #undoFinally} among them, and waits
-   * for those. A step that has not returned its result keeps its undo.
+   * Makes the steps of a {@link Workflow} so far final: a later failure or cancellation will not run their undos. For example, a subscription
+   * calls it after each month, so that a cancellation does not refund all earlier months.
+   *
+   * <p>It covers all branches, and the undos from before a tail call. It runs each {@link #undoFinally} among them, and waits for those to
+   * end. A step that has not yet returned its result keeps its undo.
    */
   public static void dropUndos() {
     Run run = Context.running("dropUndos");
@@ -477,12 +733,18 @@ public final class Pawl {
     Context.request(Message.of("drop_undos"), run).await();
   }
 
-  /** Returns a label of the request, such as {@code traceparent} or a tenant. */
+  /**
+   * Returns a label that came with the current request, such as {@code traceparent} or a tenant. The sender sets labels with
+   * {@link #withLabel}.
+   */
   public static Optional<String> label(String name) {
     return Optional.ofNullable(Context.get().labels()).map(labels -> labels.get(name));
   }
 
-  /** Runs code whose requests, and all that they cause, carry a label. */
+  /**
+   * Runs code and attaches a label, such as a tenant, to each request that the code sends and to all work that those requests cause. The
+   * receivers read it with {@link #label}.
+   */
   public static <T, X extends Exception> T withLabel(String name, String value, Code<T, X> code) throws X {
     var c = Context.get();
     var labels = new TreeMap<String, String>(c.labels() == null ? Map.of() : c.labels());
@@ -490,6 +752,7 @@ public final class Pawl {
     return new Context(c.run(), labels, c.action(), c.own(), c.cleansUp()).within(code::run);
   }
 
+  /** Runs code without a result, and attaches a label to each request that it sends. See {@link #withLabel(String, String, Code)}. */
   public static <X extends Exception> void withLabel(String name, String value, Block<X> code) throws X {
     withLabel(name, value, () -> {
       code.run();
@@ -497,7 +760,10 @@ public final class Pawl {
     });
   }
 
-  /** Adds a hook to this process, until the result is closed. The first hook is the outermost. */
+  /**
+   * Adds a hook that wraps every method, action and call in this process, for tracing or metrics. Close the result to remove the hook. The
+   * hook that was added first is the outermost.
+   */
   public static Registration around(Hook hook) {
     Hooks.ALL.add(hook);
     return () -> Hooks.ALL.remove(hook);

@@ -8,15 +8,17 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A field to which entries are appended, at the same cost at any length. Declare it without a value:
- * {@code PawlLog<Message> messages;}. Clients read it as it grows, with {@link Ref#follow}. Entries have positions from
- * 1, and never change.
+ * A durable append-only list for an actor's field, such as the messages of a chat. An append costs the same however long the log is. Declare
+ * the field without a value: {@code PawlLog<Message> messages;}.
+ *
+ * <p>Entries never change, and their positions start at 1. Only the methods of its actor can use the log directly. Clients stream it with
+ * {@link Ref#follow}.
  */
 public final class PawlLog<V> implements Iterable<V> {
   private static final int PAGE = 256;
   private static final int PREVIEW_LIMIT = 1 << 20; // the engine cuts a longer text
 
-  /** For each try whose text ends inside a character, the first half of that character. Guarded by the link. */
+  /** For each attempt whose text ends inside a character, the first half of that character. Guarded by the link. */
   private final Map<String, Character> halves = new HashMap<>();
 
   /** An entry is its position, its value, and perhaps its marks. */
@@ -36,27 +38,31 @@ public final class PawlLog<V> implements Iterable<V> {
     name = cell.field().getName();
   }
 
-  /** The value cannot be null. */
+  /** Adds an entry at the end. The value cannot be null. Like any write, it is stored when the method succeeds. */
   public void append(V value) {
     run().effect(message("append").with("value", codec.write(name + "[...]", Objects.requireNonNull(value))));
   }
 
-  /** Keeps the last n entries. Each call frees the space of at most 10,000 others; {@code trim(0)} frees all. */
+  /**
+   * Removes all but the last {@code n} entries. One call frees the disk space of at most 10,000 removed entries, except that {@code trim(0)}
+   * frees all of it.
+   */
   public void trim(long n) {
     run().effect(message("trim").with("limit", count(n)));
   }
 
+  /** Returns the number of entries, not counting those that were trimmed. */
   public long size() {
     Page page = page(0, 0);
     return page.next - page.first;
   }
 
-  /** Returns the last n entries, the oldest first. */
+  /** Returns the last {@code n} entries, the oldest first. */
   public List<V> last(int n) {
     return count(n) == 0 ? List.of() : from(-n).map(Map.Entry::getValue).toList();
   }
 
-  /** Returns positions and entries, from a first position to the one that is the last now. It reads them page by page. */
+  /** Returns the entries with their positions, from position {@code first} to the current end of the log. The stream loads them page by page. */
   public Stream<Map.Entry<Long, V>> entries(long first) {
     return from(count(first));
   }
@@ -67,8 +73,10 @@ public final class PawlLog<V> implements Iterable<V> {
   }
 
   /**
-   * In an action: shows text to those who follow the log, until the try fails or the step ends. The text is never
-   * recorded. Beyond 1 MiB it is dropped, and readers see {@link Update.Preview#cut}.
+   * Streams temporary text, such as a model's tokens, to the clients that follow this log. Call it inside an action. The text is never stored,
+   * and clients see it only until the attempt of the action fails or the step ends.
+   *
+   * <p>Pawl drops the text beyond 1 MiB, and tells clients with {@link Update.Preview#cut}.
    */
   public void preview(String text) {
     var c = Context.get();

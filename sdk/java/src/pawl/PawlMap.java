@@ -8,8 +8,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A field whose entries are read and written one by one, so it can be larger than memory. Declare it without a value:
- * {@code PawlMap<String, Seat> seats;}. A read returns a copy: after changing it, put it again.
+ * A durable map for an actor's field that may be larger than memory. Pawl reads and writes single entries, whereas it stores an ordinary
+ * {@code Map} as a whole. Declare the field without a value: {@code PawlMap<String, Seat> seats;}. Only the methods of its actor can use it.
+ *
+ * <p>Each read returns a copy. If you change a value, call {@link #put} to store the change.
  */
 public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   private static final int PAGE = 256;
@@ -24,22 +26,24 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     name = cell.field().getName();
   }
 
-  /** Returns the value of a key, or null. */
+  /** Returns a copy of the value for a key, or null if there is none. To store a change of the value, call {@link #put}. */
   public V get(K key) {
     return getOrDefault(key, null);
   }
 
+  /** Returns a copy of the value for a key, or {@code otherwise} if there is none. */
   public V getOrDefault(K key, V otherwise) {
     Message get = about("get", key);
     Json value = request(get);
     return value == null ? otherwise : read(get.text("key"), value);
   }
 
+  /** Returns whether the map has an entry for this key. */
   public boolean containsKey(K key) {
     return request(about("get", key)) != null;
   }
 
-  /** The value cannot be null. */
+  /** Sets the value for a key. The value cannot be null. Like any write, it is stored when the method succeeds. */
   public void put(K key, V value) {
     Json json = cell.value().write(path(key), Objects.requireNonNull(value));
     Json recorded = cell.unknownMembers().get() ? request(about("get", key)) : null;
@@ -50,10 +54,12 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     copies().watch(name, put.text("key"), cell.value(), value, json);
   }
 
+  /** Removes the entry for a key, if there is one. */
   public void remove(K key) {
     write(about("remove", key));
   }
 
+  /** Removes all entries. */
   public void clear() {
     write(Message.of("clear").with("map", name));
   }
@@ -63,12 +69,12 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return entries().iterator();
   }
 
-  /** Returns the entries in the order of their keys: integers by their values, and others by their bytes. It reads them page by page. */
+  /** Returns all entries, ordered by key: integers by value, and other keys by their bytes. The stream loads them page by page. */
   public Stream<Map.Entry<K, V>> entries() {
     return entries("");
   }
 
-  /** Returns the entries from a first key on, which is given as text. */
+  /** Returns the entries in the order of {@link #entries()}, starting at a key. Give that key as a string, even if the keys are numbers. */
   @SuppressWarnings("unchecked")
   public Stream<Map.Entry<K, V>> entries(String first) {
     return Stream.iterate(page(first), Objects::nonNull, page -> page.size() < PAGE ? null : page(page.get(PAGE - 1).get(0).tree() + "\0"))

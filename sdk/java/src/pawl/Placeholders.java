@@ -2,7 +2,7 @@ package pawl;
 
 import java.lang.invoke.MethodType;
 
-/** The results of new steps in a dry pass, in which the engine finds out without effects whether the code fits a run. */
+/** The results of new steps in a dry pass, in which the engine finds out without effects whether the code is compatible with a run. */
 final class Placeholders {
   private Placeholders() {}
 

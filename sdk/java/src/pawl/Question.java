@@ -6,13 +6,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/** An open question, whose answer is a T. See {@link Pawl#ask}, {@link Target#delegate} and {@link Workflow#timer}. */
+/**
+ * A handle for something that your code can wait for: an event ({@link Pawl#ask}), a child workflow ({@link Target#delegate}) or a timer
+ * ({@link Workflow#timer}). Wait for one with {@link #await}, and for several with {@link Workflow#all} or {@link Workflow#any}.
+ *
+ * @param <T> the type of the event, or of the child's result
+ */
 public final class Question<T> {
   private final String name;
-  private final String id; // null for a delegate
+  private final String id; // null for a child
   private final Codec answer;
-  private final ActorMethod callee; // of a delegate
-  private final Run run; // of a delegate, whose end names it by its number
+  private final ActorMethod callee; // of a child
+  private final Run run; // of a child, whose end names it by its number
   private final int number;
   private Message received; // the answer, once a wait of a workflow has returned it
 
@@ -31,7 +36,7 @@ public final class Question<T> {
     return new Question<>(name, Context.request(m, Context.running("ask")).id(), answer, null, null, 0);
   }
 
-  /** Asks and waits at once, so that the question shares the record of its wait. */
+  /** Opens the wait and blocks at once, so that both share one record. */
   static <T> T receive(String name, Codec answer, Json schema, Duration within) {
     var m = Message.of("ask").with("name", name).with("within", within).with("shape", schema).with("waits", true);
     return new Question<T>(name, Context.request(m, Context.running("ask")).id(), answer, null, null, 0).await();
@@ -49,26 +54,31 @@ public final class Question<T> {
     return new Question<>(name, Context.request(m, Context.inWorkflow("sleep")).id(), Codec.of(Void.class), null, null, 0);
   }
 
-  /** Returns the question of the delegate that a run has just sent. */
+  /** Returns the handle of the child that a run just sent. */
   static <T> Question<T> delegate(String name, ActorMethod callee, Run run) {
     return new Question<>(name, null, callee.result(), callee, run, run.delegates++);
   }
 
-  /** Returns the name that the code has given to it. */
+  /** Returns the name that your code gave to this event, child or timer. */
   public String name() {
     return name;
   }
 
-  /** Identifies the question for {@link Pawl#answer}, in a link or for a webhook. A delegate has no id. */
+  /**
+   * Returns the id with which {@link Pawl#answer} sends an event to exactly this wait. Put it into an approval link, for example, or give it
+   * to a webhook. The handle of a child has no id, and throws a {@link PawlError}.
+   */
   public String id() {
     if (id != null) return id;
-    throw new PawlError("bad_method", run.isWorkflow() ? "the Question that delegate returns has no id: wait for the child with await, all or any"
+    throw new PawlError("bad_method", run.isWorkflow() ? "the handle of a child workflow has no id: wait for the child with await, all or any"
         : "a child starts only when the method ends: wait for it with onAll, onAny or onAnswer");
   }
 
   /**
-   * Returns the answer, or throws its error, such as {@link Expired}. A {@link Workflow} waits on disk, for any time. A method
-   * holds its actor meanwhile, which suits answers within seconds: otherwise use {@link Ref#onAnswer}.
+   * Waits for the value and returns it, or throws the error, such as {@link Expired}.
+   *
+   * <p>A {@link Workflow} waits on disk, for any length of time. A method of an actor blocks its actor while it waits, so use it there only
+   * for waits of seconds. For longer waits, use {@link Ref#onAnswer}.
    */
   public T await() {
     Run waiting = Context.running("await");
@@ -78,8 +88,11 @@ public final class Question<T> {
   }
 
   /**
-   * In a workflow: ends a question that has lost an {@code any}. It takes no more answers, and {@link #await} throws {@link Expired}. An answer
-   * that has come already waits for the next question with the name. It does nothing for a timer, or once the code has received the answer.
+   * Ends this wait for an event, typically after something else won {@link Workflow#any}. Only a workflow can call it. The wait then accepts
+   * no more events, and {@link #await} throws {@link Expired}.
+   *
+   * <p>An event that already arrived stays buffered for the next wait with this name. The call does nothing for a timer, or if your code
+   * already received the event.
    */
   public void close() {
     Run closing = Context.inWorkflow("close");
@@ -88,8 +101,8 @@ public final class Question<T> {
   }
 
   /**
-   * In a workflow: replies, once, to the event that the code has received from the question, or to each event of its batch. The sender
-   * of a {@link Ref#request} gets the value.
+   * Sends a reply to the event that this wait received, or to each event of its batch. A sender that used {@link Ref#request} gets the value
+   * as its result. Only a workflow can reply, and only once.
    */
   public void reply(Object value) {
     Run replying = Context.inWorkflow("reply");
@@ -97,7 +110,7 @@ public final class Question<T> {
     Context.request(Message.of("reply").with("inv", id()).with("value", Codec.loose("the reply", value)), replying).await();
   }
 
-  /** Lets a workflow wait until each question has received its answer. */
+  /** Lets a workflow wait until each wait has its value or error. */
   static void awaitAll(List<? extends Question<?>> questions) {
     Run run = Context.inWorkflow("all");
     if (questions.isEmpty()) return;
@@ -106,7 +119,7 @@ public final class Question<T> {
     for (Question<?> question : questions) question.received = answers.get(i++);
   }
 
-  /** Lets a workflow wait until one question has received its answer, and returns its position. */
+  /** Lets a workflow wait until one wait has its value or error, and returns its position. */
   static int awaitAny(List<? extends Question<?>> questions) {
     Message done = waitFor(Context.inWorkflow("any"), "any", questions);
     int first = (int) done.number("first");
@@ -122,7 +135,7 @@ public final class Question<T> {
     return done;
   }
 
-  /** Decodes the answer that a question has received. A value that does not fit its type is the error of that result. */
+  /** Decodes the value that a wait received. A value that does not decode as its type is the error of that result. */
   static <T> Result<T> resultOf(Question<? extends T> q) {
     if (q.received.has("error")) return new Result<>(q.name, null, Errors.failure(q.received.get("error"), q.callee));
     if (q.received.has("guess")) return new Result<>(q.name, Placeholders.<T>of(q.run, q.received, q.answer), null);

@@ -6,13 +6,13 @@ import java.util.List;
 final class Readings {
   private Readings() {}
 
-  /** Returns the paths of the members that a decoded value has lost. Unless strict, a loss counts only beside a new member. */
+  /** Returns the paths of the fields that a decoded value has lost. Unless strict, a loss counts only beside a new field. */
   static List<String> lost(Json recorded, Codec codec, Object value, boolean strict) {
     if (recorded == null || value == null || !recorded.hasParts()) return List.of();
     return LostMembers.find(recorded, codec.writeUncompared("the value", value), strict);
   }
 
-  /** Tells the engine which members an event, or for no question the input, has lost. It parks the run if a release loses a further one. */
+  /** Tells the engine which fields an event lost, or the input if the wait's id is null. It parks the run if a release loses a further one. */
   static void report(Run run, String question, Json recorded, Json known) {
     if (run.replay == null || !run.message.has("edition")) return;
     List<String> lost = LostMembers.find(recorded, known, true);
@@ -21,7 +21,7 @@ final class Readings {
     run.effect(Message.of("members").with("inv", question).with("lost", lost.stream().map(path -> path.substring(1)).toList()).with("renamed", renamed ? Boolean.TRUE : null));
   }
 
-  /** Since edition 2, parks a run whose replay reads the result of a call or a delegate under a renamed field. A waiver notes the losses of the first reading. */
+  /** Since edition 2, parks a run whose replay reads the result of a call or a child under a renamed field. A waiver notes the losses of the first reading. */
   static void checkResult(Run run, ActorMethod callee, Json recorded, Object value) {
     if (run == null || run.replay == null || !run.has(Rule.WHOLE_READINGS)) return;
     String name = callee.owner().name + "." + callee.reflected().getName();
@@ -32,7 +32,7 @@ final class Readings {
     }
   }
 
-  /** Throws the error that leaves an undo to another release, if its input or its step's result has lost a member. */
+  /** Throws the error that leaves an undo to another release, if its input or its step's result has lost a field. */
   static void requireWhole(String undo, String what, List<String> lost) {
     if (lost.isEmpty()) return;
     throw new PawlError("bad_state", "the undo " + undo + " does not fit its step, since its type lacks " + what + lost.get(0) + ": deploy the release that recorded the step");

@@ -7,143 +7,248 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Refers to an actor, wherever it runs. A method is given as {@code Stock::take}, and throws here as it does there.
- * Most methods of this class are short for those of {@link Target}, which has more. It is safe for concurrent use.
+ * A reference to an actor or to a run of a workflow, in whichever process it runs. Get one from {@link Pawl#ref}. It is safe for concurrent
+ * use.
+ *
+ * <p>Name the method to run with a method reference such as {@code Stock::take}, not with a lambda. A declared exception of the method is
+ * thrown to the caller with the same class. For options such as a deadline, an undo or an idempotency key, use {@link #target} and then the
+ * methods of {@link Target}.
+ *
+ * @param type the class of the actor or the workflow
+ * @param id the id of the actor or the run
  */
 @SuppressWarnings("overloads") // a reference to a method selects the right one
 public record Ref<A extends Actor>(Class<A> type, String id) {
-  /** A method with an input and a result. */
+  /** A reference to a method that has a parameter and a result, such as {@code Account::deposit}. */
   public interface Method1<A, I, O, X extends Exception> extends Serializable {
     O on(A actor, I input) throws X;
   }
 
-  /** A method with a result. */
+  /** A reference to a method that has a result and no parameter. */
   public interface Method0<A, O, X extends Exception> extends Serializable {
     O on(A actor) throws X;
   }
 
-  /** A method with an input. */
+  /** A reference to a void method that has a parameter. */
   public interface Void1<A, I, X extends Exception> extends Serializable {
     void on(A actor, I input) throws X;
   }
 
-  /** A method with neither. */
+  /** A reference to a void method that has no parameter. */
   public interface Void0<A, X extends Exception> extends Serializable {
     void on(A actor) throws X;
   }
 
+  /** Creates a reference, like {@link Pawl#ref(Class, String)}. The id cannot be null. */
   public Ref {
     Objects.requireNonNull(id, "the id of an actor");
   }
 
-  /** Binds a method to this actor and to a copy of the input. Nothing is sent yet. */
+  /**
+   * Prepares a request to this actor, and sends nothing yet. The {@link Target} holds the method and a copy of the input. Send it with one of
+   * its methods, or pass it to a step as the undo.
+   */
   public <I, O, X extends Exception> Target<O, X> target(Method1<A, I, O, X> method, I input) { return bind(method, input); }
+
+  /** Prepares a request to this actor, and sends nothing yet. See {@link Target}. */
   public <O, X extends Exception> Target<O, X> target(Method0<A, O, X> method) { return bind(method, null); }
+
+  /** Prepares a request to this actor, and sends nothing yet. See {@link Target}. */
   public <I, X extends Exception> Target<Void, X> target(Void1<A, I, X> method, I input) { return bind(method, input); }
+
+  /** Prepares a request to this actor, and sends nothing yet. See {@link Target}. */
   public <X extends Exception> Target<Void, X> target(Void0<A, X> method) { return bind(method, null); }
 
-  /** Is {@code target} with the name of the method, for other languages of the JVM. Types are checked at run time. */
+  /**
+   * Prepares a request like {@link #target}, but takes the method's name. It is meant for other JVM languages such as Kotlin. The types are
+   * checked only at run time.
+   */
   public <O> Target<O, Exception> named(String method, Object input) {
     return new Target<>(to(), ActorType.of(type).named(method), input);
   }
 
-  /** See {@link Target#call}. */
+  /**
+   * Calls the method and waits for its result. If the calling method of an actor runs again after a crash, it makes the call again: use
+   * {@link #once} for a call that changes something. A {@link Workflow} makes each call only once.
+   */
   public <I, O, X extends Exception> O call(Method1<A, I, O, X> method, I input) throws X { return target(method, input).call(); }
+
+  /** Calls the method and waits until it ends. See {@link Target#call}. */
   public <O, X extends Exception> O call(Method0<A, O, X> method) throws X { return target(method).call(); }
+
+  /** Calls the method and waits until it ends. See {@link Target#call}. */
   public <I, X extends Exception> void call(Void1<A, I, X> method, I input) throws X { target(method, input).call(); }
+
+  /** Calls the method and waits until it ends. See {@link Target#call}. */
   public <X extends Exception> void call(Void0<A, X> method) throws X { target(method).call(); }
 
-  /** See {@link Target#once(String)}. */
+  /**
+   * Calls the method only once, even if the calling method runs again after a crash. The later attempt finds the recorded result by the name.
+   * See {@link Target#once(String)}.
+   */
   public <I, O, X extends Exception> O once(String name, Method1<A, I, O, X> method, I input) throws X { return target(method, input).once(name); }
+
+  /** Calls the method only once, even if the calling method runs again after a crash. See {@link Target#once(String)}. */
   public <O, X extends Exception> O once(String name, Method0<A, O, X> method) throws X { return target(method).once(name); }
+
+  /** Calls the method only once, even if the calling method runs again after a crash. See {@link Target#once(String)}. */
   public <I, X extends Exception> void once(String name, Void1<A, I, X> method, I input) throws X { target(method, input).once(name); }
+
+  /** Calls the method only once, even if the calling method runs again after a crash. See {@link Target#once(String)}. */
   public <X extends Exception> void once(String name, Void0<A, X> method) throws X { target(method).once(name); }
 
-  /** See {@link Target#start()}. */
+  /**
+   * Starts the workflow or method, and returns without waiting for the result. Once it returns, no crash can lose the request. If the workflow
+   * already has a run with this id, it returns that run and ignores the input. See {@link Target#start()}.
+   */
   public <I, O, X extends Exception> Invocation<O, X> start(Method1<A, I, O, X> method, I input) { return target(method, input).start(); }
+
+  /** Starts the workflow or method, and returns without waiting for its end. See {@link Target#start()}. */
   public <O, X extends Exception> Invocation<O, X> start(Method0<A, O, X> method) { return target(method).start(); }
+
+  /** Starts the workflow or method, and returns without waiting for its end. See {@link Target#start()}. */
   public <I, X extends Exception> Invocation<Void, X> start(Void1<A, I, X> method, I input) { return target(method, input).start(); }
+
+  /** Starts the workflow or method, and returns without waiting for its end. See {@link Target#start()}. */
   public <X extends Exception> Invocation<Void, X> start(Void0<A, X> method) { return target(method).start(); }
 
-  /** Refers to the run of a {@link Workflow} with this id, and starts none. Without a run, its result is the error {@code not_found}. */
+  /**
+   * Returns a handle for the existing run of a {@link Workflow} with this id, and never starts one. If there is no such run, you get the error
+   * {@code not_found}.
+   */
   public <I, O, X extends Exception> Invocation<O, X> attach(Method1<A, I, O, X> function) { return findRun(function); }
+
+  /** Returns a handle for the existing run with this id, and never starts one. See {@link #attach(Method1)}. */
   public <O, X extends Exception> Invocation<O, X> attach(Method0<A, O, X> function) { return findRun(function); }
+
+  /** Returns a handle for the existing run with this id, and never starts one. See {@link #attach(Method1)}. */
   public <I, X extends Exception> Invocation<Void, X> attach(Void1<A, I, X> function) { return findRun(function); }
+
+  /** Returns a handle for the existing run with this id, and never starts one. See {@link #attach(Method1)}. */
   public <X extends Exception> Invocation<Void, X> attach(Void0<A, X> function) { return findRun(function); }
 
-  /** See {@link Target#tail()}. */
+  /**
+   * Ends the running method or workflow, and continues with this one (a tail call). Write {@code return ref.tail(...)}, and do nothing after
+   * it. See {@link Target#tail()}.
+   */
   public <I, O, X extends Exception> O tail(Method1<A, I, O, X> method, I input) throws X { return target(method, input).tail(); }
+
+  /** Ends the running method or workflow, and continues with this one. Do nothing after it. See {@link Target#tail()}. */
   public <O, X extends Exception> O tail(Method0<A, O, X> method) throws X { return target(method).tail(); }
+
+  /** Ends the running method or workflow, and continues with this one. Do nothing after it. See {@link Target#tail()}. */
   public <I, X extends Exception> void tail(Void1<A, I, X> method, I input) throws X { target(method, input).tail(); }
+
+  /** Ends the running method or workflow, and continues with this one. Do nothing after it. See {@link Target#tail()}. */
   public <X extends Exception> void tail(Void0<A, X> method) throws X { target(method).tail(); }
 
-  /** See {@link Target#tell()}. */
+  /**
+   * Sends a one-way request from a method or a workflow, and does not wait. From a method, it is sent only if that method succeeds. From other
+   * code, use {@link #start}. See {@link Target#tell()}.
+   */
   public <I> void tell(Void1<A, I, ?> method, I input) { target(method, input).tell(); }
+
+  /** Sends a one-way request from a method or a workflow, and does not wait. See {@link Target#tell()}. */
   public void tell(Void0<A, ?> method) { target(method).tell(); }
 
-  /** See {@link Target#later(Duration)}. */
+  /**
+   * Sends a one-way request that runs after a delay, even across restarts. Call it in a method or a workflow. See
+   * {@link Target#later(Duration)}.
+   */
   public <I> void later(Duration after, Void1<A, I, ?> method, I input) { target(method, input).later(after); }
+
+  /** Sends a one-way request that runs after a delay, even across restarts. See {@link Target#later(Duration)}. */
   public void later(Duration after, Void0<A, ?> method) { target(method).later(after); }
 
-  /** A tail call that begins when a question is answered or has expired. The running actor is free meanwhile. */
+  /**
+   * Ends the running method, and continues with the given method when the event arrives or the wait expires. The actor can serve other
+   * requests in the meantime. Return the value of this call immediately, as with {@link #tail}. A workflow calls {@link Question#await}
+   * instead.
+   */
   public <T, O, X extends Exception> O onAnswer(Question<T> question, Method1<A, Answer<T>, O, X> method) throws X {
     return target(method, null).onAnswer(question);
   }
 
+  /** Ends the running method, and continues with a void method when the wait ends. See {@link #onAnswer(Question, Method1)}. */
   public <T, X extends Exception> void onAnswer(Question<T> question, Void1<A, Answer<T>, X> method) throws X {
     target(method, null).onAnswer(question);
   }
 
-  /** See {@link Target#delegate(String)}. */
+  /**
+   * Starts a child workflow or method, and returns a handle for its result. In a workflow, wait for it with {@link Question#await},
+   * {@link Workflow#all} or {@link Workflow#any}. See {@link Target#delegate(String)}.
+   */
   public <I, O> Question<O> delegate(String name, Method1<A, I, O, ?> method, I input) { return target(method, input).delegate(name); }
+
+  /** Starts a child workflow or method, and returns a handle for its result. See {@link Target#delegate(String)}. */
   public <O> Question<O> delegate(String name, Method0<A, O, ?> method) { return target(method).delegate(name); }
+
+  /** Starts a child workflow or method, and returns a handle for its result. See {@link Target#delegate(String)}. */
   public <I> Question<Void> delegate(String name, Void1<A, I, ?> method, I input) { return target(method, input).delegate(name); }
+
+  /** Starts a child workflow or method, and returns a handle for its result. See {@link Target#delegate(String)}. */
   public Question<Void> delegate(String name, Void0<A, ?> method) { return target(method).delegate(name); }
 
   /**
-   * A tail call that begins with all answers, in the given order. Meanwhile the running actor is free, and the invocation is on
-   * disk. After a cancel it begins when the delegates have ended; those that had not finished have the error {@code canceled}.
+   * Ends the running method, and continues with the given method when all events and children are done. That method gets their results in the
+   * given order. In the meantime the invocation waits on disk, and the actor can serve other requests. A workflow calls {@link Workflow#all}
+   * instead.
+   *
+   * <p>After a cancellation, the method runs when the children have ended. A child that did not finish has the error {@code canceled}.
    */
   public <T, O, X extends Exception> O onAll(List<Question<T>> questions, Method1<A, List<Result<T>>, O, X> method) throws X {
     return target(method, null).waitFor("all", questions);
   }
 
+  /** Ends the running method, and continues with a void method when all waits end. See {@link #onAll(List, Method1)}. */
   public <T, X extends Exception> void onAll(List<Question<T>> questions, Void1<A, List<Result<T>>, X> method) throws X {
     target(method, null).waitFor("all", questions);
   }
 
   /**
-   * A tail call that begins with the first answer, which may be an error. The other questions are withdrawn, and the other
-   * delegates are cancelled. A delegate that succeeds all the same is taken back by its undo, or else reported to operators.
+   * Ends the running method, and continues with the given method when the first event or child is done. That result may be an error. A
+   * workflow calls {@link Workflow#any} instead.
+   *
+   * <p>The other waits are closed, and the other children are canceled. If such a child succeeds anyway, Pawl runs its undo, or lists it in
+   * {@code pawl problems} if it has none.
    */
   public <T, O, X extends Exception> O onAny(List<Question<T>> questions, Method1<A, Result<T>, O, X> method) throws X {
     return target(method, null).waitFor("any", questions);
   }
 
+  /** Ends the running method, and continues with a void method when the first wait ends. See {@link #onAny(List, Method1)}. */
   public <T, X extends Exception> void onAny(List<Question<T>> questions, Void1<A, Result<T>, X> method) throws X {
     target(method, null).waitFor("any", questions);
   }
 
   /**
-   * Sends an event, which Pawl stores until a question receives it. That suits a webhook, which may come early, or twice.
-   * The offers to one actor and
-   * name are used in order, each once, by the oldest question that a step waits for. Of those with one key the first counts; the
-   * key may be null. Offers and keys last 7 days, or while their run is open. In a method, an offer is sent with the outcome.
+   * Sends an event (signal) to this run or actor. Pawl buffers the event until the code waits for its name, as with {@link Workflow#receive}.
+   * That suits a webhook, which may arrive early or twice.
+   *
+   * <p>Events with the same name are delivered in order, each once, to the oldest wait for that name. Pawl keeps events and their keys for 7
+   * days, or for as long as their run is open. If you call this in a method of an actor, the event is sent only if the method succeeds.
+   *
+   * @param key an idempotency key, such as the webhook's id: of several events with the same key, only the first counts. It may be null
    */
   public void offer(String name, Object value, String key) {
     Context.need("offers");
     Context.change(offerOf(name, value, key).with("to", to()));
   }
 
-  /** An {@link #offer} of a workflow, with a declaration of what a redo does with the offer. */
+  /**
+   * Sends an event from a workflow, like {@link #offer(String, Object, String)}, and declares whether a redo of the workflow sends the event
+   * again. See {@link Declaration}.
+   */
   public void offer(String name, Object value, String key, Declaration declared) {
     Context.need("offers");
     Context.change(offerOf(name, value, key).with("to", to()).with("declared", declared.member()));
   }
 
   /**
-   * A client's {@link #offer} to a workflow that throws the error not_found if the run has ended, unless the run has received an
-   * offer with this name and key. Of other offers that a run does not receive, operators get a report.
+   * Sends an event like {@link #offer}, but throws the error {@code not_found} if the run has already ended. Use it when the sender must learn
+   * that it is too late. With plain {@code offer}, Pawl lists a late event in {@code pawl problems} instead.
+   *
+   * <p>It does not throw if the run already received an event with this name and key. Only a client can call it, not a workflow or an actor.
    */
   public void offerUnlessEnded(String name, Object value, String key) {
     Context.need("events");
@@ -151,22 +256,34 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   /**
-   * Makes an {@link #offer} to the run of a workflow, and returns the run's {@link Question#reply}. A request with a known key gets the
-   * first reply to that key. A method makes a request inside an action, with the action's key.
+   * Sends an event to the run of a workflow, and waits for the run's reply ({@link Question#reply}). Use it when the sender needs an answer,
+   * such as whether an address change was accepted. It can throw these errors:
    *
-   * <p>The error is not_found if the run has ended without receiving the request, bad_payload if the value does not fit, no_reply if the
-   * run has received it and ended or made a tail call, and parked while the run waits for an operator.
+   * <ul>
+   *   <li>{@code not_found}: the run ended without receiving the request.
+   *   <li>{@code bad_payload}: the value does not decode as the type that the run expects.
+   *   <li>{@code no_reply}: the run received the request, and then ended or made a tail call without replying.
+   *   <li>{@code parked}: the run is paused until a fix or an operator's command.
+   * </ul>
    *
-   * <p>In a workflow a request is a step, and its key is null. The run waits on disk, also while the other run is parked. A cancel withdraws
-   * the request, and so does the timeout, which throws {@link Expired}. If the other run has received the request, the wait continues.
+   * <p>A method of an actor must make the request inside an action, and pass the action's key.
    *
-   * @param timeout the time after which the wait ends with the error outcome_unknown while the request stays open, or null for none
+   * <p>In a workflow, the request is a step, and the key must be null. The calling run waits on disk, even while the other run is parked. A
+   * cancellation withdraws the request. So does the timeout, which throws {@link Expired}. But if the other run already received the request,
+   * the wait continues.
+   *
+   * @param key an idempotency key: a repeated request with the same key gets the first reply
+   * @param timeout how long to wait, or null for no limit. Outside of workflows, the wait then ends with the error {@code outcome_unknown},
+   *     and the request stays open
    */
   public <R> R request(String name, Object value, String key, Class<R> reply, Duration timeout) {
     return replyTo(offerOf(name, value, key).with("to", to()), reply, timeout);
   }
 
-  /** The request of a workflow, with an undo that takes back its effect, as for an action. The timeout and the undo may be null. */
+  /**
+   * Sends a request from a workflow to another run, with an undo (compensation) as for an action. The timeout and the undo may be null. See
+   * {@link #request(String, Object, String, Class, Duration)}.
+   */
   public <R> R request(String name, Object value, Class<R> reply, Duration timeout, Target<?, ?> undo) {
     Context.inWorkflow("a request without a key");
     Message offer = offerOf(name, value, null).with("to", to());
@@ -203,20 +320,24 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     return Message.of("offer").with("name", name).with("value", Codec.loose("the event", value)).with("key", key);
   }
 
-  /** Answers the open question of this actor that has a name. See {@link Pawl#answer}. */
+  /**
+   * Sends an event to this run or actor, which must already be waiting for this name. If the event may arrive earlier, use {@link #offer},
+   * which buffers it. A method or a workflow must call this inside an action. See {@link Pawl#answer}.
+   */
   public void answer(String name, Object value) {
     Pawl.answer(Actions.requestAboutAnswer(Message.of("find").with("to", to()).with("name", name)).id(), value);
   }
 
   /**
-   * Cancels the invocation that holds this actor, and those that wait here for answers: see {@link Invocation#cancel}.
-   * It does nothing if there is none. Requests that are queued behind the holder still run.
+   * Cancels the run with this id. For an actor, it cancels the invocation that currently holds the actor, and those that wait there for
+   * events. Requests in the actor's queue still run. If there is nothing to cancel, it does nothing. See {@link Invocation#cancel} for the
+   * effects.
    */
   public void cancel(String reason) {
     cancelRun(reason);
   }
 
-  /** Cancels the run of a workflow as {@link #cancel} does, and reports whether it has found an open run. */
+  /** Cancels the run of a workflow, like {@link #cancel}, and returns whether there was an open run. */
   public boolean cancelRun(String reason) {
     Context.need("cancel");
     String[] ids = Context.request(Message.of("holders").with("to", to())).value(Codec.of(String[].class), null);
@@ -225,8 +346,10 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   /**
-   * Is {@link #cancelRun}, but a cancel that finds no open run waits for its run, as an offer does. That run then ends as canceled before
-   * its code begins. If the run has ended already, or does not start within 7 days, operators get a report.
+   * Cancels the run of a workflow, even if the cancellation arrives before the start. It returns whether there was an open run.
+   *
+   * <p>If there is none, Pawl buffers the cancellation, and a run that starts later ends as canceled before any of its code runs. If the run
+   * has already ended, or does not start within 7 days, Pawl lists the cancellation in {@code pawl problems}.
    */
   public boolean cancelRunOrWait(String reason) {
     Context.need("replies");
@@ -236,9 +359,10 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   /**
-   * Runs a method of the running actor once when the invocation ends, at whichever step and however it ends. The answer
-   * has the error of the invocation, or none. If the last step is on this actor, the method runs before the next request
-   * here. A cancel does not reach it.
+   * Registers a method of the running actor that Pawl runs once when the invocation ends, after any number of tail calls and with any outcome.
+   * Use it to clean up. The method's {@link Answer} has the invocation's error, or none after a success.
+   *
+   * <p>If the last step is on this actor, the method runs before the actor's next request. A cancellation does not stop it.
    */
   public void defer(Void1<A, Answer<Void>, ?> method) {
     Run run = Context.running("defer");
@@ -247,52 +371,74 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   /**
-   * Returns the entries of a {@link PawlLog}, and then each change. After is the cursor of the last update that the
-   * client has, null for all entries, or "-20" for the last 20. A cursor is valid in every process and after every
-   * failure. The feed waits while the engine is away.
+   * Streams a {@link PawlLog} of this actor to a client: first the existing entries, and then each change. Close the feed when you are done.
+   * While the engine is unreachable, the feed waits.
+   *
+   * @param log the name of the field
+   * @param after null for all entries, {@code "-20"} for the last 20, or the {@link Update#cursor} of the last update that the client has. A
+   *     cursor is valid in every process, and after any failure
    */
   public <V> Feed<Update<V>> follow(String log, Class<V> entries, String after) {
     return Feed.follow(this, log, entries, after);
   }
 
-  /** See {@link Target#watch}. */
+  /**
+   * Streams the result of a {@link ReadOnly} method to a client: now, and whenever it changes. Close the feed when you are done. See
+   * {@link Target#watch}.
+   */
   public <I, O> Feed<O> watch(Method1<A, I, O, ?> method, I input) { return target(method, input).watch(); }
+
+  /** Streams the result of a read-only method to a client, whenever it changes. See {@link Target#watch}. */
   public <O> Feed<O> watch(Method0<A, O, ?> method) { return target(method).watch(); }
 
-  /** Removes a schedule of this actor. */
+  /** Removes the schedule with this name, which {@link Target#schedule} created. */
   public void unschedule(String name) {
     Context.change(Message.of("unschedule").with("name", name).with("to", to()));
   }
 
-  /** Lists the schedules of this reference by name. A workflow records the list, and makes the other calls on schedules in an action. */
+  /**
+   * Lists the schedules of this actor or workflow id, ordered by name. In a workflow, Pawl records the list for replays. A workflow must
+   * pause, trigger and backfill schedules inside an action.
+   */
   public List<ScheduleInfo> schedules() {
     return Schedules.list(actorType().name, id);
   }
 
-  /** Stops the firings of a schedule until {@link #unpauseSchedule}, also if it is set again meanwhile. It throws not_found if there is no such schedule. */
+  /**
+   * Stops a schedule from firing until you call {@link #unpauseSchedule}. Setting the schedule again does not end the pause. It throws the
+   * error {@code not_found} if there is no such schedule.
+   */
   public void pauseSchedule(String name) {
     Schedules.pause(this, name, true);
   }
 
-  /** Lets a paused schedule continue with its next time. */
+  /** Ends the pause of a schedule. The schedule fires again at its next regular time. */
   public void unpauseSchedule(String name) {
     Schedules.pause(this, name, false);
   }
 
-  /** Fires a schedule now, also during a pause, and returns the id of the run, or "" for an actor's method. The firing obeys overlap and limits. */
+  /**
+   * Fires a schedule now, even if it is paused. It returns the id of the new run, or "" if the schedule runs a method of an actor. The
+   * schedule's {@link When#overlap} and any limits still apply.
+   */
   public String triggerSchedule(String name) {
     return Schedules.trigger(this, name, Schedules.newKey());
   }
 
-  /** Triggers with the same key fire once, so pass a key in code that can run again, such as an action. */
+  /**
+   * Fires a schedule now, like {@link #triggerSchedule(String)}, but only once for each key. Use this form in code that can run again, such as
+   * an action.
+   */
   public String triggerSchedule(String name, String key) {
     return Schedules.trigger(this, name, key);
   }
 
   /**
-   * Starts a run for each time of a workflow's schedule from one time up to, but not including, another. A firing that has a run is left out,
-   * unless it was skipped, was canceled before it began, or its {@link Keep} is over.
-   * It throws bad_payload for a range with a firing in the future, or with over 1,000 firings.
+   * Starts a run for each time at which a workflow's schedule was due in a past range, for example to catch up after a pause. The range
+   * includes {@code from} and excludes {@code until}.
+   *
+   * <p>A time that already has a run is left out, unless that run was skipped, was canceled before it started, or is older than its
+   * {@link Keep} time. It throws the error {@code bad_payload} if the range has a firing in the future, or more than 1,000 firings.
    */
   public Backfilled backfillSchedule(String name, Instant from, Instant until) {
     return Schedules.backfill(this, name, from, until);

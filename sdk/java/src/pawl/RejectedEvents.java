@@ -2,7 +2,10 @@ package pawl;
 
 import java.util.List;
 
-/** The error {@code bad_payload} of a batch in which the type has rejected some events. The run has received all events of the batch. */
+/**
+ * Thrown by {@link Workflow#receiveBatch} if some events of the batch do not decode as the type. Its code is {@code bad_payload}. The run has
+ * consumed the whole batch, so take the valid events from {@link #accepted}, or they are lost.
+ */
 @SuppressWarnings("serial")
 public final class RejectedEvents extends PawlError {
   private final transient List<Object> accepted;
@@ -14,13 +17,13 @@ public final class RejectedEvents extends PawlError {
     this.reasons = List.copyOf(reasons);
   }
 
-  /** Returns the other events in their order. The type is that of {@link Workflow#receiveBatch}. */
+  /** Returns the valid events of the batch, in order. Pass the same type as to {@link Workflow#receiveBatch}. */
   @SuppressWarnings("unchecked") // Class.cast refuses the box of a primitive type
   public <T> List<T> accepted(Class<T> event) {
     return accepted.stream().map(one -> event.isPrimitive() ? (T) one : event.cast(one)).toList();
   }
 
-  /** Returns the reason for each rejected event. */
+  /** Returns one text for each invalid event, which says why it did not decode. */
   public List<String> reasons() {
     return reasons;
   }

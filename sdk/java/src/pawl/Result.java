@@ -1,8 +1,14 @@
 package pawl;
 
-/** An {@link Answer} with the name of its question or delegate: see {@link Ref#onAll} and {@link Ref#onAny}. */
+/**
+ * The outcome of one of several waits, from {@link Workflow#all}, {@link Ref#onAll} or {@link Ref#onAny}: either a value or an error.
+ *
+ * @param name the name of the event, the child or the timer
+ * @param value the event, or the child's result
+ * @param error why there is no value; null if there is a value
+ */
 public record Result<T>(String name, T value, Failure error) {
-  /** Returns the answer, or throws the error. */
+  /** Returns the value, or throws the error if there is one. */
   @Override
   public T value() {
     if (error != null) throw (RuntimeException) Errors.forCode(error, null);

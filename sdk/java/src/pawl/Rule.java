@@ -8,9 +8,9 @@ enum Rule {
   DEFAULT_POLICY(2),
   /** Every workflow is checked. */
   CHECKED_REPLAYS(2),
-  /** Only a Failure is a refusal, and an error in doubt is no Failure. */
+  /** Only a Failure is a declared error, and an error in doubt is no Failure. */
   DECLARED_REFUSALS(2),
-  /** A type must read all members of a recorded value. */
+  /** A type must read all fields of a recorded value. */
   WHOLE_READINGS(2),
   /** Code that is right only while nothing fails is refused. */
   MISUSE_IS_ERROR(2),
@@ -18,7 +18,7 @@ enum Rule {
   AWAITED_FUTURES(2),
   /** The timeout also covers the wait for a job that the code has started: see {@link Futures#finishJob}. */
   JOBS_TIME_OUT(3),
-  /** A save throws once its try is over. */
+  /** A save throws once its attempt is over. */
   PROGRESS_STOPS_TRY(2),
   /** An exploration looks for code that is not deterministic. */
   SLIPS_ARE_NAMED(2),
@@ -26,15 +26,15 @@ enum Rule {
   SLIPS_FAIL(3),
   /** An action may be declared so. */
   AT_MOST_ONCE(2),
-  /** Actions are patient without a policy that says so. */
+  /** Actions are retried until they have an answer, without a policy that says so. */
   PATIENT(3),
-  /** The ending of a late try counts, unless its code has learnt of the time-out. */
+  /** The ending of a late attempt counts, unless its code has learned of the timeout. */
   LATE_ENDINGS_COUNT(3),
-  /** A warning names a try that has changed the input of the next one. */
+  /** A warning names an attempt that has changed the input of the next one. */
   CHANGED_INPUTS_ARE_NAMED(2),
-  /** Each try gets a copy instead. */
+  /** Each attempt gets a copy instead. */
   OWN_INPUTS(3),
-  /** A workflow can ask whether its start has begun a run. */
+  /** A workflow can ask whether its start created a run. */
   START_REPLIES(3);
 
   private final int since;

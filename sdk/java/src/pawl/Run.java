@@ -31,7 +31,7 @@ final class Run implements Runnable {
   private final LineWriter writer; // of its connection
   private final List<Thread> threads = new ArrayList<>(1); // guarded by this, as the next one
   private final List<Thread> acting = new ArrayList<>(); // those that run the code of an action
-  volatile boolean interrupted; // a cancel has reached its actions
+  volatile boolean interrupted; // a cancellation has reached its actions
   volatile boolean rests; // it is over since its workflow goes to disk
   private int ignoredEnds; // counts the uses of Pawl by a workflow that is over
   private Message tail;
@@ -143,7 +143,7 @@ final class Run implements Runnable {
     throw cancellation();
   }
 
-  /** Reports whether the code of a try, which may be null, no longer counts. One that finishes still counts while its run is being parked. */
+  /** Reports whether the code of an attempt, which may be null, no longer counts. One that finishes still counts while its run is being parked. */
   boolean isOverFor(ActionTry own) {
     return over && !(rests && own != null && own.finishes);
   }
@@ -168,14 +168,14 @@ final class Run implements Runnable {
     if (!rests) threads.forEach(Thread::interrupt);
   }
 
-  /** Passes a cancel on to the actions that run, and to later ones. */
+  /** Passes a cancellation on to the actions that run, and to later ones. */
   synchronized void interruptActions() {
     if (interrupted) return;
     interrupted = true;
     acting.forEach(Thread::interrupt);
   }
 
-  /** Runs the code of an action. A cancel interrupts the thread only meanwhile. */
+  /** Runs the code of an action. A cancellation interrupts the thread only meanwhile. */
   <T> T interruptible(Callable<T> code) throws Exception {
     if (!Context.get().takesCancels()) return code.call();
     beginAction();
@@ -186,7 +186,7 @@ final class Run implements Runnable {
     }
   }
 
-  /** Clears the interrupt of a time-out on the thread of its action, unless that thread has another reason to stop. */
+  /** Clears the interrupt of a timeout on the thread of its action, unless that thread has another reason to stop. */
   synchronized void clearTimeOut() {
     if (!over && !(interrupted && acting.contains(Thread.currentThread()))) Thread.interrupted();
   }
@@ -257,7 +257,7 @@ final class Run implements Runnable {
     if (message.has("replays") && "bad_payload".equals(error.text("code"))) error.with("message", Mismatch.withoutValues(error.text("message")));
     ending.with("error", error);
     Backoff policy = method == null ? null : Layout.policy(method.reflected());
-    if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own tries
+    if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own attempts
     String where = link.where(e);
     if (where == null && !message.has("dry") && !message.has("rehearsal") && !ending.has("retry") && ending.<Message>get("error").has("stack")) logBug(e);
     return end.with(ending).with("where", where).line();
@@ -266,7 +266,7 @@ final class Run implements Runnable {
   private void logBug(Throwable e) {
     Runnable ofAction = actionExceptions.get(e);
     if (ofAction != null) ofAction.run();
-    else if (!(e instanceof Failure)) Log.error(this + " threw an exception, in invocation " + message.text("inv") + " of " + actor(), e);
+    else if (!(e instanceof Failure)) Log.error(this + " has thrown, in invocation " + message.text("inv") + " of " + actor(), e);
   }
 
   /** Sends the changes so far, as soon as the method waits: a call is about to come back to the actor. */
@@ -296,7 +296,7 @@ final class Run implements Runnable {
     tail = link.addressed(members, this);
   }
 
-  /** Tells the engine of a recorded member that the type of a field lacks. The engine reports that to operators. */
+  /** Tells the engine of a recorded field that the type of a field lacks. The engine reports that to operators. */
   void reportUnknown(String field, Message finding) {
     if (link.can("unknown_fields")) writer.add(Message.of("unknown_field").with("run", number).with("name", field).with(finding).line());
   }

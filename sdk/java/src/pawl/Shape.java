@@ -27,7 +27,7 @@ record Shape(Class<?> raw, List<Shape> arguments) {
     return i < arguments.size() ? arguments.get(i) : ANY;
   }
 
-  /** Returns the shape of a type that a member of this one declares. */
+  /** Returns the shape of a type that a field or method of this one declares. */
   Shape resolve(Type type) {
     if (type instanceof Class<?> c) return of(c);
     if (type instanceof WildcardType w) return resolve(w.getUpperBounds()[0]);

@@ -3,8 +3,12 @@ package pawl;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
 
-/** Drops the records of a workflow while {@link Pawl#replaying} is true: {@code logger.setFilter(new SilentInReplay())}. */
+/**
+ * A filter for {@code java.util.logging} that keeps a workflow from logging the same lines again in each replay:
+ * {@code logger.setFilter(new SilentInReplay())}. With another logging library, check {@link Pawl#replaying} in your own filter.
+ */
 public final class SilentInReplay implements Filter {
+  /** Creates the filter. */
   public SilentInReplay() {}
 
   @Override

@@ -23,7 +23,7 @@ import pawl.Codec.Pair;
 
 /** The codecs of records, data classes of Kotlin, classes with a constructor without parameters, and sealed types. */
 final class Structs {
-  static final String TAG = "type"; // the member that names the subclass of a sealed type
+  static final String TAG = "type"; // the field that names the subclass of a sealed type
 
   private record Part(Field field, Codec codec) {
     String name() {
@@ -83,7 +83,7 @@ final class Structs {
     return !Modifier.isAbstract(type.getModifiers()) && !Shape.of(type).fields().isEmpty() && constructor(type, List.of()).isEmpty();
   }
 
-  /** Reports whether the values of a class have the member TAG. */
+  /** Reports whether the values of a class have the field TAG. */
   static boolean isTagged(Class<?> type) {
     return type != null && (type.isSealed() || Stream.of(type.getInterfaces()).anyMatch(Class::isSealed) || isTagged(type.getSuperclass()));
   }

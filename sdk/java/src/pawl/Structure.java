@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
 
-/** Copies the containers, records and objects in a value. It shares the members that are not encoded, such as a client, and all that it cannot make. */
+/** Copies the containers, records and objects in a value. It shares the fields that are not encoded, such as a client, and all that it cannot make. */
 final class Structure {
   private record Part(Field field, boolean shownToJackson) {}
 

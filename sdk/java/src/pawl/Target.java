@@ -6,7 +6,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** A method of an actor with its input, from {@link Ref#target}. It has the result O, and throws X. It is immutable. */
+/**
+ * A prepared request: an actor or a workflow, one of its methods, and the input. Get one from {@link Ref#target}. Then send it, for example
+ * with {@link #call}, {@link #tell} or {@link #start}, or pass it to a step as the undo. It is immutable.
+ *
+ * @param <O> the result of the method
+ * @param <X> the checked exception that the method declares
+ */
 public final class Target<O, X extends Exception> {
   private final List<String> to;
   final ActorMethod method;
@@ -32,25 +38,29 @@ public final class Target<O, X extends Exception> {
   }
 
   /**
-   * Returns this target with a deadline for a call, a start or a tell, counted from the end of its delay. The invocation is
-   * then cancelled: see {@link Invocation#cancel}. A schedule takes its deadline from {@link When#within}.
+   * Returns a copy with a deadline for a call, a start or a tell. If the invocation is not done by then, Pawl cancels it: see
+   * {@link Invocation#cancel}. For a delayed request, the time counts from the end of the delay. For a schedule, use {@link When#within}
+   * instead.
    */
   public Target<O, X> within(Duration deadline) {
     var shortest = Duration.ofMillis(1); // zero is no deadline
     return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline, declared, members);
   }
 
-  /** Returns this target with a declaration for a call, a tell or a delegate. */
+  /** Returns a copy that declares whether a redo of the calling workflow repeats this call, tell or child. See {@link Declaration}. */
   public Target<O, X> declared(Declaration declaration) {
     return new Target<>(this, within, declaration, members);
   }
 
-  /** Returns this target as an undo that a success sends too: see {@link Pawl#undoFinally}. */
+  /**
+   * Returns a copy that, when you pass it as an undo, also runs if the invocation succeeds. Use it to release a lock, for example. See
+   * {@link Pawl#undoFinally}.
+   */
   public Target<O, X> asFinally() {
     return new Target<>(this, within, declared, new Message().with(members).with("finally", true));
   }
 
-  /** Returns the member undo for a target, which may be null. */
+  /** Returns the field undo for a target, which may be null. */
   static Message undoOf(Target<?, ?> undo, Json inputOfStep) {
     if (undo != null && undo.method.owner().isUndoFunction) undo.requireFit(inputOfStep);
     if (undo == null) return null;
@@ -58,67 +68,91 @@ public final class Target<O, X extends Exception> {
     return undo.members;
   }
 
-  /** Calls the method, and waits for its result. A method that runs again also calls again; a {@link Workflow} calls once. */
+  /**
+   * Calls the method and waits for its result. If the calling method of an actor runs again after a crash, it makes the call again: use
+   * {@link #once} for a call that changes something. A {@link Workflow} makes each call only once.
+   */
   public O call() throws X {
     return call(message("call"));
   }
 
-  /** In a workflow: a call whose undo is sent if the call has succeeded and the run ends with an error. */
+  /**
+   * Calls the method from a workflow, and registers an undo (compensation). Pawl runs the undo if the call succeeded, and the run later fails
+   * with a declared error or is canceled.
+   */
   public O callWithUndo(Target<?, ?> undo) throws X {
     Context.inWorkflow("callWithUndo");
     return call(message("call").with("undo", undoOf(Objects.requireNonNull(undo), members.get("input"))));
   }
 
-  /** Makes a call once over all attempts of the running method. A later attempt finds it by its name. */
+  /**
+   * Calls the method only once, even if the calling method runs again after a crash. The later attempt finds the recorded result by the name.
+   * Use it in a method of an actor for each call that changes another actor.
+   */
   public O once(String name) throws X {
     return once(name, null);
   }
 
-  /** The undo is sent if the call has succeeded and the running invocation ends with an error. */
+  /**
+   * Calls the method only once, like {@link #once(String)}, and registers an undo (compensation). Pawl runs the undo if the call succeeded,
+   * and the calling invocation later fails with a declared error or is canceled.
+   */
   public O once(String name, Target<?, ?> undo) throws X {
     return call(named(name, undo));
   }
 
-  /** Begins a call, so that several run at once. A call comes back to the running actor only while that waits. */
+  /**
+   * Starts a call without waiting, so that several calls can run concurrently. Take the result with {@link Pending#result}, or an error of the
+   * call is lost. If the callee calls back into the running actor, that call runs only while the running method waits for Pawl.
+   */
   public Pending<O, X> go() {
     return go(message("call"));
   }
 
-  /** Begins a call that is made once. The undo may be null. */
+  /** Starts a call without waiting, like {@link #go()}, and makes it only once, like {@link #once(String, Target)}. The undo may be null. */
   public Pending<O, X> go(String name, Target<?, ?> undo) {
     return go(named(name, undo));
   }
 
   /**
-   * Ends the running method and begins this one, in one step that no failure can split. It returns 0, false or null in
-   * place of the result, and the running method must return that at once.
+   * Ends the running method or workflow, and continues with this one (a tail call). Pawl records both in one step, so a crash cannot lose the
+   * next method or return to the first. The original caller gets the result of the last method.
+   *
+   * <p>It returns a placeholder (0, false or null), which you must return immediately: write {@code return target.tail();}. Any use of Pawl
+   * after it fails with the error {@code tail_misuse}.
    */
   public O tail() throws X {
     return tail(new Message());
   }
 
-  /** See {@link Ref#onAnswer}. */
+  /** Ends the running method, and continues with this one when the event arrives or the wait expires. See {@link Ref#onAnswer}. */
   public O onAnswer(Question<?> question) throws X {
     return question.isDelegate() ? waitFor("any", List.of(question)) : tail(new Message().with("inv", question.id()));
   }
 
   /**
-   * Makes a tell whose outcome answers the question that it returns. It starts after the success of the running method, which
-   * must end with {@link Ref#onAll}, {@link Ref#onAny} or {@link Ref#onAnswer} for all its delegates. An error of a delegate is
-   * its answer. A step has at most 10,000 delegates. In a {@link Workflow} it starts at the run's next wait of any kind.
+   * Starts this workflow or method as a child, and returns a handle for its result. Unlike with {@link #call}, the parent can wait on disk. If
+   * the child fails, its error becomes the result of the handle. One step can start at most 10,000 children.
+   *
+   * <p>In a {@link Workflow}, the child starts at the run's next wait of any kind. Get its result with {@link Question#await},
+   * {@link Workflow#all} or {@link Workflow#any}.
+   *
+   * <p>In a method of an actor, the child starts when the method succeeds. The method must end with {@link Ref#onAll}, {@link Ref#onAny} or
+   * {@link Ref#onAnswer} for all its children.
    */
   public Question<O> delegate(String name) {
     return delegate(name, null);
   }
 
-  /** A delegate that begins after a delay, which may be null. */
+  /** Starts a child, like {@link #delegate(String)}, after a delay. The delay may be null. */
   public Question<O> delegate(String name, Duration after) {
     return delegate(name, after, null);
   }
 
   /**
-   * A delegate with an undo, which takes back a success for which the step no longer waits, as after {@link Ref#onAny}, or
-   * when the invocation ends with an error. The delay and the undo may be null.
+   * Starts a child, like {@link #delegate(String)}, with an undo (compensation). Pawl runs the undo if the child succeeds when the parent no
+   * longer waits for it, as after {@link Ref#onAny}. It also runs the undo if the parent later fails with a declared error or is canceled. The
+   * delay and the undo may be null.
    */
   public Question<O> delegate(String name, Duration after, Target<?, ?> undo) {
     Run run = Context.running("delegate");
@@ -135,70 +169,100 @@ public final class Target<O, X extends Exception> {
     return tail(new Message().with(member, questions.stream().map(q -> q.part(run)).toList()));
   }
 
-  /** Runs the method exactly once if the running one succeeds, without waiting for it. The tell of a workflow is sent at once. */
+  /**
+   * Sends a one-way request, and does not wait. The method runs exactly once. From a method of an actor, the request is sent only if that
+   * method succeeds. From a workflow, it is sent immediately. Other code cannot tell: use {@link #start(String)} there.
+   */
   public void tell() {
     Context.running("tell").effect(message("tell"));
   }
 
-  /** A tell after a delay. It survives every restart. */
+  /** Sends a one-way request, like {@link #tell}, that runs after a delay. The timer is durable, so it survives restarts. */
   public void later(Duration after) {
     Context.running("tell").effect(message("tell").with("after", Objects.requireNonNull(after)));
   }
 
-  /** A tell at a time. */
+  /** Sends a one-way request, like {@link #tell}, that runs at a point in time. The timer is durable, so it survives restarts. */
   public void later(Instant at) {
     Context.running("tell").effect(message("tell").with("at", Objects.requireNonNull(at)));
   }
 
-  /** Starts an invocation of its own, and returns when no failure can lose it. For a workflow it finds the run with this id, if there is one. */
+  /**
+   * Starts the workflow or method as an independent invocation, and returns without waiting for the result. Once it returns, no crash can lose
+   * the request.
+   *
+   * <p>If the workflow already has a run with this id, it returns that run and ignores the input. {@link Invocation#began} tells you which
+   * happened.
+   */
   public Invocation<O, X> start() {
     return started(message("start"));
   }
 
-  /** Starts with the same key, for the same actor, are one invocation. The key may be null. */
+  /**
+   * Starts an invocation, like {@link #start()}, with an idempotency key. All starts with the same key on the same actor are one invocation,
+   * so you can safely repeat the start after a lost connection. The key may be null.
+   */
   public Invocation<O, X> start(String key) {
     return started(message("start").with("key", key));
   }
 
+  /** Starts an invocation, like {@link #start(String)}, whose code runs after a delay. The key may be null. */
   public Invocation<O, X> start(String key, Duration after) {
     return started(message("start").with("key", key).with("after", after));
   }
 
+  /** Starts an invocation, like {@link #start(String)}, whose code runs at a point in time. The key may be null. */
   public Invocation<O, X> start(String key, Instant at) {
     return started(message("start").with("key", key).with("at", at));
   }
 
   /**
-   * Starts a new run of a workflow if the last run with this id has ended. The key names the start, so that a repetition begins no further
-   * run. Outside of methods it waits for a canceled run, and for the last run's undos. See {@link Invocation#began}.
+   * Starts a new run of a workflow if the previous run with this id has ended. Use it to reuse an id, as when a customer subscribes again:
+   * {@link #start()} would return the ended run. {@link Invocation#began} tells you whether a run was created.
+   *
+   * <p>If a client calls it, it first waits for a canceled run to end, and for the previous run's undos.
+   *
+   * @param key identifies this start, so that repeating it does not create a further run. It cannot be null
    */
   public Invocation<O, X> startNewRun(String key) {
     return started(newRun(key));
   }
 
-  /** Is {@link #startNewRun(String)} for a run whose code begins at a time. */
+  /** Starts a new run, like {@link #startNewRun(String)}, whose code runs at a point in time. */
   public Invocation<O, X> startNewRun(String key, Instant at) {
     return started(newRun(key).with("at", at));
   }
 
-  /** Starts the run of a workflow, unless there is one, and makes an {@link Ref#offer} to it, in one commit. */
+  /**
+   * Sends an event to the run of a workflow, and first starts that run if it does not exist. Both happen in one commit. See {@link Ref#offer}
+   * for the parameters.
+   */
   public void startAndOffer(String name, Object value, String key) {
     Context.need("events");
     Context.change(Ref.offerOf(name, value, key).with(startOfOffer("startAndOffer")));
   }
 
-  /** Is {@link #startAndOffer}, but also starts the next run with this id if the present run has ended, or ends without receiving the offer. */
+  /**
+   * Sends an event like {@link #startAndOffer}, and makes sure that some run receives it. If the current run has ended, or ends without
+   * receiving the event, Pawl starts the next run with this id.
+   */
   public void offerOrStartNext(String name, Object value, String key) {
     Context.need("replies");
     Context.change(Ref.offerOf(name, value, key).with(startOfOffer("offerOrStartNext")).with("next_run", true));
   }
 
-  /** Is {@link #startAndOffer} for a {@link Ref#request}. */
+  /**
+   * Sends a {@link Ref#request} to the run of a workflow and waits for the reply. It first starts that run if it does not exist, like
+   * {@link #startAndOffer}.
+   */
   public <R> R startAndRequest(String name, Object value, String key, Class<R> reply, Duration timeout) {
     return Ref.replyTo(Ref.offerOf(name, value, key).with(startOfOffer("startAndRequest")), reply, timeout);
   }
 
-  /** Is {@link #offerOrStartNext} for a {@link Ref#request}. */
+  /**
+   * Sends a {@link Ref#request} to the run of a workflow and waits for the reply. If the current run has ended, or ends without receiving the
+   * request, Pawl starts the next run, like {@link #offerOrStartNext}.
+   */
   public <R> R requestOrStartNext(String name, Object value, String key, Class<R> reply, Duration timeout) {
     return Ref.replyTo(Ref.offerOf(name, value, key).with(startOfOffer("requestOrStartNext")).with("next_run", true), reply, timeout);
   }
@@ -208,7 +272,10 @@ public final class Target<O, X extends Exception> {
     return members;
   }
 
-  /** Runs the method at set times. It replaces the actor's schedule with that name, unless that is the same. */
+  /**
+   * Runs the method or workflow at set times, such as {@code When.cron("0 9 * * *")}. It replaces the schedule with the same name on this id.
+   * If the schedule is unchanged, it does nothing, so you can call it at every start of your program.
+   */
   public void schedule(String name, When when) {
     if (when.members.has("months")) Context.need("retries");
     if (when.members.has("overlap")) Context.need("overlap");
@@ -217,14 +284,16 @@ public final class Target<O, X extends Exception> {
   }
 
   /**
-   * Returns the results of a read-only method: now, and whenever they differ. The method runs after committed writes to
-   * its actor, at most every 50 ms, so states may be skipped. Its error ends the feed, as a Failure with its code.
+   * Streams the result of a {@link ReadOnly} method to a client: now, and whenever it changes. Close the feed when you are done.
+   *
+   * <p>The method runs after committed writes to its actor, at most every 50 ms, so you may miss intermediate states. If it throws, the feed
+   * ends with a {@link Failure} that has the error's code.
    */
   public Feed<O> watch() {
     return new Feed<>(message("watch"), sent -> method.result().read("the result", Feed.value(sent)));
   }
 
-  /** Since edition 2, rejects a step whose undo function could not read its whole input. So a lost member always means another release. */
+  /** Since edition 2, rejects a step whose undo function could not read its whole input. So a lost field always means another release. */
   private void requireFit(Json input) {
     Codec codec = method.input();
     if (!method.owner().has(Rule.WHOLE_READINGS) || input == null || !input.hasParts() || codec.type == Void.class) return;

@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The time of one test, or of a group of tests. The dependency pawl-test opens the scopes for JUnit; another runner needs a hook that does so.
+ * Gives one test, or a group of tests, an empty engine in memory. With JUnit you do not need this class: the dependency {@code pawl-test}
+ * opens the scopes for you. With another test runner, open a scope before each test and close it afterwards.
  *
- * <p>From the first scope until its end, the JVM uses only engines in memory, whatever PAWL_ENGINE and {@link Options} say. The start and the
- * end of each scope discard all runs and actors. {@link Pawl#serve} hosts its classes until the end of the innermost open scope. The engine's
- * clock runs at the real pace. It jumps at {@link Exploration#advance}, and when the thread that has opened the scope waits for a timer of Pawl.
+ * <p>Once the first scope is opened, the JVM uses only in-memory engines until it exits, whatever {@code PAWL_ENGINE} and {@link Options} say.
+ * Opening or closing a scope discards all runs and actors. {@link Pawl#serve} hosts its classes until the innermost open scope is closed.
+ *
+ * <p>The engine's clock runs at normal speed. It jumps ahead at {@link Exploration#advance}, and when the thread that opened the scope waits
+ * for one of Pawl's timers.
  */
 public final class TestScope implements AutoCloseable {
   private static final List<TestScope> OPEN = new ArrayList<>(); // outermost first; guarded by itself, as the fields of the scopes
@@ -23,7 +26,10 @@ public final class TestScope implements AutoCloseable {
     this.outer = outer;
   }
 
-  /** Opens a scope inside another, which may be null. If scopes are open side by side, as for parallel tests, Pawl refuses to work in them. */
+  /**
+   * Opens a scope. Pass the enclosing scope, such as that of the test class, or null. If two unrelated scopes are open at the same time, as
+   * with parallel tests, any use of Pawl in them throws.
+   */
   public static TestScope open(TestScope outer) {
     var scope = new TestScope(outer);
     synchronized (OPEN) {
@@ -39,7 +45,7 @@ public final class TestScope implements AutoCloseable {
     return outer != null && (outer == other || outer.isInside(other));
   }
 
-  /** Interrupts the methods that still run, and discards the engine. */
+  /** Ends the scope: interrupts the methods that are still running, and discards the engine with its data. */
   @Override
   public void close() {
     synchronized (OPEN) {

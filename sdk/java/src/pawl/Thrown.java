@@ -19,17 +19,17 @@ record Thrown(String javaClass, String message, Map<String, String> fields, Sql 
   /** The fields of the JDK's classes cannot be read. Handlers depend on these two. */
   record Sql(String state, int vendorCode) {}
 
-  /** Returns the member thrown of an error. */
+  /** Returns the field thrown of an error. */
   static Json encode(Throwable e, ClassLoader loader) {
     return Codec.of(Thrown.class).write("the exception", describe(e, loader, MAX_CAUSES));
   }
 
-  /** It is empty if the error has no such member, or that of another language. */
+  /** It is empty if the error has no such field, or that of another language. */
   static Optional<Thrown> of(Message problem) {
     return in(problem, "thrown");
   }
 
-  /** Returns the exception of the last try, in the error of an action whose attempts are spent. */
+  /** Returns the exception of the last attempt, in the error of an action whose attempts are spent. */
   static Optional<Thrown> ofLastTry(Message problem) {
     return in(problem, "last_thrown");
   }

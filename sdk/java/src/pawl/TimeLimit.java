@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Enforces the timeout and the progressTimeout of a policy on one try of an action.
+ * Enforces the timeout and the progressTimeout of a policy on one attempt of an action.
  *
- * <p>Since edition 3 a late ending counts if the code has not learnt of its time-out. A {@link WatchedThread} shows that. A virtual thread
+ * <p>Since edition 3 a late ending counts if the code has not learned of its timeout. A {@link WatchedThread} shows that. A virtual thread
  * does not, so each interrupt counts as received, and none is sent during a call that would ignore it.
  */
 final class TimeLimit {
@@ -22,7 +22,7 @@ final class TimeLimit {
   private final Backoff policy;
   private final boolean countsLate;
   private final Thread acting = Thread.currentThread();
-  private final CompletableFuture<String> late = new CompletableFuture<>(); // what the try has done; null if it is in time
+  private final CompletableFuture<String> late = new CompletableFuture<>(); // what the attempt has done; null if it is in time
   private boolean interrupted; // guarded by this, as the next one
   private boolean ended;
 
@@ -33,7 +33,7 @@ final class TimeLimit {
     countsLate = run.type().has(Rule.LATE_ENDINGS_COUNT);
   }
 
-  /** Runs the code of a try. One that its time-out has ended throws Retry. */
+  /** Runs the code of an attempt. One that its timeout has ended throws Retry. */
   static <T> T enforce(Run run, ActionTry own, Backoff policy, Callable<T> code) throws Exception {
     return policy.timeout == null && policy.progressTimeout == null ? code.call() : new TimeLimit(run, own, policy).call(code);
   }
@@ -57,7 +57,7 @@ final class TimeLimit {
     throw new Retry("the attempt " + late.join() + "s");
   }
 
-  /** Ends both time-outs for the rest of the try, unless one has passed. */
+  /** Ends both timeouts for the rest of the attempt, unless one has passed. */
   synchronized void lift() {
     late.complete(null);
   }
@@ -112,6 +112,6 @@ final class TimeLimit {
       late.complete("saved no progress for " + Scalars.seconds(policy.progressTimeout));
       return;
     }
-    late.copy().completeOnTimeout(null, left, NANOSECONDS).thenRun(this::watchProgress); // the end of the try cancels the timer
+    late.copy().completeOnTimeout(null, left, NANOSECONDS).thenRun(this::watchProgress); // the end of the attempt cancels the timer
   }
 }

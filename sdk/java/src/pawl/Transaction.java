@@ -9,19 +9,19 @@ import java.util.stream.Stream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
-/** One try of a transaction that is an action. The Go package database explains the protocol. The isolation level may be null. */
+/** One attempt of a transaction that is an action. The Go package database explains the protocol. The isolation level may be null. */
 record Transaction(DataSource source, String isolation, String key) {
   interface Work<T> {
     T run(KeyRow row) throws Exception;
   }
 
-  /** How often one try runs a transaction that conflicts with others. It has certainly not committed, whereas a failed try is in doubt. */
+  /** How often one attempt runs a transaction that conflicts with others. It has certainly not committed, whereas a failed attempt is in doubt. */
   private static final int CONFLICT_RUNS = 10;
 
   /**
    * Runs work in a transaction that holds the row of the key. An error counts only when a second transaction has found no row,
    * since the code may have committed before it failed. The error is a rejection if the database has sent it, or if the commit has
-   * thrown it, as JPA does for an entity that is not valid. After a refusal the second transaction closes the action's key, if an earlier try may still commit.
+   * thrown it, as JPA does for an entity that is not valid. After a declared error the second transaction closes the action's key, if an earlier attempt may still commit.
    */
   <T> T attempt(Work<T> work) throws Exception {
     ActionTry own = Context.get().own();
@@ -76,7 +76,7 @@ record Transaction(DataSource source, String isolation, String key) {
     }
   }
 
-  /** Sends Pawl's first statements. Another database than PostgreSQL rejects them in each try, so its error parks the invocation. */
+  /** Sends Pawl's first statements. Another database than PostgreSQL rejects them in each attempt, so its error parks the invocation. */
   private KeyRow begin(Connection connection, Loan loan) throws SQLException {
     try {
       if (isolation != null) {

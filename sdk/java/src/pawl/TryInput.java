@@ -2,7 +2,7 @@ package pawl;
 
 import java.util.function.Function;
 
-/** Keeps the changes that a try makes to its input from the next try. Edition 2 only warns of them. */
+/** Keeps the changes that an attempt makes to its input from the next attempt. Edition 2 only warns of them. */
 final class TryInput<I> {
   private static final Json NOTHING = new Json("null");
 
@@ -36,11 +36,11 @@ final class TryInput<I> {
     });
   }
 
-  /** Returns the input of the next try. */
+  /** Returns the input of the next attempt. */
   I take() {
     if (run.type().has(Rule.OWN_INPUTS)) return Structure.copyOf(value);
     if (taken && run.type().has(Rule.CHANGED_INPUTS_ARE_NAMED) && hasChanged()) {
-      Misuse.logOnce("input " + run + what, "in " + run + ", an attempt changed " + what + ", and the next attempt gets the changed value: change a copy, "
+      Misuse.logOnce("input " + run + what, "in " + run + ", an attempt has changed " + what + ", and the next attempt gets the changed value: change a copy, "
           + "or declare @Edition(3), in which each attempt gets its own copy");
     }
     taken = true;

@@ -43,7 +43,7 @@ final class Turns {
     return !taken && acting == 0;
   }
 
-  /** Completes a future when the turn has come to the thread that waits for it. */
+  /** Completes a future when the thread that waits for it gets the turn. */
   synchronized void queue(CompletableFuture<Void> turn) {
     queued.add(turn);
     if (!taken) pass();
@@ -87,7 +87,7 @@ final class Turns {
     confirmIfIdle();
   }
 
-  /** Ends a try and takes the turn, if no other end could come before that of this action. */
+  /** Ends an attempt and takes the turn, if no other end could come before that of this action. */
   synchronized boolean endTryIfAlone() {
     if (taken || unanswered > 0 || acting > 1) return false;
     acting--;

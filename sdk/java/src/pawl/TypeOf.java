@@ -2,7 +2,10 @@ package pawl;
 
 import java.lang.reflect.ParameterizedType;
 
-/** Names a generic type, for which Java has no class literal: {@code new TypeOf<List<Receipt>>() {}}. */
+/**
+ * Stands in for a class literal when the type is generic, since Java has no {@code List<Receipt>.class}. Write
+ * {@code new TypeOf<List<Receipt>>() {}}, including the braces.
+ */
 public abstract class TypeOf<T> {
   private record Named(Shape shape, Codec codec) {}
 
@@ -17,6 +20,7 @@ public abstract class TypeOf<T> {
     }
   };
 
+  /** Captures the type argument of your anonymous subclass. */
   protected TypeOf() {}
 
   Shape shape() {

@@ -4,12 +4,8 @@ import java.lang.reflect.Method;
 import java.util.List;
 
 /**
- * The base of functions that take back steps with the input I and the result R. Pass the class to {@link Pawl#serve}, and name it in
- * {@link Pawl#undo} or {@link Pawl#undoFinally}. Its name is recorded, so later releases must keep it. Like a {@link Workflow} it has no
- * state, and its fields may only be injected beans and settings, static or transient.
- *
- * <p>I is the type of the step's input, or Void. If it lacks a field that another release has added, the code does not run, and the undo
- * waits for a release that fits.
+ * The base class of undos (compensations), such as a refund. Pass your subclass to {@link Pawl#serve}, and attach it to a step with
+ * {@link Pawl#undo} or {@link Pawl#undoFinally}. Pawl runs it if the run later fails with a declared error or is canceled.
  *
  * <pre>{@code
  * public class Refund extends UndoFunction<Integer, String> {
@@ -20,6 +16,15 @@ import java.util.List;
  *
  * String receipt = actOn("charge", String.class, bank::charge, cents, undo(Refund.class));
  * }</pre>
+ *
+ * <p>Pawl records the name of the class, so later releases must keep that name. Like a {@link Workflow}, the class may have only static
+ * fields, transient fields, and injected beans and settings.
+ *
+ * <p>If the recorded input has a field that your type lacks, for example after a rollback, the code does not run. The undo then waits for a
+ * release that has the field.
+ *
+ * @param <I> the type of the step's input, or Void if you do not need it
+ * @param <R> the type of the step's result, or Void
  */
 public abstract class UndoFunction<I, R> extends Actor {
   /** The name under which the engine knows the code of every undo function. */
@@ -27,17 +32,21 @@ public abstract class UndoFunction<I, R> extends Actor {
 
   static final Method RUN = Unchecked.call(() -> UndoFunction.class.getMethod("run", Object.class, String.class, Object.class));
 
+  /** Creates the object that runs an undo. Pawl calls your constructor, so you do not have to. */
   protected UndoFunction() {}
 
   /**
-   * Takes a step back, as an action: the code is tried again as in {@link Pawl#act}. After a {@link Failure} or its last try, the undo is parked.
+   * Undoes one step. It runs as an action, so Pawl retries it after an exception, as in {@link Pawl#act}. If it throws a {@link Failure} or
+   * uses up its attempts, Pawl parks the undo until an operator decides.
    *
-   * @param key the idempotency key of the step; {@link Pawl#actionKey} is the one for this function's own request
-   * @param result null if the step is in doubt, so cancel the key where the provider allows that
+   * @param input the input of the step
+   * @param key the idempotency key of the step. For this function's own request, use {@link Pawl#actionKey}
+   * @param result the result of the step, or null if the step is in doubt (it may or may not have taken effect). So cancel by the key if your
+   *     provider allows that
    */
   public abstract void run(I input, String key, R result) throws Exception;
 
-  /** Returns the options of that action: a {@link Backoff}, and limits. */
+  /** Override it to give the undo a {@link Backoff} or {@link Limit}s. By default there are no options. */
   protected List<ActOption> options() {
     return List.of();
   }

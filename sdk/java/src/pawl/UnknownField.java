@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A member that is not empty and that its type lacks, with both forms of its object: see {@link UnknownMembers}. The findings are for the op unknown_field. */
+/** A field that is not empty and that its type lacks, with both forms of its object: see {@link UnknownMembers}. The findings are for the op unknown_field. */
 record UnknownField(String name, Map<?, ?> recorded, Map<?, ?> known) {
-  /** Returns a finding if a member of a recorded value may be that of a renamed field. */
+  /** Returns a finding if a field of a recorded value may be that of a renamed field. */
   static Optional<Message> ofRead(Codec codec, Json recorded, Json known) {
     Object tree = codec.asDeclared(recorded).tree();
     var finding = in(tree, known.tree()).flatMap(unknown -> unknown.withOwnField(codec).stream()).findFirst();
     return finding.filter(found -> found.has("both") || !isRead(codec, tree, known));
   }
 
-  /** Returns a finding if a write has added such a member to the next value. */
+  /** Returns a finding if a write has added such a field to the next value. */
   static Optional<Message> ofWrite(Json kept, Json next) {
     if (kept.equals(next)) return Optional.empty();
     return in(kept.tree(), next.tree()).findFirst().map(unknown -> new Message().with("stored", unknown.name));
@@ -40,7 +40,7 @@ record UnknownField(String name, Map<?, ?> recorded, Map<?, ?> known) {
     });
   }
 
-  /** Reports whether Jackson reads such a member, as an alias. A first value that differs each time says nothing. */
+  /** Reports whether Jackson reads such a field, as an alias. A first value that differs each time says nothing. */
   private static boolean isRead(Codec codec, Object recorded, Json known) {
     try {
       boolean isStable = codec.recode("", Json.of(recorded, true)).equals(known);

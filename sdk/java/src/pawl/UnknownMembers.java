@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The members of a recorded value that its type lacks, such as those of a newer release that was rolled back. A write of the
+ * The fields of a recorded value that its type lacks, such as those of a newer release that was rolled back. A write of the
  * value keeps them. Three forms of a value take part: the recorded one; the known one, which is the recorded one after it was
  * decoded and encoded; and the next one.
  */
 final class UnknownMembers {
   private UnknownMembers() {}
 
-  /** Passes on the path of each member of a recorded tree that the known one lacks. */
+  /** Passes on the path of each field of a recorded tree that the known one lacks. */
   static void find(String path, Object recorded, Object known, Consumer<String> found) {
     if (recorded instanceof Map<?, ?> before && known instanceof Map<?, ?> after) {
       before.forEach((name, member) -> {
@@ -29,7 +29,7 @@ final class UnknownMembers {
     }
   }
 
-  /** Logs the unknown members of a field's value, once for each name, and reports whether writes have to keep any. */
+  /** Logs the unknown fields of a field's value, once for each name, and reports whether writes have to keep any. */
   static boolean noted(String field, String id, Codec codec, Json recorded, Json known) {
     if (recorded == null || recorded.equals(known)) return false;
     var paths = new ArrayList<String>();
@@ -42,10 +42,10 @@ final class UnknownMembers {
     return true;
   }
 
-  /** Returns the next value with the unknown members. It throws bad_state, which parks the invocation, if their place is unknown. */
+  /** Returns the next value with the unknown fields. It throws bad_state, which parks the invocation, if their place is unknown. */
   static Json keep(String field, Codec codec, Json recorded, Json next) {
     Json kept = Json.of(merge(field, codec.asDeclared(recorded).tree(), codec.recode(field, recorded).tree(), next.tree()), true);
-    boolean ignored = codec.recode(field, kept).equals(codec.recode(field, next)); // not if Jackson reads a member as an alias
+    boolean ignored = codec.recode(field, kept).equals(codec.recode(field, next)); // not if Jackson reads a field as an alias
     return ignored ? kept : next;
   }
 

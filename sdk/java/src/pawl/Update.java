@@ -1,19 +1,25 @@
 package pawl;
 
-/** A change of a {@link PawlLog}, or of its preview. */
+/** One change that a client receives when it follows a {@link PawlLog} with {@link Ref#follow}. Each record says how to update your view. */
 public sealed interface Update<V> {
-  /** Returns the text with which {@link Ref#follow} continues behind this update. */
+  /** Returns the cursor to pass to {@link Ref#follow} in order to continue after this update, for example after a reconnect. */
   String cursor();
 
-  /** Append the value. It is committed, and comes once and in order. */
+  /** A new entry of the log: append its value to your view. It is committed, and each entry arrives once and in order. */
   record Entry<V>(String cursor, long position, V value) implements Update<V> {}
 
-  /** Append the text to that of the action, whose tries count from 1. With cut, further text is dropped. */
+  /**
+   * Temporary text from {@link PawlLog#preview}: append it to the text that you show for this action. {@code tryNumber} is the attempt of the
+   * action, from 1. If {@code cut} is true, the text reached its size limit, and the rest is dropped.
+   */
   record Preview<V>(String cursor, String action, long tryNumber, String text, boolean cut) implements Update<V> {}
 
-  /** Clear the texts of all actions. Those that still hold come again, whole. The reason is retry, ended or resumed. */
+  /**
+   * Tells you to clear the temporary text of all actions. Text that is still valid arrives again in full. The reason is {@code retry},
+   * {@code ended} or {@code resumed}.
+   */
   record Reset<V>(String cursor, String reason) implements Update<V> {}
 
-  /** Entries were trimmed before the client had them, or the log was removed. The next one has this position. */
+  /** Says that you missed entries, because they were trimmed before you read them or the log was removed. The next entry has this position. */
   record Gap<V>(String cursor, long position) implements Update<V> {}
 }

@@ -33,7 +33,7 @@ abstract class VirtualLink extends Link {
     if (leaving) throw new EOFException();
   }
 
-  /** Says hello to an engine that has begun a life. */
+  /** Says hello to an engine that just started. */
   final void greet() throws IOException {
     super.opened();
   }

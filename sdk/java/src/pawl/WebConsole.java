@@ -3,32 +3,46 @@ package pawl;
 import java.util.Locale;
 import java.util.Map;
 
-/** The web console, for any web server. For Spring and other servlet containers there is {@code pawl.spring.ConsoleServlet}. */
+/**
+ * Serves Pawl's web console from your own web server, behind your own login. Pass each HTTP request to {@link #answer}. With Spring or another
+ * servlet container, use {@code pawl.spring.ConsoleServlet} instead.
+ */
 public final class WebConsole {
-  /** The largest body that a request may have. */
+  /** The largest request body, in bytes. {@link #answer} responds to a larger one with status 413. */
   public static final int BODY_LIMIT = 8 << 20;
 
-  /** An operator may do everything, a viewer may read, and a monitor may read all but inputs, results and state. */
+  /**
+   * What a user may do. An {@code OPERATOR} may do everything, and a {@code VIEWER} may only read. A {@code MONITOR} may read everything
+   * except inputs, results and state.
+   */
   public enum Role {
     OPERATOR,
     VIEWER,
     MONITOR
   }
 
-  /** A user of the console. The journal records the name with each of their acts. */
+  /** A user whom your application has logged in. Pawl records the name with each command that the user gives. */
   public record User(String name, Role role) {}
 
-  /** The url is the path and the query as they were sent, and the prefix the path at which the console is mounted. */
+  /**
+   * An HTTP request for the console.
+   *
+   * @param url the path and the query, exactly as the browser sent them
+   * @param prefix the path at which you mounted the console, such as {@code /pawl}
+   */
   public record Request(String method, String url, String prefix, Map<String, String> headers, byte[] body) {}
 
-  /** The answer to a request. */
+  /** The HTTP response that your server should send to the browser. */
   public record Response(int status, Map<String, String> headers, byte[] body) {}
 
   private record Relayed(String name, String role, String method, String url, String prefix, Map<String, String> headers, byte[] body) {}
 
   private WebConsole() {}
 
-  /** Answers a request of the user that the application has logged in. For null the answer is 403. */
+  /**
+   * Handles one HTTP request for the console, and returns the response to send. Pass the user whom your application has logged in, or null for
+   * status 403.
+   */
   public static Response answer(Request r, User user) {
     if (r.body.length > BODY_LIMIT) return new Response(413, Map.of(), new byte[0]);
     String name = user == null ? "" : user.name, role = user == null ? "" : user.role.name().toLowerCase(Locale.ROOT);

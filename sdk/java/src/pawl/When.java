@@ -4,14 +4,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 
-/** The times of a schedule. It is immutable. */
+/**
+ * The times at which a schedule fires, for {@link Target#schedule}. Start with {@link #cron}, {@link #every}, {@link #months} or {@link #at}.
+ * It is immutable, so each method returns a changed copy.
+ */
 public final class When {
-  /** Says which firings are made up for, if they were missed while nothing ran. */
+  /**
+   * Says how a schedule catches up on the firings that it missed while nothing was running: {@code ONCE} fires once for all of them,
+   * {@code ALL} fires each of them, and {@code NONE} skips them.
+   */
   public enum Misfire { ONCE, ALL, NONE }
 
   /**
-   * Says what a firing of a workflow does while an earlier run of the schedule, or its undo, is open. A skipped firing is a run that
-   * ends as canceled. While one firing waits, further firings are skipped, except with {@link Misfire#ALL}.
+   * Says what happens if a workflow's schedule fires while its previous run, or an undo of that run, is still open. {@code ALLOW} starts the
+   * new run anyway. {@code SKIP} records the new run as canceled. {@code WAIT} starts the new run when the previous one has ended.
+   *
+   * <p>While one firing waits, further firings are skipped, except with {@link Misfire#ALL}.
    */
   public enum Overlap { ALLOW, SKIP, WAIT }
 
@@ -21,49 +29,57 @@ public final class When {
     this.members = members;
   }
 
-  /** Takes five fields, from the minute to the weekday, or a word such as {@code @daily}. The times are in UTC. */
+  /**
+   * Fires at the times of a cron expression, in UTC. The expression has five fields, from the minute to the weekday, or is a word such as
+   * {@code @daily}.
+   */
   public static When cron(String expression) {
     return new When(new Message().with("cron", expression));
   }
 
-  /** The zone has a name such as Europe/Vienna. */
+  /** Fires at the times of a cron expression, in a time zone such as {@code Europe/Vienna}. See {@link #cron(String)}. */
   public static When cron(String expression, String zone) {
     return new When(cron(expression).members.with("zone", zone));
   }
 
+  /** Fires at a fixed interval. The first firing is after one period, unless you set it with {@link #from}. */
   public static When every(Duration period) {
     return new When(new Message().with("every", period));
   }
 
   /**
-   * Repeats after calendar months in a zone such as UTC. All firings are on the day and at the time of day of the
-   * beginning, or on the last day of a shorter month.
+   * Fires every {@code n} calendar months, in a time zone such as {@code UTC}. Each firing has the day and the time of day at which the
+   * schedule began. In a month that is too short, it is on the last day.
    */
   public static When months(int n, String zone) {
     if (n < 1 || n > 1200) throw new IllegalArgumentException("the number of months must be from 1 to 1200; it is " + n);
     return new When(new Message().with("months", n).with("zone", zone));
   }
 
-  /** Sets the first firing of months or of a period. By default it is after one period. */
+  /** Sets the time of the first firing of {@link #every} or {@link #months}. By default, the first firing is after one period. */
   public When from(Instant first) {
     return new When(new Message().with(members).with("at", first));
   }
 
+  /** Fires once, at this time. */
   public static When at(Instant time) {
     return new When(new Message().with("at", time));
   }
 
-  /** The default is ONCE. */
+  /** Sets how the schedule catches up on firings that it missed while nothing was running. The default is {@link Misfire#ONCE}. */
   public When misfire(Misfire misfire) {
     return new When(new Message().with(members).with("misfire", misfire.name().toLowerCase(Locale.ROOT)));
   }
 
-  /** Gives each firing a deadline. It counts from the moment at which the firing is made, and includes the wait for an earlier run or a limit. */
+  /**
+   * Gives each firing a deadline, after which Pawl cancels it. The time counts from the firing, so it includes any wait for an earlier run or
+   * for a limit.
+   */
   public When within(Duration deadline) {
     return new When(new Message().with(members).with("each_within", deadline));
   }
 
-  /** The default is ALLOW. */
+  /** Sets what happens if the schedule fires while its previous run is still open. The default is {@link Overlap#ALLOW}. */
   public When overlap(Overlap overlap) {
     var changed = new Message().with(members).with("overlap", overlap.name().toLowerCase(Locale.ROOT));
     if (overlap == Overlap.ALLOW) changed.members().remove("overlap"); // so an older engine takes the schedule

@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The base of workflows: functions that may wait for months. A subclass has one public method, which is the function, and no
- * state. Its fields may only be injected beans and settings, static or transient. An abstract subclass describes a workflow
- * that another process hosts.
+ * The base class of workflows. A workflow is a function that survives crashes and can wait for months, such as an order or a trial. Write the
+ * function as the only public method of a subclass, and pass the class to {@link Pawl#serve}.
  *
  * <pre>{@code
  * public @Edition(3) class Trial extends Workflow {
@@ -22,26 +21,34 @@ import java.util.Objects;
  * String plan = ref(Trial.class, "ann").start(Trial::run, "ann@example.org").result();
  * }</pre>
  *
- * <p>The id of a run is its idempotency key: while the run is open, and for 7 days after its end ({@link Keep}), a start with
- * that id finds the run, whatever its input.
+ * <p>Each execution is a run, and the id of a run is its idempotency key. While the run is open, and for 7 days after it ends ({@link Keep}),
+ * a start with the same id finds that run, even with a different input.
  *
- * <p>For a wait of over two minutes (PAWL_SUSPEND_AFTER), a run goes to disk. Its waits then throw an {@link Error}, which passes {@code catch
- * (Exception e)}. Finally blocks run, but cannot use Pawl. When the wait is over, the function runs again from its top, on a new
- * object, and finds the results of all that it has done. So it must take the same steps with the same inputs: use the network
- * only in actions, and take the time and random values from {@link Pawl#now}, {@link Pawl#random} and {@link Pawl#uuid}. A replay
- * repeats no call and no tell, and a tell is sent immediately.
+ * <p>The function must be deterministic. After a crash or a long wait, Pawl replays it: the function runs again from the start on a new
+ * object, and each finished step returns its recorded result. No action, call or tell is repeated. So use the network only in actions
+ * ({@link Pawl#actOn}), and take times and random values from {@link Pawl#now}, {@link Pawl#random} and {@link Pawl#uuid}. Pawl identifies a
+ * step by its name and its input, so the steps of a loop or of branches can share a name.
  *
- * <p>A step is found by its name and its input ({@link Pawl#actOn}), so loops and branches need no names of their own.
- * A run has at most 10,000 steps: an endless loop continues with a tail call to itself.
- * After a cancel, each wait throws a {@link PawlError} with the code {@code canceled}.
+ * <p>Keep state in local variables. The class may have only static fields, transient fields, and injected beans and settings.
+ *
+ * <p>If the function throws a {@link Failure}, the run fails and Pawl runs its undos (compensations). In edition 3, Pawl treats an undeclared
+ * exception as a bug: it parks the run (pauses it until a fix or an operator's command) and runs no undo. After a cancellation, each wait
+ * throws a {@link PawlError} with the code {@code canceled}.
+ *
+ * <p>For a wait of over two minutes ({@code PAWL_SUSPEND_AFTER}), the run leaves memory and waits on disk. To end the thread, the wait throws
+ * an {@link Error}, so catch {@code Exception} and never {@code Throwable}. Your {@code finally} blocks run at that point, but cannot use
+ * Pawl.
+ *
+ * <p>A run can have at most 10,000 steps. For an endless loop, end each round with a tail call to the workflow itself ({@link Ref#tail}). A
+ * tell from a workflow is sent immediately. To call a workflow that another process hosts, describe it with an abstract subclass.
  */
 public abstract class Workflow extends Actor {
-  /** The code of one branch of {@link #parallelMap}. */
+  /** The code that {@link #parallelMap} runs for one item. */
   public interface Branch<I, O, X extends Exception> {
     O run(I item) throws X;
   }
 
-  /** The code that takes the result of a branch of {@link #parallelAsCompleted}. */
+  /** The code to which {@link #parallelAsCompleted} passes each item with its result, as soon as that item's branch ends. */
   public interface Arrival<I, O, X extends Exception> {
     void accept(I item, O result) throws X;
   }
@@ -49,73 +56,96 @@ public abstract class Workflow extends Actor {
   /** The name under which the engine knows the function of every workflow. */
   static final String METHOD = "@workflow";
 
+  /** Creates the object for one attempt of a run. Pawl calls your constructor, so you do not have to. */
   protected Workflow() {}
 
-  /** A workflow has no hooks, since each attempt has an object of its own. */
+  /** Does nothing, and cannot be overridden, because each attempt of a workflow gets a new object. */
   @Override
   protected final void activate() {}
 
+  /** Does nothing, and cannot be overridden, because each attempt of a workflow gets a new object. */
   @Override
   protected final void deactivate() {}
 
-  /** Waits for a duration, counted from the first time that the run came here. The name says why, and operators see it. */
+  /**
+   * Pauses the run for a duration. Use it instead of {@code Thread.sleep}: the time counts from when the run first reached this call, so a
+   * restart does not extend it.
+   *
+   * @param name says why the run sleeps; operators see it
+   */
   public static void sleep(String name, Duration duration) {
     timer(name, duration).await();
   }
 
-  /** Waits until a time. */
+  /** Pauses the run until a point in time. Like {@link #sleep}, it survives restarts. */
   public static void sleepUntil(String name, Instant time) {
     timer(name, time).await();
   }
 
-  /** Begins a {@link #sleep}, and does not wait. Pass the result to {@link #any} or {@link #all}, or await it. */
+  /**
+   * Starts a durable timer, and returns without blocking. Pass the timer to {@link #any} to race it against an event or a child, or wait for
+   * it with {@link #all} or {@link Question#await}.
+   */
   public static Question<Void> timer(String name, Duration duration) {
     return Question.timer(name, new Message().with("after", Objects.requireNonNull(duration, "the duration of a sleep")));
   }
 
+  /** Starts a durable timer that ends at a point in time, and returns without blocking. See {@link #timer(String, Duration)}. */
   public static Question<Void> timer(String name, Instant time) {
     return Question.timer(name, new Message().with("at", Objects.requireNonNull(time, "the end of a sleep")));
   }
 
   /**
-   * Asks a question without a subject, and waits for its answer, such as an {@link Ref#offer} with this name.
+   * Waits for the event (signal) with this name, and returns its value. Other code sends the event with {@link Ref#offer}. An event that
+   * arrived before this call is buffered, so it is not lost.
    *
    * @param within the time limit, or null for none
-   * @throws Expired if no answer has come in time
+   * @throws Expired if no event arrives in time
    */
   public static <T> T receive(String name, Class<T> answer, Duration within) {
     return Question.receive(name, Codec.of(answer), AnswerSchema.of(answer), within);
   }
 
+  /**
+   * Waits without a time limit for the event (signal) with this name, and returns its value. Other code sends the event with
+   * {@link Ref#offer}, before or during the wait.
+   */
   public static <T> T receive(String name, Class<T> answer) {
     return receive(name, answer, null);
   }
 
-  /** The answer has a generic type: {@code new TypeOf<List<Seat>>() {}}. */
+  /** Waits like {@link #receive(String, Class, Duration)}, for an event of a generic type such as {@code new TypeOf<List<Seat>>() {}}. */
   public static <T> T receive(String name, TypeOf<T> answer, Duration within) {
     return Question.receive(name, answer.codec(), AnswerSchema.ofAnswer(answer.shape()), within);
   }
 
   /**
-   * Waits for the events with a name, and returns at least one, in their order. It is one step, whatever the number of events. Further
-   * events wait for the next batch. If the type rejects some events, it throws {@link RejectedEvents}, which has the others.
+   * Waits for several events with this name, and returns them in order. The {@link Batch} says when to stop collecting. The list has at least
+   * one event, and further events wait for the next call. A batch counts as one step, however many events it has.
+   *
+   * @throws RejectedEvents if some events do not decode as the type. That exception has the other events
    */
   public static <T> List<T> receiveBatch(String name, Class<T> event, Batch batch) {
     return askBatch(name, event, batch, null).await();
   }
 
   /**
-   * Begins a {@link #receiveBatch}, and does not wait. It is for {@link #any} and {@link Question#reply}.
+   * Opens a wait like {@link #receiveBatch}, but returns without blocking. Use it to pass the wait to {@link #any}, or to reply to the senders
+   * with {@link Question#reply}.
    *
-   * @param within the time at which the batch ends at the latest, with {@link Expired} if it has no event; or null for none
+   * @param within the time after which the batch ends at the latest, or null for none. If no event arrived by then, the wait throws
+   *     {@link Expired}
    */
   public static <T> Question<List<T>> askBatch(String name, Class<T> event, Batch batch, Duration within) {
     return Question.askBatch(name, event, batch, within);
   }
 
   /**
-   * Refuses the requests with a name, which would otherwise wait for as long as the run is open. The requests that wait, and all later
-   * ones, get the error not_found. That holds over tail calls, until the run asks for the name again. A plain offer still waits.
+   * Rejects the requests ({@link Ref#request}) with this name, both waiting and future ones, with the error {@code not_found}. Call it when
+   * the run will not handle them any more, for example address changes after shipping. Otherwise their senders wait for as long as the run is
+   * open.
+   *
+   * <p>The rejection lasts, also across tail calls, until the run waits for that name again. Events from {@link Ref#offer} are still buffered.
    */
   public static void refuseRequests(String name) {
     Run run = Context.inWorkflow("refuseRequests");
@@ -124,14 +154,15 @@ public abstract class Workflow extends Actor {
   }
 
   /**
-   * Waits until all the questions, timers and delegates have their answers, and returns them in that order, each with its value
-   * or its error. Afterwards {@link Question#await} returns each answer at once, with its own type.
+   * Waits until all the given events, timers and children are done, and returns their results in the given order. Each {@link Result} has a
+   * value or an error. Afterwards, {@link Question#await} on each of them returns immediately, with its own type.
    */
   public static <T> List<Result<T>> all(List<? extends Question<? extends T>> questions) {
     Question.awaitAll(questions);
     return questions.stream().map(question -> Question.<T>resultOf(question)).toList();
   }
 
+  /** Waits until all the given events, timers and children are done, and returns their results in order. See {@link #all(List)}. */
   @SafeVarargs
   @SuppressWarnings("varargs")
   public static <T> List<Result<T>> all(Question<? extends T>... questions) {
@@ -139,17 +170,17 @@ public abstract class Workflow extends Actor {
   }
 
   /**
-   * Waits for the first answer, which may be an error, and returns the question, timer or delegate that has it. Its {@link
-   * Question#await} then returns at once. Which one was first is recorded.
+   * Waits until the first of the given events, timers and children is done, with a value or an error, and returns that one. Call
+   * {@link Question#await} on it to get the value. Pawl records which one was first, so each replay agrees.
    *
-   * <p>The other delegates are cancelled, and in edition 3 the wait lasts until they have ended.
-   * The other timers and questions stay open: wait for them again, or ask again with the
-   * name of such a question to continue it.
+   * <p>The other children are canceled, and in edition 3 this call returns only when they have ended. The other timers and waits for events
+   * stay open. You can wait for them again, continue a wait by using its name again, or end it with {@link Question#close}.
    */
   public static <Q extends Question<?>> Q any(List<Q> questions) {
     return questions.get(Question.awaitAny(questions));
   }
 
+  /** Waits until the first of the given events, timers and children is done, and returns that one. See {@link #any(List)}. */
   @SafeVarargs
   @SuppressWarnings("varargs")
   public static <Q extends Question<?>> Q any(Q... questions) {
@@ -157,31 +188,45 @@ public abstract class Workflow extends Actor {
   }
 
   /**
-   * Runs a branch for each item, side by side, and returns the results in the order of the items. Unlike the code of other
-   * threads, a branch belongs to the run: it can act, call and wait.
+   * Runs code for each item concurrently, and returns the results in the order of the items. Use it instead of threads or parallel streams:
+   * each branch belongs to the run, so it can run actions, call actors and wait.
    *
-   * <p>The branches take turns: one runs until it waits for Pawl, and a replay has the same turns. So the variables that they share
-   * need no locks, and they must not wait for each other with locks or futures. Only the code of their actions runs at the same time.
-   * When all branches have ended, this throws the exception of the first one in the list that has failed.
+   * <p>Only the code inside actions runs at the same time. Otherwise the branches take turns: one runs until it waits for Pawl, and a replay
+   * repeats that order. So shared variables need no locks. A branch must not wait for another with a lock or a future, because the run would
+   * hang.
+   *
+   * <p>If branches throw, this method waits until all branches have ended, and then throws the exception of the earliest item in the list.
    */
   public static <I, O, X extends Exception> List<O> parallelMap(Collection<? extends I> items, Branch<I, O, X> code) throws X {
     return parallelMap(items, 0, code);
   }
 
-  /** At most limit branches are under way at a time; 0 is no limit. */
+  /**
+   * Runs code for each item concurrently, like {@link #parallelMap(Collection, Branch)}, with at most {@code limit} branches at a time. A
+   * limit of 0 means no limit.
+   */
   public static <I, O, X extends Exception> List<O> parallelMap(Collection<? extends I> items, int limit, Branch<I, O, X> code) throws X {
     return new Branches<>(items, limit, code).run((item, result) -> {});
   }
 
   /**
-   * Runs branches as {@link #parallelMap} does, and passes their results on as they come, one at a time. The code that takes
-   * them may act, call and wait. If it throws, no further branch is started, and its exception follows the end of the others.
+   * Runs code for each item concurrently, like {@link #parallelMap}, and passes each result to {@code each} as soon as it is ready, one at a
+   * time. At most {@code limit} branches run at a time; 0 means no limit.
+   *
+   * <p>The consumer may run actions, call actors and wait. If it throws, no further branch starts, and this method rethrows the exception when
+   * the running branches have ended.
    */
   public static <I, O, X extends Exception> void parallelAsCompleted(Collection<? extends I> items, int limit, Branch<I, O, ? extends X> code, Arrival<I, O, ? extends X> each) throws X {
     new Branches<>(items, limit, code).run(each);
   }
 
-  /** Runs different branches side by side, as {@link #parallelMap} does. */
+  /**
+   * Runs several pieces of code concurrently, and returns when all have ended. The rules of {@link #parallelMap} apply.
+   *
+   * <pre>{@code
+   * parallel(() -> actOn("flight", airline::book, trip), () -> actOn("hotel", hotels::book, trip));
+   * }</pre>
+   */
   @SafeVarargs
   @SuppressWarnings("varargs")
   public static <X extends Exception> void parallel(Pawl.Block<? extends X>... branches) throws X {

@@ -10,13 +10,20 @@ import java.util.Objects;
 import java.util.function.Function;
 import pawl.WebConsole;
 
-/** The web console: {@code new ServletRegistrationBean<>(new ConsoleServlet(request -> ...), "/pawl/*")}. */
+/**
+ * Serves Pawl's web console from your application, behind your own login. Register it as a bean:
+ * {@code new ServletRegistrationBean<>(new ConsoleServlet(request -> ...), "/pawl/*")}.
+ */
 public final class ConsoleServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
 
   private final transient Function<HttpServletRequest, WebConsole.User> identify;
 
-  /** For each request, identify returns the user that the application has logged in. For null the answer is 403. */
+  /**
+   * Creates the servlet.
+   *
+   * @param identify returns the logged-in user of a request, with that user's role. If it returns null, the response has status 403
+   */
   public ConsoleServlet(Function<HttpServletRequest, WebConsole.User> identify) {
     this.identify = Objects.requireNonNull(identify);
   }

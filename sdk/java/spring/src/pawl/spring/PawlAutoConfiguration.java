@@ -18,7 +18,11 @@ import org.springframework.context.annotation.Configuration;
 import pawl.Database;
 import pawl.Pawl;
 
-/** Connects to Pawl, and hosts the application's actors. With a DataSource it adds a Database, and with Actuator a health indicator and metrics. */
+/**
+ * Connects a Spring Boot application to Pawl, and hosts the workflows and actors in its packages. Spring Boot applies it automatically, and
+ * you configure it with {@link PawlProperties}. If there is a DataSource, it adds a {@link Database} bean. With Actuator, it adds a health
+ * indicator and metrics.
+ */
 @AutoConfiguration(afterName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
 @EnableConfigurationProperties(PawlProperties.class)
 public class PawlAutoConfiguration {

@@ -7,15 +7,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import pawl.Options;
 
 /**
- * The properties pawl.*.
+ * The Spring Boot properties with the prefix {@code pawl}, such as {@code pawl.engine}.
  *
- * @param engine Data directory, or URL of a server or an engine.
- * @param token Token of the server.
- * @param version Name of this build, which operators see.
- * @param runs Number of methods that run at once, without those that have called an actor.
- * @param host Whether this process hosts actors. Otherwise it only calls them.
- * @param packages Packages whose actors are hosted. By default, that of the application.
- * @param shutdownTimeout Time for running methods at a shutdown. Those that take longer run again.
+ * @param engine Where Pawl stores its data: a directory, or the URL of a Pawl server or an engine.
+ * @param token Access token for the Pawl server.
+ * @param version Version of your application, which operators see as the name of this release.
+ * @param runs Number of methods that run at the same time, not counting those that wait for Pawl.
+ * @param host Whether this process runs workflows and actors. If false, it is only a client that calls them.
+ * @param packages Packages to scan for workflows and actors. By default, the package of the application.
+ * @param shutdownTimeout Time that running methods get to finish at shutdown. Those that take longer run again later.
  */
 @ConfigurationProperties("pawl")
 public record PawlProperties(
@@ -33,7 +33,7 @@ public record PawlProperties(
     return version == null ? options : options.version(version);
   }
 
-  /** Leaves the values out, since the token and the URL may be secret. */
+  /** Returns the name of the class without the values, because the token and the URL may be secret. */
   @Override
   public String toString() {
     return "PawlProperties";
