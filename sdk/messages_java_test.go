@@ -13,7 +13,7 @@ import (
 
 func TestMessagesInJava(t *testing.T) {
 	t.Parallel()
-	invocationID := regexp.MustCompile(`\b[0-9a-f]{32}\b`)
+	invocationID := regexp.MustCompile(`\b[a-z2-7]{26}\b`)
 	otherLanguage := regexp.MustCompile(`\b(Go|TypeScript|Python|RegisterError|pawl\.[A-Z]\w+\()`)
 	golden := messages.Open(t, "java")
 	env := []string{"PAWL_BIN=" + rig.Pawl(t), "PAWL_ENGINE=" + t.TempDir()}
@@ -23,6 +23,6 @@ func TestMessagesInJava(t *testing.T) {
 		if otherLanguage.MatchString(text) {
 			t.Errorf("%s: the message has advice for another language: %s", situation, text)
 		}
-		golden.Message(situation, invocationID.ReplaceAllString(text, "ID"))
+		golden.Message(situation, invocationID.ReplaceAllString(text, "rw5zjvsnvgq2ermb4kxt72yagm"))
 	}
 }

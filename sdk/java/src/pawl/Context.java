@@ -66,9 +66,9 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
         + "For concurrent work in a workflow, use parallel instead of your own threads");
     if (run.isWorkflow()) return run;
     String instead = switch (use) {
-      case "sleep" -> "continue in another method with later";
-      case "all", "any" -> "continue in another method with onAll or onAny";
-      case "parallel" -> "start several calls with go";
+      case "sleep" -> "end this method and schedule the next one with ref(this).later";
+      case "all", "any" -> "end this method with ref(this).onAll or onAny";
+      case "parallel" -> "start several calls with target(...).go()";
       default -> "name the call with once";
     };
     throw Misuse.refused(new PawlError("bad_method", use + " works only in a workflow, and " + run + " is a method of an actor: write a class that extends Workflow, or " + instead));

@@ -80,7 +80,7 @@ class Layout {
       else if (shape.raw() == PawlLog.class) logs.add(new LogCell(field, Codec.ofState(shape.argument(0), path)));
       else cells.add(new Cell(field, path, Codec.ofField(shape, path), Injection.isSetting(field)));
     } catch (PawlError e) {
-      throw new PawlError(e.code(), e.getMessage() + ". If the field is not state, make it transient");
+      throw new PawlError(e.code(), e.getMessage() + ". If the field is not state, make it transient, so that Pawl does not store it");
     }
   }
 

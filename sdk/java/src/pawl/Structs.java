@@ -115,7 +115,7 @@ final class Structs {
     for (var part : passed) {
       Object back = part.field.get(again);
       if (Objects.deepEquals(part.field.get(value), back) || Objects.equals(members.get(part.name()), part.codec.encode(back))) continue;
-      throw new Mismatch(".%s would come back as %.60s, since the constructor of %s converts it: move the conversion to a static method"
+      throw new Mismatch(".%s would come back as %.60s, since the constructor of %s converts it again whenever Pawl decodes it: move the conversion to a static method"
           .formatted(part.name(), back, value.getClass().getSimpleName()));
     }
   }
