@@ -57,7 +57,8 @@ func (q *AskQuery) Selects(a *Ask) bool {
 
 // NoQuestion returns the error for a question that is not open.
 func NoQuestion(id string) error {
-	return &Error{Code: ErrNotFound, Err: fmt.Errorf("no question %q is open: it was answered, has expired or was withdrawn, or was never asked", id)}
+	return &Error{Code: ErrNotFound, Err: fmt.Errorf("nothing is waiting for the event %q: the wait was already answered, expired, was withdrawn, or has not started. "+
+		"`pawl questions` lists the open waits", id)}
 }
 
 // ReplyByName answers the one open question of an actor with a name.
@@ -73,7 +74,7 @@ func ReplyByName(ctx context.Context, op Operator, a Actor, name string, answer 
 		return NoQuestion(name)
 	case len(open) > 1:
 		return &Error{Code: ErrKeyReused, Actor: a.String(), Err: fmt.Errorf(
-			"several questions %q are open, such as %v and %v: answer one by its id", name, open[0].ID, open[1].ID)}
+			"several waits for the event %q are open, such as %v and %v: answer one by its id", name, open[0].ID, open[1].ID)}
 	}
 	return op.Reply(ctx, open[0].ID, answer)
 }

@@ -31,7 +31,8 @@ func Found(check string, l Level, format string, args ...any) Finding {
 func CompareClock(system string, here, there time.Time) Finding {
 	apart := here.Sub(there).Abs().Round(time.Millisecond)
 	if apart > 2*time.Second {
-		return Found("clocks", Warning, "this machine and %s are %v apart: reminders and retention follow the clock of the keeper; run NTP on all hosts", system, apart.Round(time.Second))
+		return Found("clocks", Warning, "the clocks of this machine and %s are %v apart: reminders and retention follow the clock of the "+
+			"leader; run NTP on all hosts", system, apart.Round(time.Second))
 	}
-	return Found("clocks", Fine, "this machine and %s are %v apart", system, apart)
+	return Found("clocks", Fine, "the clocks of this machine and %s are %v apart", system, apart)
 }

@@ -52,11 +52,11 @@ type Shard struct {
 func (s Shard) Fits(named Shard) error {
 	switch has, wants := max(s.Count, 1), max(named.Count, 1); {
 	case has == 1 && wants > 1:
-		return errors.New("the data have one log: leave the parameter shards out, or restore a backup of them into new shards")
+		return errors.New("the data has no shards: leave the parameter shards out, or restore a backup of it into new shards")
 	case has != wants:
-		return fmt.Errorf("the data have %d shards: add shards=%[1]d to the URL, with a release of Pawl that has shards", has)
+		return fmt.Errorf("the data has %d shards: add shards=%[1]d to the URL, with a release of Pawl that has shards", has)
 	case s.Index != named.Index:
-		return fmt.Errorf("the place of shard %d has the data of shard %d: correct the URL", named.Index, s.Index)
+		return fmt.Errorf("the location of shard %d has the data of shard %d: correct the URL", named.Index, s.Index)
 	}
 	return nil
 }

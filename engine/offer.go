@@ -48,14 +48,16 @@ const OfferLimit = 100
 func (o *Offer) Check() error {
 	missing := o.Actor.Check()
 	if o.Name == "" {
-		missing = errors.New("the offer has no name: give it that of its question")
+		missing = errors.New("the event has no name: use the name that the run waits for")
 	}
 	if missing != nil {
 		return &Error{Code: ErrBadMethod, Err: missing}
 	}
 	if TooDeep(o.Value) && json.Valid(o.Value) {
+		// stored text: a replay builds the error again, and the workflow may have passed it to a step.
 		return &Error{Code: ErrTooLarge, Err: fmt.Errorf("the value of the offer is nested more than %d levels deep", DepthLimit)}
 	}
+	// stored text: likewise.
 	return cmp.Or(CheckNames(o.Actor, ""), CheckName("name of the offer", o.Name, KeyLimit), CheckName("key of the offer", o.Key, KeyLimit))
 }
 

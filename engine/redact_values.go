@@ -7,13 +7,16 @@ import (
 )
 
 // harmless are the parameters whose values Redact shows: those of the engines, and the usual ones of PostgreSQL and Redis.
-var harmless = strings.Fields(`
-	durability replication host queue standby cache checkpoint checkpoint_every cycle in_memory retain retain_bytes keys
-	forget_ids audit offers offers_bytes history history_bytes shards trace token_file rejoin ca cert key
-	keeper listen advertise lost damaged lease resume_timeout encryption_key_file
-	schema answer_timeout relay port user dbname service passfile sslmode sslrootcert sslcert sslkey application_name connect_timeout target_session_attrs
-	topic single tls sasl password_file redis_password_file redis_sentinel_password_file redis_ca redis_cert redis_key
-	addr master_name db`)
+var harmless = []string{
+	"durability", "replication", "host", "queue", "standby", "cache", "checkpoint", "checkpoint_every", "cycle", "in_memory", "retain", "retain_bytes",
+	"keys",
+	"forget_ids", "audit", "offers", "offers_bytes", "history", "history_bytes", "shards", "trace", "token_file", "rejoin", "ca", "cert", "key",
+	"keeper", "listen", "advertise", "lost", "damaged", "lease", "resume_timeout", "encryption_key_file",
+	"schema", "answer_timeout", "relay", "port", "user", "dbname", "service", "passfile", "sslmode", "sslrootcert", "sslcert", "sslkey",
+	"application_name", "connect_timeout", "target_session_attrs",
+	"topic", "single", "tls", "sasl", "password_file", "redis_password_file", "redis_sentinel_password_file", "redis_ca", "redis_cert", "redis_key",
+	"addr", "master_name", "db",
+}
 
 // hideValues replaces the value of each parameter that is not known to be harmless.
 func hideValues(rawURL string) string {

@@ -75,4 +75,4 @@ func (o Origin) HasKey(id ID, key string) bool {
 }
 
 // ErrOtherData is matched when a component refuses an engine, since its origin is not the one that the component has known.
-var ErrOtherData = errors.New("the engine has other data than those that this component has worked with")
+var ErrOtherData = errors.New("the engine has different data than this process worked with before")

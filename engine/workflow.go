@@ -33,17 +33,17 @@ func (o Origin) RunID(a Actor) ID { return o.KeyID(a, WorkflowMethod) }
 func (r *Request) IsRun() bool { return r.Keyed && r.Method == WorkflowMethod }
 
 // ClosedQuestion is the outcome of a question that its run has closed.
-var ClosedQuestion = Outcome{Failure: Fail(ErrExpired, "the workflow has closed the question")}
+var ClosedQuestion = Outcome{Failure: Fail(ErrExpired, "the workflow has closed the question")} // stored text: a replay recognizes the record by it
 
 // HowToFreeID returns the advice for a run whose id is needed for another start.
 func HowToFreeID(run Actor) string {
-	return fmt.Sprintf("a start with this id finds this run, whatever its input: free the id with `%s`, which also drops its offers", shell.Command("pawl purge", "", run.String()))
+	return fmt.Sprintf("a start with this id finds this run, whatever its input: free the id with `%s`, which also drops its buffered events", shell.Command("pawl purge", "", run.String()))
 }
 
 // RejectedStart returns the failure of a run of edition 2 whose input does not fit. Its starters get that failure in place of ErrParked.
 func RejectedStart(misfit *Failure) *Failure {
 	f := *misfit
-	f.Message += "; the run has not begun, and is parked until a start with another input replaces it, or an operator resumes it"
+	f.Message += "; the run did not start, and is parked until a start with a different input replaces it, or an operator resumes it"
 	f.Causes = append(slices.Clip(f.Causes), Fail(ErrParked, "the input of the run does not fit"))
 	return &f
 }
@@ -128,11 +128,11 @@ func (w *Wait) explain(now time.Time) string {
 	case w.Join.IsZero():
 		return fmt.Sprintf("waits for %s until %s", oneLine(w.Name), day(w.Until, now))
 	case t == nil || t.Total == 1:
-		return "waits for a delegate"
+		return "waits for a child"
 	case t.All:
-		return "waits for its delegates: " + t.String()
+		return "waits for its children: " + t.String()
 	default:
-		return fmt.Sprintf("waits for the first of %s delegates", thousands(t.Total))
+		return fmt.Sprintf("waits for the first of %s children", thousands(t.Total))
 	}
 }
 

@@ -60,7 +60,7 @@ func (e *SendError) Error() string {
 
 var sendText = map[SendCode]string{
 	SendNotRunning:  "this node is not running",
-	SendNotAMember:  "no such member",
+	SendNotAMember:  "no such node in the mesh",
 	SendUnreachable: "no connection at the moment",
 	SendEncode:      "the message cannot be encoded",
 	SendTooLarge:    "the message is too large",

@@ -19,7 +19,7 @@ type refusedError struct {
 
 func (e *refusedError) Error() string {
 	if e.verdict == wire.Stale {
-		return fmt.Sprintf("refused: %v, %d: is the name used twice, or has the clock gone back? (set Config.IncarnationFile)", e.verdict, e.known)
+		return fmt.Sprintf("refused: %v, %d: is the name used twice, or was the clock set back? (set Config.IncarnationFile)", e.verdict, e.known)
 	}
 	return "refused: " + e.verdict.String()
 }

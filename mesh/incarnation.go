@@ -40,7 +40,7 @@ func readIncarnation(file string) (uint64, error) {
 	}
 	last, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("read incarnation: %s holds no number; remove it if the clock has not gone back: %w", file, err)
+		return 0, fmt.Errorf("read incarnation: %s holds no number; remove it if the clock was not set back: %w", file, err)
 	}
 	return last, nil
 }

@@ -186,7 +186,7 @@ func TestUnreachedEffectIsReported(t *testing.T) {
 			_, _ = pawl.Call(w.Context(), payer("a"), (*Payer).Do, "buy")
 			w.Crash()
 			reports := w.Pending()
-			if b.standing(w) != "card" || len(reports) != 1 || !strings.Contains(reports[0].Why, `the action "card" has happened`) {
+			if b.standing(w) != "card" || len(reports) != 1 || !strings.Contains(reports[0].Why, `the action "card" took effect`) {
 				w.Fatalf("these stand: %q; reports: %+v", b.standing(w), reports)
 			}
 			err := w.Admin().Resume(w.Context(), reports[0].ID)

@@ -119,7 +119,7 @@ func TestExploreWarnsOfAReportThatFailsNoCheck(t *testing.T) {
 		})
 		_, _ = pawl.Call(w.Context(), quota, (*Quota).Ask, 5)
 	})
-	if failed || !strings.Contains(summary, "warning: in the schedule") || !strings.Contains(summary, "Pawl has left a report: writes of the method stay") {
+	if failed || !strings.Contains(summary, "warning: in the schedule") || !strings.Contains(summary, "Pawl has left a report: writes of the method were saved") {
 		t.Error(summary)
 	}
 }

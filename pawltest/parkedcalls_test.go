@@ -191,7 +191,7 @@ func TestResumedCallWithAnotherInputIsReported(t *testing.T) {
 		p.input = "pay more"
 		p.mustResume(p.order)
 		pending := w.Pending()
-		if p.deposits != 1 || len(pending) != 1 || !strings.Contains(pending[0].Why, "another input") {
+		if p.deposits != 1 || len(pending) != 1 || !strings.Contains(pending[0].Why, "a different input") {
 			w.Fatalf("%d deposits; pending: %v", p.deposits, pending)
 		}
 		_ = w.Admin().Skip(w.Context(), pending[0].ID)

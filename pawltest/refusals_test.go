@@ -87,7 +87,7 @@ func TestRetryOfABatch(t *testing.T) {
 func (b *till) wantReportOfSecondCard(w *pawltest.World, ending string) {
 	w.Helper()
 	got := b.standing(w)
-	reports := slices.DeleteFunc(w.Pending(), func(in pawl.Invocation) bool { return !strings.Contains(in.Why, `the action "second" has happened`) })
+	reports := slices.DeleteFunc(w.Pending(), func(in pawl.Invocation) bool { return !strings.Contains(in.Why, `the action "second" took effect`) })
 	if got != "first second" || len(reports) != 1 {
 		w.Errorf("after %s these stand: %q; pending: %+v", ending, got, w.Pending())
 	}

@@ -294,7 +294,7 @@ func (b *Block) walk(head CycleHead, visit func(e entry, off int64, seq uint32, 
 		off += e.size()
 	}
 	if more || end != b.End || seq != b.Seq+b.Entries {
-		return bad(off, fmt.Sprintf("%d entries, want %d; a batch goes on: %t; the cycle ends: %t, want %t", seq-b.Seq, b.Entries, more, end, b.End))
+		return bad(off, fmt.Sprintf("%d entries, want %d; a batch continues: %t; the cycle ends: %t, want %t", seq-b.Seq, b.Entries, more, end, b.End))
 	}
 	return nil
 }

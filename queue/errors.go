@@ -127,7 +127,7 @@ type PositionError struct {
 }
 
 func (e *PositionError) Error() string {
-	return fmt.Sprintf("read position %s: %v; remove it with `pawl queue positions --remove`, then start again from a place of your choice",
+	return fmt.Sprintf("read position %s: %v; remove it with `pawl queue positions --remove`, then start again from an index of your choice",
 		e.Path, e.Err)
 }
 

@@ -250,7 +250,7 @@ func (m *mender) header(f File, c uint32, bad error) (cycleHeader, error) {
 	for bit := range stampOffset * 8 {
 		b[bit/8] ^= 1 << (bit % 8)
 		if h, err := decodeHeader(b[:]); err == nil && h.cycle == c {
-			m.did(Mend{Cycle: c, Offset: int64(bit / 8), Did: "corrected one bit of the header", Reason: bad.Error()})
+			m.did(Mend{Cycle: c, Offset: int64(bit / 8), Did: "fixed one bit of the header", Reason: bad.Error()})
 			if m.o.DryRun {
 				return h, nil
 			}

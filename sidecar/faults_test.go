@@ -53,7 +53,7 @@ func TestMissingType(t *testing.T) {
 	p := start(t, func(c *sidecar.Config) { c.Engine, c.Actors, c.MissingTimeout = url, nil, 100*time.Millisecond })
 	p.want("POST", thing+"a/call/keep", `["told"]`, 202, `OK`, "Pragma", "async")
 	for _, path := range []string{thing + "a/call/self", "/kar/v1/service/nobody/call/x"} {
-		if s, b := p.do("POST", path, ``); s != 404 || !strings.Contains(b, "no component has hosted") {
+		if s, b := p.do("POST", path, ``); s != 404 || !strings.Contains(b, "no worker has hosted") {
 			t.Errorf("%s: %d %q", path, s, b)
 		}
 	}

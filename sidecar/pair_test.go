@@ -164,7 +164,7 @@ func (p *running) port() string {
 func TestBadConfig(t *testing.T) {
 	for want, change := range map[string]func(*sidecar.Config){
 		"--app":            func(c *sidecar.Config) { c.App = "" },
-		"behind --":        func(c *sidecar.Config) { c.Command = nil },
+		"after --":         func(c *sidecar.Config) { c.Command = nil },
 		"named twice":      func(c *sidecar.Config) { c.Actors = []string{"A", "A"} },
 		"negative":         func(c *sidecar.Config) { c.Grace = -1 },
 		"cannot both":      func(c *sidecar.Config) { c.AppPort, c.RuntimePort = 9, 9 },

@@ -67,7 +67,7 @@ func (c *Config) validate() error {
 	case c.App == "":
 		return errors.New("no application name (--app)")
 	case len(c.Command) == 0:
-		return errors.New("no command to run: it stands behind --")
+		return errors.New("no command to run: put it after --")
 	case c.Grace < 0 || c.MissingTimeout < 0 || c.RequestTimeout < 0 || c.IdleAfter < 0:
 		return errors.New("a time-out is negative")
 	case c.AppPort != 0 && c.AppPort == c.RuntimePort:
@@ -87,7 +87,7 @@ func (c *Config) validate() error {
 	}
 	for _, name := range c.Methods {
 		if !slices.ContainsFunc(c.Actors, func(t string) bool { return len(methodsOf(t, []string{name})) > 0 }) {
-			return fmt.Errorf("%q is no TYPE.METHOD of a type in --actors (--methods)", name)
+			return fmt.Errorf("%q is not a TYPE.METHOD of a type in --actors (--methods)", name)
 		}
 	}
 	if c.Engine == "" {
@@ -156,7 +156,8 @@ func Run(ctx context.Context, cfg Config) (code int, err error) {
 	case <-s.member.Fenced():
 		s.child.Kill()
 		s.stop(false)
-		return s.child.Wait(), fmt.Errorf("run %s: the engine has given this component up (it has heard nothing of it for too long, its server has not come back in time, or its session was lost while methods ran); start it again: %w", cfg.App, engine.ErrFenced)
+		return s.child.Wait(), fmt.Errorf("run %s: the engine gave this worker up (the worker was silent for too long, the engine's server did not return in time, "+
+			"or the session was lost while methods ran); start it again: %w", cfg.App, engine.ErrFenced)
 	case <-ctx.Done():
 	case how = <-s.ending:
 	}

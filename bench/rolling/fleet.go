@@ -69,7 +69,7 @@ func (f *fleet) readLog(r *replica, ready chan<- string) {
 			ready <- entry.Address
 		case entry.Msg == "closes" || strings.Contains(entry.Msg, "hands the engine over"):
 			f.resigns(r, entry.Time)
-		case entry.Msg == "this process keeps the engine":
+		case strings.HasPrefix(entry.Msg, "this process keeps the engine"):
 			f.keeps(r, entry.Time)
 		}
 	}

@@ -41,8 +41,8 @@ func take(t *testing.T, engineURL string, calls int) {
 // refuses checks that a worker does not join an engine with other data, and that both say so.
 func refuses(t *testing.T, worker *rig.Process, engineURL string) {
 	t.Helper()
-	worker.Line("other data than those that this component has worked with")
-	out := comesToPrint(t, "components that have worked with other data refuse this engine", "doctor", "--engine", engineURL, "--app", "orders")
+	worker.Line("different data than this process worked with")
+	out := comesToPrint(t, "workers that worked with different data before refuse this engine", "doctor", "--engine", engineURL, "--app", "orders")
 	if ps, _ := command(t, "ps", "--engine", engineURL, "--app", "orders"); strings.Contains(ps, "Stock") {
 		t.Errorf("the worker has joined:\n%s\n%s", ps, out)
 	}

@@ -122,7 +122,7 @@ func TestAWrongKeyChangesNoByte(t *testing.T) {
 		m.work(ctx, t, 0)
 		succeeds(t, app.Close())
 		before := e.dump()
-		for parameters, advice := range map[string]string{"": "PAWL_ENCRYPTION_KEY", "encryption_key_file=" + keyFile(t, newKey()) + "&": "another key"} {
+		for parameters, advice := range map[string]string{"": "PAWL_ENCRYPTION_KEY", "encryption_key_file=" + keyFile(t, newKey()) + "&": "a different key"} {
 			for _, daring := range []string{"", "lost=accept&damaged=0"} {
 				url := e.url + parameters + daring
 				if out, exit := command(t, at(url, "serve", "--listen", "127.0.0.1:0")...); exit == v1.ExitDone || !strings.Contains(out, advice) || strings.Contains(out, "is damaged") {
@@ -191,7 +191,7 @@ func TestEncryptionGuide(t *testing.T) {
 	app, ctx = m.open(t, encrypted)
 	m.work(ctx, t, 4)
 
-	prints(t, v1.ExitUsage, "another key", "restore", dir+"/safe", "--to", encrypted, "--dry-run")
+	prints(t, v1.ExitUsage, "a different key", "restore", dir+"/safe", "--to", encrypted, "--dry-run")
 	prints(t, v1.ExitDone, "orders", at(encrypted, "backup", dir+"/last")...)
 	succeeds(t, app.Close())
 	prints(t, v1.ExitUsage, "--encryption-key-file", "restore", dir+"/last", "--to", "local:"+dir+"/data")

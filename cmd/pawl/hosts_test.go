@@ -278,7 +278,7 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 	for _, c := range []struct{ query, app, want string }{
 		{secure, "orders", "the token is missing or wrong"},
 		{"", "orders", "this port speaks TLS"},
-		{h.query, "other", `of the application "orders"`},
+		{h.query, "other", `belongs to the application "orders"`},
 	} {
 		_, err := pawl.Open(t.Context(), "pawl://"+strings.Join(h.addrs, ",")+c.query, pawl.Config{App: c.app})
 		if err == nil || !strings.Contains(err.Error(), c.want) {
@@ -292,7 +292,7 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.start(refilled)
-	h.hosts[refilled].Line("has got the state of the keeper")
+	h.hosts[refilled].Line("received the state of the leader")
 
 	awaitKeeper(t, 2, "--engine", standby)
 	prints(t, v1.ExitDone, "orders", "backup", in("copies"), "--engine", standby)

@@ -116,7 +116,7 @@ func TestHostLosesItsDisk(t *testing.T) {
 	load := startTakers(t, h.url())
 	defer load.end()
 	h.start(lost)
-	h.hosts[lost].Line("has got the state of the keeper")
+	h.hosts[lost].Line("received the state of the leader")
 	h.keeper(2)
 	keeps(lost)
 	load.after("the new host is the keeper")

@@ -259,7 +259,8 @@ func TestOnlyAnActionInDoubtMayHaveHappened(t *testing.T) {
 	s.buy("ann", "")
 	s.reaches(`parked +1 `, "problems")
 	for _, out := range []string{s.output("problems"), s.output("runs", "show", "purchase/ann")} {
-		if strings.Contains(out, "may have happened") || strings.Contains(out, "keeps its idempotency key") || !strings.Contains(out, "no try has had an effect") {
+		if strings.Contains(out, "may have happened") || strings.Contains(out, "taken effect") ||
+			strings.Contains(out, "keeps its idempotency key") || !strings.Contains(out, "none of them had an effect") {
 			t.Error("the advice is not that for an action without an effect")
 		}
 	}
@@ -267,7 +268,7 @@ func TestOnlyAnActionInDoubtMayHaveHappened(t *testing.T) {
 	losesAnswer.Store(true)
 	s.buy("bo", "")
 	s.reaches(`parked +2 `, "problems")
-	s.says("may have happened", "problems")
+	s.says("may still have taken effect", "problems")
 	isLimited.Store(false)
 	s.paste(s.output("problems"), "resume", "--yes")
 	s.reaches(`done +2\n`, "invocations count")

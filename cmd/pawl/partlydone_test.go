@@ -38,7 +38,7 @@ func TestMethodsThatArePartlyDoneAreOneProblemWithItsAdvice(t *testing.T) {
 	}
 	s.reaches(`report +2 +spender.PayOut .* partly_done: .*bounced"\n`, "problems")
 	out := s.output("problems")
-	if !strings.Contains(out, `the action "wire" has happened`) || strings.Contains(out, "an effect or an event") {
+	if !strings.Contains(out, `the action "wire" took effect`) || strings.Contains(out, "an effect or an event") {
 		t.Errorf("the advice is:\n%s", out)
 	}
 	for id := range strings.FieldsSeq(s.paste(out, "ls", "-o id")) {

@@ -50,7 +50,7 @@ func TestReleasesShowWhatRunsNeed(t *testing.T) {
 
 	app = deploy("v2", "pay")
 	prints(t, v1.ExitDone, "", "answer", "invoice/ann", "ship", `"shipped"`)
-	comesToPrint(`v1 is still needed by 1 run, which differs at "charge"`, "releases")
+	comesToPrint(`v1 is still needed by 1 run, which does not match other releases at "charge"`, "releases")
 	prints(t, v1.ExitNotFound, "v1", "releases", "bar", "v3")
 	prints(t, v1.ExitDone, "barred", "releases", "bar", "v2")
 	prints(t, v1.ExitDone, "", "start", "invoice/bo", "5")

@@ -38,7 +38,7 @@ func TestRestoreIntoShards(t *testing.T) {
 		saved := dir + "/backup"
 		if hasVoyages(t) {
 			prints(t, v1.ExitFailed, "4 open trees of invocations span groups", "restore", saved, "--to", shards("4"), "--dry-run")
-			prints(t, v1.ExitFailed, "Convoy-third.Heard is a delegate of Voyage/saved.Convoy", "restore", saved, "--to", shards("4"))
+			prints(t, v1.ExitFailed, "Convoy-third.Heard is a child of Voyage/saved.Convoy", "restore", saved, "--to", shards("4"))
 			prints(t, v1.ExitDone, "restored", "restore", saved, "--to", "local:"+dir+"/one")
 			_, addr := goldenServer(t, dir+"/one")
 			inheritVoyages(t, "pawl://"+addr, "saved", "logged")
@@ -51,7 +51,7 @@ func TestRestoreIntoShards(t *testing.T) {
 
 		app, shows := hostEstates(t, shards("4"), false)
 		shows("orders", "backup "+dir+"/four")
-		prints(t, v1.ExitFailed, "another process keeps the engine", "restore", saved, "--to", shards("4"))
+		prints(t, v1.ExitFailed, "another process is the leader of this engine", "restore", saved, "--to", shards("4"))
 		succeeds(t, app.Close())
 		prints(t, v1.ExitFailed, "is in use", "restore", saved, "--to", shards("4"))
 

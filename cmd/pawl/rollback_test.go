@@ -285,7 +285,7 @@ func raiseByPost(t *testing.T, url string) {
 // perform expects a warning only for format 44, since the later formats withhold nothing.
 func (r formatRaise) perform(t *testing.T, url string) {
 	warns := func() bool {
-		return strings.Contains(comesToPrint(t, "durability", "doctor", "--app", "orders", "--engine", url), "the data have format")
+		return strings.Contains(comesToPrint(t, "durability", "doctor", "--app", "orders", "--engine", url), "the data has format")
 	}
 	if format, warned := releases[r.commit], warns(); warned != (format == 44) {
 		t.Errorf("pawl doctor warns of format %d: %t", format, warned)
@@ -311,7 +311,7 @@ func (r formatRaise) onShared(t *testing.T, url string) {
 	newer := goldenKeeper(t, url)
 	terminate(older)
 	if releases[r.commit] == 44 {
-		newer.Line("the data have format 44")
+		newer.Line("the data has format 44")
 	}
 	newer.Line(fmt.Sprint("format=", releases[r.commit]))
 	older, _ = serveWith(t, program, "--engine", url+"keeper=prefer")
@@ -329,7 +329,7 @@ func (r formatRaise) onShared(t *testing.T, url string) {
 // TestFormatThatIsNotKept expects the warnings while a release with such a format is still the keeper.
 func TestFormatThatIsNotKept(t *testing.T) {
 	t.Parallel()
-	url, warning := rig.Postgres(t, "").URL()+"?", fmt.Sprintf("keeps only the formats %d to %d", local.OldestFormat, local.Format)
+	url, warning := rig.Postgres(t, "").URL()+"?", fmt.Sprintf("writes only the formats %d to %d", local.OldestFormat, local.Format)
 	serveWith(t, rig.Released(t, "ae02bb2f"), "--engine", url)
 	comesToPrint(t, warning, "doctor", "--app", "orders", "--engine", url)
 	startGoldenKeeper(t, url).Line(warning)

@@ -98,7 +98,7 @@ func TestRunbookOtherList(t *testing.T) {
 	h.stop(0)
 	a := h.addrs
 	for _, list := range [][]string{{a[0], a[1], a[2], "127.0.0.1:1"}, {a[1], a[0], a[2]}, {a[0], a[2], a[1]}} {
-		prints(t, v1.ExitFailed, "the data belong to the hosts "+strings.Join(a, ","),
+		prints(t, v1.ExitFailed, "the data belongs to the hosts "+strings.Join(a, ","),
 			"serve", "--app", "orders", "--data", h.data(0), "--hosts", strings.Join(list, ","), "--host", a[0])
 	}
 	h.doctor(0, "--hosts "+strings.Join(a, ","))
@@ -278,7 +278,7 @@ func TestRunbookDamagedState(t *testing.T) {
 	h.doctor(0, "of tables are intact")
 	h.start(0, 1, 2)
 	spawnPawl(t, "shelf", h.url())
-	h.hosts[1].Line("has got the state of the keeper") // although no call has read the damage
+	h.hosts[1].Line("received the state of the leader") // although no call has read the damage
 	h.take(2)
 	h.keeper(2)
 	h.doctor(1, "of tables are intact")
@@ -310,7 +310,7 @@ func TestRunbookLateHost(t *testing.T) {
 	h.start((a+1)%3, (a+2)%3)
 	h.keeper(1)
 	h.start(a)
-	h.hosts[a].Line("has got the state of the keeper")
+	h.hosts[a].Line("received the state of the leader")
 	h.keeper(2)
 	h.takeOver(a)
 	h.hosts[a].Line("this process keeps the engine")

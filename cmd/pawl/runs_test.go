@@ -236,7 +236,7 @@ func TestAPurgeNamesWhatItDrops(t *testing.T) {
 
 	s.startFailing(1, time.Hour)
 	succeeds(t, pawl.Cancel(ctx, subscription.Ref("0"), "enough"))
-	s.reaches(`it drops this report: not_cleaned_up: the action "mail" may have happened`, "purge --dry-run subscription/0")
+	s.reaches(`it drops this report: not_cleaned_up: the action "mail" may have taken effect`, "purge --dry-run subscription/0")
 }
 
 func TestAdviceLeadsToReports(t *testing.T) {

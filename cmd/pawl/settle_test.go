@@ -50,7 +50,7 @@ func TestSettle(t *testing.T) {
 	if err := s.check("settled and resumed", command+" --value null"); err == nil || !strings.Contains(err.Error(), "the result is null, and the code needs a string") {
 		t.Fatal("null gives:", err)
 	}
-	s.reaches("The code has rejected a settlement", "runs show payout/ann")
+	s.reaches("The code rejected the outcome that an operator entered", "runs show payout/ann")
 	s.says("settled and resumed", printed("has rejected the last settlement")+` --value "tr_4821"`)
 	s.reaches(`wire .*done .*"tr_4821" \(.* has settled`, "runs show payout/ann")
 }
@@ -86,7 +86,7 @@ func TestNoTextPromisesToRepeatAnUnconfirmedAction(t *testing.T) {
 		{"runs resume announce/ann --dry-run", `post may have happened, and is not tried again`},
 		{"runs redo announce/ann --dry-run", `post may have happened, and is not tried again`},
 		{"runs redo announce/ann --from post --dry-run", `post may have happened, and is not tried again`},
-		{"problems", `does not try it again\.\n  pawl invocations settle \w{13}`},
+		{"problems", `does not retry it\.\n  pawl invocations settle \w{13}`},
 	} {
 		if err := s.check(c.want, c.command); err != nil {
 			t.Error(err)

@@ -50,7 +50,7 @@ func TestOneURL(t *testing.T) {
 	keeps(program.PID(), 0)
 	operate(v1.ExitDone, "2", "state", "get", "Stock/a", "out")
 	quit(t, program)
-	operate(v1.ExitNobody, "no process keeps the engine", "ps") // and the command does not either
+	operate(v1.ExitNobody, "the engine has no leader", "ps") // and the command does not either
 }
 
 // The application is the keeper, so each of its lives is another.

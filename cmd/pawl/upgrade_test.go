@@ -157,7 +157,7 @@ func TestEmptyDirectoryAmongOlderHosts(t *testing.T) {
 	unmount(t, h.data(1))
 	h.program = ""
 	h.start(1)
-	h.hosts[1].Line("a connection stands")
+	h.hosts[1].Line("a connection is established")
 	h.hosts[1].Kill()
 	mount(t, h.data(1))
 	h.start(1)

@@ -198,7 +198,7 @@ var events = []test{
 		w.Hear("at go")
 		n.Kill()
 		w.Node("A")
-		w.tells(t, "send A/a.go", "retry A/a.go #1 !its component has failed", "park A/a.go #1 !parked1 attempts ended by the death of their process")
+		w.tells(t, "send A/a.go", "retry A/a.go #1 !its worker failed", "park A/a.go #1 !parked1 attempts ended by the death of their process")
 		w.Open("go")
 		must(op.Resume(w.ctx, id))
 		w.tells(t, "resume A/a.go", "begin A/a.go #2", "outcome A/a.go")
@@ -225,7 +225,7 @@ var events = []test{
 		if err := n.Close(ctx); err != nil {
 			w.Fatal(err)
 		}
-		w.tells(t, "join node2", "send C/c.add", "lost node2", "retry C/c.add #1 !its component has failed", "join node3", "begin C/c.add #2",
+		w.tells(t, "join node2", "send C/c.add", "lost node2", "retry C/c.add #1 !its worker failed", "join node3", "begin C/c.add #2",
 			"write C/c.add", "outcome C/c.add", "leave node3")
 	}},
 	{"after a crash, from the oldest on", func(w *World) {
@@ -234,7 +234,7 @@ var events = []test{
 		w.Hear("at stop")
 		w.Crash()
 		n := w.Node()
-		crash := []string{"retry C/c.add #1 !its component has failed", "epoch"}
+		crash := []string{"retry C/c.add #1 !its worker failed", "epoch"}
 		if _, resumes := n.Session().(dispatch.Resuming); resumes { // the new epoch waits for the session first
 			crash = []string{"epoch", "lost node1", crash[0]}
 		}

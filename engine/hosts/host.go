@@ -65,7 +65,7 @@ func (h *Host) turn(ctx context.Context) error {
 	}
 	h.kept.Store(eng)
 	h.lobby.LeadTo(server)
-	h.cfg.Options.Logger.Info("this process keeps the engine", "epoch", cfg.Epoch)
+	h.cfg.Options.Logger.Info("this process keeps the engine running, as the new leader", "epoch", cfg.Epoch)
 	select {
 	case <-eng.Over():
 		err = eng.Err()

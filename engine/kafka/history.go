@@ -52,7 +52,7 @@ func (s *service) prepareHistory(ctx context.Context) {
 
 func (s *service) warnOfHistory(cause string) {
 	s.warned.Do(func() {
-		s.logger.Warn("the engine cannot keep its history as it is set up; mend that, or add history=0", "cause", cause)
+		s.logger.Warn("the engine cannot keep its history as it is set up; fix that, or add history=0", "cause", cause)
 	})
 }
 
@@ -77,5 +77,5 @@ func (s *service) examineHistory(ctx context.Context) engine.Finding {
 			return engine.Found(check, engine.Warning, "%s", f.Says)
 		}
 	}
-	return engine.Found(check, engine.Fine, "%s keeps its records until the keeper deletes them", c.Topic)
+	return engine.Found(check, engine.Fine, "%s keeps its records until the leader deletes them", c.Topic)
 }

@@ -41,7 +41,7 @@ func parse(u *url.URL, cfg *keeper.Config, o engine.Options) (_ keeper.Service, 
 	case u.Host == "":
 		return nil, errors.New("no broker is named: write kafka://HOST:9092?redis=redis://HOST:6379")
 	case u.User != nil:
-		return nil, errors.New("a user stands before the brokers: write sasl=scram-sha-512&user=NAME&password_file=FILE")
+		return nil, errors.New("the URL has a user before the brokers: write sasl=scram-sha-512&user=NAME&password_file=FILE")
 	}
 	q := keeper.Parameters(u.Query())
 	s := &service{brokers: strings.Split(u.Host, ","), now: o.Now, keepsHistory: keepsHistory(cfg.Engine), logger: o.Logger}

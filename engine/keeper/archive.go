@@ -14,7 +14,7 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 	kept := e.kept
 	e.mu.Unlock()
 	if kept == nil {
-		return errors.New("import: another process keeps the engine: restore into one that was never used")
+		return errors.New("import: another process is the leader of this engine: restore into one that was never used")
 	}
 	return kept.Import(ctx, records)
 }

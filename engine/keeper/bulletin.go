@@ -83,7 +83,7 @@ func decodeBulletin(line []byte, last bulletin) (b bulletin, err error) {
 		b.Home = last.Home
 	}
 	if b.Home == nil {
-		return b, errors.New("a bulletin names no keeper")
+		return b, errors.New("a bulletin names no leader")
 	}
 	return b, nil
 }

@@ -22,7 +22,7 @@ const (
 // reconsiderEvery is the time between two looks of an attempt at whether to try the relay.
 const reconsiderEvery = 50 * time.Millisecond
 
-var errReadOnly = fmt.Errorf("the keeper can be reached only through the database, and %w: use a role that may insert into the table log", relay.ErrRefused)
+var errReadOnly = fmt.Errorf("the leader can be reached only through the database, and %w: use a role that may insert into the table log", relay.ErrRefused)
 
 // dialed is the result of one way.
 type dialed struct {

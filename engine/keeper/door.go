@@ -39,17 +39,17 @@ type door struct {
 func openDoor(ctx context.Context, n Network, listen, advertise string, s *scout) (_ *door, err error) {
 	cert, sum, err := certificate()
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate for the keeper: %w", err)
+		return nil, fmt.Errorf("make a certificate for the leader: %w", err)
 	}
 	outer, err := n.Listen(ctx, listen)
 	if err != nil {
-		return nil, fmt.Errorf("listen for components: %w", err)
+		return nil, fmt.Errorf("listen for workers: %w", err)
 	}
 	secured := &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, NextProtos: []string{bulletinsALPN}}
 	outer = tls.NewListener(socket.Intact(socket.QuickListener(outer)), secured)
 	inner, err := n.Listen(ctx, within)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("listen for components: %w", err), outer.Close())
+		return nil, errors.Join(fmt.Errorf("listen for workers: %w", err), outer.Close())
 	}
 	token := make([]byte, 16)
 	rand.Read(token) // never fails

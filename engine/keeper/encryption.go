@@ -54,7 +54,7 @@ func (e *Engine) keepRotating(ctx context.Context, key *encryption.DataKey, writ
 			warned = ""
 		case err.Error() != warned:
 			warned = err.Error()
-			e.opts.Logger.Warn("the encryption keys of this process do not fit the data, and the process continues with the data key in its memory", "on", e.sys.String(), "error", err)
+			e.opts.Logger.Warn("the encryption keys of this process do not match the data, so the process continues with the data key in its memory", "on", e.sys.String(), "error", err)
 		}
 	}
 }
@@ -67,8 +67,8 @@ func examineKey(keys *encryption.Keys, key *encryption.DataKey) engine.Finding {
 	case err != nil:
 		return engine.Found(encryptionCheck, engine.Warning, "%v", err)
 	case !isFirst:
-		return engine.Found(encryptionCheck, engine.Warning, "the key %s wraps the data key, and is not the first one in %s. "+
-			"If you are replacing that key, keep it until the keeper has the same first key. Otherwise put it first, since a keeper rotates the data to its first key", key.WrappedBy(), keys)
+		return engine.Found(encryptionCheck, engine.Warning, "the key %s wraps the data key, and is not the first one in %s. If you are replacing that key, "+
+			"keep it until the leader has the same first key. Otherwise put it first, because a leader rotates the data to its first key", key.WrappedBy(), keys)
 	}
 	return engine.Found(encryptionCheck, engine.Fine, "the first key wraps the data key; its id is %s", key.WrappedBy())
 }

@@ -75,7 +75,7 @@ func TestAProcessWithTheOldKeyTakesOverAndKeepsTheRotation(t *testing.T) {
 		time.Sleep(time.Minute) // until the frames with the old wrapping are not among the newest
 		stale.Close()
 
-		s.refuses("another key")
+		s.refuses("a different key")
 		s.useKeys("2")
 		last := s.start("last", keeper.Yes)
 		defer last.Close()
@@ -121,7 +121,7 @@ func TestProcessesWithoutTheKeyDisturbNobody(t *testing.T) {
 		s.addsUp(first, 1)
 		change("2") // the operator has replaced the key, and has not kept the old one
 		time.Sleep(2 * time.Second)
-		s.refuses("another key")
+		s.refuses("a different key")
 		s.keys = nil
 		s.refuses(encryption.Variable)
 		s.addsUp(first, 2)

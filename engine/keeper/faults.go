@@ -62,7 +62,8 @@ func listShelfFault(eng *local.Shared, s *watchedShelf) {
 
 func listKeyFault(eng *local.Shared, keys *encryption.Keys, key *encryption.DataKey) {
 	if _, err := keys.IsFirst(key); err != nil {
-		eng.RaiseFault(report.Fault{Cause: causeKey, Error: err.Error(), Remedy: "The keeper has the data key in memory: do not restart or deploy until the key " + key.WrappedBy() + " is back. " +
+		eng.RaiseFault(report.Fault{Cause: causeKey, Error: err.Error(), Remedy: "The leader has the data key in memory: " +
+			"do not restart or deploy until the key " + key.WrappedBy() + " is back. " +
 			"If that key is lost, save the data now: pawl backup DIR --engine http://HOST:7070 --encryption-key-file NEW_FILE"})
 	} else {
 		eng.ClearFault(causeKey)

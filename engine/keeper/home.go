@@ -57,7 +57,7 @@ func (h home) encode() []byte {
 
 func decodeHome(b []byte) (h home, err error) {
 	if err := json.Unmarshal(b, &h); err != nil || h.Addr == "" {
-		return h, errors.New("the log does not say how to reach the keeper")
+		return h, errors.New("the log does not say how to reach the leader")
 	}
 	return h, nil
 }
@@ -72,7 +72,7 @@ func (h home) secure(ctx context.Context, plain net.Conn, bulletins bool) (net.C
 		InsecureSkipVerify: true, //nolint:gosec // the certificate is compared with the one that the log names
 		VerifyConnection: func(s tls.ConnectionState) error {
 			if sum := sha256.Sum256(s.PeerCertificates[0].Raw); string(sum[:]) != string(h.Cert) {
-				return errors.New("another server answers at the address of the keeper")
+				return errors.New("another server answers at the address of the leader")
 			}
 			return nil
 		},

@@ -166,7 +166,7 @@ func (e *Engine) start(ctx context.Context) error {
 	}
 	e.stop()
 	e.owned.Wait()
-	e.reportStart(errors.New("no keeper has answered, and the servers are busy or away"))
+	e.reportStart(errors.New("no leader answered, and the servers are busy or unreachable: check them with pawl doctor"))
 	if why := <-e.started; why != nil {
 		return fmt.Errorf("%w: %w", context.Cause(ctx), why)
 	}
@@ -210,7 +210,7 @@ func (e *Engine) Dial(ctx context.Context) (net.Conn, string, error) {
 	h, why := e.home, e.err
 	e.mu.Unlock()
 	if h.Addr == "" {
-		return nil, "", cmp.Or(why, errors.New("no process keeps the engine: start one without keeper=no"))
+		return nil, "", cmp.Or(why, errors.New("the engine has no leader: start a process whose URL does not have keeper=no"))
 	}
 	c, token, err := e.route.Dial(ctx)
 	if e.opts.Guest && errors.Is(err, relay.ErrRefused) { // an application waits instead, since a restore may be granting its rights
@@ -221,7 +221,7 @@ func (e *Engine) Dial(ctx context.Context) (net.Conn, string, error) {
 	}
 	if bus.Carries(c) {
 		e.cfg.process.saidRelayed.Do(func() {
-			e.opts.Logger.Info("this process cannot connect to the keeper, so its messages go through the database. That is slower, and takes one more connection",
+			e.opts.Logger.Info("this process cannot connect to the leader, so its messages go through the database. That is slower, and takes one more connection",
 				"on", e.sys.String(), "keeper", h.Addr)
 		})
 	}
@@ -239,7 +239,7 @@ func (e *Engine) unanswered(h home, err error) error {
 	} else if e.cfg.relayIsOff {
 		remedy += ", or remove relay=no from the URLs"
 	}
-	return fmt.Errorf("the keeper at %s does not answer from here; if it lives and can write to its servers (pawl doctor checks them), %s: %w", h.Addr, remedy, err)
+	return fmt.Errorf("the leader at %s does not answer from here; if it is running and can write to its servers (pawl doctor checks them), %s: %w", h.Addr, remedy, err)
 }
 
 // moved notes who the keeper is. Connections to the last one end.

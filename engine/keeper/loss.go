@@ -28,7 +28,7 @@ func (e *Engine) succeed(k tape.Keeper, own home) home {
 	case k.Damaged:
 		cause = fmt.Sprintf("%s was damaged at place %d, and an operator gave up the records from there on", e.sys, *e.cfg.Log.Damaged)
 	case k.Lost > 0:
-		cause = fmt.Sprintf("%s lost at least %d commits, as in a fail-over to a replica that was behind", e.sys, k.Lost)
+		cause = fmt.Sprintf("%s lost at least %d commits, for example in a failover to a replica that was behind", e.sys, k.Lost)
 	default:
 		return own
 	}
@@ -48,7 +48,7 @@ const mostShown = 3
 
 // witness is called when the log lacks frames that this process knows of.
 func (e *Engine) witness(recorded int) {
-	cause := fmt.Sprintf("%s lost its newest commits, as in a fail-over to a replica that was behind", e.sys)
+	cause := fmt.Sprintf("%s lost its newest commits, for example in a failover to a replica that was behind", e.sys)
 	e.witnessed.Store(&witnessed{Loss: engine.Loss{At: e.opts.Now(), Cause: cause}, recorded: recorded})
 }
 

@@ -72,7 +72,7 @@ func (e *Engine) complain(err error) {
 	e.err, e.complaint = err, err.Error()
 	e.mu.Unlock()
 	if !again {
-		e.opts.Logger.Warn("this process looks for the keeper of the engine again", "on", e.sys.String(), "error", err)
+		e.opts.Logger.Warn("this process looks for the leader of the engine again", "on", e.sys.String(), "error", err)
 	}
 }
 
@@ -90,7 +90,7 @@ func (e *Engine) take(ctx context.Context, p *part) error {
 		if err := e.watch(ctx, p); err != nil {
 			return errors.Join(err, p.close())
 		}
-		e.opts.Logger.Info("there is no keeper: this process claims the engine", "on", e.sys.String())
+		e.opts.Logger.Info("there is no leader: this process tries to become the leader", "on", e.sys.String())
 		if err := e.listen(); err != nil {
 			return errors.Join(fmt.Errorf("%w: %w", errCannotKeep, err), p.close())
 		}
@@ -124,11 +124,11 @@ func (e *Engine) remember(log *tape.Log) {
 
 var (
 	// errKept is matched when this process has lost its tenure.
-	errKept = errors.New("this process is no longer the keeper")
+	errKept = errors.New("this process is no longer the leader")
 	// errHandedOver is matched when it has resigned in favour of a better process.
 	errHandedOver = errors.New("this process has handed the shard over")
 	// errCannotKeep is matched when this process cannot be the keeper until an operator acts.
-	errCannotKeep = errors.New("cannot keep the engine")
+	errCannotKeep = errors.New("this process cannot act as the leader")
 )
 
 // open opens the engine after a claim. The engine owns the log and the shelf from here on.
@@ -185,10 +185,10 @@ func (e *Engine) keep(p *part, d *door, format int, behindDamage bool) error {
 	if sys, ok := e.sys.(Rechecked); ok {
 		saving.Go(func() { keepRechecking(serving, eng, sys) })
 	}
-	e.opts.Logger.Info("this process keeps the engine", "on", e.sys.String(), "address", d.home.Addr, "format", format, "opened in", time.Since(began).Round(time.Millisecond),
+	e.opts.Logger.Info("this process keeps the engine running, as the new leader", "on", e.sys.String(), "address", d.home.Addr, "format", format, "opened in", time.Since(began).Round(time.Millisecond),
 		"memory", budget.Current().String())
 	if host, _, _ := net.SplitHostPort(d.home.Addr); net.ParseIP(host).IsLoopback() && d.relayed == nil {
-		e.opts.Logger.Info("only processes of this machine reach the keeper; for other machines add advertise=HOST to the URL")
+		e.opts.Logger.Info("only processes of this machine reach the leader; for other machines add advertise=HOST to the URL")
 	}
 	select {
 	case <-eng.Over():

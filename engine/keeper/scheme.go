@@ -97,7 +97,7 @@ func ServiceAt(engineURL, app string) (Service, error) {
 		return nil, fmt.Errorf("read engine URL: %w", err)
 	}
 	if parsers[u.Scheme] == nil {
-		return nil, fmt.Errorf("read engine URL: an engine of the scheme %q has no keeper", u.Scheme)
+		return nil, fmt.Errorf("read engine URL: an engine of the scheme %q has no leader", u.Scheme)
 	}
 	urls, err := shardURLs(u)
 	if err != nil {
@@ -137,7 +137,7 @@ func parse(u *url.URL, o engine.Options) (_ Service, cfg Config, err error) {
 	q := Parameters(values)
 	cfg = Config{Role: Role(q.Take("keeper")), Listen: q.Take("listen"), Advertise: q.Take("advertise"), Engine: url.Values{}}
 	if cfg.Role != "" && cfg.Role != Yes && cfg.Role != No && cfg.Role != Prefer {
-		return nil, cfg, fmt.Errorf("parameter keeper is %q, not one of yes, prefer, no", cfg.Role)
+		return nil, cfg, fmt.Errorf("parameter keeper=%q is not one of yes, prefer, no", cfg.Role)
 	}
 	if text := q.Take("resume_timeout"); text != "" {
 		if cfg.ResumeTimeout, err = engine.ParseAge(text); err != nil || cfg.ResumeTimeout <= 0 {

@@ -20,7 +20,7 @@ func (e *Engine) checkShelf(ctx context.Context) error {
 	}
 	defer s.Close()
 	if files, err := s.Files(ctx); err == nil && len(files) == 0 {
-		return errors.New(placeAdvice(e.opts.Shard.Index, "the shard has a keeper, and the place for its state is empty"))
+		return errors.New(placeAdvice(e.opts.Shard.Index, "the shard has a leader, but the location of its state is empty"))
 	}
 	return nil
 }
@@ -50,5 +50,5 @@ func placeAdvice(shard int, text string) string {
 	if shard == 0 {
 		parameters = "the host of the URL, and any parameter that ends with .0"
 	}
-	return fmt.Sprintf("%s. Check %s. If the data are lost, restore a backup into all shards", text, parameters)
+	return fmt.Sprintf("%s. Check %s. If the data is lost, restore a backup into all shards", text, parameters)
 }

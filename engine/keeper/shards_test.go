@@ -275,7 +275,7 @@ func TestEachMessageCrosses(t *testing.T) {
 		for in, err := range w.Admin().Invocations(w.ctx, pawl.Query{Status: pawl.StatusParked}) {
 			reports = append(reports, fmt.Sprint(in, err))
 		}
-		if n := w.coins(t, to+":key"); n != 1 || len(reports) != 1 || !strings.Contains(reports[0], "key was used for another") {
+		if n := w.coins(t, to+":key"); n != 1 || len(reports) != 1 || !strings.Contains(reports[0], "key was already used for a different") {
 			t.Errorf("after a key is used again, and then for another argument, there are %d coins and the reports %q", n, reports)
 		}
 

@@ -146,7 +146,7 @@ func TestAWorkerWithAWrongPlaceCreatesNothing(t *testing.T) {
 	}{
 		"shard 0":   {0, func(*system) *system { return emptySystem() }, "Check the host of the URL"},
 		"shard 2":   {2, func(*system) *system { return emptySystem() }, "Check the parameter host.2"},
-		"its state": {2, func(right *system) *system { s := emptySystem(); s.disk = right.disk; return s }, "the place for its state is empty"},
+		"its state": {2, func(right *system) *system { s := emptySystem(); s.disk = right.disk; return s }, "the location of its state is empty"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -171,7 +171,7 @@ func (s *siblings) open(ctx context.Context, o engine.Options, locate Locator) {
 			}
 			continue
 		case errors.Is(err, local.ErrNoShard):
-			kind, wait, err = wrong, misplacedPause, fmt.Errorf("%s: %w", placeAdvice(shard, "the other shards know this shard, and its place has no data"), err)
+			kind, wait, err = wrong, misplacedPause, fmt.Errorf("%s: %w", placeAdvice(shard, "the other shards know this shard, and its location has no data"), err)
 		case ctx.Err() == nil && !isAway(err) && !errors.Is(err, engine.ErrUnavailable):
 			kind, wait = wrong, misplacedPause
 		}
@@ -188,7 +188,7 @@ func (s *siblings) open(ctx context.Context, o engine.Options, locate Locator) {
 	}
 }
 
-var errSilentShard = fmt.Errorf("its servers or its keeper have not answered for %v", openPatience)
+var errSilentShard = fmt.Errorf("its servers or its leader have not answered for %v", openPatience)
 
 func (s *siblings) tryOpen(ctx context.Context, o engine.Options, locate Locator) error {
 	shard := o.Shard.Index

@@ -104,7 +104,7 @@ func findMisplaced(ctx context.Context, urls []*url.URL, o engine.Options) error
 			moved.Host, tried[other.Host], o.Shard.Index = other.Host, true, shard
 			s, _, err := parse(&moved, o)
 			if err == nil && findData(ctx, s, o.Shard) == nil {
-				return errors.New(placeAdvice(shard, fmt.Sprintf("the data of shard %d are on %s, and the URL puts that shard on %s", shard, other.Host, u.Host)))
+				return errors.New(placeAdvice(shard, fmt.Sprintf("the data of shard %d is on %s, and the URL puts that shard on %s", shard, other.Host, u.Host)))
 			}
 		}
 	}

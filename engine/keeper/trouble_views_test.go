@@ -90,7 +90,7 @@ func TestALimitWaitsForShard0AndSaysSo(t *testing.T) {
 		checked := pawl.Go(n.ctx, pawl.Actor[*Card](groupIn(3, farmShards, 0)), (*Card).Check, 0)
 		time.Sleep(5 * time.Second)
 		for _, path := range []string{"/v1/waits", "/v1/invocations?type=Card"} {
-			n.shows(path, "0, 1", "shard 0, which grants the permits of all limits, is away")
+			n.shows(path, "0, 1", "shard 0, which grants the permits of all limits, is unreachable")
 		}
 		f.setDown(0, false)
 		ctx, cancel := context.WithTimeout(n.ctx, 15*time.Second)

@@ -93,7 +93,7 @@ func (e *Engine) note(k tape.Keeper) (may bool) {
 	case k.Lost > 0, k.Tenure == 0 && e.unrecorded(h) != nil:
 		e.complain(lossError(k, e.cfg.AcceptLoss))
 	case gone && h.Format > local.Format:
-		e.complain(fmt.Errorf("the last keeper wrote records of format %d, and this program reads format %d: start a newer Pawl", h.Format, local.Format))
+		e.complain(fmt.Errorf("the last leader wrote records of format %d, and this program reads format %d: start a newer Pawl", h.Format, local.Format))
 	case err == nil && !k.Resigned:
 		e.moved(k.Tenure, h)
 	}

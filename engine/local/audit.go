@@ -27,7 +27,7 @@ func (e *Engine) keepExpiringActs() {
 			return
 		case <-tick:
 			if err := e.expireActs(); err != nil && !errors.Is(err, engine.ErrUnavailable) { // the engine reports that itself
-				e.set.Logger.Warn("old acts stay in the audit trail", "error", err)
+				e.set.Logger.Warn("old entries of the audit trail could not be removed", "error", err)
 			}
 		}
 	}

@@ -17,7 +17,7 @@ const importAhead = 16 << 20
 
 var (
 	errImported   = errors.New("it was filled from a copy: open it again")
-	errHalfImport = errors.New("the restore into these data was not finished: delete them, and restore again")
+	errHalfImport = errors.New("a restore into this location was not finished: delete the data there, and restore again")
 )
 
 // Import implements engine.Archive.
@@ -52,7 +52,7 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 	var half bool
 	e.mu.read(func() { half = e.mu.flow.Importing != nil || at == 0 })
 	if half {
-		return errors.New("import: the copy has no end")
+		return errors.New("import: the copy has no end marker, so it is incomplete")
 	}
 	return e.wait(ctx, at)
 }
@@ -65,7 +65,7 @@ func (e *Engine) beginImport() error {
 		return err
 	}
 	if f := e.mu.flow; f.LastSession != 0 || len(f.Requests) > 0 {
-		return errors.New("the engine is in use: name a directory, topic or schema that does not exist")
+		return errors.New("the engine is in use, and a restore needs an empty one: name a directory, topic or schema that does not exist")
 	}
 	if e.trace != nil {
 		return errors.New("an import cannot be traced")

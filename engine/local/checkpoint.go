@@ -98,7 +98,7 @@ func (e *Engine) keepSaving() {
 			continue
 		}
 		if err := e.checkpointThen(e.leaveOld); err != nil {
-			e.again.Warn("local engine: checkpoint is put off", "dir", e.set.dir, "error", err)
+			e.again.Warn("local engine: the checkpoint is postponed", "dir", e.set.dir, "error", err)
 			retry = time.After(saveRetry)
 		}
 	}

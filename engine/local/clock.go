@@ -180,11 +180,11 @@ func (e *Engine) expireLone(now time.Time) (time.Duration, error) {
 			if f.WaitsWithRun(p) {
 				continue
 			}
-			why := fmt.Sprintf("no component has hosted %q for %v", p.Request.Actor.Type, e.set.MissingTimeout)
+			why := fmt.Sprintf("no worker has hosted %q for %v", p.Request.Actor.Type, e.set.MissingTimeout)
 			if n := f.Placement.NeedOf(p.Actor); n.Method != "" {
-				why = fmt.Sprintf("no component has had %s for %v", wording.Code(n.Type, n.Method), e.set.MissingTimeout)
+				why = fmt.Sprintf("no worker has had %s for %v", wording.Code(n.Type, n.Method), e.set.MissingTimeout)
 			}
-			fail := flow.FailureOf(p, engine.ErrNoHost, why+e.set.inDirectory())
+			fail := flow.FailureOf(p, engine.ErrNoHost, why+e.set.inDirectory()+adviceOnHost)
 			if _, err := e.conclude(p, &engine.Outcome{Failure: fail}, 0); err != nil {
 				return 0, err
 			}

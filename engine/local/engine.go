@@ -296,7 +296,7 @@ func (e *Engine) applied(p engine.Position) {
 			continue
 		}
 		if _, err := e.conclude(d, d.Ending, record.FlagOperator); err != nil {
-			e.set.Logger.Warn("local engine: a canceled request waits for a component", "invocation", d.Request.ID.String(), "error", err)
+			e.set.Logger.Warn("local engine: a canceled request waits for a worker", "invocation", d.Request.ID.String(), "error", err)
 		}
 	}
 }
@@ -310,7 +310,7 @@ func (e *Engine) fail(err error) {
 	e.mu.failed = err
 	close(e.over)
 	if !e.mu.closing {
-		e.set.Logger.Error("local engine: failed, nothing is recorded any more", "dir", e.set.dir, "error", err)
+		e.set.Logger.Error("local engine: the engine failed, and records nothing more", "dir", e.set.dir, "error", err)
 	}
 	e.fenceAll()
 }

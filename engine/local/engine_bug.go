@@ -42,7 +42,7 @@ func (g *guarded) isBroken() bool { return g.breakage.Load() != nil }
 // errBroken returns nil unless the engine is broken. It does not need the mutex.
 func (g *guarded) errBroken() error {
 	if b := g.breakage.Load(); b != nil {
-		return unavailable(fmt.Errorf("a bug in Pawl has ended the engine (%w): its log names the request", b.Panic))
+		return unavailable(fmt.Errorf("a bug in Pawl stopped the engine (%w): its log names the request", b.Panic))
 	}
 	return nil
 }
@@ -128,9 +128,9 @@ func (s *session) endOnPanic(by engine.Attempt, ef *engine.Effects, err *error) 
 	case len(ef.Requests) > 0:
 		during = "a request for " + ef.Requests[0].Actor.String()
 	case len(ef.Offers) > 0:
-		during = "an offer for " + ef.Offers[0].Actor.String()
+		during = "an event for " + ef.Offers[0].Actor.String()
 	case len(ef.Reminders) > 0:
 		during = "a schedule for " + ef.Reminders[0].Actor.String()
 	}
-	*err = &engine.Error{Code: code, Err: s.e.endBy(bug.Of(v), fmt.Sprintf("%s from component %q", during, s.m.Name), s.call)}
+	*err = &engine.Error{Code: code, Err: s.e.endBy(bug.Of(v), fmt.Sprintf("%s from process %q", during, s.m.Name), s.call)}
 }

@@ -68,8 +68,8 @@ const (
 	mostStrangers = 100
 )
 
-const otherDataAdvice = "if a disk is not mounted, or the directory or database is the wrong one, stop the servers and start them on the right data: " +
-	"work that they acknowledge meanwhile will not be there. If the other data are given up, restart the components"
+const otherDataAdvice = "if a disk is not mounted, or the directory or database is the wrong one, stop the servers and start them on the right data. " +
+	"Work that they acknowledge until then will be missing there. If you gave up the earlier data on purpose, restart the workers"
 
 // strangers are the components that have known other data, with the time of their last try.
 type strangers struct {
@@ -93,7 +93,7 @@ func (e *Engine) Recognizes(component string, known engine.Origin) bool {
 	defer s.mu.Unlock()
 	if len(s.present(now)) == 0 {
 		s.last = map[string]time.Time{}
-		e.set.Logger.Error("a component refuses this engine, since it has worked with other data: "+otherDataAdvice, "component", component)
+		e.set.Logger.Error("a worker refuses this engine, because it worked with different data before: "+otherDataAdvice, "component", component)
 	}
 	if _, listed := s.last[component]; listed || len(s.last) < mostStrangers {
 		s.last[component] = now
@@ -109,5 +109,6 @@ func (e *Engine) examineIdentity() []engine.Finding {
 	if len(names) == 0 {
 		return nil
 	}
-	return []engine.Finding{engine.Found("identity", engine.Warning, "components that have worked with other data refuse this engine (%s): %s", strings.Join(names, ", "), otherDataAdvice)}
+	return []engine.Finding{engine.Found("identity", engine.Warning, "workers that worked with different data before "+
+		"refuse this engine (%s): %s", strings.Join(names, ", "), otherDataAdvice)}
 }

@@ -58,7 +58,7 @@ func (e *Engine) listCheckpointFault(err error) {
 		e.ClearFault(cause)
 	} else if e.saver.errShelf() == nil {
 		e.RaiseFault(report.Fault{Cause: cause, Error: err.Error(), Remedy: "Calls are served, but the journal and the memory grow, and a restart takes longer or fails. " +
-			"Remove the cause, such as a full disk; the engine tries again by itself."})
+			"Fix the cause, such as a full disk; the engine retries by itself."})
 	}
 }
 

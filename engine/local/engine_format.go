@@ -41,7 +41,7 @@ func (e *Engine) noteFormat(w *record.Encoder) {
 		return
 	}
 	if needed := w.Format(); needed > f.Format {
-		e.set.Logger.Warn("the format of the data is raised: a release with the former format needs a backup", "from", f.Format, "to", needed)
+		e.set.Logger.Warn("the format of the data is raised: to roll back to a release with the former format, you need a backup", "from", f.Format, "to", needed)
 		f.Format = needed
 		e.format.Store(int64(needed))
 		close(e.raised)
@@ -76,12 +76,12 @@ func FormatAdvice(format int) string {
 	case format >= completeFormat:
 		return ""
 	case format < OldestFormat:
-		return fmt.Sprintf("the data have format %d, and this Pawl keeps only the formats %d to %d: once it has opened them as a keeper or a host, "+
-			"only a backup from before that time leads back to the older release", format, OldestFormat, Format)
+		return fmt.Sprintf("the data has format %d, and this Pawl writes only the formats %d to %d: after it opens the data as a leader or a host, "+
+			"you can roll back to the older release only by restoring an earlier backup", format, OldestFormat, Format)
 	}
-	return fmt.Sprintf("the data have format %d, so the older release can still take over. The first use of edition 2, of a request as a step, of a refusal of requests or "+
-		"of forget_ids raises them to format %d, a limit on open runs, an overlap option or a start of a new run to format %d, and an action that happens at most once to format %d. "+
-		"Only a backup leads back. Until then no start waits on disk, and no request is withdrawn: "+
+	return fmt.Sprintf("the data has format %d, so the older release can still take over. The first use of edition 2, of a request as a step, "+
+		"of rejecting requests or of forget_ids raises it to format %d. A limit on open runs, an overlap option or a start of a new run raises it to format %d, "+
+		"and an action that happens at most once to format %d. After that, a rollback needs a backup. Until then no start waits on disk, and no request is withdrawn: "+
 		"run pawl raise-format when all processes are upgraded for good", format, completeFormat, record.OpPlaces, Format)
 }
 

@@ -27,7 +27,7 @@ func (e *Engine) reportGap(missing *queue.CorruptError) {
 		Cause: causeGap,
 		Error: fmt.Sprintf("file %s of the journal is missing, so the idempotency keys of the calls that ended before about %s are forgotten",
 			missing.Path, ended.UTC().Format(time.RFC3339)),
-		Remedy: "State and runs are whole, but a caller that repeats such a call makes it run again. Stop those repetitions, or compare their effects with your records",
+		Remedy: "State and runs are intact, but a caller that repeats such a call makes it run again. Stop those repetitions, or compare their effects with your records",
 	}
 	e.set.Logger.Warn(fault.Text())
 	e.RaiseFault(fault)

@@ -84,7 +84,7 @@ func (e *Engine) gathered(ctx context.Context) error {
 	case <-e.over:
 	case <-e.quit:
 	case <-ctx.Done():
-		return unavailable(fmt.Errorf("wait for the components of the last server: %w", context.Cause(ctx)))
+		return unavailable(fmt.Errorf("wait for the workers of the last server: %w", context.Cause(ctx)))
 	}
 	return nil
 }
@@ -192,7 +192,7 @@ func (e *Engine) recordAbsent() error {
 		}
 		l.Sessions = append(l.Sessions, n)
 		if s := e.mu.flow.Sessions[n]; e.expected(&s) {
-			e.set.Logger.Warn("a component has not resumed its session: its requests run again", "component", s.Name, "session", n)
+			e.set.Logger.Warn("a worker has not resumed its session in time, so its requests run again", "component", s.Name, "session", n)
 		}
 		for _, t := range e.mu.flow.Sessions[n].Types {
 			hosted[t] = !mutant.Is(mutant.LostNotCounted)

@@ -246,10 +246,10 @@ func (e *Engine) openJournal(ctx context.Context) error {
 // explain adds advice to the errors of the journal.
 func explain(err error) error {
 	if _, locked := errors.AsType[*queue.LockedError](err); locked {
-		return fmt.Errorf("%w; stop it, or have pawl serve host the data for both, and open pawl:DIR", err)
+		return fmt.Errorf("%w. Only one process can open a data directory: stop the other process, or share the data by running `pawl serve` on it and opening pawl:DIR in each program", err)
 	}
 	if errors.Is(err, queue.ErrCopy) {
-		return fmt.Errorf("%w; open the engine with durability=replicated, as it was", err)
+		return fmt.Errorf("%w; open the engine with durability=replicated, as before", err)
 	}
 	return err
 }

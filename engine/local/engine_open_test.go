@@ -73,7 +73,7 @@ func TestDataBelongToOneApplication(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.opts.App = "other"
-	if _, err := engine.Open(t.Context(), w.url, w.opts); err == nil || !strings.Contains(err.Error(), `belong to the application "test"`) {
+	if _, err := engine.Open(t.Context(), w.url, w.opts); err == nil || !strings.Contains(err.Error(), `belongs to the application "test"`) {
 		t.Errorf("%v", err)
 	}
 	w.opts.App = "test"

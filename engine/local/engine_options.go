@@ -131,13 +131,13 @@ var parameters = map[string]func(s *settings, v string) error{
 	},
 	"audit": func(s *settings, v string) (err error) {
 		if s.audit, err = engine.ParseAge(v); err == nil && s.audit < 24*time.Hour { // 6m is not half a year
-			err = fmt.Errorf("%q is less than a day: write the days for which acts are kept, such as 180d", v)
+			err = fmt.Errorf("%q is less than a day: write the days for which the audit trail keeps operators' commands, such as 180d", v)
 		}
 		return err
 	},
 	"offers": func(s *settings, v string) (err error) {
 		if s.offers, err = engine.ParseAge(v); err == nil && s.offers <= 0 {
-			err = errors.New("an offer must last for some time")
+			err = errors.New("the time for which buffered events are kept must be more than 0")
 		}
 		return err
 	},

@@ -128,11 +128,13 @@ func (e *Engine) logMissing(now time.Time) (time.Duration, error) {
 		}
 		x.Logged = true
 		r := x.Actors[i].Next().Request
-		e.set.Logger.Warn("requests wait: no component has "+n.String()+e.set.inDirectory(),
+		e.set.Logger.Warn("requests wait: no worker has "+n.String()+e.set.inDirectory(),
 			"actor", r.Actor.String(), "method", r.Method, "invocation", r.ID.String())
 	}
 	return next, nil
 }
+
+const adviceOnHost = ": check the name, or start a worker that registers it (`pawl ps` lists the workers)"
 
 // inDirectory returns the end of a message about a missing host, or "" for an engine that is more than a directory. The usual cause is a
 // relative path: a script in another folder has opened another ./data than the service.

@@ -42,7 +42,7 @@ func (e *Engine) replay(from engine.Position) error {
 		return errHalfImport
 	}
 	if f.App != "" && f.App != e.set.App {
-		return fmt.Errorf("the data belong to the application %q, not %q; name another directory, topic or schema", f.App, e.set.App)
+		return fmt.Errorf("the data belongs to the application %q, not %q; name another directory, topic or schema", f.App, e.set.App)
 	}
 	e.last.Store(uint64(f.Last))
 	return e.checkShard()

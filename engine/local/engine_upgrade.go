@@ -73,7 +73,7 @@ func (e *Engine) checkReadable(w *record.Encoder) error {
 func (e *Engine) examineFormats() (found []engine.Finding) {
 	for host, format := range e.olderHosts {
 		found = append(found, engine.Found("upgrade", engine.Warning,
-			"the host %s reads up to format %d, and the keeper up to %d: features of the newer formats wait until that host is upgraded", host.Addr, format, Format))
+			"the host %s reads up to format %d, and the leader up to %d: features of the newer formats wait until that host is upgraded", host.Addr, format, Format))
 	}
 	return found
 }

@@ -34,7 +34,7 @@ func (e *Engine) keepErasing(ctx context.Context, round func(context.Context) er
 	for {
 		for e.erased.Newest() != 0 {
 			if err := round(ctx); err != nil && ctx.Err() == nil {
-				e.again.Warn("local engine: erased data stay in the files for now", "dir", e.set.dir, "error", err)
+				e.again.Warn("local engine: erased data stays in the files for now", "dir", e.set.dir, "error", err)
 			}
 			select {
 			case <-ctx.Done():

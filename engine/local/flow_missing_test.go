@@ -50,7 +50,7 @@ func TestWaitsForAHostEndInTheirTime(t *testing.T) {
 	}
 }
 
-// TestMissingMethod: a call that a method makes, and whose method no component has, gets
+// TestMissingMethod: a call that a method makes, and whose method no worker has, gets
 // ErrNoHost in its time. The log says once what is missing, however many wait for it.
 func TestMissingMethod(t *testing.T) {
 	w := newTimed(t)
@@ -69,7 +69,7 @@ func TestMissingMethod(t *testing.T) {
 	}
 	w.at(flow.MissingPatience)
 	w.at(time.Minute - 1)
-	if logged := w.logs.String(); strings.Count(logged, "no component has X.M") != 1 {
+	if logged := w.logs.String(); strings.Count(logged, "no worker has X.M") != 1 {
 		t.Errorf("the log: %s", logged)
 	}
 	for i, r := range waiting {

@@ -99,7 +99,7 @@ func (r *indexer) named(typ, name string) (*flow.Index, error) {
 		names = append(names, x.Type+"."+x.Name)
 	}
 	return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf(
-		"%s.%s has no index (there are: %s): declare it in the type, and start a component that hosts it", typ, name, cmp.Or(strings.Join(names, ", "), "none"))}
+		"%s.%s has no index (there are: %s): declare it in the type, and start a worker that hosts it", typ, name, cmp.Or(strings.Join(names, ", "), "none"))}
 }
 
 func (e *Engine) reportIndexes(ctx context.Context) (*report.Indexes, error) {

@@ -47,7 +47,7 @@ func (e *Engine) keepIndexing() {
 		}
 		switch more, err := e.buildIndexes(1); {
 		case err != nil && !errors.Is(err, errClosed):
-			e.again.Warn("local engine: the update of the indexes is put off", "dir", e.set.dir, "error", err)
+			e.again.Warn("local engine: the update of the indexes is postponed", "dir", e.set.dir, "error", err)
 			retry = time.After(saveRetry)
 		case more:
 			e.indexer.due()

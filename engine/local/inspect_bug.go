@@ -36,7 +36,7 @@ func (e *Engine) failQuery(name string, p *bug.Panic) error {
 	e.views.DropCaches()
 	err := p.InQuery(name)
 	if last := e.failedQuery.Swap(&failedQuery{err, e.set.Now()}); last == nil || last.err.Error() != err.Error() {
-		e.again.Error("local engine: a bug in Pawl has failed a query: report it with this stack", "query", name, "panic", p.Value, "stack", p.Stack)
+		e.again.Error("local engine: a bug in Pawl failed a query: report it with this stack", "query", name, "panic", p.Value, "stack", p.Stack)
 	}
 	return err
 }

@@ -82,7 +82,7 @@ func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force
 // Answer implements engine.Operator.
 func (o operator) Answer(ctx context.Context, id engine.ID, out *engine.Outcome) error {
 	if out == nil || out.Tail != nil {
-		return fmt.Errorf("answer %s: the outcome is to be a value or a failure", id)
+		return fmt.Errorf("answer %s: the outcome must be a value or a failure", id)
 	}
 	return o.end(ctx, id, func(*flow.Pending) *engine.Outcome { return out }, false)
 }
@@ -231,14 +231,14 @@ func (e *Engine) endByForce(call *record.SessionOp, p *flow.Pending, out *engine
 }
 
 // errWentOn is the error for an invocation that was stored while its callees were ended.
-var errWentOn = errors.New("the invocation has begun to wait for an answer meanwhile: cancel it again")
+var errWentOn = errors.New("the invocation started to wait for an event during the cancellation: cancel it again")
 
 // decided is the error of an answer for an invocation that has an operator's outcome
 // already.
 func decided(p *flow.Pending) error {
 	return &engine.Error{
 		Code: engine.ErrNotFound, Invocation: p.Request.ID.String(),
-		Err: errors.New("it is no longer to be answered: an operator has given it an outcome, recorded when its code has returned"),
+		Err: errors.New("it cannot be answered again: an operator already gave it an outcome, which is recorded when its code returns"),
 	}
 }
 
@@ -280,7 +280,8 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 			return engine.Position(o.e.last.Load()), nil
 		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
-			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id")})
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id: " +
+				"`pawl invocations show` gives its status")})
 		}
 		if p.Repeated() && len(p.Undos()) > 0 {
 			return 0, flow.ErrRepeated
@@ -289,7 +290,7 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		}
 		if p.Request.IsReport() && p.Request.Undo.When == engine.UndoNone {
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(
-				"it reports an event, or an effect that has no undo: deal with that by hand, and skip the report")}
+				"this report has nothing to resume, because it is about an event, or an effect that has no undo: handle that by hand, and skip the report (`pawl invocations skip`)")}
 		}
 		w := record.NewEncoder()
 		defer w.Free()
@@ -335,7 +336,8 @@ func (o operator) Skip(ctx context.Context, id engine.ID) error {
 			return engine.Position(o.e.last.Load()), nil
 		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
-			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id")})
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id: " +
+				"`pawl invocations show` gives its status, and `pawl invocations cancel` stops open work")})
 		}
 		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, flow.SkipReason)}, record.FlagOperator)
 	})
@@ -462,7 +464,8 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.findFor(ctx, id)
 		if p == nil || (p.Status != flow.InFlow || p.Setback == nil) && p.GoesOnAt(o.e.set.Now()).IsZero() {
-			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying or sleeps has this id")})
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying or sleeps has this id: " +
+				"`pawl invocations show` gives its status")})
 		}
 		if p, err = o.e.takeIn(p); err != nil {
 			return 0, err

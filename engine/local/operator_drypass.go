@@ -37,7 +37,7 @@ func (e *Engine) askReviewer(ctx context.Context, question string, run *flow.Cop
 	if host == nil {
 		return nil, nil
 	}
-	silent := fmt.Errorf("the component %q has not answered within %v which undos and declarations its code has: try again", host.Name, dryPassPatience)
+	silent := fmt.Errorf("the worker %q did not report within %v which undos and declarations its code has: try again", host.Name, dryPassPatience)
 	ctx, cancel := context.WithTimeoutCause(ctx, dryPassPatience, silent)
 	defer cancel()
 	saved, _ := json.Marshal(complete(e.origin)) // a saved run always encodes

@@ -52,7 +52,7 @@ func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error 
 	case !known:
 		return engine.NoQuestion(id.String())
 	case !same:
-		return &engine.Error{Code: engine.ErrAnswered, Err: fmt.Errorf("the question %v has another answer already, and the first one counts", id)}
+		return &engine.Error{Code: engine.ErrAnswered, Err: fmt.Errorf("the wait %v already received a different event, and only the first event counts", id)}
 	}
 	return nil
 }

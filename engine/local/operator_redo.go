@@ -20,7 +20,7 @@ import (
 // The rules of a redo are in package repair. This file reads the rows, takes the runs from their components, and records.
 
 var (
-	errRunChanged = errors.New("the run has changed since its redo was planned: look at the plan again")
+	errRunChanged = errors.New("the run changed after its redo was planned: look at the plan again")
 	errRunBusy    = errors.New("its code is running, or is about to: try again when the run waits")
 )
 
@@ -44,16 +44,17 @@ func (o operator) planRedo(ctx context.Context, id engine.ID, from string, known
 	case err != nil:
 		return nil, err
 	case run == nil && in.Request.IsRun():
-		return nil, errors.New("its steps are not kept, since it has ended by force or under an older release, or had undos in other groups when the application got shards, or its id has become free")
+		return nil, errors.New("its steps are not kept, so it cannot be redone. It was ended by force or under an older release, its id became free, " +
+			"or it had undos in other groups when the application got shards")
 	case run == nil || !run.Request.IsRun():
 		return nil, errors.New("it is not the run of a workflow")
 	case engine.RedoOptionsOf(ctx).Resume && !run.Ended:
 	case (in.Status == engine.StatusCanceled || run.Canceled) && !run.MissedDeadline:
 		return nil, repair.ErrCanceledRun
 	case run.Status == flow.Scheduled:
-		return nil, errors.New("it has not begun")
+		return nil, errors.New("it has not started yet, so there is nothing to redo")
 	case run.Ended && run.Request.Delegation != nil:
-		return nil, fmt.Errorf("its parent has got its error: redo the parent %v, which takes the same name of a step", run.Request.Delegation.For)
+		return nil, fmt.Errorf("its parent already received its error: redo the parent %v, which accepts the same step name", run.Request.Delegation.For)
 	}
 	var unanswered error
 	source := flow.Source{Read: o.e.copyOf, IsFree: o.e.isFree, Review: func(run *flow.Copy) (review *replay.Review) {
@@ -177,11 +178,11 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 // checkDecided returns an error if a plan asks about a step.
 func checkDecided(plan *engine.RedoPlan) error {
 	if names := plan.Undecided(); names != nil && asksAboutCause(*plan) {
-		return fmt.Errorf("the record does not say with which error the run has failed, so these steps need a choice: %q. Pass --keep or --repeat for each", names)
+		return fmt.Errorf("the record does not say with which error the run failed, so these steps need a choice: %q. Pass --keep or --repeat for each", names)
 	} else if isAboutAnswer := plan.From == "" && plan.Why != ""; names != nil && isAboutAnswer {
-		return fmt.Errorf("the answers to these questions may be about something else: %q. Pass --repeat to ask again, or --keep to let an answer count", names)
+		return fmt.Errorf("the events that these waits received may refer to an older result: %q. Pass --repeat to wait for a new event, or --keep to use the old one", names)
 	} else if names != nil {
-		return fmt.Errorf("these steps have happened, and have neither an undo nor a declaration: %q. Pass --keep or --repeat for each", names)
+		return fmt.Errorf("these steps took effect, have no undo, and the code does not say whether to repeat them: %q. Pass --keep or --repeat for each", names)
 	}
 	return nil
 }
@@ -253,7 +254,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 		}
 	}
 	for _, id := range x.Decided.Skips {
-		if err := e.skipCalls([]*flow.Pending{f.Requests[id]}, "an operator has chosen to make the call anew"); err != nil {
+		if err := e.skipCalls([]*flow.Pending{f.Requests[id]}, "an operator chose to make the call again"); err != nil {
 			return 0, err
 		}
 	}

@@ -58,7 +58,7 @@ func (o operator) changeReleases(ctx context.Context, version string, change fun
 }
 
 func unknownRelease(known flow.Releases, version string) error {
-	hint := "no component has stated a version: set PAWL_APP_VERSION"
+	hint := "no worker has a version: set PAWL_APP_VERSION for your workers"
 	var newest []string
 	for _, r := range slices.Backward(known[max(0, len(known)-5):]) {
 		newest = append(newest, r.Version)

@@ -22,7 +22,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
-				"only a parked action is settled: settle the invocation without a step, which parks it, and then ask the provider")})
+				"only a parked action can be settled: first run the settle command without --step, which parks the action, and then ask the provider")})
 		}
 		w := record.NewEncoder()
 		defer w.Free()
@@ -50,7 +50,8 @@ func (o operator) hold(ctx context.Context, id engine.ID, s *engine.Settlement) 
 			return 0, err
 		case p == nil || !p.HasFailingAction():
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
-				"none of its actions is tried again. An undo, a callee or a child has an id of its own: list the retrying and the parked invocations")})
+				"none of its actions is being retried, so there is nothing to settle. An undo, a called method or a child has its own id: " +
+					"`pawl problems` lists the retrying and the parked invocations")})
 		}
 		if p, err = o.e.takeIn(p); err != nil {
 			return 0, err

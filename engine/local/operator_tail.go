@@ -156,7 +156,7 @@ func (t *tail) take(ctx context.Context, i queue.Index, b []byte, err error) err
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case errors.Is(err, queue.ErrReleased):
-		return &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("the records behind %d are no longer kept: this tail was too slow", t.at)}
+		return &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("the records after %d are no longer kept: this tail was too slow", t.at)}
 	default:
 		return unavailable(err)
 	}

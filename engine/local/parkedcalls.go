@@ -61,7 +61,7 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, facts *repa
 	case caller.Status == flow.InFlow:
 		return engine.Position(e.last.Load()), nil
 	default:
-		return 0, fmt.Errorf("the call goes on when %v comes to it again, and that run is waiting: look at the run, or skip the call", caller.Request.Actor)
+		return 0, fmt.Errorf("the call continues when %v reaches it again, but that run is waiting: see why with `pawl runs show`, or skip the call", caller.Request.Actor)
 	}
 	for _, call := range f.StalledCalls(facts) {
 		if call.BlocksCaller() && call.Status == flow.Parked {
@@ -76,8 +76,8 @@ func (e *Engine) resumeWithCalls(w *record.Encoder, p *flow.Pending, facts *repa
 // resumeAhead lets a call continue alone that keeps its run from coming to it again.
 func (e *Engine) resumeAhead(call *flow.Pending, run *repair.Record) error {
 	if run.HasCleanedUpSinceStall() {
-		return fmt.Errorf("its parked callee %v holds the actor of a caller, and would have to go on behind the run's clean-up. "+
-			"Resume the callee first if it needs nothing that the clean-up has taken back, or cancel the run", call.Request.ID)
+		return fmt.Errorf("its parked call %v holds the actor of a caller, and would have to continue after the run's cleanup. "+
+			"If that call needs nothing that the cleanup undid, resume the call first. Otherwise cancel the run", call.Request.ID)
 	}
 	w := record.NewEncoder()
 	defer w.Free()
@@ -100,4 +100,4 @@ func (e *Engine) skipCalls(calls []*flow.Pending, why string) error {
 }
 
 // runGivenUp is the reason of that skip if the run is canceled or skipped.
-const runGivenUp = "the run that has called it is given up"
+const runGivenUp = "the run that called it was canceled or skipped"

@@ -153,7 +153,7 @@ func (e *Engine) addUntakenRequest(in *engine.Info) error {
 			return err
 		}
 		if o.Kind == engine.OfferRequest && !slices.ContainsFunc(asks, func(a engine.Ask) bool { return a.Name == o.Name }) {
-			in.Why += fmt.Sprintf("; the request %q of %s waits, and the run does not ask for it", o.Name, o.Made.Format(time.RFC3339))
+			in.Why += fmt.Sprintf("; the request %q of %s waits, and the run does not wait for a request with that name", o.Name, o.Made.Format(time.RFC3339))
 			break
 		}
 	}

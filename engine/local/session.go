@@ -56,7 +56,7 @@ func (s *session) alive() error {
 		return err
 	}
 	if s.m.Gone && !mutant.Is(mutant.FencedWriteAccepted) {
-		return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("session %d of component %q has ended", s.m.Number, s.m.Name)}
+		return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("session %d of process %q has ended", s.m.Number, s.m.Name)}
 	}
 	return nil
 }
@@ -450,7 +450,7 @@ func (e *Engine) logFailed(p *flow.Pending, x *record.Ending, undone bool) {
 	case engine.UndoMethod:
 		subject = "an undo"
 	}
-	level, text := slog.LevelWarn, subject+" has ended with an error"
+	level, text := slog.LevelWarn, subject+" ended with an error"
 	switch {
 	case x.Flags&record.FlagKept != 0:
 		text += " and is parked"
@@ -529,7 +529,7 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 func beforeCleanUp(fail *engine.Failure) *engine.Failure {
 	explained := *fail
 	explained.Message = replay.WithoutRedo(fail.Message) +
-		". The run is canceled, and waits for code that can reach its clean-up. To end it without a clean-up, and send its undos, skip it"
+		". The run is canceled, and waits for code that can reach its cleanup. To end it without the cleanup and run its undos, skip it (`pawl invocations skip`)"
 	return &explained
 }
 

@@ -121,7 +121,7 @@ func (e *Engine) spreadOrLeave(id engine.ID) {
 		err = e.spread(p)
 	}
 	if err != nil {
-		e.again.Warn("local engine: a cancel arrives late", "invocation", id.String(), "error", err)
+		e.again.Warn("local engine: a cancellation is delayed", "invocation", id.String(), "error", err)
 	}
 }
 
@@ -234,7 +234,7 @@ func (e *Engine) interruptLosers() {
 			continue
 		}
 		if err := e.interruptDelegates(join); err != nil { // the sweep cancels them
-			e.again.Warn("local engine: a cancel arrives late", "join", join.String(), "error", err)
+			e.again.Warn("local engine: a cancellation is delayed", "join", join.String(), "error", err)
 			return
 		}
 		delete(e.mu.flow.UntoldJoins, join)

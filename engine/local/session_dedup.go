@@ -196,7 +196,7 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		}
 		if k.skip[i] && r.Undo != nil && r.IsRun() && p != nil {
 			flow.HoldUndo(r, p.Request.ID)
-			s.e.set.Logger.Warn("an undo has not run: its workflow has a run with this id", "actor", r.Actor.String(), "report", r.ID.String())
+			s.e.set.Logger.Warn("an undo did not run: its workflow already has a run with this id", "actor", r.Actor.String(), "report", r.ID.String())
 			k.skip[i] = false
 			delete(ef.Fingerprints, r)
 		}
@@ -320,7 +320,7 @@ type correction struct {
 	finger uint64 // of the start
 }
 
-func (*correction) Error() string { return "a run gives way to a corrected start" }
+func (*correction) Error() string { return "the replacement of a run by a new start" }
 
 // discardRun frees the id of that run, unless it has changed since. mu is not held.
 func (e *Engine) discardRun(c *correction) error {
@@ -329,7 +329,7 @@ func (e *Engine) discardRun(c *correction) error {
 		if p == nil || !p.GivesWay(c.finger) {
 			return 0, err
 		}
-		e.set.Logger.Warn("a run whose input does not fit gives way to a start with another input", "actor", p.Request.Actor.String())
+		e.set.Logger.Warn("a start with a different input replaces a run whose input could not be decoded", "actor", p.Request.Actor.String())
 		return e.discard(p)
 	})
 	return err

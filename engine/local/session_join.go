@@ -18,7 +18,7 @@ func (e *Engine) Join(ctx context.Context, c engine.Component, h engine.Handler)
 }
 
 func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (_ engine.Lasting, err error) {
-	defer e.endOnPanic("the join of component "+c.Name, &err)
+	defer e.endOnPanic("the join of process "+c.Name, &err)
 	if err := cmp.Or(e.border.fault(), e.gathered(ctx)); err != nil {
 		return nil, err
 	}
@@ -71,7 +71,8 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 	}
 	for _, x := range e.mu.members {
 		if x.Name == m.Name {
-			return 0, &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("join component %q: one of that name is living (session %d): end it, or give this one a name of its own", m.Name, x.Number)}
+			return 0, &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("join as %q: a process with that name is already connected (session %d): stop it, "+
+				"or give this process a different name", m.Name, x.Number)}
 		}
 	}
 	if err := e.impostor(&m.Component); err != nil {
@@ -110,7 +111,7 @@ func (e *Engine) impostor(c *engine.Component) error {
 		for _, o := range e.mu.flow.Placement.Hosts[t.Name] {
 			if o.Identity != t.Identity && o.Identity != "" && t.Identity != "" {
 				return &engine.Error{Code: engine.ErrBadMethod, Actor: t.Name, Err: fmt.Errorf(
-					"join component %q: it hosts %s under the name %s, and component %q hosts %s under it; give one of them another ActorType",
+					"join as %q: it hosts %s under the name %s, and the worker %q hosts %s under that name; give one of them another ActorType",
 					c.Name, t.Identity, t.Name, o.Member.Name, o.Identity)}
 			}
 		}

@@ -36,7 +36,7 @@ func (s *session) Die(ctx context.Context) error { return s.e.end(ctx, s.m, fals
 // off, the component is out all the same, and the rest is done in the background. So it
 // does when the disk is full: the end is recorded later.
 func (e *Engine) end(ctx context.Context, m *flow.Member, left bool) (err error) {
-	defer e.endOnPanic("the end of component "+m.Name, &err)
+	defer e.endOnPanic("the end of process "+m.Name, &err)
 	if g := e.gathering; g != nil { // it may have failed before its listing
 		e.mu.hold(func() { g.heardFrom(m.Number) })
 	}

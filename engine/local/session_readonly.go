@@ -54,7 +54,7 @@ func (s *session) named(component string) (*flow.Member, error) {
 			return m, nil
 		}
 	}
-	return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("there is no component %s", component)}
+	return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("there is no worker %s", component)}
 }
 
 // awaitReader is like reader, but waits while no component hosts the type.
@@ -76,7 +76,7 @@ func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*flow.Mem
 		case <-late.C:
 			return nil, &engine.Error{
 				Code: engine.ErrNoHost, Actor: r.Actor.String(), Method: r.Method,
-				Err: fmt.Errorf("no component has hosted %q for %v%s", r.Actor.Type, s.e.set.MissingTimeout, s.e.set.inDirectory()),
+				Err: fmt.Errorf("no worker has hosted %q for %v%s", r.Actor.Type, s.e.set.MissingTimeout, s.e.set.inDirectory()+adviceOnHost),
 			}
 		}
 		m, joined, err = s.reader(r)
@@ -106,7 +106,7 @@ func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan st
 	case best != nil:
 		return best, nil, nil
 	case len(hosts) > 0:
-		return nil, nil, &engine.Error{Code: engine.ErrNoMethod, Actor: r.Actor.String(), Method: r.Method, Err: errors.New("no component has such a read-only method")}
+		return nil, nil, &engine.Error{Code: engine.ErrNoMethod, Actor: r.Actor.String(), Method: r.Method, Err: errors.New("no worker has such a read-only method")}
 	}
 	if s.e.mu.joined == nil {
 		s.e.mu.joined = make(chan struct{})

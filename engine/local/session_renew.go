@@ -15,7 +15,7 @@ import (
 // renew is Send for a join with an engine.Renewal. The rules are in internal/flow/reopen.go.
 func (s *session) renew(by engine.Attempt, sent *engine.Effects) (engine.Position, error) {
 	if len(sent.Requests) != 1 || sent.Requests[0].Delegation == nil || sent.Progress.Join.Renews.Failure == nil {
-		return 0, errors.New("send: a renewal needs one delegate and its error")
+		return 0, errors.New("send: a renewal needs one child and its error")
 	}
 	for {
 		if at, err := s.tryRenew(by, *sent); !errors.Is(err, errOutdated) {
@@ -61,7 +61,7 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 		return 0, err
 	}
 	if joins := join.Renews.Joins; len(joins) > 0 && p.KeepsError(joins[len(joins)-1], r.Delegation.Name) {
-		refusal = errors.New("its error is an answer, and a resume only continues")
+		refusal = errors.New("its error is a final result, and a resume only continues unfinished work")
 	}
 	if refusal == nil {
 		var ofCalls []*engine.Request
@@ -82,7 +82,7 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 			failure = flow.NotResumed(failure, refusal)
 		}
 		reports = nil
-		e.set.Logger.Warn("a failed delegate is not resumed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
+		e.set.Logger.Warn("a failed child is not resumed, and keeps its error", "actor", p.Request.Actor.String(), "delegate", r.Delegation.Name, "cause", refusal.Error())
 		w.Progress(record.OpReply, &record.ProgressOp{
 			Invocation: by.ID, ID: join.Question, When: e.set.Now(), Actor: p.Request.Actor, Method: p.Request.Method, Out: engine.Outcome{Failure: failure},
 		})

@@ -66,7 +66,7 @@ func (e *Engine) expect(m *flow.Member, c *engine.Claim) error {
 		return notResumed(m, "it has ended, or is not known here")
 	case c.Epoch >= e.mu.flow.Epoch || c.Heard > l.Until || c.Recorded > 0 && (len(l.Calls) == 0 || c.Recorded > slices.Max(l.Calls)):
 		g.heardFrom(m.Number)
-		return notResumed(m, "the journal has lost records that the component has seen")
+		return notResumed(m, "the journal has lost records that the worker has seen")
 	case g.back[m.Number] != nil:
 		return unavailable(errors.New("the session is being resumed over another connection"))
 	}

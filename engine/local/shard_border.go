@@ -55,8 +55,8 @@ func (e *Engine) checkShard() error {
 		return err
 	}
 	if want.Index > 0 && want.Origin != 0 && f.Origin != want.Origin {
-		return fmt.Errorf("shard %d has other data than shard 0: one of them is empty, or belongs to another installation; "+
-			"name the right servers, or restore a backup into all shards", want.Index)
+		return fmt.Errorf("shard %d has different data than shard 0: one of them is empty, or belongs to another installation; name the right servers, "+
+			"or restore a backup into all shards", want.Index)
 	}
 	return nil
 }

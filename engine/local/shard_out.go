@@ -33,9 +33,9 @@ type Batch struct {
 }
 
 // ErrMisfit is matched when two shards do not belong together.
-var ErrMisfit = errors.New("the application has stopped, since its shards do not fit together")
+var ErrMisfit = errors.New("the application stopped, because the data of its shards does not belong together")
 
-const misfitAdvice = "if a server has started on other or older data, start it on the right data; otherwise restore a backup into all shards"
+const misfitAdvice = "if a server started on different or older data, start it on the right data; otherwise restore a backup into all shards"
 
 var checksums = crc64.MakeTable(crc64.ECMA)
 

@@ -67,7 +67,7 @@ func sharedSettings(parameters url.Values, o engine.Options) (*settings, error) 
 	return set, nil
 }
 
-var errUnsaved = errors.New("too many changes wait to be saved: the system that has the state is away or full, see pawl doctor")
+var errUnsaved = errors.New("too many changes wait to be saved: the server that stores the state is unreachable or full; run pawl doctor")
 
 // OpenShared opens the engine for a tenure. The engine closes the journal and the shelf.
 // If the shelf is a chronicle.Vault too, the history is in that.

@@ -83,9 +83,10 @@ func (e *Engine) pastState(err error) error {
 		return err
 	}
 	if e.set.interrupt != nil {
-		return fmt.Errorf("%w: the state in %s has records that the keeper lacks, after a take-over by force or a loss. To go on without them, %s", err, e.set.dir, e.set.replaceAdvice())
+		return fmt.Errorf("%w: the state in %s has records that the leader lacks, after a forced takeover or a loss. To continue without them, %s", err, e.set.dir, e.set.replaceAdvice())
 	}
-	return fmt.Errorf("%w: a take-over by force went past records that the state in %s holds, so that state is of no use: put the directory away and, while the source is stopped, copy its directory here, but for replica.promises in the journal",
+	return fmt.Errorf("%w: a forced takeover discarded records that the state in %s holds, so that state is of no use: move the directory away and, "+
+		"while the source is stopped, copy the source's directory here, without the file journal/replica.promises",
 		err, e.set.dir)
 }
 
@@ -134,7 +135,7 @@ func (e *Engine) applyUntil(ctx context.Context, t *replica.Tailer, turn flowTur
 		err = e.replayOne(b, engine.Position(i))
 		if isDue := e.hasSkipped || e.saver.bytes >= due || e.mu.flow.Pages.Unsaved >= flow.MostUnsaved; isDue && err == nil {
 			if err := e.saveStandby(); err != nil {
-				e.again.Warn("local engine: checkpoint of the standby is put off", "dir", e.set.dir, "error", err)
+				e.again.Warn("local engine: the checkpoint of the standby is postponed", "dir", e.set.dir, "error", err)
 			}
 			e.hasSkipped, due = false, e.set.checkpointBytes+e.saver.bytes
 		}

@@ -105,7 +105,7 @@ func (c *copied) handOver() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	if err := c.q.Switch(ctx, best.Host); err != nil {
-		c.cfg.Logger.Warn("local engine: the hand-over has failed; the other hosts will elect a source", "error", err)
+		c.cfg.Logger.Warn("local engine: the handover failed; the other hosts will elect a source", "error", err)
 	}
 	return true
 }

@@ -46,9 +46,9 @@ func StoppedByLoss(dir string) error {
 }
 
 func lossError(dir, why string) error {
-	return fmt.Errorf("%w (%s), as after a host was restored from a disk snapshot. Nothing is deleted. "+
-		"To keep the records, run `pawl hosts replace` on each host that lacks them, and take over by force on the one that has them. "+
-		"To go on without them, run `pawl hosts replace` on that one, and `pawl hosts accept-loss --data %s` here", ErrLoss, why, shell.Word(dir))
+	return fmt.Errorf("%w (%s), for example after a host was restored from a disk snapshot. Nothing is deleted. To keep the records, "+
+		"run `pawl hosts replace` on each host that lacks them, and take over by force on the one that has them. To continue without them, "+
+		"run `pawl hosts replace` on the host that has them, and `pawl hosts accept-loss --data %s` here", ErrLoss, why, shell.Word(dir))
 }
 
 // AcceptLoss lets a host that has stopped with ErrLoss start again. It returns the file that records the loss.
@@ -144,7 +144,7 @@ func (e *Engine) checkClaim(ctx context.Context, c *engine.Claim) error {
 			return unavailable(err)
 		}
 	}
-	err := e.set.stopAfterLoss(uint64(until), fmt.Sprintf("the component %s has seen record %v, and its epoch ends at %v here", c.Component.Name, queue.Index(c.Heard), queue.Index(until)))
+	err := e.set.stopAfterLoss(uint64(until), fmt.Sprintf("the worker %s has seen record %v, and its epoch ends at %v here", c.Component.Name, queue.Index(c.Heard), queue.Index(until)))
 	e.failLater(err)
 	return unavailable(err)
 }

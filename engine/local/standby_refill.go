@@ -33,7 +33,7 @@ const (
 )
 
 // ErrRefill matches the error of a host that gets the keeper's state when it is opened again.
-var ErrRefill = errors.New("this host needs the state of the keeper")
+var ErrRefill = errors.New("this host needs the state of the leader")
 
 // NeededState returns the reason for which the host of a data directory waits for the keeper's state, if it does.
 func NeededState(dir string) (why string, needed bool) {
@@ -55,7 +55,7 @@ func (s *settings) needState(why error) error {
 // replaceAdvice is the advice for a host whose state does not fit its journal.
 func (s *settings) replaceAdvice() string {
 	if s.interrupt != nil {
-		return fmt.Sprintf("run `pawl hosts replace --data %s` and start this host again, which then gets the data of the keeper", shell.Word(s.dir))
+		return fmt.Sprintf("run `pawl hosts replace --data %s` and start this host again, which then gets the data of the leader", shell.Word(s.dir))
 	}
 	return "replace the data directory by a copy of the directory of a stopped standby, without the file journal/replica.promises"
 }
@@ -82,16 +82,16 @@ func (e *Engine) refill(ctx context.Context) error {
 			return err
 		case s.Role == "source":
 			e.copied.handOver()
-			err = errors.New("this host is elected, but has no state: it hands over. If no host has a state, restore a backup")
+			err = errors.New("this host is elected, but has no state: it hands over to another host. If no host has a state, restore a backup")
 		case s.Source != 0 && wait <= 0:
 			if err = e.fetchState(ctx, e.copied.cfg.Peers[s.Source-1].Addr); err == nil {
-				e.set.Logger.Info("this host has got the state of the keeper")
+				e.set.Logger.Info("this host received the state of the leader")
 				return nil
 			}
 			wait, pause = pause, min(2*pause, 120)
 		}
 		if err != nil && ctx.Err() == nil {
-			e.again.Warn("local engine: the state of the keeper has not arrived; this host tries again", "error", err)
+			e.again.Warn("local engine: the state of the leader has not arrived; this host tries again", "error", err)
 		}
 		select {
 		case <-time.After(refillLook):
@@ -168,7 +168,7 @@ func (e *Engine) checkReceived(ctx context.Context, state string) error {
 			})
 		}
 		if err == nil && e.copied.q.Stats().Counted < queue.Index(newest) {
-			err = errors.New("the keeper has changed")
+			err = errors.New("the leader changed")
 		}
 		if err != nil {
 			return err

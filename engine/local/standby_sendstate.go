@@ -65,7 +65,7 @@ func (r *Replicated) sendState(c net.Conn) error {
 		return err
 	}
 	if len(asker) == 0 || string(asker[1:]) != cfg.Cluster {
-		err := errors.New("the keeper is of another application")
+		err := errors.New("the leader belongs to a different application")
 		return errors.Join(err, s.Say([]byte(err.Error())))
 	}
 	if err := s.Say(nil); err != nil {

@@ -18,7 +18,7 @@ import (
 )
 
 // errUnfit is wrapped when a state and the journal do not belong together.
-var errUnfit = errors.New("does not fit the journal")
+var errUnfit = errors.New("does not match the journal")
 
 // errAhead is errUnfit for a state with records that the journal lacks.
 var errAhead = fmt.Errorf("%w", errUnfit)
@@ -63,7 +63,7 @@ func (e *Engine) openState() error {
 	case !incomplete(err):
 		return err
 	case e.set.shared != nil:
-		return fmt.Errorf("open the saved state: %w; put back a copy of the state that fits the log, or fill an empty engine with pawl restore", err)
+		return fmt.Errorf("open the saved state: %w; put back a copy of the state that matches the log, or fill an empty engine with pawl restore", err)
 	case e.set.interrupt != nil && !errors.Is(err, errAhead):
 		return e.set.needState(fmt.Errorf("open the state in %s: %w", e.set.dir, err))
 	case e.copied != nil: // the journal may be that of another history
@@ -71,13 +71,14 @@ func (e *Engine) openState() error {
 	}
 	found, reason := e.findEarlier(), err
 	if found == "" && e.log.First().Cycle() > 1 {
-		return fmt.Errorf("%w; there is no earlier state that fits either. The directory is an incomplete copy, or a part of it was removed: "+
-			"restore another copy, and make copies with `pawl backup`, or while the engine is stopped%s", err, adviceForBlobFile(err))
+		return fmt.Errorf("%w; there is no earlier state that matches either. The directory is an incomplete copy, or a part of it was removed: restore another copy, "+
+			"and make copies with `pawl backup`, or while the engine is stopped%s", err, adviceForBlobFile(err))
 	}
 	if err := e.replaceState(g, found); err != nil {
-		return fmt.Errorf("go back to an earlier state: %w", err)
+		return fmt.Errorf("fall back to an earlier state: %w", err)
 	}
-	e.set.Logger.Warn("local engine: the state is of no use, as in a copy that was made while the engine ran; an earlier one is taken, and the rest is read from the journal",
+	e.set.Logger.Warn("local engine: the state is of no use, for example because the directory was copied while the engine ran; the engine uses an earlier state, "+
+		"and reads the rest from the journal",
 		"dir", e.set.dir, "error", reason, "put aside", store.UnusableName)
 	e.st, err = openStore(e, newGuard(e.set))
 	return err

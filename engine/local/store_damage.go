@@ -119,7 +119,7 @@ func (e *Engine) noteDamage(g *storefs.Guard, d *storefs.Damage) {
 		storeLogger{e, g}.Fatalf("%v: %s", d, s.replaceAdvice())
 	default:
 		e.damage.add(d, engine.Actor{})
-		e.again.Warn(d.Error() + "; pawl problems names the data that are lost")
+		e.again.Warn(d.Error() + "; pawl problems names the data that is lost")
 	}
 }
 
@@ -167,8 +167,8 @@ func (e *Engine) reportDamage() bool {
 		e.ClearFault(causeDamaged)
 		return false
 	}
-	e.RaiseFault(report.Fault{Cause: causeDamaged, Count: len(texts), Error: strings.Join(texts, "; "), Remedy: "Other work continues. " +
-		"The data of an ended run are deleted with its Keep, which ends this fault. To get lost data back, " + e.repairAdvice()})
+	e.RaiseFault(report.Fault{Cause: causeDamaged, Count: len(texts), Error: strings.Join(texts, "; "), Remedy: "Other work continues. If the data belongs to an ended " +
+		"run, this fault ends when the run's retention (Keep) ends. To recover lost data, " + e.repairAdvice()})
 	return true
 }
 
@@ -261,7 +261,7 @@ func (e *Engine) reportPostponed() {
 	e.RaiseFault(report.Fault{
 		Cause: causePostponed, Count: len(ids),
 		Error:  fmt.Sprintf("the timers, events or expiry of %s wait: %v", nameFirst(ids, e.nameOf), reasons[ids[0]]),
-		Remedy: "Other work continues, and the engine tries again each minute. pawl purge gives up an ended run. Otherwise " + e.repairAdvice(),
+		Remedy: "Other work continues, and the engine tries again each minute. If the run has ended, pawl purge deletes it. Otherwise " + e.repairAdvice(),
 	})
 }
 

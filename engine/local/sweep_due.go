@@ -36,7 +36,7 @@ func (s sweeper) expire(question engine.ID) error {
 }
 
 func expired(a *engine.Ask) (engine.Outcome, error) {
-	fail := engine.Fail(engine.ErrExpired, fmt.Sprintf("the question %q had no answer within %v", a.Name, a.Expires.Sub(a.Asked)))
+	fail := engine.Fail(engine.ErrExpired, fmt.Sprintf("the event %q did not arrive within %v", a.Name, a.Expires.Sub(a.Asked)))
 	return engine.Outcome{Failure: fail}, nil
 }
 
@@ -91,7 +91,7 @@ func (e *Engine) sweep(delay time.Duration, share int) {
 		select {
 		case <-e.quit:
 		case <-time.After(lookEvery):
-			e.again.Warn("local engine: offers, waits for many and the expiry of questions are late", "dir", e.set.dir, "error", err)
+			e.again.Warn("local engine: the delivery of buffered events, waits for many results, and the timeouts of waits are delayed", "dir", e.set.dir, "error", err)
 		}
 	}
 	e.mu.Lock()

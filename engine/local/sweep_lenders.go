@@ -76,8 +76,8 @@ func (u usher) refuseChild(p *flow.Pending, pool ledger.Pool, ancestors []ancest
 		case a.lends && u.placeOf(a, pool).Share == pool.Share: // the run needs no other place
 			return nil
 		case !a.lends && u.table.Blockers(pool, 1) != nil:
-			return flow.FailureOf(p, engine.ErrDeadlock, fmt.Sprintf("the run would wait for a place of the limit %q that its own ancestor has (%s): "+
-				"give the children a workflow with another limit, or declare edition 3, in which a run lends its place", pool.Limit, u.table.Why(pool)))
+			return flow.FailureOf(p, engine.ErrDeadlock, fmt.Sprintf("the run would wait forever for a concurrency slot of the limit %q, "+
+				"because its own ancestor holds the slot (%s): give the child workflow a different limit, or declare edition 3, in which a parent lends its slot", pool.Limit, u.table.Why(pool)))
 		}
 	}
 	return nil

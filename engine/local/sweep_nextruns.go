@@ -151,7 +151,7 @@ func (s sweeper) withdrawOffers(a engine.Actor, end uint64) (withdrawn bool, _ e
 		return false, err
 	}
 	if !strict && next.Kind != engine.OfferStart {
-		s.e.again.Warn("offers from before a cancel start the next run: in edition 2 they would be reported", "actor", a.String())
+		s.e.again.Warn("events that were sent before a cancellation start the next run: in edition 2, pawl problems would list them instead", "actor", a.String())
 		return false, nil
 	}
 	id := s.e.origin.RunID(a)

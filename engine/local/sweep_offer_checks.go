@@ -90,7 +90,7 @@ func (e *Engine) addPassedOver(in *engine.Info) error {
 			continue
 		}
 		if reason := misfit(a, b); reason != "" {
-			in.Why += fmt.Sprintf("; the offer %q of %s is passed over: %s", a.Name, b.Made.Format(time.RFC3339), reason)
+			in.Why += fmt.Sprintf("; the event %q sent at %s is skipped: %s", a.Name, b.Made.Format(time.RFC3339), reason)
 			break
 		}
 	}

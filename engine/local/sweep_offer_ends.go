@@ -24,7 +24,7 @@ func (s sweeper) lapseOffer(due *ledger.DueEntry) error {
 		if kept, err := s.outlastLapse(o); kept || err != nil {
 			return err
 		}
-		s.e.again.Warn("an offered event has expired: nothing has received it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "made", o.Made)
+		s.e.again.Warn("a buffered event expired before any run received it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "made", o.Made)
 		s.remove(o, x)
 	}
 	return s.book(x)
@@ -44,7 +44,7 @@ func (s sweeper) dropOffers(of ledger.Slot, end uint64) error {
 		}
 	}
 	if dropped > 0 {
-		s.e.set.Logger.Warn("a purge has dropped unused offers", "actor", of.Actor.String(), "offers", dropped)
+		s.e.set.Logger.Warn("a purge dropped buffered events that no run had received", "actor", of.Actor.String(), "offers", dropped)
 	}
 	all := true
 	for key, err := range s.e.ledger.OfferKeys(of) {
@@ -124,14 +124,14 @@ func (e *Engine) roomForOffers(offers []engine.Offer) error {
 	}
 	if n := e.mu.flow.Ledger.Offers.Unused(); n >= e.set.Pending {
 		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
-			"%d offers are unused, the limit is %d: see `pawl offers`", n, e.set.Pending)}
+			"%d buffered events are unused, the limit is %d: see `pawl offers`", n, e.set.Pending)}
 	}
 	if n := e.mu.flow.StoredRuns.AllHeld(); offers[0].Kind == engine.OfferStart && n >= e.set.Pending {
 		return overloaded(&engine.Request{Frame: engine.Frame{Actor: offers[0].Actor}}, n, e.set.Pending, "in the application")
 	}
 	if n := e.offerBytes.sum.Load(); n >= e.set.offersBytes {
 		return &engine.Error{Code: engine.ErrOverloaded, Actor: offers[0].Actor.String(), Err: fmt.Errorf(
-			"the unused offers have %d bytes, the limit is %d (offers_bytes): see `pawl offers`", n, e.set.offersBytes)}
+			"the unused buffered events have %d bytes, the limit is %d (offers_bytes): see `pawl offers`", n, e.set.offersBytes)}
 	}
 	return nil
 }

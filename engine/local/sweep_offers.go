@@ -212,7 +212,7 @@ func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.
 		}
 		s.e.passed.note(shape, b.Number)
 		s.e.noteMisfit(a, b)
-		s.e.again.Warn("an offered event is passed over: it does not fit the expected type", "actor", b.Actor.String(), "name", b.Name, "key", b.Key, "reason", reason)
+		s.e.again.Warn("a buffered event is skipped: it does not decode as the type that the run waits for", "actor", b.Actor.String(), "name", b.Name, "key", b.Key, "reason", reason)
 	}
 }
 

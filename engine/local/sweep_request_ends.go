@@ -25,7 +25,7 @@ func (s sweeper) void(q *ledger.Request, o *ledger.Offer, why *engine.Outcome) e
 }
 
 func withdrawn(o *ledger.Offer) *engine.Outcome {
-	return requestFails(o, engine.ErrCanceled, fmt.Sprintf("the request %q was withdrawn before the run has received it", o.Name))
+	return requestFails(o, engine.ErrCanceled, fmt.Sprintf("the request %q was withdrawn before the run received it", o.Name))
 }
 
 // admitWithdrawal does the work for a new offer of the kind engine.OfferWithdrawal, and removes it.
@@ -210,6 +210,6 @@ func (s sweeper) failIfLeft(q *ledger.Request, n uint64, replied map[ledger.Slot
 	if replied[at][q.Key] {
 		return nil
 	}
-	message := fmt.Sprintf("the run has received the request %q, and has left its question without a reply", q.Name)
+	message := fmt.Sprintf("the run received the request %q, and continued without a reply", q.Name)
 	return s.closeRequest(q, requestFails(&q.Offer, engine.ErrNoReply, message), &ledger.Changes{})
 }

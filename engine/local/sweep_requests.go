@@ -174,7 +174,7 @@ const isReported = "operators have a report of it"
 
 func notReceived(o *ledger.Offer, why string) *engine.Outcome {
 	if o.Kind == engine.OfferStart {
-		return requestFails(o, engine.ErrCanceled, "a later cancel has withdrawn the start before its run began")
+		return requestFails(o, engine.ErrCanceled, "a later cancellation withdrew the start before its run started")
 	}
 	return requestFails(o, engine.ErrNotFound, fmt.Sprintf("the request %q was not received: %s", o.Name, why))
 }
@@ -185,7 +185,7 @@ func (s sweeper) failRequests(a engine.Actor) error {
 		if unused, err := s.e.ledger.Offer(ledger.Slot{Actor: a, Name: q.Name}, q.Number); unused != nil || err != nil {
 			return err
 		}
-		message := fmt.Sprintf("the run has received the request %q, and has ended without a reply", q.Name)
+		message := fmt.Sprintf("the run received the request %q, and ended without a reply", q.Name)
 		return s.closeRequest(q, requestFails(&q.Offer, engine.ErrNoReply, message), &ledger.Changes{})
 	})
 }

@@ -119,7 +119,7 @@ func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, ended *ledger.En
 		w.Booked(&x.BookedOp)
 		if report != nil {
 			w.Request(report, engine.ID{}, false)
-			s.e.again.Warn("the next run replaces a run that has failed", "actor", o.Actor.String(), "report", report.ID.String())
+			s.e.again.Warn("the next run replaces a run that failed", "actor", o.Actor.String(), "report", report.ID.String())
 		}
 		flow.WriteEffects(w, engine.ID{}, &ef)
 		return s.e.recordOp(w, func(at engine.Position) {

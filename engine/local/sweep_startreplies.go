@@ -117,7 +117,7 @@ func (s sweeper) reportDroppedStart(q *ledger.Request, x *ledger.Changes) error 
 		case open != nil:
 			return s.e.recordBooked(x)
 		}
-		s.e.again.Warn("a start has begun no run, and its starter has not asked", "actor", q.Actor.String(), "report", report.ID.String())
+		s.e.again.Warn("a start created no run, and the code that sent it did not check that: see pawl problems", "actor", q.Actor.String(), "report", report.ID.String())
 		w := record.NewEncoder()
 		defer w.Free()
 		w.Booked(&x.BookedOp)

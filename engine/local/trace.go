@@ -80,8 +80,8 @@ func (e *Engine) traceReplayed(b []byte, at engine.Position) error {
 // marker, of a checkpoint or applied as a standby.
 func (t *tracer) traceable(marker engine.Position) error {
 	if seen := t.Seen(); uint64(marker) > seen {
-		return fmt.Errorf("the trace ends at record %v, and what the data were at %v is all that is left of the records up to there: "+
-			"begin a trace with fresh data, or continue the one that the data have; hosts with copies share one file",
+		return fmt.Errorf("the trace ends at record %v, but the records up to %v are no longer in the journal: start a trace with fresh data, "+
+			"or continue the trace file of this data; replicated hosts share one file",
 			queue.Index(seen), queue.Index(marker))
 	}
 	return nil

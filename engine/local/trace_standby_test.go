@@ -25,7 +25,7 @@ func TestATakeOverContinuesTheTrace(t *testing.T) {
 		"all is there":                    {traced: 7, applied: []uint64{5, 6, 7}, seen: 7},
 		"the file has what did not count": {traced: 9, applied: []uint64{5, 6, 7}, seen: 9},
 		"the last is missing":             {traced: 6, applied: []uint64{5, 6, 7}, seen: 7},
-		"two are missing":                 {traced: 5, applied: []uint64{5, 6, 7}, seen: 5, refused: "hosts with copies share one file"},
+		"two are missing":                 {traced: 5, applied: []uint64{5, 6, 7}, seen: 5, refused: "hosts share one file"},
 		"nothing was applied":             {traced: 7, marker: 7, seen: 7},
 		"the checkpoint is ahead":         {traced: 4, marker: 6, applied: []uint64{7}, seen: 4, refused: "share one file"},
 		"the first record of all":         {applied: []uint64{1}, seen: 1},

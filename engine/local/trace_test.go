@@ -154,7 +154,7 @@ func TestTraceOfAnOpening(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.opts.Trace = &trace.Memory{}
-	if _, err := engine.Open(t.Context(), w.url, w.opts); err == nil || !strings.Contains(err.Error(), "begin a trace with fresh data") {
+	if _, err := engine.Open(t.Context(), w.url, w.opts); err == nil || !strings.Contains(err.Error(), "start a trace with fresh data") {
 		t.Errorf("a trace that begins in the middle: %v", err)
 	}
 }

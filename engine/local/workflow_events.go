@@ -66,7 +66,7 @@ func (e *Engine) lateOffer(o *engine.Offer, run *ledger.EndedRun) error {
 		return err
 	}
 	return &engine.Error{Code: engine.ErrNotFound, Actor: o.Actor.String(), Err: fmt.Errorf(
-		"the run has ended at %s, and has not received this event %q", run.Ended.UTC().Format(time.RFC3339), o.Name)}
+		"the run ended at %s, and did not receive this event %q", run.Ended.UTC().Format(time.RFC3339), o.Name)}
 }
 
 // runState is the state of the run of an actor at one moment.
@@ -173,7 +173,7 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 		}
 		w.Booked(&x.BookedOp)
 		w.Request(report, engine.ID{}, false)
-		s.e.again.Warn("an event is reported, since its run will not receive it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "report", report.ID.String())
+		s.e.again.Warn("an event is listed in pawl problems, because its run will not receive it", "actor", o.Actor.String(), "name", o.Name, "key", o.Key, "report", report.ID.String())
 		return s.e.recordOp(w, func(at engine.Position) {
 			f.ApplyBooked(&x.BookedOp)
 			f.ApplyRequest(report, 0, engine.ID{}, false, at)

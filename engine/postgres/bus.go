@@ -74,7 +74,7 @@ func (n *notifier) prepare(ctx context.Context, conn *pgx.Conn, leaveRoom bool) 
 	if err := conn.QueryRow(ctx, freeConnections).Scan(&free); err != nil && code(err) != codeNoPrivilege { // a managed service may forbid it
 		return err
 	} else if err == nil && free < keeperRoom {
-		return fmt.Errorf("the server has %d connections left, and the next keeper needs %d; %s", free, keeperRoom, connectionsAdvice)
+		return fmt.Errorf("the server has %d connections left, and the next leader needs %d; %s", free, keeperRoom, connectionsAdvice)
 	}
 	return nil
 }

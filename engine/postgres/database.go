@@ -140,7 +140,7 @@ func passing(err error) bool {
 	return err != nil && !untrusted && !errors.Is(err, tape.ErrLost)
 }
 
-const connectionsAdvice = "raise max_connections or the limit of the role: a keeper uses up to 8 connections, each of two standbys 4, and each process in the relay 1 more"
+const connectionsAdvice = "raise max_connections or the limit of the role: a leader uses up to 8 connections, each of two standbys 4, and each process in the relay 1 more"
 
 // advised adds the remedy to the errors that have one.
 func advised(err error) error {

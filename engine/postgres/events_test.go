@@ -98,7 +98,7 @@ func damagedState(t *testing.T, p *servers.Postgres) {
 	s.Logs("of the saved state is damaged")
 	s.Counts(ids[0], 2)
 	s.Counts(ids[59], 2)
-	if out := s.Keeper().Output(); strings.Contains(out, "no longer the keeper") {
+	if out := s.Keeper().Output(); strings.Contains(out, "no longer the leader") {
 		t.Error("the keeper has failed")
 	}
 }
@@ -121,7 +121,7 @@ func slowCommits(t *testing.T, p *servers.Postgres) {
 	const slow, quick = `CREATE TRIGGER wait AFTER INSERT ON %s FOR EACH ROW EXECUTE FUNCTION slow.wait()`, `DROP TRIGGER wait ON %s`
 	sql(`CREATE FUNCTION slow.wait() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.8); RETURN NULL; END'`)
 	onEachTable(sql, "slow.log", slow)
-	s.Logs("a commit took longer than the keeper's lease")
+	s.Logs("a commit took longer than the leader's lease")
 	s.Await("the doctor's finding", func() bool {
 		time.Sleep(200 * time.Millisecond)
 		return strings.Contains(keepertest.Examine(t, url)["commit time"].Says, "add lease=")

@@ -106,7 +106,7 @@ func replicas(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 	case n == 0 && awaited:
 		return engine.Found("replicas", engine.Warning, "commits wait for a replica, and none is connected: start it, or clear synchronous_standby_names"), err
 	case n == 0:
-		return engine.Found("replicas", engine.Fine, "none: the data are as safe as the storage of this server"), err
+		return engine.Found("replicas", engine.Fine, "none: the data is as safe as the storage of this server"), err
 	case !awaited:
 		return engine.Found("replicas", engine.Warning, "commits wait for none of the %d, so a fail-over can undo steps that were acknowledged: set synchronous_standby_names, and synchronous_commit = on", n), err
 	}
@@ -118,7 +118,7 @@ func connections(ctx context.Context, conn *pgx.Conn) (engine.Finding, error) {
 	err := conn.QueryRow(ctx, `SELECT sum(numbackends), current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
 		FROM pg_stat_database`).Scan(&used, &most)
 	if most-used < 8 {
-		return engine.Found("connections", engine.Warning, "%d of %d are in use, and the next keeper needs up to 8: raise max_connections", used, most), err
+		return engine.Found("connections", engine.Warning, "%d of %d are in use, and the next leader needs up to 8: raise max_connections", used, most), err
 	}
 	return engine.Found("connections", engine.Fine, "%d of %d are in use", used, most), err
 }

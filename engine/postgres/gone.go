@@ -37,7 +37,7 @@ func (d *database) announceNew(ctx context.Context, conn *pgx.Conn) error {
 		d.log.Warn("creating empty tables, although a renamed schema has earlier data; if that is a mistake, stop all processes, drop the new schema and rename the other back",
 			"schema", d.schema, "renamed", renamed)
 	default:
-		d.log.Info("creating empty tables: the application begins without data", "schema", d.schema)
+		d.log.Info("creating empty tables: the application starts without data", "schema", d.schema)
 	}
 	return nil
 }

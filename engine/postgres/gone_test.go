@@ -43,7 +43,7 @@ func schemaPutAside(t *testing.T, p *servers.Postgres) {
 	}
 	first := run()
 	psql(t, p)("ALTER SCHEMA renewed RENAME TO aside")
-	if second := run(); !strings.Contains(first, "begins without data") || !strings.Contains(second, "renamed=aside") {
+	if second := run(); !strings.Contains(first, "starts without data") || !strings.Contains(second, "renamed=aside") {
 		t.Errorf("the first start logs:\n%s\nthe second:\n%s", first, second)
 	}
 }

@@ -140,7 +140,7 @@ func TestSchema(t *testing.T) {
 			t.Errorf("%+v", f)
 		}
 	}
-	if _, err := engine.Open(t.Context(), url, engine.Options{App: "another"}); err == nil || !strings.Contains(err.Error(), "belong to the application") {
+	if _, err := engine.Open(t.Context(), url, engine.Options{App: "another"}); err == nil || !strings.Contains(err.Error(), "belongs to the application") {
 		t.Errorf("the schema of another application: %v", err)
 	}
 	sql(`INSERT INTO orders.versions VALUES (99, now())`)

@@ -96,7 +96,7 @@ func (d *database) keepUp(ctx context.Context, of string, pass func(ctx context.
 		mayPass := passing(err) && code(err) != codeDiskFull || errors.Is(err, context.Canceled)
 		if err != nil && !mayPass && time.Since(warned) > time.Hour {
 			warned = time.Now()
-			d.log.Warn("old data stay in PostgreSQL for now; see pawl doctor", "of", of, "error", advised(err))
+			d.log.Warn("old data stays in PostgreSQL for now; see pawl doctor", "of", of, "error", advised(err))
 		}
 		select {
 		case <-time.After(max(upkeepPause, 50*took) / time.Duration(upkeepSpeed)):

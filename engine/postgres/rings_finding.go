@@ -23,14 +23,14 @@ func (d *database) freeing(ctx context.Context, conn *pgx.Conn) (engine.Finding,
 	case err != nil:
 		return engine.Finding{}, err
 	case !r.isOwner:
-		return engine.Found(check, engine.Fine, "this role does not own the tables, so as a keeper it deletes rows; the owner's TRUNCATE would write less WAL"), nil
+		return engine.Found(check, engine.Fine, "this role does not own the tables, so as a leader it deletes rows; the owner's TRUNCATE would write less WAL"), nil
 	case !r.exist:
-		return engine.Found(check, engine.Fine, "rows are deleted; a keeper of this release adds the tables that it frees by TRUNCATE"), nil
+		return engine.Found(check, engine.Fine, "rows are deleted; a leader of this release adds the tables that it frees by TRUNCATE"), nil
 	case r.enabled == nil:
 		var size string
 		err := conn.QueryRow(ctx, d.sql(`SELECT pg_size_pretty(pg_total_relation_size('pawl.log') + pg_total_relation_size('pawl.chunks'))`)).Scan(&size)
-		return engine.Found(check, engine.Warning, "rows are deleted, which writes as much WAL as their insert did. To free old data by TRUNCATE, the disk needs up to %s more until "+
-			"the present data have expired. If it has that room, run UPDATE %s.rings SET enabled = true; otherwise set false", size, d.schema), err
+		return engine.Found(check, engine.Warning, "rows are deleted, which writes as much WAL as their insert did. To free old data by TRUNCATE, "+
+			"the disk needs up to %s more until the present data has expired. If it has that room, run UPDATE %s.rings SET enabled = true; otherwise set false", size, d.schema), err
 	case !r.areInUse():
 		return engine.Found(check, engine.Fine, "rows are deleted, since %s.rings has enabled = false", d.schema), nil
 	}

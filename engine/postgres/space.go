@@ -33,8 +33,8 @@ func (d *database) disk(ctx context.Context, conn *pgx.Conn) (engine.Finding, er
 		if !t.Usable {
 			fmt.Fprintf(&untried, "; to find out whether %s is full, the role needs GRANT CREATE ON TABLESPACE %[1]s", t.Name)
 		} else if code(t.spill(ctx, conn)) == codeDiskFull {
-			return engine.Found("space", engine.Warning, "the disk of PostgreSQL is full in the tablespace %s, so the keeper cannot write and callers wait: "+
-				"free space there, and look for unused slots in pg_replication_slots", t.Name), nil
+			return engine.Found("space", engine.Warning, "the disk of PostgreSQL is full in the tablespace %s, so the leader cannot write and callers wait: free space there, "+
+				"and look for unused slots in pg_replication_slots", t.Name), nil
 		}
 	}
 	var size, slots string

@@ -132,9 +132,9 @@ func (a *agent) await(turn uint64, cause error) {
 
 // fail declares the component failed.
 func (a *agent) fail(cause error) {
-	a.s.cfg.Logger.Warn("engine server: a component has failed", "component", a.name, "session", a.session.Number(), "cause", cause)
+	a.s.cfg.Logger.Warn("engine server: a worker failed", "component", a.name, "session", a.session.Number(), "cause", cause)
 	if err := a.s.eng.FailWithin(a.s.ctx, a.session); err == nil {
-		a.s.cfg.Logger.Info("engine server: the failure of a component is recorded", "component", a.name)
+		a.s.cfg.Logger.Info("engine server: the failure of a worker is recorded", "component", a.name)
 	} else if a.s.ctx.Err() == nil {
 		a.s.cfg.Logger.Error("engine server: cannot record a failure", "component", a.name, "error", err)
 	}
@@ -334,7 +334,7 @@ func (a *agent) ask(ctx context.Context, e wire.Event) (*engine.Outcome, error) 
 	select {
 	case c, ok := <-ch:
 		if !ok {
-			return nil, unavailable("the component that was to answer has ended")
+			return nil, unavailable("the worker that was to answer stopped")
 		}
 		return c.Outcome, c.Error.Err()
 	case <-ctx.Done():

@@ -129,7 +129,7 @@ func newClient(u *url.URL, o engine.Options) (*Client, error) {
 	switch {
 	case u.Scheme == "pawl" && u.Opaque == "" && u.Host != "":
 		if u.Path != "" && u.Path != "/" {
-			return nil, errors.New("a path behind the host: write pawl://HOST:PORT, or pawl:DIR for a directory")
+			return nil, errors.New("the URL has a path after the host: write pawl://HOST:PORT, or pawl:DIR for a directory")
 		}
 		c.network, c.addr = "tcp", u.Host
 		if u.Port() == "" {
@@ -173,7 +173,7 @@ func (c *Client) parameters(u *url.URL) error {
 			}
 		case "rejoin":
 			if c.rejoin, err = engine.ParseAge(v); err != nil {
-				return fmt.Errorf("parameter rejoin: %q is no duration, such as 5m or 0", v)
+				return fmt.Errorf("parameter rejoin: %q is not a duration, such as 5m or 0", v)
 			}
 		case "shards":
 			if c.shard.Count = 1; v != "1" {
@@ -305,11 +305,11 @@ func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, toke
 func (c *Client) shake(conn net.Conn, token string, hello []byte, m *engine.Component) error {
 	h, err := handshake.Greet(conn, wire.Protocol, []byte(token), true)
 	if err == nil && m.NeedsEditions() && h.Version() < wire.EditionsVersion {
-		return unavailable("this program is of edition 2, and hosts nothing while the keeper runs a release of Pawl without editions: " +
+		return unavailable("this program is of edition 2, and hosts nothing while the leader runs a release of Pawl without editions: " +
 			"upgrade Pawl with one release of your application, and the edition with the next")
 	}
 	if err == nil && m.LimitsRuns() && h.Version() < wire.PlacesVersion {
-		return unavailable("this program has a limit on open runs, and hosts nothing while the keeper runs a release of Pawl without such limits: " +
+		return unavailable("this program has a limit on open runs, and hosts nothing while the leader runs a release of Pawl without such limits: " +
 			"upgrade Pawl with one release of your application, and add the limit with the next")
 	}
 	if err == nil {
@@ -320,7 +320,7 @@ func (c *Client) shake(conn net.Conn, token string, hello []byte, m *engine.Comp
 	}
 	switch {
 	case errors.Is(err, handshake.ErrSecret):
-		return unavailable("the token is missing or wrong: give the server's by token_file in the engine's URL or PAWL_TOKEN, or none if it has none: %w", err)
+		return unavailable("the token is missing or wrong: set PAWL_TOKEN, or token_file in the engine's URL, to the server's token, or set neither if the server has none: %w", err)
 	case errors.Is(err, handshake.ErrPlaintext):
 		return unavailable("%w: add ?ca=FILE (and &cert=FILE&key=FILE for mutual TLS) to the engine's URL", err)
 	case err != nil:

@@ -58,11 +58,11 @@ type fatalCall struct {
 func (f *fatalCall) Error() string { return f.bug }
 func (*fatalCall) Unwrap() error   { return errAway }
 
-var errFatalAttempt = errors.New("a request of one of its methods has ended the last engine")
+var errFatalAttempt = errors.New("a request of one of its methods stopped the last engine")
 
 // takeBack keeps a fatal call from the next server.
 func (s *session) takeBack(f *fatalCall) {
-	s.c.log.Error("remote engine: a request of this component is not sent again", "cause", f.bug)
+	s.c.log.Error("remote engine: a request of this process is not sent again", "cause", f.bug)
 	k, c := s.out.find(f.n), &wire.Call{Effects: &engine.Effects{}}
 	_ = wire.Decode(k.body, c) // the server has read the same body
 	if c.N = f.n; !c.By.ID.IsZero() {
@@ -90,7 +90,7 @@ func (s *session) pauseFatalActor(listed []engine.ListedActor) {
 	last := &wire.Call{Op: wire.OpCommit} // the attempt has been revoked
 	if c.Actor != (engine.Actor{}) {
 		last = &wire.Call{Op: wire.OpPause, Actor: c.Actor, Person: "Pawl, after a bug"}
-		s.c.log.Error("remote engine: an actor is paused, since its request has ended the engine: unpause it when Pawl is corrected", "actor", c.Actor.String())
+		s.c.log.Error("remote engine: an actor is paused, because its request stopped the engine: unpause it when the bug in Pawl is fixed", "actor", c.Actor.String())
 	}
 	encoded, _ := s.encode(last) // it has only names
 	s.out.endWith(&kept{n: c.N, kind: wire.KindCall, op: last.Op, encodedCall: encoded})

@@ -162,7 +162,7 @@ func (f *finder) explain() error {
 	for _, h := range f.hosts {
 		causes = append(causes, fmt.Sprintf("%s: %v", h.client.addr, h.err))
 	}
-	return fmt.Errorf("no host is the keeper; more than half of them must run (%s)", strings.Join(causes, "; "))
+	return fmt.Errorf("no host is the leader; more than half of them must run (%s)", strings.Join(causes, "; "))
 }
 
 // String implements Dialer.

@@ -20,7 +20,7 @@ type Identified interface {
 
 // errOtherData is temporary, since the right data may come back.
 var errOtherData = &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf(
-	"%w, as after a start without its disk: start the servers on the right data; if those are given up, restart this process", engine.ErrOtherData)}
+	"%w, for example because a server started without its disk: start the servers on the right data; if you gave up that data on purpose, restart this process", engine.ErrOtherData)}
 
 // isStranger reports whether the sender of a Hello has known other data. A mere probe only looks for the keeper.
 func (s *Server) isStranger(h *wire.Hello) bool {
@@ -41,7 +41,7 @@ func (c *Client) checkOrigin(h *wire.Hello, w *wire.Welcome, err error) error {
 	}
 	if now := time.Now().UnixNano(); errors.Is(err, engine.ErrOtherData) && time.Duration(now-c.refusedAt.Load()) > sayEvery {
 		c.refusedAt.Store(now)
-		c.log.Error("this component refuses the engine's server, and waits", "address", c.addr, "error", err)
+		c.log.Error("this process refuses the engine's server, and waits", "address", c.addr, "error", err)
 	}
 	return err
 }

@@ -75,12 +75,12 @@ func (l *Lobby) Receive(ctx context.Context, c net.Conn) {
 		case <-ctx.Done():
 		}
 	}
-	err = unavailable("this host is a standby; a URL with all hosts finds the keeper: pawl://H1:7070,H2:7070,H3:7070")
+	err = unavailable("this host is a standby; a URL with all hosts finds the leader: pawl://H1:7070,H2:7070,H3:7070")
 	_ = answer(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(err), Later: true})
 }
 
 func otherApp(own, asked string) error {
-	return unavailable("the server is of the application %q, not %q", own, asked)
+	return unavailable("the server belongs to the application %q, not %q", own, asked)
 }
 
 // Surveyed is the answer of a host to Survey.

@@ -32,7 +32,7 @@ func TestCallersHearWhatIsMissing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, want := range []string{"no component has Order", "no component has Payment"} {
+	for _, want := range []string{"no worker has Order", "no worker has Payment"} {
 		if text := <-said; !strings.Contains(text, want) {
 			t.Errorf("it says %s, not that %s", text, want)
 		}

@@ -129,7 +129,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 // RaiseFormat implements engine.Operator.
 func (o operator) RaiseFormat(ctx context.Context) error {
 	if o.s.revision.Load() < 7 {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("the keeper has Pawl 0.7 or earlier, and the data have its format: upgrade the keeper first")}
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("the leader has Pawl 0.7 or earlier, and the data has its format: upgrade the leader first")}
 	}
 	return o.act(ctx, &wire.Call{Op: wire.OpRaiseFormat})
 }

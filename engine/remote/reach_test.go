@@ -91,7 +91,7 @@ func TestJoinWaitsForItsOldSession(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const taken = "one of that name is living"
+	const taken = "a process with that name is already connected"
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	log = slog.New(slog.NewTextHandler(cue{taken, cancel}, nil))

@@ -155,7 +155,7 @@ func (s *session) awaitLink(ctx context.Context) error {
 		case <-l.over:
 		case <-s.fenced:
 		case <-ctx.Done():
-			return unavailable("the component looks for its server: %w", context.Cause(ctx))
+			return unavailable("this process looks for its server: %w", context.Cause(ctx))
 		}
 	}
 	return nil

@@ -185,7 +185,7 @@ func (s *Server) Fail(session uint64) error {
 	a := s.mu.agents[session]
 	s.mu.Unlock()
 	if a == nil {
-		return fmt.Errorf("fail session %d: no component has it", session)
+		return fmt.Errorf("fail session %d: no process has it", session)
 	}
 	return s.eng.FailWithin(s.ctx, a.session)
 }
@@ -204,7 +204,7 @@ func (s *Server) connection(c net.Conn, token string) {
 		if errors.Is(err, handshake.ErrSecret) || errors.Is(err, handshake.ErrVersion) { // it may be a component
 			level = slog.LevelWarn
 		}
-		s.cfg.Logger.Log(s.ctx, level, "engine server: a stranger was dropped", "peer", c.RemoteAddr().String(), "error", err)
+		s.cfg.Logger.Log(s.ctx, level, "engine server: a connection that did not complete the handshake was dropped", "peer", c.RemoteAddr().String(), "error", err)
 		return
 	}
 	r, later := bufio.NewReaderSize(socket.Quick(c), 64<<10), false
@@ -241,7 +241,7 @@ func (s *Server) connection(c net.Conn, token string) {
 		case later: // it tries again, and says so
 			level = slog.LevelDebug
 		}
-		s.cfg.Logger.Log(s.ctx, level, "engine server: a component was refused", "component", hello.Member.Name, "error", err)
+		s.cfg.Logger.Log(s.ctx, level, "engine server: a process was refused", "component", hello.Member.Name, "error", err)
 		_ = answer(c, wire.KindRefusal, wire.Refusal{Error: *wire.ErrorOf(err), Server: s.id, Later: later})
 	}
 }
@@ -316,7 +316,7 @@ func (s *Server) join(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	if err != nil {
 		a.end()
 		if ctx.Err() != nil { // the component tries again
-			return unavailable("the engine has not committed the join within %v, since its disk or database is slow or away: %v", helloTimeout, err)
+			return unavailable("the engine has not committed the join within %v, because its disk or database is slow or unreachable: %v", helloTimeout, err)
 		}
 		return err
 	}

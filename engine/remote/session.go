@@ -191,7 +191,7 @@ func (s *session) event(e *wire.Event) error {
 	case e.Op == wire.EventCallerGone && e.Request != nil:
 		s.handler.CallerGone(e.Request)
 	case e.Op == wire.EventMissing && e.Request != nil:
-		s.c.log.Warn("a call waits: no component has "+e.What,
+		s.c.log.Warn("a call waits: no worker has "+e.What,
 			"actor", e.Request.Actor.String(), "method", e.Request.Method, "invocation", e.Request.ID.String())
 	case e.Op == wire.EventGrant:
 		s.granted(e.N, e.Grant)

@@ -84,7 +84,7 @@ const linger = 5 * time.Millisecond
 
 // Errors that end a connection whose session is over.
 var (
-	errFencedByPeer = errors.New("the server has declared the component failed")
+	errFencedByPeer = errors.New("the server declared this process failed")
 	errAway         = errors.New("the server has ended")
 )
 

@@ -31,9 +31,9 @@ func (s *Server) examineConnections() (found []engine.Finding) {
 		if stalled < max(stuckAfter, s.cfg.Heartbeat) { // an idle component acknowledges with its heartbeats
 			continue
 		}
-		cause := "the component does not take them: read its log, and restart it"
+		cause := "the worker does not read them: read its log, and restart it"
 		if !a.stream.committed(after) {
-			cause = "the first one waits for a commit: check the disks of the engine, and restart its server if other components work"
+			cause = "the first one waits for a commit: check the disks of the engine, and restart its server if other workers work"
 		}
 		found = append(found, engine.Found("connection", engine.Warning, "the connection of %s has been stuck for %v with %d messages; %s",
 			a.name, stalled.Round(time.Second), frames, cause))

@@ -25,8 +25,8 @@ func (a *agent) beside(c *wire.Call, answer func()) {
 }
 
 func failQuery(log *slog.Logger, component string, p *bug.Panic) error {
-	log.Error("remote engine: a bug in Pawl has failed a query: report it with this stack", "component", component, "panic", p.Value, "stack", p.Stack)
-	return p.InQuery("at component " + component)
+	log.Error("remote engine: a bug in Pawl failed a query: report it with this stack", "component", component, "panic", p.Value, "stack", p.Stack)
+	return p.InQuery("at worker " + component)
 }
 
 // replace is stream.replace.
@@ -44,7 +44,7 @@ func (a *agent) replace(value any, cause error) any {
 }
 
 func parkUndelivered(s engine.Session, d *engine.Delivery, cause error) {
-	why := "its component cannot receive it: upgrade Pawl in all processes, and resume it: " + engine.Unprefixed(cause.Error())
+	why := "its worker cannot receive it: upgrade Pawl in all processes, and resume it: " + engine.Unprefixed(cause.Error())
 	_, _ = s.Park(engine.Attempt{ID: d.Request.ID, Step: d.Request.Step, N: d.Attempts}, engine.Fail(engine.ErrParked, why)) // else it has moved on
 }
 

@@ -52,24 +52,24 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 	key := f.AgingKey()
 	switch names := f.Undeclared(); {
 	case status == engine.StatusFailed && f.Kind == engine.FailureApp && f.Code != "":
-		return &Advice{Act: None, Cause: "The run has ended with an error that the application has declared.", Text: "Nothing needs a repair."}
+		return &Advice{Act: None, Cause: "The run ended with an error that the application declared, so this is a business outcome.", Text: "Nothing needs a repair."}
 	case status == engine.StatusFailed && r.Delegation != nil:
-		return &Advice{Act: Parent, Cause: "The run has failed, and its parent has got the error.", Text: "Repair the parent, which resumes this run."}
+		return &Advice{Act: Parent, Cause: "The run failed, and its parent workflow received the error.", Text: "Repair the parent. That also resumes this run."}
 	case status == engine.StatusFailed:
-		return &Advice{Act: Redo, Cause: "The run has failed, and has sent its undos.", Text: "Remove the cause, and redo the run. The steps that were undone happen again."}
+		return &Advice{Act: Redo, Cause: "The run failed, and Pawl started its undos.", Text: "Fix the cause, and redo the run. The steps that were undone then run again."}
 	case names != nil && errmark.OldAnswer.IsOn(f):
 		return &Advice{
-			Act: Choose, Steps: names, Cause: "An added step has returned a new result since the run asked " + quoted(names) + ", so the answer may be about something else.",
-			Text: "Read that result in the plan, and choose whether the question is asked again or keeps its answer.",
+			Act: Choose, Steps: names, Cause: "An added step returned a new result after the run started to wait for " + quoted(names) + ", so the event that it received may refer to the old result.",
+			Text: "Read the new result in the plan. Then choose: repeat the wait to get a new event, or keep the event that the run has.",
 		}
 	case names != nil:
 		return &Advice{
-			Act: Choose, Steps: names, Cause: "The run has to go back, and the code does not say whether these steps must happen again: " + quoted(names) + ".",
+			Act: Choose, Steps: names, Cause: "The run has to rewind, and the code does not say whether these steps must run again: " + quoted(names) + ".",
 			Text: "Choose for each step whether it keeps its result or is repeated.",
 		}
 	case f.UnsettledCall() != "" && f.UnsettledCall() != r.ID.String():
 		return &Advice{
-			Act: Settle, Callee: f.UnsettledCall(), Cause: "A call of the run was parked with an action in doubt.",
+			Act: Settle, Callee: f.UnsettledCall(), Cause: "A method that the run called was parked with an action in doubt: the action may or may not have taken effect.",
 			Text: "Settle the call " + f.UnsettledCall() + ", or resume the run if that call has ended.",
 		}
 	case f.RejectionOf(nil) != "":
@@ -84,27 +84,28 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return a
 	case f.AwaitsRelease() && errmark.Undeclared.IsOn(f):
 		return &Advice{
-			Act: Resume, Cause: "A step has failed with an error that the code neither declares nor handles.",
-			Text: "Remove the cause, and resume the run or deploy a release: both try that step again. If an effect has followed the error, redo the run from that step.",
+			Act: Resume, Cause: "A step failed with an error that the code neither declares nor handles.",
+			Text: "Fix the cause, and resume the run or deploy a release: both retry that step. If a later step already had an effect, redo the run from the failed step.",
 		}
 	case key != nil && !time.Now().Before(key.Until):
 		return &Advice{
-			Act: Settle, Cause: fmt.Sprintf("The action %q may have happened, and its provider may have forgotten its idempotency key, which is %s old.", key.Step, ageOf(key)),
-			Text: "Ask the provider what has become of that key, and settle the action. A further try could do its work twice.",
+			Act: Settle, Cause: fmt.Sprintf("The action %q may have taken effect, and its provider may have forgotten its idempotency key, which is %s old.", key.Step, ageOf(key)),
+			Text: "Ask the provider what happened to the request with that key, and record the answer: settle the action. Another attempt could do the work twice.",
 		}
 	case f.AwaitsRelease():
-		return &Advice{Act: Deploy, Cause: "The code of the run has failed.", Text: "Deploy a correction. The run then goes on by itself, and no recorded step is repeated."}
+		return &Advice{Act: Deploy, Cause: "The code of the run failed.", Text: "Deploy a fix. The run then continues by itself, and no recorded step is repeated."}
 	case f.PassesParked():
-		return &Advice{Act: Resume, Cause: "A callee of the run is parked.", Text: "Remove the cause, and resume the run. The callee goes on with it, and keeps its idempotency keys."}
+		return &Advice{Act: Resume, Cause: "A method or workflow that the run called is parked.", Text: "Fix the cause, and resume the run. The parked call continues too, and keeps its idempotency keys."}
 	case key != nil:
-		return &Advice{Act: Resume, Cause: "An action of the run has failed, and may have happened.", Text: fmt.Sprintf(
-			"Remove the cause, and resume the run. The action keeps its idempotency key. That key is %s old: if the provider has forgotten it, settle the action instead.", ageOf(key))}
+		return &Advice{Act: Resume, Cause: "An action of the run failed, but may still have taken effect.", Text: fmt.Sprintf(
+			"Fix the cause, and resume the run. The action keeps its idempotency key. That key is %s old: if the provider has forgotten it, settle the action instead.", ageOf(key))}
 	case f.InDoubt():
-		return &Advice{Act: Resume, Cause: "An action of the run has failed, and may have happened.", Text: "Remove the cause, and resume the run. The action keeps its idempotency key."}
+		return &Advice{Act: Resume, Cause: "An action of the run failed, but may still have taken effect.", Text: "Fix the cause, and resume the run. The action keeps its idempotency key."}
 	case hadNoEffect(f):
 		return adviseWithoutEffect()
 	}
-	return &Advice{Act: Resume, Cause: "The code of the run has failed.", Text: "Remove the cause or deploy a correction, and resume the run. The plan of the resume lists each step that happens again."}
+	return &Advice{Act: Resume, Cause: "The code of the run failed.", Text: "Fix the cause or deploy a fix, and resume the run. " +
+		"The resume first shows a plan with each step that will run again."}
 }
 
 // AdviseOn is Advise for one invocation with an error, whose steps are known.
@@ -119,7 +120,7 @@ func AdviseOn(in *engine.Info) *Advice {
 	for _, d := range in.Doubts {
 		if a != nil && a.Act != Settle && d.Settled && slices.Contains(in.At, d.Step) {
 			return &Advice{
-				Act: Settle, Cause: fmt.Sprintf("The run has stopped at the result with which an operator has settled %q.", d.Step),
+				Act: Settle, Cause: fmt.Sprintf("The run stopped at the result that an operator entered to settle %q.", d.Step),
 				Text: "If that result is wrong or has the wrong type, settle the action again. Otherwise: " + a.Text,
 			}
 		}
@@ -148,29 +149,29 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 	if hadNoEffect(x.Error) {
 		return adviseWithoutEffect()
 	}
-	a = &Advice{Act: Resume, Cause: "Actions have failed with this error, and may have happened.", Text: "Remove the cause, and resume the parked work. Each action keeps its idempotency key."}
+	a = &Advice{Act: Resume, Cause: "Actions failed with this error, but may still have taken effect.", Text: "Fix the cause, and resume the parked work. Each action keeps its idempotency key."}
 	if key := x.Error.AgingKey(); key != nil {
-		a.Text += fmt.Sprintf(" The key that was parked first is %s old: if the provider has forgotten a key, settle that action instead.", ageOf(key))
+		a.Text += fmt.Sprintf(" The oldest of these keys is %s old: if the provider has forgotten a key, settle that action instead.", ageOf(key))
 	}
 	return a
 }
 
 func adviseRejected() *Advice {
-	return &Advice{Act: Settle, Cause: "The code has rejected a settlement, which therefore does not count.", Text: "Settle the action again. The error says what does not fit."}
+	return &Advice{Act: Settle, Cause: "The code rejected the outcome that an operator entered for an action, " +
+		"so that settlement does not count.", Text: "Settle the action again. The error says what was wrong."}
 }
 
 func adviseUnconfirmed() *Advice {
 	return &Advice{
-		Act: Settle, Cause: "An action that must happen at most once may have happened.",
-		Text: "Look at its provider whether it has happened, and settle the action. A resume does not try it again.",
+		Act: Settle, Cause: "An action that must run at most once may or may not have taken effect.",
+		Text: "Ask its provider whether it took effect, and record the answer: settle the action. A resume does not retry it.",
 	}
 }
 
 func adviseUnrecorded() *Advice {
 	return &Advice{
-		Act: Settle, Cause: "An action has happened, and Pawl could not record its result.",
-		Text: "A resume or the next release runs the action again, with the same idempotency key. " +
-			"If that would repeat its effect, settle the action with its result before you deploy the correction.",
+		Act: Settle, Cause: "An action took effect, but Pawl could not record its result.",
+		Text: "A resume or the next release runs the action again, with the same idempotency key. If that would repeat its effect, settle the action with its result before you deploy the fix.",
 	}
 }
 
@@ -196,11 +197,11 @@ func advisePassed(how engine.Passed) *Advice {
 	a := &Advice{Act: Review, Text: "Skip the request, or resume it alone if its work is still wanted."}
 	switch how {
 	case engine.Overtaken:
-		a.Cause = "Later requests to the actor have passed the request, so a resume could overwrite their work."
+		a.Cause = "Later requests to the actor ran while this request was parked, so a resume could overwrite their work."
 	case engine.CallerGone:
-		a.Cause = "The caller has gone on or has ended without the request, and does not expect its effects."
+		a.Cause = "The caller continued or ended without the request, and does not expect its effects."
 	default:
-		a.Cause = "Later requests to the actor may have passed the request: the record cannot tell."
+		a.Cause = "Later requests to the actor may have run while this request was parked: Pawl cannot tell from its records."
 	}
 	return a
 }
@@ -208,8 +209,8 @@ func advisePassed(how engine.Passed) *Advice {
 func adviseOnUndos(open []engine.ID) *Advice {
 	const most = 10
 	a := &Advice{
-		Act: AwaitUndos, Cause: "The run has ended, and some of its undos or children have not.",
-		Text: "If an undo keeps failing, remove the cause. If an undo is parked, also resume that undo.",
+		Act: AwaitUndos, Cause: "The run ended, but some of its undos or children are still open.",
+		Text: "If an undo keeps failing, fix the cause. If an undo is parked, also resume that undo.",
 	}
 	for _, id := range open[max(0, len(open)-most):] {
 		a.Undos = append(a.Undos, id.String())
@@ -221,20 +222,20 @@ func ageOf(k *engine.AgingKey) string { return max(time.Since(k.Since), 0).Round
 
 func differing(step string, f *engine.Failure) *Advice {
 	fitting, plan := f.FittingRelease(), f.AcceptPlan()
-	a := &Advice{Act: Deploy, Cause: "The deployed code does not fit the steps that the run has recorded", Text: "Deploy code that fits these steps."}
+	a := &Advice{Act: Deploy, Cause: "Nondeterministic replay: the deployed code does not match the run's recorded steps", Text: "Deploy code that is compatible with these steps."}
 	if step != "" {
 		a.Cause += fmt.Sprintf(", first at %q", step)
 	}
 	if errmark.FitsWithBug.IsOn(f) {
-		a.Text = fmt.Sprintf("Deploy a correction of the release %s, which has run these steps, and has then met a bug or a step that a redo has kept.", fitting)
+		a.Text = fmt.Sprintf("Deploy a fixed version of the release %s. That release matches these steps, but then hit a bug, or a step that a redo kept.", fitting)
 	} else if fitting != "" {
-		a.Text = fmt.Sprintf("Deploy a correction that fits these steps, or run the release %s beside the present one until the run has ended.", fitting)
+		a.Text = fmt.Sprintf("Deploy a fix that is compatible with these steps, or run the release %s beside the present one until the run ends.", fitting)
 	}
-	a.Cause, a.Text = a.Cause+".", a.Text+" The run then goes on by itself."
+	a.Cause, a.Text = a.Cause+".", a.Text+" The run then continues by itself."
 	if plan != nil && plan.InDoubt != nil {
-		a.Act, a.Text = Settle, a.Text+" Or ask the provider what has become of "+quoted(plan.InDoubt)+" with the recorded input, and settle the action."
+		a.Act, a.Text = Settle, a.Text+" Or ask the provider what happened to "+quoted(plan.InDoubt)+" with the recorded input, and settle the action."
 	} else if plan != nil && plan.Changed != nil {
-		a.Text += " No code fits a recorded input with the machine's time or a random value: then correct the code, and resume the run with its recorded results."
+		a.Text += " If the recorded input has the machine's time or a random value, no code can match it: fix the code, and resume the run with its recorded results."
 	}
 	return a
 }

@@ -113,7 +113,7 @@ func (q *LongQueue) describe(a engine.Actor, now time.Time) string {
 
 func adviseBehind(a engine.Actor) *Advice {
 	return &Advice{
-		Act: Inspect, Cause: "An actor runs one request at a time, so further workers help only if its worker is overloaded.",
+		Act: Inspect, Cause: "An actor runs one request at a time, so more workers help only if the actor's own worker is overloaded.",
 		Text: "A queue that shrinks may only need time. Otherwise look at what the actor waits for, and at the times of its methods. " +
 			"Then spread the work over more actor ids, send several items in one request, or move slow calls and actions out of its methods.",
 		Commands: []string{"pawl waits", "pawl stats --type " + shell.Word(a.Type)},

@@ -42,7 +42,8 @@ func (l Lack) advice() *Advice {
 		a.Cause, a.Text = "Only workers of a barred release are up.", "Start a worker of another release. If "+l.Release+" should get the work, lift its bar."
 		a.Commands = []string{"pawl releases", shell.Command("pawl releases unbar", "", l.Release)}
 	case OnlyOlderPawl:
-		a.Cause, a.Text = "The workers that are up have an older Pawl than this work needs.", "Check the workers, and start a worker with the Pawl that has begun the work."
+		a.Cause, a.Text = "The workers that are up have an older Pawl than this work needs.", "Check the workers, and start a worker with the Pawl version that started "+
+			"the work, or a newer one."
 	}
 	return a
 }
@@ -71,11 +72,11 @@ func (o *Overrun) blocks(now time.Time) bool {
 
 func (o *Overrun) advice() *Advice {
 	run := o.Type + "/" + o.Actor
-	a := &Advice{Act: Inspect, Cause: "A schedule begins no run while an earlier run is open.", Commands: []string{shell.Command("pawl runs show", "", run)}}
+	a := &Advice{Act: Inspect, Cause: "The schedule starts no run while an earlier run is open.", Commands: []string{shell.Command("pawl runs show", "", run)}}
 	if o.Ended {
-		a.Text = "That run has ended. Look at its open undos and children, and repair them."
+		a.Text = "That run ended, but still counts as open. Look at its open undos and children, and repair them."
 	} else {
-		a.Text = "Look at what that run waits for. Send the missing event or repair the run, or else cancel the run, which sends its undos. A backfill makes up for skipped firings."
+		a.Text = "Look at what that run waits for. Send the missing event or repair the run, or else cancel the run, which runs its undos. A backfill starts the skipped firings later."
 		a.Commands = append(a.Commands, shell.Command("pawl runs cancel", "", run))
 	}
 	return a
@@ -109,7 +110,7 @@ func (c *Census) blocked() []*Problem {
 			continue
 		}
 		if g, isOldest := all.join(blockage{Overlap, o.Type}, o.Since); isOldest {
-			g.Name, g.Advice, g.Error = o.Name, o.advice(), fmt.Sprintf("%d firing(s) of a schedule have not begun, since an earlier run is still open", o.Firings)
+			g.Name, g.Advice, g.Error = o.Name, o.advice(), fmt.Sprintf("%d firing(s) of a schedule did not start, because an earlier run is still open", o.Firings)
 		}
 	}
 	for _, g := range all {

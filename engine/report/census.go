@@ -93,7 +93,7 @@ type Queue struct {
 func (c *Census) AddUnwoken(typ string, runs int, since time.Time) {
 	i := slices.IndexFunc(c.Queues, func(q Queue) bool { return q.Type == typ && q.Stop.State == Overload })
 	if i < 0 {
-		why := "its runs wait on disk, since their workers or the engine do not keep up"
+		why := "its runs wait on disk, because their workers or the engine do not keep up"
 		i, c.Queues = len(c.Queues), append(c.Queues, Queue{Type: typ, Stop: Stop{State: Overload}, Why: why, Since: since})
 	}
 	q := &c.Queues[i]

@@ -25,7 +25,7 @@ func (c *Census) countDeaths(out *Problems) {
 	groups := map[string]*Problem{}
 	for i := range c.Calls {
 		if x := c.Calls[i]; x.suspect() {
-			x.Error = &engine.Failure{Message: "its process has died while it ran"}
+			x.Error = &engine.Failure{Message: "its process died while it ran"}
 			g := x.join(groups, x.Since)
 			g.Deaths = max(g.Deaths, x.Lost)
 		}
@@ -44,7 +44,7 @@ func (c *Census) countDeaths(out *Problems) {
 func (p *Problems) DeathsText() string {
 	var names []string
 	for _, g := range p.Suspects[:min(len(p.Suspects), 3)] {
-		names = append(names, fmt.Sprintf("%s/%s %s (%s) has run during %d deaths", g.Type, g.Actor, wording.Method(g.Method), g.ID, g.Deaths))
+		names = append(names, fmt.Sprintf("%s/%s %s (%s) was running during %d crashes", g.Type, g.Actor, wording.Method(g.Method), g.ID, g.Deaths))
 	}
 	if names == nil {
 		return fmt.Sprintf("processes keep dying, %d times in the last 10 minutes, and no request is a suspect: read their logs", p.Deaths)

@@ -119,7 +119,7 @@ func TestMergedSummaryCountsAllRuns(t *testing.T) {
 		return Releases{Items: []Release{{Version: "v2"}, r}}
 	}
 	all := merged[Releases](t, engine.SubjectReleases, part(0), part(1)).Items
-	const want = `v1 is still needed by 60 runs, which differ at "charge 0-0", "charge 0-1", "charge 0-10"`
+	const want = `v1 is still needed by 60 runs, which do not match other releases at "charge 0-0", "charge 0-1", "charge 0-10"`
 	if r := all[1]; len(all) != 2 || r.Runs != 60 || len(r.NeededBy) != mostNeeds || r.Summary != want {
 		t.Errorf("%+v", all)
 	}

@@ -10,7 +10,7 @@ func (x *Call) adviseOnHost() *Advice {
 		return lack.advice()
 	}
 	a := &Advice{
-		Act: Deploy, Cause: "The workers of this type lack the method, as after a rollback. All later requests to the same actors wait too.",
+		Act: Deploy, Cause: "The workers of this type do not have the method, for example after a rollback. All later requests to the same actors wait too.",
 		Text: "Deploy a release that has the method, which may be empty. Or cancel the waiting requests, whose work is then not done.",
 	}
 	if lack.FiresAgain {

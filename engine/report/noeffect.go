@@ -9,7 +9,7 @@ import (
 
 // An action whose tries have all ended as not done, as with status 429, is not in doubt when its attempts are used up.
 
-const causeWithoutEffect = "The attempts of an action are used up, and no try has had an effect."
+const causeWithoutEffect = "An action used up its attempts, and none of them had an effect."
 
 func hadNoEffect(f *engine.Failure) bool {
 	isOfAction := strings.Contains(f.Text(), "give up the action ") // the attempts of a workflow can be used up too
@@ -17,7 +17,7 @@ func hadNoEffect(f *engine.Failure) bool {
 }
 
 func adviseWithoutEffect() *Advice {
-	return &Advice{Act: Resume, Cause: causeWithoutEffect, Text: "Remove the cause, and resume. Pawl then tries the action again."}
+	return &Advice{Act: Resume, Cause: causeWithoutEffect, Text: "Fix the cause, and resume. Pawl then retries the action."}
 }
 
 func (a *Advice) deniesEffect() bool { return a != nil && a.Cause == causeWithoutEffect }

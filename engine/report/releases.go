@@ -84,12 +84,12 @@ func (r *Release) Summarize() {
 			seen[n.Step], steps = true, append(steps, fmt.Sprintf("%q", n.Step))
 		}
 	}
-	name, subject, at := r.Version, fmt.Sprintf("%d runs, which differ", runs), " at their start"
+	name, subject, at := r.Version, fmt.Sprintf("%d runs, which do not match other releases", runs), " at their start"
 	if name == "" {
 		name = "the code without a version"
 	}
 	if runs == 1 {
-		subject, at = "1 run, which differs", " at its start"
+		subject, at = "1 run, which does not match other releases", " at its start"
 	}
 	if steps != nil {
 		at = " at " + strings.Join(steps, ", ")

@@ -35,7 +35,7 @@ func (c *checker) checkObject(s *Shape, v *value) *misfit {
 			continue
 		}
 		if i := slices.IndexFunc(unlisted, func(given string) bool { return resembles(given, name) }); i >= 0 {
-			return because("there is no such member: did you mean %q?", name).at(memberStep(unlisted[i]))
+			return because("there is no such field: did you mean %q?", name).at(memberStep(unlisted[i]))
 		}
 	}
 	for _, name := range s.required {
@@ -44,7 +44,7 @@ func (c *checker) checkObject(s *Shape, v *value) *misfit {
 		}
 	}
 	if guess && v == c.root && len(unlisted) == len(v.names) {
-		return because("there is no such member: want one of %q", s.names).at(memberStep(unlisted[0]))
+		return because("there is no such field: want one of %q", s.names).at(memberStep(unlisted[0]))
 	}
 	return s.checkRange(strconv.Itoa(len(v.names)), "minProperties", "maxProperties", " members")
 }
@@ -54,7 +54,7 @@ func beside(unlisted []string) string {
 	if len(unlisted) != 1 {
 		return ""
 	}
-	return fmt.Sprintf(", and there is no member %q", brief(unlisted[0]))
+	return fmt.Sprintf(", and there is no field %q", brief(unlisted[0]))
 }
 
 // listedName returns the property that a member stands for, or else the member's own name.

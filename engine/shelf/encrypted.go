@@ -51,7 +51,7 @@ func (e *Encrypted) DataKey() *encryption.DataKey { return e.key.Load() }
 // Use sets the data key, which is that of the log, before Take. Its error says that the files have another one.
 func (e *Encrypted) Use(key *encryption.DataKey) error {
 	if !e.key.CompareAndSwap(nil, key) && e.key.Load() != key {
-		return errors.New("the saved state has another data key than the log, so one of them belongs to another installation: check the URL")
+		return errors.New("the saved state has a different data key than the log, so one of them belongs to another installation: check the URL")
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func (e *Encrypted) encrypt(changes []Change) (out []Change, err error) {
 		size, isOwn := e.sizes[id]
 		switch {
 		case c.Cells != nil:
-			return nil, errors.New("encrypted data have no readable copy")
+			return nil, errors.New("encrypted data has no readable copy")
 		case c.Data != nil && !isOwn:
 			return nil, fmt.Errorf("append to the file %s: it is removed, or belongs to an earlier tenure, so its key stream may be used", c.ID)
 		case c.Data != nil:

@@ -49,7 +49,7 @@ func repeat[T any](ctx context.Context, p *patient, call func() (T, error)) (T, 
 		}
 		last := p.warned.Load()
 		if (last == nil || time.Since(*last) > time.Minute) && p.warned.CompareAndSwap(last, new(time.Now())) {
-			p.log.Warn("waiting for the system that has the saved state; actors that are in memory continue", "error", err)
+			p.log.Warn("waiting for the server that stores the saved state; actors that are in memory continue", "error", err)
 		}
 	}
 }

@@ -80,7 +80,7 @@ func (l *Log) checkGap(h core.Head) error {
 	case verdict != core.Counts:
 		return nil
 	case h.Kind == core.Claim && l.damage.skipped && h.Tenure != l.w.Mine():
-		return fmt.Errorf("%w at place %d, and another keeper has continued since: if that one does not run, put the record back, or use pawl restore", ErrDamaged, *l.cfg.Damaged)
+		return fmt.Errorf("%w at place %d, and another leader continued after it: if that leader is not running, put the record back, or use pawl restore", ErrDamaged, *l.cfg.Damaged)
 	}
 	l.damage = damage{} // the frames are complete up to this one, or this process has claimed
 	return nil

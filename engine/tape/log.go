@@ -59,7 +59,7 @@ func (c Config) filled() Config {
 }
 
 // ErrDeposed is the error of a keeper whose tenure is over.
-var ErrDeposed = errors.New("another process keeps the log now")
+var ErrDeposed = errors.New("another process writes the log now")
 
 // Log is one process's part in a log on a tape. It reads what others write, and, once a claim of its own
 // counts, it is the keeper: then entries are appended to it. All methods may be called concurrently.
@@ -167,7 +167,7 @@ func openLog(ctx context.Context, t Tape, m Mark, c Config) (*Log, error) {
 	return l, nil
 }
 
-const restoreAdvice = "put back a copy of the state that fits the log, or fill an empty engine with pawl restore"
+const restoreAdvice = "put back a copy of the state that matches the log, or fill an empty engine with pawl restore"
 
 var (
 	// ErrAway is matched when the system below does not answer now.

@@ -32,7 +32,7 @@ func (l *Log) warnIfSlow(made time.Time) {
 		return
 	}
 	l.warnedSlow = time.Now()
-	l.cfg.Logger.Warn("a commit took longer than the keeper's lease, and callers get no answers while commits are so slow",
+	l.cfg.Logger.Warn("a commit took longer than the leader's lease, and callers get no answers while commits are so slow",
 		"commit", took.Round(time.Millisecond), "lease", l.cfg.Lease, "remedy", SlowAdvice(took))
 }
 

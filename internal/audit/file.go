@@ -37,7 +37,7 @@ func Leave(dir string, a *Act) error {
 func Collect(ctx context.Context, s engine.Session, dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return fmt.Errorf("look for acts: %w", err)
+		return fmt.Errorf("look for audit entries: %w", err)
 	}
 	for _, e := range entries {
 		id, ok := strings.CutPrefix(e.Name(), FilePrefix)

@@ -23,7 +23,7 @@ type Query struct {
 }
 
 // ErrCursor is the error for a cursor that no list has returned.
-var ErrCursor = errors.New("the cursor does not come from a list of acts")
+var ErrCursor = errors.New("the cursor does not come from a list of audit entries")
 
 func (q *Query) selects(a *Act) bool {
 	user, _, _ := strings.Cut(a.Person, "@")

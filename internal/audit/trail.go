@@ -63,7 +63,7 @@ func Get(ctx context.Context, s engine.Session, id string) (*Act, error) {
 			return a, nil
 		}
 	}
-	return nil, &engine.Error{Code: engine.ErrNotFound, Err: errors.New("the audit trail has no act with this id")}
+	return nil, &engine.Error{Code: engine.ErrNotFound, Err: errors.New("the audit trail has no entry with this id")}
 }
 
 // Forget applies [Act.Mask] to all acts that name an actor.

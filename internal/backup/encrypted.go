@@ -42,7 +42,7 @@ func (c *Copy) Unlock(keys *encryption.Keys) error {
 		return fmt.Errorf("copy %s: %w", c.Name, err)
 	}
 	if _, err := key.Open(nil, c.Seal, c.sealed()); err != nil {
-		return fmt.Errorf("copy %s: its file %s is damaged: %w; take another copy", c.Name, c.path(), err)
+		return fmt.Errorf("copy %s: its file %s is damaged: %w; restore a different backup", c.Name, c.path(), err)
 	}
 	c.key = key
 	return nil

@@ -58,7 +58,7 @@ func read(dir, name string) (*Copy, error) {
 		return nil, fmt.Errorf("read %s: %w", c.path(), err)
 	}
 	if c.Version != plainVersion && c.Version != encryptedVersion {
-		return nil, fmt.Errorf("read %s: its format is version %d, this program knows up to %d: take a newer one", c.path(), c.Version, encryptedVersion)
+		return nil, fmt.Errorf("read %s: its format is version %d, and this program reads up to %d: use a newer Pawl", c.path(), c.Version, encryptedVersion)
 	}
 	return c, nil
 }
@@ -127,7 +127,7 @@ func (c *Copy) part(z *zstd.Decoder, p Part) ([]byte, error) {
 	}
 	packed, err := os.ReadFile(c.partPath(p))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("its part %s is missing: take another copy", c.partPath(p))
+		return nil, fmt.Errorf("its part %s is missing: restore a different backup", c.partPath(p))
 	}
 	if err != nil {
 		return nil, err
@@ -137,10 +137,10 @@ func (c *Copy) part(z *zstd.Decoder, p Part) ([]byte, error) {
 		b, err = z.DecodeAll(packed, nil)
 	}
 	if err == nil && c.digest(b) != p.SHA256 {
-		err = errors.New("its checksum is another")
+		err = errors.New("its checksum is wrong")
 	}
 	if err != nil {
-		return nil, fmt.Errorf("its part %s is damaged: %w; take another copy", c.partPath(p), err)
+		return nil, fmt.Errorf("its part %s is damaged: %w; restore a different backup", c.partPath(p), err)
 	}
 	return b, nil
 }

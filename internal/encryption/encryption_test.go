@@ -123,7 +123,7 @@ func TestRotation(t *testing.T) {
 	if !must(keeper.Rewrap(key)) || must(keeper.Rewrap(key)) || !must(keeper.IsFirst(key)) {
 		t.Error("the key is not rotated exactly once")
 	}
-	if _, err := keysOf(&oldKey).Unwrap(key.Wrapped()); !isKeyError(err, "another key") {
+	if _, err := keysOf(&oldKey).Unwrap(key.Wrapped()); !isKeyError(err, "a different key") {
 		t.Errorf("the old key alone: %v", err)
 	}
 	if _, err := must(keysOf(&newKey).Unwrap(key.Wrapped())).Open(nil, staleKey.Seal(nil, nil, nil), nil); err != nil {

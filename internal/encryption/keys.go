@@ -67,7 +67,7 @@ func (k *Keys) UnwrapCopy(wrapped []byte) (*DataKey, error) {
 	}
 	w := new(wrapping(wrapped))
 	if k == nil {
-		return nil, keyError("the data are encrypted, and no key is given: put the key with the id %s into %s, or name its file with %s", w.keyID(), Variable, FileParameter)
+		return nil, keyError("the data is encrypted, and no key is given: put the key with the id %s into %s, or name its file with %s", w.keyID(), Variable, FileParameter)
 	}
 	k.mu.Lock()
 	known := k.known[w.dataID()]
@@ -87,7 +87,7 @@ func (k *Keys) UnwrapCopy(wrapped []byte) (*DataKey, error) {
 
 // orderAdvice leaves the order to the user, since only the user knows which key is the newer one. Other shards and applications may
 // have the same file, so either order can undo a rotation.
-const orderAdvice = "If you have retired that key or are replacing it, add it at the end. Otherwise put it first, since the keeper rotates the data to its first key"
+const orderAdvice = "If you have retired that key or are replacing it, add it at the end. Otherwise put it first, because the leader rotates the data to its first key"
 
 func (k *Keys) unwrap(w *wrapping) (*secret, error) {
 	list, err := k.present()
@@ -104,7 +104,7 @@ func (k *Keys) unwrap(w *wrapping) (*secret, error) {
 	if slices.Contains(ids, w.keyID()) {
 		return nil, keyError("the key %s is in %s, and the data key that it wraps was altered: put back an intact copy of the data", w.keyID(), k.source)
 	}
-	return nil, &KeyError{fmt.Sprintf("%v: they need the key with the id %s, and %s has %s", ErrOtherKey, w.keyID(), k.source, strings.Join(ids, ", ")), ErrOtherKey}
+	return nil, &KeyError{fmt.Sprintf("%v: it needs the key with the id %s, and %s has %s", ErrOtherKey, w.keyID(), k.source, strings.Join(ids, ", ")), ErrOtherKey}
 }
 
 // IsFirst reports whether the first key wraps a data key. The error says that none of the present keys does.
@@ -139,5 +139,5 @@ func (k *Keys) find(d *DataKey) (list []*secret, position int, err error) {
 
 // Unexpected returns the error for data that are not encrypted although there are keys.
 func (k *Keys) Unexpected() error {
-	return keyError("the data are not encrypted, and %s gives a key: start without the key, or move the data into an empty engine with pawl backup and pawl restore", k.source)
+	return keyError("the data is not encrypted, and %s gives a key: start without the key, or move the data into an empty engine with pawl backup and pawl restore", k.source)
 }

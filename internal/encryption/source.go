@@ -98,7 +98,7 @@ type KeyError struct {
 }
 
 // ErrOtherKey is matched when UnwrapCopy needs a key that the user's keys lack.
-var ErrOtherKey = errors.New("the data are encrypted with another key")
+var ErrOtherKey = errors.New("the data is encrypted with a different key")
 
 func (e *KeyError) Unwrap() error { return e.kind }
 

@@ -35,7 +35,7 @@ type Feed struct {
 func Open(ctx context.Context, db *sql.DB) (*Feed, error) {
 	f := &Feed{db: db}
 	if err := db.QueryRowContext(ctx, listKeys).Scan(&f.older); err != nil {
-		return nil, fmt.Errorf("read the outbox, whose table pawl database create makes: %w", err)
+		return nil, fmt.Errorf("read the outbox table (`pawl database create` creates it): %w", err)
 	}
 	return f, nil
 }
@@ -77,7 +77,7 @@ func (r *Row) Send(ctx context.Context, client *dispatch.Component) error {
 func (r *Row) send(ctx context.Context, client *dispatch.Component) error {
 	var members map[string]string
 	if err := json.Unmarshal(r.labels, &members); err != nil {
-		return fmt.Errorf("its labels are no object of strings: %w", err)
+		return fmt.Errorf("its labels are not a JSON object of strings: %w", err)
 	}
 	if r.Method == offerMethod {
 		return client.Offer(ctx, dispatch.Offer{Offer: engine.Offer{Actor: r.To, Name: members["name"], Key: cmp.Or(members["key"], r.key), Value: r.input}})

@@ -109,7 +109,7 @@ func (a *announcer) send(name string, c *cause, problems *report.Problems, now t
 	}
 	c.Pause = min(2*max(c.Pause, a.Interval), longestPause)
 	c.Retry, c.Short = time.Now().Add(c.Pause), c.Short || errors.Is(err, errTooLarge)
-	a.Logger.Warn("the webhook has failed, and is tried again", "cause", n.Cause, "in", c.Pause, "error", err)
+	a.Logger.Warn("the webhook failed, and will be retried", "cause", n.Cause, "in", c.Pause, "error", err)
 	return nil
 }
 

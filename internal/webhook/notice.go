@@ -113,7 +113,7 @@ func (n *Notice) sentence(r room) string {
 // A redirect would turn the POST into a GET, whose success says nothing.
 var client = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 
-var errTooLarge = errors.New("send the notice: the receiver answers 413, so the next try is shorter")
+var errTooLarge = errors.New("send the notice: the receiver answers 413, so the next attempt is shorter")
 
 // post sends a notice. Its error does not have the URL.
 func (a *announcer) post(n *Notice) error {

@@ -135,7 +135,7 @@ func (n *Notice) troubleSentence() string {
 		return action + " no longer keeps failing"
 	}
 	if n.Event == eventGivenUp {
-		return fmt.Sprintf("%s is no longer tried, and %d run(s) or call(s) are parked\nThey wait for an operator. pawl problems", action, n.Count)
+		return fmt.Sprintf("%s is no longer retried, and %d run(s) or call(s) are parked\nThey wait for an operator. pawl problems", action, n.Count)
 	}
 	where := plain(n.Example)
 	if n.Count > 1 {
@@ -144,5 +144,5 @@ func (n *Notice) troubleSentence() string {
 	if n.Held > 0 {
 		where += fmt.Sprintf(", with %d request(s) waiting", n.Held)
 	}
-	return fmt.Sprintf("%s keeps failing in %s: %s\nPawl goes on trying. pawl problems", action, where, plain(n.Error))
+	return fmt.Sprintf("%s keeps failing in %s: %s\nPawl keeps retrying. pawl problems", action, where, plain(n.Error))
 }

@@ -45,7 +45,7 @@ const longestPause = time.Minute
 // Check returns an error unless a text is empty, or a URL of HTTP. The error does not have the text, which is often a secret.
 func Check(text string) error {
 	if u, err := url.Parse(text); text != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "") {
-		return errors.New(Variable + " is no URL that begins with https:// or http://")
+		return errors.New(Variable + " is not a URL that begins with https:// or http://")
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func (cfg *Config) watch(ctx context.Context, eng engine.Engine) error {
 			wait = cfg.Interval
 		} else if ctx.Err() == nil {
 			wait = min(2*wait, longestPause)
-			cfg.Logger.Warn("the webhook has failed, and is tried again", "in", wait, "error", err)
+			cfg.Logger.Warn("the webhook failed, and will be retried", "in", wait, "error", err)
 		}
 	}
 	return nil

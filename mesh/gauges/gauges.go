@@ -31,7 +31,7 @@ func New(node *mesh.Node) prometheus.Collector {
 		return d
 	}
 	c.sent = desc("messages_sent_total", "Casts and calls that have left their sender, to this node or another.")
-	c.handled = desc("messages_handled_total", "Messages that an actor of this node has begun.")
+	c.handled = desc("messages_handled_total", "Messages that an actor of this node started to handle.")
 	c.refused = desc("messages_refused_total", "Messages that have reached this node and were refused.", "reason")
 	c.dropped = desc("messages_dropped_total", "Messages that this node has dropped on their way or in a mailbox.", "reason")
 	c.elsewhere = desc("casts_refused_elsewhere_total", "Casts of this node that other nodes report as refused.", "reason")
@@ -42,9 +42,9 @@ func New(node *mesh.Node) prometheus.Collector {
 	c.actors = desc("actors", "Actors of this node.")
 	c.waiting = desc("waiting_messages", "Messages in the mailboxes of this node's actors.")
 	c.pending = desc("pending_calls", "Calls that wait for another node or for a ReplyTo.")
-	c.members = desc("members", "Members that this node knows, including itself.")
-	c.reachable = desc("peer_reachable", "1 for a member, or 0 after three failed dials in a row.", "peer")
-	c.queued = desc("peer_queued_bytes", "Bytes that wait to be written to a member.", "peer")
+	c.members = desc("members", "Nodes that this node knows, including itself.")
+	c.reachable = desc("peer_reachable", "1 for a reachable node, or 0 after three failed dials in a row.", "peer")
+	c.queued = desc("peer_queued_bytes", "Bytes that wait to be written to a node.", "peer")
 	return c
 }
 

@@ -45,7 +45,7 @@ func (t *teller) tell(n *memberlist.Node) {
 	}
 	now, err := parseMeta(n.Meta)
 	if err != nil {
-		t.log.Warn("a member of the gossip is no node of the mesh", "peer", n.Name, "at", n.Address(), "err", err)
+		t.log.Warn("a process in the gossip cluster is not a node of the mesh", "peer", n.Name, "at", n.Address(), "err", err)
 		return
 	}
 	now.gossip = n.Address()
@@ -132,7 +132,7 @@ func (t *teller) MergeRemoteState([]byte, bool) {}
 // added after the address.
 const metaVersion = 1
 
-var errMeta = errors.New("its metadata are not of this version of the mesh")
+var errMeta = errors.New("its metadata is not from this version of the mesh")
 
 func appendMeta(b []byte, self mesh.Member) []byte {
 	b = append(b, metaVersion)

@@ -107,7 +107,7 @@ func (c *conn) takeStatus(q *Queue, body []byte) error {
 	case one == nil: // it was given up, or is none of this host's
 		return nil
 	case one.queue != q:
-		return fmt.Errorf("%w: of queue %s to a question about %s", wire.ErrStatus, q.cfg.Name, one.queue.cfg.Name)
+		return fmt.Errorf("%w: of queue %s to a query about %s", wire.ErrStatus, q.cfg.Name, one.queue.cfg.Name)
 	case m.Version != wire.StatusVersion:
 		one.answer <- answer{err: fmt.Errorf("it tells its status in version %d, this host reads version %d: bring both to the same release", m.Version, wire.StatusVersion)}
 		return nil

@@ -77,7 +77,8 @@ type ForeignError struct {
 }
 
 func (e *ForeignError) Error() string {
-	return fmt.Sprintf("the files are those of host %d, and this is host %d: give it its own directory back. If they are a copy that this host is to begin with, remove %s from it: then it promises nothing before it has caught up with the source",
+	return fmt.Sprintf("the files belong to host %d, and this is host %d: give it its own directory back. If they are a copy that this host is to begin with, "+
+		"remove %s from it: then it promises nothing before it has caught up with the source",
 		e.Host, e.Self, promisesName)
 }
 

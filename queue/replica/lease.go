@@ -17,7 +17,8 @@ type LeaseError struct {
 }
 
 func (e *LeaseError) Error() string {
-	return fmt.Sprintf("the source of queue %s has not heard as many hosts as must hold an entry, %d with itself, for %v: nothing was appended. It goes on when they are heard again; if another host has taken over, append there",
+	return fmt.Sprintf("the source of queue %s needs %d hosts, including itself, and too few have answered for %v: nothing was appended. "+
+		"It continues when they answer again; if another host took over, append there",
 		e.Queue, e.Need, e.After)
 }
 

@@ -58,7 +58,7 @@ func (l *link) stand(c *conn) {
 	l.mu.up = c
 	l.mu.heard, l.mu.why = time.Now(), ""
 	l.step(core.LinkUp{Conn: c.id})
-	l.h.tell.tell(Event{Kind: EventUp, Peer: c.peer, Text: "a connection stands"})
+	l.h.tell.tell(Event{Kind: EventUp, Peer: c.peer, Text: "a connection is established"})
 	l.h.sharing.greet(c)
 	l.h.owned.Go(c.write)
 	l.h.owned.Go(c.read)

@@ -105,7 +105,8 @@ func (m *membership) admits(addresses []string) error {
 	if !moved && len(addresses) == len(m.Addresses) {
 		return nil
 	}
-	return fmt.Errorf("the data belong to the hosts %s, not %s: start with the stored list. A new address takes the place of the old one. To change the number of hosts, make a backup and restore it into new directories",
+	return fmt.Errorf("the data belongs to the hosts %s, not %s: start with the stored list. A new address takes the place of the old one. "+
+		"To change the number of hosts, make a backup and restore it into new directories",
 		strings.Join(m.Addresses, ","), strings.Join(addresses, ","))
 }
 

@@ -27,7 +27,7 @@ func (q *Queue) takeBackEnd() error {
 		return fail(err)
 	}
 	first := p.block.First()
-	reason := fmt.Sprintf("cycle %d goes on at the source, and had ended here: its last batch is cut off with its end, and appended again", last.Cycle())
+	reason := fmt.Sprintf("cycle %d continues at the source, and had ended here: its last batch is cut off with its end, and appended again", last.Cycle())
 	err = q.takeOut(first, reason, func() error { return q.chain.cut(first - 1) })
 	if q.mu.fail != nil {
 		return fail(err)

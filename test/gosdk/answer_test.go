@@ -56,9 +56,9 @@ func TestAnswerByLink(t *testing.T) {
 	}{
 		{"GET", link, "", 200, "verdict for petition &lt;b&gt;"},
 		{"GET", link + "%3C/textarea%3E", "", 200, "true}&lt;/textarea"},
-		{"GET", "/answers/0-0", "", 404, "no question"},
+		{"GET", "/answers/0-0", "", 404, "nothing is waiting for the event"},
 		{"PUT", link, "", 405, ""},
-		{"POST", link, `{"okk":true}`, 400, "okk: there is no such member"},
+		{"POST", link, `{"okk":true}`, 400, "okk: there is no such field"},
 		{"POST", link, `{}`, 400, "want at least 1 members"},
 		{"POST", link, `{"ok":true,"cents":12.50}`, 400, "cents: want an integer or null, not 12.50"},
 		{"POST", link, "answer=" + url.QueryEscape(`{"ok":true,"by":"ann"}`), 200, "is recorded"},

@@ -51,7 +51,7 @@ func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
 					w.Advance(10 * day)
 					wantCanceled(w, run, 1)
 					s.want(w, "pay", "server", "delete", "-pay")
-					wantReports(w, `the action "ship" may have happened`)
+					wantReports(w, `the action "ship" may have taken effect`)
 				}, callBeforePark(&beforePark))
 			})
 		}

@@ -99,7 +99,7 @@ func TestACleanUpThatACanceledRunCannotReachIsReported(t *testing.T) {
 				cancel(w, run)
 				wantCanceled(w, run, 1)
 				s.want(w, "pay", "server", "-pay")
-				wantReports(w, `(panic: a typo). Its undos are sent, but these steps have none: the action "server" has happened`)
+				wantReports(w, `(panic: a typo). Pawl runs its undos, but these steps have none: the action "server" took effect`)
 			})
 		})
 	}
@@ -161,7 +161,7 @@ func TestAnActionWithoutAnUndoThatACancelCutsOffIsReported(t *testing.T) {
 				w.Advance(time.Minute)
 				wantNoError(w, run.Cancel(w.Context(), "enough"))
 				wantCanceled(w, run, 1)
-				wantReports(w, `the action "create" may have happened`)
+				wantReports(w, `the action "create" may have taken effect`)
 			})
 		})
 	}

@@ -123,7 +123,7 @@ func TestTheAdviceForCodeThatIsNotDeterministic(t *testing.T) {
 		wantParked(w, run, "and then resume the run with --accept recorded")
 		v1.Drain()
 		deploy(w, "v2", inEdition(edition, o, "a:now ?go sleep:a"))
-		wantParked(w, run, "No code fits a recorded input with the machine's time")
+		wantParked(w, run, "If the recorded input has the machine's time")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 2, "done")
 		o.want(w, "1")

@@ -147,7 +147,7 @@ func (*errand) Request(ctx context.Context, _ int) (int, error) {
 
 func TestCheckFindsTypesWithoutState(t *testing.T) {
 	for where, m := range map[string]func(*errand, context.Context, int) (int, error){
-		"the subscription": (*errand).Listen, "the step after a question": (*errand).Request,
+		"the subscription": (*errand).Listen, "the step after a wait for an event": (*errand).Request,
 	} {
 		t.Run(where, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {

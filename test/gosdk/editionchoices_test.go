@@ -130,7 +130,7 @@ func TestARedoIsNotPlannedWithoutTheAnswerOfTheDeployedCode(t *testing.T) {
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		hangs.Store(true)
-		if _, err := w.Admin().PlanRedo(w.Context(), run.ID(), "collect"); err == nil || !strings.Contains(err.Error(), "has not answered") {
+		if _, err := w.Admin().PlanRedo(w.Context(), run.ID(), "collect"); err == nil || !strings.Contains(err.Error(), "did not report within") {
 			w.Errorf("the plan gives %v", err)
 		}
 		hangs.Store(false)

@@ -130,7 +130,7 @@ func TestASuccessWithAnActionInDoubtIsReported(t *testing.T) {
 			})
 		})
 		wantResult(w, aFlow.Start(w.Context(), "a", 0), 1, "done")
-		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(reports[0].Why, `the action "tip" may have happened`) {
+		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(reports[0].Why, `the action "tip" may have taken effect`) {
 			w.Errorf("the reports are %v", reports)
 		}
 	})

@@ -83,8 +83,8 @@ func TestAnUnaskedStartThatIsDroppedLeavesAReport(t *testing.T) {
 		edition, first, second int
 		why                    []string
 	}{
-		"an ended run":                    {3, 0, 0, []string{"has ended"}},
-		"another input":                   {3, 5, 6, []string{"another input"}},
+		"an ended run":                    {3, 0, 0, []string{"had already ended"}},
+		"another input":                   {3, 5, 6, []string{"a different input"}},
 		"an open run with the same input": {3, 5, 5, nil},
 		"edition 2":                       {2, 0, 1, nil},
 	} {
@@ -123,7 +123,7 @@ func TestAWorkflowLearnsWhetherItsStartHasBegunHoweverLate(t *testing.T) {
 			prompt := aFlow.Start(w.Context(), "prompt", 0)
 			wantDroppedStarts(w)
 			late := aFlow.Start(w.Context(), "late", 31)
-			wantDroppedStarts(w, "another input")
+			wantDroppedStarts(w, "a different input")
 			wantResult(w, prompt, 2, "false")
 			aChild.Start(w.Context(), "c", 0, pawl.NewRun("a later run"))
 			wantResult(w, first, 31, "true")
@@ -204,7 +204,7 @@ func TestAMethodStartsOneIDTwice(t *testing.T) {
 				pawl.Register[packer](app)
 			})
 			wantNoError(w, pawl.Tell(w.Context(), pawl.Actor[*packer]("p"), (*packer).Pack, immediately))
-			wantDroppedStarts(w, "another input")
+			wantDroppedStarts(w, "a different input")
 			wantResult(w, aChild.Attach(w.Context(), "c"), 1, "5")
 		})
 	}

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	wireIsReported = `the action "wire" has happened`
-	chainIsStopped = "its step on purse/ann stays, and its step on purse/bob has failed"
+	wireIsReported = `the action "wire" took effect`
+	chainIsStopped = "its step on purse/ann took effect, but its step on purse/bob failed"
 )
 
 func wireMoney(ctx context.Context, opts ...pawl.ActOption) error {
@@ -58,12 +58,12 @@ func TestAnActionWhoseMethodDiscardsWritesIsReported(t *testing.T) {
 		"no write, and retries": {func(ctx context.Context, _ *purse) error {
 			return errors.Join(wireMoney(ctx), pawl.RetryAfter(errPurseDeclined, time.Hour))
 		}, nil},
-		"cut off": {func(ctx context.Context, p *purse) error { p.add(ctx, -100); return hangingAction(ctx) }, []string{`the action "mail" may have happened`}},
+		"cut off": {func(ctx context.Context, p *purse) error { p.add(ctx, -100); return hangingAction(ctx) }, []string{`the action "mail" may have taken effect`}},
 		"call with Once": {func(ctx context.Context, p *purse) error {
 			p.add(ctx, -100)
 			_, err := pawl.Call(ctx, bobsPurse, (*purse).Do, "", pawl.Once("credit"))
 			return errors.Join(err, errPurseDeclined)
-		}, []string{"the call of Do has succeeded"}},
+		}, []string{"the call of Do succeeded"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withPurses(t, 3, func(w *purses) {
@@ -124,7 +124,7 @@ func TestAParkedTellIsReportedWhenItIsSkipped(t *testing.T) {
 func TestAnEndWithoutAHostIsReported(t *testing.T) {
 	for text, script := range map[string]func(context.Context, *purse) error{
 		wireIsReported: debitWireAnd(hangingMail),
-		"its first action, if it has one, may have happened": func(ctx context.Context, p *purse) error { p.add(ctx, -100); return hangingAction(ctx) },
+		"its first action, if it has one, may have taken effect": func(ctx context.Context, p *purse) error { p.add(ctx, -100); return hangingAction(ctx) },
 	} {
 		withPurses(t, 3, func(w *purses) {
 			w.scripts["pay"] = script
@@ -200,7 +200,7 @@ func TestACanceledEndlessLoopLeavesNoReport(t *testing.T) {
 }
 
 func TestWritesThatACallBackHasHadRecordedAreReported(t *testing.T) {
-	const text = "the call back to Do has had the writes on purse/ann recorded"
+	const text = "the call back to Do saved the writes on purse/ann"
 	for name, x := range map[string]struct {
 		callBack func(*purse, context.Context, string) (int, error)
 		ends     []error // of the shop, in each attempt
@@ -208,7 +208,7 @@ func TestWritesThatACallBackHasHadRecordedAreReported(t *testing.T) {
 		reports  []string
 	}{
 		"refusal":   {(*purse).Do, []error{errPurseDeclined}, -100, []string{text}},
-		"retry":     {(*purse).Do, []error{errors.New("busy"), nil}, -200, []string{"has since run again on top of those writes"}},
+		"retry":     {(*purse).Do, []error{errors.New("busy"), nil}, -200, []string{"then ran again on top of those writes"}},
 		"success":   {(*purse).Do, []error{nil}, -100, nil},
 		"read-only": {(*purse).Peek, []error{errPurseDeclined}, 0, nil},
 	} {
@@ -289,7 +289,7 @@ func TestEditions1And2OnlyLogAMethodThatIsPartlyDone(t *testing.T) {
 		for line := range lines {
 			all += line
 		}
-		if !strings.Contains(all, "a method is partly done") || !strings.Contains(all, `wire\" has happened`) {
+		if !strings.Contains(all, "a method is partly done") || !strings.Contains(all, `wire\" took effect`) {
 			t.Errorf("edition %d logs %q", edition, all)
 		}
 	}

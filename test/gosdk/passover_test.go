@@ -102,7 +102,7 @@ func TestALoopThatIsPassedOverEnds(t *testing.T) {
 		wantNoError(w, run.Cancel(w.Context(), "enough"))
 		wantCanceled(w, run, 1)
 		s.want(w, "lock")
-		wantReports(w, `the action "lock" has happened`)
+		wantReports(w, `the action "lock" took effect`)
 	})
 }
 
@@ -127,7 +127,7 @@ func TestAnOutcomeFromAnEmptyResultDoesNotCount(t *testing.T) {
 				released.Store(true)
 				wantNoError(w, run.Cancel(w.Context(), "enough"))
 				wantCanceled(w, run, 1)
-				wantReports(w, `the action "server" has happened`)
+				wantReports(w, `the action "server" took effect`)
 			})
 		})
 	}

@@ -87,7 +87,7 @@ func TestAdviceNamesNoReleaseOfAFrontEnd(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if advice := report.Advise(in.Request, in.Status, in.LastError).Text; !strings.Contains(advice, "a correction of the release v2") {
+			if advice := report.Advise(in.Request, in.Status, in.LastError).Text; !strings.Contains(advice, "a fixed version of the release v2") {
 				t.Errorf("the advice is %q", advice)
 			}
 		})

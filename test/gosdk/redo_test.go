@@ -237,7 +237,7 @@ func TestRedoIsRefused(t *testing.T) {
 			}
 		}
 		refused("ship", nil, `Its last step is the sleep "nap"`)
-		refused("pay", redo(w, run, "pay", "pay:undo nap:again"), "has changed")
+		refused("pay", redo(w, run, "pay", "pay:undo nap:again"), "changed after its redo was planned")
 		redo(w, run, "pay", "pay#2:undo nap#2:again")
 		s.want(w, "pay")
 		wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "enough"))

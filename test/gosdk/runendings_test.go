@@ -62,7 +62,7 @@ func TestTheFailedFiringsOfAScheduleShareAReport(t *testing.T) {
 		for range 2 {
 			w.Advance(3 * time.Hour)
 			open := parkedNow(w)
-			if len(open) != 1 || !strings.Contains(open[0].Why, "a scheduled run has failed") {
+			if len(open) != 1 || !strings.Contains(open[0].Why, "a scheduled run failed") {
 				w.Fatalf("parked: %+v", open)
 			}
 			wantNoError(w, w.Admin().Skip(w.Context(), open[0].ID))

@@ -203,7 +203,7 @@ func TestAServedEventIsNotReportedAsUnusedAfterARedo(t *testing.T) {
 		redo(w, run, "open", "open:again order:keeps_answer serve:keeps_result close:again")
 		wantNoError(w, run.Cancel(w.Context(), "enough"))
 		w.Advance(time.Hour)
-		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(fmt.Sprint(reports[0].Err), `"serve" has happened`) {
+		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(fmt.Sprint(reports[0].Err), `"serve" took effect`) {
 			w.Errorf("the reports are %+v, want only that of the action", reports)
 		}
 	})

@@ -105,7 +105,7 @@ func TestAfterACrashAnUndoWaitsOutTheTry(t *testing.T) {
 		w.Crash()
 		wantEnd(w, run, pawl.StatusCanceled)
 		o.want(w, "charge", "refund by key")
-		wantReports(w, "a try has got no reply")
+		wantReports(w, "an attempt of the action received no reply")
 	})
 }
 

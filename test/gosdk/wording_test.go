@@ -22,7 +22,7 @@ func TestLogsNameTheWorkflow(t *testing.T) {
 			return "", errors.New("sold out")
 		})
 	})
-	for n, messages := range [][]string{{"a workflow has panicked", "a run is parked"}, {"a run has ended with an error and is parked"}} {
+	for n, messages := range [][]string{{"a workflow has panicked", "a run is parked"}, {"a run ended with an error and is parked"}} {
 		id := []string{"panics", "fails"}[n]
 		aFlow.Start(ctx, id, n)
 		for _, message := range messages {

@@ -308,7 +308,7 @@ func TestCancelOfASuspendedRun(t *testing.T) {
 					}
 					wantSum(w, 11)
 					if name == "try" {
-						wantReports(w, `the action "down" may have happened`)
+						wantReports(w, `the action "down" may have taken effect`)
 					} else if left := w.Pending(); len(left) > 0 {
 						w.Errorf("%v is left", left)
 					}
@@ -381,7 +381,7 @@ func TestReleaseUnderASleepingRun(t *testing.T) {
 		report      string
 	}{
 		"adds":               {steps: "a new b nap c later", done: "a b new c later"},
-		"removes":            {steps: "b nap", done: "a b", report: `the action "a" has happened`},
+		"removes":            {steps: "b nap", done: "a b", report: `the action "a" took effect`},
 		"reorders":           {steps: "c nap b a", done: "a b c"},
 		"renames the sleep":  {steps: "a b nap2 c", done: "a b c"},
 		"removes the sleep":  {steps: "a b c", done: "a b c"},

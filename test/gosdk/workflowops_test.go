@@ -22,7 +22,7 @@ func TestOperatorsAndARunInMemory(t *testing.T) {
 	t.Setenv("PAWL_SUSPEND_AFTER", "2m")
 	for name, act := range map[string]func(*pawltest.World, *pawl.Future[string]){
 		"retry": func(w *pawltest.World, run *pawl.Future[string]) {
-			for _, why := range []string{"waits for paid", "waits for a delegate"} {
+			for _, why := range []string{"waits for paid", "waits for a child"} {
 				wantNoError(w, w.Admin().TryNow(w.Context(), run.ID()))
 				w.Advance(time.Second)
 				wantWhy(w, run, pawl.StatusWaiting, why)
@@ -142,7 +142,7 @@ func TestParkedChildLeavesItsParentWaiting(t *testing.T) {
 			child := aFlow.Attach(w.Context(), "b")
 			wantWhy(w, child, pawl.StatusParked, "bug")
 			w.Crash()
-			wantWhy(w, run, pawl.StatusWaiting, "waits for a delegate")
+			wantWhy(w, run, pawl.StatusWaiting, "waits for a child")
 			want := "canceled"
 			switch buggy = false; act {
 			case "resume":

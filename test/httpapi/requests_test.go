@@ -16,8 +16,8 @@ func TestARequestOrAStartThatDoesNotFitGetsTheReason(t *testing.T) {
 		}
 	}
 	do(202, "POST", "/v1/workflows/sum/a", `"one"`)
-	rejected("GET", "/v1/invocations/sum%2Fa/outcome?wait=30s", "", "has not begun")
-	rejected("POST", "/v1/workflows/sum/b/requests/more", `{"input":"one","value":2}`, "has not begun")
+	rejected("GET", "/v1/invocations/sum%2Fa/outcome?wait=30s", "", "the run did not start")
+	rejected("POST", "/v1/workflows/sum/b/requests/more", `{"input":"one","value":2}`, "the run did not start")
 	do(202, "POST", "/v1/workflows/sum/a", "1")
 	rejected("POST", "/v1/actors/sum/a/requests/more", `"two"`, "want an integer", "Idempotency-Key: k")
 	if got, _ := do(200, "POST", "/v1/actors/sum/a/requests/more", "2", "Idempotency-Key: k"); got != "3" {

@@ -184,7 +184,7 @@ func moves(inv v1.Invocation) bool {
 	case engine.StatusParked, engine.StatusFailed:
 		return false
 	case engine.StatusQueued:
-		return !strings.Contains(inv.Why, "places are taken") // it moves only after the run that has the place
+		return !strings.Contains(inv.Why, "slots are taken") // it moves only after the run that has the place
 	case engine.StatusRetrying:
 		return inv.NextAttempt.Before(soon)
 	case engine.StatusWaiting:

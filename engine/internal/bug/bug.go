@@ -29,7 +29,7 @@ func (p *Panic) Error() string { return fmt.Sprintf("panic: %v", p.Value) }
 // InQuery returns the error of the query that has panicked. Its code lets a method that needs the answer wait for a corrected release.
 func (p *Panic) InQuery(name string) error {
 	return &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf(
-		"a bug in Pawl has failed the query %s (%w). Other work goes on: report the bug with the stack from the log", name, p)}
+		"a bug in Pawl failed the query %s (%w). Other work continues: report the bug with the stack from the log", name, p)}
 }
 
 // Fatal is the error of an engine that a panic has ended.
@@ -41,7 +41,7 @@ type Fatal struct {
 }
 
 func (f *Fatal) Error() string {
-	return fmt.Sprintf("a bug in Pawl has ended the engine during %s (%v): follow docs/operate/engine-bug.md", f.During, f.Panic)
+	return fmt.Sprintf("a bug in Pawl stopped the engine during %s (%v): follow docs/operate/engine-bug.md", f.During, f.Panic)
 }
 
 // Contain returns a list that ends with the error from failed if the given list panics. A panic in the body of the reader's loop continues.

@@ -38,7 +38,7 @@ func (o outages) explain(shard int, since time.Time) bool {
 	return o.away(shard) || time.Since(since) >= heldUpAfter && o.any()
 }
 
-var errAway = &engine.Error{Code: engine.ErrUnavailable, Err: errors.New("it does not answer: its server is away, it has no keeper, or it waits for such a shard")}
+var errAway = &engine.Error{Code: engine.ErrUnavailable, Err: errors.New("it does not answer: its server is unreachable, it has no leader, or it waits for such a shard")}
 
 // unlessAway returns ask, which in a view with gaps ends with errAway rather than wait for an outage.
 func unlessAway[T any](o operator, ask func(context.Context, int) (T, error)) func(context.Context, int) (T, error) {

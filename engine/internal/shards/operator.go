@@ -134,7 +134,7 @@ func (o operator) Ready(ctx context.Context) error {
 	ask := func(ctx context.Context, shard int) (struct{}, error) {
 		err := o.at(shard).Ready(ctx)
 		if errors.Is(err, context.DeadlineExceeded) { // with this code the error names the shard
-			err = &engine.Error{Code: engine.ErrUnavailable, Err: &shardError{"it does not answer: it has no keeper, or its server is away", err}}
+			err = &engine.Error{Code: engine.ErrUnavailable, Err: &shardError{"it does not answer: it has no leader, or its server is unreachable", err}}
 		}
 		return struct{}{}, err
 	}

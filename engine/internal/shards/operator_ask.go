@@ -65,7 +65,7 @@ func failOnPanic(err *error) {
 }
 
 func failMerge(p *bug.Panic) error {
-	slog.Error("shards: a bug in Pawl has failed a query: report it with this stack", "panic", p.Value, "stack", p.Stack)
+	slog.Error("shards: a bug in Pawl failed a query: report it with this stack", "panic", p.Value, "stack", p.Stack)
 	return p.InQuery("of all shards")
 }
 

@@ -85,7 +85,7 @@ type limitTexts struct {
 	away bool // limitsShard has not answered
 }
 
-const limitsAway = "shard 0, which grants the permits of all limits, is away"
+const limitsAway = "shard 0, which grants the permits of all limits, is unreachable"
 
 // find returns the limit of methods and actions with a name, or nil.
 func (t *limitTexts) find(ctx context.Context, o operator, name string) *report.Limit {

@@ -66,7 +66,7 @@ func zombie(t *testing.T, url string) {
 	s.Must(system.Pause(old.PID()))
 	s.Works()
 	s.Must(system.Resume(old.PID()))
-	s.Logs("no longer the keeper")
+	s.Logs("no longer the leader")
 	s.Keeper().Kill() // the zombie is a candidate again
 	s.Check()
 }
@@ -77,7 +77,7 @@ func cutFromLog(t *testing.T, url string) {
 	s.Must(os.WriteFile(cut, nil, 0o600))
 	s.Works()
 	s.Must(os.Remove(cut))
-	s.Logs("no longer the keeper")
+	s.Logs("no longer the leader")
 	s.Check()
 }
 

@@ -71,7 +71,7 @@ func (i info) memory() engine.Finding {
 	case most == 0:
 		return engine.Found("memory", engine.Fine, "Redis uses %s, and has no limit", i["used_memory_human"])
 	case used > most/5*4:
-		return engine.Found("memory", engine.Warning, "Redis uses %s of %s, and no keeper can take over while it is full: raise maxmemory", i["used_memory_human"], i["maxmemory_human"])
+		return engine.Found("memory", engine.Warning, "Redis uses %s of %s, and no leader can take over while it is full: raise maxmemory", i["used_memory_human"], i["maxmemory_human"])
 	}
 	return engine.Found("memory", engine.Fine, "Redis uses %s of %s", i["used_memory_human"], i["maxmemory_human"])
 }

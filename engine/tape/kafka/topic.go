@@ -162,7 +162,7 @@ func (c Config) retention(set map[string]string) engine.Finding {
 	if wrong != nil {
 		return engine.Found("retention", engine.Unsafe, "topic %s could lose records: set %s", c.Topic, strings.Join(wrong, ", "))
 	}
-	return engine.Found("retention", engine.Fine, "records stay until the keeper deletes them")
+	return engine.Found("retention", engine.Fine, "records stay until the leader deletes them")
 }
 
 func (c Config) rights(topic kadm.TopicDetail) engine.Finding {
@@ -173,7 +173,7 @@ func (c Config) rights(topic kadm.TopicDetail) engine.Finding {
 		return slices.Contains(topic.AuthorizedOperations, op)
 	})
 	if len(missing) > 0 {
-		return engine.Found("rights", engine.Warning, "a keeper needs %v on topic %s: allow the user that", missing, c.Topic)
+		return engine.Found("rights", engine.Warning, "a leader needs %v on topic %s: allow the user that", missing, c.Topic)
 	}
 	return engine.Found("rights", engine.Fine, "the user may read, write and delete records")
 }

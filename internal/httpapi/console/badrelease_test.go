@@ -64,7 +64,7 @@ func TestADifferenceAndItsReport(t *testing.T) {
 	p.Wait(`document.querySelector("dialog select").value = "recorded"`)
 	p.Click("dialog button", "Resume")
 	p.Shows(".say", "rental/van-3 is done")
-	p.Shows(".banner", `The action "insure" has happened`)
+	p.Shows(".banner", `The action "insure" took effect`)
 	s.do("POST", "actors/order/bob/offers/delivered", "true")
 	p.Shows("nav a", "Reports 2")
 	p.Shows("nav a", "Problems 1")

@@ -44,5 +44,5 @@ func TestAMethodThatIsPartlyDoneIsShownWithItsKeyAndInput(t *testing.T) {
 	p.Shows(".reports", "4711")
 	picture(p, "reports-partly-done")
 	p.Click(".reports td.grow a", "the receipt has bounced")
-	p.Shows(".run-trouble", `the action "wire" has happened (key `)
+	p.Shows(".run-trouble", `the action "wire" took effect (key `)
 }

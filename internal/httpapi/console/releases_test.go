@@ -35,7 +35,7 @@ func TestABadReleaseIsBarred(t *testing.T) {
 	s.until("releases", "still needed")
 
 	p := s.open("components")
-	p.Shows("section", `v41 is still needed by 1 run, which differs at "charge"`)
+	p.Shows("section", `v41 is still needed by 1 run, which does not match other releases at "charge"`)
 	picture(p, "components-releases")
 	p.Click("td button", "Bar…")
 	p.Click("dialog button", "Bar")

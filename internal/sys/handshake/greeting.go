@@ -19,7 +19,7 @@ const (
 )
 
 // errStranger is the error of a peer whose first bytes are no greeting.
-var errStranger = fmt.Errorf("%w: it is no process of Pawl", ErrProtocol)
+var errStranger = fmt.Errorf("%w: it is not a Pawl process", ErrProtocol)
 
 // Protocol names the protocol that the two sides speak after the handshake, in the newest version
 // that both speak.

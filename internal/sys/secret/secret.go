@@ -44,7 +44,7 @@ func (t *Token) Exposed() (found []error) {
 		return nil
 	}
 	if len(t.Text) < least {
-		found = append(found, fmt.Errorf("the token has %d characters, so that it can be guessed: take one of %d or more, such as openssl rand -hex 32 makes", len(t.Text), least))
+		found = append(found, fmt.Errorf("the token has %d characters, so it can be guessed: use %d or more, for example from openssl rand -hex 32", len(t.Text), least))
 	}
 	if err := Exposed(t.File); err != nil {
 		found = append(found, err)

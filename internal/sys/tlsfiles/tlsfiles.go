@@ -34,7 +34,7 @@ type Authority string
 const System Authority = "system"
 
 // errHalf is the error of a certificate without a key, or a key without one.
-var errHalf = errors.New("a certificate and its key go together")
+var errHalf = errors.New("a certificate and its key go together: name both files")
 
 // Server makes the configuration of a server that shows own. With clients, its
 // clients must show a certificate that clients has signed. It is nil, without an
@@ -42,7 +42,7 @@ var errHalf = errors.New("a certificate and its key go together")
 func Server(own Pair, clients Authority) (*tls.Config, error) {
 	if own == (Pair{}) {
 		if clients != "" {
-			return nil, errors.New("an authority for clients without a certificate of the server's own")
+			return nil, errors.New("a certificate authority for clients is set, but the server has no certificate of its own")
 		}
 		return nil, nil
 	}
@@ -57,7 +57,7 @@ func Server(own Pair, clients Authority) (*tls.Config, error) {
 		return c, nil
 	}
 	if clients == System {
-		return nil, errors.New("the system's authorities are no authority for clients: name a file")
+		return nil, errors.New("the system's certificate authorities cannot be used to check clients: name a file")
 	}
 	c.ClientAuth = tls.RequireAndVerifyClientCert
 	c.ClientCAs, err = clients.load()
@@ -70,7 +70,7 @@ func Server(own Pair, clients Authority) (*tls.Config, error) {
 func Client(host string, servers Authority, own Pair) (*tls.Config, error) {
 	if servers == "" {
 		if own != (Pair{}) {
-			return nil, fmt.Errorf("a certificate without an authority for the server's: name its file, or %q", System)
+			return nil, fmt.Errorf("a client certificate is set, but no certificate authority to check the server: name its file, or %q", System)
 		}
 		return nil, nil
 	}

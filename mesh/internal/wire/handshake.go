@@ -94,7 +94,7 @@ const (
 var verdicts = [...]string{
 	"welcome", "the other node's own connection is kept", "it knows a newer incarnation of this node",
 	"another node listens at this address", "it has this node's name", "it is leaving", "it does not know the link",
-	"the certificate is not for the node's name", "it does not take this node as a member",
+	"the certificate is not for the node's name", "it does not accept this node into the mesh",
 }
 
 func (v Verdict) String() string {

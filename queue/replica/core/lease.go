@@ -54,9 +54,9 @@ func (r *Replica) settleLease() {
 }
 
 func (r *Replica) noticeLease() {
-	text := "enough hosts are heard again: this one goes on"
+	text := "enough hosts answer again: this host continues"
 	if r.source.lease.over {
-		text = fmt.Sprintf("of the %d hosts that must hold an entry not enough have been heard for %v: this one, the source, begins nothing new", r.w, r.cfg.LeaseTimeout)
+		text = fmt.Sprintf("%d hosts must hold each entry, and too few have answered for %v: this host, the source, accepts nothing new", r.w, r.cfg.LeaseTimeout)
 	}
 	r.notice(Notice{Kind: NoticeLease, Text: text})
 	r.emit(Lease{Held: !r.source.lease.over})

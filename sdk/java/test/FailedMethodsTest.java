@@ -194,7 +194,7 @@ class FailedMethodsTest {
   @Test
   void anActionWhoseMethodDiscardsWritesIsReported() {
     String report = reportsOfPayment("keep");
-    assertTrue(report.matches(".*failed after an effect, and its writes are discarded: .*status 400.*the action \"wire\" has happened.*"), report);
+    assertTrue(report.matches(".*failed after an effect, so Pawl discarded its writes: .*status 400.*the action \"wire\" took effect.*"), report);
     for (String declaration : List.of("read", "repeat", "no write")) assertEquals("", reportsOfPayment(declaration), declaration);
   }
 
@@ -206,13 +206,13 @@ class FailedMethodsTest {
       transfer.cancel("stop");
       assertEquals("canceled", assertThrows(PawlError.class, transfer::result).code());
     });
-    assertTrue(report.contains("its step on Wallet/ann stays, and its step on Wallet/bob has failed"), report);
+    assertTrue(report.contains("its step on Wallet/ann took effect, but its step on Wallet/bob failed"), report);
   }
 
   @Test
   void writesThatACallBackHasHadRecordedAreReported() {
     String report = reportsOf(() -> assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "show")));
-    assertTrue(report.contains("the call back to show has had the writes on Wallet/ann recorded"), report);
+    assertTrue(report.contains("the call back to show saved the writes on Wallet/ann"), report);
     assertEquals("", reportsOf(() -> assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "peek"))));
   }
 

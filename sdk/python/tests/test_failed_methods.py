@@ -188,7 +188,7 @@ class FailedMethods(Program):
 
         self.assertRegex(
             pay(""),
-            'failed after an effect, and its writes are discarded: .*status 400.*the action "wire" has happened',
+            'failed after an effect, so Pawl discarded its writes: .*status 400.*the action "wire" took effect',
         )
         self.assertEqual([pay("read"), pay("repeat"), pay("no write")], ["", "", ""])
 
@@ -199,13 +199,13 @@ class FailedMethods(Program):
             transfer.cancel("stop")
             self.assertRaisesRegex(pawl.PawlError, "stop", transfer.result)
 
-        self.assertIn("its step on Wallet/ann stays, and its step on Wallet/bob has failed", self.reports_of(scenario))
+        self.assertIn("its step on Wallet/ann took effect, but its step on Wallet/bob failed", self.reports_of(scenario))
 
     def test_writes_that_a_call_back_has_had_recorded_are_reported(self):
         def buy(method):
             return self.reports_of(lambda: self.assertRaises(OverLimit, self.ann.buy, method))
 
-        self.assertIn("the call back to show has had the writes on Wallet/ann recorded", buy("show"))
+        self.assertIn("the call back to show saved the writes on Wallet/ann", buy("show"))
         self.assertEqual(buy("peek"), "")
 
     def test_explore_advises_a_read_only_call_back(self):

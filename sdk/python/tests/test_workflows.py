@@ -151,7 +151,7 @@ class Workflows(unittest.TestCase):
             pawl.answer(ref, "veto", 2)
             self.assertEqual(pawl.attach(ref).result(), "pro 1 2")
             offer(ref, "paid", 1, key="first", unless_ended=True)
-            self.assertRaisesRegex(pawl.PawlError, "has ended", offer, ref, "paid", 3, unless_ended=True)
+            self.assertRaisesRegex(pawl.PawlError, "the run ended at", offer, ref, "paid", 3, unless_ended=True)
 
         self.play(flow, scenario, failures=1)
 

@@ -132,7 +132,7 @@ test('explore also drops each actor after each method', () => assert.rejects(pla
 
 test('an action whose method discards writes is reported', async () => {
   const pay = declaration => reportsOf(() => ann.show().then(() => declined(ann.pay(declaration))))
-  assert.match((await pay()).join(), /failed after an effect, and its writes are discarded: .*status 400.*the action "wire" has happened/)
+  assert.match((await pay()).join(), /failed after an effect, so Pawl discarded its writes: .*status 400.*the action "wire" took effect/)
   for (const declaration of ['read', 'repeat', 'no write']) assert.deepEqual(await pay(declaration), [], declaration)
 })
 
@@ -143,11 +143,11 @@ test('a chain that a cancel stops between two actors is reported', async () => {
     await transfer.cancel('stop')
     await assert.rejects(transfer.result(), { code: 'canceled' })
   })
-  assert.match(reports.join(), /its step on Wallet\/ann stays, and its step on Wallet\/bob has failed/)
+  assert.match(reports.join(), /its step on Wallet\/ann took effect, but its step on Wallet\/bob failed/)
 })
 
 test('writes that a call back has had recorded are reported, unless that call is read-only', async () => {
-  assert.match((await reportsOf(() => declined(ann.buy('show')))).join(), /the call back to show has had the writes on Wallet\/ann recorded/)
+  assert.match((await reportsOf(() => declined(ann.buy('show')))).join(), /the call back to show saved the writes on Wallet\/ann/)
   assert.deepEqual(await reportsOf(() => declined(ann.buy('peek'))), [])
 })
 

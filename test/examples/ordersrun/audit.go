@@ -68,7 +68,7 @@ func (r *run) verdict(ctx context.Context) error {
 // cutOffWithoutHarm matches the reports that the shop's operator skips. A withdrawal can cut off the two actions that have no undo,
 // and Pawl cannot know that they need none: Tracker.Close overwrites the status, and the link in the mail finds no question.
 // A refund may also follow a charge that has received no reply. The audit then does what that report asks for: it compares the bank's books.
-var cutOffWithoutHarm = regexp.MustCompile(`the action "(accept|mail)" may have happened .*a cancel has cut it off|the undo of the action "charge" is sent`)
+var cutOffWithoutHarm = regexp.MustCompile(`the action "(accept|mail)" may have taken effect .*a cancellation interrupted it|runs the undo of the action "charge"`)
 
 // settled returns the stock that is left, or an error while an order or an invocation is open.
 func (r *run) settled(ctx context.Context) (map[string]int, error) {

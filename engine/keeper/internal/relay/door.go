@@ -136,7 +136,7 @@ type dialing struct {
 // Dial connects to the door with an address. The bell is that of the door's data.
 func (n *Node) Dial(ctx context.Context, bell string, door []byte) (*Stream, error) {
 	if len(door) != idBytes+keyBytes {
-		return nil, errors.New("the address of the keeper's relay is of a later release")
+		return nil, errors.New("the address of the leader's relay is of a later release")
 	}
 	key, err := ecdh.X25519().GenerateKey(rand.Reader)
 	if err != nil {

@@ -54,13 +54,13 @@ func TestTreesThatSpanGroupsAreRefused(t *testing.T) {
 			s.tell("a", (*Desk).Listen, "b")
 			s.has("Desk", "a", pawl.StatusWaiting)
 		},
-		"Desk/a.Gathered: Desk/b:second.Heard is a delegate of Desk/a.Gathered": func(s *shop) {
+		"Desk/a.Gathered: Desk/b:second.Heard is a child of Desk/a.Gathered": func(s *shop) {
 			s.pause("b:first")
 			s.tell("a", (*Desk).Gather, "b")
 			s.has("Desk", "b:second", pawl.StatusWaiting)
 			must(s.T, s.Admin().Cancel(s.ctx, s.has("Desk", "b:first", pawl.StatusQueued), ""))
 		},
-		"Desk/a.Gathered has the result of a delegate, with an undo or a report for Desk/b:first": func(s *shop) {
+		"Desk/a.Gathered has the result of a child, with an undo or a report for Desk/b:first": func(s *shop) {
 			s.pause("b:second") // a stored delegate would be named first
 			s.tell("a", (*Desk).Gather, "b")
 			s.has("Desk", "b:first", pawl.StatusDone)
@@ -73,7 +73,7 @@ func TestTreesThatSpanGroupsAreRefused(t *testing.T) {
 			must(s.T, Long.Start(s.ctx, "a", "b").Err())
 			s.has("long", "a", pawl.StatusWaiting)
 		},
-		"manager/a: Desk/b.Repair is a delegate of manager/a": func(s *shop) { // which has failed, and may be renewed
+		"manager/a: Desk/b.Repair is a child of manager/a": func(s *shop) { // which has failed, and may be renewed
 			must(s.T, Manager.Start(s.ctx, "a", "b").Err())
 			s.has("Desk", "b", pawl.StatusFailed)
 		},

@@ -30,8 +30,8 @@ func (e *SpanError) Error() string {
 	if more := e.Count - len(e.Trees); more > 0 {
 		fmt.Fprintf(&b, "\n  and %d more", more)
 	}
-	b.WriteString("\nLet these trees end, or cancel or skip them, and make a new backup. In the code, give the actors of a tree ids with a " +
-		"common prefix, such as acme and acme:17, or reach the other group with a start, a tell or an offer")
+	b.WriteString("\nLet these trees end, or cancel or skip them, and make a new backup. In the code, give the actors of a tree ids with a common prefix, " +
+		"such as acme and acme:17, or reach the other group with a start, a tell or an event")
 	return b.String()
 }
 

@@ -112,7 +112,7 @@ func TestBackupsOfReleasesDivide(t *testing.T) {
 		must(t, whole.Import(t.Context(), copies[0].Load()))
 		plan, err := divide.NewPlan(t.Context(), whole.all, 3)
 		if spans, is := errors.AsType[*divide.SpanError](err); is && !strings.Contains(t.Name(), "7d67aab") {
-			if text := spans.Error(); !strings.Contains(text, "-third.Heard is a delegate of Voyage/") && !strings.Contains(text, "-second.Pay is a delegate of Voyage/") {
+			if text := spans.Error(); !strings.Contains(text, "-third.Heard is a child of Voyage/") && !strings.Contains(text, "-second.Pay is a child of Voyage/") {
 				t.Error(text)
 			}
 			t.Log(err)

@@ -44,8 +44,9 @@ func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
 		return nil
 	}
 	r.After.Failure.Code = engine.CodeFailedFiring
-	r.After.Failure.Message = fmt.Sprintf("a scheduled run has failed: %s. This report also stands for later failures of its schedule, so list the runs: "+
-		"`pawl runs ls --workflow %s --prefix %s`. Redo each run whose work is still wanted, and then skip this report", CauseOf(fail).Text(), shell.Word(run.Actor.Type), shell.Word(prefix))
+	r.After.Failure.Message = fmt.Sprintf("a scheduled run failed: %s. Later failures of its schedule get no report of their own, so list the runs: "+
+		"`pawl runs ls --workflow %s --prefix %s`. Redo each run whose work is still wanted (`pawl runs redo`), "+
+		"and then skip this report (`pawl invocations skip`)", CauseOf(fail).Text(), shell.Word(run.Actor.Type), shell.Word(prefix))
 	return []*engine.Request{r}
 }
 

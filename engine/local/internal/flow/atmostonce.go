@@ -57,7 +57,7 @@ func (p *Pending) checkHeldUndos() error {
 		return nil
 	}
 	return &engine.Error{Code: engine.ErrParked, Invocation: p.Request.ID.String(), Err: fmt.Errorf(
-		"the earlier call %v is parked behind an action that happens at most once, and is not repeated: remove its cause, and resume its run or that call", p.Request.ID)}
+		"the earlier call %v is parked after an action that runs at most once, so Pawl does not repeat the call: fix the cause, and resume that call or its run", p.Request.ID)}
 }
 
 // hasAtMostOnce reports whether the present step of p has such an action on record.
@@ -72,7 +72,7 @@ func (f *Flow) leftUnseen(p *Pending, o *engine.Outcome) (reports []*engine.Requ
 	}
 	for _, s := range p.Steps(f.Origin, p.Trail()) {
 		if k := s.Kept; k.isAtMostOnce() && k.succeeded() && !s.HasRecordedEnd() && p.undoOf(k.ID) == nil && f.Requests[reportID(p.Request, k.ID)] == nil {
-			reports = append(reports, newReport(p.Request, nil, k.ID, k.describe(), "the run has ended without its result"))
+			reports = append(reports, newReport(p.Request, nil, k.ID, k.describe(), "the run ended without using its result"))
 		}
 	}
 	return reports

@@ -18,7 +18,7 @@ import (
 const (
 	// spreadAgainAfter is the time from an op stop to its entry.
 	spreadAgainAfter = 500 * time.Millisecond
-	UnwantedReason   = "the step that has delegated it waits no longer"
+	UnwantedReason   = "the step that started it as a child no longer waits for it"
 	// mostAbove bounds engine.Delegation.Above. The sweep reaches the delegates that are nested deeper.
 	mostAbove = 16
 )

@@ -78,7 +78,7 @@ func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failu
 		return nil
 	}
 	cutOff := func(key engine.ID, name string) {
-		r := notCleanedUp(p.Request, key, fmt.Sprintf("the action %q may have happened (key %v), but a cancel has cut it off, and it has no undo", name, key))
+		r := notCleanedUp(p.Request, key, fmt.Sprintf("the action %q may have taken effect (key %v), but a cancellation interrupted it, and it has no undo", name, key))
 		r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
 	}
 	var standing []string
@@ -106,7 +106,7 @@ func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failu
 		why = CauseOf(obstacle).Text()
 	}
 	return append(reports, notCleanedUp(p.Request, p.Request.Scope(), fmt.Sprintf(
-		"the canceled run has not reached its clean-up, if it has one (%s). Its undos are sent, but these steps have none: %s", why, shortList(standing))))
+		"the canceled run did not reach its cleanup, if it has one (%s). Pawl runs its undos, but these steps have none: %s", why, shortList(standing))))
 }
 
 // eachDoubt calls visit for the actions below a call, which may be nil, that may have happened, and whose undos were not sent.
@@ -132,6 +132,6 @@ func shortList(texts []string) string {
 
 func notCleanedUp(of *engine.Request, key engine.ID, what string) *engine.Request {
 	r := newReport(of, nil, key, "", "")
-	r.After.Failure.Code, r.After.Failure.Message = engine.CodeNotCleanedUp, what+". Take back by hand what is not wanted, and then skip this report"
+	r.After.Failure.Code, r.After.Failure.Message = engine.CodeNotCleanedUp, what+". Undo by hand what is not wanted, and then skip this report (`pawl invocations skip`)"
 	return r
 }

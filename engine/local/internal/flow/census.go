@@ -192,7 +192,7 @@ func (c *counter) end(x *report.Call, p *Pending) {
 // failedTries returns report.Stop.Tries of a retrying invocation. The death of a component is no error of it.
 func failedTries(in *engine.Info) uint32 {
 	switch {
-	case in.LastError == nil || in.LastError.IsConstant(ComponentLost):
+	case in.LastError == nil, in.LastError.IsConstant(ComponentLost), in.LastError.IsConstant(formerComponentLost):
 		return 0
 	case in.Action != "":
 		return max(1, in.Tries)

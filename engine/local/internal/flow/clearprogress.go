@@ -58,7 +58,7 @@ func eachProgress(facts []keyFact, visit func(key engine.ID, name string)) {
 // check returns an error if a name has fit no action, as after a typo.
 func (c *clearing) check() error {
 	if i := slices.IndexFunc(c.names, func(name string) bool { return !c.found[name] }); i >= 0 {
-		return fmt.Errorf("it has no action %q with saved progress: the action of a callee or a child needs the id of that invocation", c.names[i])
+		return fmt.Errorf("it has no action %q with saved progress: if the action belongs to a called method or a child workflow, use the id of that invocation", c.names[i])
 	}
 	return nil
 }

@@ -16,7 +16,10 @@ const (
 )
 
 // ComponentLost is the cause of an attempt that ended with its component.
-var ComponentLost = engine.Fail("", "its component has failed")
+var ComponentLost = engine.Fail("", "its worker failed")
+
+// formerComponentLost is ComponentLost in the rows that earlier releases wrote.
+var formerComponentLost = engine.Fail("", "its component has failed") // stored text: it is compared with those rows
 
 // mostCause bounds the text of a cause that is recorded.
 const mostCause = 1 << 10
@@ -155,7 +158,7 @@ func (f *Flow) Relate(p *Pending, in *engine.Info, now time.Time) {
 	if p.Repeated() && len(p.Undos()) > 0 {
 		in.Why += "; " + ErrRepeated.Error()
 	} else if p.Repeated() {
-		in.Why += "; its caller has made this call again, so a resume only ends it"
+		in.Why += "; its caller made this call again, so a resume only ends it"
 	}
 }
 

@@ -20,13 +20,13 @@ type LinkKind string
 // The kinds of links.
 const (
 	CalledBy     LinkKind = "is called by"
-	DelegatedBy  LinkKind = "is a delegate of" // the id is that of the join
+	DelegatedBy  LinkKind = "is a child of" // the id is that of the join
 	OwesUndo     LinkKind = "has an undo for"
-	AskedOn      LinkKind = "has left by a tail call, and waits for a question of"
+	AskedOn      LinkKind = "made a tail call, and waits for an event of"
 	AwaitsUndo   LinkKind = "waits for the end of" // the id is that of an undo or a delegate, which may have left others open
 	ParkedCallOf LinkKind = "is a parked call of"
 	HasParked    LinkKind = "has the parked call"
-	HasResultFor LinkKind = "has the result of a delegate, with an undo or a report for"
+	HasResultFor LinkKind = "has the result of a child, with an undo or a report for"
 )
 
 // Links returns the links of a decoded row. Those with an id may name an invocation that has ended.

@@ -29,7 +29,7 @@ func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Requ
 		return nil
 	}
 	report := func(key engine.ID, name string) {
-		r := newReport(p.Request, nil, key, describeEffect(false, name, true), "the run has ended without its result")
+		r := newReport(p.Request, nil, key, describeEffect(false, name, true), "the run ended without using its result")
 		if f.Requests[r.ID] == nil { // else the run has ended before a redo, and that report is still open
 			r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
 		}
@@ -56,11 +56,11 @@ func (f *Flow) leftBehindUndos(p *Pending, undos []*engine.Request) (reports []*
 		if k == nil || !k.doubt || k.unreplied == 0 && !k.isUnconfirmed() || f.Requests[reportID(p.Request, k.ID)] != nil {
 			continue
 		}
-		why := "a try has got no reply, so its request may land after that undo"
+		why := "an attempt of the action received no reply, so its request may still reach the provider after that undo"
 		if k.isUnconfirmed() {
-			why = "that undo has no result, so it may not find the effect"
+			why = "the action has no recorded result, so that undo may not find the effect"
 		}
-		r := notCleanedUp(p.Request, k.ID, fmt.Sprintf("the undo of the action %q is sent (key %v), but %s", k.name, k.ID, why))
+		r := notCleanedUp(p.Request, k.ID, fmt.Sprintf("Pawl runs the undo of the action %q (key %v), but %s", k.name, k.ID, why))
 		r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
 	}
 	return reports
@@ -74,7 +74,7 @@ func (f *Flow) leftByMethod(p *Pending, o *engine.Outcome) (reports []*engine.Re
 	all := keyFact{call: true, below: mergeKeys(p.knownKeys(), p.stepKeys())}
 	all.eachDoubt(func(key engine.ID, name string) {
 		if p.undoOf(key) == nil && f.Requests[reportID(p.Request, key)] == nil {
-			r := newReport(p.Request, nil, key, describeEffect(false, name, true), "the method has ended without its result")
+			r := newReport(p.Request, nil, key, describeEffect(false, name, true), "the method ended without using its result")
 			r.After.Failure, reports = r.After.Failure.Doubted(), append(reports, r)
 		}
 	})

@@ -125,12 +125,12 @@ func (f *Flow) IsWorkflow(typ string) bool {
 // EventReport returns the report of an offer that no run will receive. The value is the report's argument, and is not
 // in its message, which the log and the role monitor show.
 func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
-	run, event := f.Origin.RunID(o.Actor), fmt.Sprintf("the event %q of %s", o.Name, o.Made.UTC().Format(time.RFC3339))
+	run, event := f.Origin.RunID(o.Actor), fmt.Sprintf("the event %q sent at %s", o.Name, o.Made.UTC().Format(time.RFC3339))
 	switch {
 	case o.Kind == engine.OfferCancel:
-		event = "the cancel of " + o.Made.UTC().Format(time.RFC3339)
+		event = "the cancellation sent at " + o.Made.UTC().Format(time.RFC3339)
 	case o.Kind == engine.OfferStart:
-		event = fmt.Sprintf("the start of a new run of %s (key %q)", o.Made.UTC().Format(time.RFC3339), o.Key)
+		event = fmt.Sprintf("the start of a new run sent at %s (key %q)", o.Made.UTC().Format(time.RFC3339), o.Key)
 	case o.Key != "":
 		event += fmt.Sprintf(" (key %q)", o.Key)
 	}
@@ -140,7 +140,7 @@ func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
 		After: &engine.After{Name: o.Name, Failure: &engine.Failure{
 			Code: engine.CodeUnusedEvent, Invocation: run.String(), Actor: o.Actor.String(), Method: engine.WorkflowMethod,
-			Message: fmt.Sprintf("%s was not received: %s. Its value is the input of this report. Deal with the event by hand, and then skip the report with pawl invocations skip", event, why),
+			Message: fmt.Sprintf("%s was not received: %s. Its value is the input of this report. Handle the event by hand, and then skip this report (`pawl invocations skip`)", event, why),
 		}},
 	}
 }
@@ -251,8 +251,8 @@ func ReplacedRunReport(run *ledger.EndedRun, received []byte, now time.Time) *en
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
 		After: &engine.After{Failure: &engine.Failure{
 			Code: engine.CodeReplacedRun, Invocation: run.ID.String(), Actor: r.Actor.String(), Method: engine.WorkflowMethod,
-			Message: fmt.Sprintf("the next run has replaced a run that has failed at %s: %s. That run cannot be redone. "+
-				"Its input and its events are the input of this report. Deal with them by hand, and then skip the report",
+			Message: fmt.Sprintf("a new run took the id of a run that failed at %s: %s. You can no longer redo the failed run. "+
+				"Its input and its events are the input of this report (`pawl invocations show`). Handle them by hand, and then skip this report (`pawl invocations skip`)",
 				run.Ended.UTC().Format(time.RFC3339), CauseOf(run.Outcome.Failure).Text()),
 		}},
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrNewer is the cause of the error for data of a later format.
-var ErrNewer = errors.New("the data are newer than this program")
+var ErrNewer = errors.New("the data is newer than this program")
 
 // Writer identifies the Pawl that has written a checkpoint or a backup. Their decoders skip
 // unknown fields, so an older build would open them and lose a part.

@@ -109,7 +109,8 @@ func (pl *Placement) Unheard(r *engine.Request) error {
 		slices.ContainsFunc(hosts, func(o Hosting) bool { return o.has(r.Method) }) {
 		return nil
 	}
-	return &engine.Error{Code: engine.ErrNoMethod, Actor: r.Actor.String(), Method: r.Method, Err: errors.New("no component has the method")}
+	return &engine.Error{Code: engine.ErrNoMethod, Actor: r.Actor.String(), Method: r.Method, Err: errors.New(
+		"no worker has the method: check its name, or deploy a worker that has it")}
 }
 
 // TellCaller tells the component that waits for p which type or method is missing, once for each need.

@@ -27,7 +27,7 @@ type parkedCall struct {
 }
 
 // ErrRepeated is the reason why a repeated call that holds undos cannot be resumed. A resume ends any other repeated call.
-var ErrRepeated = errors.New("its caller has made this call again, so a resume could do its actions twice: skip it, which sends the undos that it holds")
+var ErrRepeated = errors.New("its caller made this call again, so a resume could run its actions twice: skip it (`pawl invocations skip`), which runs its undos")
 
 func (p *Pending) parkedCall() *parkedCall {
 	if p.owed == nil {
@@ -123,7 +123,8 @@ func (f *Flow) MayRepeat(p *Pending, call *engine.Request) error {
 	}
 	for x := range repeated.parkedBelow {
 		if f.Requests[x.parked].isAwaitedByRun() && !x.rejoins {
-			return &engine.Error{Code: engine.ErrBadState, Invocation: x.parked.String(), Err: errors.New("the earlier call waits for a settlement")}
+			return &engine.Error{Code: engine.ErrBadState, Invocation: x.parked.String(), Err: errors.New("the earlier call has an action in doubt, " +
+				"and waits for a settlement (`pawl invocations settle`)")}
 		}
 		if err := f.Requests[x.parked].checkHeldUndos(); err != nil && !x.rejoins {
 			return err
@@ -131,8 +132,7 @@ func (f *Flow) MayRepeat(p *Pending, call *engine.Request) error {
 		if x.resumed {
 			return &engine.Error{
 				Code: engine.ErrParked, Invocation: x.parked.String(), Actor: call.Actor.String(), Method: call.Method,
-				Err: fmt.Errorf("an operator has resumed the earlier call %v, and a repetition beside it could do its work twice: "+
-					"retry or resume the caller when that call has ended", x.parked),
+				Err: fmt.Errorf("an operator resumed the earlier call %v, and repeating it now could do its work twice: retry or resume the caller when that call has ended", x.parked),
 			}
 		}
 	}
@@ -177,9 +177,9 @@ func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 			return nil, errors.New("one of its calls is parked, and may be resumed alone")
 		case call == nil:
 			reports = append(reports, unknownEffect(p.Request, x.parked, fmt.Sprintf(
-				"the call %v of %s was parked, and an operator has resumed or skipped it. Its caller is resumed, and makes the call again", x.parked, x.name)))
+				"the call %v of %s was parked, and an operator resumed or skipped it. Its caller was then resumed and makes the call again, so the work may happen twice", x.parked, x.name)))
 		case !call.awaitsOperator():
-			return nil, fmt.Errorf("an operator has resumed its call %v, which has not ended yet: a later retry or resume lets the delegate go on", x.parked)
+			return nil, fmt.Errorf("an operator resumed its call %v, which has not ended yet: retry or resume later, and the child continues", x.parked)
 		}
 	}
 	return reports, nil
@@ -337,7 +337,7 @@ func (f *Flow) takeResult(p *Pending, x *record.Ending) (reports []*engine.Reque
 		return nil
 	}
 	r := unknownEffect(p.Request, p.Request.ID, fmt.Sprintf(
-		"the call of %s has succeeded after an operator's resume. Its caller has made the call again with another input, and has got the result for the first input", p.Request.Method))
+		"the call of %s succeeded after an operator resumed it. Its caller then made the call again with a different input, but received the result for the first input", p.Request.Method))
 	r.After.Failure.Code = engine.CodeInputDiffers
 	return []*engine.Request{r}
 }

@@ -24,17 +24,17 @@ const (
 // partTexts has the headline of each kind of report, and its advice.
 var partTexts = map[partKind]struct{ headline, advice string }{
 	lostWrites: {
-		"the method has failed after an effect, and its writes are discarded",
-		"Correct the actor's state or take the effect back, and then skip this report. To prevent this, give the action or call an undo, " +
-			"or let the method succeed after it and do the rest in a tell. Declare a step without a lasting effect as ReadStep or RepeatStep",
+		"the method failed after an effect, so Pawl discarded its writes",
+		"Fix the actor's state or undo the effect, then skip this report. To prevent this, give the step an undo, or return after it and continue in a tell. " +
+			"Declare steps without lasting effects as reads or repeatable",
 	},
 	earlyWrites: {
-		"writes of the method stay although their attempt has not succeeded",
-		"Correct the actor's state, and then skip this report. To prevent this, declare the method that is called back as read-only, or write after the call",
+		"writes of the method were saved although their attempt did not succeed",
+		"Fix the actor's state, then skip this report. To prevent this, declare the called-back method read-only, or write after the call",
 	},
 	stoppedChain: {
-		"a chain of tail calls has stopped between two actors",
-		"Correct the state of one of the two actors, and then skip this report. To prevent this, let a workflow call both actors, and give the first call an undo",
+		"a chain of tail calls stopped between two actors",
+		"Fix the state of one of the two actors, then skip this report. To prevent this, let a workflow call both actors, and give the first call an undo",
 	},
 }
 
@@ -52,10 +52,10 @@ func (f *Flow) leftPartlyDone(p *Pending, x *record.Ending, by Ender) (reports [
 	isTakenBackOn := func(a engine.Actor) bool {
 		return fail != nil && slices.ContainsFunc(x.Undos, func(u *engine.Request) bool { return u.Actor == a })
 	}
-	const early = "the call back to %s has had the writes on %v recorded, also those of an Activate, but not the reminders and tells of that attempt"
+	const early = "the call back to %s saved the writes on %v (also those of Activate), but not that attempt's reminders and tells"
 	switch {
 	case known.ranAgain:
-		add(earlyWrites, false, fmt.Sprintf(early+"; the method has since run again on top of those writes", known.callBack, p.Request.Actor))
+		add(earlyWrites, false, fmt.Sprintf(early+"; the method then ran again on top of those writes", known.callBack, p.Request.Actor))
 	case known.callBack != "" && fail != nil && !isTakenBackOn(p.Request.Actor):
 		add(earlyWrites, false, fmt.Sprintf(early, known.callBack, p.Request.Actor))
 	}
@@ -69,7 +69,7 @@ func (f *Flow) leftPartlyDone(p *Pending, x *record.Ending, by Ender) (reports [
 	isBetweenActors := known.changed != engine.Actor{} && known.changed != p.Request.Actor
 	if isBetweenActors && !endsLoop && !isTakenBackOn(known.changed) {
 		beginsAnew := p.repeatable() && p.lastLink(x.Undos) == nil
-		add(stoppedChain, !beginsAnew, fmt.Sprintf("its step on %v stays, and its step on %v has failed", known.changed, p.Request.Actor))
+		add(stoppedChain, !beginsAnew, fmt.Sprintf("its step on %v took effect, but its step on %v failed", known.changed, p.Request.Actor))
 	}
 	return reports
 }
@@ -89,7 +89,7 @@ func (p *Pending) effectsWithoutWrites(x *record.Ending, by Ender, endsLoop bool
 		}
 	}
 	if p.unrecorded(x) && !endsLoop {
-		effects = append(effects, "an attempt was cut off before it had recorded anything, so its first action, if it has one, may have happened")
+		effects = append(effects, "an attempt was interrupted before it recorded anything, so its first action, if it has one, may have taken effect")
 	}
 	return effects
 }

@@ -271,12 +271,12 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 
 // roomForQuestion returns ErrTooLarge unless p may open another question.
 func (p *Pending) roomForQuestion() error {
-	advice := "ask each in an invocation of its own"
+	advice := "wait for each event in a separate invocation"
 	switch n := len(p.Asks()); {
 	case n < engine.OpenLimit, p.Request.IsRun() && n < engine.OpenLimitOfRun:
 		return nil
 	case p.Request.IsRun():
-		advice = "close the questions that have lost a wait, and ask many questions in delegates"
+		advice = "close the waits that you no longer need, or spread the waits over child workflows"
 	}
-	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open questions, which is the limit: %s", len(p.Asks()), advice)}
+	return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the step has %d open waits for events, which is the limit: %s", len(p.Asks()), advice)}
 }

@@ -84,7 +84,7 @@ func (x *PurgedPart) Apply(f *Flow, at engine.Position) {
 
 // BusyError returns the error of a purge that meets the running invocation p.
 func BusyError(p *Pending) error {
-	return fmt.Errorf("purge %s: its invocation %s is running; cancel it first, with force if its code does not return", p.Request.Actor, p.Request.ID)
+	return fmt.Errorf("purge %s: its invocation %s is running; cancel it first (`pawl invocations cancel`), with --force if its code does not return", p.Request.Actor, p.Request.ID)
 }
 
 // ErasedFailure stands for the outcome of an erased invocation.

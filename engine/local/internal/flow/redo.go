@@ -83,16 +83,17 @@ func (x *Redo) requestFor(e repair.Leftover) *engine.Request {
 	case engine.RedoUndo:
 		return SentAs(x.WithResult(e.Undo), engine.UndoUnused)
 	case engine.RedoReport:
-		effect := fmt.Sprintf("%v may have happened", e.Step)
+		effect := fmt.Sprintf("%v may have taken effect", e.Step)
 		if k := x.KeptOf(e.ID); k != nil && !k.doubt {
 			effect = k.describe()
 		}
-		return newReport(x.Request, nil, e.ID, effect, "an operator has redone the run from an earlier place")
+		return newReport(x.Request, nil, e.ID, effect, "an operator redid the run from an earlier step")
 	case engine.RedoGoesOn:
-		return unknownEffect(x.Request, e.ID, fmt.Sprintf("%v goes on behind its tail calls, but an operator has "+
-			"redone an earlier step, on which the work before those tail calls may depend", e.Step))
+		return unknownEffect(x.Request, e.ID, fmt.Sprintf("%v continues after its tail calls, but an operator redid an earlier step, "+
+			"and the work before those tail calls may depend on that step", e.Step))
 	}
-	return unknownEffect(x.Request, e.ID, fmt.Sprintf("%v keeps its answer, but an operator has redone an earlier step, to which the answer may belong", e.Step))
+	return unknownEffect(x.Request, e.ID, fmt.Sprintf("%v keeps the answer that it received, but an operator redid an earlier step, "+
+		"and the answer may refer to the old result of that step", e.Step))
 }
 
 // forgetCalls lets p make some parked calls anew.

@@ -76,7 +76,7 @@ func (f *Flow) Rejoining(p *Pending, r *engine.Request) (*Pending, error) {
 		return call, nil
 	}
 	return nil, &engine.Error{Code: engine.ErrParked, Invocation: r.ID.String(), Err: errors.New(
-		"an operator has ended or resumed the parked call while its run was on the way to it: resume the run again")}
+		"an operator ended or resumed the parked call before its run reached the call again: resume the run again")}
 }
 
 // RejoinOp returns the op with which the parked call p answers the request r of a caller, and a report if p cannot take the input of r.
@@ -89,7 +89,7 @@ func (p *Pending) RejoinOp(caller *Pending, r *engine.Request) (op *record.Small
 	case !hasEffect && r.Actor == p.Request.Actor && r.Method == p.Request.Method:
 		op.Input = r.Payload
 	case !caller.Request.IsRun() || !caller.leavesEffect(r.ID):
-		report := unknownEffect(p.Request, r.ID, fmt.Sprintf("the parked call of %s goes on with its first input, although its caller now has another", r.Method))
+		report := unknownEffect(p.Request, r.ID, fmt.Sprintf("the parked call of %s continues with its first input, although its caller now passes a different input", r.Method))
 		report.After.Failure.Code, reports = engine.CodeInputDiffers, append(reports, report)
 	}
 	return op, reports

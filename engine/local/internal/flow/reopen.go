@@ -50,18 +50,18 @@ func (p *Pending) lastRow(x *record.Ending) []byte {
 // of its replay.UndoInvocations that have not ended: a late refund must not take back a new charge. An error says why the delegate cannot be resumed.
 func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins, openUndos []engine.ID) (*record.ProgressOp, []*engine.Request, error) {
 	if p == nil || !slices.ContainsFunc(earlierJoins, p.DelegateOf) {
-		return nil, nil, errors.New("it has not ended with an error, an operator has ended it, or its record is no longer kept")
+		return nil, nil, errors.New("it did not end with an error, an operator ended it, or its record is no longer kept")
 	}
 	old := p.Request
 	if old.After != nil {
-		return nil, nil, errors.New("it has failed in a method that continues after a wait, and would get the same answers")
+		return nil, nil, errors.New("it failed in a method that continues after a wait, and would get the same answers")
 	}
 	if len(openUndos) > 0 && !old.IsRun() { // a method would wait on its actor, which the undo may need
-		return nil, nil, fmt.Errorf("its undo %v has not ended yet: a later retry or resume lets the delegate go on", openUndos[0])
+		return nil, nil, fmt.Errorf("its undo %v has not ended yet: retry or resume later, and the child continues", openUndos[0])
 	}
 	if old.Step == 1 {
 		if old.Actor != r.Actor || old.Method != r.Method {
-			return nil, nil, errors.New("the code now delegates to another actor or method")
+			return nil, nil, errors.New("the code now starts a different actor or method as the child")
 		}
 		old.Payload = r.Payload
 	}
@@ -94,7 +94,7 @@ func (p *Pending) spendUndone() (map[engine.ID]bool, error) {
 		switch k := p.KeptOf(u.Undo.Of); {
 		case u.Undo.When == engine.UndoDeferred && p.Request.Step == 1: // the code defers the method again
 		case k == nil:
-			return nil, errors.New("it has sent the undo of a delegate, or an undo from before a tail call")
+			return nil, errors.New("it already ran the undo of a child, or an undo from before a tail call")
 		default:
 			if k.doubt {
 				p.learn(doubtBelow)
@@ -125,7 +125,7 @@ func (p *Pending) rehearseRenewal(origin engine.Origin) (undone map[engine.ID]bo
 // reopenFacts calls replay.Run.Reopen on the trail in the facts of a last row.
 func (p *Pending) reopenFacts(facts *repair.Record, undone map[engine.ID]bool) error {
 	if facts.LacksOrder() {
-		return errors.New("an older release has run it, which has not recorded the order of its steps")
+		return errors.New("an older release of Pawl ran it, and did not record the order of its steps")
 	}
 	trail, states := facts.Trail(), map[*replay.Step]rewind.State{}
 	for _, s := range facts.Steps() {

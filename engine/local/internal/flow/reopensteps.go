@@ -39,8 +39,8 @@ func (p *Pending) goBack(facts *repair.Record, undone map[engine.ID]bool) (repor
 		case undone[s.ID] || d.Fate == rewind.Stay && (!d.Unknown || i < plan.Begin && !strict):
 		case d.Fate == rewind.Stay || d.Unknown || s.Result == nil: // a delegate cannot run again in its place
 			reports = append(reports, unknownEffect(p.Request, s.ID, fmt.Sprintf(
-				"%v keeps its result, but the parent's retry repeats %v, which the failure has undone. In a workflow, RepeatStep or KeepStep "+
-					"declares whether a step has to follow", s.Step, steps[plan.Begin].Step)))
+				"%v keeps its old result, although the parent's retry repeats the earlier %v, which the failure undid. In a workflow, "+
+					"declare the later step as one to repeat or to keep", s.Step, steps[plan.Begin].Step)))
 			if (d.Unknown || s.Kind == replay.Delegate) && !slices.Contains(undeclared, s.CommonName()) {
 				undeclared = append(undeclared, s.CommonName())
 			}
@@ -65,11 +65,11 @@ type Undeclared struct {
 
 func (u *Undeclared) Error() string {
 	if u.hasLostCall {
-		return fmt.Sprintf("the run would resume its failed child %v, whose parked call an operator has resumed or skipped since. No record says what "+
-			"that call has done. To make it again, resume the run with --repeat for %q", u.child, u.names[0])
+		return fmt.Sprintf("the run would resume its failed child %v, but an operator resumed or skipped a parked call of that child, "+
+			"and Pawl has no record of what the call did. To make the call again, resume the run with --repeat for %q", u.child, u.names[0])
 	}
-	return fmt.Sprintf("the run would resume its failed child %v, which repeats the steps that its failure has undone. Nothing says whether "+
-		"these later steps of the child must happen again: %q. Resume the run with --keep or --repeat for each", u.child, u.names)
+	return fmt.Sprintf("the run would resume its failed child %v, which repeats the steps that its failure undid. "+
+		"The code does not say whether these later steps of the child must run again: %q. Resume the run with --keep or --repeat for each", u.child, u.names)
 }
 
 // Answer returns the failure that the parent gets in place of the child's. It has the child's as its first cause.

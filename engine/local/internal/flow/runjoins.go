@@ -85,7 +85,8 @@ func (f *Flow) closeRunJoins(p *Pending) {
 // writeJoin adds the op that opens a join of a run to a record.
 func (f *Flow) writeJoin(w *record.Encoder, p *Pending, j *engine.Delegated) error {
 	if n := len(p.runJoins()); n >= engine.JoinLimit {
-		return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the run has %d open waits for delegates, which is the limit: delegate page by page", n)}
+		return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the run has %d open waits for child workflows, which is the limit: "+
+			"start the children in batches, and wait for each batch", n)}
 	}
 	x := &record.ProgressOp{Invocation: p.Request.ID, ID: j.Question, When: f.Now(), Body: record.PackIDs(j.Delegates), Workflow: record.OpensAny, Shielded: j.Shielded}
 	if j.All {

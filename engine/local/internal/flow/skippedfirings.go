@@ -26,8 +26,8 @@ func (f *Flow) leftBySkip(p *Pending, x *record.Ending) []*engine.Request {
 	}
 	at, from := strings.LastIndexByte(schedule, '@'), due.UTC().Format(time.RFC3339Nano)
 	r.After.Failure.Code = engine.CodeSkippedFiring
-	r.After.Failure.Message = fmt.Sprintf("a schedule has skipped firings while backfilled or redone runs had their turns, the first at %s. List them: "+
-		"`pawl runs ls --workflow %s --prefix %s --with-error skipped:`. If they are wanted, make up for them: `pawl schedules backfill %s %s --from %s`. Then skip this report",
+	r.After.Failure.Message = fmt.Sprintf("a schedule skipped firings while backfilled or redone runs were open, the first at %s. List the skipped firings: "+
+		"`pawl runs ls --workflow %s --prefix %s --with-error skipped:`. If you want them, run them: `pawl schedules backfill %s %s --from %s`. Then skip this report (`pawl invocations skip`)",
 		from, shell.Word(run.Actor.Type), shell.Word(strings.TrimSuffix(run.Actor.ID, from)), shell.Word(schedule[:at]), shell.Word(schedule[at+1:]), from)
 	return []*engine.Request{r}
 }

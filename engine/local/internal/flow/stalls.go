@@ -91,8 +91,10 @@ func (f *Flow) awaitsCall(p, call *Pending) bool {
 
 // NotResumed adds to the error of a delegate that has passed on the error parked why its run cannot resume it.
 func NotResumed(ofDelegate *engine.Failure, why error) *engine.Failure {
-	const intro = ". The delegate was not resumed, since "
+	const intro = ". The child was not resumed, because "
+	const formerIntro = ". The delegate was not resumed, since " // stored text: earlier releases recorded it
 	f := *ofDelegate
+	f.Message, _, _ = strings.Cut(f.Message, formerIntro)
 	f.Message, _, _ = strings.Cut(f.Message, intro)
 	f.Message += intro + why.Error() + ". If that does not change, cancel the run"
 	return &f

@@ -19,7 +19,7 @@ import (
 func HoldUndo(start *engine.Request, sender engine.ID) {
 	start.After = &engine.After{Failure: &engine.Failure{
 		Code: engine.CodeUnusedEffect, Invocation: start.ID.String(), Actor: start.Actor.String(), Method: start.Method,
-		Message: "the undo of the key " + start.Undo.Of.String() + " has not run, since its workflow has a run with this id already: give each undo an id of its own. " +
+		Message: "the undo of the key " + start.Undo.Of.String() + " did not run, because its workflow already has a run with this id: give each undo an id of its own. " +
 			"Resume this report to run the undo under a longer id, or skip it to keep the effect",
 	}}
 	start.Repeats = true
@@ -33,7 +33,7 @@ func (p *Pending) RefusesCorrection(finger uint64) error {
 		return nil
 	}
 	return &engine.Error{Code: engine.ErrKeyReused, Invocation: r.ID.String(), Err: errors.New(
-		"the run with this id is parked, since its input does not fit; " + engine.HowToFreeID(r.Actor))}
+		"the run with this id is parked, because its input does not decode as the workflow's input type; " + engine.HowToFreeID(r.Actor))}
 }
 
 // GivesWay reports whether a start with a fingerprint replaces p, since p is a run of edition 2 that has never begun, for its input did not fit.

@@ -21,7 +21,7 @@ func (f *Flow) SubjectOf(op protowire.Number, b []byte) string {
 		}
 	case op == record.OpOffer:
 		if o, err := record.DecodeOffer(b); err == nil {
-			return "an offer for " + o.Actor.String()
+			return "an event for " + o.Actor.String()
 		}
 	case record.IsProgress(op), op >= record.OpOutcome && op <= record.OpDue, op == record.OpPostponed, op == record.OpRetry:
 		var id engine.ID

@@ -35,10 +35,10 @@ func (p *Pending) unused(origin engine.Origin, unreached, unwanted []engine.ID, 
 		case undo != nil && (isUnwanted[k.ID] || k.fallback && replaced && !k.isUnconfirmed()):
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
 		case k.doubt && p.Edition().Has(edition.KeptDoubt), isUnwanted[k.ID], p.Edition().Has(edition.TriesFinish):
-			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the run has gone on without its result"))
+			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the run continued without using its result"))
 		default:
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),
-				"the method has run again, and has ended without reaching it"))
+				"the method ran again, and ended without reaching that step"))
 		}
 	}
 	for _, id := range unreached {
@@ -46,7 +46,7 @@ func (p *Pending) unused(origin engine.Origin, unreached, unwanted []engine.ID, 
 			continue
 		}
 		if undo := p.undoOf(id); undo == nil { // it is a delegate, since these have no entries
-			reports = append(reports, newReport(p.Request, nil, id, "a delegate has succeeded", "the workflow has gone on without its result"))
+			reports = append(reports, newReport(p.Request, nil, id, "a child succeeded", "the workflow continued without using its result"))
 		} else if !undo.Undo.Finally {
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
 		}
@@ -60,9 +60,9 @@ func (p *Pending) unusedWithoutAttempt(o *engine.Outcome) (reports []*engine.Req
 	replaced, loose := false, p.looseEffects()
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
-		why := "it has followed a refusal, and the method has since made the refused action or call again"
+		why := "it was the fallback after a declared error, and the method later repeated the action or call that had failed"
 		if loose[k.ID] {
-			why = "the run has not reached it again after a redo"
+			why = "the run did not reach that step again after a redo"
 		}
 		if (loose[k.ID] || replaced && k.fallback) && k.stands() {
 			if undo := p.undoOf(k.ID); !sentAt(undo, o) {
@@ -92,7 +92,7 @@ func (p *Pending) leftByRepetitions(o *engine.Outcome) (reports []*engine.Reques
 	for _, x := range facts {
 		if x.inherited && !x.reported && x.state == keyStands && p.keptAs(x.key) == nil {
 			reports = append(reports, newReport(p.Request, nil, x.key, describeEffect(x.call, x.name, x.doubt),
-				"its caller has made the call again, which has ended without reaching it"))
+				"its caller made the call again, and that call ended without reaching the step"))
 		}
 	}
 	return reports
@@ -124,7 +124,7 @@ func (k *Kept) describe() string {
 	case keptSent:
 		return fmt.Sprintf("the %s was sent", k.name)
 	case keptDelegates:
-		return fmt.Sprintf("the delegate %q, or another one of its wait, has started", k.name)
+		return fmt.Sprintf("the child %q, or another child of the same wait, started", k.name)
 	}
 	return describeEffect(k.kind == keptCall, k.name, k.doubt)
 }
@@ -132,11 +132,11 @@ func (k *Kept) describe() string {
 func describeEffect(call bool, name string, doubt bool) string {
 	switch {
 	case call:
-		return fmt.Sprintf("the call of %s has succeeded", name)
+		return fmt.Sprintf("the call of %s succeeded", name)
 	case doubt:
-		return fmt.Sprintf("the action %q may have happened", name)
+		return fmt.Sprintf("the action %q may have taken effect", name)
 	}
-	return fmt.Sprintf("the action %q has happened", name)
+	return fmt.Sprintf("the action %q took effect", name)
 }
 
 // SentAs returns a copy of an undo with another time of sending, and without a place among other undos.
@@ -152,9 +152,9 @@ func SentAs(undo *engine.Request, when engine.UndoWhen) *engine.Request {
 // newReport returns the report of an effect of an invocation. Undo is nil if the effect has none.
 func newReport(of, undo *engine.Request, key engine.ID, effect, why string) *engine.Request {
 	r := &engine.Request{Frame: engine.Frame{Actor: of.Actor}, Step: 1, Method: of.Method, Labels: of.Labels, Undo: &engine.Undo{Of: key, When: engine.UndoNone}}
-	advice := "It has no undo: if the effect is not wanted, take it back by hand. Then skip this report"
+	advice := "It has no undo: if the effect is not wanted, undo it by hand. Then skip this report (`pawl invocations skip`)"
 	if undo != nil {
-		r, advice = SentAs(undo, engine.UndoHeld), "Resume this report to send its undo, or skip it to keep the effect: pawl invocations resume, or skip"
+		r, advice = SentAs(undo, engine.UndoHeld), "Resume this report to run the undo (`pawl invocations resume`), or skip it to keep the effect (`pawl invocations skip`)"
 	}
 	r.ID = reportID(of, key)
 	r.After = &engine.After{Failure: &engine.Failure{
@@ -170,7 +170,7 @@ func ifUnused(delegate *engine.Request, success *engine.Outcome) *engine.Request
 	case g.Undo != nil:
 		return SentAs(withResult(g.Undo, success), engine.UndoUnused)
 	case g.Any:
-		return newReport(delegate, nil, delegate.ID, fmt.Sprintf("the delegate %q has succeeded", g.Name), "its step has not waited for it any longer")
+		return newReport(delegate, nil, delegate.ID, fmt.Sprintf("the child %q succeeded", g.Name), "its parent no longer waited for it")
 	}
 	return nil
 }

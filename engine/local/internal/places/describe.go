@@ -37,7 +37,7 @@ func (t *Table) Why(p ledger.Pool) string {
 	case override.Paused:
 		return "an operator has paused it"
 	case full == nil:
-		return "a place is about to be given"
+		return "a concurrency slot is about to be assigned"
 	case p.Limit == "":
 		return "the earlier firing " + names[0] + " is still open"
 	case full.Len() > len(names):
@@ -47,7 +47,7 @@ func (t *Table) Why(p ledger.Pool) string {
 	if full != &l.taken {
 		whose = " for " + p.Label + "=" + p.Share
 	}
-	return fmt.Sprintf("%d of %d places%s are taken, by %s", taken, bound, whose, strings.Join(names, ", "))
+	return fmt.Sprintf("%d of %d slots%s are taken, by %s", taken, bound, whose, strings.Join(names, ", "))
 }
 
 // Use describes a limit. The table may change in each call of between.

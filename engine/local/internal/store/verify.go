@@ -24,7 +24,7 @@ import (
 )
 
 // DamageAdvice says what to do about a damaged file of a store on a shelf.
-const DamageAdvice = "put back the file from a replica or a backup of the servers and restart the keeper, or fill an empty engine with pawl restore"
+const DamageAdvice = "put back the file from a replica or a backup of the servers and restart the leader, or fill an empty engine with pawl restore"
 
 // checkFile checks the checksums of all blocks of a table or a blob file, and closes the file.
 func checkFile(ctx context.Context, name string, f vfs.File) error {

@@ -81,7 +81,7 @@ func (g *Guard) HasRoom() (bool, error) {
 }
 
 // ErrPoisoned is the error of every write after Poison.
-var ErrPoisoned = errors.New("the store has failed, nothing is written any more")
+var ErrPoisoned = errors.New("the store failed, so nothing more is written")
 
 // restAfterError is how long the store waits before it repeats a failed operation. It would
 // do so at once, for ever.
@@ -163,7 +163,7 @@ func (g *Guard) RoomFor(n int64) error {
 		return fmt.Errorf("look for space: %w", err)
 	}
 	if need := uint64(max(leastRoom, n)); du.AvailBytes < need {
-		return fmt.Errorf("the disk is almost full: %d bytes are free, a checkpoint wants %d; free some space, the journal grows meanwhile", du.AvailBytes, need)
+		return fmt.Errorf("the disk is almost full: %d bytes are free, and a checkpoint needs %d; free some space, because the journal grows until a checkpoint succeeds", du.AvailBytes, need)
 	}
 	return g.holdBack()
 }

@@ -126,7 +126,7 @@ func (x *traced) op(op protowire.Number, b []byte) error {
 		return x.progress(op, b)
 	}
 	if op == record.OpImported {
-		return errors.New("the data were restored from a backup, and are not traced from their beginning")
+		return errors.New("the data was restored from a backup, so the trace does not cover its beginning")
 	}
 	return flow.UnknownOp(op)
 }

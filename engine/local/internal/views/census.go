@@ -126,7 +126,8 @@ func (v *Views) WaitsAt(t time.Time) (*report.Waits, error) {
 		picture = w.past.At(t)
 	}
 	if picture == nil {
-		return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("no picture of %s is kept: the engine has those of the last 10 minutes since it was opened", t.Format(time.RFC3339))}
+		return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("no snapshot of %s is kept: the engine keeps snapshots for 10 minutes, "+
+			"and none from before it was opened", t.Format(time.RFC3339))}
 	}
 	return w.past.Around(picture), nil
 }

@@ -61,7 +61,7 @@ func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
 	case r.After != nil && r.After.Join != nil && r.After.Join.All:
 		s.Add(report.UseAnswers, r.Method, fmt.Sprintf("the step after a wait for many of %v", r.Actor), nil)
 	case r.After != nil:
-		s.Add(report.UseAnswer, r.Method, fmt.Sprintf("the step after a question of %v", r.Actor), nil)
+		s.Add(report.UseAnswer, r.Method, fmt.Sprintf("the step after a wait for an event of %v", r.Actor), nil)
 	default:
 		s.Add(report.UseMethod, r.Method, fmt.Sprintf("a request for %v", r.Actor), r.Payload)
 	}

@@ -22,8 +22,8 @@ type offer struct {
 var offers = []offer{
 	{"accept recorded", []string{"with --accept recorded", "with its recorded results"}, (*life).acceptRecorded},
 	{"accept new", []string{"--accept new"}, (*life).acceptNew},
-	{"redo from the step", []string{"redo the run from this step", "redo the run from that step"}, (*life).redoFromStop},
-	{"roll back", []string{"Deploy code that fits", "Deploy a correction that fits"}, (*life).rollBack},
+	{"redo from the step", []string{"redo the run from this step", "redo the run from the failed step"}, (*life).redoFromStop},
+	{"roll back", []string{"Deploy code that fits", "Deploy code that is compatible", "Deploy a fix that is compatible"}, (*life).rollBack},
 	{"repeat the charges", []string{"--repeat for each step"}, (*life).repeatCharges},
 	{"declare", []string{"declare those steps"}, (*life).declareAndResume},
 	{"settle instead", []string{"settle the action instead"}, (*life).settle},

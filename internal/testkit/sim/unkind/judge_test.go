@@ -44,7 +44,7 @@ var (
 	errOpen           = errors.New("an invocation does not end")
 )
 
-var interruptedMirror = regexp.MustCompile(`"mirror[^"]*" may have happened`)
+var interruptedMirror = regexp.MustCompile(`"mirror[^"]*" may have (happened|taken effect)`)
 
 func (l *life) judge(program block) {
 	p, reports, isDone := l.partners, "", l.info(l.run.ID()).Status == engine.StatusDone

@@ -62,7 +62,7 @@ func (l *life) judge(tally map[string]int) error {
 		l.note("report of %s: %s", name, x.Why)
 		r := report{text: x.Why}
 		for id := range withoutReminder {
-			if strings.Contains(x.Why, "the writes on wallet/"+id+" recorded, also those of an Activate, but not the reminders") {
+			if strings.Contains(x.Why, "the writes on wallet/"+id+" (also those of Activate), but not that attempt's reminders") {
 				withoutReminder[id], r.namesLostReminder = false, true
 			}
 		}
