@@ -59,7 +59,7 @@ func TestDialectInCode(t *testing.T) {
 			var complaints []string
 			switch {
 			case isComment && isShipped && readByUsers.MatchString(file):
-				complaints = messages.Dialect(words)
+				complaints = messages.Dialect(withoutDeclaredName(words, source[span[1]:]))
 			case isComment:
 				complaints = messages.DialectInComment(words)
 			case isShipped && !isStored && isSentence(words):
@@ -74,3 +74,12 @@ func TestDialectInCode(t *testing.T) {
 
 // isSentence tells a message from a key, a name or the value of a field.
 func isSentence(text string) bool { return len(strings.Fields(text)) >= 3 }
+
+// withoutDeclaredName removes the first word of a comment if the code below declares that word, since a released name cannot change.
+func withoutDeclaredName(comment, codeBelow string) string {
+	name, rest, _ := strings.Cut(strings.TrimSpace(comment), " ")
+	if declaration, _, _ := strings.Cut(codeBelow, "\n"); strings.Contains(declaration, name) {
+		return rest
+	}
+	return comment
+}
