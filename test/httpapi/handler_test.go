@@ -163,7 +163,7 @@ func TestRefusals(t *testing.T) {
 		{"GET", "/v1/invocations/" + drawn.Next().String(), "", 410, "not_found", "no longer kept"},
 		{"GET", "/v1/invocations/" + drawn.Next().String() + "/outcome?wait=1s", "", 410, "not_found", "no longer kept"},
 		{"GET", "/v1/actors", "", 400, "bad_request", "?type="},
-		{"GET", "/v1/actors/Account/a/state/none", "", 404, "not_found", "no cell none"},
+		{"GET", "/v1/actors/Account/a/state/none", "", 404, "not_found", "no durable field none"},
 		{"GET", "/v1/actors/Account/a/state/items/x", "", 404, "not_found", "no entry"},
 		{"GET", "/v1/nothing", "", 404, "not_found", "no route"},
 		{"PUT", "/v1/types", "", 405, "bad_request", "it takes GET"},

@@ -185,7 +185,7 @@ func TestAnswerQuestions(t *testing.T) {
 	stored, caller := s.tell("Order/1", "Refund", "the bag was torn"), s.tell("Cart/jun", "Return", "2")
 	s.until("invocations:count", `{"waiting":3}`)
 	p := s.openAs("alice", "waits")
-	p.Shows(".band", "waits for an answer")
+	p.Shows(".band", "waits for an event")
 	p.Click("a", "Send its event")
 	p.Click("td button", "Answer…")
 	p.Shows("dialog pre", "stale beans")
